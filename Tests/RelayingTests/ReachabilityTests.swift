@@ -19,6 +19,16 @@ struct ReachabilityTests {
     #expect(driver.wait(1000) == [.publish(addresses: [own], relays: [])])
   }
 
+  @Test("a node behind a router learns its public address, but only from peers that it has asked")
+  func publicAddress() {
+    var driver = Driver()
+    for peer in 1...4 { driver.connect(peer, .outbound) }
+    driver.receive(.seenAs(own), from: 1)
+    driver.receive(.seenAs(PeerAddress(host: "192.168.1.5", port: 4000)), from: 2)
+    driver.receive(.seenAs(PeerAddress(host: "203.0.113.9", port: 4000)), from: 4)
+    #expect(driver.core.publicHosts == [own.host])
+  }
+
   @Test("a dial-back that was not asked for counts for nothing")
   func unasked() {
     var driver = Driver()

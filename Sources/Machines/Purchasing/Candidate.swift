@@ -52,9 +52,15 @@ package struct Candidate: Sendable {
   /// The preferred sizes that the provider does not state.
   var unknownSizes: [MachineDemand.Figure] { kind.unknownSizes(of: figures) }
 
+  /// Whether the work may well fail there, because the machine may be too small or cannot download what it needs.
+  var isLastResort: Bool { !unknownSizes.isEmpty || lacksInternet }
+
+  private var lacksInternet: Bool { figures.limits.map { $0.internet != .open } ?? false }
+
   /// A sentence for each thing that the request needs and the provider does not state.
   package var warnings: [String] {
     var warnings = [kind.template?.warning(aboutDriver: figures.driver)].compactMap { $0 }
+    if lacksInternet { warnings.append("This provider restricts internet access, so your downloads may fail.") }
     guard !unknownSizes.isEmpty else { return warnings }
     let names = unknownSizes.map(\.noun).joined(separator: ", ")
     warnings.append("The provider does not state its \(names), so the machine may be smaller than the task asks for.")

@@ -25,6 +25,7 @@ extension PurchasePlan {
       terms.unattendedMs = lackingMicros == 0 ? terms.durationMs : coveredMs
     }
     notes = [lockNote(currency), terms.earlyEnd.text, absenceNote(isUnattended: isUnattended)]
+    if let limits = quote.machine?.limits?.summary { notes.append("The lease's limits: \(limits).") }
     warnings = [quote].deliveryWarnings + coverWarnings(currency) + Self.loginWarnings(for: request)
     let isCovered = lackingMicros == 0 || quote.isPaidByLightning
     obstacle = obstacle(for: request, isCovered: isCovered)

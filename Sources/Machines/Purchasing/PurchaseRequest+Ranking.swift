@@ -50,10 +50,10 @@ extension PurchaseRequest {
     return question
   }
 
-  /// By the request's ranks, and within a rank the best first. Machines of unknown size come after all others.
+  /// By the request's ranks, and within a rank the best first. Last resorts come after all others.
   private func sorted(_ candidates: [Candidate]) -> [Candidate] {
     let byCost = placement.ranking(candidates.map(\.machine)).map { candidates[$0] }
     let ranked = byCost.sorted { $0.kind.rank ?? 0 < $1.kind.rank ?? 0 }
-    return ranked.filter(\.unknownSizes.isEmpty) + ranked.filter { !$0.unknownSizes.isEmpty }
+    return ranked.filter { !$0.isLastResort } + ranked.filter(\.isLastResort)
   }
 }

@@ -1,3 +1,5 @@
+import Market
+
 /// What a container has besides its GPUs. A figure is nil when it is unknown.
 public struct ResourcesDocument: Codable, Hashable, Sendable {
   /// Processor time, in thousandths of a logical processor.
@@ -33,6 +35,10 @@ public struct MachineSpecification: Codable, Hashable, Sendable {
   public var maximumDiskBytes: Int64
   /// The provider's own images that are on the machine.
   public var images: [String]
+  /// What leases are kept from doing; nil if the worker does not say.
+  public var limits: LeaseLimits?
+  /// `true` if pip and uv install the PyTorch that the machine can run.
+  public var fitsPackages: Bool?
 
   /// A specification.
   public init(perGpu: ResourcesDocument, maximumDiskBytes: Int64, images: [String] = []) {

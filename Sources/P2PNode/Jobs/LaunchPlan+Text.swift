@@ -37,7 +37,12 @@ extension LaunchPlan {
       ("starts", plan.isQueued ? queued : "by \(start), and should end \(words.time.short(milliseconds: plan.endMs))"),
       ("costs", "about \(words.money(plan.expectedMicros)), at most \(words.money(plan.budgetMicros))"),
       ("steps", "of \(span(plan.stepMs)) for \(words.money(stepMicros)); \(billing)"),
-    ] + lockRows
+    ] + lockRows + limitRows
+  }
+
+  private var limitRows: [Row] {
+    guard let limits = document.machine?.limits?.summary else { return [] }
+    return [("limits", limits)]
   }
 
   private var lockRows: [Row] {

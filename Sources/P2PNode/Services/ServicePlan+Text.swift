@@ -35,7 +35,9 @@ extension ServicePlan {
         + "\(roundTripMs) ms away, \(money(plan.hourlyMicros)) an hour"
     }
     let image = version.task.resources[machines[0].plan.terms.choice].image
-    return rows + [
+    let limits = Set(machines.compactMap { $0.plan.quote.machine?.limits?.summary })
+    let limitRows = limits.sorted().map { "limits   \($0)" }
+    return rows + limitRows + [
       "image    \(image ?? "the provider's default")",
       "sends    \(draft.fileCount) file\(draft.fileCount == 1 ? "" : "s"), \(ByteText.format(draft.bytes))",
     ]

@@ -38,6 +38,10 @@ public struct MachineProfile: Hashable, Sendable {
   public var images: [String] = []
   /// The figures that the worker has measured. The others are the owner's word.
   public var measured: Set<Figure> = []
+  /// What leases are kept from doing.
+  public var limits: LeaseLimits?
+  /// Whether pip and uv install the PyTorch that the machine can run.
+  public var fitsPackages = false
 
   /// A profile of a class that states nothing yet.
   public init(gpuClass: String) { self.gpuClass = gpuClass }
@@ -66,6 +70,8 @@ extension MachineProfile {
     wire.cuda = cuda ?? ""
     wire.images = images
     wire.measured = measured.bits
+    if let limits { wire.limits = limits.wire }
+    wire.fitsPackages = fitsPackages
     return wire
   }
 
@@ -87,9 +93,11 @@ extension MachineProfile {
     cuda = try Self.version(wire.cuda, "cuda")
     images = wire.images
     measured = Set(bits: wire.measured)
+    limits = wire.hasLimits ? LeaseLimits(wire: wire.limits) : nil
+    fitsPackages = wire.fitsPackages
   }
 
-  private static func stated(_ value: UInt32) -> UInt32? { value == 0 ? nil : value }
+  static func stated(_ value: UInt32) -> UInt32? { value == 0 ? nil : value }
 
   private static func version(_ text: String, _ field: String) throws(DocumentError) -> String? {
     if text.isEmpty { return nil }

@@ -48,7 +48,8 @@ public struct Profile: Signable {
   /// What comes with the GPUs of a class; nil if the profile does not say.
   public func machine(of gpuClass: String) -> MachineProfile? { machines.first { $0.gpuClass == gpuClass } }
 
-  /// The same profile within the limits of the format. Lists are cut, and image names go first if it is still too long.
+  /// The same profile within the limits of the format. Lists are cut. If it is still too long, image names go first,
+  /// and then the destinations.
   public func trimmed() -> Profile {
     var profile = self
     profile.machines = Array(machines.sorted { $0.gpuClass < $1.gpuClass }.prefix(Self.maximumMachines))
@@ -59,8 +60,9 @@ public struct Profile: Signable {
         let images = profile.machines[index].images.filter(MachineProfile.isImage)
         profile.machines[index].images = Array(images.prefix(imageCount))
       }
-      if profile.encoded().count <= Self.maximumBytes { break }
+      if profile.encoded().count <= Self.maximumBytes { return profile }
     }
+    for index in profile.machines.indices { profile.machines[index].limits?.destinations = [] }
     return profile
   }
 

@@ -25,6 +25,7 @@ extension MachineSpecification {
     guard inventory.mostForRent > 0, let disk = try? DiskBudget(settings) else { return nil }
     self.init(gpus: inventory.mostForRent, of: .read(), disk: disk, settings: settings)
     images = surroundings.images.readyImages()
+    limits = settings.currentLimits
     // The inventory has the first GPU's driver, which says nothing about GPUs of another maker.
     let firstVendor = inventory.gpus.first?.vendor
     guard inventory.gpus.allSatisfy({ !$0.observed.isForRent || $0.vendor == firstVendor }) else { return }

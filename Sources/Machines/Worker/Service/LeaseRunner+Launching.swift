@@ -66,9 +66,11 @@ extension LeaseRunner {
       ids: folder.ids, blocksNamespaces: limits.blocksNamespaces)
     try DeviceLinks.ensure(for: gpus.flatMap(\.files))
     try engine.start(plan) { process in
+      let isOffline = plan.network == "none"
+      guard !isOffline || limits.uploadMbps != nil || limits.downloadMbps != nil else { return }
       let firewall = FirewallRules(nameServers: nameServers, machineNetworks: MachineNetworks.all(), limits: limits)
       try NetworkNamespace.apply(
-        firewall, addresses, to: process, isSandbox: settings.isSandbox && plan.network != "none")
+        firewall, addresses, to: process, isSandbox: settings.isSandbox && !isOffline)
     }
     let live = try waitForServer(cancellation)
     if purpose == .lease { try folder.madeWith.save(container) }

@@ -26,6 +26,8 @@ struct ReachabilityCheck: Sendable {
   private struct Witness: Sendable {
     let peer: RelayPeer
     var outcome: Outcome?
+    /// The public address that it has tried.
+    var publicHost: String?
     /// Until when the answer to a request is awaited.
     var deadline: Timestamp?
     var nextCheck = Timestamp.zero
@@ -60,10 +62,23 @@ struct ReachabilityCheck: Sendable {
 
   /// A dial-back to `host` has arrived.
   mutating func reached(by node: NodeID, at host: String, now: Timestamp) {
+    seen(at: host, by: node)
     // Other nodes dial the advertised address, about which a dial-back to another one says nothing.
     let isOtherAddress = advertisedHost.map { $0 != host && PeerAddress(host: $0, port: port).isNumeric } ?? false
     record(isOtherAddress ? .failed : .reached(host: host), from: node, now: now)
   }
+
+  /// A peer says which address it has tried. That counts only while its answer is awaited.
+  mutating func seen(at host: String, by node: NodeID) {
+    let address = PeerAddress(host: host, port: port)
+    guard let witness = witnesses[node], witness.deadline != nil, address.isNumeric, address.scope == .global else {
+      return
+    }
+    witnesses[node]?.publicHost = host
+  }
+
+  /// Every address that a witness has named, so that liars cannot outvote the true one.
+  var publicHosts: [String] { Set(witnesses.values.compactMap(\.publicHost)).sorted() }
 
   mutating func failed(by node: NodeID, now: Timestamp) { record(.failed, from: node, now: now) }
 

@@ -29,6 +29,8 @@ public enum RelayMessage: Hashable, Sendable, WireCoded {
   case check(port: UInt16)
   /// The dial-back did not reach the receiver.
   case checkFailed
+  /// Where a failed dial-back went. It precedes ``checkFailed``, in a message that earlier versions can ignore.
+  case seenAs(PeerAddress)
   /// From a relay: `caller` wants to punch a connection. The receiver accepts with the ticket, at `ipv6` if that is given.
   case introduction(ticket: RequestID, caller: NodeID, ipv6: PeerAddress?)
   /// From a relay: it has cut a stream between the receiver and this node for lack of allowance.
@@ -49,6 +51,7 @@ public enum RelayMessage: Hashable, Sendable, WireCoded {
     case .echoReply(let id): wire.echoReply = id.rawValue
     case .check(let port): wire.checkPort = UInt32(port)
     case .checkFailed: wire.checkFailed = true
+    case .seenAs(let address): wire.seenAs = address.description
     case .introduction(let ticket, let caller, let ipv6):
       wire.introduction.ticket = ticket.rawValue
       wire.introduction.caller = .init(caller.bytes)
@@ -72,6 +75,11 @@ public enum RelayMessage: Hashable, Sendable, WireCoded {
       let caller: NodeID = try Field.identifier(call.caller, "caller")
       self = .introduction(ticket: RequestID(call.ticket), caller: caller, ipv6: try Field.address(call.ipv6, "ipv6"))
     case .transferCut(let node): self = .transferCut(with: try Field.identifier(node, "transfer_cut"))
+    case .seenAs(let text):
+      guard let address = try Field.address(text, "seen_as") else {
+        throw .field("seen_as", value: "empty", allowed: "a host and a port")
+      }
+      self = .seenAs(address)
     case .checkFailed(true): self = .checkFailed
     case .checkFailed, nil: throw .field("kind", value: "missing", allowed: "one kind of message")
     }

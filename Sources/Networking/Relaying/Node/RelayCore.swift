@@ -45,6 +45,9 @@ public struct RelayCore: Sendable {
   /// Whether other nodes can dial this one.
   public var reachability: Reachability { check.result }
 
+  /// The public addresses from which peers see this node connect, even if they cannot dial it there.
+  public var publicHosts: [String] { check.publicHosts }
+
   /// The relays through which this node can be called.
   public var relays: [NodeAddress] { selection.chosen }
 
@@ -180,6 +183,7 @@ public struct RelayCore: Sendable {
     case .check(let port):
       guard dialBacksByHost.allows(peer.address.host, now: now), dialBacks.spend(1, now: now) else { return }
       actions.append(.dialBack(NodeAddress(node: peer.node, address: PeerAddress(host: peer.address.host, port: port))))
+    case .seenAs(let address): check.seen(at: address.host, by: peer.node)
     case .checkFailed: check.failed(by: peer.node, now: now)
     }
   }

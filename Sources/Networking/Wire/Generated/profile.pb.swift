@@ -177,33 +177,110 @@ public nonisolated struct WireProfile: @unchecked Sendable {
 }
 
 /// What comes with GPUs of one class. 0 and empty texts mean that the figure is not stated.
-public nonisolated struct WireMachineProfile: Sendable {
+public nonisolated struct WireMachineProfile: @unchecked Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  public var gpuClass: String = String()
+  public var gpuClass: String {
+    get {_storage._gpuClass}
+    set {_uniqueStorage()._gpuClass = newValue}
+  }
 
-  public var largestMachineGpus: UInt32 = 0
+  public var largestMachineGpus: UInt32 {
+    get {_storage._largestMachineGpus}
+    set {_uniqueStorage()._largestMachineGpus = newValue}
+  }
 
-  public var millicoresPerGpu: UInt32 = 0
+  public var millicoresPerGpu: UInt32 {
+    get {_storage._millicoresPerGpu}
+    set {_uniqueStorage()._millicoresPerGpu = newValue}
+  }
 
-  public var memoryMibPerGpu: UInt32 = 0
+  public var memoryMibPerGpu: UInt32 {
+    get {_storage._memoryMibPerGpu}
+    set {_uniqueStorage()._memoryMibPerGpu = newValue}
+  }
 
-  public var diskMibPerGpu: UInt32 = 0
+  public var diskMibPerGpu: UInt32 {
+    get {_storage._diskMibPerGpu}
+    set {_uniqueStorage()._diskMibPerGpu = newValue}
+  }
+
+  public var downloadMbps: UInt32 {
+    get {_storage._downloadMbps}
+    set {_uniqueStorage()._downloadMbps = newValue}
+  }
+
+  public var uploadMbps: UInt32 {
+    get {_storage._uploadMbps}
+    set {_uniqueStorage()._uploadMbps = newValue}
+  }
+
+  public var driver: String {
+    get {_storage._driver}
+    set {_uniqueStorage()._driver = newValue}
+  }
+
+  public var cuda: String {
+    get {_storage._cuda}
+    set {_uniqueStorage()._cuda = newValue}
+  }
+
+  public var images: [String] {
+    get {_storage._images}
+    set {_uniqueStorage()._images = newValue}
+  }
+
+  /// bits from the lowest: cores, memory, disk, bandwidth, driver, CUDA
+  public var measured: UInt32 {
+    get {_storage._measured}
+    set {_uniqueStorage()._measured = newValue}
+  }
+
+  /// none: not stated
+  public var limits: WireLeaseLimits {
+    get {_storage._limits ?? WireLeaseLimits()}
+    set {_uniqueStorage()._limits = newValue}
+  }
+  /// Returns true if `limits` has been explicitly set.
+  public var hasLimits: Bool {_storage._limits != nil}
+  /// Clears the value of `limits`. Subsequent reads from it will return its default value.
+  public mutating func clearLimits() {_uniqueStorage()._limits = nil}
+
+  /// pip and uv install the PyTorch that the machine can run
+  public var fitsPackages: Bool {
+    get {_storage._fitsPackages}
+    set {_uniqueStorage()._fitsPackages = newValue}
+  }
+
+  public var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  public init() {}
+
+  fileprivate var _storage = _StorageClass.defaultInstance
+}
+
+/// What each lease is kept from doing. A rate of 0 means no limit.
+public nonisolated struct WireLeaseLimits: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// 0: open, 1: only the destinations, 2: closed
+  public var internet: UInt32 = 0
+
+  public var destinations: [String] = []
+
+  public var blocksMail: Bool = false
+
+  public var blocksNamespaces: Bool = false
+
+  public var connectionsPerSecond: UInt32 = 0
 
   public var downloadMbps: UInt32 = 0
 
   public var uploadMbps: UInt32 = 0
-
-  public var driver: String = String()
-
-  public var cuda: String = String()
-
-  public var images: [String] = []
-
-  /// bits from the lowest: cores, memory, disk, bandwidth, driver, CUDA
-  public var measured: UInt32 = 0
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -594,7 +671,161 @@ nonisolated extension WireProfile: SwiftProtobuf.Message, SwiftProtobuf._Message
 
 nonisolated extension WireMachineProfile: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".MachineProfile"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}gpu_class\0\u{3}largest_machine_gpus\0\u{3}millicores_per_gpu\0\u{3}memory_mib_per_gpu\0\u{3}disk_mib_per_gpu\0\u{3}download_mbps\0\u{3}upload_mbps\0\u{1}driver\0\u{1}cuda\0\u{1}images\0\u{1}measured\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}gpu_class\0\u{3}largest_machine_gpus\0\u{3}millicores_per_gpu\0\u{3}memory_mib_per_gpu\0\u{3}disk_mib_per_gpu\0\u{3}download_mbps\0\u{3}upload_mbps\0\u{1}driver\0\u{1}cuda\0\u{1}images\0\u{1}measured\0\u{1}limits\0\u{3}fits_packages\0")
+
+  fileprivate class _StorageClass {
+    var _gpuClass: String = String()
+    var _largestMachineGpus: UInt32 = 0
+    var _millicoresPerGpu: UInt32 = 0
+    var _memoryMibPerGpu: UInt32 = 0
+    var _diskMibPerGpu: UInt32 = 0
+    var _downloadMbps: UInt32 = 0
+    var _uploadMbps: UInt32 = 0
+    var _driver: String = String()
+    var _cuda: String = String()
+    var _images: [String] = []
+    var _measured: UInt32 = 0
+    var _limits: WireLeaseLimits? = nil
+    var _fitsPackages: Bool = false
+
+      // This property is used as the initial default value for new instances of the type.
+      // The type itself is protecting the reference to its storage via CoW semantics.
+      // This will force a copy to be made of this reference when the first mutation occurs;
+      // hence, it is safe to mark this as `nonisolated(unsafe)`.
+      static nonisolated(unsafe) let defaultInstance = _StorageClass()
+
+    private init() {}
+
+    init(copying source: _StorageClass) {
+      _gpuClass = source._gpuClass
+      _largestMachineGpus = source._largestMachineGpus
+      _millicoresPerGpu = source._millicoresPerGpu
+      _memoryMibPerGpu = source._memoryMibPerGpu
+      _diskMibPerGpu = source._diskMibPerGpu
+      _downloadMbps = source._downloadMbps
+      _uploadMbps = source._uploadMbps
+      _driver = source._driver
+      _cuda = source._cuda
+      _images = source._images
+      _measured = source._measured
+      _limits = source._limits
+      _fitsPackages = source._fitsPackages
+    }
+  }
+
+  fileprivate mutating func _uniqueStorage() -> _StorageClass {
+    if !isKnownUniquelyReferenced(&_storage) {
+      _storage = _StorageClass(copying: _storage)
+    }
+    return _storage
+  }
+
+  public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    _ = _uniqueStorage()
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      while let fieldNumber = try decoder.nextFieldNumber() {
+        // The use of inline closures is to circumvent an issue where the compiler
+        // allocates stack space for every case branch when no optimizations are
+        // enabled. https://github.com/apple/swift-protobuf/issues/1034
+        switch fieldNumber {
+        case 1: try { try decoder.decodeSingularStringField(value: &_storage._gpuClass) }()
+        case 2: try { try decoder.decodeSingularUInt32Field(value: &_storage._largestMachineGpus) }()
+        case 3: try { try decoder.decodeSingularUInt32Field(value: &_storage._millicoresPerGpu) }()
+        case 4: try { try decoder.decodeSingularUInt32Field(value: &_storage._memoryMibPerGpu) }()
+        case 5: try { try decoder.decodeSingularUInt32Field(value: &_storage._diskMibPerGpu) }()
+        case 6: try { try decoder.decodeSingularUInt32Field(value: &_storage._downloadMbps) }()
+        case 7: try { try decoder.decodeSingularUInt32Field(value: &_storage._uploadMbps) }()
+        case 8: try { try decoder.decodeSingularStringField(value: &_storage._driver) }()
+        case 9: try { try decoder.decodeSingularStringField(value: &_storage._cuda) }()
+        case 10: try { try decoder.decodeRepeatedStringField(value: &_storage._images) }()
+        case 11: try { try decoder.decodeSingularUInt32Field(value: &_storage._measured) }()
+        case 12: try { try decoder.decodeSingularMessageField(value: &_storage._limits) }()
+        case 13: try { try decoder.decodeSingularBoolField(value: &_storage._fitsPackages) }()
+        default: break
+        }
+      }
+    }
+  }
+
+  public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    try withExtendedLifetime(_storage) { (_storage: _StorageClass) in
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every if/case branch local when no optimizations
+      // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+      // https://github.com/apple/swift-protobuf/issues/1182
+      if !_storage._gpuClass.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._gpuClass, fieldNumber: 1)
+      }
+      if _storage._largestMachineGpus != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._largestMachineGpus, fieldNumber: 2)
+      }
+      if _storage._millicoresPerGpu != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._millicoresPerGpu, fieldNumber: 3)
+      }
+      if _storage._memoryMibPerGpu != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._memoryMibPerGpu, fieldNumber: 4)
+      }
+      if _storage._diskMibPerGpu != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._diskMibPerGpu, fieldNumber: 5)
+      }
+      if _storage._downloadMbps != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._downloadMbps, fieldNumber: 6)
+      }
+      if _storage._uploadMbps != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._uploadMbps, fieldNumber: 7)
+      }
+      if !_storage._driver.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._driver, fieldNumber: 8)
+      }
+      if !_storage._cuda.isEmpty {
+        try visitor.visitSingularStringField(value: _storage._cuda, fieldNumber: 9)
+      }
+      if !_storage._images.isEmpty {
+        try visitor.visitRepeatedStringField(value: _storage._images, fieldNumber: 10)
+      }
+      if _storage._measured != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._measured, fieldNumber: 11)
+      }
+      try { if let v = _storage._limits {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 12)
+      } }()
+      if _storage._fitsPackages != false {
+        try visitor.visitSingularBoolField(value: _storage._fitsPackages, fieldNumber: 13)
+      }
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  public static func ==(lhs: WireMachineProfile, rhs: WireMachineProfile) -> Bool {
+    if lhs._storage !== rhs._storage {
+      let storagesAreEqual: Bool = withExtendedLifetime((lhs._storage, rhs._storage)) { (_args: (_StorageClass, _StorageClass)) in
+        let _storage = _args.0
+        let rhs_storage = _args.1
+        if _storage._gpuClass != rhs_storage._gpuClass {return false}
+        if _storage._largestMachineGpus != rhs_storage._largestMachineGpus {return false}
+        if _storage._millicoresPerGpu != rhs_storage._millicoresPerGpu {return false}
+        if _storage._memoryMibPerGpu != rhs_storage._memoryMibPerGpu {return false}
+        if _storage._diskMibPerGpu != rhs_storage._diskMibPerGpu {return false}
+        if _storage._downloadMbps != rhs_storage._downloadMbps {return false}
+        if _storage._uploadMbps != rhs_storage._uploadMbps {return false}
+        if _storage._driver != rhs_storage._driver {return false}
+        if _storage._cuda != rhs_storage._cuda {return false}
+        if _storage._images != rhs_storage._images {return false}
+        if _storage._measured != rhs_storage._measured {return false}
+        if _storage._limits != rhs_storage._limits {return false}
+        if _storage._fitsPackages != rhs_storage._fitsPackages {return false}
+        return true
+      }
+      if !storagesAreEqual {return false}
+    }
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireLeaseLimits: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  public static let protoMessageName: String = _protobuf_package + ".LeaseLimits"
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}internet\0\u{1}destinations\0\u{3}blocks_mail\0\u{3}blocks_namespaces\0\u{3}connections_per_second\0\u{3}download_mbps\0\u{3}upload_mbps\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -602,37 +833,33 @@ nonisolated extension WireMachineProfile: SwiftProtobuf.Message, SwiftProtobuf._
       // allocates stack space for every case branch when no optimizations are
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
-      case 1: try { try decoder.decodeSingularStringField(value: &self.gpuClass) }()
-      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.largestMachineGpus) }()
-      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.millicoresPerGpu) }()
-      case 4: try { try decoder.decodeSingularUInt32Field(value: &self.memoryMibPerGpu) }()
-      case 5: try { try decoder.decodeSingularUInt32Field(value: &self.diskMibPerGpu) }()
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.internet) }()
+      case 2: try { try decoder.decodeRepeatedStringField(value: &self.destinations) }()
+      case 3: try { try decoder.decodeSingularBoolField(value: &self.blocksMail) }()
+      case 4: try { try decoder.decodeSingularBoolField(value: &self.blocksNamespaces) }()
+      case 5: try { try decoder.decodeSingularUInt32Field(value: &self.connectionsPerSecond) }()
       case 6: try { try decoder.decodeSingularUInt32Field(value: &self.downloadMbps) }()
       case 7: try { try decoder.decodeSingularUInt32Field(value: &self.uploadMbps) }()
-      case 8: try { try decoder.decodeSingularStringField(value: &self.driver) }()
-      case 9: try { try decoder.decodeSingularStringField(value: &self.cuda) }()
-      case 10: try { try decoder.decodeRepeatedStringField(value: &self.images) }()
-      case 11: try { try decoder.decodeSingularUInt32Field(value: &self.measured) }()
       default: break
       }
     }
   }
 
   public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
-    if !self.gpuClass.isEmpty {
-      try visitor.visitSingularStringField(value: self.gpuClass, fieldNumber: 1)
+    if self.internet != 0 {
+      try visitor.visitSingularUInt32Field(value: self.internet, fieldNumber: 1)
     }
-    if self.largestMachineGpus != 0 {
-      try visitor.visitSingularUInt32Field(value: self.largestMachineGpus, fieldNumber: 2)
+    if !self.destinations.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.destinations, fieldNumber: 2)
     }
-    if self.millicoresPerGpu != 0 {
-      try visitor.visitSingularUInt32Field(value: self.millicoresPerGpu, fieldNumber: 3)
+    if self.blocksMail != false {
+      try visitor.visitSingularBoolField(value: self.blocksMail, fieldNumber: 3)
     }
-    if self.memoryMibPerGpu != 0 {
-      try visitor.visitSingularUInt32Field(value: self.memoryMibPerGpu, fieldNumber: 4)
+    if self.blocksNamespaces != false {
+      try visitor.visitSingularBoolField(value: self.blocksNamespaces, fieldNumber: 4)
     }
-    if self.diskMibPerGpu != 0 {
-      try visitor.visitSingularUInt32Field(value: self.diskMibPerGpu, fieldNumber: 5)
+    if self.connectionsPerSecond != 0 {
+      try visitor.visitSingularUInt32Field(value: self.connectionsPerSecond, fieldNumber: 5)
     }
     if self.downloadMbps != 0 {
       try visitor.visitSingularUInt32Field(value: self.downloadMbps, fieldNumber: 6)
@@ -640,33 +867,17 @@ nonisolated extension WireMachineProfile: SwiftProtobuf.Message, SwiftProtobuf._
     if self.uploadMbps != 0 {
       try visitor.visitSingularUInt32Field(value: self.uploadMbps, fieldNumber: 7)
     }
-    if !self.driver.isEmpty {
-      try visitor.visitSingularStringField(value: self.driver, fieldNumber: 8)
-    }
-    if !self.cuda.isEmpty {
-      try visitor.visitSingularStringField(value: self.cuda, fieldNumber: 9)
-    }
-    if !self.images.isEmpty {
-      try visitor.visitRepeatedStringField(value: self.images, fieldNumber: 10)
-    }
-    if self.measured != 0 {
-      try visitor.visitSingularUInt32Field(value: self.measured, fieldNumber: 11)
-    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
-  public static func ==(lhs: WireMachineProfile, rhs: WireMachineProfile) -> Bool {
-    if lhs.gpuClass != rhs.gpuClass {return false}
-    if lhs.largestMachineGpus != rhs.largestMachineGpus {return false}
-    if lhs.millicoresPerGpu != rhs.millicoresPerGpu {return false}
-    if lhs.memoryMibPerGpu != rhs.memoryMibPerGpu {return false}
-    if lhs.diskMibPerGpu != rhs.diskMibPerGpu {return false}
+  public static func ==(lhs: WireLeaseLimits, rhs: WireLeaseLimits) -> Bool {
+    if lhs.internet != rhs.internet {return false}
+    if lhs.destinations != rhs.destinations {return false}
+    if lhs.blocksMail != rhs.blocksMail {return false}
+    if lhs.blocksNamespaces != rhs.blocksNamespaces {return false}
+    if lhs.connectionsPerSecond != rhs.connectionsPerSecond {return false}
     if lhs.downloadMbps != rhs.downloadMbps {return false}
     if lhs.uploadMbps != rhs.uploadMbps {return false}
-    if lhs.driver != rhs.driver {return false}
-    if lhs.cuda != rhs.cuda {return false}
-    if lhs.images != rhs.images {return false}
-    if lhs.measured != rhs.measured {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

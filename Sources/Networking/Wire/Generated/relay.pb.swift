@@ -106,6 +106,15 @@ public nonisolated struct WireRelayMessage: Sendable {
     set {kind = .transferCut(newValue)}
   }
 
+  /// the host:port to which the dial-back went, just before check_failed
+  public var seenAs: String {
+    get {
+      if case .seenAs(let v)? = kind {return v}
+      return String()
+    }
+    set {kind = .seenAs(newValue)}
+  }
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public nonisolated enum OneOf_Kind: Equatable, Sendable {
@@ -124,6 +133,8 @@ public nonisolated struct WireRelayMessage: Sendable {
     case introduction(WireRelayCall)
     /// from a relay, 32 bytes: it has cut a stream with this node for lack of allowance
     case transferCut(Data)
+    /// the host:port to which the dial-back went, just before check_failed
+    case seenAs(String)
 
   }
 
@@ -311,7 +322,7 @@ fileprivate nonisolated let _protobuf_package = "p2pnode.v1"
 
 nonisolated extension WireRelayMessage: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".RelayMessage"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}available\0\u{1}call\0\u{1}echo\0\u{3}echo_reply\0\u{3}check_port\0\u{3}check_failed\0\u{1}introduction\0\u{3}transfer_cut\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}available\0\u{1}call\0\u{1}echo\0\u{3}echo_reply\0\u{3}check_port\0\u{3}check_failed\0\u{1}introduction\0\u{3}transfer_cut\0\u{3}seen_as\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -393,6 +404,14 @@ nonisolated extension WireRelayMessage: SwiftProtobuf.Message, SwiftProtobuf._Me
           self.kind = .transferCut(v)
         }
       }()
+      case 9: try {
+        var v: String?
+        try decoder.decodeSingularStringField(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .seenAs(v)
+        }
+      }()
       default: break
       }
     }
@@ -435,6 +454,10 @@ nonisolated extension WireRelayMessage: SwiftProtobuf.Message, SwiftProtobuf._Me
     case .transferCut?: try {
       guard case .transferCut(let v)? = self.kind else { preconditionFailure() }
       try visitor.visitSingularBytesField(value: v, fieldNumber: 8)
+    }()
+    case .seenAs?: try {
+      guard case .seenAs(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularStringField(value: v, fieldNumber: 9)
     }()
     case nil: break
     }

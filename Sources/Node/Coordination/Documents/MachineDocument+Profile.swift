@@ -20,6 +20,8 @@ extension MachineDocument {
     driver = machine.driver
     cuda = machine.cuda
     images = machine.images
+    limits = machine.limits
+    fitsPackages = machine.fitsPackages ? true : nil
     let measuredNames = machine.measured.map(\.rawValue)
     measured = Figure.allCases.filter { measuredNames.contains($0.rawValue) }
   }

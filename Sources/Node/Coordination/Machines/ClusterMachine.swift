@@ -69,8 +69,11 @@ extension MachineSpecification {
       memoryBytes: lower(perGpu.memoryBytes, other.perGpu.memoryBytes),
       diskBytes: lower(perGpu.diskBytes, other.perGpu.diskBytes),
       driver: older(perGpu.driver, other.perGpu.driver), cuda: older(perGpu.cuda, other.perGpu.cuda))
-    return MachineSpecification(
+    var both = MachineSpecification(
       perGpu: perGPU, maximumDiskBytes: min(maximumDiskBytes, other.maximumDiskBytes),
       images: images.filter(other.images.contains))
+    // They are settings of the whole cluster.
+    both.limits = limits
+    return both
   }
 }

@@ -90,6 +90,8 @@ extension MachineProfile {
     measure(.driver, \.driver, version(perGPU.driver))
     measure(.cuda, \.cuda, version(perGPU.cuda))
     images = specification.images
+    limits = specification.limits
+    fitsPackages = specification.fitsPackages == true
   }
 
   private mutating func measure<Value>(_ figure: Figure, _ field: WritableKeyPath<Self, Value?>, _ value: Value?) {

@@ -1,3 +1,5 @@
+import Market
+
 /// What comes with some GPUs of a provider, according to its profile. A figure is nil when the profile does not state it.
 public struct MachineDocument: Codable, Hashable, Sendable {
   /// A figure that the provider's worker may have measured.
@@ -27,6 +29,10 @@ public struct MachineDocument: Codable, Hashable, Sendable {
   public var images: [String] = []
   /// The figures that the provider's worker has measured. The others are declared by its owner.
   public var measured: [Figure] = []
+  /// What leases are kept from doing.
+  public var limits: LeaseLimits?
+  /// `true` if pip and uv install the PyTorch that the machine can run.
+  public var fitsPackages: Bool?
 
   /// A document without figures.
   public init(gpus: Int64) { self.gpus = gpus }

@@ -27,6 +27,10 @@ extension DocumentText {
       lines.append(
         TerminalText.clean("Terms for new renters at \(providers.joined(separator: ", ")): \(terms(stated))."))
     }
+    for limits in Self.distinct(offers.compactMap { $0.machine?.limits?.summary }) {
+      let providers = Self.distinct(offers.filter { $0.machine?.limits?.summary == limits }.map(\.provider))
+      lines.append(TerminalText.clean("Limits at \(providers.joined(separator: ", ")): \(limits)."))
+    }
     return lines
   }
 
@@ -35,7 +39,8 @@ extension DocumentText {
     let figures =
       offer.machine.map { "Per GPU: \(machine($0))." } ?? "The provider has not published details of its machine."
     let conditions = offer.terms.map { ["Terms for new renters: \(terms($0))."] } ?? []
-    return ([figures] + conditions).map(TerminalText.clean)
+    let limits = offer.machine?.limits?.summary.map { ["Limits: \($0)."] } ?? []
+    return ([figures] + conditions + limits).map(TerminalText.clean)
   }
 
   /// A node's profile in full.
@@ -50,6 +55,9 @@ extension DocumentText {
     table.append("node", profile.node + (profile.own ? " (own)" : ""))
     table.append("signed", time.short(milliseconds: signed))
     table.append("terms", profile.terms.map(terms) ?? "not stated")
+    for limits in Self.distinct(profile.machines.compactMap { $0.machine.limits?.summary }) {
+      table.append("limits", limits)
+    }
     for address in profile.addresses { table.append("address", address) }
     for relay in profile.relays { table.append("relay", Self.short(relay)) }
     for entry in profile.machines {

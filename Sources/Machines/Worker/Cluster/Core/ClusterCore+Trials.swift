@@ -120,6 +120,10 @@ extension ClusterCore {
     // A machine has the owner's first image once a trial has run there.
     let images = settings.images.prefix(1).filter(ImageName.isPublic)
     result.specification = MachineSpecification(perGpu: share, maximumDiskBytes: share.diskBytes ?? 0, images: images)
+    if !settings.hasInternet {
+      result.specification?.limits = LeaseLimits()
+      result.specification?.limits?.internet = .closed
+    }
     return result
   }
 

@@ -52,6 +52,14 @@ extension LeaseRuntime {
     WriterActor.post { self.worker?.send(command) }
   }
 
+  /// While no peer names an address, the worker keeps the last one closed.
+  func reportRouter() {
+    let addresses = paths.publicHosts
+    guard !addresses.isEmpty, addresses != reportedRouter else { return }
+    reportedRouter = addresses
+    worker?.send(.router(addresses: addresses))
+  }
+
   /// The machine that a lease's ready names.
   static func machine(of lease: LeaseView) -> MachineName? {
     lease.record.ready?.ready.gpus.first.map { MachineName(ofGPU: $0.id) }
@@ -79,6 +87,8 @@ extension LeaseRuntime {
   }
 
   private func workerConnected(running: [String: [String]]) {
+    reportedRouter = []
+    reportRouter()
     var leases: [TradeID: [LeasedGPU]] = [:]
     for (id, gpus) in running {
       guard let trade = TradeID(hex: id) else { continue }

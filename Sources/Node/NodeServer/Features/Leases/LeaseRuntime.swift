@@ -50,6 +50,8 @@ final class LeaseRuntime {
   private(set) var isRestored = false
   /// This node's part of its profile as a provider.
   private var listing: ProviderListing
+  /// The router's addresses that the worker has been given over its present connection.
+  var reportedRouter: [String] = []
 
   init(_ context: NodeContext, ledger: LedgerRuntime, paths: PathFinder, tokens: TokenBook)
     async
@@ -203,6 +205,7 @@ final class LeaseRuntime {
     async let timing: Void = Periodic.run(every: .seconds(1)) {
       await LedgerActor.run { self.changeMachine { $0.health?.advance(to: self.clock.now) } }
       await self.reportCutOffRenters()
+      await self.reportRouter()
     }
     await cancelWhenGracefulShutdown {
       await worker.run(

@@ -26,6 +26,9 @@ final class PathFinder: NodeFeature {
     relays.onCut.set { cut in self.change(cut.peer) { $0.noteCut(by: cut.relay, now: self.now) } }
   }
 
+  /// The public addresses of this node's router, as far as peers have named them.
+  var publicHosts: [String] { relays.core.withLock { $0.publicHosts } }
+
   func run() async throws {
     await Periodic.run(every: .seconds(1)) { await self.puncher.listenOnIPv6IfRelaying() }
   }

@@ -131,6 +131,7 @@ extension RelayRuntime {
     } catch .tooManyConnections, .shutDown {
       // This says nothing about the peer, which asks again later.
     } catch {
+      send(.seenAs(peer.address), to: peer.node)
       send(.checkFailed, to: peer.node)
     }
   }
