@@ -71,6 +71,8 @@ extension TimedCommand: Codable {
 public struct WorkerLease: Codable, Hashable, Sendable {
   /// The lease's id in hexadecimal.
   public var lease: String
+  /// The renter's id in hexadecimal, for the worker's history.
+  public var renter: String?
   /// How many GPUs it gets.
   public var gpus: Int64
   /// The ids of the GPUs from which the worker chooses them.

@@ -30,6 +30,7 @@ struct P2PNode: AsyncParsableCommand {
         .command(NetworkCommand.self), .command(InitCommand.self),
         .command(RunCommand.self), .command(ConfigCommand.self), .declared("stop"),
         .command(BackupCommand.self), .command(KeyCommand.self), .command(WorkerCommand.self),
+        .command(BlockCommand.self),
       ]),
     HelpSection(
       title: "Running a task",

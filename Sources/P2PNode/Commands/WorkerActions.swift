@@ -12,6 +12,7 @@ struct WorkerActions: ParsableArguments {
     case drain(reason: String)
     case maintenance(start: String, duration: String?)
     case discard(lease: String)
+    case who(time: String)
   }
 
   @Flag(help: "Check the machine with a trial lease, and show how to fix each problem.")
@@ -40,6 +41,9 @@ struct WorkerActions: ParsableArguments {
   @Flag(help: "Turn the default guards on, on a machine that has sold without them.")
   var enableGuards = false
 
+  @Option(help: ArgumentHelp("Show which leases ran at this date and time, and their renters.", valueName: "time"))
+  var who: String?
+
   @Flag(help: "Forget the current node, and serve the next one that connects.")
   var forgetNode = false
 
@@ -59,7 +63,7 @@ struct WorkerActions: ParsableArguments {
     ]
     let options: [Action?] = [
       drain.map { .drain(reason: $0) }, maintenance.map { .maintenance(start: $0, duration: duration) },
-      discard.map { .discard(lease: $0) },
+      discard.map { .discard(lease: $0) }, who.map { .who(time: $0) },
     ]
     return flags.filter(\.0).map(\.1) + options.compactMap { $0 }
   }
@@ -90,6 +94,7 @@ extension WorkerCommand {
       try confirm(result) { try $0.planMaintenance(window, nowMs: nowMs) }
     case .cancelMaintenance: try confirm("No maintenance is planned.") { try $0.cancelMaintenance() }
     case .enableGuards: try confirm("The guards are on for all new leases.") { try $0.enableGuards() }
+    case .who(let time): try LeaseLookup(time).lines(from: control().history()).forEach(say)
     case .forgetNode: try confirm("The worker serves the next node that connects.") { try $0.forgetNode() }
     case .discard(let lease): try confirm("The lease is being wiped.") { try $0.discard(lease) }
     case .clear:

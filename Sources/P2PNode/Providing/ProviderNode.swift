@@ -102,6 +102,11 @@ struct ProviderNode {
     }
   }
 
+  /// Changes a list in `config.yaml`.
+  func save(list name: String, _ change: (inout [String]) throws -> Void) throws {
+    try owner.acting { try source.edited(list: name, change).save() }
+  }
+
   /// Writes the changes to `config.yaml`. An empty value removes its setting.
   func save(_ changes: Settings) throws {
     try owner.acting { try source.edited(changes).save() }

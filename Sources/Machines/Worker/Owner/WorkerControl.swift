@@ -99,6 +99,12 @@ public struct WorkerControl {
     return try deliver()
   }
 
+  /// Who has had the machine when.
+  public func history() throws -> LeaseHistory {
+    try requireSingleMachine()
+    return LeaseHistory(in: storage)
+  }
+
   /// Lets the worker serve the next node that connects.
   public func forgetNode() throws -> Delivery {
     try files.bind(to: nil)

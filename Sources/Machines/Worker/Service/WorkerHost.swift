@@ -135,7 +135,22 @@ public final class WorkerHost: Sendable {
     surroundings.images.want(now: core.currentImages, later: core.prefetchImages)
     meter(after: event)
     logChanges(of: core.status)
-    for effect in effects { carryOut(effect) }
+    for effect in effects {
+      do { try addToHistory(effect, nowMs: now) } catch { log("the history of leases cannot be written: \(error)") }
+      carryOut(effect)
+    }
+  }
+
+  private func addToHistory(_ effect: WorkerEffect, nowMs: Int64) throws {
+    let history = LeaseHistory(in: settings.storage)
+    switch effect {
+    case .keep(let held) where held.fetchEndMs == nil: try history.noteHolding(held.lease, nowMs: nowMs)
+    case .report(.lease(let lease, _)):
+      // A refused change leaves the lease running.
+      let isRunning = state.withLock { $0.core.entry(of: lease)?.isOver } == false
+      if !isRunning { try history.noteLeaving(lease, nowMs: nowMs) }
+    default: break
+    }
   }
 
   private func carryOut(_ effect: WorkerEffect) {

@@ -15,6 +15,7 @@ extension LeaseRuntime {
   ///   - former: the lease whose container it takes over.
   func prepare(_ sale: Sale, on ids: [String], _ setup: Setup, after former: TradeID?, isPaused: Bool) {
     var lease = core.workerLease(for: sale, on: ids, setup, after: former, isPaused: isPaused, now: clock.now)
+    lease.renter = sale.terms.buyer.hex
     guard machine.cluster != nil else {
       if ids.isEmpty { lease.among = machine.ids(of: sale.terms.gpuClass) }
       worker?.send(.prepare(lease))

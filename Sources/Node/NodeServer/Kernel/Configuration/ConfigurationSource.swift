@@ -27,8 +27,7 @@ package struct ConfigurationSource: Sendable {
     var file = try ConfigurationText(path: path)
     for entry in try layers(draft: file.text).entries {
       guard let value = values[entry.key.name], entry.layer != .file || entry.texts != [value] else { continue }
-      // Quotes keep an address such as 0x12 from being read as a number.
-      try file.set(entry.key, to: value.isEmpty ? nil : Node(value, Tag(.str), .doubleQuoted))
+      try file.set(entry.key, to: value.isEmpty ? nil : Self.quoted(value))
     }
     do throws(ConfigurationError) {
       _ = try NodeSettings(try layers(draft: file.text), genesis: genesis)
@@ -39,6 +38,23 @@ package struct ConfigurationSource: Sendable {
     }
     return file
   }
+
+  /// The file with a changed list.
+  ///
+  /// - Throws: if the node would not start with that file.
+  package func edited(list name: String, _ change: (inout [String]) throws -> Void) throws -> ConfigurationText {
+    var file = try ConfigurationText(path: path)
+    for entry in try layers(draft: file.text).entries where entry.key.name == name {
+      var values = entry.texts
+      try change(&values)
+      try file.set(entry.key, to: values.isEmpty ? nil : Node(values.map(Self.quoted)))
+    }
+    _ = try NodeSettings(try layers(draft: file.text), genesis: genesis)
+    return file
+  }
+
+  /// Quotes keep an address such as 0x12 from being read as a number.
+  private static func quoted(_ value: String) -> Node { Node(value, Tag(.str), .doubleQuoted) }
 
   /// The settings as they are now.
   package func settings() throws(ConfigurationError) -> NodeSettings {
