@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// Which machines are large enough for a request.

@@ -1,3 +1,4 @@
+import Market
 import WorkerProtocol
 
 /// An image and a start command for a usual purpose, under a short name. Servers listen on the container's loopback

@@ -1,5 +1,3 @@
-import Market
-
 /// The version of a GPU driver or of CUDA, such as `570.86.15` or `12.8`. Versions are compared number by number.
 public struct DriverVersion: Comparable, Hashable, Sendable, CustomStringConvertible {
   /// The forms that are allowed, for an error.
@@ -18,7 +16,7 @@ public struct DriverVersion: Comparable, Hashable, Sendable, CustomStringConvert
   }
 
   /// A version from its numbers, of which the last is not zero.
-  init(numbers: [UInt32]) { self.numbers = numbers }
+  package init(numbers: [UInt32]) { self.numbers = numbers }
 
   /// The version with dots between its numbers.
   public var description: String { numbers.map { String($0) }.joined(separator: ".") }
