@@ -176,7 +176,7 @@ struct LeaseCommandTests {
     give(FakeNode.lease(.ready))
     let result = await interpreter().run(line: "lease abab template vllm")
     #expect(result.isSuccess && result.warnings.count == (driver == "580.65" ? 0 : 1))
-    #expect(result.warnings.allSatisfy { $0.contains("driver 570 or later") && $0.contains(driver ?? "is unknown") })
+    #expect(result.warnings.allSatisfy { $0.contains("driver 580 or later") && $0.contains(driver ?? "is unknown") })
   }
 
   @Test("where waiting does not help, ssh says why")

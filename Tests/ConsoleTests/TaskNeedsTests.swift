@@ -1,18 +1,21 @@
 import Foundation
 import Jobs
 import NodeAPI
+import Purchasing
 import Testing
+import WorkerProtocol
 
 @testable import P2PNode
 
 @Suite("What a SkyPilot task expects")
 struct TaskNeedsTests {
-  private func task(_ setup: String, image: String? = nil) -> JobTask {
+  private func task(_ setup: String, image: String? = nil, requirements: String = "") -> JobTask {
     var task = JobTask()
     task.setup = setup
     task.resources[0].gpuClasses = ["h100-sxm-80g"]
     task.resources[0].image = image
-    _ = task.provideAsSkyPilot(among: FakeNode.network.gpuClasses)
+    _ = task.provideAsSkyPilot(
+      among: FakeNode.network.gpuClasses, software: SoftwareTable(), requirements: requirements)
     return task
   }
 
@@ -25,6 +28,33 @@ struct TaskNeedsTests {
 
     let own = task("uv sync || curl https://astral.sh/uv/0.1/install.sh | sh; nvcc a.cu", image: "own")
     #expect(own.resources[0].image == "own" && TaskTools(own).names == ["uv"])
+  }
+
+  @Test(
+    "the toolkit is that of the PyTorch which the task asks for",
+    arguments: [
+      ("torch", "", "12.8"), ("torch==2.6.0", "", "12.8"), ("'torch>=2.12'", "", "13.2"),
+      ("-r requirements.txt", "numpy\r\ntorch == 2.14.1\r\n", "13.2"), ("x", "# torch==2.14", "12.8"),
+      ("torch==2.12.0+cu126", "", "12.8"), ("torch --torch-backend=cu130", "", "13.2"),
+    ])
+  func toolkit(packages: String, requirements: String, cuda: String) {
+    let compiling = task("pip install flash-attn \(packages)", requirements: requirements)
+    #expect(compiling.resources[0].image?.contains("cuda:\(cuda)") == true)
+  }
+
+  @Test("a plan says beforehand what installing PyTorch will do")
+  func torchWarning() {
+    func warning(driver: String, fits: Bool?, gpuClass: String = "rtx-4090-24g") -> String {
+      var machine = MachineDocument(gpus: 1)
+      machine.driver = driver
+      machine.fitsPackages = fits
+      return task("").resources[0].request.softwareWarnings(on: machine, gpuClass: gpuClass).joined()
+    }
+    #expect(warning(driver: "580.65", fits: nil) == "")
+    #expect(warning(driver: "550.54", fits: true).contains("install one for CUDA 12.8"))
+    #expect(warning(driver: "550.54", fits: nil).contains("Install 'torch<2.11' instead"))
+    #expect(warning(driver: "580.65", fits: nil, gpuClass: "v100-sxm-16g").contains("does not work here"))
+    #expect(warning(driver: "470.82", fits: true).hasPrefix("A plain"))
   }
 
   @Test("what no container can do is found, unless the task may skip it")

@@ -151,7 +151,8 @@ struct TaskScriptTests {
       MachineDocument(gpus: 1, perGPU: nil, offeredDriver: $0, isProbed: false)
     }
     #expect(try offered.map(resources("--driver", "570").request.accepts) == [false, true, false])
-    #expect(try offered.map(resources("--template", "vllm").request.accepts) == [false, true, true])
+    #expect(try offered.map(resources("--template", "pytorch").request.accepts) == [false, true, true])
+    #expect(try offered.map(resources("--template", "vllm").request.accepts) == [false, false, true])
     var oldCUDA = MachineDocument(gpus: 1)
     oldCUDA.cuda = "12.2"
     let images = ["nvidia/cuda:13.0.0-base", "pytorch/pytorch:2.8.0-cuda12.8-cudnn9", "rapids:25-cu130", "python:3.13"]

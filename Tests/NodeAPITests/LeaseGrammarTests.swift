@@ -58,16 +58,16 @@ struct LeaseGrammarTests {
   func applied() throws {
     var before = LeaseSetupDocument(image: "a", command: "b", environment: ["A": "1", "B": "1"], keys: [publicKey])
     var draft = SetupDraft()
-    #expect(draft.applied(to: before) == before)
+    #expect(draft.applied(to: before, software: SoftwareTable()) == before)
     draft.removed = ["command", "A"]
     draft.environment = ["C": "3"]
     draft.keys = [try #require(SSHPublicKey(publicKey + " again"))]
     before.command = nil
     before.environment = ["B": "1", "C": "3"]
-    #expect(draft.applied(to: before) == before)
+    #expect(draft.applied(to: before, software: SoftwareTable()) == before)
     draft = SetupDraft()
     draft.removed = ["env", "image"]
-    #expect(draft.applied(to: before) == LeaseSetupDocument(keys: [publicKey]))
+    #expect(draft.applied(to: before, software: SoftwareTable()) == LeaseSetupDocument(keys: [publicKey]))
   }
 
   @Test("Tab completes leases and the parts of a setup")

@@ -2,6 +2,7 @@ import Market
 import NodeAPI
 import NodeCrypto
 import Testing
+import WorkerProtocol
 
 /// What comes with one GPU: 8 cores, this much RAM and 250 GB of disk, all measured.
 func machineDocument(gigabytes: Int64 = 64, _ change: (inout MachineDocument) -> Void = { _ in }) -> MachineDocument {
@@ -167,9 +168,11 @@ struct MachineDemandTests {
     func gpu(_ vendor: String, _ model: String) -> NetworkDocument.GPUClassDocument {
       .init(id: "", vendor: vendor, model: model, interface: "", vramMib: 1, boardPowerWatts: 1)
     }
-    #expect(LeaseTemplate.allCases.allSatisfy { !$0.image.contains("latest") && !$0.supports(gpu("AMD", "MI300X")) })
-    #expect(LeaseTemplate.allCases.filter { !$0.supports(gpu("NVIDIA", "V100")) } == [.vllm])
-    #expect(LeaseTemplate.cuda.warning(aboutDriver: "570.26") == nil)
-    #expect(LeaseTemplate.cuda.warning(aboutDriver: "565.77")?.contains("this machine has 565.77") == true)
+    let software = SoftwareTable()
+    let images = LeaseTemplate.allCases.map { $0.image(in: software) }
+    #expect(images.allSatisfy { !$0.name.contains("latest") && !$0.supports(gpu("AMD", "MI300X")) })
+    #expect(images.filter { !$0.supports(gpu("NVIDIA", "V100")) } == [software.vllm])
+    #expect(software.cuda.warning(aboutDriver: "570.26") == nil)
+    #expect(software.cuda.warning(aboutDriver: "565.77")?.contains("this machine has 565.77") == true)
   }
 }

@@ -3,6 +3,7 @@ import Jobs
 import NodeAPI
 import NodeClient
 import Testing
+import WorkerProtocol
 
 extension NodeProcessTests {
   @Suite("Jobs, templates and the ssh command over the API", .timeLimit(.minutes(5)))
@@ -70,7 +71,7 @@ extension NodeProcessTests {
         let document: TemplatesDocument = try NodeJSON.decode(
           from: RawRequest.get("/v1/templates", from: node).body.utf8)
         let jupyter = try #require(document.templates.first { $0.name == .jupyter })
-        #expect(jupyter.image == LeaseTemplate.jupyter.image && jupyter.port == 8888 && jupyter.minimumDriver == "570")
+        #expect(jupyter.image == SoftwareTable().jupyter.name && jupyter.port == 8888 && jupyter.minimumDriver == "570")
         #expect(jupyter.gpuClasses == ["h100-sxm-80g", "a100-sxm-80g"])
       }
     }

@@ -1,3 +1,6 @@
+import Market
+import WorkerProtocol
+
 /// What a task expects of its machine, as far as its scripts show it.
 package struct TaskNeeds {
   /// Programs that need more than a container, each with the reason.
@@ -41,6 +44,14 @@ package struct TaskNeeds {
   /// Whether it calls CUDA's compiler, or installs a package that does.
   package var cudaToolkit: Bool {
     text.contains(/\bnvcc\b|CUDA_HOME|\/usr\/local\/cuda|flash[-_]attn|deepspeed|(?:GGML|LLAMA)_CU(?:DA|BLAS)=/)
+  }
+
+  /// Whether it rules out every PyTorch before a build, by the index that it installs from or else by a version.
+  func asks(for build: TorchBuild, requirements: String) -> Bool {
+    let all = text + "\n" + requirements.replacing(/#.*/, with: "")
+    if let index = all.firstMatch(of: /[\/+= ]cu(1[0-9])[0-9]/) { return UInt32(index.1) == build.needs.cuda.major }
+    let pins = all.matches(of: /(?:^|[\s"'])torch\s*[=>~]=\s*([0-9]+\.[0-9]+)/)
+    return pins.compactMap { DriverVersion(String($0.1)) }.contains { $0 >= build.since }
   }
 
   /// A line that cannot work on any provider's machine, and why. One that is indented or has a fallback may never run.

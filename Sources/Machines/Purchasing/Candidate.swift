@@ -59,7 +59,7 @@ package struct Candidate: Sendable {
 
   /// A sentence for each thing that the request needs and the provider does not state.
   package var warnings: [String] {
-    var warnings = [kind.template?.warning(aboutDriver: figures.driver)].compactMap { $0 }
+    var warnings = kind.softwareWarnings(on: figures, gpuClass: offer.gpuClasses[0])
     if lacksInternet { warnings.append("This provider restricts internet access, so your downloads may fail.") }
     guard !unknownSizes.isEmpty else { return warnings }
     let names = unknownSizes.map(\.noun).joined(separator: ", ")

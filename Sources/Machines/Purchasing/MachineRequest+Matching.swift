@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import WorkerProtocol
 
 /// Which machines are large enough for a request.
 extension MachineRequest {
@@ -10,8 +11,7 @@ extension MachineRequest {
   private var impliedDemand: MachineDemand {
     var demand = MachineDemand()
     demand.diskMib = dataBytes.flatMap { $0 >= Self.negligibleBytes ? MemoryText.mebibytes(bytes: $0) : nil }
-    let major = image?.firstMatch(of: /(?:cuda[:-]?|[:-]cu)(1[0-9])\.?[0-9]/)?.1
-    demand.cuda = major.flatMap { DriverVersion("\($0).0") }
+    demand.cuda = image.flatMap(CUDAImage.cudaMajor).map { DriverVersion(numbers: [$0]) }
     return demand
   }
 
@@ -20,7 +20,7 @@ extension MachineRequest {
 
   /// Everything that the request, its data and its image ask for.
   package var demand: MachineDemand {
-    [sizes, impliedDemand, template?.demand ?? MachineDemand()].reduce(strictDemand) { $0.combined(with: $1) }
+    [sizes, impliedDemand, templateImage?.demand ?? MachineDemand()].reduce(strictDemand) { $0.combined(with: $1) }
   }
 
   /// Whether a lease with these figures will do. What is not required may be unknown.

@@ -1,6 +1,8 @@
 import ArgumentParser
 import Foundation
+import NodeFiles
 import Worker
+import WorkerProtocol
 
 /// What runs a worker's leases.
 enum EngineChoice: String, CaseIterable, ExpressibleByArgument {
@@ -80,13 +82,13 @@ extension WorkerOptions {
   }
 
   /// The settings for a cluster; nil with an engine on this machine.
-  func clusterSettings(socket: String, storage: String) -> ClusterSettings? {
+  func clusterSettings(socket: String, storage: String) throws -> ClusterSettings? {
     guard engine == .kubernetes, let toolsImage = cluster.toolsImage else { return nil }
     var settings = ClusterSettings(socket: URL(fileURLWithPath: socket).path, storage: storage, toolsImage: toolsImage)
     settings.group = group
     settings.kubeconfig = cluster.kubeconfig
     settings.namespace = cluster.namespace ?? settings.namespace
-    if !image.isEmpty { settings.images = image }
+    settings.images = image.isEmpty ? [try SoftwareTable.load().defaultImage] : image
     settings.runtimeClass = runtime
     settings.storageClass = cluster.storageClass
     settings.hasInternet = network == nil

@@ -2,7 +2,9 @@ import ArgumentParser
 import Foundation
 import NodeAPI
 import NodeConsole
+import NodeFiles
 import NodeServer
+import WorkerProtocol
 
 /// `p2pnode config`: shows the settings that a node started now would have, and where each value comes from.
 struct ConfigCommand: AsyncParsableCommand {
@@ -19,7 +21,10 @@ struct ConfigCommand: AsyncParsableCommand {
   @OptionGroup var options: ConfigurationOptions
   @OptionGroup var output: OutputOption
 
+  @Flag(help: "Show the table of images and versions instead, as JSON.") var software = false
+
   func run() async throws {
+    if software { return try showSoftware() }
     let layers: ConfigurationLayers
     do {
       let directory = data.directory
@@ -40,6 +45,14 @@ struct ConfigCommand: AsyncParsableCommand {
       ])
     }
     try output.put(rows, text: table.render(colours: Terminal.showsColours(.output), width: Terminal.width))
+  }
+
+  private func showSoftware() throws {
+    let table: SoftwareTable
+    do { table = try .load() } catch {
+      throw try output.report(error, kind: "config", title: "Invalid configuration", status: 400)
+    }
+    try Terminal.put(NodeJSON.text(table, layout: .pretty), to: .output)
   }
 }
 

@@ -100,7 +100,7 @@ extension WorkerCommand {
     case .clear:
       let storage = try control().storage
       let count =
-        if let cluster = options.clusterSettings(socket: socket, storage: storage) {
+        if let cluster = try options.clusterSettings(socket: socket, storage: storage) {
           try await ClusterWorker.clear(cluster, log: Self.log)
         } else {
           try WorkerControl.clear(options.settings(socket: socket, storage: storage), log: Self.log)
@@ -146,7 +146,7 @@ extension WorkerCommand {
       try say("The worker on \(running.storage) is running a trial lease.")
       return try running.check() + running.summary().status.withheld.map { .inUse(gpu: $0.id, reason: $0.reason) }
     }
-    if let cluster = options.clusterSettings(socket: "", storage: "") {
+    if let cluster = try options.clusterSettings(socket: "", storage: "") {
       return try await ClusterWorker.check(cluster, log: Self.log)
     }
     let storage = running?.storage ?? location.storage ?? WorkerLocation.defaultStorage

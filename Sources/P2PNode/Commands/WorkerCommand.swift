@@ -49,7 +49,7 @@ struct WorkerCommand: AsyncParsableCommand {
 
   private func serve() async throws {
     let storage = location.storage ?? WorkerLocation.defaultStorage
-    if let cluster = options.clusterSettings(socket: socket, storage: storage) {
+    if let cluster = try options.clusterSettings(socket: socket, storage: storage) {
       OpenFileLimit.raise()
       try await ClusterWorker(cluster, log: Self.log).start()
     } else {

@@ -1,7 +1,9 @@
 import ArgumentParser
 import Foundation
+import NodeFiles
 import Programs
 import Worker
+import WorkerProtocol
 
 /// Where a worker is.
 struct WorkerLocation: ParsableArguments {
@@ -35,7 +37,7 @@ struct WorkerOptions: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
-      "An image to keep downloaded. The first is used when a renter names none (default: \(WorkerSettings.defaultImage)).",
+      "An image to keep downloaded. The first is used when a renter names none (default: \(SoftwareTable().defaultImage)).",
       valueName: "name"))
   var image: [String] = []
 
@@ -102,13 +104,14 @@ struct WorkerOptions: ParsableArguments {
     }
   }
 
-  func settings(socket: String, storage: String) -> WorkerSettings {
+  func settings(socket: String, storage: String) throws -> WorkerSettings {
     // The owner's commands find the socket from any directory.
     let socket = URL(fileURLWithPath: socket).path
     var settings = WorkerSettings(socket: socket, storage: storage, program: Program.ownPath, engine: engine?.local)
     settings.group = group
     settings.runtime = runtime
-    if !image.isEmpty { settings.images = image }
+    settings.software = try .load()
+    settings.images = image.isEmpty ? [settings.software.defaultImage] : image
     if let network { settings.network = network }
     settings.nameServers = dns
     settings.guards = guards.settings

@@ -35,10 +35,11 @@ extension CommandInterpreter {
   /// Changes what a lease runs; what the line does not state stays.
   func setUp(_ id: String, _ draft: SetupDraft, _ text: DocumentText) async throws -> CommandResult {
     let lease = try await client.call(API.lease, id)
-    let setup = draft.applied(to: lease.setup ?? LeaseSetupDocument())
+    let software = try SoftwareTable.load()
+    let setup = draft.applied(to: lease.setup ?? LeaseSetupDocument(), software: software)
     var warnings: [String] = []
-    if let template = draft.template, setup.image == template.image {
-      warnings = try await self.warnings(about: template, on: lease)
+    if let image = draft.template?.image(in: software), setup.image == image.name {
+      warnings = try await self.warnings(about: image, on: lease)
     }
     let result = show(try await client.call(API.setUpLease, lease.id, body: setup), text)
     if draft.becomesUnattended { warnings += try await self.warnings(aboutLeaving: lease, text) }
@@ -64,10 +65,10 @@ extension CommandInterpreter {
   }
 
   /// Why a template may not work on the machine of a lease.
-  private func warnings(about template: LeaseTemplate, on lease: LeaseDocument) async throws -> [String] {
+  private func warnings(about image: CUDAImage, on lease: LeaseDocument) async throws -> [String] {
     let classes = try await network().gpuClasses
-    if let gpuClass = classes.first(where: { $0.id == lease.gpuClass }), !template.supports(gpuClass) {
-      return ["The template \(template.rawValue) does not support the \(gpuClass.vendor) \(gpuClass.model)."]
+    if let gpuClass = classes.first(where: { $0.id == lease.gpuClass }), !image.supports(gpuClass) {
+      return ["The template does not support the \(gpuClass.vendor) \(gpuClass.model)."]
     }
     // A node of an earlier version has no profiles.
     let profile = try? await client.call(API.profile, lease.counterparty)
@@ -76,7 +77,7 @@ extension CommandInterpreter {
       // The offer may have left the book.
       driver = try? await client.call(API.order, trade.offer).attributes?.driver
     }
-    return template.warning(aboutDriver: driver).map { [$0] } ?? []
+    return image.warning(aboutDriver: driver).map { [$0] } ?? []
   }
 
   /// Buys the hours after a lease of its provider.

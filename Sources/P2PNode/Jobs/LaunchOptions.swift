@@ -3,6 +3,7 @@ import Foundation
 import Jobs
 import Market
 import NodeAPI
+import NodeFiles
 import WorkerProtocol
 
 extension LeaseTemplate: ExpressibleByArgument {}
@@ -231,11 +232,12 @@ struct LaunchOptions: ParsableArguments {
   private func applying(
     _ template: LeaseTemplate, to resources: [JobTask.Resources], classes: [NetworkDocument.GPUClassDocument]
   ) throws -> [JobTask.Resources] {
-    guard image == nil else { throw JobError("--template and --image both name an image; use one of them") }
-    let supported = classes.filter(template.supports).map(\.id)
+    guard self.image == nil else { throw JobError("--template and --image both name an image; use one of them") }
+    let image = template.image(in: try SoftwareTable.load())
+    let supported = classes.filter(image.supports).map(\.id)
     let kinds = resources.map { stated in
       var one = stated
-      one.image = template.image
+      one.image = image.name
       one.template = template
       one.gpuClasses = stated.gpuClasses.filter(supported.contains)
       return one

@@ -1,8 +1,10 @@
+import Files
 import Foundation
 import Jobs
 import NodeAPI
 import NodeClient
 import NodeCrypto
+import NodeFiles
 import Programs
 
 /// A task from its file and the options of `launch`, checked as far as that is possible without a machine.
@@ -50,7 +52,10 @@ struct TaskDraft {
       try await sources.add(from: file, to: &task)
       warnings = sources.warnings
     }
-    if yaml != nil { warnings += task.provideAsSkyPilot(among: file.classes) }
+    if yaml != nil {
+      let requirements = try requirements()
+      warnings += task.provideAsSkyPilot(among: file.classes, software: try .load(), requirements: requirements)
+    }
     if !options.unchecked { try checkNeeds() }
     if case .service = requester { service = try file.readService() } else { try checkPorts() }
     try measure(without: client.dataDirectory)
@@ -79,6 +84,12 @@ struct TaskDraft {
       warnings.append("The task asks for no GPU. This market only sells machines with GPUs, so you pay for one anyway.")
     }
     return warnings
+  }
+
+  /// The `requirements.txt` in the task's working directory; empty without one.
+  private func requirements() throws -> String {
+    guard let workdir = task.mounts.first(where: { $0.target == JobTask.workdir }) else { return "" }
+    return String(decoding: try WholeFile.readIfPresent(workdir.source + "/requirements.txt") ?? [], as: UTF8.self)
   }
 
   /// Refuses what would fail only after the purchase.

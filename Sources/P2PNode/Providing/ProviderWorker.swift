@@ -57,18 +57,18 @@ struct ProviderWorker {
   /// Without apt, the check names what is missing.
   private func installMissingPackages(_ dialog: SetupDialog) async throws {
     guard command.options.engine != .kubernetes, Program.find("apt-get") != nil else { return }
-    guard !missingPackages.isEmpty else { return }
+    guard try !missingPackages().isEmpty else { return }
     // Which engine can be installed depends on apt's lists, and those of a new machine are empty or old.
     dialog.say("Some packages are missing. Updating apt's package lists.")
     try Self.apt(["update"])
-    let packages = missingPackages
+    let packages = try missingPackages()
     dialog.say("To run renters' containers, this machine needs these packages: \(packages.joined(separator: " "))")
     guard await dialog.confirm("Install them with apt?") else { return }
     try Self.apt(["install", "--yes", "--no-install-recommends"] + packages)
   }
 
-  private var missingPackages: [String] {
-    var settings = command.options.settings(socket: socket, storage: "/")
+  private func missingPackages() throws -> [String] {
+    var settings = try command.options.settings(socket: socket, storage: "/")
     if command.options.engine == nil { settings.engine = .installable }
     return MachineCheck.missingPackages(settings)
   }

@@ -46,7 +46,7 @@ struct RentalOptions: ParsableArguments {
     request.near = task.near ?? former?.near
     request.provider = provider
     request.unattended = attended ? false : nil
-    request.command = template == nil && image == nil ? former?.command : template?.command
+    request.command = template == nil && image == nil ? former?.command : template?.command()
     request.environment = variables.isEmpty ? nil : variables
     request.workspace = workspace
     request.partialMarket = partialMarket ? true : nil

@@ -72,7 +72,7 @@ struct ServeOptions: ParsableArguments {
       options.gpus = gpus ?? "1"
       options.env.append("MODEL=\(model)")
       file = Array("service: {readiness_probe: /health, ports: \(template.port ?? 0)}".utf8)
-      let words = [template.command, "--tensor-parallel-size $SKYPILOT_NUM_GPUS_PER_NODE", command]
+      let words = [template.command(), "--tensor-parallel-size $SKYPILOT_NUM_GPUS_PER_NODE", command]
       run = words.compactMap { $0 }.joined(separator: " ")
     }
     return try await TaskDraft(yaml: file, command: run, options, client, for: .service(isDryRun: isDryRun))

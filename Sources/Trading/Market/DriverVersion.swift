@@ -18,6 +18,9 @@ public struct DriverVersion: Comparable, Hashable, Sendable, CustomStringConvert
   /// A version from its numbers, of which the last is not zero.
   package init(numbers: [UInt32]) { self.numbers = numbers }
 
+  /// The first number. A driver runs the programs of any CUDA with the same one.
+  public var major: UInt32 { numbers.first ?? 0 }
+
   /// The version with dots between its numbers.
   public var description: String { numbers.map { String($0) }.joined(separator: ".") }
 

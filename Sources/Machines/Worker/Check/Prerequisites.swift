@@ -35,9 +35,12 @@ struct Prerequisites {
     needs = Self.needs(for: settings, isPodmanOutdated: outdatedPodman != nil)
   }
 
-  func all(_ inventory: MachineGPUs.Inventory) -> [CheckFinding] {
+  /// - Parameter router: the public addresses that the node has reported.
+  func all(_ inventory: MachineGPUs.Inventory, router: [String]) -> [CheckFinding] {
     let forRent = inventory.gpus.count(where: \.observed.isForRent)
-    return rightsAndPrograms + [engine, disk(gpus: max(forRent, 1)), share(gpus: max(forRent, 1)), guards]
+    return rightsAndPrograms + [
+      engine, disk(gpus: max(forRent, 1)), share(gpus: max(forRent, 1)), guards(router: router),
+    ]
       + gpus(inventory)
   }
 
@@ -128,12 +131,13 @@ struct Prerequisites {
     return CheckFinding("engine", .ok, "\(settings.engine) is responding")
   }
 
-  private var guards: CheckFinding {
+  private func guards(router addresses: [String]) -> CheckFinding {
     guard settings.ownerFiles.areGuardsOn else {
       let detail = "the default guards are off, so leases may send mail, reach your router and create namespaces"
       return CheckFinding(CheckFinding.guards, .warning, detail, fix: "sudo p2pnode worker --enable-guards")
     }
-    let router = settings.forbids(.router) ? "no access to your router's public address" : nil
+    let known = addresses.isEmpty ? "once a peer has named it" : addresses.joined(separator: ", ")
+    let router = settings.forbids(.router) ? "no access to your router's public address (\(known))" : nil
     let limits = [settings.currentLimits.summary, router].compactMap(\.self)
     return CheckFinding(CheckFinding.guards, .ok, limits.isEmpty ? "none" : limits.joined(separator: "; "))
   }
@@ -205,6 +209,8 @@ struct Prerequisites {
     guard settings.standIns == nil else {
       return findings + [CheckFinding("GPUs", .ok, "\(inventory.gpus.count(where: \.isChosen)) stand-ins")]
     }
+    let fit = DriverFit(inventory.gpus.filter(\.isChosen), in: inventory, software: settings.software)
+    if let warning = fit?.warning { findings.append(warning) }
     let vendors = Set(inventory.gpus.filter(\.isChosen).compactMap(\.vendor))
     return findings + openCL(for: vendors) + inventory.gpus.map { finding(for: $0, fault: fault) }
   }

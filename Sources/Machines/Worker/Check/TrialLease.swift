@@ -162,7 +162,7 @@ struct TrialLease {
     let lookUp = "for name in python3 pip git; do command -v $name > /dev/null || echo $name; done"
     if let missing = try? shell(lookUp).split(separator: "\n"), !missing.isEmpty {
       let detail = "\(image) lacks \(missing.joined(separator: ", ")), which jobs expect in the default image"
-      let fix = "put --image \(WorkerSettings.defaultImage) first"
+      let fix = "put --image \(SoftwareTable().defaultImage) first"
       warnings.append(CheckFinding(Step.image.name, .warning, detail, fix: fix))
     }
     warnings += networkWarnings()

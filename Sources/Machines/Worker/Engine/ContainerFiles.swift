@@ -7,6 +7,8 @@ enum ContainerFiles {
   static let tools = "/run/p2pnode/tools"
   /// Where it sees the lease's own files.
   static let folder = "/run/p2pnode/lease"
+  /// The name of the constraints file for pip and uv in that folder.
+  static let constraints = "constraints.txt"
   /// Where it sees a description of each stand-in GPU.
   static let standIns = "/run/p2pnode/gpus"
   /// The port of the ssh server, on the container's loopback address.

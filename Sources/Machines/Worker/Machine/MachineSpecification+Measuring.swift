@@ -31,6 +31,7 @@ extension MachineSpecification {
     guard inventory.gpus.allSatisfy({ !$0.observed.isForRent || $0.vendor == firstVendor }) else { return }
     perGpu.driver = inventory.driver
     perGpu.cuda = inventory.cuda
+    fitsPackages = inventory.cuda != nil
   }
 
   /// A pinned lease cannot use more than its processors, so the GPU with the smallest part of them decides.

@@ -31,6 +31,10 @@ extension LeaseRunner {
     }
     let imageFiles = try holdImage(of: wanted, isKnown: !isNew, cancellation)
     let image = try engine.image(heldBy: imageHolder)
+    let fit = DriverFit(gpus, in: surroundings.machine.inventory, software: settings.software)
+    if isNew, wanted.image != settings.images[0] {
+      try fit?.check(image: wanted.image, variables: image.environment.merging(wanted.setup.environment ?? [:]) { $1 })
+    }
     var container = wanted
     container.engine = settings.engine
     if isNew { container.home = image.home(in: imageFiles) }
@@ -57,7 +61,9 @@ extension LeaseRunner {
     let addresses = ChangingAddresses(for: limits, in: surroundings)
     // DNS would be a way around a list of destinations.
     let nameServers = limits.internet == .listed ? [] : settings.currentNameServers
-    try writeScripts(for: container, image: image, share: share, logsConnections: purpose == .trial)
+    try writeScripts(
+      for: container, image: image, share: share, constraints: fit?.constraints(in: wanted.image),
+      logsConnections: purpose == .trial)
     let plan = ContainerPlan(
       lease: lease, storage: settings.storage, root: folder.root, tools: try surroundings.tools.path(), share: share,
       mounts: try workspaceMounts(home: container.home, isReadOnly: purpose == .fetching)
@@ -149,17 +155,11 @@ extension LeaseRunner {
   // MARK: Files
 
   private func writeScripts(
-    for container: MadeContainer, image: ImageDetails, share: ResourceShare, logsConnections: Bool
+    for container: MadeContainer, image: ImageDetails, share: ResourceShare, constraints: String?, logsConnections: Bool
   ) throws {
     let setup = container.setup
     let variables = setup.environment ?? [:]
-    var imageVariables = image.environment
-    // NCCL before 2.26.5 needs a system call for this feature that docker's filter refuses.
-    if surroundings.settings.engine == .docker {
-      imageVariables.merge(["NCCL_CUMEM_HOST_ENABLE": "0"]) { own, _ in own }
-    }
-    // As root, tar restores an archive's owners, and fails for one whose id is outside of the namespace.
-    if folder.ids != nil { imageVariables.merge(["TAR_OPTIONS": "--no-same-owner"]) { own, _ in own } }
+    let imageVariables = defaultVariables(hasConstraints: constraints != nil).merging(image.environment) { $1 }
     let environment = ContainerFiles.environment(
       image: imageVariables, setup: variables, home: container.home ?? "/workspace")
 
@@ -172,9 +172,23 @@ extension LeaseRunner {
     for (name, text) in scripts {
       try folder.put(text, as: name, mode: ContainerFiles.executables.contains(name) ? 0o755 : 0o600)
     }
+    try folder.put(constraints, as: ContainerFiles.constraints, mode: 0o644)
     let key = folder.files + "/host-key"
     if access(key, F_OK) != 0 { try Program.run("dropbearkey", ["-t", "ed25519", "-f", key]) }
     try folder.ids?.own(key)
+  }
+
+  /// The variables that a lease has unless its image or its renter sets them.
+  private func defaultVariables(hasConstraints: Bool) -> [String: String] {
+    var variables: [String: String] = [:]
+    // NCCL before 2.26.5 needs a system call for this feature that docker's filter refuses.
+    if surroundings.settings.engine == .docker { variables["NCCL_CUMEM_HOST_ENABLE"] = "0" }
+    // As root, tar restores an archive's owners, and fails for one whose id is outside of the namespace.
+    if folder.ids != nil { variables["TAR_OPTIONS"] = "--no-same-owner" }
+    for name in ["PIP_CONSTRAINT", "UV_CONSTRAINT"] where hasConstraints {
+      variables[name] = "\(ContainerFiles.folder)/\(ContainerFiles.constraints)"
+    }
+    return variables
   }
 
   /// The home directory shows the same files as `/workspace`, so it lasts as long, and `~/data` and `data` are one file.

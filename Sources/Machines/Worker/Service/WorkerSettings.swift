@@ -1,4 +1,5 @@
 import Foundation
+import WorkerProtocol
 
 /// What the provider has chosen for its worker.
 public struct WorkerSettings: Sendable {
@@ -13,7 +14,9 @@ public struct WorkerSettings: Sendable {
   /// The OCI runtime; nil for the engine's own choice.
   public var runtime: String?
   /// The images that are kept on this machine. The first one is for renters who name none.
-  public var images = [defaultImage]
+  public var images = [SoftwareTable().defaultImage]
+  /// The versions that suit each driver.
+  public var software = SoftwareTable()
   /// The engine's network for containers: `bridge`, `slirp4netns`, `none`, or one that the provider has made.
   public var network = "bridge"
   /// The DNS servers of containers; empty for the machine's own.
@@ -42,9 +45,6 @@ public struct WorkerSettings: Sendable {
   public var program: String
   /// The owner's decisions, which also apply to a check in a storage of its own.
   let ownerFiles: OwnerFiles
-
-  /// The image when the provider names none. It has Python, pip, git and a compiler.
-  public static let defaultImage = "docker.io/library/python:3.12-bookworm"
 
   /// Settings with the default values.
   ///

@@ -1,3 +1,5 @@
+import WorkerProtocol
+
 /// The answer of `GET /v1/templates`.
 public struct TemplatesDocument: Codable, Hashable, Sendable {
   /// What a ``LeaseTemplate`` runs and needs.
@@ -20,11 +22,12 @@ public struct TemplatesDocument: Codable, Hashable, Sendable {
   public var templates: [Template]
 
   /// The templates for a market with the given classes.
-  public init(classes: [NetworkDocument.GPUClassDocument]) {
+  public init(classes: [NetworkDocument.GPUClassDocument], software: SoftwareTable) {
     templates = LeaseTemplate.allCases.map { template in
-      Template(
-        name: template, image: template.image, command: template.command, port: template.port,
-        minimumDriver: "\(template.minimumDriver)", gpuClasses: classes.filter(template.supports).map(\.id))
+      let image = template.image(in: software)
+      return Template(
+        name: template, image: image.name, command: template.command(), port: template.port,
+        minimumDriver: "\(image.needs.driver)", gpuClasses: classes.filter(image.supports).map(\.id))
     }
   }
 }

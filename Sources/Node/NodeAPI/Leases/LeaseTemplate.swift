@@ -13,18 +13,32 @@ public enum LeaseTemplate: String, CaseIterable, Codable, Sendable {
   /// JupyterLab with PyTorch.
   case jupyter
 
-  /// The image, pinned so that what it needs of a machine does not change. Those with PyTorch have 2.8, whose NCCL 2.27
-  /// works in containers that may not set a memory policy.
-  public var image: String {
+  /// Its entry in a table.
+  public func image(in software: SoftwareTable) -> CUDAImage {
     switch self {
-    case .pytorch: "docker.io/pytorch/pytorch:2.8.0-cuda12.8-cudnn9-runtime"
-    case .cuda: "docker.io/nvidia/cuda:12.8.1-devel-ubuntu24.04"
-    case .vllm: "docker.io/vllm/vllm-openai:v0.11.0"
-    case .jupyter: "quay.io/jupyter/pytorch-notebook:cuda12-2025-08-18"
+    case .pytorch: software.pytorch
+    case .cuda: software.cuda
+    case .vllm: software.vllm
+    case .jupyter: software.jupyter
     }
   }
 
-  package var command: String? {
+  /// The start command.
+  ///
+  /// - Parameter arguments: the renter's own, which replace the defaults of the same names.
+  package func command(adding arguments: String? = nil) -> String? {
+    guard let server else { return nil }
+    let stated = arguments?.replacing("_", with: "-") ?? ""
+    let defaults = defaultOptions.filter { !stated.contains($0.key) }.map { "\($0.key) \($0.value)" }
+    return ([server] + defaults + [arguments].compactMap(\.self)).joined(separator: " ")
+  }
+
+  /// vLLM exits unless a model's whole context fits, and a worker sells a GPU of which a tenth is in use.
+  private var defaultOptions: KeyValuePairs<String, String> {
+    self == .vllm ? ["--max-model-len": "auto", "--gpu-memory-utilization": "0.9"] : [:]
+  }
+
+  private var server: String? {
     switch self {
     case .pytorch, .cuda: nil
     case .vllm: #"vllm serve "${MODEL:?name one with: env MODEL=NAME}" --host 127.0.0.1 --port 8000"#
@@ -40,43 +54,31 @@ public enum LeaseTemplate: String, CaseIterable, Codable, Sendable {
     case .jupyter: 8888
     }
   }
+}
 
-  /// The oldest NVIDIA driver that fully supports the image's CUDA, which is 12.8 in all of them.
-  public var minimumDriver: DriverVersion { DriverVersion(numbers: [570]) }
-
+extension CUDAImage {
   /// What the image needs of a machine.
   public var demand: MachineDemand {
     var demand = MachineDemand()
-    demand.driver = minimumDriver
-    demand.cuda = DriverVersion(numbers: [12, 8])
+    demand.driver = needs.driver
+    demand.cuda = needs.cuda
     return demand
-  }
-
-  /// The models of NVIDIA's data center GPUs on which the image's programs do not run.
-  private var unsupportedModels: [String] {
-    let pascal = ["P4", "P40", "P100"]
-    return switch self {
-    case .cuda: []
-    case .pytorch, .jupyter: pascal
-    case .vllm: pascal + ["V100"]
-    }
   }
 
   /// Whether the image's programs run on the GPUs of a class.
   public func supports(_ gpuClass: NetworkDocument.GPUClassDocument) -> Bool {
-    let words = gpuClass.model.uppercased().split(separator: " ").map(String.init)
-    return gpuClass.vendor.uppercased() == "NVIDIA" && !words.contains(where: unsupportedModels.contains)
+    gpuClass.vendor.uppercased() == "NVIDIA" && needs.supports(gpu: gpuClass.model)
   }
 
   /// A sentence about a driver that is too old or unknown; nil when it is sufficient.
   ///
   /// - Parameter driver: what the provider's profile or offer states.
   public func warning(aboutDriver driver: String?) -> String? {
-    let need = "The template \(rawValue) needs NVIDIA driver \(minimumDriver) or later"
+    let need = "The image needs NVIDIA driver \(needs.driver) or later"
     guard let version = driver.flatMap({ DriverVersion($0) }) else {
       return "\(need). This machine's driver version is unknown; run nvidia-smi in the lease to see it."
     }
-    return version < minimumDriver ? "\(need), and this machine has \(version). CUDA programs may fail." : nil
+    return version < needs.driver ? "\(need), and this machine has \(version). CUDA programs may fail." : nil
   }
 }
 
@@ -86,9 +88,9 @@ extension LeaseTemplate {
 
   /// The template whose server a setup starts; nil if it starts none of them.
   package init?(of setup: LeaseSetupDocument) {
-    guard let command = setup.command, let template = Self.allCases.first(where: { $0.command == command }) else {
-      return nil
-    }
+    guard let command = setup.command else { return nil }
+    // Leases of earlier versions have no default options.
+    guard let template = Self.allCases.first(where: { [$0.command(), $0.server].contains(command) }) else { return nil }
     self = template
   }
 }

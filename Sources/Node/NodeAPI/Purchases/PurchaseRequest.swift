@@ -1,3 +1,5 @@
+import WorkerProtocol
+
 /// What a renter wants to buy: the body of `POST /v1/purchases/plan`.
 public struct PurchaseRequest: Codable, Hashable, Sendable {
   /// The kinds of machine that will do; nil for an extension.
@@ -71,6 +73,12 @@ public struct MachineRequest: Codable, Hashable, Sendable {
   public var dataBytes: Int64?
   /// A higher rank is taken only when no machine of a lower one is for sale; nil for 0.
   public var rank: Int?
+  /// What the images need. It is not sent: the node plans with its own table.
+  package var software = SoftwareTable()
+
+  private enum CodingKeys: String, CodingKey {
+    case gpuClasses, gpus, hourlyMicros, image, template, required, preferred, dataBytes, rank
+  }
 
   /// Any machine with these GPUs.
   public init(gpuClasses: [String], gpus: Int64) {

@@ -59,8 +59,7 @@ struct LeaseDeclaration: CommandDeclaration {
     Changing the image, the command or a variable restarts the container. Files in
     /workspace are kept.
 
-      template NAME        pytorch, cuda, jupyter or vllm (with env MODEL=NAME);
-                           they need NVIDIA driver \(LeaseTemplate.pytorch.minimumDriver) or later
+      template NAME        pytorch, cuda, jupyter or vllm (with env MODEL=NAME)
       image NAME           a container image from any registry
       command TEXT         the start command, in quotes
       env NAME=VALUE       a variable for the start command and shells; repeatable

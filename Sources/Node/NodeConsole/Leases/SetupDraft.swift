@@ -43,7 +43,7 @@ public struct SetupDraft: Hashable, Sendable {
   public init() {}
 
   /// The setup after the changes. What is taken out goes first.
-  public func applied(to setup: LeaseSetupDocument) -> LeaseSetupDocument {
+  public func applied(to setup: LeaseSetupDocument, software: SoftwareTable) -> LeaseSetupDocument {
     var setup = setup
     var variables = setup.environment ?? [:]
     for part in removed {
@@ -55,7 +55,10 @@ public struct SetupDraft: Hashable, Sendable {
       case .template, .key, .without, nil: variables[part] = nil
       }
     }
-    if let template { (setup.image, setup.command) = (template.image, template.command) }
+    if let template {
+      setup.image = template.image(in: software).name
+      setup.command = template.command()
+    }
     if becomesUnattended { setup.unattended = true }
     setup.image = image ?? setup.image
     setup.command = command ?? setup.command

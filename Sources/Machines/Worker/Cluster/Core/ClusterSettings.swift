@@ -1,4 +1,5 @@
 import Foundation
+import WorkerProtocol
 
 /// What the provider has chosen for the worker of a Kubernetes cluster.
 public struct ClusterSettings: Sendable {
@@ -20,7 +21,7 @@ public struct ClusterSettings: Sendable {
   /// The project's own image, from which each pod gets its ssh server.
   public var toolsImage: String
   /// The owner's images. The first one is for renters who name none.
-  public var images = [WorkerSettings.defaultImage]
+  public var images = [SoftwareTable().defaultImage]
   /// The runtime class of the pods; nil for the cluster's default.
   public var runtimeClass: String?
   /// The storage class of `/workspace`; nil for the cluster's default.

@@ -20,7 +20,8 @@ nonisolated extension LeaseRuntime: NodeFeature {
 
   func addRoutes(to routes: inout Routes) {
     LeaseRoutes(desk: self, tokens: tokens, clock: clock, directory: context.directory).addRoutes(to: &routes)
-    routes.add(API.templates) { [node] _ in TemplatesDocument(classes: await node.document { $0.network().gpuClasses })
+    routes.add(API.templates) { [node] _ in
+      TemplatesDocument(classes: await node.document { $0.network().gpuClasses }, software: try .loadForRequest())
     }
     let command = OwnersShell(environment: context.configuration.environment).sshCommand(for: context.directory)
     routes.add(API.sshCommand) { _ in SSHCommandDocument(sshCommand: command) }

@@ -4,6 +4,7 @@ import NodeCore
 import NodeCrypto
 import NodeFiles
 import Purchasing
+import WorkerProtocol
 
 /// Gathers the offers and quotes from which the plans for a purchase are made.
 struct PurchasePlanner: Sendable {
@@ -30,7 +31,10 @@ struct PurchasePlanner: Sendable {
     var warnings = await warnings(about: workspace)
     if !isExtension { warnings += gaps }
     var request = asked
+    // A mistake in the table must not cost a renter its machine.
+    let software = isExtension ? SoftwareTable() : try .loadForRequest()
     for (index, machine) in (asked.machines ?? []).enumerated() {
+      request.machines?[index].software = software
       request.machines?[index].dataBytes = (machine.dataBytes ?? 0) + (workspace?.bytes ?? 0)
     }
     var answer = isExtension ? try await extensionPlans(for: request) : await newMachinePlans(for: request)

@@ -1,0 +1,28 @@
+import Market
+import NodeAPI
+import WorkerProtocol
+
+/// Whether what a request runs and installs suits a machine's driver.
+extension MachineRequest {
+  /// A job or a workspace may keep an image that the table no longer has. Such images were all built on the toolkit's.
+  var templateImage: CUDAImage? { template == nil ? nil : software.image(named: image) ?? software.cuda }
+
+  package func softwareWarnings(on machine: MachineDocument, gpuClass: String) -> [String] {
+    let imageWarning = templateImage?.warning(aboutDriver: machine.driver)
+    return [imageWarning, torchWarning(on: machine, gpuClass: gpuClass)].compactMap(\.self)
+  }
+
+  private func torchWarning(on machine: MachineDocument, gpuClass: String) -> String? {
+    let hasTorch = (template != nil && template != .cuda) || image?.contains(/torch|vllm/) == true
+    guard !hasTorch, let driver = machine.driver.flatMap({ DriverVersion($0) }) else { return nil }
+    let failure = "A plain `pip install torch` gets a build that does not work here (driver \(driver))."
+    guard let build = software.torchBuild(driver: driver, gpu: gpuClass, image: image) else { return failure }
+    guard !build.constraints.isEmpty else { return nil }
+    guard machine.fitsPackages == true else {
+      let later = software.torchBuilds.last { $0.since > build.since }
+      return failure + (later.map { " Install 'torch<\($0.since)' instead." } ?? "")
+    }
+    return "The newest PyTorch does not work here, so pip and `uv pip` install one for CUDA \(build.needs.cuda). "
+      + "A version or lock file that needs a newer CUDA fails."
+  }
+}
