@@ -36,6 +36,8 @@ extension Job {
     package var hasRun = false
     /// When the task first started on it.
     package var startedMs: Int64?
+    /// Kept only for a replica, whose service may be waiting for its model.
+    package var download: DownloadProgress?
     /// How much time the job should hold on it in advance; nil if the job needs its node.
     package var plannedMs: Int64?
     /// Whether the provider's profile stated a disk that is large enough. The ready check holds it to that.

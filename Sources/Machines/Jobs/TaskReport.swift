@@ -60,8 +60,11 @@ package struct TaskReport: Equatable, Sendable {
     self.container = String(container.0)
   }
 
+  /// The room on the lease's disk.
+  package var freeKiB: Int64? { number("free") }
+
   /// Whether the lease's disk has no room left.
-  package var isDiskFull: Bool { number("free").map { $0 < Self.fullDiskKiB } ?? false }
+  package var isDiskFull: Bool { freeKiB.map { $0 < Self.fullDiskKiB } ?? false }
 
   /// Whether the provider has given notice that it is about to end the lease.
   package var isDraining: Bool { has("draining") }

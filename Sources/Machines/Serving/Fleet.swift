@@ -126,8 +126,9 @@ package struct Fleet: Codable, Hashable, Sendable {
       replicas[index].enter(.ready, now: now)
       if replica.version == triedVersion { provenVersion = replica.version }
     case .starting:
-      let initialDelayMs = service.version(replica.version)?.probe.initialDelayMs ?? 0
-      guard let startedMs = seen.startedMs, now - startedMs > initialDelayMs else { return }
+      let probe = service.version(replica.version)?.probe
+      let progressMs = probe?.waitsForDownloads == true ? seen.downloadMs : nil
+      guard let sinceMs = progressMs ?? seen.startedMs, now - sinceMs > probe?.initialDelayMs ?? 0 else { return }
       noteFailure(of: replica, .task, now: now)
       retire(index, now: now)
     case .ready where !seen.passesProbe:

@@ -17,6 +17,8 @@ package struct ReadinessProbe: Codable, Hashable, Sendable {
   package var headers: [Header] = []
   /// How long the server may take to pass for the first time, from the start of its task.
   package var initialDelayMs: Int64 = 1_200_000
+  /// `true` starts that time again whenever the machine's disk has filled further.
+  package var waitsForDownloads: Bool?
   /// With a probe each second, this takes a frozen replica out of rotation within five.
   package var timeoutMs: Int64 = 3000
 

@@ -19,6 +19,8 @@ package struct Replica: Codable, Hashable, Sendable {
     package var hasMachine = false
     /// When its task started.
     package var startedMs: Int64?
+    /// When a download on its machine last made progress.
+    package var downloadMs: Int64?
     /// Whether its lease is paused, which only a payment would help.
     package var isPaused = false
     /// Whether its next step should have been bought by now.
@@ -95,6 +97,7 @@ extension Replica.Observation {
     guard let machine else { return }
     hasMachine = true
     startedMs = machine.startedMs
+    downloadMs = machine.download?.timeMs
     isPaused = job.state == .paused
     isExpiring = job.isNextStepOverdue(now: now)
     drainMs = job.signalMs(forEndAt: machine.endMs) - min(Self.longestDrainLeadMs, machine.stepMs / 10)

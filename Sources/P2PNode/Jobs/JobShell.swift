@@ -29,6 +29,7 @@ struct JobShell: Sendable {
     var snapshot = TaskSnapshot(report.phase(start: member.start))
     snapshot.log = log
     snapshot.isDiskFull = report.isDiskFull
+    snapshot.freeKiB = report.freeKiB
     snapshot.isDraining = report.isDraining
     return snapshot
   }

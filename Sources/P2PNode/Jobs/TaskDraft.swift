@@ -6,6 +6,7 @@ import NodeClient
 import NodeCrypto
 import NodeFiles
 import Programs
+import Serving
 
 /// A task from its file and the options of `launch`, checked as far as that is possible without a machine.
 struct TaskDraft {
@@ -60,6 +61,26 @@ struct TaskDraft {
     if case .service = requester { service = try file.readService() } else { try checkPorts() }
     try measure(without: client.dataDirectory)
     warnings = Self.warnings(about: file, isFromUser: yaml != nil, options) + warnings
+  }
+
+  /// Keeps to the machines whose disk and GPUs are large enough for a model.
+  mutating func makeRoom(forModel model: String, classes: [NetworkDocument.GPUClassDocument]) {
+    guard let size = ModelSize(ofModel: model) else {
+      return warnings.append("The model's name does not give its size. Make room for it with --gpus and --disk.")
+    }
+    var kind = task.resources[0]
+    let estimate = "By its name, the model has about \(size.gigabytes) GB of weights"
+    if kind.required?.diskMib == nil {
+      kind.diskBytes = size.diskBytes
+      warnings.append("\(estimate), so it needs \(ByteText.format(size.diskBytes)) of disk. --disk changes that.")
+    }
+    let large = classes.filter { size.fits(inMiB: Int64($0.vramMib) * kind.gpus) }.map(\.id)
+    if kind.gpuClasses.contains(where: large.contains) {
+      kind.gpuClasses.removeAll { !large.contains($0) }
+    } else {
+      warnings.append("\(estimate), which do not fit into these GPUs. Unless vLLM's options shrink it, change --gpus.")
+    }
+    task.resources = [kind]
   }
 
   /// A hash that changes with the variables and the files; nil if the task has buckets.

@@ -46,6 +46,10 @@ struct ServeOptions: ParsableArguments {
   @Option(name: .customLong("class"), help: "Acceptable GPU classes or models, separated by commas (default: any).")
   var classes: String?
   @Option(help: "The container image (default: the provider's).") var image: String?
+  @Option(help: ArgumentHelp("The minimum disk space, such as 200g (default: what --model needs).", valueName: "size"))
+  var disk: String?
+  @Option(help: ArgumentHelp("How long your server may take to start (default: 20m).", valueName: "span"))
+  var startWithin: String?
   @Option(help: ArgumentHelp("How much time to buy at once (default: 30m).", valueName: "span")) var step: String?
   @Option(
     name: [.long, .customLong("secret")],
@@ -63,19 +67,20 @@ struct ServeOptions: ParsableArguments {
     var file = yaml
     var run = command
     if let model {
-      guard yaml == nil, command?.hasPrefix("-") != false, image == nil else {
-        throw JobError(
-          "--model has its own task and image, so it takes no task file or --image, and only vLLM's options after --")
+      guard yaml == nil, command?.hasPrefix("-") != false else {
+        throw JobError("--model has its own task, so it takes no task file, and only vLLM's options after --")
       }
       let template = LeaseTemplate.vllm
-      options.template = template
+      options.template = image == nil ? template : nil
       options.gpus = gpus ?? "1"
       options.env.append("MODEL=\(model)")
       file = Array("service: {readiness_probe: /health, ports: \(template.port ?? 0)}".utf8)
-      let words = [template.command(), "--tensor-parallel-size $SKYPILOT_NUM_GPUS_PER_NODE", command]
-      run = words.compactMap { $0 }.joined(separator: " ")
+      let arguments = ["--tensor-parallel-size $SKYPILOT_NUM_GPUS_PER_NODE", command]
+      run = template.command(adding: arguments.compactMap(\.self).joined(separator: " "))
     }
-    return try await TaskDraft(yaml: file, command: run, options, client, for: .service(isDryRun: isDryRun))
+    var draft = try await TaskDraft(yaml: file, command: run, options, client, for: .service(isDryRun: isDryRun))
+    if let model { draft.makeRoom(forModel: model, classes: try await client.call(API.network).gpuClasses) }
+    return draft
   }
 
   private func launchOptions() throws -> LaunchOptions {
@@ -84,6 +89,7 @@ struct ServeOptions: ParsableArguments {
     options.classes = classes
     options.image = image
     options.step = step
+    options.disk = disk
     options.env = env
     options.envFile = envFile
     options.unchecked = unchecked
@@ -150,6 +156,8 @@ struct ServeOptions: ParsableArguments {
   private func readinessProbe(of draft: TaskDraft) throws -> ReadinessProbe {
     var stated = draft.service.probe
     stated.path = (probe ?? stated.path).filled(with: draft.variables)
+    stated.initialDelayMs = try LaunchOptions.span(startWithin, "--start-within") ?? stated.initialDelayMs
+    stated.waitsForDownloads = model == nil ? nil : true
     if let probeTimeout {
       guard let seconds = UInt16(probeTimeout), seconds > 0 else {
         throw JobError("--probe-timeout", is: probeTimeout, allowed: "a number of seconds from 1 to \(UInt16.max)")

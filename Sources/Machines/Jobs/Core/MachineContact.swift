@@ -16,6 +16,8 @@ struct MachineContact: Sendable {
   /// The end of the bought time as the machines know it.
   private(set) var knownEndMs: Int64?
   private(set) var isDraining = false
+  /// The room on the first machine's disk, once the task runs.
+  private(set) var freeKiB: Int64?
   private var lookStart: (timeMs: Int64, endMs: Int64)?
   private var nextLookMs: Int64 = 0
   private var nextConnectionMs: [Int: Int64] = [:]
@@ -66,6 +68,7 @@ struct MachineContact: Sendable {
     let isRunning = snapshot.phase == .running
     if !isRunning, snapshot.isDiskFull { context.machine.isDiskFull = true }
     if snapshot.isDraining { isDraining = true }
+    if isRunning, rank == 0 { freeKiB = snapshot.freeKiB }
     let (text, byteCount) =
       context.job.task.machineCount == 1
       ? (Array(snapshot.log), snapshot.log.count)

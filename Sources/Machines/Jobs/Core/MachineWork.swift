@@ -64,6 +64,7 @@ package struct TaskSnapshot: Sendable {
   package var log: ArraySlice<UInt8> = []
   package var isDiskFull = false
   package var isDraining = false
+  package var freeKiB: Int64?
 
   package init(_ phase: TaskPhase) { self.phase = phase }
 }

@@ -46,6 +46,10 @@ struct ReplicaLifeCycle: JobLifeCycle {
       context.machine.drainNoticeMs = context.timeMs
       context.tell("the provider is draining its machine")
     }
+    if let freeKiB = contact.freeKiB {
+      context.machine.download = DownloadProgress(
+        freeKiB: freeKiB, now: context.timeMs, after: context.machine.download)
+    }
     if extender.isTrying { warnAboutLastStep(refusedPriceMicros: extender.refusedPriceMicros, &context) }
     // If trimming fails, the next time frees these bytes too.
     guard context.activeMs >= nextHousekeepingMs, context.run(.trimLogs) != nil else { return }

@@ -1,0 +1,27 @@
+/// How large a model's weights are, as far as its name says.
+package struct ModelSize: Equatable, Sendable {
+  private static let gigabyte: Int64 = 1_000_000_000
+
+  package let gigabytes: Int64
+
+  /// Nil unless the name has a number of parameters, as `Llama-3.1-8B` and `Mixtral-8x7B` do.
+  package init?(ofModel model: String) {
+    let name = model.split(separator: "/").last?.lowercased() ?? ""
+    let count = /(?:^|[-_])(?:([0-9]{1,3})x)?([0-9]{1,4}(?:\.[0-9]+)?)b(?:$|[-_])/
+    guard let match = name.firstMatch(of: count), let billions = Double(match.2) else { return nil }
+    let experts = match.1.flatMap { Double($0) } ?? 1
+    gigabytes = Int64((experts * billions * Self.bytesPerParameter(in: name)).rounded(.up))
+  }
+
+  /// Quantized models keep their embeddings and scales at a higher precision.
+  private static func bytesPerParameter(in name: String) -> Double {
+    if name.contains(/fp8|int8|w8a|8-?bit/) { return 1.1 }
+    return name.contains(/awq|gptq|int4|fp4|w4a|4-?bit|gpt-oss/) ? 0.58 : 2
+  }
+
+  /// With room for a rounded name, the downloader's cache and compiled kernels.
+  package var diskBytes: Int64 { (gigabytes + gigabytes / 4 + 10) * Self.gigabyte }
+
+  /// Whether the weights leave a gigabyte for the context, in the nine tenths of the GPUs' memory that vLLM takes.
+  package func fits(inMiB memory: Int64) -> Bool { (gigabytes + 1) * Self.gigabyte <= (memory << 20) / 10 * 9 }
+}
