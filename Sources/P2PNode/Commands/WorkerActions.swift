@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import Market
 import NodeAPI
+import NodeFiles
 import Worker
 import WorkerProtocol
 
@@ -17,6 +18,11 @@ struct WorkerActions: ParsableArguments {
 
   @Flag(help: "Check the machine with a trial lease, and show how to fix each problem.")
   var check = false
+
+  @Option(
+    help: ArgumentHelp("With --check: also write a report without secrets, to send to the project.", valueName: "file"),
+    completion: .file())
+  var report: String?
 
   @Flag(help: "Show whether the machine can sell, and its planned maintenance.")
   var status = false
@@ -71,6 +77,7 @@ struct WorkerActions: ParsableArguments {
   func validate() throws {
     guard chosen.count <= 1 else { throw ValidationError("Give only one of the owner's commands at a time.") }
     guard duration == nil || maintenance != nil else { throw ValidationError("--for needs --maintenance") }
+    guard report == nil || check else { throw ValidationError("--report needs --check") }
     guard machine == nil || drain != nil || resume || maintenance != nil || cancelMaintenance else {
       throw ValidationError("--machine needs --drain, --resume, --maintenance or --cancel-maintenance")
     }
@@ -136,6 +143,14 @@ extension WorkerCommand {
   private func check(hasOwnOptions: Bool) async throws {
     let findings = try await findings(hasOwnOptions: hasOwnOptions)
     try Self.show(findings)
+    if let path = actions.report {
+      let text = CheckReport.text(of: findings, version: Version.text)
+      // Not by renaming, which as root would replace a path such as /dev/stdout.
+      do { try Data(text.utf8).write(to: URL(fileURLWithPath: path)) } catch {
+        throw JobError("the report cannot be written to \(path): \(error.localizedDescription)")
+      }
+      try say("The report is in \(path). Please read it before you send it.")
+    }
     if findings.firstFailure != nil { throw ExitCode.failure }
   }
 

@@ -1,7 +1,9 @@
 import ArgumentParser
 import Foundation
+import NodeAPI
 import Programs
 import Worker
+import WorkerProtocol
 
 /// The worker that `provide` sets up, and the machine that it needs.
 struct ProviderWorker {
@@ -52,6 +54,24 @@ struct ProviderWorker {
       throw JobError("this machine cannot sell yet. Fix the lines marked \"missing\", and run this command again.")
     }
     dialog.say("The machine has passed.\n")
+    explainExposure(by: findings, dialog)
+  }
+
+  /// Says what the owner is about to allow, as the check has found it. A cluster's check has neither finding.
+  private func explainExposure(by findings: [CheckFinding], _ dialog: SetupDialog) {
+    guard let isolation = findings.first(where: { $0.name == CheckFinding.isolation }),
+      let guards = findings.first(where: { $0.name == CheckFinding.guards })
+    else { return }
+    let isOnline = command.options.network != "none"
+    let lines = [
+      "Strangers will be able to run any program here, in a container with your GPUs.",
+      "- They cannot see your files or reach your local network.",
+      isOnline ? "- They use the internet from your address, so complaints about them come to you." : nil,
+      "- They share your kernel and GPU driver, and a flaw in those can let them out. Keep nothing valuable here.",
+      "- Isolation: \(isolation.detail).",
+      "- Guards: \(guards.detail).",
+    ]
+    dialog.say(lines.compactMap(\.self).map(TerminalText.clean).joined(separator: "\n") + "\n")
   }
 
   /// Without apt, the check names what is missing.

@@ -165,7 +165,7 @@ struct TrialLease {
       let fix = "put --image \(SoftwareTable().defaultImage) first"
       warnings.append(CheckFinding(Step.image.name, .warning, detail, fix: fix))
     }
-    warnings += networkWarnings()
+    warnings += networkWarnings() + KnownEscape.warnings(for: settings)
     if gpus.contains(where: { $0.access == .dockerOption }) {
       let detail = "with docker's --gpus, a reload of systemd can take the GPUs away from running leases"
       let fix = "use docker 28.2 or later, and run " + CDIDevices.generateCommand()

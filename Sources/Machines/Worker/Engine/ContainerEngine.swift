@@ -53,6 +53,9 @@ protocol ContainerEngine: Sendable {
   /// The program, and the options before each of its commands.
   var command: (program: String, options: [String]) { get }
 
+  /// The OCI runtime that it uses unless the owner names one.
+  var defaultRuntime: String { get }
+
   /// Which files of the Container Device Interface it reads.
   func cdiSupport() throws -> CDISupport
 

@@ -23,6 +23,8 @@ struct Docker: ContainerEngine {
   /// Where docker stages layers when it keeps its images in containerd, as new installations do.
   private static let containerdStaging = "/var/lib/containerd/io.containerd.content.v1.content/ingest"
 
+  var defaultRuntime: String { "runc" }
+
   func cdiSupport() throws -> CDISupport {
     // Versions without CDI lack the field, and a template that names it fails like a daemon that is down.
     let info = try run(["info", "--format", "{{.ServerVersion}} {{json .}}"])

@@ -13,6 +13,8 @@ struct Podman: ContainerEngine {
 
   var command: (program: String, options: [String]) { ("podman", runtime.map { ["--runtime", $0] } ?? []) }
 
+  var defaultRuntime: String { (try? run(["info", "--format", "{{.Host.OCIRuntime.Path}}"])) ?? "runc" }
+
   func cdiSupport() throws -> CDISupport {
     guard let version = ProgramVersion(in: try run(["--version"])) else { throw StorageError("podman has no version") }
     return version >= ProgramVersion(5, 1) ? .current : .onlyVersion5

@@ -62,9 +62,13 @@ final class MachineGPUs: Sendable {
   }
 
   /// Asks in a process of its own, so that a driver that crashes or hangs takes no lease with it.
+  static func hardware(askedBy program: String) throws -> HardwareReport {
+    let bytes = try Program.output(of: program, ["inside", "--devices"], within: HardwareProbe.deadline * 2)
+    return try WorkerJSON.decode(HardwareReport.self, from: bytes)
+  }
+
   private func askDrivers() throws -> Inventory {
-    let bytes = try Program.output(of: settings.program, ["inside", "--devices"], within: HardwareProbe.deadline * 2)
-    let report = try WorkerJSON.decode(HardwareReport.self, from: bytes)
+    let report = try Self.hardware(askedBy: settings.program)
     // One maker's driver may be installed and broken next to the GPUs of the other.
     for source in report.sources where report.devices.isEmpty {
       if case .failed(let reason) = source.outcome { throw StorageError("\(source.source.rawValue): \(reason)") }
