@@ -2,7 +2,7 @@
 
 .DEFAULT_GOAL := help
 .PHONY: help setup build build-tests build-regressions deb image test test-all test-long test-package test-release \
-  test-docker test-lightning test-soak test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
+  check-software test-docker test-lightning test-soak test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
 
 # One debug build serves every task. The targets that decide are optimized in it (see Package.swift).
 export P2PNODE_OPTIMIZE = 1
@@ -18,7 +18,8 @@ help:
 	@echo 'make deb           Build a Debian package in dist/.'
 	@echo 'make image         Build a root file system for a container in dist/.'
 	@echo 'make test-package  Build both, and try them in Debian 12 and 13. Needs root.'
-	@echo 'make test-release  Try the package in a virtual machine. Needs root.'
+	@echo 'make test-release  Try the package in virtual machines with Debian 12 and 13. Needs root.'
+	@echo 'make check-software  Compare the table of images and versions with PyPI.'
 	@echo 'make test-docker   Rent through compose.yaml, as from a laptop. Needs root.'
 	@echo 'make test-lightning  Rent with real Electrum wallets on regtest. Needs root.'
 	@echo 'make test-soak     Serve a real model for half an hour while providers fail. Needs root.'
@@ -88,7 +89,13 @@ test-package:
 
 test-release:
 	@scripts/setup --test-release
-	@package=$$(scripts/package deb) && scripts/test-release "$$package"
+	@package=$$(scripts/package deb) && scripts/test-release "$$package" bookworm \
+	  && scripts/test-release "$$package" trixie
+
+check-software:
+	@scripts/setup
+	@python3 -m venv .build-uv && .build-uv/bin/pip install --quiet --upgrade uv
+	@folder=$$(scripts/build product p2pnode) && "$$folder/p2pnode" config --software | scripts/check-software .build-uv/bin/uv
 
 test-docker:
 	@scripts/setup --testnet

@@ -9,7 +9,7 @@ struct LedgerSimulationTests {
   private static let exemptions: [String: [String]] = [
     "changes nothing": [
       "POST check", "POST orders/{id}/check", "POST quote", "POST purchases/plan", "POST verify", "POST ping",
-      "POST notify/test", "POST leases/{id}/tunnel", "worker status",
+      "POST notify/test", "POST leases/{id}/tunnel", "worker status", "worker who",
     ],
     "decides only who may connect or give commands": [
       "POST peers/reload", "POST dashboard", "POST tokens", "POST tokens/{name}/revoke", "PUT tokens/{name}/budget",
@@ -19,6 +19,7 @@ struct LedgerSimulationTests {
     "applies settings, which the moves change directly": [
       "POST settings/reload", "PUT wallet", "PUT wallet/lightning", "POST wallet/lightning/disconnect",
     ],
+    "changes only what programs in a container may do": ["worker enableGuards"],
     "says where money goes outside the node": ["PUT payment-methods"],
     "deletes files and containers that the worker's core does not run": ["worker discard", "worker clear"],
   ]

@@ -36,6 +36,7 @@ extension ContainerTests {
 
           let first = try await provide("--yes", "--price", "2", "--iban", Self.iban, "--holder", "Example: Ltd")
           #expect(first.output.contains("Your GPUs are on sale.") && first.output.contains("bank transfer"), "\(first)")
+          #expect(first.output.contains("Strangers will be able") && first.output.contains("Guards: no "))
           #expect(try await prices() == [2_000_000])
           #expect(try await provider.client.call(API.paymentMethods).bank?.holder == "Example: Ltd")
           let configured = try settings()
@@ -59,6 +60,12 @@ extension ContainerTests {
           try await agreement(of: [provider, renter])
           let _: OrderDocument = try await renter.document("bid", "1 h100-sxm-80g at 3 from +2h for 1h")
           let lease = try await eventually("the provider has a lease") { try await provider.client.leases().first }
+          #expect(try await renter.command("profile", payee).output.contains("no nested containers"))
+          let blocked = try await provider.command("block", lease.counterparty)
+          #expect(blocked.output.contains("can no longer buy"), "\(blocked)")
+          #expect(try settings().contains(lease.counterparty))
+          #expect(try await provider.command("block", String(lease.counterparty.prefix(8)), "--undo").isSuccess)
+          #expect(try !settings().contains(lease.counterparty))
           #expect(try await provide("--yes", "--min-gpus", "2").isSuccess)
           try await eventually("the offers have the minimum") {
             let open = try await provider.client.call(API.orders).filter { $0.state == .open }

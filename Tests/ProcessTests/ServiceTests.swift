@@ -44,6 +44,10 @@ extension ContainerTests {
           let dryRun = ["serve", "--dry-run", "--model", "a/b", "--at-most", "200/day", "--listen", "\(port)"]
           let model = try await project.run([NodeBinary.path] + dryRun)
           #expect(model.output.contains("vllm-openai") && model.output.contains("0 files"), "\(model)")
+          let ownImage = try await project.run([NodeBinary.path] + dryRun + ["--image", "example/server:1"])
+          #expect(ownImage.output.contains("example/server:1"), "\(ownImage)")
+          let large = try await project.run([NodeBinary.path] + dryRun + ["--model", "a/b-8B"])
+          #expect(large.error.contains("30 GB"), "\(large)")
           #expect(try await serve(version: "one").error.contains("needs a budget"))
           let first = try await serve(version: "one", "--at-most", "200/day", "--listen", "\(port)")
           try #require(first.output.contains("2 of 2 replicas ready") && first.output.contains("4.10 USD"), "\(first)")

@@ -3,7 +3,7 @@ import Serving
 
 /// A fleet with jobs and a budget that follow the rules of the real ones, in virtual time.
 struct SimulatedService {
-  enum Server { case works, exits, hangs }
+  enum Server { case works, exits, hangs, stallsAfterAnHour }
 
   struct Machine {
     let version: Int
@@ -50,7 +50,9 @@ struct SimulatedService {
 
   mutating func update(to server: Server) {
     let role = ReplicaRole(service: service.name, version: service.versions.count + 1, port: 80)
-    var version = Service.Version(task: JobTask(), role: role, probe: ReadinessProbe(), scaling: scaling)
+    var probe = ReadinessProbe()
+    probe.waitsForDownloads = server == .stallsAfterAnHour
+    var version = Service.Version(task: JobTask(), role: role, probe: probe, scaling: scaling)
     version.hourlyMicros = Self.hourlyMicros
     service.versions.append(version)
     servers[version.number] = server
@@ -103,6 +105,7 @@ struct SimulatedService {
     let isLoaded = time >= machine.startMs + Self.loadingMs
     seen.hasMachine = true
     seen.startedMs = machine.startMs
+    seen.downloadMs = min(time, machine.startMs + 60 * Self.minute)
     seen.hourlyMicros = Self.hourlyMicros
     seen.isExpiring = machine.endMs - time < Self.stepMs / 2 - Self.minute
     seen.drainMs = machine.endMs - Self.minute

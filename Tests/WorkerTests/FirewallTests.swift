@@ -83,4 +83,24 @@ struct FirewallTests {
     }
     #expect(reached == [Self.addresses, ["4000::2"], ["4000::2", "192.168.77.2"]])
   }
+
+  @Test(
+    "with a list, only its networks and the addresses of its hosts, but never the router", arguments: [false, true])
+  func listed(isSandbox: Bool) async throws {
+    let addresses = ["11.0.0.1", "11.0.0.2", "11.0.1.1", "11.0.2.1", "192.168.77.2", "4000::2"]
+    let reached = try await blocking {
+      let hosts = try TwoHosts(addresses: addresses)
+      var rules = FirewallRules()
+      rules.limits.internet = .listed
+      rules.limits.destinations = ["11.0.0.0/24", "mirror.example"]
+      rules.limits.connectionsPerSecond = 50
+      rules.limits.downloadMbps = 10
+      rules.limits.uploadMbps = 10
+      let changing = ChangingAddresses(router: ["11.0.0.2"], hosts: ["mirror.example": ["11.0.1.1", "192.168.77.2"]])
+      try hosts.apply(isSandbox ? rules.text(forDevices: ["eth0"]) : rules.text)
+      try hosts.apply(changing.commands(forTable: isSandbox ? "netdev" : "inet"))
+      return try hosts.reached(addresses, port: 80)
+    }
+    #expect(reached == ["11.0.0.1", "11.0.1.1"])
+  }
 }

@@ -1,7 +1,6 @@
 import Foundation
 import NodeAPI
 import Programs
-import TestLength
 import Testing
 
 @testable import Worker
@@ -9,7 +8,7 @@ import Testing
 /// Nested, so that these run in turn with the other tests of containers. A container's name is the same for all workers
 /// on a machine, and the tests reuse their lease ids.
 extension LeaseTests {
-  @Suite("The limits of a lease", .enabled(if: TestLength.isFull, "make test-all runs these"))
+  @Suite("The limits of a lease")
   struct LeaseLimitTests {
     /// A machine with so many GPUs that the share of one is used up in no time.
     private static let gpus = 64
@@ -70,13 +69,18 @@ extension LeaseTests {
       let expected = ["CapBnd:\t00000000000004fb", "CapAmb:\t0000000000000000", "NoNewPrivs:\t1", "Seccomp:\t2"]
       #expect(status.split(separator: "\n").map(String.init) == expected)
 
-      let devices = try await worker.shell(id, "find /dev -type b -o -type c | sort")
+      // In a user namespace, devices are mounted over plain files, which is all that `find -type` would see.
+      let devices = try await worker.shell(id, "find /dev ! -type l -exec test -b {} -o -c {} ';' -print | sort")
       let harmless = ["full", "null", "pts/ptmx", "random", "tty", "urandom", "zero"].map { "/dev/\($0)" }
       #expect(devices.split(separator: "\n").map(String.init) == harmless)
 
       // Of the machine's own files it can write none.
       let mounts = try await worker.shell(id, "grep -v -E ' (proc|sysfs|tmpfs|devpts|mqueue|cgroup2?) ' /proc/mounts")
-      let writable = mounts.split(separator: "\n").map { $0.split(separator: " ") }.filter { $0[3].hasPrefix("rw") }
+      let writable = mounts.split(separator: "\n").map { $0.split(separator: " ") }.filter { fields in
+        // The runtime hides parts of /proc behind /dev/null.
+        let isMask = fields[1].hasPrefix("/proc/") && fields[2] == "devtmpfs"
+        return fields[3].hasPrefix("rw") && !isMask && !harmless.contains(String(fields[1]))
+      }
       #expect(
         writable.filter { !$0[3].contains("upperdir=\(worker.storage)/leases/\(id)/disk/") }.isEmpty)
       #expect(writable.contains { $0[1] == "/workspace" })

@@ -80,12 +80,12 @@ struct LeaseTests {
   /// With NVIDIA's own OpenCL loader, and a CDI file that is too new for Debian 12's podman.
   @Test("a GPU that the driver reports comes into its lease as the engine's device, and no other does")
   func device() async throws {
-    let worker = try await TestWorker(gpus: 1, device: "/dev/nvidia0")
+    let worker = try await TestWorker(gpus: 1, device: "nvidia0")
     let node = try await worker.connect()
     #expect(try await node.report().gpus == worker.gpus)
     let lease = try worker.lease("ffffffff")
     #expect(try await node.send(.prepare(lease)).gpus == worker.gpus)
-    #expect(try await worker.shell(lease.lease, "ls /dev | grep nvidia") == "nvidia0\n")
+    #expect(try await worker.shell(lease.lease, "ls /dev \(worker.folder) | grep nvidia") == "nvidia0\n")
     let check = try await worker.check(lease.lease)
     #expect(check.found.gpus == worker.gpus && check.found.problem == nil)
     #expect(check.found.resources?.driver == "550.54.15" && check.found.resources?.cuda == "12.4")

@@ -25,6 +25,8 @@ enum Containers {
   static let stream = root + "/Tests/WorkerTests/Client/stream"
   /// A registry that holds back the end of its image.
   static let registry = root + "/Tests/WorkerTests/Client/registry"
+  /// Servers with public addresses, in a network of their own.
+  static let internet = root + "/Tests/WorkerTests/Client/internet"
   static let fixtures = root + "/Tests/Fixtures/worker"
 
   /// The OpenCL loader of NVIDIA's CUDA toolkit, which scripts/setup installs where NVIDIA offers it.

@@ -24,6 +24,7 @@ final class TestWorker: Sendable {
   private let network: String
   private let environment: [String: String]
   private let options: [String]
+  private let internet: TestInternet?
   private let process = Mutex<ChildProcess?>(nil)
   private let cleaner: ChildProcess
 
@@ -54,12 +55,13 @@ final class TestWorker: Sendable {
 
   /// Starts a worker on a machine with so many GPUs.
   ///
-  /// - Parameter device: the file that stands for a GPU in its container. The GPUs then come from a driver, which is none,
+  /// - Parameter device: the file in ``folder`` that stands for a GPU. The GPUs then come from a driver, which is none,
   ///   and into the container as the engine's devices; without it, files stand in for them.
   /// - Parameter isSandbox: whether gVisor runs the containers.
+  /// - Parameter internet: the network that it runs in; nil for this machine's.
   init(
     gpus count: Int, engine: EngineKind = .podman, isSandbox: Bool = false, device: String? = nil,
-    options: [String] = []
+    internet: TestInternet? = nil, options: [String] = []
   ) async throws {
     let prefix = device == nil ? "GPU-test-" : "GPU-00000000-0000-4000-8000-00000000000"
     gpus = (0..<count).map { LeasedGPUDocument(id: "\(prefix)\($0)", name: "NVIDIA H100 80GB HBM3", memoryMib: 81_559) }
@@ -72,6 +74,7 @@ final class TestWorker: Sendable {
     try "".write(toFile: folder + "/registries.conf", atomically: true, encoding: .utf8)
     self.environment = environment
     self.options = options
+    self.internet = internet
     kind = engine
     network = isSandbox ? "none" : "bridge"
     runtime = isSandbox ? folder + "/gvisor" : engine == .podman ? folder + "/runc" : Containers.runtime
@@ -81,7 +84,10 @@ final class TestWorker: Sendable {
       toFile: folder + "/gvisor", atomically: true, encoding: .utf8)
     chmod(folder + "/gvisor", 0o755)
     cleaner = try ChildProcess(
-      executable: "/bin/sh", arguments: ["-c", Self.cleaning, Self.program, folder, runtime, engine.rawValue],
+      executable: "/usr/bin/env",
+      arguments: (internet?.launcher ?? []) + [
+        "sh", "-c", Self.cleaning, Self.program, folder, runtime, engine.rawValue,
+      ],
       environment: environment, output: FileHandle.nullDevice)
     image = try await WorkerProcess.makeImage()
     if engine == .docker {
@@ -102,9 +108,15 @@ final class TestWorker: Sendable {
   private func describe(_ device: String) throws {
     let library = URL(fileURLWithPath: Self.program).deletingLastPathComponent().path + "/libfakenvml.so"
     try FileManager.default.createSymbolicLink(atPath: folder + "/libnvidia-ml.so.1", withDestinationPath: library)
-    let machine =
-      "driver 550.54.15\ncuda 12040\n" + gpus.map { "gpu \($0.memoryMib) 700000 0 18 \($0.name)\n" }.joined()
-    try machine.write(toFile: folder + "/machine", atomically: true, encoding: .utf8)
+    try installDriver("550.54.15", cuda: 12040)
+    // While the file `old-hooks` exists, it fails in a user namespace, as some versions of NVIDIA's hooks do.
+    let hook = """
+      #!/bin/sh
+      set -- $(/bin/cat /proc/self/uid_map)
+      [ $2 = 0 ] || [ ! -e \(folder)/old-hooks ] || { echo 'config.json: permission denied' >&2; exit 1; }
+      """
+    try hook.write(toFile: folder + "/hook", atomically: true, encoding: .utf8)
+    chmod(folder + "/hook", 0o755)
     let pocl = ContainerTools.installed(["libpocl.so.2"]).first ?? "/no/pocl"
     let libraries = URL(fileURLWithPath: pocl).resolvingSymlinksInPath().deletingLastPathComponent().path
     let same = ["/usr/bin", "/usr/lib/gcc", "/usr/lib/llvm-15", libraries]
@@ -121,27 +133,40 @@ final class TestWorker: Sendable {
     }
     let driver = folder + "/libcuda.so.550.54.15"
     try "".write(toFile: driver, atomically: true, encoding: .utf8)
+    // In a user namespace, a device has to have the same path on the machine.
+    let node = "\(folder)/\(device)"
+    try Program.run("mknod", ["--mode", "666", node, "c", "1", "3"])
     let text = ToolkitFile.text(
-      version: .v1_20, gpus: gpus.map(\.id), node: (device, "/dev/null"), hook: "/bin/true",
+      version: .v1_20, gpus: gpus.map(\.id), node: (node, node), hook: folder + "/hook",
       mounts: places + [(driver, "/usr/lib/libcuda.so.550.54.15")])
     try FileManager.default.createDirectory(atPath: "/etc/cdi", withIntermediateDirectories: true)
     let name = URL(fileURLWithPath: folder).lastPathComponent
     try text.write(toFile: "/etc/cdi/\(name).yaml", atomically: true, encoding: .utf8)
   }
 
+  /// Sets the versions that the driver reports. Running containers have the file mounted, so it is not replaced.
+  func installDriver(_ version: String, cuda: Int) throws {
+    let boards = gpus.map { "gpu \($0.memoryMib) 700000 0 18 \($0.name)\n" }.joined()
+    try "driver \(version)\ncuda \(cuda)\n\(boards)".write(
+      toFile: folder + "/machine", atomically: false, encoding: .utf8)
+  }
+
   /// Starts the process, and returns when it serves.
   ///
   /// - Parameter proxy: the server through which it downloads images.
-  func start(proxy: String? = nil) async throws {
+  /// - Parameter extra: options for this start only.
+  func start(proxy: String? = nil, adding extra: [String] = []) async throws {
     var environment = environment
     for name in ["HTTP_PROXY", "HTTPS_PROXY"] { environment[name] = proxy ?? environment[name] }
     let log = ProcessLog(path: folder + "/log")
     let standIns = folder + "/gpus.json"
-    let options = self.options + (FileManager.default.fileExists(atPath: standIns) ? ["--stand-in", standIns] : [])
+    let options =
+      self.options + extra + (FileManager.default.fileExists(atPath: standIns) ? ["--stand-in", standIns] : [])
     let child = try ChildProcess(
-      executable: Self.program,
-      arguments: [
-        "worker", "--stop-with-stdin", "--socket", socket, "--storage", storage, "--image", image, "--runtime",
+      executable: "/usr/bin/env",
+      arguments: (internet?.launcher ?? []) + [
+        Self.program, "worker", "--stop-with-stdin", "--socket", socket, "--storage", storage, "--image", image,
+        "--runtime",
         runtime, "--engine", kind.rawValue, "--network", network, "--disk", "1",
       ] + options, environment: environment, output: try log.open())
     process.withLock { $0 = child }

@@ -19,7 +19,7 @@ extension WorkerMessage {
 
   var reason: String? {
     switch self {
-    case .lease(_, .busy(let reason)), .lease(_, .failed(let reason)): reason
+    case .lease(_, .busy(let reason)), .lease(_, .failed(let reason)), .lease(_, .unrunnable(let reason)): reason
     case .lease(_, .stopped(let reason)): reason
     default: nil
     }

@@ -1,0 +1,41 @@
+import Jobs
+import NodeAPI
+import Serving
+import Testing
+
+@Suite("Serving a model")
+struct ModelTests {
+  @Test("a model's name gives its size")
+  func size() throws {
+    let names = ["a/Llama-3.1-8B-Instruct", "a/Qwen2.5-0.5B", "a/Qwen3-32B-FP8", "a/Mixtral-8x7B-AWQ", "a/phi-4-4bit"]
+    #expect(names.map { ModelSize(ofModel: $0)?.gigabytes } == [16, 1, 36, 33, nil])
+    let llama = try #require(ModelSize(ofModel: names[0]))
+    #expect(llama.fits(inMiB: 24_564) && !llama.fits(inMiB: 16_376))
+  }
+
+  @Test("vLLM fits the context to the GPU, unless the renter states its length")
+  func context() {
+    #expect(LeaseTemplate.vllm.command()?.contains("--max-model-len auto") == true)
+    #expect(LeaseTemplate.vllm.command(adding: "--max_model_len=8192")?.contains("auto") == false)
+  }
+
+  @Test("only a disk that is fuller than ever counts as progress")
+  func progress() {
+    var progress: DownloadProgress?
+    let freeKiB: [Int64] = [900_000, 800_000, 799_000, 900_000, 800_000, 700_000]
+    let times = freeKiB.enumerated().map { time, free in
+      progress = DownloadProgress(freeKiB: free, now: Int64(time), after: progress)
+      return progress?.timeMs
+    }
+    #expect(times == [0, 1, 1, 1, 1, 5])
+  }
+
+  @Test("a service waits for as long as a download makes progress, and no longer")
+  func slowDownload() {
+    var service = SimulatedService(replicas: 1...1, server: .stallsAfterAnHour)
+    service.run(minutes: 79)
+    #expect(service.fleet.replicas.map(\.phase) == [.starting])
+    service.run(minutes: 3)
+    #expect(service.hasFailed)
+  }
+}
