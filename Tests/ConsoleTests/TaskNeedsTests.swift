@@ -53,7 +53,7 @@ struct TaskNeedsTests {
     #expect(warning(driver: "580.65", fits: nil) == "")
     #expect(warning(driver: "550.54", fits: true).contains("install one for CUDA 12.8"))
     #expect(warning(driver: "550.54", fits: nil).contains("Install 'torch<2.11' instead"))
-    #expect(warning(driver: "580.65", fits: nil, gpuClass: "v100-sxm-16g").contains("does not work here"))
+    #expect(warning(driver: "580.65", fits: nil, gpuClass: "v100-sxm-16g").contains("does not work"))
     #expect(warning(driver: "470.82", fits: true).hasPrefix("A plain"))
   }
 

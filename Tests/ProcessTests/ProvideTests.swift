@@ -61,7 +61,7 @@ extension ContainerTests {
           let _: OrderDocument = try await renter.document("bid", "1 h100-sxm-80g at 3 from +2h for 1h")
           let lease = try await eventually("the provider has a lease") { try await provider.client.leases().first }
           #expect(try await renter.command("profile", payee).output.contains("no nested containers"))
-          let blocked = try await provider.command("block", lease.counterparty)
+          let blocked = try await provider.command("block", lease.id)
           #expect(blocked.output.contains("can no longer buy"), "\(blocked)")
           #expect(try settings().contains(lease.counterparty))
           #expect(try await provider.command("block", String(lease.counterparty.prefix(8)), "--undo").isSuccess)

@@ -10,7 +10,15 @@ struct ModelTests {
     let names = ["a/Llama-3.1-8B-Instruct", "a/Qwen2.5-0.5B", "a/Qwen3-32B-FP8", "a/Mixtral-8x7B-AWQ", "a/phi-4-4bit"]
     #expect(names.map { ModelSize(ofModel: $0)?.gigabytes } == [16, 1, 36, 33, nil])
     let llama = try #require(ModelSize(ofModel: names[0]))
-    #expect(llama.fits(inMiB: 24_564) && !llama.fits(inMiB: 16_376))
+    let classes: [NetworkDocument.GPUClassDocument] = [
+      .init(id: "4090", vendor: "NVIDIA", model: "", interface: "", vramMib: 24_564, boardPowerWatts: 1),
+      .init(id: "4080", vendor: "NVIDIA", model: "", interface: "", vramMib: 16_376, boardPowerWatts: 1),
+    ]
+    var kind = JobTask.Resources()
+    kind.gpuClasses = classes.map(\.id)
+    let machines = llama.machines(like: kind, mayAddGPUs: true, among: classes)
+    #expect(machines.map { "\($0.gpus) x \($0.gpuClasses.joined())" } == ["1 x 4090", "2 x 4080"])
+    #expect(llama.machines(like: kind, mayAddGPUs: false, among: classes) == [machines[0]])
   }
 
   @Test("vLLM fits the context to the GPU, unless the renter states its length")

@@ -15,14 +15,15 @@ extension MachineRequest {
   private func torchWarning(on machine: MachineDocument, gpuClass: String) -> String? {
     let hasTorch = (template != nil && template != .cuda) || image?.contains(/torch|vllm/) == true
     guard !hasTorch, let driver = machine.driver.flatMap({ DriverVersion($0) }) else { return nil }
-    let failure = "A plain `pip install torch` gets a build that does not work here (driver \(driver))."
+    let place = template == .cuda ? "with this image's CUDA compiler" : "with this GPU and driver \(driver.major)"
+    let failure = "A plain `pip install torch` gets a build that does not work \(place)."
     guard let build = software.torchBuild(driver: driver, gpu: gpuClass, image: image) else { return failure }
     guard !build.constraints.isEmpty else { return nil }
     guard machine.fitsPackages == true else {
       let later = software.torchBuilds.last { $0.since > build.since }
       return failure + (later.map { " Install 'torch<\($0.since)' instead." } ?? "")
     }
-    return "The newest PyTorch does not work here, so pip and `uv pip` install one for CUDA \(build.needs.cuda). "
-      + "A version or lock file that needs a newer CUDA fails."
+    return "The newest PyTorch does not work \(place), so pip and `uv pip` install one for "
+      + "CUDA \(build.needs.cuda). A version or lock file that needs a newer CUDA fails."
   }
 }

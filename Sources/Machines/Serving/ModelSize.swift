@@ -1,3 +1,6 @@
+import Jobs
+import NodeAPI
+
 /// How large a model's weights are, as far as its name says.
 package struct ModelSize: Equatable, Sendable {
   private static let gigabyte: Int64 = 1_000_000_000
@@ -22,6 +25,23 @@ package struct ModelSize: Equatable, Sendable {
   /// With room for a rounded name, the downloader's cache and compiled kernels.
   package var diskBytes: Int64 { (gigabytes + gigabytes / 4 + 10) * Self.gigabyte }
 
+  /// The machines of a kind whose GPUs can hold the model, each class with the fewest GPUs that will do.
+  package func machines(
+    like kind: JobTask.Resources, mayAddGPUs: Bool, among classes: [NetworkDocument.GPUClassDocument]
+  ) -> [JobTask.Resources] {
+    // vLLM divides the attention heads evenly among the GPUs.
+    let counts: [Int64] = mayAddGPUs ? [1, 2, 4, 8] : [kind.gpus]
+    let acceptable = classes.filter { kind.gpuClasses.contains($0.id) }
+    let byCount = Dictionary(grouping: acceptable) { gpu in counts.first { fits(inMiB: Int64(gpu.vramMib) * $0) } }
+    return counts.compactMap { count in
+      guard let sufficient = byCount[count] else { return nil }
+      var machine = kind
+      machine.gpus = count
+      machine.gpuClasses = sufficient.map(\.id)
+      return machine
+    }
+  }
+
   /// Whether the weights leave a gigabyte for the context, in the nine tenths of the GPUs' memory that vLLM takes.
-  package func fits(inMiB memory: Int64) -> Bool { (gigabytes + 1) * Self.gigabyte <= (memory << 20) / 10 * 9 }
+  private func fits(inMiB memory: Int64) -> Bool { (gigabytes + 1) * Self.gigabyte <= (memory << 20) / 10 * 9 }
 }

@@ -12,7 +12,7 @@ struct BlockCommand: ReportingCommand {
       `sudo p2pnode worker --who TIME`.
       """)
 
-  @Argument(help: "The renter's id, or its first digits if it has an account with you.") var renter: String
+  @Argument(help: "The renter or one of its leases, by the id or its first digits.") var renter: String
   @Flag(help: "Sell to the renter again.") var undo = false
   @OptionGroup var data: DataOption
 
@@ -36,10 +36,17 @@ struct BlockCommand: ReportingCommand {
   }
 
   private func fullID(at node: ProviderNode) async throws -> String {
-    if let id = NodeID(hex: renter.lowercased()) { return id.hex }
-    guard renter.wholeMatch(of: /[0-9a-fA-F]{4,63}/) != nil else {
+    let typed = renter.lowercased()
+    guard typed.wholeMatch(of: /[0-9a-f]{4,64}/) != nil else {
       throw JobError("the renter", is: renter, allowed: "4 to 64 hexadecimal digits")
     }
-    return try await node.client.call(API.account, renter.lowercased()).account.node
+    guard NodeID(hex: typed) != nil else { return try await node.client.call(API.account, typed).account.node }
+    guard try await node.client.statusIfRunning() != nil else { return typed }
+    // A lease's id looks like a node's.
+    if let lease = try await node.client.leases().first(where: { $0.id == typed }) { return lease.counterparty }
+    if !undo, try await !node.client.call(API.accounts).contains(where: { $0.node == typed }) {
+      Terminal.write("warning: you have no account with this id. Check that it is the renter's.", to: .error)
+    }
+    return typed
   }
 }

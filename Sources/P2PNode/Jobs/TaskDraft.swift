@@ -64,7 +64,7 @@ struct TaskDraft {
   }
 
   /// Keeps to the machines whose disk and GPUs are large enough for a model.
-  mutating func makeRoom(forModel model: String, classes: [NetworkDocument.GPUClassDocument]) {
+  mutating func makeRoom(forModel model: String, mayAddGPUs: Bool, classes: [NetworkDocument.GPUClassDocument]) {
     guard let size = ModelSize(ofModel: model) else {
       return warnings.append("The model's name does not give its size. Make room for it with --gpus and --disk.")
     }
@@ -74,13 +74,11 @@ struct TaskDraft {
       kind.diskBytes = size.diskBytes
       warnings.append("\(estimate), so it needs \(ByteText.format(size.diskBytes)) of disk. --disk changes that.")
     }
-    let large = classes.filter { size.fits(inMiB: Int64($0.vramMib) * kind.gpus) }.map(\.id)
-    if kind.gpuClasses.contains(where: large.contains) {
-      kind.gpuClasses.removeAll { !large.contains($0) }
-    } else {
+    let kinds = size.machines(like: kind, mayAddGPUs: mayAddGPUs, among: classes)
+    if kinds.isEmpty {
       warnings.append("\(estimate), which do not fit into these GPUs. Unless vLLM's options shrink it, change --gpus.")
     }
-    task.resources = [kind]
+    task.resources = kinds.isEmpty ? [kind] : kinds
   }
 
   /// A hash that changes with the variables and the files; nil if the task has buckets.

@@ -14,11 +14,15 @@ struct LeaseLookup {
   init(_ text: String) throws {
     // Complaints write the zone in many ways.
     let normalized = text.replacing(/(?i)\s*(UTC|GMT)$/, with: "Z")
+      .replacing(/\.[0-9]+/, with: "")
       .replacing(/\s*([+-][0-9]{2}):?([0-9]{2})$/) { "\($0.1):\($0.2)" }
     switch TimeExpression(normalized, calendar: LocalCalendar()) {
     case .moment(let moment)?: timeMs = moment.milliseconds
     case .now?: timeMs = CommandInterpreter.systemClock().milliseconds
-    default: throw JobError("--who", is: text, allowed: "now, or a date and time such as \"2027-01-05 08:00 UTC\"")
+    default:
+      throw JobError(
+        "--who", is: text,
+        allowed: "now, or a date and time such as \"2027-01-05 08:00\", optionally with UTC or +01:00")
     }
   }
 
@@ -27,10 +31,12 @@ struct LeaseLookup {
     let found = stays.filter { $0.startMs - Self.marginMs <= timeMs && timeMs <= $0.endMs + Self.marginMs }
     var lines = found.flatMap(Self.lines)
     if found.isEmpty {
-      let beginning = stays.first.map { "begins at \(Self.text($0.startMs))" } ?? "is empty"
-      lines = ["No lease is recorded within a minute of \(Self.text(timeMs)). The history \(beginning)."]
+      lines = ["No lease is recorded within a minute of \(Self.text(timeMs))."]
     } else {
       lines.append("To refuse a renter from now on: p2pnode block RENTER")
+    }
+    if let beginningMs = stays.first?.startMs, timeMs < beginningMs {
+      lines.append("The history begins at \(Self.text(beginningMs)). For earlier sales, see: p2pnode trades")
     }
     if damagedLines > 0 { lines.append("Part of the history is damaged, so a lease may be missing.") }
     return lines

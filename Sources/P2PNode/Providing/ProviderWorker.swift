@@ -57,11 +57,14 @@ struct ProviderWorker {
     explainExposure(by: findings, dialog)
   }
 
-  /// Says what the owner is about to allow, as the check has found it. A cluster's check has neither finding.
+  /// Says what the owner is about to allow, as the check has found it.
   private func explainExposure(by findings: [CheckFinding], _ dialog: SetupDialog) {
+    guard command.options.engine != .kubernetes else { return }
     guard let isolation = findings.first(where: { $0.name == CheckFinding.isolation }),
       let guards = findings.first(where: { $0.name == CheckFinding.guards })
-    else { return }
+    else {
+      return dialog.say("The running worker is an older version, without user namespaces or guards. Restart it.\n")
+    }
     let isOnline = command.options.network != "none"
     let lines = [
       "Strangers will be able to run any program here, in a container with your GPUs.",

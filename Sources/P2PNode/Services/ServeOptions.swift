@@ -70,6 +70,12 @@ struct ServeOptions: ParsableArguments {
       guard yaml == nil, command?.hasPrefix("-") != false else {
         throw JobError("--model has its own task, so it takes no task file, and only vLLM's options after --")
       }
+      guard model.wholeMatch(of: /[^\s-]\S*/) != nil, !model.contains("://") else {
+        throw JobError("--model", is: model, allowed: "a name such as Qwen/Qwen2.5-0.5B-Instruct")
+      }
+      guard port != nil || command?.contains(/--port[ =]/) != true else {
+        throw JobError("vLLM's --port needs the same --port before --. For the service's own address, use --listen")
+      }
       let template = LeaseTemplate.vllm
       options.template = image == nil ? template : nil
       options.gpus = gpus ?? "1"
@@ -79,7 +85,9 @@ struct ServeOptions: ParsableArguments {
       run = template.command(adding: arguments.compactMap(\.self).joined(separator: " "))
     }
     var draft = try await TaskDraft(yaml: file, command: run, options, client, for: .service(isDryRun: isDryRun))
-    if let model { draft.makeRoom(forModel: model, classes: try await client.call(API.network).gpuClasses) }
+    if let model {
+      draft.makeRoom(forModel: model, mayAddGPUs: gpus == nil, classes: try await client.call(API.network).gpuClasses)
+    }
     return draft
   }
 

@@ -40,7 +40,8 @@ public enum CheckReport {
   static func redacted(_ original: String) -> String {
     let hostname = WholeFile.kernelText("/proc/sys/kernel/hostname") ?? ""
     // URLs, host names and the names of images. File names look alike, and are needed to understand an error.
-    let name = /(^|[\s"(])([a-z]+:\/\/|localhost|[\w-]+\/|(?:[\w-]+\.)+(?!so\b|json|yaml)[A-Za-z]{2})[^\s",;)]*/
+    let name =
+      /(^|[\s"(])([a-z]+:\/\/|localhost|(?!Mbit)[\w-]+\/|(?:[\w-]+\.)+(?!so\b|json|yaml|ext4)[A-Za-z]{2})[^\s",;)]*/
     var text = original.replacing(name.wordBoundaryKind(.simple)) { $0.1 + "[hidden]" }
     text.replace(/[A-Za-z0-9-]+/) { $0.output == hostname ? "[hidden]" : $0.output }
     text.replace(/\/(?:home|media)\/[^\/\s]+/, with: "/[hidden]")

@@ -56,7 +56,7 @@ struct IsolationTrial {
   }
 
   private static let mapped = CheckFinding(
-    CheckFinding.isolation, .ok, "root in a lease is a user without any rights on this machine")
+    CheckFinding.isolation, .ok, "root in a new lease is a user without any rights on this machine")
 
   private static func unmapped(because reason: String, fix: String) -> CheckFinding {
     let detail = "a renter who breaks out of its container is root on this machine, because \(reason)"

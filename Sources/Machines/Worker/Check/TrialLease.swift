@@ -46,7 +46,10 @@ struct TrialLease {
     for (step, action) in steps where findings.last?.verdict != .failed {
       do { findings.append(CheckFinding(step.name, .ok, try action())) } catch { findings.append(failure(step, error)) }
     }
-    if findings.last?.verdict != .failed, settings.standIns == nil { findings += warnings(tried: gpus) }
+    if findings.last?.verdict != .failed {
+      findings += destinationWarnings()
+      if settings.standIns == nil { findings += warnings(tried: gpus) }
+    }
     do { try wipeTrials() } catch { findings.append(failure(.cleanup, error)) }
     return findings
   }
@@ -174,17 +177,18 @@ struct TrialLease {
     return warnings
   }
 
+  private func warning(_ name: String, _ detail: String, fix: String) -> CheckFinding {
+    CheckFinding(CheckFinding.trialPrefix + name, .warning, detail, fix: fix)
+  }
+
+  private func destinationWarnings() -> [CheckFinding] {
+    let unknown = Destination.resolve(settings.guards.destinations).filter(\.value.isEmpty).keys.sorted()
+    return unknown.map { warning("DNS", "\($0) has no IPv4 address", fix: "check the names after --only-to") }
+  }
+
   private func networkWarnings() -> [CheckFinding] {
-    func warning(_ name: String, _ detail: String, fix: String) -> CheckFinding {
-      CheckFinding(CheckFinding.trialPrefix + name, .warning, detail, fix: fix)
-    }
-    let limits = settings.currentLimits
-    guard limits.internet == .open else {
-      let unknown = Destination.resolve(limits.destinations).filter(\.value.isEmpty).keys.sorted()
-      return unknown.map { warning("DNS", "\($0) has no IPv4 address", fix: "check the names after --only-to") }
-    }
     // The registry is a host that this machine contacts anyway.
-    guard ImageName.isPublic(settings.images[0]) else { return [] }
+    guard settings.currentLimits.internet == .open, ImageName.isPublic(settings.images[0]) else { return [] }
     let registry = ImageName.registryHost(of: settings.images[0])
     let forwarding = "allow forwarding for containers in the machine's firewall"
     do { try runner.engine.run(runner.inside("--resolve", registry)) } catch {

@@ -93,9 +93,12 @@ public struct WorkerControl {
   /// Turns the default guards on for the leases that start from now on.
   public func enableGuards() throws -> Delivery {
     try requireSingleMachine()
+    try requireCurrentWorker()
     try files.enableGuards()
     // The trial shows that the machine works with them, and its result updates the profile.
-    if isReachable { _ = try check() }
+    if isReachable, try !check().contains(where: { $0.name == CheckFinding.guards }) {
+      throw StorageError("the change is saved, but the running worker is an older version without guards; restart it")
+    }
     return try deliver()
   }
 

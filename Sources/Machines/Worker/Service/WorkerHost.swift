@@ -51,7 +51,7 @@ public final class WorkerHost: Sendable {
     Thread.detachNewThread { self.watchGPUs() }
     gateway.serve(socket, with: self)
     queue.async { self.tick() }
-    firewallQueue.async { self.keepFirewallsCurrent() }
+    keepFirewallsCurrent()
     _ = hasTried.wait(timeout: .now() + 30)
   }
 
@@ -103,7 +103,7 @@ public final class WorkerHost: Sendable {
     do { try surroundings.router.replace(with: addresses) } catch {
       log("the router's address cannot be saved: \(error)")
     }
-    firewallQueue.async { self.refreshFirewalls() }
+    refreshFirewalls()
   }
 
   private func keepFirewallsCurrent() {
@@ -112,9 +112,13 @@ public final class WorkerHost: Sendable {
   }
 
   private func refreshFirewalls() {
-    for (lease, runner) in state.withLock({ $0.runners }) {
+    for runner in state.withLock({ $0.runners.values }) { refreshFirewall(of: runner) }
+  }
+
+  private func refreshFirewall(of runner: LeaseRunner) {
+    firewallQueue.async {
       do { try runner.refreshFirewall() } catch {
-        log("the firewall of lease \(lease.prefix(8)) cannot be updated: \(error)")
+        self.log("the firewall of lease \(runner.lease.prefix(8)) cannot be updated: \(error)")
       }
     }
   }
@@ -167,6 +171,8 @@ public final class WorkerHost: Sendable {
       runner(held.id).start(held, results: queue) { failure in
         if let failure { self.log("lease \(held.id.prefix(8)) failed to start: \(failure)") }
         self.handle(failure.map { .startFailed(held, $0) } ?? .started(held))
+        // A container that was adopted has the addresses that the last worker gave it.
+        self.refreshFirewall(of: self.runner(held.id))
       }
     case .announceDrain(let lease):
       do { try LeaseFolder(of: lease, in: settings.storage).put("", as: DrainNotice.file) } catch {

@@ -75,13 +75,16 @@ extension SoftwareTable {
     self.init()
     var all = try entries(WorkerJSON.line(self))
     for (name, entry) in try entries(json).sorted(by: { $0.key < $1.key }) {
-      guard all[name] != nil else {
+      guard let standard = all[name] else {
         let allowed = all.keys.sorted().joined(separator: ", ")
         throw Invalid(description: "it has the entry \"\(name.excerpt)\"; allowed: \(allowed)")
       }
       all[name] = entry
       do { self = try WorkerJSON.decode(from: JSONSerialization.data(withJSONObject: all)) } catch {
-        throw Invalid(description: "its entry \(name) lacks a field, or has one of the wrong type")
+        let example = try JSONSerialization.data(
+          withJSONObject: standard, options: [.fragmentsAllowed, .sortedKeys, .withoutEscapingSlashes])
+        let form = String(decoding: example, as: UTF8.self)
+        throw Invalid(description: "its entry \(name) must have the same fields and types as \(form)")
       }
     }
     for name in [defaultImage] + images.map(\.name) { try LeaseSetupDocument(image: name).check() }

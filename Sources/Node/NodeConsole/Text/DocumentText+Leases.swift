@@ -43,6 +43,7 @@ extension DocumentText {
     if let stages = lease.stages { rows += stages.isEmpty ? [("kept", "nothing")] : stages.map { ("kept", block($0)) } }
     rows += lease.devices.map { ("GPU", Self.words($0)) }
     if let promised = lease.machine { rows.append(("machine", machine(promised))) }
+    if let limits = lease.machine?.limits?.summary { rows.append(("limits", limits)) }
     if let stated = lease.terms { rows.append(("terms", terms(stated))) }
     if lease.machine?.memoryMib == nil, let limit = lease.memoryLimitText { rows.append(("RAM", limit)) }
     if let milliseconds = lease.checkMs { rows.append(("check", "passed in \(milliseconds) ms")) }
