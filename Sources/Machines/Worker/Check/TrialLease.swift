@@ -166,13 +166,13 @@ struct TrialLease {
     if let missing = try? shell(lookUp).split(separator: "\n"), !missing.isEmpty {
       let detail = "\(image) lacks \(missing.joined(separator: ", ")), which jobs expect in the default image"
       let fix = "put --image \(SoftwareTable().defaultImage) first"
-      warnings.append(CheckFinding(Step.image.name, .warning, detail, fix: fix))
+      warnings.append(warning(Step.image.rawValue, detail, fix: fix))
     }
     warnings += networkWarnings() + KnownEscape.warnings(for: settings)
     if gpus.contains(where: { $0.access == .dockerOption }) {
       let detail = "with docker's --gpus, a reload of systemd can take the GPUs away from running leases"
       let fix = "use docker 28.2 or later, and run " + CDIDevices.generateCommand()
-      warnings.append(CheckFinding(Step.gpus.name, .warning, detail, fix: fix))
+      warnings.append(warning(Step.gpus.rawValue, detail, fix: fix))
     }
     return warnings
   }
@@ -195,7 +195,7 @@ struct TrialLease {
       let detail = "containers cannot resolve host names through \(settings.currentNameServers.joined(separator: ", "))"
       return [warning("DNS", detail, fix: "set a working DNS server with --dns, or \(forwarding)")]
     }
-    let port = settings.images[0].prefixMatch(of: /[^\/:]+:([0-9]+)\//)?.1 ?? "443"
+    let port = ImageName.registry(of: settings.images[0]).split(separator: ":").dropFirst().first ?? "443"
     let answer = try? runner.engine.run(runner.inside("--connect", registry, "--port", String(port)))
     guard answer != InsideNetwork.Probe.open.rawValue else { return [] }
     return [warning("internet", "containers cannot connect to \(registry)", fix: forwarding)]

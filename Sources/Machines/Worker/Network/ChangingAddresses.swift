@@ -7,6 +7,13 @@ struct ChangingAddresses: Equatable {
   /// The addresses of each listed host, which are open.
   var hosts: [String: [String]] = [:]
 
+  /// The same, with the former addresses of each host whose lookup has failed.
+  func completed(by former: ChangingAddresses?) -> ChangingAddresses {
+    var completed = self
+    for (name, addresses) in hosts where addresses.isEmpty { completed.hosts[name] = former?.hosts[name] ?? [] }
+    return completed
+  }
+
   /// The commands that bring a firewall up to date. A host's former addresses stay open for the connections to them.
   func commands(forTable family: String) -> String {
     let sets = [("router", router), ("hosts", Set(hosts.values.joined()).sorted())]

@@ -78,7 +78,8 @@ extension LeaseRunner {
       try NetworkNamespace.apply(
         firewall, addresses, to: process, isSandbox: settings.isSandbox && !isOffline)
     }
-    let live = try waitForServer(cancellation)
+    var live = try waitForServer(cancellation)
+    live.addresses = addresses
     if purpose == .lease { try folder.madeWith.save(container) }
     note(live, cancellation)
   }

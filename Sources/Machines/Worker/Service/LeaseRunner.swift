@@ -12,6 +12,8 @@ final class LeaseRunner: Sendable {
   struct Live: Sendable {
     var process: pid_t
     var network: NetworkNamespace
+    /// What its firewall was last given; nil for a container that an earlier worker has started.
+    var addresses: ChangingAddresses?
   }
 
   private struct State {
@@ -109,10 +111,13 @@ final class LeaseRunner: Sendable {
   /// Follows changes of the router's address and of the listed hosts. It blocks while names are looked up.
   func refreshFirewall() throws {
     guard live != nil, let limits = try folder.madeWith.load()?.limits, limits.internet != .closed else { return }
-    let addresses = ChangingAddresses(for: limits, in: surroundings)
-    guard let live, live.network.has(live.process) else { return }
+    let addresses = ChangingAddresses(for: limits, in: surroundings).completed(by: live?.addresses)
+    guard let live, live.network.has(live.process), addresses != live.addresses else { return }
     try NetworkNamespace.update(addresses, of: live.process, isSandbox: surroundings.settings.isSandbox)
+    // The file of an adopted container may have addresses that this worker has never seen.
+    guard live.addresses != nil || !addresses.hosts.values.contains([]) else { return }
     try folder.overwrite("hosts", with: addresses.hostsFile(hostname: ContainerPlan.hostname(of: lease)))
+    state.withLock { if $0.live?.process == live.process { $0.live?.addresses = addresses } }
   }
 
   /// Makes the container run with the lease's setup.

@@ -6,7 +6,7 @@ extension WorkerHost: WorkerBackend {
   func nodeConnected(readsStatus: Bool) { handle(.nodeConnected(readsStatus: readsStatus)) }
 
   func obey(_ command: WorkerCommand) {
-    if case .router(let addresses) = command { noteRouter(at: addresses) }
+    if case .router(let addresses) = command { firewalls.noteRouter(at: addresses, for: runners) }
     handle(.command(command))
   }
 

@@ -21,10 +21,10 @@ public final class WorkerHost: Sendable {
   let surroundings: Surroundings
   let state: Mutex<State>
   private let gateway: NodeGateway
-  /// Looking up names can take a while, and must not hold up the core.
-  private let firewallQueue = DispatchQueue(label: "p2pnode.worker.firewalls")
+  let firewalls: FirewallRefresher
 
   var queue: DispatchQueue { gateway.queue }
+  var runners: [LeaseRunner] { state.withLock { Array($0.runners.values) } }
   var settings: WorkerSettings { surroundings.settings }
   var log: @Sendable (String) -> Void { surroundings.log }
 
@@ -35,6 +35,7 @@ public final class WorkerHost: Sendable {
   public init(_ settings: WorkerSettings, log: @escaping @Sendable (String) -> Void) throws {
     guard geteuid() == 0 else { throw StorageError("only root can run containers with GPUs; use sudo") }
     surroundings = try Surroundings(settings, log: log)
+    firewalls = FirewallRefresher(surroundings)
     gateway = NodeGateway(storage: settings.storage, isCluster: false, log: log)
     state = Mutex(State(meters: try MeterFile(in: settings.storage, log: log)))
   }
@@ -51,7 +52,7 @@ public final class WorkerHost: Sendable {
     Thread.detachNewThread { self.watchGPUs() }
     gateway.serve(socket, with: self)
     queue.async { self.tick() }
-    keepFirewallsCurrent()
+    firewalls.refreshEveryMinute { self.runners }
     _ = hasTried.wait(timeout: .now() + 30)
   }
 
@@ -96,32 +97,6 @@ public final class WorkerHost: Sendable {
   }
 
   private var gpusWithIdleWork: [String] { surroundings.machine.gpus.map(\.id).filter(surroundings.idle.runs) }
-
-  // MARK: Firewalls
-
-  func noteRouter(at addresses: [String]) {
-    do { try surroundings.router.replace(with: addresses) } catch {
-      log("the router's address cannot be saved: \(error)")
-    }
-    refreshFirewalls()
-  }
-
-  private func keepFirewallsCurrent() {
-    refreshFirewalls()
-    firewallQueue.asyncAfter(deadline: .now() + 60) { self.keepFirewallsCurrent() }
-  }
-
-  private func refreshFirewalls() {
-    for runner in state.withLock({ $0.runners.values }) { refreshFirewall(of: runner) }
-  }
-
-  private func refreshFirewall(of runner: LeaseRunner) {
-    firewallQueue.async {
-      do { try runner.refreshFirewall() } catch {
-        self.log("the firewall of lease \(runner.lease.prefix(8)) cannot be updated: \(error)")
-      }
-    }
-  }
 
   // MARK: The core
 
@@ -171,8 +146,7 @@ public final class WorkerHost: Sendable {
       runner(held.id).start(held, results: queue) { failure in
         if let failure { self.log("lease \(held.id.prefix(8)) failed to start: \(failure)") }
         self.handle(failure.map { .startFailed(held, $0) } ?? .started(held))
-        // A container that was adopted has the addresses that the last worker gave it.
-        self.refreshFirewall(of: self.runner(held.id))
+        self.firewalls.noteStart(of: self.runner(held.id))
       }
     case .announceDrain(let lease):
       do { try LeaseFolder(of: lease, in: settings.storage).put("", as: DrainNotice.file) } catch {
