@@ -34,6 +34,7 @@ extension BookCore {
   /// Keeps what of `order` does not fit its record.
   @inline(never)
   mutating func attachDetails(_ slot: Int32, _ order: borrowing Order) {
+    if order.body.tier == .interruptible { records[slot].flags.insert(.interruptible) }
     switch order.body {
     case .offer(let offer):
       attach(slot, OrderDetails(attributes: offer.attributes, exotic: exoticOrder(slot, order)))

@@ -207,14 +207,14 @@ extension BookCore {
     _ slot: Int32, _ taker: borrowing Taker, _ context: borrowing MatchContext
   ) -> Requirements.Demand? {
     if taker.isBid {
-      if taker.requirements.isEmpty { return nil }
+      if taker.requirements.isEmpty { return records[slot].flags.contains(.interruptible) ? .interruptible : nil }
       let index = detailsIndex(records[slot])
       return unmet(
         taker.requirements, by: index < 0 ? Attributes() : details[index].attributes, records[slot].gpuClass,
         provider: owners[records[slot].owner], context)
     }
     let index = detailsIndex(records[slot])
-    if index < 0 { return nil }
+    if index < 0 { return taker.attributes.isEmpty || taker.attributes.notice == nil ? nil : .interruptible }
     return unmet(
       details[index].requirements, by: taker.attributes, taker.classes[0], provider: taker.owner, context)
   }

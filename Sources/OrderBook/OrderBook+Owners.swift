@@ -21,6 +21,10 @@ extension OrderBook {
           total.leftOut += 1
           return true
         }
+        guard !record.flags.contains(.interruptible) else {
+          total.bestInterruptible = total.bestInterruptible ?? Price(micros: record.price)
+          return true
+        }
         if total.orders == 0 { total.best = Price(micros: record.price) }
         total.orders += 1
         total.gpus += Int64(record.isBid ? core.remaining(record) : core.mostFree(record, from: slot.index))
@@ -30,7 +34,7 @@ extension OrderBook {
     }
   }
 
-  /// The best price of a class and side among orders that expire after `time` and whose owners `isHeard` accepts; nil
+  /// The best price of a class and side among firm orders that expire after `time` and whose owners `isHeard` accepts; nil
   /// when there is none.
   ///
   /// - Complexity: O(orders before it).
@@ -41,6 +45,7 @@ extension OrderBook {
       var best: Price?
       core.forEachResting(gpuClass, isBid: side == .bid) { order in
         let record = core.records[order]
+        guard !record.flags.contains(.interruptible) else { return true }
         if core.expires(order, after: time), isHeard(core.owners[record.owner]) { best = Price(micros: record.price) }
         return best == nil
       }
@@ -89,14 +94,14 @@ extension OrderBook {
         var offers = PriceLevels(limit: limit)
         core.forEachResting(gpuClass, isBid: false) { order in
           let record = core.records[order]
-          guard !leftOut.contains(record.owner) else { return true }
+          guard !leftOut.contains(record.owner), !record.flags.contains(.interruptible) else { return true }
           let gpus = core.free(record, from: slots.start.index, to: slots.end.index)
           return gpus == 0 || offers.add(Price(micros: record.price), gpus: gpus)
         }
         var bids = PriceLevels(limit: limit)
         core.forEachResting(gpuClass, isBid: true) { order in
           let record = core.records[order]
-          guard !leftOut.contains(record.owner) else { return true }
+          guard !leftOut.contains(record.owner), !record.flags.contains(.interruptible) else { return true }
           let (start, end) = (max(Int64(record.start), slots.start.index), min(Int64(record.end), slots.end.index))
           guard start < end else { return true }
           return bids.add(Price(micros: record.price), gpus: core.remaining(record))
@@ -126,7 +131,7 @@ extension OrderBook {
     }
   }
 
-  /// The windows and GPUs of an owner's offers of a class that share a slot with `slots`, sold or not, the earliest offer
+  /// The windows and GPUs of an owner's firm offers of a class that share a slot with `slots`, sold or not, the earliest offer
   /// first. Those that only take are left out.
   ///
   /// - Complexity: O(orders of `owner`) for the book's own owner, O(n) for others.
@@ -139,7 +144,7 @@ extension OrderBook {
         let record = core.records[order]
         let window = SlotRange(start: Slot(Int64(record.start)), end: Slot(Int64(record.end)))
         guard !record.isBid, !record.isImmediate, record.gpuClass == gpuClass, window.start < slots.end,
-          slots.start < window.end
+          slots.start < window.end, !record.flags.contains(.interruptible)
         else { return nil }
         return (window, record.gpus)
       }

@@ -111,7 +111,7 @@ extension OrderBook {
   }
 }
 
-/// What is offered and wanted for delivery in one hour.
+/// What is firmly offered and wanted for delivery in one hour.
 public struct DepthHour: Hashable, Sendable {
   /// The hour's slots.
   public let slots: SlotRange
@@ -121,7 +121,7 @@ public struct DepthHour: Hashable, Sendable {
   public let bids: [PriceLevel]
 }
 
-/// The resting orders of one class and side together.
+/// The firm resting orders of one class and side together. Interruptible offers would count the same GPUs again.
 public struct LadderTotal: Hashable, Sendable {
   /// How many they are.
   public internal(set) var orders = 0
@@ -129,6 +129,8 @@ public struct LadderTotal: Hashable, Sendable {
   public internal(set) var gpus: Int64 = 0
   /// The lowest ask or the highest bid; nil when there is no order.
   public internal(set) var best: Price?
+  /// The same among the interruptible orders.
+  public internal(set) var bestInterruptible: Price?
   /// How many orders are left out of the others, because of their owners.
   public internal(set) var leftOut = 0
 }

@@ -59,6 +59,8 @@ struct OrderRecord: BitwiseCopyable, Sendable {
     static let detailed = Flags(rawValue: 2048)
     /// All-or-none over several offers.
     static let whole = Flags(rawValue: 4096)
+    /// For interruptible hours.
+    static let interruptible = Flags(rawValue: 8192)
   }
 
   /// A vacant record.

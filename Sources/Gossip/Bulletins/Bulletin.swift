@@ -78,6 +78,8 @@ public struct PeerFeatures: OptionSet, Hashable, Sendable {
   public static let relay = PeerFeatures(rawValue: 2)
   /// Short feeds, an archive of ended ones, and receipts on request.
   public static let history = PeerFeatures(rawValue: 4)
+  /// Interruptible orders, and the receipts of their trades.
+  public static let interruptible = PeerFeatures(rawValue: 8)
 }
 
 extension GossipParameters {

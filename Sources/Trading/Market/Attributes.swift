@@ -27,6 +27,11 @@ public struct Attributes: Hashable, Sendable {
     get { content.probed }
     set { content.probed = newValue }
   }
+  /// The notice before an interruption; nil in a firm offer.
+  public var notice: InterruptionNotice? {
+    get { box?.content.notice }
+    set { content.notice = newValue }
+  }
 
   private struct Content: Hashable {
     var region = ""
@@ -34,6 +39,7 @@ public struct Attributes: Hashable, Sendable {
     var driver = ""
     var numbers = NumericValues()
     var probed = AttributeSet()
+    var notice: InterruptionNotice?
   }
 
   private final class Box: Sendable {

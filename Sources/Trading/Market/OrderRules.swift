@@ -143,7 +143,13 @@ public enum OrderRules {
         "shortest lease", value: "\(genesis.span(ofSlots: offer.minimumSlots))",
         allowed: "\(genesis.span(ofSlots: 1)) to \(genesis.span(ofSlots: offer.window.count))")
     }
-    if !offer.attributes.isEmpty { try check(offer.attributes) }
+    guard !offer.attributes.isEmpty else { return }
+    try check(offer.attributes)
+    try check(offer.tier, genesis)
+  }
+
+  private static func check(_ tier: Tier, _ genesis: Genesis) throws(OrderError) {
+    guard tier == .firm || genesis.format.isExtensible else { throw .invalid(InterruptionNotice.unsupported) }
   }
 
   /// Checks what an offer says of the machine.
@@ -190,7 +196,10 @@ public enum OrderRules {
           "post-only", value: "true", allowed: "false in an all-or-none bid that is split over several offers")
       }
     }
-    if !bid.requirements.isEmpty { try check(bid.requirements.demands) }
+    if !bid.requirements.isEmpty {
+      try check(bid.requirements.demands)
+      try check(bid.requirements.tier, genesis)
+    }
   }
 
   private static func check(_ demands: Requirements.Demands) throws(OrderError) {

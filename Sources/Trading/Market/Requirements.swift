@@ -24,6 +24,8 @@ public struct Requirements: Hashable, Sendable {
     public var minimumSettledTrades: UInt32 = 0
     /// The highest failure rate in the provider's public record, in percent.
     public var maximumFailurePercent: UInt32?
+    /// The shortest acceptable notice before an interruption; nil in a bid for firm hours.
+    public var minimumNotice: InterruptionNotice?
 
     /// Demands nothing.
     public init() {}
@@ -66,6 +68,9 @@ public struct Requirements: Hashable, Sendable {
   /// Whether nothing is demanded. O(1).
   public var isEmpty: Bool { box == nil }
 
+  /// Whether firm or interruptible hours are wanted.
+  public var tier: Tier { Tier(box?.demands.minimumNotice) }
+
   /// The first demand, in the order of ``Demand/allCases``, that a provider or its machine does not meet; nil when all
   /// are met.
   ///
@@ -80,7 +85,7 @@ public struct Requirements: Hashable, Sendable {
     by attributes: Attributes, classVRAMMiB: UInt32, provider: NodeID, predecessors: Predecessors = Predecessors(),
     record: () -> PublicRecord
   ) -> Demand? {
-    guard let demands = box?.demands else { return nil }
+    guard let demands = box?.demands else { return attributes.notice == nil ? nil : .interruptible }
     var numbers = attributes.numbers
     if numbers[.vram] == 0 { numbers[.vram] = classVRAMMiB }
     for attribute in Attribute.inCheckingOrder {
@@ -96,7 +101,7 @@ public struct Requirements: Hashable, Sendable {
     if demands.probedOnly, !demands.attributes.isSubset(of: attributes.probed) { return .probed }
     if !demands.acceptsProvider(provider, predecessors: predecessors) { return .provider }
     if demands.demandsRecord, !demands.accepts(record()) { return .record }
-    return nil
+    return demands.accepts(attributes.notice) ? nil : .interruptible
   }
 
   /// Equal demands.
@@ -119,13 +124,17 @@ extension Requirements {
     case provider
     /// A good enough public record.
     case record
+    /// Firm hours, or interruptible ones with enough notice.
+    case interruptible
   }
 }
 
 extension Requirements.Demand: CaseIterable {
   /// In the order in which they are checked.
   public static let allCases: [Self] =
-    Attribute.inCheckingOrder.filter { $0.definition.demanded != nil }.map(attribute) + [.probed, .provider, .record]
+    Attribute.inCheckingOrder.filter { $0.definition.demanded != nil }.map(attribute) + [
+      .probed, .provider, .record, .interruptible,
+    ]
 
   /// Its name among the reasons why an order has not traded.
   public var name: String {
@@ -134,6 +143,7 @@ extension Requirements.Demand: CaseIterable {
     case .probed: "probed"
     case .provider: "provider"
     case .record: "record"
+    case .interruptible: "interruptible"
     }
   }
 }
@@ -159,6 +169,11 @@ extension Requirements.Demands {
   public func accepts(_ record: PublicRecord) -> Bool {
     record.settled >= minimumSettledTrades
       && maximumFailurePercent.map { record.failsAtMost(percent: $0) } ?? true
+  }
+
+  fileprivate func accepts(_ notice: InterruptionNotice?) -> Bool {
+    guard let notice, let minimumNotice else { return notice == minimumNotice }
+    return notice.milliseconds >= minimumNotice.milliseconds
   }
 
   /// The attributes that are demanded.

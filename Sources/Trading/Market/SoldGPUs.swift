@@ -10,12 +10,15 @@ public struct SoldGPUs: Hashable, Sendable {
   public var gpus: Int64
   /// The lease's slots.
   public var slots: SlotRange
+  /// Whether the provider may take them back.
+  public var tier: Tier
 
   /// GPUs of a lease.
-  public init(offer: OrderID, gpuClass: GPUClassIndex, gpus: Int64, slots: SlotRange) {
+  public init(offer: OrderID, gpuClass: GPUClassIndex, gpus: Int64, slots: SlotRange, tier: Tier = .firm) {
     self.offer = offer
     self.gpuClass = gpuClass
     self.gpus = gpus
     self.slots = slots
+    self.tier = tier
   }
 }

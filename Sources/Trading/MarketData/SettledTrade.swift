@@ -5,7 +5,7 @@ import NodeCrypto
 public struct SettledTrade: Hashable, Sendable {
   /// The trade.
   public let id: TradeID
-  /// The class's id in the genesis file.
+  /// The class's id in the genesis file, followed by ``interruptibleSuffix`` for interruptible hours.
   public let gpuClass: String
   /// The node that sold.
   public let provider: NodeID
@@ -18,6 +18,8 @@ public struct SettledTrade: Hashable, Sendable {
   /// When the trade became final: the time of the maker's acceptance, of a leg that of the taker's confirmation.
   public let time: Timestamp
 
+  /// Interruptible hours count as a class of their own, which keeps them out of the index and the candles.
+  public static let interruptibleSuffix = "/interruptible"
   /// Above every `price x GPU-seconds`, since a trade's total fits 64 bits.
   static let productLimit: UInt128 = 1 << 75
 

@@ -15,8 +15,10 @@ public struct BrokenLease: Hashable, Sendable {
   public let signedEnd: SignedEnd
 
   /// The proof in a lease's record; nil unless both parties have signed that the provider is at fault.
+  ///
+  /// An interruptible lease has none: earlier versions cannot read its terms, and would bar whoever passed it on.
   public init?(sale: Sale, record: LeaseRecord) {
-    guard let end = record.agreedEnd, end.end.fault == .provider else { return nil }
+    guard sale.terms.tier == .firm, let end = record.agreedEnd, end.end.fault == .provider else { return nil }
     terms = sale.terms
     signedEnd = end
   }
@@ -27,6 +29,7 @@ public struct BrokenLease: Hashable, Sendable {
     } catch {
       throw .field("terms", value: "invalid (\(error))", allowed: "the terms of a trade")
     }
+    guard terms.tier == .firm else { throw .field("terms", value: "interruptible", allowed: "those of a firm lease") }
     signedEnd = try SignedEnd(wire: wire.end)
     guard signedEnd.isAgreed, signedEnd.end.fault == .provider else {
       throw .field("end", value: "not an agreed failure", allowed: "an end that both signed as the provider's fault")

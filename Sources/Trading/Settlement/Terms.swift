@@ -41,6 +41,8 @@ public struct Terms: Signable {
   public var nonce: Nonce
   /// The purchase of which this is a leg; nil for a single trade.
   public var leg: Leg?
+  /// The notice before an interruption; nil for a firm lease.
+  public var notice: InterruptionNotice?
   /// Fields that a later version has added. None is optional here: both parties have agreed to each of them.
   public var extensions: [ExtensionField] = []
 
@@ -115,6 +117,8 @@ public struct Terms: Signable {
   public var takerOrder: OrderID { takerSide == .offer ? offer : bid }
   /// The order of the node that decides.
   public var makerOrder: OrderID { takerSide == .offer ? bid : offer }
+  /// Whether the provider may interrupt the lease.
+  public var tier: Tier { Tier(notice) }
   /// The length of the lease in seconds.
   public var seconds: Int64 { (end - start) / 1000 }
 
@@ -150,6 +154,7 @@ public struct Terms: Signable {
       out.purchase = .init(leg.purchase.bytes)
       out.confirmMs = leg.confirmBy.wire
     }
+    if let notice { out.append(notice.field) }
     for field in extensions { out.append(field) }
     return out
   }

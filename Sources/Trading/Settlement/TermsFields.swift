@@ -101,6 +101,7 @@ extension Terms {
     self.total = total
     leg = try Self.leg(fields, deadline: deadline)
     extensions = fields.extensions
+    if !extensions.isEmpty { notice = InterruptionNotice(takingFrom: &extensions) }
   }
 
   private static func leg(_ fields: TermsFields, deadline: Timestamp) throws(TermsError) -> Leg? {

@@ -118,8 +118,9 @@ public struct Trade: Sendable {
   /// The trade as market data; nil unless it is settled, and between two nodes.
   public var settlement: SettledTrade? {
     guard isFinal, let accepted = acceptance?.statement.time else { return nil }
+    let gpuClass = terms.tier == .firm ? terms.gpuClass : terms.gpuClass + SettledTrade.interruptibleSuffix
     return SettledTrade(
-      id: id, gpuClass: terms.gpuClass, provider: terms.provider, buyer: terms.buyer, price: terms.price,
+      id: id, gpuClass: gpuClass, provider: terms.provider, buyer: terms.buyer, price: terms.price,
       gpuTime: GPUTime(gpus: terms.gpus, from: terms.start, until: terms.end),
       time: confirmation?.statement.time ?? accepted)
   }

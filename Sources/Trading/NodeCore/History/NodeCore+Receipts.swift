@@ -140,7 +140,8 @@ extension NodeCore {
     _ bytes: [UInt8], on connection: UInt64, from peer: NodeID, into effects: inout [NodeEffect]
   ) {
     switch ReceiptMessage(decoding: bytes) {
-    case .request(let request)?:
+    case .request(var request)?:
+      request.readsInterruptible = gossip.peer(peer)?.features.contains(.interruptible) == true
       effects.append(.queryHistory(.serveReceipts(request, to: peer, connection: connection)))
     case .page(let page)? where receipts.transfer?.connection == connection && receipts.transfer?.isVerifying == false:
       receipts.transfer?.isVerifying = true

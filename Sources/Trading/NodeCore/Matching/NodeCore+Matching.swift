@@ -204,12 +204,14 @@ extension NodeCore {
     else { return nil }
     let maker = match.maker == match.offer ? offer.owner : bid.owner
     let head = gossip.feeds.head(of: maker)
-    return Terms(
+    var terms = Terms(
       offer: match.offer, bid: match.bid, provider: offer.owner, buyer: bid.owner,
       takerSide: match.taker == match.offer ? .offer : .bid, gpuClass: genesis.gpuClass(at: match.gpuClass).id,
       gpus: match.gpus, start: genesis.start(of: match.slots.start), end: genesis.start(of: match.slots.end),
       price: match.price, total: total, currency: genesis.currency,
       deadline: time + genesis.limits.proposalMilliseconds, makerSequence: head.sequence, makerHead: head.entry,
       nonce: Terms.Nonce(high: nonces.next(), low: nonces.next()))
+    if case .offer(let sold) = offer.body { terms.notice = sold.attributes.notice }
+    return terms
   }
 }

@@ -1,12 +1,15 @@
 import Market
 import NodeCrypto
+import Settlement
 import Wire
 
 /// Orders between the wire, where time is in milliseconds, and the book, where it is in slots.
 extension OperationCodec {
   func read(_ wire: WireOffer, index: Int, at time: Timestamp) throws(OperationError) -> Offer {
     var offer = try offer(OfferFields(wire), try attributes(wire, index), index: index, at: time)
-    offer.hasUnknownTerms = wire.hasRequiredExtension
+    var fields = wire.extensionFields ?? []
+    if let notice = InterruptionNotice(takingFrom: &fields) { offer.attributes.notice = notice }
+    offer.hasUnknownTerms = fields.contains(where: \.isRequired)
     return offer
   }
 
@@ -27,7 +30,9 @@ extension OperationCodec {
 
   func read(_ wire: WireBid, index: Int, at time: Timestamp) throws(OperationError) -> Bid {
     var bid = try bid(BidFields(wire), wire.gpuClasses, try requirements(wire, index), index: index, at: time)
-    bid.hasUnknownTerms = wire.hasRequiredExtension
+    var fields = wire.extensionFields ?? []
+    if let notice = InterruptionNotice(takingFrom: &fields) { bid.requirements.minimumNotice = notice }
+    bid.hasUnknownTerms = fields.contains(where: \.isRequired)
     return bid
   }
 
@@ -164,6 +169,10 @@ extension OperationCodec {
     out.expiryMs = offer.expiry.wire
     out.timeInForce = wire(offer.timeInForce)
     out.postOnly = offer.isPostOnly
+    if let notice = offer.attributes.notice {
+      if out.attributes == WireAttributes() { out.clearAttributes() }
+      out.append(notice.field)
+    }
     return out
   }
 
@@ -181,6 +190,10 @@ extension OperationCodec {
     out.timeInForce = wire(bid.timeInForce)
     out.postOnly = bid.isPostOnly
     out.allOrNone = bid.isWhole
+    if let notice = bid.requirements.demands.minimumNotice {
+      if out.requirements == WireRequirements() { out.clearRequirements() }
+      out.append(notice.field)
+    }
     return out
   }
 

@@ -41,7 +41,7 @@ extension Exchange {
     let orders = maker.side == .offer ? (maker.body, taker.body) : (taker.body, maker.body)
     guard case (.offer(let offer), .bid(let bid)) = orders, offer.price <= bid.price,
       let gpuClass = genesis.gpuClass(named: terms.gpuClass), offer.gpuClass == gpuClass,
-      bid.gpuClasses.contains(gpuClass),
+      bid.gpuClasses.contains(gpuClass), terms.notice == offer.attributes.notice,
       bid.requirements.firstUnmet(
         by: offer.attributes, classVRAMMiB: UInt32(clamping: genesis.gpuClass(at: gpuClass).vramMiB),
         provider: terms.provider, predecessors: predecessors, record: { record(of: terms.provider) }) == nil,

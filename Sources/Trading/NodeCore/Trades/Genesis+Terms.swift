@@ -11,6 +11,6 @@ extension Genesis {
   /// What a trade takes of its offer; nil if its class or its times are not the market's.
   public func sold(by terms: Terms) -> SoldGPUs? {
     guard let gpuClass = gpuClass(named: terms.gpuClass), let slots = slots(of: terms) else { return nil }
-    return SoldGPUs(offer: terms.offer, gpuClass: gpuClass, gpus: Int64(terms.gpus), slots: slots)
+    return SoldGPUs(offer: terms.offer, gpuClass: gpuClass, gpus: Int64(terms.gpus), slots: slots, tier: terms.tier)
   }
 }

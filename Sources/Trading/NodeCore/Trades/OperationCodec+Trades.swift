@@ -68,6 +68,9 @@ extension OperationCodec {
     } catch {
       throw .trade(index: index, error)
     }
+    guard terms.tier == .firm || genesis.format.isExtensible else {
+      throw .trade(index: index, .laterVersion(field: InterruptionNotice.fieldNumber))
+    }
     guard genesis.allowsClass(named: terms.gpuClass) else {
       throw .field(
         index: index, name: "gpu_class", value: "\"\(terms.gpuClass)\"", allowed: "a class of the network")

@@ -41,7 +41,7 @@ extension DocumentBuilder {
         node: peer.node.hex, address: peer.address.description,
         direction: peer.direction == .inbound ? "inbound" : "outbound", agent: peer.agent,
         bookDigest: peer.summary?.bookDigest.hex,
-        agrees: peer.summary.flatMap { agrees($0, bookDigest, mayLackEntries: mayLackEntries) },
+        agrees: peer.summary.flatMap { agrees($0, of: peer, bookDigest, mayLackEntries: mayLackEntries) },
         entries: peer.summary.map { Int64(clamping: $0.entries) }, roundTripMs: peer.roundTripMilliseconds,
         connectedMs: now - peer.connectedAt)
       document.relay = peer.relay?.hex
@@ -55,10 +55,11 @@ extension DocumentBuilder {
   ///
   /// - Parameter mayLackEntries: whether this node is catching up or turns new keys away. Equal numbers of entries may
   ///   then be different entries.
-  private func agrees(_ summary: Summary, _ digest: Digest, mayLackEntries: Bool) -> Bool? {
+  private func agrees(_ summary: Summary, of peer: Peer, _ digest: Digest, mayLackEntries: Bool) -> Bool? {
     if summary.bookDigest == digest { return true }
-    // A later version lists orders that this one cannot.
+    // A later version lists orders that an earlier one cannot.
     if mayLackEntries || core.hasLaterAuthors { return nil }
+    if genesis.format.isExtensible, !peer.features.contains(.interruptible) { return nil }
     let hasSameEntries =
       summary.entries == UInt64(core.feeds.entryCount) && summary.bookTime == core.feeds.latestTime
     return hasSameEntries ? false : nil

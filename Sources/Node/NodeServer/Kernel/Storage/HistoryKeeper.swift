@@ -98,10 +98,10 @@ struct HistoryKeeper: Sendable {
     writer.afterCommits { store in
       defer { done() }
       let party = request.isOwn ? connection.remoteNode : nil
-      let limit = ReceiptRequest.pageCount
-      guard let receipts = try? store.receipts(after: request.time, request.trade, of: party, limit: limit) else {
-        return
-      }
+      let receipts = try? store.receipts(
+        after: request.time, request.trade, of: party, withInterruptible: request.readsInterruptible,
+        limit: ReceiptRequest.pageCount)
+      guard let receipts else { return }
       _ = connection.send(ReceiptRequest.page(of: receipts), priority: .bulk)
     }
   }
