@@ -22,6 +22,8 @@ public enum SigningDomain: CaseIterable, Sendable {
   case check
   /// The end of a lease before its window's end, signed by one party or by both.
   case end
+  /// The notice that an interruptible lease ends, signed by the provider.
+  case interruption
   /// The GPU time that a lease has delivered, signed by the provider and then the renter.
   case reading
   /// How a node takes money and how much credit it gives, signed by that node.
@@ -77,6 +79,7 @@ public enum SigningDomain: CaseIterable, Sendable {
     case .ready: "p2pnode/ready/v1"
     case .check: "p2pnode/check/v1"
     case .end: "p2pnode/end/v1"
+    case .interruption: "p2pnode/interruption/v1"
     case .reading: "p2pnode/reading/v1"
     case .conditions: "p2pnode/conditions/v1"
     case .payment: "p2pnode/payment/v1"

@@ -161,7 +161,7 @@ struct MachineHealthTests {
     lease.setup.environment = [DrainNotice.variable: "1"]
     var machine = try TestMachine.running(lease)
     let drained = OwnerWishes(drainReason: "fans")
-    #expect(machine(.owner(drained)) == [.announceDrain("aaaaaaaa")])
+    #expect(machine(.owner(drained)) == [.announce(.draining, to: "aaaaaaaa")])
     #expect(machine.status?.condition == .drained(reason: "fans"))
     #expect(machine(.owner(resumes ? OwnerWishes() : drained), after: DrainNotice.milliseconds - 1).isEmpty)
     #expect(machine(.timer).isEmpty)

@@ -62,7 +62,7 @@ package struct MachineScripts: Sendable {
       "writable=$(yes_if test -w \(workspace))" \\
       "marked=$(yes_if test "$\(TaskPlaces.markVariable)" = \((mark ?? "").shellWord))" \\
       "notice=$(yes_if test -f /run/p2pnode/lease/notice)" \\
-      "draining=$(yes_if test -f /run/p2pnode/lease/\(DrainNotice.file))" \\
+      "draining=$(yes_if test -f \(NoticeFile.draining.path))" \\
       "rsync=$(PATH=\(TaskPlaces.tools):$PATH; yes_if command -v rsync)" \\
       "files=$(yes_if ls -d \(workspace)/.job-\(jobID)*)"
     if [ -f "$log" ]; then

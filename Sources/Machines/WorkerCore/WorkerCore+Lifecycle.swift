@@ -19,6 +19,7 @@ extension WorkerCore {
     entry.failedStarts = 0
     leases[held.id] = entry
     effects.append(.report(.lease(entry.lease, .prepared(entry.held.gpus))))
+    if entry.held.lease.isInterrupted == true { effects.append(.announce(.interrupted, to: held.id)) }
   }
 
   package mutating func startFailed(
@@ -127,7 +128,7 @@ extension WorkerCore {
     }
     guard entry.drain == nil else { return }
     leases[entry.held.id]?.drain = (now + DrainNotice.milliseconds, outcome)
-    effects.append(.announceDrain(entry.held.id))
+    effects.append(.announce(.draining, to: entry.held.id))
   }
 
   /// A notice holds even if the owner has resumed since, because the renter has moved on.

@@ -210,7 +210,9 @@ package struct WorkerCore: Sendable {
     let needsStart = !entry.held.runsLike(held)
     switch entry.phase {
     case .wiping, .closed: preconditionFailure("a lease that is over is changed")
-    case .running where !needsStart: effects.append(.report(.lease(lease.lease, .prepared(held.gpus))))
+    case .running where !needsStart:
+      effects.append(.report(.lease(lease.lease, .prepared(held.gpus))))
+      if lease.isInterrupted == true { effects.append(.announce(.interrupted, to: held.id)) }
     case .starting where !needsStart: break
     case .running, .starting:
       leases[held.id]?.phase = .starting(notBefore: nil)

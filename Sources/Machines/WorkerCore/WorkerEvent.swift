@@ -97,8 +97,8 @@ package enum WorkerEffect: Equatable, Sendable {
   /// `/workspace`. Comes back as ``WorkerEvent/started(_:)`` or ``WorkerEvent/startFailed(_:_:)``, unless a later effect
   /// for the lease overtakes it.
   case start(HeldLease)
-  /// Put the file of the ``DrainNotice`` into the lease's container.
-  case announceDrain(String)
+  /// Put the file into a lease's container.
+  case announce(NoticeFile, to: String)
   /// Kill everything of the lease and wipe it, also while it is being started. Comes back as ``WorkerEvent/wiped(_:)``.
   case wipe(String)
   /// The same, but `/workspace` stays.

@@ -2,8 +2,6 @@
 public enum DrainNotice {
   /// The variable in a lease's setup that asks for it.
   public static let variable = "P2PNODE_DRAIN_NOTICE"
-  /// The name of the file that appears in `/run/p2pnode/lease` when the notice is given.
-  public static let file = "draining"
-  /// How long the lease continues after that.
+  /// How long the lease continues after its ``NoticeFile/draining``.
   public static let milliseconds: Int64 = 60_000
 }

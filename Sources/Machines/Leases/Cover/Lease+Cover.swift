@@ -122,7 +122,7 @@ extension Lease {
       // What is owed for the rest of the window does not make up for hours that cannot be resold.
       billed = min(billed, sale.gpuSeconds(from: start, to: stop.seen))
       let slots = max(0, stop.seen + rules.saleLeadMilliseconds - start + rules.slotMilliseconds - 1)
-      until = start + slots / rules.slotMilliseconds * rules.slotMilliseconds
+      until = record.isInterrupted ? stop.seen : start + slots / rules.slotMilliseconds * rules.slotMilliseconds
     } else if record.hasEnd {
       return 0
     }

@@ -16,12 +16,14 @@ public enum EndReason: UInt8, Hashable, Sendable, CaseIterable {
   case givenUp = 4
   /// It was paused for too long, because readings were not signed or the credit was used up.
   case unpaid = 5
+  /// The provider took back interruptible hours.
+  case interrupted = 6
 
   /// Whose fault it can be.
   var faults: [Party] {
     switch self {
     case .renterAbsent, .unpaid: [.renter]
-    case .notAsSold, .notPrepared: [.provider]
+    case .notAsSold, .notPrepared, .interrupted: [.provider]
     case .givenUp: [.provider, .renter]
     }
   }
@@ -105,6 +107,9 @@ extension Cosigned<End> {
   /// Checks that this belongs to the sale, and the signatures.
   func verify(_ sale: Sale, network: NetworkID) throws(DocumentError) {
     try sale.checkTrade(end.trade)
+    guard end.reason != .interrupted || (sale.terms.tier == .interruptible && isSigned(by: .provider)) else {
+      throw .field("reason", value: "interrupted", allowed: "only from the provider of an interruptible lease")
+    }
     guard end.time < sale.terms.end else {
       throw .field(
         "time_ms", value: "\(end.time.milliseconds)",

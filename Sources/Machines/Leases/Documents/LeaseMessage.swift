@@ -39,6 +39,7 @@ extension LeaseMessage: WireCoded {
     wire.ends = record.ends.map(\.wire)
     if let setup = record.setup { wire.setup = setup.wire }
     wire.readings = record.readings.map(\.wire)
+    if let interruption = record.interruption { wire.interruption = interruption.wire }
     if let lockout { wire.lockout = lockout.wire }
     wire.coverDeadlineMs = coverDeadline?.wire ?? 0
     return wire
@@ -55,6 +56,7 @@ extension LeaseMessage: WireCoded {
     record = LeaseRecord()
     if wire.hasSetup { record.insert(try SignedSetup(wire: wire.setup)) }
     if wire.hasReady { record.insert(try SignedReady(wire: wire.ready)) }
+    if wire.hasInterruption { record.insert(try SignedInterruption(wire: wire.interruption)) }
     for end in wire.ends { record.insert(try SignedEnd(wire: end)) }
     for reading in wire.readings { record.insert(try SignedReading(wire: reading)) }
     // A record has one encoding: no superseded documents, and a fixed order.

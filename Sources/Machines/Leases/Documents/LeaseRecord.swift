@@ -17,6 +17,8 @@ public struct LeaseRecord: Hashable, Sendable {
   public private(set) var providerClaim: SignedEnd?
   /// The end that only the renter has signed; nil once there is one that both have.
   public private(set) var renterClaim: SignedEnd?
+  /// The provider's notice that it interrupts the lease.
+  public private(set) var interruption: SignedInterruption?
   /// The provider's latest reading, with its signature alone.
   private(set) var latestReading: SignedReading?
   /// The highest reading that both parties have signed.
@@ -63,6 +65,7 @@ public struct LeaseRecord: Hashable, Sendable {
     var billing = self
     billing.setup = nil
     billing.ready = nil
+    billing.interruption = nil
     return billing
   }
 
@@ -76,6 +79,9 @@ public struct LeaseRecord: Hashable, Sendable {
 
   /// Adds a ready.
   public mutating func insert(_ other: SignedReady) { ready = Self.greatest(ready, other) }
+
+  /// Adds a notice.
+  public mutating func insert(_ other: SignedInterruption) { interruption = Self.greatest(interruption, other) }
 
   /// Adds a reading.
   public mutating func insert(_ other: SignedReading) {
@@ -105,6 +111,7 @@ public struct LeaseRecord: Hashable, Sendable {
   public mutating func merge(_ other: LeaseRecord) {
     if let setup = other.setup { insert(setup) }
     if let ready = other.ready { insert(ready) }
+    if let interruption = other.interruption { insert(interruption) }
     for end in other.ends { insert(end) }
     for reading in other.readings { insert(reading) }
   }
@@ -119,6 +126,7 @@ public struct LeaseRecord: Hashable, Sendable {
   ) throws(DocumentError) {
     if let setup, setup != known.setup { try setup.verify(sale, network: network) }
     if let ready, ready != known.ready { try ready.verify(sale, network: network) }
+    if let interruption, interruption != known.interruption { try interruption.verify(sale, network: network) }
     for end in ends where !known.ends.contains(end) { try end.verify(sale, network: network) }
     for reading in readings where !known.readings.contains(reading) { try reading.verify(sale, network: network) }
   }

@@ -43,11 +43,12 @@ public struct Sale: Hashable, Sendable {
   /// The length of the lease.
   public var milliseconds: Int64 { terms.end - terms.start }
 
-  /// Whether its machine can go on in another lease of the same renter: as many GPUs of the same class, right after it.
+  /// Whether its machine can go on in another lease of the same renter: as many GPUs of the same class and tier, right
+  /// after it.
   public func canGoOn(in next: Sale) -> Bool {
     let hasSameParties = terms.provider == next.terms.provider && terms.buyer == next.terms.buyer
     let hasSameGPUs = terms.gpuClass == next.terms.gpuClass && terms.gpus == next.terms.gpus
-    return hasSameParties && hasSameGPUs && terms.end == next.terms.start
+    return hasSameParties && hasSameGPUs && terms.tier == next.terms.tier && terms.end == next.terms.start
   }
 
   /// What the GPUs lack of what the renter has at a moment, for people; nil if they lack nothing.

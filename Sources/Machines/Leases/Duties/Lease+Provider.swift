@@ -32,6 +32,7 @@ extension Lease {
     let isDetached: Bool
     /// Whether it extends a lease that the renter has accepted, even if that has ended since.
     let extendsAcceptedLease: Bool
+    let extendsInterruptedLease: Bool
     /// Whether the two nodes have many leases with each other.
     let isOneOfMany: Bool
   }
@@ -161,7 +162,8 @@ extension Lease {
     let isUnfunded = !record.isAccepted && now >= sale.terms.start && isOutOfFunds(rules, now: now)
     let isPaused = record.isPaused || isUnfunded
     let hasChanged =
-      givenSetup != setup || givenPause != isPaused || givenStage != stage || imageState.nextReport == .toBeRequested
+      givenSetup != setup || givenPause != isPaused || givenStage != stage || givenNotice != record.noticePeriod
+      || imageState.nextReport == .toBeRequested
     var gpus = presentReady(now: now)?.gpus ?? []
     var former: TradeID?
     if case .held(let lease) = availability { former = lease }
@@ -186,6 +188,7 @@ extension Lease {
     noteImage(of: setup, now: now)
     givenSetup = setup
     givenPause = isPaused
+    givenNotice = record.noticePeriod
     givenStage = stage
     givenFormer = former
     effects.append(.prepare(sale, on: gpus.map(\.id), setup, after: former, isPaused: isPaused))

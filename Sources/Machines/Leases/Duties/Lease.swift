@@ -61,6 +61,8 @@ struct Lease: Hashable, Sendable {
   var imageState = ImageState()
   /// Of a provider: whether the worker was last told to pause the lease.
   var givenPause = false
+  /// Of a provider: the interruption that the worker was last told of.
+  var givenNotice: Period?
   /// Of a provider: since when the worker is known to run the lease. A renter cannot come to a machine that is down.
   var runsSince = Timestamp.zero
   /// Of a provider: how often a reported machine could not be reached.
@@ -94,7 +96,9 @@ struct Lease: Hashable, Sendable {
   var awaitsComparison: Bool { origin == .restored || mayLackClaims }
 
   /// Whether the other node may not know something that decides what is owed.
-  var hasUrgentNews: Bool { !replica.isShared && (record.reading != nil || record.hasEnd || sentCoverDeadline != nil) }
+  var hasUrgentNews: Bool {
+    !replica.isShared && (record.reading != nil || record.hasEnd || record.isInterrupted || sentCoverDeadline != nil)
+  }
 
   /// Whether the provider may not know the image of a lease that has yet to start, and so cannot fetch it ahead.
   func hasUnsentImage(now: Timestamp) -> Bool {
@@ -145,6 +149,7 @@ struct Lease: Hashable, Sendable {
 
   mutating func add(_ ready: SignedReady) { changeRecord { $0.insert(ready) } }
   mutating func add(_ reading: SignedReading) { changeRecord { $0.insert(reading) } }
+  mutating func add(_ notice: SignedInterruption) { changeRecord { $0.insert(notice) } }
   mutating func add(_ end: SignedEnd) { changeRecord { $0.insert(end) } }
 
   private mutating func changeRecord(_ change: (inout LeaseRecord) -> Void) {
@@ -191,6 +196,7 @@ struct Lease: Hashable, Sendable {
     _ signer: LeaseSigner, _ rules: LeaseRules, context: Context, now: Timestamp, into effects: inout [LeaseEffect]
   ) {
     acknowledge(signer)
+    concludeInterruption(signer, context: context, now: now)
     enforceCover(signer, rules, isExtension: context.isExtension, now: now)
     if !record.hasEnd, sale.useTimes.contains(now) { decideAsProvider(signer, rules, now: now) }
     review(now: now, into: &effects)
@@ -271,7 +277,7 @@ struct Lease: Hashable, Sendable {
       end + rules.memoryMilliseconds, nextTry, replica.nextQuestion, patienceEnd(rules, now: now),
       record.reading?.pause?.deadline, watch.waiting.map { min($0.reading.time, stopTime) },
       notes.lockouts.isOngoing ? watch.nextProbe : nil, prefetchTime(rules), freeDownloadEnd(rules),
-      sale.stage(at: now).end,
+      sale.stage(at: now).end, record.noticePeriod?.until,
     ]
     return (times + coverWakes(rules, now: now)).compactMap { $0 }.filter { $0 > now }.min()
   }

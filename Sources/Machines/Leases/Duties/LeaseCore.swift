@@ -124,6 +124,8 @@ public struct LeaseCore: Sendable {
     case .renterReplacedKey(let trade, let record, let isComplete):
       held[trade]?.merge(record, isComplete: isComplete, rules, now: now)
       return [trade]
+    case .reclaimed(let trade):
+      return held[trade].map { interrupt($0, now: now) } ?? []
     case .voided(let trade, let reason):
       held[trade]?.void(reason, signer, now: now)
       return [trade]
@@ -132,9 +134,7 @@ public struct LeaseCore: Sendable {
       held[trade]?.meter.usage = usage
       return [trade]
     case .done(let trade):
-      let extensions = sequence(first: trade) { [self] in held[$0].flatMap { successor(of: $0.sale) }?.sale.trade }
-      // The last one first, so that the worker hands the container to none of them.
-      let trades = Array(extensions.reversed())
+      let trades = chainBackwards(from: trade)
       for trade in trades { held[trade]?.endBecauseDone(signer, now: now) }
       return trades
     case .looked(let trade, let outcome):
@@ -171,6 +171,30 @@ public struct LeaseCore: Sendable {
     case .timer:
       return inOrder(index.wakes.takeDue(now: now))
     }
+  }
+
+  /// A lease and its extensions, the last one first, so that the worker hands the container to none that has ended.
+  private func chainBackwards(from trade: TradeID) -> [TradeID] {
+    sequence(first: trade) { held[$0].flatMap { successor(of: $0.sale) }?.sale.trade }.reversed()
+  }
+
+  /// Gives one notice for all leases that share a lease's container, and returns them.
+  private mutating func interrupt(_ lease: Lease, now: Timestamp) -> [TradeID] {
+    guard lease.isInterruptible(now: now) else { return [] }
+    let earlier = sequence(first: lease, next: former).prefix { now < $0.sale.terms.end }
+    let trades = chainBackwards(from: lease.sale.trade) + earlier.dropFirst().map(\.sale.trade)
+    let chain = trades.compactMap { held[$0] }
+    guard let present = chain.last, let noticeMilliseconds = chain.compactMap(\.sale.terms.notice?.milliseconds).max()
+    else { return [] }
+    let period = Period(since: now, until: now + noticeMilliseconds)
+    let isInUse = present.record.isAccepted || present.extendsAcceptedLease || present.awaitsComparison
+    let endsSoonerByItself = chain[0].sale.terms.end <= period.until
+    guard !isInUse || !endsSoonerByItself else { return [] }
+    for sale in chain.map(\.sale) {
+      let getsNotice = isInUse && (sale.trade == present.sale.trade || sale.terms.start < period.until)
+      held[sale.trade]?.interrupt(after: getsNotice ? period : nil, signer, now: now)
+    }
+    return trades
   }
 
   /// - Returns: whether the message was taken.
@@ -212,7 +236,9 @@ public struct LeaseCore: Sendable {
     let context = Lease.Context(
       availability: availability(for: lease, now: now), isExtension: extendsRunningLease(lease, now: now),
       isDetached: former(of: lease).map { !$0.runsInto(lease, now: now) } ?? false,
-      extendsAcceptedLease: extendsAcceptedLease(lease), isOneOfMany: hasManyLeases(with: lease.counterparty))
+      extendsAcceptedLease: extendsAcceptedLease(lease),
+      extendsInterruptedLease: extended(by: lease)?.record.isInterrupted == true,
+      isOneOfMany: hasManyLeases(with: lease.counterparty))
     lease.proceed(signer, rules, context: context, now: now, into: &effects)
     held[trade] = lease
     index.update(lease, rules, now: now)
@@ -299,6 +325,12 @@ extension LeaseCore {
 
   /// What is known of all leases, in the order of their starts.
   public var leases: [LeaseView] { inOrder(held.keys).compactMap(lease) }
+
+  /// The sales that this node could still interrupt, in the order of their starts.
+  public var interruptibleSales: [Sale] { inOrder(index.interruptible).compactMap { held[$0]?.sale } }
+
+  /// How often this node has interrupted.
+  public var interruptions: InterruptionHistory { index.interruptions }
 
   /// Of a provider: the stage that the worker was last told to run, or else the present one.
   public func stageToRun(of sale: Sale, now: Timestamp) -> GPUBlock {

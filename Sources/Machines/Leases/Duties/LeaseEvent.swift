@@ -32,6 +32,8 @@ public enum LeaseEvent: Sendable {
   /// The renter has replaced its key and sends no more messages about the lease. The account has these documents of it,
   /// and after a restore it may not be complete yet.
   case renterReplacedKey(TradeID, LeaseRecord, isComplete: Bool)
+  /// This provider needs the GPUs of an interruptible lease back.
+  case reclaimed(TradeID)
   /// The lease cannot be delivered, and ends without a further charge.
   case voided(TradeID, VoidReason)
   /// The worker says for how long a lease's machine has been there.

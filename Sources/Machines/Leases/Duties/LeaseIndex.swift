@@ -22,6 +22,10 @@ struct LeaseIndex: Sendable {
   private(set) var unserved: Set<TradeID> = []
   /// The images that sold leases need and do not run yet.
   private(set) var images: [TradeID: String] = [:]
+  /// The sold leases that could still be interrupted.
+  private(set) var interruptible: Set<TradeID> = []
+  private(set) var interruptions = InterruptionHistory()
+  private var interruptionsByLease: [TradeID: InterruptionHistory] = [:]
 
   mutating func update(_ lease: Lease, _ rules: LeaseRules, now: Timestamp) {
     let trade = lease.sale.trade
@@ -51,6 +55,14 @@ struct LeaseIndex: Sendable {
     } else {
       unserved.remove(trade)
     }
+
+    guard let history = lease.interruptionHistory else { return }
+    interruptions.replace(interruptionsByLease.updateValue(history, forKey: trade), with: history)
+    if lease.isInterruptible(now: now) {
+      interruptible.insert(trade)
+    } else {
+      interruptible.remove(trade)
+    }
   }
 
   /// Drops a lease from the list of a former lease that its setup no longer names.
@@ -68,5 +80,7 @@ struct LeaseIndex: Sendable {
     open.remove(trade)
     unserved.remove(trade)
     images[trade] = nil
+    interruptible.remove(trade)
+    interruptions.replace(interruptionsByLease.removeValue(forKey: trade), with: nil)
   }
 }

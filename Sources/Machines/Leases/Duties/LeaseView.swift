@@ -64,7 +64,7 @@ public struct LeaseView: Sendable {
     let meterLagMilliseconds: Int64 = 15_000
     let last = record.reading ?? lease.zeroReading
     let isMetered = record.isAccepted && !last.isPaused
-    return isMetered && now < fetchEnd && last.time + meterLagMilliseconds < lease.stopTime
+    return isMetered && now < fetchEnd && last.time + meterLagMilliseconds < lease.billingEnd
   }
 
   /// What it costs if it runs to the end of its window. Time before the renter's check and in pauses is not billed.

@@ -37,7 +37,7 @@ extension Lease {
     let agreed = record.agreedReading?.reading ?? zeroReading
     var total = agreed.gpuSeconds
     if record.isAccepted, !agreed.isPaused {
-      let until = min(time, stopTime)
+      let until = min(time, billingEnd)
       total += sale.gpuSeconds(from: agreed.time, to: until)
       if !countingLockout { total -= lockedOutGPUSeconds(from: agreed.time, to: until) }
     }
@@ -67,7 +67,8 @@ extension Lease {
   private mutating func nextReading(after last: Reading, _ signer: LeaseSigner, _ rules: LeaseRules, now: Timestamp)
     -> Reading?
   {
-    guard record.isAccepted, now >= sale.terms.start else { return nil }
+    // No pause may take the notice away from the renter.
+    guard record.isAccepted, now >= sale.terms.start, !record.isInterrupted else { return nil }
     var next = metered(after: last)
     next.pause = pause(after: last, rules, now: now)
     // A node that was away gives the renter a moment to reach it.
@@ -102,7 +103,7 @@ extension Lease {
     if owedRest > 0, last.time < sale.terms.end {
       next.time = sale.terms.end
       next.gpuSeconds = min(next.gpuSeconds + owedRest, ceiling(at: next.time))
-    } else if record.providerClaim?.end.reason == .renterAbsent, !record.isAccepted {
+    } else if record.providerClaim?.end.reason == .renterAbsent, !record.isAccepted, sale.terms.tier == .firm {
       next.time = stopTime
       next.gpuSeconds = sale.gpuSeconds(from: max(sale.terms.start, record.ready?.ready.time ?? .zero), to: stopTime)
     }
@@ -114,7 +115,7 @@ extension Lease {
     var next = last
     next.number = (record.readings.map(\.reading.number).max() ?? 0) + 1
     guard record.isAccepted, let usage = meter.usage else { return next }
-    next.time = max(last.time, min(usage.until, stopTime))
+    next.time = max(last.time, min(usage.until, billingEnd))
     if !last.isPaused { next.gpuSeconds += sale.gpuSeconds(from: max(last.time, usage.since), to: next.time) }
     next.gpuSeconds = min(next.gpuSeconds, ceiling(at: next.time))
     next.evidence = usage.evidence ?? last.evidence

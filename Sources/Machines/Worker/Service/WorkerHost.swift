@@ -148,9 +148,9 @@ public final class WorkerHost: Sendable {
         self.handle(failure.map { .startFailed(held, $0) } ?? .started(held))
         self.firewalls.noteStart(of: self.runner(held.id))
       }
-    case .announceDrain(let lease):
-      do { try LeaseFolder(of: lease, in: settings.storage).put("", as: DrainNotice.file) } catch {
-        log("lease \(lease.prefix(8)) cannot be told of the drain: \(error)")
+    case .announce(let file, let lease):
+      do { try LeaseFolder(of: lease, in: settings.storage).put("", as: file.rawValue) } catch {
+        log("lease \(lease.prefix(8)) cannot be told that it ends: \(error)")
       }
     case .close(let lease): wipe(lease, keepsWorkspace: true)
     case .wipe(let lease): wipe(lease, keepsWorkspace: false)

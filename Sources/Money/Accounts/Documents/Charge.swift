@@ -55,7 +55,11 @@ public final class Charge: Sendable {
 
   /// The end that is held against a party. A renter that gives a lease back pays for it, and breaks nothing.
   public func blame(of party: Party) -> SignedEnd? {
-    record.ends.first { $0.end.fault == party && (party == .provider || $0.end.reason != .givenUp) }
+    record.ends.first { signed in
+      let end = signed.end
+      let isAllowed = party == .provider ? record.isProperInterruption(end, of: sale) : end.reason == .givenUp
+      return end.fault == party && !isAllowed
+    }
   }
 
   /// The charge with all that either version knows; nil when the other adds nothing.

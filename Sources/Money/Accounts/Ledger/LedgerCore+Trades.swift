@@ -107,6 +107,7 @@ extension LedgerCore {
       notes.memoryMiB = sale.memoryMiB
       notes.earlyEnd =
         isProvider ? accounts.policy.earlyEnd : accounts.conditions(of: sale.terms.provider)?.terms?.earlyEnd
+      if sale.terms.tier == .interruptible { notes.earlyEnd = .timeUsed }
       notes.mayLapse = isProvider && !wasRestored
     }
     let promised = notes.memoryMiB > 0 ? Sale(sale.terms, memoryMiB: notes.memoryMiB) : sale

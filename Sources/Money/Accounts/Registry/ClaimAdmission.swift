@@ -35,6 +35,7 @@ struct ClaimAdmission {
       guard let lease = leases.lease(hours.lease), lease.sale.terms.provider == claim.provider,
         lease.sale.terms.buyer == claim.grantor, lease.sale.terms.gpuClass == hours.gpuClass
       else { return "only a lease that a worker delivers can be resold or pledged, and only by its renter" }
+      guard lease.sale.terms.tier == .firm else { return "an interruptible lease cannot be resold or pledged" }
       return obstacle(to: hours.timetable, of: lease, now: now) ?? obstacle(toPledge: claim, of: lease, now: now)
     }
   }

@@ -46,6 +46,9 @@ public nonisolated enum WireEndReason: SwiftProtobuf.Enum, Swift.CaseIterable {
 
   /// it was paused for too long
   case endUnpaid // = 5
+
+  /// the provider took back interruptible hours
+  case endInterrupted // = 6
   case UNRECOGNIZED(Int)
 
   public init() {
@@ -60,6 +63,7 @@ public nonisolated enum WireEndReason: SwiftProtobuf.Enum, Swift.CaseIterable {
     case 3: self = .endNotPrepared
     case 4: self = .endGivenUp
     case 5: self = .endUnpaid
+    case 6: self = .endInterrupted
     default: self = .UNRECOGNIZED(rawValue)
     }
   }
@@ -72,6 +76,7 @@ public nonisolated enum WireEndReason: SwiftProtobuf.Enum, Swift.CaseIterable {
     case .endNotPrepared: return 3
     case .endGivenUp: return 4
     case .endUnpaid: return 5
+    case .endInterrupted: return 6
     case .UNRECOGNIZED(let i): return i
     }
   }
@@ -84,6 +89,7 @@ public nonisolated enum WireEndReason: SwiftProtobuf.Enum, Swift.CaseIterable {
     .endNotPrepared,
     .endGivenUp,
     .endUnpaid,
+    .endInterrupted,
   ]
 
 }
@@ -190,6 +196,16 @@ public nonisolated struct WireLease: @unchecked Sendable {
     get {_storage._coverDeadlineMs}
     set {_uniqueStorage()._coverDeadlineMs = newValue}
   }
+
+  /// Interruption: provider. Only in an interruptible lease
+  public var interruption: WireCosigned {
+    get {_storage._interruption ?? WireCosigned()}
+    set {_uniqueStorage()._interruption = newValue}
+  }
+  /// Returns true if `interruption` has been explicitly set.
+  public var hasInterruption: Bool {_storage._interruption != nil}
+  /// Clears the value of `interruption`. Subsequent reads from it will return its default value.
+  public mutating func clearInterruption() {_uniqueStorage()._interruption = nil}
 
   /// on disk only
   public var notes: WireLeaseNotes {
@@ -578,6 +594,32 @@ public nonisolated struct WireEnd: Sendable {
   public init() {}
 }
 
+/// The provider's notice that it takes back the GPUs of an interruptible lease.
+public nonisolated struct WireInterruption: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// 32 bytes
+  public var trade: Data = Data()
+
+  /// from the notice, where billing stops, until the machine stops
+  public var period: WirePeriod {
+    get {_period ?? WirePeriod()}
+    set {_period = newValue}
+  }
+  /// Returns true if `period` has been explicitly set.
+  public var hasPeriod: Bool {self._period != nil}
+  /// Clears the value of `period`. Subsequent reads from it will return its default value.
+  public mutating func clearPeriod() {self._period = nil}
+
+  public var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  public init() {}
+
+  fileprivate var _period: WirePeriod? = nil
+}
+
 /// The first message on a stream between the two nodes, behind its length in 2 bytes: what the stream is for.
 public nonisolated struct WireStreamOpening: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
@@ -620,7 +662,7 @@ public nonisolated struct WireStreamAnswer: Sendable {
 fileprivate nonisolated let _protobuf_package = "p2pnode.v1"
 
 nonisolated extension WireEndReason: SwiftProtobuf._ProtoNameProviding {
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0END_UNSPECIFIED\0\u{1}END_RENTER_ABSENT\0\u{1}END_NOT_AS_SOLD\0\u{1}END_NOT_PREPARED\0\u{1}END_GIVEN_UP\0\u{1}END_UNPAID\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0END_UNSPECIFIED\0\u{1}END_RENTER_ABSENT\0\u{1}END_NOT_AS_SOLD\0\u{1}END_NOT_PREPARED\0\u{1}END_GIVEN_UP\0\u{1}END_UNPAID\0\u{1}END_INTERRUPTED\0")
 }
 
 nonisolated extension WireParty: SwiftProtobuf._ProtoNameProviding {
@@ -629,7 +671,7 @@ nonisolated extension WireParty: SwiftProtobuf._ProtoNameProviding {
 
 nonisolated extension WireLease: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Lease"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}trade\0\u{1}asks\0\u{1}ready\0\u{1}ends\0\u{1}setup\0\u{1}readings\0\u{1}lockout\0\u{3}cover_deadline_ms\0\u{2}\u{7}notes\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}trade\0\u{1}asks\0\u{1}ready\0\u{1}ends\0\u{1}setup\0\u{1}readings\0\u{1}lockout\0\u{3}cover_deadline_ms\0\u{1}interruption\0\u{2}\u{6}notes\0")
 
   fileprivate class _StorageClass {
     var _trade: Data = Data()
@@ -640,6 +682,7 @@ nonisolated extension WireLease: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     var _readings: [WireCosigned] = []
     var _lockout: WirePeriod? = nil
     var _coverDeadlineMs: UInt64 = 0
+    var _interruption: WireCosigned? = nil
     var _notes: WireLeaseNotes? = nil
 
       // This property is used as the initial default value for new instances of the type.
@@ -659,6 +702,7 @@ nonisolated extension WireLease: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
       _readings = source._readings
       _lockout = source._lockout
       _coverDeadlineMs = source._coverDeadlineMs
+      _interruption = source._interruption
       _notes = source._notes
     }
   }
@@ -686,6 +730,7 @@ nonisolated extension WireLease: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
         case 6: try { try decoder.decodeRepeatedMessageField(value: &_storage._readings) }()
         case 7: try { try decoder.decodeSingularMessageField(value: &_storage._lockout) }()
         case 8: try { try decoder.decodeSingularUInt64Field(value: &_storage._coverDeadlineMs) }()
+        case 9: try { try decoder.decodeSingularMessageField(value: &_storage._interruption) }()
         case 15: try { try decoder.decodeSingularMessageField(value: &_storage._notes) }()
         default: break
         }
@@ -723,6 +768,9 @@ nonisolated extension WireLease: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
       if _storage._coverDeadlineMs != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._coverDeadlineMs, fieldNumber: 8)
       }
+      try { if let v = _storage._interruption {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+      } }()
       try { if let v = _storage._notes {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 15)
       } }()
@@ -743,6 +791,7 @@ nonisolated extension WireLease: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
         if _storage._readings != rhs_storage._readings {return false}
         if _storage._lockout != rhs_storage._lockout {return false}
         if _storage._coverDeadlineMs != rhs_storage._coverDeadlineMs {return false}
+        if _storage._interruption != rhs_storage._interruption {return false}
         if _storage._notes != rhs_storage._notes {return false}
         return true
       }
@@ -1428,6 +1477,45 @@ nonisolated extension WireEnd: SwiftProtobuf.Message, SwiftProtobuf._MessageImpl
     if lhs.reason != rhs.reason {return false}
     if lhs.fault != rhs.fault {return false}
     if lhs.note != rhs.note {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireInterruption: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  public static let protoMessageName: String = _protobuf_package + ".Interruption"
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}trade\0\u{1}period\0")
+
+  public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularBytesField(value: &self.trade) }()
+      case 2: try { try decoder.decodeSingularMessageField(value: &self._period) }()
+      default: break
+      }
+    }
+  }
+
+  public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.trade.isEmpty {
+      try visitor.visitSingularBytesField(value: self.trade, fieldNumber: 1)
+    }
+    try { if let v = self._period {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 2)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  public static func ==(lhs: WireInterruption, rhs: WireInterruption) -> Bool {
+    if lhs.trade != rhs.trade {return false}
+    if lhs._period != rhs._period {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

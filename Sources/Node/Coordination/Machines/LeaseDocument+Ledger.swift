@@ -18,6 +18,7 @@ extension LeaseDocument {
       endMs: terms.end.milliseconds, priceMicros: terms.price.micros, totalMicros: terms.total.micros,
       currency: terms.currency)
     bid = terms.bid.hex
+    interruptionNoticeMs = terms.notice?.milliseconds
     let profile = ledger.profile(of: sale.trade)?.profile
     machine = profile?.machine(of: terms.gpuClass).map { MachineDocument($0, gpus: terms.gpus) }
     self.terms = profile?.terms.map(ProviderTermsDocument.init)
@@ -29,6 +30,7 @@ extension LeaseDocument {
     state = State(name: lease.state(now: now).name)
     readyMs = lease.record.ready?.check?.time.milliseconds
     ending = Ending(lease)
+    if lease.record.isInterrupted { interruptionMs = (lease.record.noticePeriod?.until ?? lease.endTime)?.milliseconds }
     earlyEnd = lease.earlyEnd.map(EarlyEndDocument.init)
     extendedBy = ledger.leases.successor(of: lease.sale)?.sale.trade.hex
     reading = ReadingDocument(lease, claimedMicros: ledger.claim(for: lease), isOver: isOver)
@@ -59,6 +61,7 @@ extension LeaseDocument.Ending {
       case .notPrepared: .notPrepared
       case .givenUp: .givenUp
       case .unpaid: .unpaid
+      case .interrupted: .interrupted
       }
     self.init(timeMs: time.milliseconds, by: .init(author), fault: .init(signed.end.fault), reason: reason)
     if author == .provider, signed.end.isPathFailure { isPathFailure = true }

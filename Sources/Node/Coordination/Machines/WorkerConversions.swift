@@ -109,6 +109,10 @@ extension LeaseCore {
     // The files wait for the lease's next stage.
     lease.fetchMs = sale.terms.end - stage.end + (view?.fetchMilliseconds ?? rules.fetchMilliseconds)
     lease.isPaused = isPaused ? true : nil
+    if let notice = view?.record.noticePeriod {
+      lease.isInterrupted = true
+      lease.endMs = min(lease.endMs, notice.until.milliseconds)
+    }
     lease.minimumDiskBytes = view?.promise.diskBytes
     return lease
   }

@@ -25,7 +25,7 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
       case notAsSold = "not_as_sold"
       case notPrepared = "not_prepared"
       case givenUp = "given_up"
-      case unpaid
+      case unpaid, interrupted
     }
 
     /// When it was ended.
@@ -70,7 +70,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var isGivenBack: Bool?
   /// What the renter has reported to be wrong with the machine; nil when it is nothing.
   public var problem: String?
-  /// `true` in the last ten minutes of a lease that can be used, unless the whole lease is that short.
+  /// `true` in the last ten minutes of a lease that can be used, unless the whole lease is that short, and during the
+  /// notice of an interruption.
   public var endsSoon: Bool?
   /// `true` when the provider's node starts no machines, so that its owner hands over the machine by other means.
   public var byHand: Bool?
@@ -82,6 +83,10 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var startMs: Int64
   /// End of the lease.
   public var endMs: Int64
+  /// The notice before an interruption; nil for a firm lease.
+  public var interruptionNoticeMs: Int64?
+  /// When its machine stops or has stopped because of an interruption; nil unless the provider has announced one.
+  public var interruptionMs: Int64?
   /// When both parties had signed that the machine can be used; nil before.
   public var readyMs: Int64?
   /// How long the capacity check took at the start, in milliseconds; nil without one.
@@ -161,6 +166,9 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   /// Whether the lease is over.
   public var isOver: Bool { state == .ended || state == .failed }
 
+  /// When its machine stops, unless more time is bought; nil if it continues in an extension.
+  public var stopMs: Int64? { extendedBy == nil ? min(endMs, interruptionMs ?? .max) : interruptionMs }
+
   /// The id of the extension that has taken over its machine; nil if none has.
   public var successorWithMachine: String? { isOver && fetchEndMs == nil ? extendedBy : nil }
 
@@ -172,7 +180,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
 
   /// Whether it is time to tell the lease's users that it ends.
   public func isEndingSoon(atMs now: Int64) -> Bool {
-    state == .ready && extendedBy == nil && endMs - startMs > Self.noticeMs && now >= endMs - Self.noticeMs
+    guard interruptionMs == nil else { return state == .ready }
+    return state == .ready && extendedBy == nil && endMs - startMs > Self.noticeMs && now >= endMs - Self.noticeMs
   }
 }
 

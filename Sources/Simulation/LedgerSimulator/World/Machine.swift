@@ -155,7 +155,7 @@ final class Machine {
       removeContainer(id)
     case .close(let id): removeContainer(id)
     case .check(let scope): after(500) { self.check(scope) }
-    case .announceDrain, .answerOwner: break
+    case .announce, .answerOwner: break
     }
   }
 

@@ -125,7 +125,7 @@ struct ClusterCore: Sendable {
         hasNewUses = true
       case .check(let scope): check(name, scope, now: now, into: &effects)
       case .answerOwner(let findings): trials.noteAnswer(of: name, findings)
-      case .keep, .start, .announceDrain: effects.append(.lease(name, effect))
+      case .keep, .start, .announce: effects.append(.lease(name, effect))
       case .close(let id), .wipe(let id):
         effects.append(.lease(name, effect))
         failGroup(with: id, on: name, now: now, into: &effects)

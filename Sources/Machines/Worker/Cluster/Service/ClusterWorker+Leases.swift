@@ -9,7 +9,7 @@ extension ClusterWorker {
     case .keep(let held): write("the record of lease \(held.id.prefix(8))") { try $0.save(held, on: name) }
     case .start(let held):
       runners.replaceWork(for: PodPlan.name(of: held.id, on: name)) { await self.run(held, on: name) }
-    case .announceDrain(let id): Task { await announceDrain(to: id, on: name) }
+    case .announce(let file, let id): Task { await announce(file, to: id, on: name) }
     case .close(let id): wipe(id, on: name, keepsWorkspace: true)
     case .wipe(let id): wipe(id, on: name, keepsWorkspace: false)
     case .report, .check, .answerOwner: preconditionFailure("the cluster's core carries these out itself")
@@ -27,10 +27,10 @@ extension ClusterWorker {
 
   func isLost(_ name: MachineName) -> Bool { state.withLock { $0.core.members[name]?.isLost } ?? true }
 
-  private func announceDrain(to id: String, on name: MachineName) async {
-    let command = ["/bin/sh", "-c", ": > \(ContainerFiles.folder)/\(DrainNotice.file)"]
+  private func announce(_ file: NoticeFile, to id: String, on name: MachineName) async {
+    let command = ["/bin/sh", "-c", ": > \(file.path)"]
     do { try await api.run(command, in: PodPlan.name(of: id, on: name)) } catch {
-      log("lease \(id.prefix(8)) cannot be told of the drain: \(error)")
+      log("lease \(id.prefix(8)) cannot be told that it ends: \(error)")
     }
   }
 

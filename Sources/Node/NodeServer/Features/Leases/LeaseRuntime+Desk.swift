@@ -180,6 +180,7 @@ extension LeaseRuntime: LeaseDesk {
 
   /// What a lease waits for, for people.
   private func waiting(_ lease: LeaseView, _ state: LeaseState) -> String? {
+    if lease.record.isInterrupted { return "the provider \(state.isOver ? "interrupted" : "is interrupting") it" }
     if state == .withheld { return "its GPUs are currently resold or pledged" }
     guard state == .preparing || state == .scheduled else { return nil }
     if lease.own == .provider, worker?.isConnected == false { return "the worker is not connected" }
@@ -214,6 +215,7 @@ extension LeaseRuntime: LeaseDesk {
       case .notAsSold: "the machine does not match what was sold"
       case .notPrepared: "the provider could not deliver"
       case .unpaid: wasPaused ? "it was paused for too long" : "it was not paid for"
+      case .interrupted: "the provider interrupted it"
       case .givenUp: "the \(end.fault) ended it"
       }
     return end.note.isEmpty ? reason : "\(reason): \(end.note)"

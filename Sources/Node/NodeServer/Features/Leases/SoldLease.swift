@@ -57,6 +57,7 @@ struct SoldLease: Sendable {
 
   /// Whether it never started, or the machine failed later. A step that had no funds is no failure.
   var hasFailed: Bool {
+    guard !ends.contains(where: { $0.reason == .interrupted }) else { return false }
     if case .failed = state, !extendsUnfundedLease { return true }
     return isMachineBlamed
   }
@@ -97,11 +98,13 @@ struct SoldLease: Sendable {
     return notice(.leasePaused, message)
   }
 
-  /// Says that the lease overlaps planned maintenance; nil if it does not.
+  /// Says that a firm lease overlaps planned maintenance; nil if it does not.
   func conflictNotice(with maintenance: [MaintenanceWindow], now: Timestamp) -> Notice? {
     let startMs = max(terms.start, now).milliseconds
     let endMs = terms.end.milliseconds
-    guard !isOver, let window = maintenance.first(where: { max(startMs, $0.startMs) < min(endMs, $0.endMs) }) else {
+    guard !isOver, terms.tier == .firm,
+      let window = maintenance.first(where: { max(startMs, $0.startMs) < min(endMs, $0.endMs) })
+    else {
       return nil
     }
     let message =

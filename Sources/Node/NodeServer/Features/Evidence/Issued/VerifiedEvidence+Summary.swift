@@ -46,7 +46,10 @@ extension VerifiedEvidence {
     signed.boughtMicros = leases.sum(\.sale.terms.total.micros)
     signed.buyers = byBuyer.count
     signed.checked = leases.count { $0.record.isCountersigned }
-    signed.failed = leases.count { $0.record.agreedEnd?.end.fault == .provider }
+    signed.failed = leases.count { lease in
+      guard let end = lease.record.agreedEnd?.end else { return false }
+      return end.fault == .provider && !lease.record.isProperInterruption(end, of: lease.sale)
+    }
     signed.gpuSeconds = leases.sum(\.gpuSeconds)
     signed.revenueMicros = leases.sum(\.revenueMicros)
     signed.largestBuyerBasisPoints = Claim.whole.scaled(by: byBuyer.max() ?? 0, over: signed.revenueMicros)

@@ -8,7 +8,7 @@ extension BrokenLease {
     let cause =
       switch end.reason {
       case .notAsSold: "the machine was not as sold"
-      case .notPrepared: "the provider could not deliver"
+      case .notPrepared, .interrupted: "the provider could not deliver"
       case .givenUp, .renterAbsent, .unpaid: "the provider ended it"
       }
     return end.note.isEmpty ? cause : "\(cause): \(end.note)"

@@ -1,0 +1,52 @@
+import Market
+import NodeCrypto
+import Records
+
+/// Taking back interruptible hours.
+///
+/// Billing stops at the notice, while the machine keeps running. So each interruption costs its provider the notice, and
+/// a lease that is interrupted at once earns nothing.
+extension Lease {
+  /// When the meter stops.
+  var billingEnd: Timestamp {
+    guard let notice = sale.terms.notice else { return stopTime }
+    let noticeTime = record.noticePeriod?.since ?? record.interruptedEnd.map { $0.time - notice.milliseconds }
+    return min(stopTime, noticeTime ?? .maximum)
+  }
+
+  /// Whether this node could still interrupt it.
+  func isInterruptible(now: Timestamp) -> Bool {
+    own == .provider && sale.terms.tier == .interruptible && !record.hasEnd && !record.isInterrupted
+      && now < sale.terms.end
+  }
+
+  /// - Parameter period: nil ends the lease at once, because the renter has nothing on it and never will.
+  mutating func interrupt(after period: Period?, _ signer: LeaseSigner, now: Timestamp) {
+    guard isInterruptible(now: now) else { return }
+    guard let period else { return end(.interrupted, fault: .provider, signer, now: now) }
+    let notice = Interruption(trade: sale.trade, period: period)
+    add(SignedInterruption(notice, by: signer.identity, as: .provider, network: signer.network))
+  }
+
+  /// Ends a lease whose notice is over, or that was to continue an interrupted one.
+  mutating func concludeInterruption(_ signer: LeaseSigner, context: Context, now: Timestamp) {
+    if let stop = record.noticePeriod?.until {
+      // The worker has stopped it on time, even if this node was off.
+      if stop <= now { end(.interrupted, fault: .provider, signer, now: stop) }
+    } else if context.extendsInterruptedLease, record.reading == nil {
+      interrupt(after: nil, signer, now: now)
+    }
+  }
+
+  /// What it adds to its provider's published figures; nil unless this node has sold it as interruptible.
+  var interruptionHistory: InterruptionHistory? {
+    guard own == .provider, sale.terms.tier == .interruptible else { return nil }
+    // A failure counts too, since it leaves no public proof.
+    let providersEnd = record.ends.first { $0.end.fault == .provider && $0.isSigned(by: .provider) }
+    let time = record.noticePeriod?.since ?? providersEnd?.end.time
+    // The extensions that end with a lease are part of the same interruption.
+    let counts = time.map { record.setup?.setup.continues == nil || sale.terms.start <= $0 } ?? false
+    let seconds = (record.agreedReading?.reading.gpuSeconds ?? 0) / Int64(sale.terms.gpus)
+    return InterruptionHistory(count: counts ? 1 : 0, rentedSeconds: seconds)
+  }
+}
