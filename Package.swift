@@ -88,7 +88,9 @@ let trading = group(
     .target(
       name: "Standing",
       dependencies: ["Market", "MarketData", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "WorkerProtocol"]),
-    .target(name: "Supplying", dependencies: ["Accounts", "Market", "NodeCore", "NodeCrypto", "Profiles", "Standing"]),
+    .target(
+      name: "Supplying",
+      dependencies: ["Accounts", "Leases", "Market", "NodeCore", "NodeCrypto", "Profiles", "Standing"]),
     .target(name: "PriceFiles", dependencies: ["Market", "NodeAPI", "Standing"]),
   ])
 

@@ -21,4 +21,7 @@ public struct SoldGPUs: Hashable, Sendable {
     self.slots = slots
     self.tier = tier
   }
+
+  /// Whether the offers of a tier cannot sell these GPUs.
+  public func limits(_ offers: Tier) -> Bool { tier == .firm || offers == .interruptible }
 }

@@ -1,4 +1,5 @@
 import Gossip
+import Leases
 import Market
 import NodeCrypto
 import Records
@@ -41,6 +42,8 @@ public struct Profile: Signable {
   public var reach = Reach()
   /// The claims on its proceeds that bind the node; nil if there have never been any.
   public var claims: ClaimSummary?
+  /// How often the node has interrupted, by its own account.
+  public var interruptions = InterruptionHistory()
 
   /// A profile that says nothing.
   public init() {}
@@ -75,6 +78,8 @@ public struct Profile: Signable {
     wire.addresses = reach.addresses.map { Self.wire($0, node: nil) }
     wire.relays = reach.relays.map { Self.wire($0.address, node: $0.node) }
     if let claims { wire.claims = claims.wire }
+    wire.interruptions = UInt32(clamping: interruptions.count)
+    wire.interruptibleSeconds = UInt64(clamping: interruptions.rentedSeconds)
     return wire.encoded()
   }
 
@@ -97,6 +102,9 @@ public struct Profile: Signable {
     }
     terms = wire.hasTerms ? try ProfileTerms(wire: wire.terms) : nil
     claims = wire.hasClaims ? try ClaimSummary(wire: wire.claims) : nil
+    // No value may make the profile invalid, since earlier versions pass it on unread.
+    let rentedSeconds = Int64(min(wire.interruptibleSeconds, 1 << 40))
+    interruptions = InterruptionHistory(count: Int64(wire.interruptions), rentedSeconds: rentedSeconds)
     reach.addresses = try wire.addresses.map(Self.address)
     for relay in wire.relays {
       reach.relays.append(NodeAddress(node: try Field.identifier(relay.node, "node"), address: try Self.address(relay)))

@@ -130,7 +130,7 @@ struct ManualOffers: Sendable {
     var steps: [SupplyStep] = []
     for (order, gpus) in context.market.overpromised(now: context.time, yielding: standing) {
       guard case .offer(var offer) = order.body, !offer.timeInForce.isImmediate else { continue }
-      if !standing.contains(order.id) {
+      if !standing.contains(order.id), offer.tier == .firm {
         steps.append(.manual(.suspend(order.id)))
       } else if gpus >= offer.minimumGPUs {
         offer.gpus = gpus

@@ -10,7 +10,7 @@ import Profiles
 /// crash has kept out of the status.
 struct ResaleOffers: Sendable {
   enum Step {
-    case review(ClaimSupply)
+    case review(LedgerSupply)
     case adopt([ResaleListing], mayChange: Bool)
     case follow(ResaleListing, changesLeft: Int)
     case changed(ClaimID, then: [SupplyStep])
@@ -50,7 +50,7 @@ struct ResaleOffers: Sendable {
     }
   }
 
-  private mutating func publish(_ claims: ClaimSupply, _ context: SupplyContext) -> [SupplyStep] {
+  private mutating func publish(_ claims: LedgerSupply, _ context: SupplyContext) -> [SupplyStep] {
     let isRecovering = context.market.state == .recovering
     guard isRecovering == claims.isFeedRecovering else { return [.perform(.tellLedger(.feedRecovering(isRecovering)))] }
     guard let summary = claims.summary, summary != published else { return [] }

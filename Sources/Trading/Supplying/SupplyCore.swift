@@ -9,13 +9,13 @@ import Standing
 /// keeps trading in between, so each step looks at it again. The order of the steps keeps an hour from being offered
 /// twice, and decides who gets it:
 ///
-/// 1. Claims take their hours.
+/// 1. Interruptible leases make way, and claims take their hours.
 /// 2. A power event withdraws its hours. That depends on no file.
 /// 3. Silent buyers lose their reservations, stranded leases move, and the store reveals the offers that were placed but
 ///    not recorded.
 /// 4. Offers that a machine cannot deliver are withdrawn.
 /// 5. Offers placed by hand get their hours back.
-/// 6. Standing offers sell the remainder.
+/// 6. Standing offers sell the remainder, in each of their tiers.
 package struct SupplyCore: Sendable {
   enum Step {
     case start(SupplyRequest)
@@ -143,7 +143,10 @@ package struct SupplyCore: Sendable {
     var steps: [SupplyStep] = []
     let policy = inputs.effectivePolicy
     if policy != context.market.offerPolicy { steps.append(.tell(.policy(policy))) }
-    if let claims = inputs.claims { steps.append(.resale(.review(claims))) }
+    if let ledger = inputs.ledger {
+      steps += Interruptions(inputs: inputs, standing: standing, context: context).steps(for: ledger)
+      steps.append(.resale(.review(ledger)))
+    }
     if isDue { steps += [.core(.shed(inputs)), .core(.reviewOwnHours(inputs))] }
     return steps + [.core(.savePlacements)]
   }
@@ -156,7 +159,7 @@ package struct SupplyCore: Sendable {
     var steps: [SupplyStep] = []
     for (name, supply) in supplies.sorted(by: { $0.key < $1.key }) where event.machines?.contains(name) ?? true {
       for change in supply.withdrawals(before: end) {
-        let unsold = change.id.map { supply.unsold(of: $0, in: slots) } ?? 0
+        let unsold = change.id.map { supply.repeatsFirmOffers($0) ? 0 : supply.unsold(of: $0, in: slots) } ?? 0
         steps.append(.submit(change.command(on: name)))
         steps.append(.core(.countWithdrawal(gpuSeconds: unsold * genesis.slotMilliseconds / 1000)))
       }

@@ -1,4 +1,5 @@
 import Accounts
+import Leases
 import Market
 import NodeCore
 import Profiles
@@ -15,7 +16,7 @@ package struct SupplyInputs: Sendable {
   package var powerEvent: PowerEvent?
   /// Nil until the ledger has reported all sales and ends from before the start. Until then only a power event changes
   /// offers: one that relists released hours would look like overselling.
-  package var claims: ClaimSupply?
+  package var ledger: LedgerSupply?
   /// False until the owner's files and commands have been asked for prices.
   package var arePricesKnown = true
   /// Whether the owner is waiting for the offers to follow.
@@ -71,17 +72,21 @@ package struct PowerEvent: Equatable, Sendable {
   }
 }
 
-/// What the ledger knows about the claims on this node's hours.
-package struct ClaimSupply: Sendable {
+/// What the ledger knows about the claims on this node's hours, and about its interruptible leases.
+package struct LedgerSupply: Sendable {
   var listings: [ResaleListing] = []
   var summary: ClaimSummary?
   var isFeedRecovering = false
+  var interruptibleSales: [Sale] = []
+  var interruptions = InterruptionHistory()
 }
 
-extension ClaimSupply {
+extension LedgerSupply {
   package init(_ ledger: LedgerCore, now: Timestamp) {
     listings = ledger.listings(now: now)
     summary = ledger.accounts.claimSummary(now: now)
     isFeedRecovering = ledger.accounts.isFeedRecovering
+    interruptibleSales = ledger.leases.interruptibleSales
+    interruptions = ledger.leases.interruptions
   }
 }

@@ -27,7 +27,7 @@ final class Supplier {
     self.node = node
     self.network = network
     inputs = SupplyInputs(pricing: Situation(genesis: network.genesis, calendar: .utc), policy: OfferPolicy())
-    inputs.claims = ClaimSupply()
+    inputs.ledger = LedgerSupply()
     inputs.isUrgent = true
   }
 

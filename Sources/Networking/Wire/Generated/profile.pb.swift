@@ -169,6 +169,18 @@ public nonisolated struct WireProfile: @unchecked Sendable {
   /// Clears the value of `claims`. Subsequent reads from it will return its default value.
   public mutating func clearClaims() {_uniqueStorage()._claims = nil}
 
+  /// of the last week's interruptible leases
+  public var interruptions: UInt32 {
+    get {_storage._interruptions}
+    set {_uniqueStorage()._interruptions = newValue}
+  }
+
+  /// for how long those leases have run
+  public var interruptibleSeconds: UInt64 {
+    get {_storage._interruptibleSeconds}
+    set {_uniqueStorage()._interruptibleSeconds = newValue}
+  }
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -566,7 +578,7 @@ nonisolated extension WireBulletinExtension: SwiftProtobuf.Message, SwiftProtobu
 
 nonisolated extension WireProfile: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Profile"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_ms\0\u{1}machines\0\u{1}terms\0\u{1}addresses\0\u{1}relays\0\u{1}claims\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_ms\0\u{1}machines\0\u{1}terms\0\u{1}addresses\0\u{1}relays\0\u{1}claims\0\u{1}interruptions\0\u{3}interruptible_seconds\0")
 
   fileprivate class _StorageClass {
     var _timeMs: UInt64 = 0
@@ -575,6 +587,8 @@ nonisolated extension WireProfile: SwiftProtobuf.Message, SwiftProtobuf._Message
     var _addresses: [WirePeerAddress] = []
     var _relays: [WirePeerAddress] = []
     var _claims: WireClaimSummary? = nil
+    var _interruptions: UInt32 = 0
+    var _interruptibleSeconds: UInt64 = 0
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -591,6 +605,8 @@ nonisolated extension WireProfile: SwiftProtobuf.Message, SwiftProtobuf._Message
       _addresses = source._addresses
       _relays = source._relays
       _claims = source._claims
+      _interruptions = source._interruptions
+      _interruptibleSeconds = source._interruptibleSeconds
     }
   }
 
@@ -615,6 +631,8 @@ nonisolated extension WireProfile: SwiftProtobuf.Message, SwiftProtobuf._Message
         case 4: try { try decoder.decodeRepeatedMessageField(value: &_storage._addresses) }()
         case 5: try { try decoder.decodeRepeatedMessageField(value: &_storage._relays) }()
         case 6: try { try decoder.decodeSingularMessageField(value: &_storage._claims) }()
+        case 7: try { try decoder.decodeSingularUInt32Field(value: &_storage._interruptions) }()
+        case 8: try { try decoder.decodeSingularUInt64Field(value: &_storage._interruptibleSeconds) }()
         default: break
         }
       }
@@ -645,6 +663,12 @@ nonisolated extension WireProfile: SwiftProtobuf.Message, SwiftProtobuf._Message
       try { if let v = _storage._claims {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 6)
       } }()
+      if _storage._interruptions != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._interruptions, fieldNumber: 7)
+      }
+      if _storage._interruptibleSeconds != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._interruptibleSeconds, fieldNumber: 8)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -660,6 +684,8 @@ nonisolated extension WireProfile: SwiftProtobuf.Message, SwiftProtobuf._Message
         if _storage._addresses != rhs_storage._addresses {return false}
         if _storage._relays != rhs_storage._relays {return false}
         if _storage._claims != rhs_storage._claims {return false}
+        if _storage._interruptions != rhs_storage._interruptions {return false}
+        if _storage._interruptibleSeconds != rhs_storage._interruptibleSeconds {return false}
         return true
       }
       if !storagesAreEqual {return false}

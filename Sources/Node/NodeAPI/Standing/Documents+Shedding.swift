@@ -73,6 +73,8 @@ public struct ShedGPUDocument: Codable, Hashable, Sendable {
   public var joules: Int64
   /// For how long that was observed.
   public var observedMs: Int64
+  /// `true` if it had an interruptible lease instead of idle work.
+  public var interrupted: Bool?
 
   /// One with the fields that are always there.
   public init(id: String, measuredBy: String, wattsBefore: Int64, joules: Int64, observedMs: Int64) {

@@ -2,10 +2,17 @@ import WorkerProtocol
 
 /// A standing offer in the owner's words, as `config.yaml` has it.
 public struct StandingOfferDocument: Codable, Hashable, Sendable {
+  /// The price of hours that are not for sale.
+  public static let noPrice = "none"
+
   /// `all`, a number, a class, or a number and a class.
   public var gpus: String
-  /// Such as `2.10`, `index - 3%` or `cost + 15%`.
+  /// Such as `2.10`, `index - 3%` or `cost + 15%`; `none` sells no firm hours.
   public var price: String
+  /// The price of the same hours as interruptible ones, such as `1.05` or `50%` of the firm price; nil sells none.
+  public var interruptible: String?
+  /// The notice before an interruption; nil for `2m`.
+  public var notice: String?
   /// The least price: such as `1.50`, `cost` or `1.50 and cost`.
   public var least: String?
   /// How far ahead hours are on sale; nil for `7d`.
@@ -179,6 +186,8 @@ public struct DryRunDocument: Codable, Hashable, Sendable {
 
 /// An offer that a standing offer leads to.
 public struct PlannedOfferDocument: Codable, Hashable, Sendable {
+  /// `true` for an interruptible offer.
+  public var interruptible: Bool?
   /// The class.
   public var gpuClass: String
   /// How many GPUs.

@@ -5,6 +5,7 @@ extension StandingOfferDocument {
   package static let parts: [(key: String, word: String)] = [
     ("gpus", "gpus"), ("price", "at"), ("least", "least"), ("ahead", "ahead"), ("hours", "hours"),
     ("shortest", "shortest"), ("smallest", "smallest"), ("region", "in"), ("machines", "on"),
+    ("interruptible", "interruptible"), ("notice", "notice"),
   ]
 
   /// One from its values by their keys.
@@ -12,7 +13,10 @@ extension StandingOfferDocument {
     if let key = values.keys.sorted().first(where: { !Self.parts.map(\.key).contains($0) }) {
       throw ValueError("key", key, allowed: Self.parts.map(\.key).joined(separator: ", "))
     }
-    self.init(gpus: values["gpus"] ?? "all", price: values["price"] ?? "")
+    let missingPrice = values["interruptible"] == nil ? "" : Self.noPrice
+    self.init(gpus: values["gpus"] ?? "all", price: values["price"] ?? missingPrice)
+    interruptible = values["interruptible"]
+    notice = values["notice"]
     (least, ahead, hours) = (values["least"], values["ahead"], values["hours"])
     (shortest, region) = (values["shortest"], values["region"])
     smallest = values["smallest"]
@@ -37,7 +41,8 @@ extension StandingOfferDocument {
 
   /// What it states, in the order of ``parts``.
   package var values: [(key: String, word: String, text: String)] {
-    zip(Self.parts, [gpus, price, least, ahead, hours, shortest, smallest, region, machines]).compactMap { part, text in
+    let texts = [gpus, price, least, ahead, hours, shortest, smallest, region, machines, interruptible, notice]
+    return zip(Self.parts, texts).compactMap { part, text in
       text.map { (part.key, part.word, $0) }
     }
   }

@@ -89,7 +89,8 @@ extension DocumentText {
     var table = TextTable(["WOULD OFFER", .init("PRICE", .decimal), "FROM", "UNTIL"])
     for offer in run.offers {
       table.append([
-        .init("\(offer.gpus) \(offer.gpuClass)"), .init(Decimal.format(micros: offer.priceMicros)),
+        .init("\(offer.gpus) \(offer.gpuClass)" + (offer.interruptible == true ? ", interruptible" : "")),
+        .init(Decimal.format(micros: offer.priceMicros)),
         .init(time.short(milliseconds: offer.startMs)), .init(time.short(milliseconds: offer.endMs)),
       ])
     }
@@ -140,9 +141,11 @@ extension DocumentText {
       "Power event\(place) from \(moment(report.startMs)), \(end)\(report.note.map { ": \($0)" } ?? "")",
       "  \(hundredths(Int128(report.withdrawnGpuSeconds) * 2500 / 9)) unsold GPU-hours withdrawn",
     ]
-    if !report.gpus.isEmpty {
+    let interrupted = report.gpus.count { $0.interrupted == true }
+    if interrupted > 0 { lines.append("  interruptible leases on \(counted(interrupted, "GPU")) were given notice") }
+    if report.gpus.count > interrupted {
       lines.append(
-        "  idle work on \(counted(report.gpus.count, "GPU")) "
+        "  idle work on \(counted(report.gpus.count - interrupted, "GPU")) "
           + (report.idleEndedMs.map { "ended \(moment($0))" } ?? "is ending"))
     }
     if report.gpus.contains(where: { $0.observedMs > 0 }) {

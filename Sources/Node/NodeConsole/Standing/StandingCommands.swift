@@ -36,6 +36,9 @@ struct StandingDeclaration: CommandDeclaration {
       smallest NUMBER    the minimum number of GPUs in a lease
       in REGION          where the GPUs are
       on MACHINES        only these machines of a cluster, such as gpu1,gpu2
+      interruptible PRICE  also sell hours that you can take back, such as 0.20
+                         or 50%; without `at`, sell only those
+      notice DURATION    the warning before an interruption (default: 2m)
       --dry-run          show what it would offer and would have earned
 
     Other actions:
@@ -108,10 +111,10 @@ struct ShedDeclaration: CommandDeclaration {
   let usage = "shed [on MACHINES] [now [NOTE] | for DURATION [NOTE] | off]"
   let summary = "Save power: withdraw unsold hours, stop idle work."
   let details = """
-    Leases keep running. Standing offers return when the power event ends, but
-    offers that you placed manually lose those hours. In a cluster, on gpu1,gpu2
-    limits the event to those machines.
-
+    Interruptible leases end after their notice, and firm leases keep running.
+    Standing offers return when the power event ends, but offers that you placed
+    manually lose those hours. In a cluster, on gpu1,gpu2 limits the event to
+    those machines.
     Without arguments, it lists the signed reports of power events. Save them with
     --json, and check them with `verify`.
 

@@ -94,7 +94,7 @@ final class SupplyDriver {
       inputs.machine = MachineStock(gpus: sellable.gpus, availability: sellable.availability)
     }
     inputs.powerEvent = files.powerEvent.flatMap { world.time < $0.until ? $0 : nil }
-    inputs.claims = ClaimSupply(node.ledger, now: world.time)
+    inputs.ledger = LedgerSupply(node.ledger, now: world.time)
     inputs.isUrgent = exchange(&isUrgent, with: false)
 
     var following = inputs.situation

@@ -17,9 +17,12 @@ extension NodeCore {
   public var hasNobodyToAsk: Bool { gossip.hasNobodyToAsk }
 
   /// The GPUs in this node's open offers, including those that are sold. O(own open orders).
-  public var ownOfferedGPUs: Int64 {
+  public var ownOfferedGPUs: Int64 { max(offeredGPUs(of: .firm), offeredGPUs(of: .interruptible)) }
+
+  /// The same for one tier. Both offer the same GPUs, so they are not added up.
+  func offeredGPUs(of tier: Tier) -> Int64 {
     exchange.book.orders(ownedBy: own).reduce(0) { total, held in
-      guard case .offer(let offer) = held.order.body, held.isOpen else { return total }
+      guard case .offer(let offer) = held.order.body, held.isOpen, offer.tier == tier else { return total }
       return total + Int64(offer.gpus)
     }
   }

@@ -97,7 +97,7 @@ extension NodeCore {
   }
 
   private func violation(of body: OrderBody, replacing old: OrderBody?) -> PolicyViolation? {
-    offerPolicy.violation(of: body, replacing: old, openGPUs: ownOfferedGPUs, genesis: genesis)
+    offerPolicy.violation(of: body, replacing: old, openGPUs: offeredGPUs(of: body.tier), genesis: genesis)
   }
 
   private mutating func refusal(ofPostOnly order: Order, at time: Timestamp) -> CommandRefusal? {

@@ -7,6 +7,9 @@ import OrderBook
 /// In the feeds a trade takes its hours out of its offer for good. When its lease ends early, the remaining hours are
 /// **released**: the offer still cannot sell them, but the machine can, under another offer.
 ///
+/// Interruptible hours are a second layer. Firm offers ignore it, and interruptible offers sell what no sale of either tier
+/// holds.
+///
 /// In a cluster, each offer sells the GPUs of one machine. So the book shows only leases that fit a machine, and a sale
 /// has its place from the moment it is made.
 public struct MachineCapacity: Sendable {
@@ -201,26 +204,29 @@ public struct MachineCapacity: Sendable {
     guard let remaining = offer.window.remainder(from: first) else { return Int64(offer.gpus) }
     var offers = others
     if let id { offers[id] = offer }
-    var promised = self.promised(offer.gpuClass, by: offers, cutouts: cutouts, on: name)
+    var promised = self.promised(offer.gpuClass, by: offers, cutouts: cutouts, on: name, tier: offer.tier)
     if id == nil { promised.add(StepCalendar(offer.outline, less: newCutouts)) }
     return promised.mostUsed(in: remaining)
   }
 
-  /// The GPUs of a class that a machine's sales and some of its open offers promise in each slot.
+  /// The GPUs of a class that a machine's sales and some of its open offers promise in each slot, as far as that
+  /// limits the offers of a tier.
   func promised(
-    _ gpuClass: GPUClassIndex, by offers: [OrderID: Offer], cutouts: Cutouts = Cutouts(), on name: MachineName
+    _ gpuClass: GPUClassIndex, by offers: [OrderID: Offer], cutouts: Cutouts = Cutouts(), on name: MachineName,
+    tier: Tier = .firm
   ) -> StepCalendar {
     var promised = StepCalendar()
-    for (trade, booking) in bookings(on: name) where booking.sold.gpuClass == gpuClass {
+    func competes(_ sale: SoldGPUs) -> Bool { sale.gpuClass == gpuClass && sale.limits(tier) }
+    for (trade, booking) in bookings(on: name) where competes(booking.sold) {
       for block in heldHours(of: trade) { promised.add(block.gpus, block.slots) }
     }
     let pending = unbooked.values.filter {
-      $0.gpuClass == gpuClass && !resales.contains($0.offer) && machine(selling: $0.offer) == name
+      competes($0) && !resales.contains($0.offer) && machine(selling: $0.offer) == name
     }
     for sale in pending { promised.add(sale.gpus, sale.slots) }
 
     // An open offer cannot sell again what it has sold, wherever that lease runs.
-    for (id, offer) in offers where offer.gpuClass == gpuClass {
+    for (id, offer) in offers where offer.gpuClass == gpuClass && offer.tier == tier {
       let booked = (tradesByOffer[id] ?? []).compactMap { bookings[$0]?.sold }
       let sales = (booked + pending).filter { $0.offer == id && $0.gpuClass == gpuClass }
       promised.add(StepCalendar(offer.outline, less: sales.map(\.block) + cutouts[id]))

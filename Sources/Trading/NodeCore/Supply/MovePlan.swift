@@ -67,7 +67,8 @@ struct MovePlan {
     }
 
     let inTheWay = core.machine.bookings(on: name).filter { _, booking in
-      booking.tie == .none && booking.sold.gpuClass == sale.gpuClass && booking.slots.common(with: sale.slots) != nil
+      booking.tie == .none && booking.sold.tier == .firm && booking.sold.gpuClass == sale.gpuClass
+        && booking.slots.common(with: sale.slots) != nil
     }
     var movable = inTheWay.map(\.trade).sorted()[...]
     var moves: [LeaseMove] = []

@@ -60,7 +60,8 @@ extension NodeCore {
     let name = machine.machine(selling: id)
     guard machine.stock(of: name).availability.state == .selling else { return false }
     if isResale(id) { return hasNotice(forReselling: offer, id: id, at: time) }
-    guard machine.needsReview else { return true }
+    // A firm sale takes hours from an interruptible offer before that can be changed.
+    guard machine.needsReview || offer.tier == .interruptible else { return true }
     return !isOutdated(offer, on: name, at: time) && shortage(for: offer, replacing: id, on: name, at: time) == nil
   }
 

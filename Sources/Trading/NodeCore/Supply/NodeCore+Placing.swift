@@ -52,6 +52,11 @@ extension NodeCore {
   mutating func chooseMachine(for trade: TradeID, after former: MachineName?, now: Timestamp) {
     let holder = machine.holder(of: trade)
     guard machine.cluster != nil, let booking = machine.bookings[holder], booking.tie != .started else { return }
+    guard booking.sold.tier == .firm else {
+      // Nothing moves for its sake. If its machine has no room, it is interrupted.
+      if let former { machine.move(trade, to: former, tie: .extending) }
+      return
+    }
     var plan = MovePlan(self, now: now)
     if let former, holder == trade, let moves = plan.moves(bringing: booking.sold, of: trade, to: former) {
       for move in moves { machine.move(move.trade, to: move.machine, tie: .none) }
@@ -68,7 +73,9 @@ extension NodeCore {
   public func strandedLeaseMoves(now: Timestamp) -> [LeaseMove] {
     guard machine.cluster != nil, machine.whole.availability.state == .selling else { return [] }
     var plan = MovePlan(self, now: now)
-    let waiting = machine.bookings.filter { $0.value.tie != .started && !isResale($0.value.sold.offer) }
+    let waiting = machine.bookings.filter { _, booking in
+      booking.tie != .started && booking.sold.tier == .firm && !isResale(booking.sold.offer)
+    }
     let largestFirst = waiting.sorted { ($1.value.sold.gpus, $0.key) < ($0.value.sold.gpus, $1.key) }
     var moves: [LeaseMove] = []
     for (trade, _) in largestFirst where plan.isStranded(trade) {
@@ -86,7 +93,7 @@ extension NodeCore {
     else { return false }
     let formers = machine.bookings.filter { _, booking in
       booking.buyer == terms.buyer && booking.releasedFrom == nil && booking.sold.slots.end == sold.slots.start
-        && booking.sold.gpus == sold.gpus && booking.sold.gpuClass == sold.gpuClass
+        && booking.sold.gpus == sold.gpus && booking.sold.gpuClass == sold.gpuClass && booking.sold.tier == sold.tier
     }
     let machines = Set(formers.keys.map(machine.machine(running:)))
     guard !machines.isEmpty, !machines.contains(machine.machine(selling: terms.offer)) else { return false }

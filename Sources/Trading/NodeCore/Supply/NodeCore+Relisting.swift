@@ -14,13 +14,14 @@ extension NodeCore {
     let ended = Set(machine.bookings.values.filter { $0.releasedFrom != nil }.map(\.sold.offer))
     return ended.subtracting(standing).subtracting(suspendedOffers.flatMap(\.withdrawn)).sorted().filter { id in
       guard let own = exchange.ownOrders[id], case let body = own.order.body, !own.isCancelled, now < body.expiry,
-        !body.timeInForce.isImmediate, releasedHours(of: id).contains(where: { first < $0.slots.end })
+        body.tier == .firm, !body.timeInForce.isImmediate,
+        releasedHours(of: id).contains(where: { first < $0.slots.end })
       else { return false }
       guard canStillSell(id, now: now) else { return true }
       // What is on sale stays so while a replacement would be refused.
       return stock(of: machine.machine(selling: id)).availability.state == .selling
         && offerPolicy.violation(
-          of: body, replacing: nil, openGPUs: ownOfferedGPUs - Int64(body.gpus), genesis: genesis)
+          of: body, replacing: nil, openGPUs: offeredGPUs(of: .firm) - Int64(body.gpus), genesis: genesis)
           == nil
     }
   }

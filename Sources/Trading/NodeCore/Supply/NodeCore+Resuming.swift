@@ -68,7 +68,8 @@ extension NodeCore {
     }
     if let obstacle { return .withdraw(obstacle) }
     let competitor = openOwnOffers(on: name, now: now).last { id, other in
-      standing.contains(id) && other.gpuClass == gpuClass && other.window.common(with: replacement.window) != nil
+      standing.contains(id) && other.tier == .firm && other.gpuClass == gpuClass
+        && other.window.common(with: replacement.window) != nil
     }
     if let competitor, shortage(for: replacement, less: next.cutouts, replacing: nil, on: name, at: now) != nil {
       return .displace(competitor.id)

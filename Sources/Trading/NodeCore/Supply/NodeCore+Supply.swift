@@ -55,11 +55,18 @@ extension NodeCore {
       let sold = booking.sold
       let origin = machine.machine(selling: sold.offer)
       let name = machine.machine(running: trade)
-      let held = machine.heldHours(of: trade).map { SoldGPUs($0, of: sold.offer, gpuClass: sold.gpuClass) }
+      let held = machine.heldHours(of: trade).map { sold.part($0) }
       supplies[name, default: OwnSupply()].sales += held
       supplies[origin, default: OwnSupply()].released += name == origin ? machine.released(by: trade) : [sold]
     }
     return supplies
+  }
+
+  /// The hours of a machine that settled firm sales hold.
+  public func firmSales(on name: MachineName) -> [SoldGPUs] {
+    machine.bookings(on: name).filter { $0.booking.sold.tier == .firm }.flatMap { trade, booking in
+      machine.heldHours(of: trade).map(booking.sold.part)
+    }
   }
 
   /// The trades that have taken hours of an own offer, or still may.
@@ -94,5 +101,11 @@ extension NodeCore {
   private func awaitsBuyer(_ trade: Trade) -> Bool {
     // A stranger's proposal binds nothing until it is accepted.
     trade.state == .held || (trade.state == .proposed && trade.terms.taker == own)
+  }
+}
+
+extension SoldGPUs {
+  fileprivate func part(_ block: OfferBlock) -> SoldGPUs {
+    SoldGPUs(offer: offer, gpuClass: gpuClass, gpus: block.gpus, slots: block.slots, tier: tier)
   }
 }

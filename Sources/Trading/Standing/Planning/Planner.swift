@@ -4,6 +4,9 @@ import NodeCrypto
 import OrderBook
 
 extension Situation {
+  /// What the shares sell in one tier.
+  private typealias Layer = (tier: Tier, shares: [(share: Share, runs: [Run])])
+
   /// The most offers that one share places or amends in an hour. Withdrawing is never held back.
   package static let mostChangesPerHour = 100
 
@@ -12,7 +15,7 @@ extension Situation {
   /// While anything has to be withdrawn, nothing else is returned: an offer can sell until it is gone, so its hours may
   /// be offered anew only after another look at what is sold.
   package func changes(to supply: Supply, at time: Timestamp) -> [OfferChange] {
-    changes(to: supply, selling: runs(at: time), at: time)
+    changes(to: supply, selling: layers(at: time), at: time)
   }
 
   /// The same for each machine.
@@ -20,27 +23,33 @@ extension Situation {
     to supplies: [MachineName: Supply], at time: Timestamp
   ) -> [(machine: MachineName, change: OfferChange)] {
     machineGroups.flatMap { situation, machines in
-      let runs = situation.runs(at: time)
+      let layers = situation.layers(at: time)
       return machines.flatMap { name in
-        situation.changes(to: supplies[name] ?? Supply(), selling: runs, at: time).map { (name, $0) }
+        situation.changes(to: supplies[name] ?? Supply(), selling: layers, at: time).map { (name, $0) }
       }
     }
   }
 
-  private func changes(to supply: Supply, selling runs: [(share: Share, runs: [Run])], at time: Timestamp)
+  private func layers(at time: Timestamp) -> [Layer] { Tier.allCases.map { ($0, runs(at: time, tier: $0)) } }
+
+  private func changes(to supply: Supply, selling layers: [Layer], at time: Timestamp)
     -> [OfferChange]
   {
-    var planner = Planner(self, supply, time)
-    let changes = planner.plan(runs)
+    let changes = layers.flatMap { tier, shares -> [OfferChange] in
+      guard !shares.isEmpty || supply.offers.contains(where: { $0.offer.tier == tier }) else { return [] }
+      let firmOnly = shares.map(\.share).filter { $0.offer.interruptible == nil }.map(\.id)
+      var planner = Planner(self, supply.layer(tier, firmOnlyShares: firmOnly), tier, time)
+      return planner.plan(shares)
+    }
     return changes.contains(where: \.withdraws) ? changes.filter(\.withdraws) : changes
   }
 
   /// Makes all changes in `supplies` alone, with ids that are made up.
   func settle(_ supplies: inout [MachineName: Supply], at time: Timestamp, using generator: inout SplitMix64) {
     for (situation, machines) in machineGroups {
-      let runs = situation.runs(at: time)
+      let layers = situation.layers(at: time)
       for name in machines {
-        situation.settle(&supplies[name, default: Supply()], selling: runs, at: time, using: &generator) { _, _ in }
+        situation.settle(&supplies[name, default: Supply()], selling: layers, at: time, using: &generator) { _, _ in }
       }
     }
   }
@@ -50,14 +59,14 @@ extension Situation {
     _ supply: inout Supply, at time: Timestamp, using generator: inout SplitMix64,
     each: (OrderID, OfferChange) -> Void = { _, _ in }
   ) {
-    settle(&supply, selling: runs(at: time), at: time, using: &generator, each: each)
+    settle(&supply, selling: layers(at: time), at: time, using: &generator, each: each)
   }
 
   private func settle(
-    _ supply: inout Supply, selling runs: [(share: Share, runs: [Run])], at time: Timestamp,
+    _ supply: inout Supply, selling layers: [Layer], at time: Timestamp,
     using generator: inout SplitMix64, each: (OrderID, OfferChange) -> Void
   ) {
-    while case let next = changes(to: supply, selling: runs, at: time), !next.isEmpty {
+    while case let next = changes(to: supply, selling: layers, at: time), !next.isEmpty {
       for change in next {
         let id = change.id ?? .random(using: &generator)
         supply.apply(change, to: id, at: time)
@@ -86,6 +95,7 @@ private struct Planner {
 
   private let situation: Situation
   private let supply: Supply
+  private let tier: Tier
   private let time: Timestamp
   /// What each offer cannot sell of its GPUs.
   private let taken: [OrderID?: [SoldGPUs]]
@@ -95,7 +105,8 @@ private struct Planner {
   /// What each share has by itself.
   private var allotted: [Share.ID: StepCalendar] = [:]
 
-  init(_ situation: Situation, _ supply: Supply, _ time: Timestamp) {
+  init(_ situation: Situation, _ supply: Supply, _ tier: Tier, _ time: Timestamp) {
+    self.tier = tier
     (self.situation, self.supply, self.time) = (situation, supply, time)
     taken = Dictionary(grouping: supply.taken, by: \.offer)
   }
@@ -122,6 +133,9 @@ private struct Planner {
     for (id, offer) in open {
       if let share = supply.share(of: id, offer.gpuClass) {
         if !shares.contains(where: { $0.share.id == share }) { changes.append(.cancel(id)) }
+      } else if offer.tier == .interruptible {
+        // Only standing offers place these, so it was not placed by hand.
+        changes.append(.cancel(id))
       } else {
         promise(offer, id, nil)
       }
@@ -270,6 +284,7 @@ private struct Planner {
   private func offer(_ gpus: Int64, _ window: SlotRange, _ share: Share, _ span: Span) -> Offer {
     var attributes = situation.attributes
     attributes.region = share.offer.region ?? attributes.region
+    if tier == .interruptible { attributes.notice = share.offer.interruptible?.notice }
     return Offer(
       gpuClass: share.id.gpuClass, gpus: Int32(gpus), window: window, price: span.price,
       minimumGPUs: Int32(share.offer.smallestGPUs),

@@ -21,7 +21,7 @@ package struct Supply: Sendable {
   /// Whether the owner's policy allows new offers. If not, none is cancelled just to be replaced.
   package var acceptsOffers = true
   /// The changes of the last hour that have cost priority.
-  private var changes: [(time: Timestamp, share: Share.ID)] = []
+  private var changes: [(time: Timestamp, share: Share.ID, tier: Tier)] = []
 
   package init() {}
 
@@ -30,6 +30,20 @@ package struct Supply: Sendable {
 
   func share(of offer: OrderID, _ gpuClass: GPUClassIndex) -> Share.ID? {
     shareNumbers[offer].map { Share.ID(gpuClass: gpuClass, number: $0) }
+  }
+
+  /// What the offers of one tier are planned from. Offers placed by hand keep their hours from both.
+  func layer(_ tier: Tier, firmOnlyShares: [Share.ID]) -> Supply {
+    var layer = self
+    layer.offers = offers.filter { id, offer in offer.tier == tier || (offer.tier == .firm && shareNumbers[id] == nil) }
+    layer.sales = sales.filter { $0.limits(tier) }
+    layer.changes = changes.filter { $0.tier == tier }
+    guard tier == .interruptible else { return layer }
+    // These shares have no GPUs in this layer, so their sales must not count against those of the others.
+    for sale in sales where share(of: sale.offer, sale.gpuClass).map(firmOnlyShares.contains) == true {
+      layer.shareNumbers[sale.offer] = nil
+    }
+    return layer
   }
 
   func hasMaintenance(in slots: SlotRange) -> Bool { maintenance.contains { $0.common(with: slots) != nil } }
@@ -57,7 +71,7 @@ package struct Supply: Sendable {
     guard let offer = change.offer else { return offers.removeAll { $0.id == id } }
     if let index = offers.firstIndex(where: { $0.id == id }) { offers[index].offer = offer }
     guard !change.withdraws, let share = share(of: id, offer.gpuClass) else { return }
-    changes = changes.filter { time - $0.time < .hour } + [(time, share)]
+    changes = changes.filter { time - $0.time < .hour } + [(time, share, offer.tier)]
   }
 
   /// What takes all hours before `end` off the market, also those that were offered by hand.
@@ -68,6 +82,12 @@ package struct Supply: Sendable {
       rest.window = SlotRange(start: end, end: offer.window.end)
       return .reduce(id, rest)
     }
+  }
+
+  /// Whether an offer is interruptible, and its share has the same hours on sale as firm ones.
+  package func repeatsFirmOffers(_ id: OrderID) -> Bool {
+    guard let offer = offers.first(where: { $0.id == id })?.offer, offer.tier == .interruptible else { return false }
+    return offers.contains { $1.tier == .firm && share(of: $0, $1.gpuClass) == share(of: id, offer.gpuClass) }
   }
 
   /// GPUs times slots that an open offer has not sold in some slots.

@@ -14,7 +14,9 @@ package struct StandingOffer: Equatable, Sendable {
   /// Nil for all that there are.
   private(set) var gpus: Int64?
   private(set) var gpuClass: GPUClassIndex?
-  let basis: Basis
+  /// Nil if it sells no firm hours.
+  private(set) var basis: Basis?
+  let interruptible: InterruptibleTerms?
   private(set) var leastMicros: Int64?
   /// Whether no hour is sold below its cost.
   private(set) var coversCost = false
@@ -44,10 +46,11 @@ package struct StandingOffer: Equatable, Sendable {
       }
     }
     let prices = "a price up to \(Decimal.format(micros: genesis.limits.priceMicros)) \(genesis.currency)"
-    basis = try Self.read("price", document.price, allowed: "\(prices), or a formula such as index - 3% or cost + 15%")
-    {
-      Self.basis($0, genesis)
+    if document.interruptible == nil || document.price.lowercased() != StandingOfferDocument.noPrice {
+      let allowed = "\(prices), or a formula such as index - 3% or cost + 15%"
+      basis = try Self.read("price", document.price, allowed: allowed) { Self.basis($0, genesis) } as Basis
     }
+    interruptible = try InterruptibleTerms(document, firmBasis: basis, genesis: genesis)
     for part in document.least?.lowercased().split(separator: " and ", omittingEmptySubsequences: false) ?? [] {
       if part == "cost" {
         coversCost = true
@@ -78,12 +81,15 @@ package struct StandingOffer: Equatable, Sendable {
     }
   }
 
+  /// The tier by which its hours are shown.
+  var mainTier: Tier { basis == nil ? .interruptible : .firm }
+
   /// Whether both sell the same GPUs in the same hours.
   package func sellsTheSame(as other: StandingOffer) -> Bool {
     (gpus, gpuClass, hours, region, machines) == (other.gpus, other.gpuClass, other.hours, other.region, other.machines)
   }
 
-  private static func read<Value>(_ name: String, _ text: String, allowed: String, _ read: (String) -> Value?)
+  static func read<Value>(_ name: String, _ text: String, allowed: String, _ read: (String) -> Value?)
     throws(ValueError) -> Value
   {
     guard let value = read(text.lowercased()) else { throw ValueError(name, text, allowed: allowed) }
@@ -100,7 +106,7 @@ package struct StandingOffer: Equatable, Sendable {
     }
   }
 
-  private static func price(_ text: String, _ genesis: Genesis) -> Int64? {
+  static func price(_ text: String, _ genesis: Genesis) -> Int64? {
     let words = text.replacing(genesis.currency.lowercased(), with: "").split {
       $0 == " " || $0 == "$" && genesis.currency == "USD"
     }

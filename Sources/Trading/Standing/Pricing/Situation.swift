@@ -73,6 +73,11 @@ package struct Situation: Sendable {
     }
   }
 
+  /// How many GPUs of a class the owner lets the standing offers have at a moment.
+  package func allottedGPUs(of gpuClass: GPUClassIndex, at time: Timestamp) -> Int64 {
+    gpus(of: shares.filter { $0.id.gpuClass == gpuClass }, in: periods(in: time..<time + 1)[0]).reduce(0, +)
+  }
+
   /// Cuts a time at each full hour, and wherever hours, tariff or power event begin or end.
   func periods(in times: Range<Timestamp>) -> [Period] {
     let edges = Set((offers.map(\.hours) + (tariff?.rates.map(\.hours) ?? [])).flatMap(\.edges)).sorted()

@@ -98,20 +98,27 @@ package struct PowerMeter: Codable, Equatable, Sendable {
 }
 
 extension ShedReportDocument {
-  /// Begins a power event, with what idle work draws now as its baseline.
+  /// Begins a power event, with what idle work and interruptible leases draw now as its baseline.
+  ///
+  /// - Parameter interruptible: the ids of those leases' GPUs.
   package init(
-    cause: String, machines: [String]? = nil, _ devices: [GPUClassIndex: [GPUUseDocument]], genesis: Genesis,
-    at time: Timestamp
+    cause: String, machines: [String]? = nil, _ devices: [GPUClassIndex: [GPUUseDocument]],
+    interruptible: Set<String> = [], genesis: Genesis, at time: Timestamp
   ) {
     self.init(
       format: ShedReportDocument.formatName, network: "", node: "", cause: cause, startMs: time.milliseconds,
       withdrawnGpuSeconds: 0, gpus: [], watts: 0, joules: 0)
     self.machines = machines
     gpus = devices.sorted { $0.key < $1.key }.flatMap { gpuClass, gpus in
-      gpus.filter(isShedding).map { gpu in
-        ShedGPUDocument(
+      let leased = gpus.filter {
+        $0.use == .lease && interruptible.contains($0.id) && concerns(MachineName(ofGPU: $0.id))
+      }
+      return (gpus.filter(isShedding) + leased).map { gpu in
+        var shed = ShedGPUDocument(
           id: gpu.id, measuredBy: gpu.watts.flatMap { _ in gpu.source } ?? ShedReportDocument.estimate,
           wattsBefore: PowerMeter.watts(of: gpu, gpuClass, genesis), joules: 0, observedMs: 0)
+        shed.interrupted = gpu.use == .lease ? true : nil
+        return shed
       }
     }
   }

@@ -24,10 +24,12 @@ extension Situation {
       supply.offers.filter { supply.shareNumbers[$0.id] != nil }
     }
     let offers = standing.map { _, offer in
-      PlannedOfferDocument(
+      var planned = PlannedOfferDocument(
         gpuClass: genesis.gpuClass(at: offer.gpuClass).id, gpus: Int64(offer.gpus),
         startMs: max(time, genesis.start(of: offer.window.start)).milliseconds,
         endMs: genesis.start(of: offer.window.end).milliseconds, priceMicros: offer.price.micros)
+      planned.interruptible = offer.tier == .interruptible ? true : nil
+      return planned
     }
     let classes = soldClasses
     let trades = trades.filter { classes.contains($0.sold.gpuClass) }.sorted { $0.time < $1.time }

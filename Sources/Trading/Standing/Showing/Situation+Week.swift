@@ -43,13 +43,16 @@ extension Situation {
       end: genesis.slot(startingFrom: period.times.upperBound))
     let active = zip(shares, gpus(of: shares, in: period)).first { $1 > 0 }?.0
     return whole.cut(by: tally.edges).map { slots in
-      let sold = tally.soldGPUs(in: slots)
       let open = tally.listings(in: slots)
-      let cheapest = open.first?.listing
+      let cheapest = (open.first { $0.listing.tier == .firm } ?? open.first)?.listing
+      let (sold, onSale) = counts(of: gpuClass, shares, tally, in: slots)
       var why: String
       if let cheapest {
         let share = shares.first { $0.id == cheapest.share }
-        why = share.map { explain($0, in: period, asked: cheapest.price) } ?? "offered manually"
+        why = share.map { explain($0, in: period, asked: cheapest) } ?? "offered manually"
+        if let price = open.first(where: { $0.listing.tier == .interruptible })?.listing.price {
+          why += cheapest.tier == .firm ? "; interruptible at \(price.micros.decimal)" : "; interruptible only"
+        }
       } else if !supplies.isEmpty, supplies.allSatisfy({ $0.hasMaintenance(in: slots) }) {
         why = "planned maintenance"
       } else if let active {
@@ -64,26 +67,38 @@ extension Situation {
       var hours = PlannedHoursDocument(
         startMs: genesis.start(of: slots.start).milliseconds, endMs: genesis.start(of: slots.end).milliseconds,
         sold: sold,
-        onSale: open.map(\.gpus).reduce(0, +), idle: max(0, idleGPUs(of: gpuClass, shares: shares, in: period) - sold),
+        onSale: onSale, idle: max(0, idleGPUs(of: gpuClass, shares: shares, in: period) - sold),
         why: why)
       (hours.priceMicros, hours.costMicros) = (cheapest?.price.micros, cost(of: gpuClass, in: period))
       return hours
     }
   }
 
+  /// The GPUs that are sold and on sale. One that both tiers have counts once.
+  private func counts(of gpuClass: GPUClassIndex, _ shares: [Share], _ tally: SupplyTally, in slots: SlotRange)
+    -> (sold: Int64, onSale: Int64)
+  {
+    let bothWays = shares.filter { $0.offer.interruptible != nil }.map(\.id)
+    let distinct = tally.listings(in: slots).filter { listing, _ in
+      listing.tier == .interruptible || listing.share.map(bothWays.contains) != true
+    }
+    let installed = bothWays.isEmpty ? nil : machine?[gpuClass]
+    return (min(tally.soldGPUs(in: slots), installed ?? .max), distinct.map(\.gpus).reduce(0, +))
+  }
+
   private func obstacle(to share: Share, in period: Period) -> String? {
-    do { _ = try price(of: share, in: period) } catch { return error.rawValue }
+    do { _ = try price(of: share, in: period, tier: share.offer.mainTier) } catch { return error.rawValue }
     return nil
   }
 
-  private func explain(_ share: Share, in period: Period, asked: Price) -> String {
-    guard let (micros, reason) = try? price(of: share, in: period) else { return "being withdrawn" }
+  private func explain(_ share: Share, in period: Period, asked: SupplyTally.Listing) -> String {
+    guard let (micros, reason) = try? price(of: share, in: period, tier: asked.tier) else { return "being withdrawn" }
     let (gpuClass, words) = (share.id.gpuClass, share.offer.document.price)
     let power =
       "\(draw(of: gpuClass)) W \(watts[gpuClass] == nil ? "rated" : "measured") at \(period.kWhMicros?.decimal ?? "") per kWh"
     let text =
       switch (reason, share.offer.basis) {
-      case (.basis, .fixed): "your price"
+      case (.basis, .fixed), (.basis, nil): "your price"
       case (.basis, .cost): "\(words): \(power)"
       case (.basis, .index(let factor)): explainFollowing(share, factor: factor)
       case (.least, _): "your minimum price"
@@ -91,7 +106,7 @@ extension Situation {
       case (.idleWork, _): "raised to what idle work earns"
       case (.minimum, _): "raised to offers.minimum_price"
       }
-    return micros < asked.micros
+    return micros < asked.price.micros
       ? "\(text); would be \(micros.decimal), but is offered together with more expensive hours" : text
   }
 
@@ -104,7 +119,8 @@ extension Situation {
   /// A sentence for each standing offer that cannot sell anything.
   package func troubles(at time: Timestamp) -> [String] {
     guard shedUntil <= time else { return [] }
-    let (runs, period) = (runs(at: time), periods(in: time..<time + 1)[0])
+    let runs = Tier.allCases.flatMap { self.runs(at: time, tier: $0) }
+    let period = periods(in: time..<time + 1)[0]
     return offers.enumerated().compactMap { index, offer in
       let own = runs.filter { $0.share.offer == offer }
       if own.contains(where: { awaitsIndex($0.share) }) {
@@ -112,6 +128,9 @@ extension Situation {
       }
       let isSelling = own.flatMap(\.runs).contains {
         $0.slots.count >= offer.shortestSlots && genesis.start(of: $0.slots.end) > time
+      }
+      if isSelling, offer.interruptible != nil, machine == nil {
+        return "Standing offer \(index + 1) sells only firm hours: \(Obstacle.noWorker.rawValue)."
       }
       guard !isSelling else { return nil }
       let missing =

@@ -8,6 +8,7 @@ struct SupplyTally {
     let price: Price
     /// Nil for offers that were placed by hand.
     let share: Share.ID?
+    let tier: Tier
   }
 
   private var sold = StepCalendar()
@@ -20,7 +21,7 @@ struct SupplyTally {
       for sale in supply.sales where sale.gpuClass == gpuClass { sold.add(sale.gpus, sale.slots) }
       let taken = Dictionary(grouping: supply.taken, by: \.offer)
       for (id, offer) in supply.offers where offer.gpuClass == gpuClass {
-        let listing = Listing(price: offer.price, share: supply.share(of: id, gpuClass))
+        let listing = Listing(price: offer.price, share: supply.share(of: id, gpuClass), tier: offer.tier)
         onSale[listing, default: StepCalendar()].add(Int64(offer.gpus), offer.window)
         for sale in taken[id] ?? [] {
           if let inside = sale.slots.common(with: offer.window) { onSale[listing]?.add(-sale.gpus, inside) }

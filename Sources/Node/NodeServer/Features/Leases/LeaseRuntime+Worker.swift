@@ -61,6 +61,12 @@ extension LeaseRuntime {
     worker?.send(.router(addresses: addresses))
   }
 
+  /// The ids of the GPUs whose leases could still be interrupted.
+  var interruptibleGPUs: Set<String> {
+    let readies = core.interruptibleSales.compactMap { core.lease($0.trade)?.record.ready?.ready }
+    return Set(readies.flatMap(\.gpus).map(\.id))
+  }
+
   /// The machine that a lease's ready names.
   static func machine(of lease: LeaseView) -> MachineName? {
     lease.record.ready?.ready.gpus.first.map { MachineName(ofGPU: $0.id) }

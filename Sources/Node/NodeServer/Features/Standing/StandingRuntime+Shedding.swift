@@ -94,7 +94,8 @@ extension StandingRuntime {
 
   private func begin(cause: String, machines: [String]? = nil, now: Timestamp) -> ShedReportDocument {
     leases.logger.notice("a power event started", metadata: ["cause": "\(cause)"])
-    return ShedReportDocument(cause: cause, machines: machines, devices, genesis: genesis, at: now)
+    return ShedReportDocument(
+      cause: cause, machines: machines, devices, interruptible: interruptibleGPUs, genesis: genesis, at: now)
   }
 
   private func end(_ event: ShedReportDocument, at time: Timestamp) throws -> ShedReportDocument {

@@ -31,6 +31,8 @@ actor StandingRuntime {
   var curve = PolledValue<PriceCurve>()
   var earnings = PolledValue<IdleEarnings>()
   private(set) var machine: WorkerMachine
+  /// The ids of the GPUs that a power event would take from leases.
+  private(set) var interruptibleGPUs: Set<String> = []
   /// Why the last changes were not all made.
   private(set) var trouble: String?
   private var saved: (journal: StandingJournal, time: Timestamp)
@@ -158,6 +160,7 @@ actor StandingRuntime {
   private func takeStep(isUrgent: Bool) async throws {
     let gpusBefore = machine.sellable.gpus
     machine = await leases.machine
+    interruptibleGPUs = await leases.interruptibleGPUs
     let now = clock.now
     journal.idleEarnings = settings.earningsSource == nil ? nil : earnings.text ?? journal.idleEarnings
     if leases.worker != nil { journal.meter.note(devices, in: situation, at: now) }
@@ -180,8 +183,8 @@ actor StandingRuntime {
     var inputs = inputs
     inputs.arePricesKnown = isInformed
     inputs.isUrgent = isUrgent || hasJustCaughtUp
-    inputs.claims = await LedgerActor.run { [leases] in
-      leases.isRestored ? ClaimSupply(leases.ledger.core, now: leases.clock.now) : nil
+    inputs.ledger = await LedgerActor.run { [leases] in
+      leases.isRestored ? LedgerSupply(leases.ledger.core, now: leases.clock.now) : nil
     }
     let outcome = await carryOut(.reconcile(inputs))
     journal.meter.event?.withdrawnGpuSeconds += outcome.withdrawnGPUSeconds

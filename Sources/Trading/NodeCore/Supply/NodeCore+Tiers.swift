@@ -1,0 +1,38 @@
+import Market
+import NodeCrypto
+import OrderBook
+
+/// What a provider's offers in one tier tell a renter about hours in the other.
+extension NodeCore {
+  /// The lowest price at which a provider sells firm hours in a match's first slot; nil if it sells none.
+  public func firmPrice(besides match: Match, of provider: NodeID) -> Price? {
+    let firm = offers(of: provider, in: match.gpuClass).filter { $0.offer.tier == .firm }
+    return firm.filter { $0.offer.window.contains(match.firstSlot) }.map(\.offer.price).min()
+  }
+
+  /// For how many milliseconds after its start a firm lease may have to wait until an interruptible one has left, if it is
+  /// bought now.
+  public func wait(for match: Match, of provider: NodeID, now: Timestamp) -> Int64 {
+    let interruptible = offers(of: provider, in: match.gpuClass).filter { $0.offer.tier == .interruptible }
+    guard let notice = interruptible.compactMap(\.offer.attributes.notice?.milliseconds).max() else { return 0 }
+    // What interruptible offers still have, no lease has. But a cluster's offers do not say which machine they sell.
+    let unused = interruptible.filter { $0.offer.window.contains(match.firstSlot) }.map {
+      $0.state.calendar?.minimumFree(in: match.firstSlot) ?? 0
+    }
+    guard unused.min() ?? 0 < match.gpus else { return 0 }
+    return max(0, now + genesis.limits.proposalMilliseconds + notice - genesis.start(of: match.slots.start))
+  }
+
+  /// O(the provider's orders).
+  private func offers(of provider: NodeID, in gpuClass: GPUClassIndex) -> [(offer: Offer, state: OrderState)] {
+    guard genesis.format.isExtensible, let live = exchange.authors[provider]?.state.orders.live else { return [] }
+    return live.ids.compactMap(exchange.book.state).compactMap { state in
+      guard case .offer(let offer) = state.order.body, offer.gpuClass == gpuClass else { return nil }
+      return (offer, state)
+    }
+  }
+}
+
+extension Match {
+  fileprivate var firstSlot: SlotRange { SlotRange(start: slots.start, end: slots.start + 1) }
+}
