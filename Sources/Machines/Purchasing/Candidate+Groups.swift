@@ -5,6 +5,7 @@ private struct Kind: Hashable {
   let provider: String
   let gpuClass: String
   let choice: Int
+  let noticeMs: Int64?
 }
 
 extension [Candidate] {
@@ -15,7 +16,7 @@ extension [Candidate] {
   func groups(of count: Int, now: Int64) -> [Candidate] {
     guard count > 1 else { return self }
     let kinds = Dictionary(grouping: self) {
-      Kind(provider: $0.offer.owner, gpuClass: $0.offer.gpuClasses[0], choice: $0.choice)
+      Kind(provider: $0.offer.owner, gpuClass: $0.offer.gpuClasses[0], choice: $0.choice, noticeMs: $0.offer.noticeMs)
     }
     return kinds.values.compactMap { $0.soonestGroup(of: count, now: now) }.sorted { $0.offer.id < $1.offer.id }
   }

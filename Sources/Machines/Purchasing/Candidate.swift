@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// An offer that could satisfy a purchase.
@@ -20,12 +21,13 @@ package struct Candidate: Sendable {
 
   /// Nil unless the offer has room for what the request asks.
   ///
-  /// - Parameter leases: this node's, which tell who has fetched the image before.
+  /// - Parameter leases: this node's, which tell who has fetched the image before, and who has interrupted.
   init?(
     _ offer: OrderDocument, choice: Int, of request: PurchaseRequest, leases: [LeaseDocument], slotMs: Int64, now: Int64
   ) {
     guard let kind = request.machines?[choice], kind.hasGPUs(offer), request.accepts(sourceOf: offer),
-      request.accepts(priceOf: offer, for: kind)
+      request.accepts(priceOf: offer, for: kind),
+      offer.noticeMs ?? .max >= InterruptionNotice.shortestMilliseconds(slotMilliseconds: slotMs)
     else { return nil }
     let figures = offer.leasedMachine(gpus: kind.gpus)
     let stepMs = max(request.durationMs, offer.minimumMs ?? 0).roundedUp(to: slotMs)
@@ -47,6 +49,17 @@ package struct Candidate: Sendable {
       || leases.contains { $0.counterparty == offer.owner && !$0.isOver && $0.setup?.image == kind.image }
     machine.kept = offer.ownerRecord.settled
     machine.broken = offer.ownerRecord.weightedFailures
+    if offer.tier == .interruptible {
+      machine.interruptionsPerHour = Self.interruptionsPerHour(of: offer.owner, among: leases, now: now)
+    }
+  }
+
+  /// How often a provider has interrupted this node's own leases.
+  private static func interruptionsPerHour(of provider: String, among leases: [LeaseDocument], now: Int64) -> Double {
+    let rented = leases.filter { $0.counterparty == provider && $0.role == .renter && $0.interruptionNoticeMs != nil }
+    let used = rented.filter { $0.readyMs != nil }
+    let usedMs = used.map { max(0, min(now, $0.ending?.timeMs ?? $0.endMs) - $0.startMs) }.reduce(0, +)
+    return Placement.interruptionsPerHour(count: Int64(Set(used.compactMap(\.interruptionMs)).count), inMs: usedMs)
   }
 
   /// The preferred sizes that the provider does not state.
@@ -75,7 +88,8 @@ package struct Candidate: Sendable {
     var question = QuoteRequest(gpuClasses: offer.gpuClasses, gpus: kind.gpus)
     question.durationMs = machine.stepMs
     question.withinMs = machine.stepMs + Self.longestWaitMs
-    question.requirements = RequirementsDocument(provider: offer.owner, region: requiredRegion)
+    question.requirements = RequirementsDocument(
+      provider: offer.owner, region: requiredRegion, noticeMs: offer.noticeMs)
     question.priceMicros = offer.priceMicros
     question.startMs = groupStartMs
     return question
@@ -89,7 +103,12 @@ package struct Candidate: Sendable {
     if offer.machine == nil, let arrived = quote.machine { next.figures = arrived }
     guard kind.accepts(next.figures) else { return nil }
     next.machine.hourlyMicros = plan.hourlyMicros
-    next.machine.waitMs = quote.startMs - now
+    next.machine.waitMs = quote.startMs + (quote.waitMs ?? 0) - now
+    if let count = quote.interruptible?.interruptions, let rentedMs = quote.interruptible?.rentedMs {
+      // Nobody can check a provider's own figures, so they count only against it.
+      let reported = Placement.interruptionsPerHour(count: count, inMs: rentedMs)
+      next.machine.interruptionsPerHour = max(machine.interruptionsPerHour, reported)
+    }
     // What this node has seen itself counts as proven, and so does not being reachable.
     let broken = (quote.account.map { $0.leasesBroken + $0.leasesAccused } ?? 0) + (quote.delivery == .worker ? 0 : 1)
     next.machine.kept = min(machine.kept, 100) + RecordDocument.provenWeight * (quote.account?.leasesKept ?? 0)
@@ -111,6 +130,9 @@ package struct Candidate: Sendable {
 }
 
 extension OrderDocument {
+  var noticeMs: Int64? { attributes?.interruptionNoticeMs }
+  var tier: Tier { noticeMs == nil ? .firm : .interruptible }
+
   /// The periods in which an offer has enough free GPUs, the earliest first.
   func freePeriods(gpus wanted: Int64, from earliestMs: Int64) -> [(startMs: Int64, lengthMs: Int64)] {
     var periods: [(startMs: Int64, lengthMs: Int64)] = []

@@ -40,8 +40,11 @@ extension MachineRequest {
   /// Whether an offer is of another node that answers, and sells this many GPUs of an acceptable class.
   package func hasGPUs(_ offer: OrderDocument) -> Bool {
     let sellsCount = offer.minimumGpus <= gpus && gpus <= offer.gpus
-    return !offer.own && !offer.stale && gpuClasses.contains(offer.gpuClasses[0]) && sellsCount
+    return accepts(tierOf: offer) && !offer.own && !offer.stale && gpuClasses.contains(offer.gpuClasses[0])
+      && sellsCount
   }
+
+  func accepts(tierOf offer: OrderDocument) -> Bool { offer.tier == .firm || interruptible == true }
 
   /// Why offers with the right GPUs are too small.
   func shortfall(among offers: [OrderDocument]) -> String {

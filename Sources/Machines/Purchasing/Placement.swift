@@ -30,6 +30,8 @@ package struct Placement {
     package var hasImage = true
     /// Trades and leases in which its provider has kept its word, and those in which it has not.
     package var kept = 0, broken = 0
+    /// Zero for firm hours.
+    package var interruptionsPerHour = 0.0
 
     package init(hourlyMicros: Int64, waitMs: Int64, freeMs: Int64, stepMs: Int64) {
       self.hourlyMicros = hourlyMicros
@@ -43,7 +45,7 @@ package struct Placement {
   package static let usualStepMs: Int64 = 1_800_000
   private static let imageMs: Int64 = 300_000
   /// The work that a change of machines loses.
-  private static let lostMs: Int64 = 600_000
+  package static let lostMs: Int64 = 600_000
 
   private let workMs: Int64
   private let dataBytes: Int64
@@ -51,6 +53,11 @@ package struct Placement {
   package init(workMs: Int64, dataBytes: Int64) {
     self.workMs = workMs
     self.dataBytes = dataBytes
+  }
+
+  /// The rate to expect after so many interruptions in so much rented time. Without a history it is two a day.
+  package static func interruptionsPerHour(count: Int64, inMs rentedMs: Int64) -> Double {
+    Double(count + 1) / (Double(rentedMs) / 3_600_000 + 12)
   }
 
   /// The time for fetching the image and sending the data, in whole minutes.
@@ -70,7 +77,8 @@ package struct Placement {
       let (preparation, bought) = (preparationMs(on: machine), boughtMs(on: machine))
       // A provider without a record is taken to fail one time in ten.
       let failures = Double(machine.broken + 1) / Double(machine.kept + machine.broken + 10)
-      let lost = (failures + (machine.freeMs < bought ? 1 : 0)) * Double(preparation + Self.lostMs)
+      let interruptions = machine.interruptionsPerHour * Double(bought) / 3_600_000
+      let lost = (failures + interruptions + (machine.freeMs < bought ? 1 : 0)) * Double(preparation + Self.lostMs)
       let price = Double(machine.hourlyMicros) * (1 + machine.distance.surcharge)
       return price * (Double(bought) + lost) + waiting * (Double(machine.waitMs + preparation) + lost)
     }

@@ -24,7 +24,8 @@ extension PurchasePlan {
       let coveredMs = Billing.milliseconds(boughtWith: coverMicros, at: hourlyMicros) / 1000 * 1000
       terms.unattendedMs = lackingMicros == 0 ? terms.durationMs : coveredMs
     }
-    notes = [lockNote(currency), terms.earlyEnd.text, absenceNote(isUnattended: isUnattended)]
+    notes = quote.interruptionNotes(currency: currency)
+    notes += [lockNote(currency), terms.earlyEnd.text, absenceNote(isUnattended: isUnattended)]
     if let limits = quote.machine?.limits?.summary { notes.append("The lease's limits: \(limits).") }
     warnings = [quote].deliveryWarnings + coverWarnings(currency) + Self.loginWarnings(for: request)
     let isCovered = lackingMicros == 0 || quote.isPaidByLightning

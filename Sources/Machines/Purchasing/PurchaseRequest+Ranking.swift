@@ -6,10 +6,10 @@ extension PurchaseRequest {
     Placement(workMs: workMs ?? durationMs, dataBytes: (machines?.first?.dataBytes ?? 0) * machineCount)
   }
 
-  /// The best offer of each provider and class, the best first.
+  /// The best offer of each provider, class and tier, the best first.
   ///
   /// - Parameters:
-  ///   - leases: this node's, which tell who has fetched the image before.
+  ///   - leases: this node's, which tell who has fetched the image before, and who has interrupted.
   ///   - withinMs: how soon a machine has to be free.
   package func candidates(
     among offers: [OrderDocument], leases: [LeaseDocument], withinMs: Int64 = .max, slotMs: Int64, now: Int64
@@ -22,7 +22,7 @@ extension PurchaseRequest {
     var seen: Set<[String]> = []
     let timely = single.filter { $0.machine.waitMs <= withinMs }
     return sorted(timely.groups(of: Int(machineCount), now: now)).filter {
-      seen.insert([$0.offer.owner] + $0.offer.gpuClasses).inserted
+      seen.insert([$0.offer.owner, "\($0.offer.tier)"] + $0.offer.gpuClasses).inserted
     }
   }
 
@@ -46,7 +46,7 @@ extension PurchaseRequest {
     question.durationMs = durationMs.roundedUp(to: slotMs)
     question.withinMs = question.durationMs
     question.startMs = lease.endMs
-    question.requirements = RequirementsDocument(provider: lease.counterparty)
+    question.requirements = RequirementsDocument(provider: lease.counterparty, noticeMs: lease.interruptionNoticeMs)
     return question
   }
 

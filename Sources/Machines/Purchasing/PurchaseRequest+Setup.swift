@@ -35,6 +35,9 @@ extension PurchaseRequest {
     for (index, machine) in (machines ?? []).enumerated() {
       try require("gpus", machine.gpus, in: 1...Int64(genesis.limits.gpusPerOrder))
       try require("data_bytes", machine.dataBytes, in: 0...Self.mostDataBytes)
+      guard machine.interruptible != true || genesis.format.isExtensible else {
+        throw PurchaseRequestError(InterruptionNotice.unsupported)
+      }
       if let unknown = machine.gpuClasses.first(where: { genesis.gpuClass(named: $0) == nil }) {
         throw PurchaseRequestError("GPU class is \"\(unknown.excerpt)\"; allowed: a class that `classes` lists")
       }
@@ -58,6 +61,7 @@ extension PurchaseRequest {
     request.priceMicros = nil
     request.environment = nil
     request.partialMarket = nil
+    for index in (machines ?? []).indices { request.machines?[index].interruptible = nil }
     return request
   }
 }

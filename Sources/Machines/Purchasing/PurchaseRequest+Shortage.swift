@@ -39,9 +39,11 @@ extension PurchaseRequest {
 
   private func missingGPUs(among offers: [OrderDocument]) -> String {
     let classes = Set((machines ?? []).flatMap(\.gpuClasses))
-    let ofClass = offers.filter { classes.contains($0.gpuClasses[0]) }
+    let ofAnyTier = offers.filter { classes.contains($0.gpuClasses[0]) }
+    let ofClass = ofAnyTier.filter { offer in (machines ?? []).contains { $0.accepts(tierOf: offer) } }
     let wanted = machines?.first?.gpus ?? 1
     guard let most = ofClass.map(\.gpus).max() else {
+      guard ofAnyTier.isEmpty else { return "such GPUs are on offer only as interruptible ones (--interruptible)" }
       return provider == nil ? "nobody offers such GPUs" : "that provider offers no such GPUs"
     }
     guard wanted <= most else { return "no machine on offer has \(wanted) such GPUs; the largest has \(most)" }

@@ -18,7 +18,8 @@ extension PurchaseTerms {
     let isAffordable = other.totalMicros <= totalMicros && other.lockedMicros <= lockableMicros
     let endsAsCheaply = earlyEnd == .window || other.earlyEnd == .used
     let runsAsLongAlone = unattendedMs == 0 || (other.unattendedMs > 0 && other.unattendedMs + slipMs >= unattendedMs)
-    return isSameMachine && isInTime && isAffordable && endsAsCheaply && runsAsLongAlone
+    let isAsFirm = other.interruptionNoticeMs ?? .max >= interruptionNoticeMs ?? .max
+    return isSameMachine && isAsFirm && isInTime && isAffordable && endsAsCheaply && runsAsLongAlone
   }
 
   /// The bid that buys everything on these terms, or nothing.
@@ -27,7 +28,7 @@ extension PurchaseTerms {
     var bid = OrderRequest(side: .bid, gpuClasses: [gpuClass], gpus: gpus, priceMicros: priceMicros)
     bid.durationMs = durationMs
     bid.timeInForce = "fok"
-    bid.requirements = RequirementsDocument(provider: provider, region: request.region)
+    bid.requirements = RequirementsDocument(provider: provider, region: request.region, noticeMs: interruptionNoticeMs)
     bid.partialMarket = request.partialMarket
     bid.machines = count == 1 ? nil : count
     bid.extends = request.extends ?? OrderRequest.newMachine
@@ -39,9 +40,11 @@ extension PurchaseTerms {
 }
 
 extension RequirementsDocument {
-  init(provider: String, region: String? = nil) {
+  init(provider: String, region: String? = nil, noticeMs: Int64?) {
     self.init()
     providers = [provider]
     regions = region.map { [$0] }
+    interruptible = noticeMs == nil ? nil : true
+    minimumNoticeMs = noticeMs
   }
 }

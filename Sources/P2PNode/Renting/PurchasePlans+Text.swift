@@ -37,8 +37,9 @@ extension PurchasePlan {
 
   fileprivate func cells(_ words: DocumentText) -> [String] {
     let machine = quote.machine
+    let tier = quote.interruptible == nil ? "" : ", interruptible"
     let texts = [
-      "\(terms.gpus) x \(terms.gpuClass)", machine?.text(of: .cores).map { String($0.prefix { $0 != " " }) },
+      "\(terms.gpus) x \(terms.gpuClass)\(tier)", machine?.text(of: .cores).map { String($0.prefix { $0 != " " }) },
       machine?.memoryMib.map(MachineDocument.size), machine?.diskMib.map(MachineDocument.size), region,
       words.time.short(milliseconds: terms.startMs), Decimal.format(micros: hourlyMicros),
       Decimal.format(micros: terms.totalMicros), IdentifierPrefix.short(terms.provider),

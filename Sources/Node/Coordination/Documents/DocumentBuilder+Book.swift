@@ -37,6 +37,7 @@ extension DocumentBuilder {
       gpuClass: genesis.gpuClass(at: gpuClass).id, offers: offers.orders, gpusOffered: offers.gpus,
       bestOfferMicros: offers.best?.micros, bids: bids.orders, gpusWanted: bids.gpus,
       bestBidMicros: bids.best?.micros)
+    document.bestInterruptibleMicros = offers.bestInterruptible?.micros
     document.staleOffers = offers.leftOut == 0 ? nil : offers.leftOut
     document.staleBids = bids.leftOut == 0 ? nil : bids.leftOut
     return document

@@ -114,6 +114,7 @@ extension DocumentBuilder {
     for (number, value) in attributes.numbers.stated { out[number] = Int64(value) }
     let probed = attributes.probed.attributes.map(\.name)
     out.probed = probed.isEmpty ? nil : probed
+    out.interruptionNoticeMs = attributes.notice?.milliseconds
     return out
   }
 
@@ -129,6 +130,8 @@ extension DocumentBuilder {
     out.minimumSettledTrades =
       requirements.minimumSettledTrades == 0 ? nil : Int64(requirements.minimumSettledTrades)
     out.maximumFailurePercent = requirements.maximumFailurePercent.map(Int64.init)
+    out.interruptible = requirements.tier == .interruptible ? true : nil
+    out.minimumNoticeMs = requirements.minimumNotice?.milliseconds
     return out
   }
 }

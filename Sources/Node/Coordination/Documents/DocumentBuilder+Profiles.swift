@@ -37,7 +37,7 @@ extension DocumentBuilder {
     return document
   }
 
-  private func profile(of node: NodeID) -> Profile? {
+  func profile(of node: NodeID) -> Profile? {
     if let decoded = profiles.byNode[node] { return decoded }
     let profile = core.profile(of: node)?.profile
     profiles.byNode[node] = .some(profile)

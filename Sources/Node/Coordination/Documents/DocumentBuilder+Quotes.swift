@@ -1,7 +1,10 @@
+import Leases
 import Market
 import NodeAPI
 import NodeCore
+import NodeCrypto
 import OrderBook
+import Profiles
 
 /// Quotes.
 extension DocumentBuilder {
@@ -29,8 +32,30 @@ extension DocumentBuilder {
         priceMicros: match.price.micros, totalMicros: total.micros)
       piece.machine = machine(of: provider, gpuClass: match.gpuClass, gpus: match.gpus)
       piece.terms = terms(of: provider)
+      piece.interruptible = interruptible(match, of: provider)
+      if piece.interruptible == nil {
+        let waitSeconds = (core.wait(for: match, of: provider, now: now) + 999) / 1000
+        piece.waitMs = waitSeconds > 0 ? waitSeconds * 1000 : nil
+      } else {
+        piece.terms?.earlyEnd = .timeUsed
+      }
       return piece
     }
     return QuoteDocument.Plan(pieces: pieces)
+  }
+
+  private func interruptible(_ match: Match, of provider: NodeID) -> InterruptibleDocument? {
+    guard case .offer(let offer)? = core.book.order(match.offer)?.body, let notice = offer.attributes.notice else {
+      return nil
+    }
+    let cheapest = core.book.bestPrice(gpuClass: match.gpuClass, side: .offer, expiringAfter: now) {
+      core.staleness(of: $0, now: now) == nil
+    }
+    let history = profile(of: provider)?.interruptions
+    var document = InterruptibleDocument(noticeMs: notice.milliseconds)
+    document.firmPriceMicros = (core.firmPrice(besides: match, of: provider) ?? cheapest)?.micros
+    document.interruptions = history?.count
+    document.rentedMs = history.map { $0.rentedSeconds * 1000 }
+    return document
   }
 }

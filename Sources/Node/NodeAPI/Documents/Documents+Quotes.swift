@@ -61,6 +61,10 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
     public var deposit: DepositDocument?
     /// How long the provider holds these hours if they are not covered; nil when they start before that.
     public var coverWithinMs: Int64?
+    /// Nil for firm hours.
+    public var interruptible: InterruptibleDocument?
+    /// For how long after its start a firm lease may wait until an interruptible one has left; nil if it need not.
+    public var waitMs: Int64?
     /// The offer's class.
     public var gpuClass: String
     /// GPUs in each slot of the lease.

@@ -50,6 +50,8 @@ public struct TradeDocument: Codable, Hashable, Sendable {
   public var purchase: String?
   /// Of a leg, the latest time of the confirm.
   public var confirmMs: Int64?
+  /// The notice before an interruption; nil for a firm lease.
+  public var interruptionNoticeMs: Int64?
 
   /// The deadline has passed, and the maker's feed does not show yet whether it accepted the trade.
   public static let makerSilent = "maker_silent"

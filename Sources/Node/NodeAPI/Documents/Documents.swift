@@ -52,6 +52,9 @@ public struct NetworkDocument: Codable, Hashable, Sendable {
   /// The format of its network file, such as `p2pnode-network-v3`; nil from an older node.
   public var format: String?
 
+  /// Whether hours can be sold as interruptible ones.
+  public var hasInterruptibleHours: Bool { format.flatMap(GenesisFormat.init)?.isExtensible == true }
+
   /// A network with the given facts.
   public init(
     id: String, name: String, currency: String, slotMs: Int64, gpuClasses: [GPUClassDocument],
@@ -84,6 +87,8 @@ public struct AttributesDocument: Codable, Hashable, Sendable {
   /// Which of these the provider's node read from the machine, by name: `region`, `interconnect`, `driver`, `watts`,
   /// `co2`, `vram`. The others its owner declares.
   public var probed: [String]?
+  /// The notice before an interruption; nil in a firm offer. Only standing offers set it.
+  public var interruptionNoticeMs: Int64?
 
   /// Attributes that say nothing yet.
   public init() {}
@@ -123,6 +128,10 @@ public struct RequirementsDocument: Codable, Hashable, Sendable {
   public var minimumSettledTrades: Int64?
   /// The highest failure rate in the provider's public record, in percent.
   public var maximumFailurePercent: Int64?
+  /// `true` buys interruptible hours, and no firm ones.
+  public var interruptible: Bool?
+  /// The shortest acceptable notice before an interruption; nil for 30 seconds.
+  public var minimumNoticeMs: Int64?
 
   /// Requirements that demand nothing yet.
   public init() {}
@@ -360,6 +369,8 @@ public struct BookSummaryDocument: Codable, Hashable, Sendable {
   public var gpusOffered: Int64
   /// The lowest ask in micro-units per GPU-hour; nil without offers.
   public var bestOfferMicros: Int64?
+  /// The lowest price of interruptible hours. The other figures are those of firm orders.
+  public var bestInterruptibleMicros: Int64?
   /// Open bids, without stale ones.
   public var bids: Int
   /// GPUs still wanted by them.

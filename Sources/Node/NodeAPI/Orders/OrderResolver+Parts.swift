@@ -89,6 +89,9 @@ extension OrderResolver {
     _ document: AttributesDocument?, onto attributes: Attributes
   ) throws(OrderError) -> Attributes {
     guard let document else { return attributes }
+    guard document.interruptionNoticeMs == nil else {
+      throw .invalid("only standing offers sell interruptible hours; see `help standing`")
+    }
     var out = attributes
     if let region = document.region { out.region = try Attribute.region.value(named: region) }
     if let interconnect = document.interconnect {
@@ -156,7 +159,24 @@ extension OrderResolver {
       }
       out.maximumFailurePercent = UInt32(percent)
     }
+    out.minimumNotice = try minimumNotice(document, present: out.minimumNotice)
     return Requirements(out)
+  }
+
+  private func minimumNotice(_ document: RequirementsDocument, present: InterruptionNotice?) throws(OrderError)
+    -> InterruptionNotice?
+  {
+    guard document.interruptible ?? (present != nil) else {
+      guard document.minimumNoticeMs == nil else { throw .invalid("minimum_notice_ms needs interruptible") }
+      return nil
+    }
+    let shortest = InterruptionNotice.shortestMilliseconds(slotMilliseconds: genesis.slotMilliseconds)
+    let milliseconds = document.minimumNoticeMs ?? present?.milliseconds ?? shortest
+    guard let notice = InterruptionNotice(milliseconds: milliseconds) else {
+      let allowed = "whole seconds from 1000 to \(InterruptionNotice.longestMilliseconds)"
+      throw .field("minimum_notice_ms", value: "\(milliseconds)", allowed: allowed)
+    }
+    return notice
   }
 
   private func figure(_ value: Int64, _ name: String) throws(OrderError) -> UInt32 {

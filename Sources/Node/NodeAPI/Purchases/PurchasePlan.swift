@@ -22,6 +22,8 @@ public struct PurchaseTerms: Codable, Hashable, Sendable {
   public var earlyEnd: EarlyEndDocument
   /// For how long the lease runs while the renter's node is off; 0 if it needs the node.
   public var unattendedMs: Int64 = 0
+  /// The notice before an interruption; nil for a firm lease.
+  public var interruptionNoticeMs: Int64?
 
   /// The terms of a quote.
   public init(_ quote: QuoteDocument.Piece, choice: Int) {
@@ -34,7 +36,9 @@ public struct PurchaseTerms: Codable, Hashable, Sendable {
     priceMicros = quote.priceMicros
     totalMicros = quote.totalMicros
     lockedMicros = quote.deposit?.maximumMicros ?? 0
-    earlyEnd = quote.account?.credit?.earlyEnd ?? (quote.terms?.earlyEnd == .timeUsed ? .used : .window)
+    interruptionNoticeMs = quote.interruptible?.noticeMs
+    let firmTerm = quote.account?.credit?.earlyEnd ?? (quote.terms?.earlyEnd == .timeUsed ? .used : .window)
+    earlyEnd = quote.interruptible == nil ? firmTerm : .used
   }
 }
 

@@ -73,11 +73,13 @@ public struct MachineRequest: Codable, Hashable, Sendable {
   public var dataBytes: Int64?
   /// A higher rank is taken only when no machine of a lower one is for sale; nil for 0.
   public var rank: Int?
+  /// `true` also accepts interruptible hours.
+  public var interruptible: Bool?
   /// What the images need. It is not sent: the node plans with its own table.
   package var software = SoftwareTable()
 
   private enum CodingKeys: String, CodingKey {
-    case gpuClasses, gpus, hourlyMicros, image, template, required, preferred, dataBytes, rank
+    case gpuClasses, gpus, hourlyMicros, image, template, required, preferred, dataBytes, rank, interruptible
   }
 
   /// Any machine with these GPUs.

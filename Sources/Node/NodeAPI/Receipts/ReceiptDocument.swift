@@ -51,6 +51,8 @@ public struct ReceiptDocument: Codable, Hashable, Sendable {
     public var confirmedMs: Int64?
     /// Of a leg, the sequence of the confirming entry in the taker's feed.
     public var confirmedSequence: UInt64?
+    /// The notice before an interruption; nil for a firm lease.
+    public var interruptionNoticeMs: Int64?
 
     init(terms: Terms, acceptance: Acceptance, confirmation: Confirmation?) {
       trade = acceptance.trade.hex
@@ -68,6 +70,7 @@ public struct ReceiptDocument: Codable, Hashable, Sendable {
       deadlineMs = terms.deadline.milliseconds
       acceptedMs = acceptance.time.milliseconds
       acceptedSequence = acceptance.sequence
+      interruptionNoticeMs = terms.notice?.milliseconds
       guard let confirmation else { return }
       purchase = confirmation.purchase.hex
       purchaseLegs = confirmation.legs.count

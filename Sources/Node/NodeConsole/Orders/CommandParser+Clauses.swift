@@ -36,7 +36,8 @@ extension CommandParser {
     case .from: clauses.start = try moment(&reader)
     case .until, .by: clauses.end = try moment(&reader)
     case .expires: clauses.expiry = try expiry(&reader)
-    case .split, .apart, .coLocated, .allOrNone, .probed, .gtc, .ioc, .fok, .postOnly, .partialMarket: break
+    case .split, .apart, .coLocated, .allOrNone, .probed, .gtc, .ioc, .fok, .postOnly, .partialMarket, .interruptible:
+      break
     case .gpus: clauses.gpus = try reader.number("number of GPUs", in: 1...Int64.max)
     case .class: clauses.gpuClasses = try gpuClasses(form, &reader)
     case .at: clauses.priceMicros = try price(&reader)

@@ -27,7 +27,7 @@ enum OrderClause: Hashable {
   /// What a bid requires of a provider's profile. The driver is an attribute, since an offer can state it too.
   case figure(MachineDemand.Figure)
   case probed, providers, notProviders, trades, failures, gtc, ioc, fok, postOnly, expires, without
-  case partialMarket
+  case partialMarket, interruptible
 
   /// All parts with the words that begin them, in the order in which errors and completion list them.
   private static let words: [(clause: OrderClause, word: String)] =
@@ -39,7 +39,8 @@ enum OrderClause: Hashable {
     + [
       (.probed, "measured"), (.providers, "providers"), (.notProviders, "not-providers"), (.trades, "trades"),
       (.failures, "failures"), (.gtc, "gtc"), (.ioc, "ioc"), (.fok, "fok"), (.postOnly, "post-only"),
-      (.expires, "expires"), (.partialMarket, "partial-market"), (.without, "without"),
+      (.expires, "expires"), (.partialMarket, "partial-market"), (.interruptible, "interruptible"),
+      (.without, "without"),
     ]
 
   private static let figureWords: [(clause: OrderClause, word: String)] =
@@ -73,6 +74,7 @@ enum OrderClause: Hashable {
       form != .offer
     case .gtc, .postOnly, .expires: form != .quote
     case .partialMarket: form != .amend
+    case .interruptible: form == .bid || form == .quote
     case .ioc, .fok: form == .offer || form == .bid
     case .at, .for, .from, .pieces, .allOrNone, .attribute: true
     }
@@ -97,6 +99,7 @@ enum OrderClause: Hashable {
     switch (form, self) {
     case (.quote, .gtc), (.quote, .ioc), (.quote, .fok), (.quote, .postOnly), (.quote, .expires):
       "a quote, because a quote places no order"
+    case (.offer, .interruptible): "an offer: use a standing offer, such as `standing all at 2.10 interruptible 50%`"
     case (.offer, .figure): "an offer: it comes from your node's profile, which `profile` shows"
     case (.amend, .ioc), (.amend, .fok):
       "an amendment: an open order cannot become immediate. Use gtc or expires, or cancel it and place a new one"
@@ -112,7 +115,7 @@ enum OrderClause: Hashable {
     case .expires: ["in", "at"]
     case .without: AmendDraft.removable.map(\.word)
     case .gpus, .class, .at, .for, .from, .until, .within, .by, .split, .apart, .coLocated, .allOrNone, .attribute,
-      .probed, .providers, .notProviders, .gtc, .ioc, .fok, .postOnly, .partialMarket:
+      .probed, .providers, .notProviders, .gtc, .ioc, .fok, .postOnly, .partialMarket, .interruptible:
       []
     }
   }
@@ -120,7 +123,8 @@ enum OrderClause: Hashable {
   /// Whether the part is complete with its first word.
   var isFlag: Bool {
     switch self {
-    case .split, .apart, .coLocated, .allOrNone, .probed, .gtc, .ioc, .fok, .postOnly, .partialMarket: true
+    case .split, .apart, .coLocated, .allOrNone, .probed, .gtc, .ioc, .fok, .postOnly, .partialMarket, .interruptible:
+      true
     default: false
     }
   }
@@ -274,6 +278,7 @@ struct OrderClauses: Hashable, Sendable {
     requirements.minimumDriver = driver
     for (number, value) in numbers { requirements[number] = value }
     requirements.probedOnly = has(.probed) ? true : nil
+    requirements.interruptible = has(.interruptible) ? true : nil
     requirements.providers = providers
     requirements.excludedProviders = excludedProviders
     requirements.minimumSettledTrades = settledTrades

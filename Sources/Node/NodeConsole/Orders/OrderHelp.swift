@@ -43,6 +43,7 @@ enum OrderHelp {
                              providers that qualify now. To refresh that list,
                              amend the bid without providers and repeat them.
       measured               accept only measured values, not declared ones
+      interruptible          buy only hours that the provider can take back
       providers ID[,ID]      buy only from these nodes (ids or first digits); or:
       not-providers ID[,ID]  never buy from these nodes
       trades at least NUMBER settled trades in the provider's public record

@@ -39,6 +39,10 @@ extension DocumentText {
       ("from", time.short(milliseconds: lease.startMs)),
       ("to", "\(time.short(milliseconds: lease.endMs))\(left(lease))"),
     ]
+    if let noticeMs = lease.interruptionNoticeMs {
+      rows.append(("interruptible", "with \(DurationText.format(milliseconds: noticeMs)) of notice"))
+    }
+    if let stopMs = lease.interruptionMs, !lease.isOver { rows.append(("stops", time.short(milliseconds: stopMs))) }
     if let next = lease.extendedBy { rows.append(("then", "lease \(Self.short(next))")) }
     if let stages = lease.stages { rows += stages.isEmpty ? [("kept", "nothing")] : stages.map { ("kept", block($0)) } }
     rows += lease.devices.map { ("GPU", Self.words($0)) }
@@ -71,7 +75,8 @@ extension DocumentText {
   public func leaseNotice(_ lease: LeaseDocument, login: String) -> String {
     var line = heading(lease)
     if lease.endsSoon == true, lease.reading?.deadlineMs == nil {
-      line += ", and ends \(time.short(milliseconds: lease.endMs))"
+      let verb = lease.interruptionMs == nil ? "ends" : "is interrupted"
+      line += ", and \(verb) \(time.short(milliseconds: lease.stopMs ?? lease.endMs))"
       if lease.role != .provider { line += ": copy any files that you want to keep" }
     } else if let reason = reason(lease) {
       line += ": \(TerminalText.clean(reason))"

@@ -8,19 +8,22 @@ extension DocumentText {
   /// - Parameter isPartial: whether the node is catching up, so that it cannot tell which nodes are silent.
   func summary(_ classes: [BookSummaryDocument], isPartial: Bool) -> String {
     let stale = classes.map { ($0.staleOffers ?? 0) + ($0.staleBids ?? 0) }
-    let busy = zip(classes, stale).filter { $0.offers > 0 || $0.bids > 0 || $1 > 0 }.map(\.0)
+    let busy = zip(classes, stale).filter {
+      $0.offers > 0 || $0.bids > 0 || $0.bestInterruptibleMicros != nil || $1 > 0
+    }.map(\.0)
     guard !busy.isEmpty else {
       return "The book is empty. Place the first order: offer 8 h100-sxm-80g at 2.10 for 12h"
     }
     var table = TextTable([
       "CLASS", .init("OFFERS", .right), .init("GPUS", .right), .init("BEST OFFER", .decimal),
-      .init("BEST BID", .decimal), .init("GPUS", .right), .init("BIDS", .right),
+      .init("BEST BID", .decimal), .init("GPUS", .right), .init("BIDS", .right), .init("INTERRUPTIBLE", .decimal),
     ])
     for line in busy {
       table.append([
         .init(line.gpuClass, .cyan), .init(line.offers), .init(line.gpusOffered),
         .init(line.bestOfferMicros.map(Decimal.format) ?? "-", .red),
         .init(line.bestBidMicros.map(Decimal.format) ?? "-", .green), .init(line.gpusWanted), .init(line.bids),
+        .init(line.bestInterruptibleMicros.map(Decimal.format) ?? "", .red),
       ])
     }
     let count = stale.reduce(0, +)
@@ -69,14 +72,20 @@ extension DocumentText {
 
   private func spread(_ book: BookDocument) -> String {
     let label: String
-    let best = [book.offers, book.bids].map { side in side.first { !$0.stale }?.priceMicros }
+    let best = [book.offers, book.bids].map { side in side.first { !$0.stale && !$0.isInterruptible }?.priceMicros }
     switch (best[0], best[1]) {
     case (let offer?, let bid?) where offer >= bid: label = "spread \(price(offer - bid))"
     case (.some, .some): label = "prices cross"
-    case (nil, _): label = book.offers.isEmpty ? "no offers" : "only stale offers"
-    case (_, nil): label = book.bids.isEmpty ? "no bids" : "only stale bids"
+    case (nil, _): label = lack(of: "offers", among: book.offers)
+    case (_, nil): label = lack(of: "bids", among: book.bids)
     }
     return "-- \(label) --"
+  }
+
+  /// Why one side of the book has no firm price.
+  private func lack(of side: String, among orders: [OrderDocument]) -> String {
+    guard !orders.isEmpty else { return "no \(side)" }
+    return orders.allSatisfy(\.stale) ? "only stale \(side)" : "no firm \(side)"
   }
 
   /// The list that `trades` shows.
@@ -145,5 +154,11 @@ extension DocumentText {
     case .buyer: "bought"
     default: ""
     }
+  }
+}
+
+extension OrderDocument {
+  fileprivate var isInterruptible: Bool {
+    attributes?.interruptionNoticeMs != nil || requirements?.interruptible == true
   }
 }

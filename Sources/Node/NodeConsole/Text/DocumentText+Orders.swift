@@ -145,7 +145,10 @@ extension DocumentText {
   }
 
   private func words(_ attributes: AttributesDocument) -> [String] {
-    Attribute.inLineOrder.compactMap { attribute in
+    let notice = attributes.interruptionNoticeMs.map {
+      ["interruptible (\(DurationText.format(milliseconds: $0)) notice)"]
+    }
+    let stated: [String] = Attribute.inLineOrder.compactMap { attribute in
       let text =
         switch attribute {
         case .region: attributes.region.map { "in \($0)" }
@@ -156,6 +159,7 @@ extension DocumentText {
       let isProbed = attributes.probed?.contains(attribute.name) == true
       return text.map { TerminalText.clean($0) + (isProbed ? " (measured)" : "") }
     }
+    return (notice ?? []) + stated
   }
 
   /// A value as an offer states it; with a `bound`, as a bid demands it.
@@ -180,6 +184,7 @@ extension DocumentText {
       }
     }
     let ofProvider = [
+      requirements.interruptible == true ? "interruptible" : nil,
       requirements.probedOnly == true ? "measured, not declared" : nil,
       requirements.providers.map { "only from \(nodes($0))" },
       requirements.excludedProviders.map { "not from \(nodes($0))" },
@@ -309,6 +314,7 @@ extension DocumentText {
     case "probed": "attributes that are declared, not measured"
     case "provider": "your list of providers"
     case "record": "the provider's public record"
+    case "interruptible": "firm against interruptible hours, or too short a notice"
     case "window": "the delivery window"
     case "gpus": "too few GPUs free for the whole duration"
     case "together": "too few GPUs, even combined with other offers"

@@ -69,6 +69,9 @@ extension NodeCore {
         try OrderRules.check(body, placedAt: time, genesis: genesis)
         try OrderRules.checkAmend(to: body, side: old.side, timeInForce: old.timeInForce)
       } catch { return .order(error) }
+      guard body.tier == old.tier else {
+        return .order(.invalid("an order cannot change between firm and interruptible. Cancel it, and place a new one"))
+      }
       if !isResale(id), let violation = violation(of: body, replacing: old) { return .policy(violation) }
       let name = machine.machine(selling: id)
       if body.isLarger(than: old), let refusal = refusal(by: name, of: body, replacing: id, at: time) {

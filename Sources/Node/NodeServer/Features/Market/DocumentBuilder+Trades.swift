@@ -20,6 +20,7 @@ extension DocumentBuilder {
       totalMicros: terms.total.micros, currency: terms.currency, deadlineMs: terms.deadline.milliseconds,
       settledMs: isSettled ? trade.acceptance?.statement.time.milliseconds : nil)
     document.heldBecause = heldBecause
+    document.interruptionNoticeMs = terms.notice?.milliseconds
     if let leg = terms.leg {
       document.purchase = leg.purchase.hex
       document.confirmMs = leg.confirmBy.milliseconds

@@ -111,8 +111,8 @@ struct PurchasePlanner: Sendable {
   private func newMachinePlans(for request: PurchaseRequest) async -> PurchasePlans {
     var offers = await offers(for: request)
     if await fetchProfiles(for: request, of: offers) { offers = await self.offers(for: request) }
-    let hasImage = request.machines?.contains { $0.image != nil } == true
-    let own = hasImage ? await leases.leases(matching: "") : []
+    let needsHistory = request.machines?.contains { $0.image != nil || $0.interruptible == true } == true
+    let own = needsHistory ? await leases.leases(matching: "") : []
     let withinMs = request.startsNow == true ? await nextStartWithinMs : .max
     let candidates = request.candidates(
       among: offers, leases: own, withinMs: withinMs, slotMs: genesis.slotMilliseconds, now: nowMs)
@@ -206,6 +206,10 @@ struct PurchasePlanner: Sendable {
     var answer = PurchasePlans()
     guard !lease.isOver, lease.extendedBy == nil else {
       answer.reason = "lease \(lease.name) \(lease.isOver ? "has ended" : "has an extension already")"
+      return answer
+    }
+    guard lease.interruptionMs == nil else {
+      answer.reason = "the provider is interrupting lease \(lease.name)"
       return answer
     }
     let question = request.question(after: lease, slotMs: genesis.slotMilliseconds)

@@ -1,0 +1,46 @@
+import Market
+
+/// What a renter saves with interruptible hours, and what it risks.
+public struct InterruptibleDocument: Codable, Hashable, Sendable {
+  /// How long the machine keeps running after the provider has announced an interruption.
+  public var noticeMs: Int64
+  /// What a firm GPU-hour costs at this provider, or else at the cheapest one; nil if none is on offer.
+  public var firmPriceMicros: Int64?
+  /// How often the provider has interrupted in the last week, by its own account; nil if its profile is unknown.
+  public var interruptions: Int64?
+  /// For how long its interruptible leases have run in that week, added up.
+  public var rentedMs: Int64?
+
+  /// Hours with this notice.
+  public init(noticeMs: Int64) { self.noticeMs = noticeMs }
+
+  /// The saving, the notice and the provider's history, a sentence each.
+  public func sentences(priceMicros: Int64, currency: String) -> [String] {
+    let notice = DurationText.format(milliseconds: noticeMs)
+    let terms = "Interruptible: the provider can end the lease with \(notice) of notice, which is not billed."
+    return [terms, saving(priceMicros: priceMicros, currency: currency), history].compactMap(\.self)
+  }
+
+  private func saving(priceMicros: Int64, currency: String) -> String? {
+    guard let firmPriceMicros, firmPriceMicros > priceMicros else { return nil }
+    let percent = Int((100 - 100 * Double(priceMicros) / Double(firmPriceMicros)).rounded())
+    return "You save \(percent)% against the firm price of \(Decimal.format(micros: firmPriceMicros)) \(currency)."
+  }
+
+  private var history: String {
+    guard let interruptions, let rentedMs else { return "How often this provider interrupts is not known." }
+    let count = interruptions == 1 ? "1 interruption" : "\(interruptions) interruptions"
+    let hours = rentedMs < 3_600_000 ? "under 1h" : "\(rentedMs / 3_600_000)h"
+    return "It reports \(count) in \(hours) of such leases in the last week."
+  }
+}
+
+extension QuoteDocument.Piece {
+  /// What interruptible hours mean for this piece: its own, or those that have to make way for it.
+  public func interruptionNotes(currency: String) -> [String] {
+    if let interruptible { return interruptible.sentences(priceMicros: priceMicros, currency: currency) }
+    guard let waitMs else { return [] }
+    let wait = DurationText.format(milliseconds: waitMs)
+    return ["The machine may be up to \(wait) late while an interruptible lease leaves. You pay nothing for the wait."]
+  }
+}
