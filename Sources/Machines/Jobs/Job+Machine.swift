@@ -11,8 +11,11 @@ extension Job {
 
     package init() {}
 
-    /// The lease that has the machine at a moment.
-    package func lease(at now: Int64) -> LeaseDocument? { leases.first { now < $0.endMs } ?? leases.last }
+    /// The lease that has the machine at a moment. An extension that an interruption has cancelled never gets it.
+    package func lease(at now: Int64) -> LeaseDocument? {
+      let held = leases.filter { $0.state != .failed || $0.ending?.reason != .interrupted }
+      return held.first { now < $0.endMs } ?? held.last ?? leases.first
+    }
   }
 
   /// A machine that the job has or had, or a group of machines that it has bought and leaves together.
@@ -44,6 +47,10 @@ extension Job {
     package var hasStatedDisk: Bool?
     /// When the job learned that the provider is draining it.
     package var drainNoticeMs: Int64?
+    /// When it stops because its provider has interrupted it.
+    package private(set) var interruptionMs: Int64?
+    /// For how long its start may have to wait until another renter's interruptible lease has left.
+    var waitMs: Int64?
     /// What the renter's wallet could still pay for it at the last purchase; nil if no wallet pays.
     package var walletMicros: Int64?
     /// What the leases have cost that it no longer lists.
@@ -89,6 +96,9 @@ extension Job {
     /// The end of what is bought.
     package var endMs: Int64 { leases.last?.endMs ?? 0 }
 
+    /// When it stops, unless more time is bought.
+    package var stopMs: Int64 { min(endMs, interruptionMs ?? .max) }
+
     /// Since when the job has it.
     package var sinceMs: Int64 { max(leases.first?.startMs ?? 0, inheritance?.sinceMs ?? 0) }
 
@@ -102,7 +112,7 @@ extension Job {
     package var hourlyMicros: Int64 { members.compactMap(\.leases.last).map { $0.priceMicros * $0.gpus }.reduce(0, +) }
 
     /// For how long the job had it; 0 until it is left.
-    var usedMs: Int64 { max(0, min(leftMs ?? 0, endMs) - sinceMs) }
+    var usedMs: Int64 { max(0, min(leftMs ?? 0, stopMs) - sinceMs) }
 
     /// Adds the leases of one step, one for each machine.
     ///
@@ -123,6 +133,8 @@ extension Job {
     package mutating func update(_ lease: LeaseDocument) {
       for rank in members.indices {
         guard let index = members[rank].leases.firstIndex(where: { $0.id == lease.id }) else { continue }
+        // A cancelled extension has the time of the notice, which is earlier.
+        if let stopMs = lease.interruptionMs { interruptionMs = max(stopMs, interruptionMs ?? 0) }
         members[rank].leases[index].terms = lease.terms
         members[rank].leases[index].earlyEnd = lease.earlyEnd
         members[rank].leases[index].ending = lease.ending

@@ -35,7 +35,8 @@ extension Job {
   ///
   /// - Parameter isAwaited: whether a queued job could use it.
   package func keepingEndMs(after state: State, isAwaited: Bool = false, now: Int64, slotMs: Int64) -> Int64? {
-    guard lifeCycle.changesMachines, let machine = machines.last, now < machine.endMs else { return nil }
+    guard lifeCycle.changesMachines, let machine = machines.last, now < machine.endMs, machine.interruptionMs == nil
+    else { return nil }
     let remainingMs = machine.endMs - now
     let keptMs: Int64
     if state == .stopped {
@@ -76,7 +77,7 @@ extension Job {
       kind.gpuClasses.contains(lease.gpuClass) && kind.gpus == lease.gpus && kind.request.accepts(figures)
         && kind.request.unknownSizes(of: figures).isEmpty && lease.priceMicros * lease.gpus <= kind.hourlyMicros ?? .max
     }
-    return suitable.min { $0.rank < $1.rank }
+    return suitable.filter { lease.interruptionNoticeMs == nil || $0.interruptible == true }.min { $0.rank < $1.rank }
   }
 
   /// The machine that an earlier job keeps, as this job would have it; nil if there is none that suits the task.

@@ -21,6 +21,7 @@ extension Job {
   package func newMachine(for step: PurchasePlan) -> Machine {
     var machine = Machine(resources: task.resources[step.terms.choice], stepMs: step.terms.durationMs)
     machine.walletMicros = step.walletMicros
+    machine.waitMs = step.quote.waitMs
     machine.hasStatedDisk = step.quote.machine?.diskMib != nil
     if runsUnattended(on: step.quote) { machine.plannedMs = plannedMs(on: step) }
     return machine
@@ -70,7 +71,9 @@ extension Job {
   // MARK: Giving it back
 
   /// Whether the job has left as many machines before its task could start as it may.
-  package var hasTooManyFalseStarts: Bool { machines.count { !$0.hasRun } >= Self.mostFalseStarts }
+  package var hasTooManyFalseStarts: Bool {
+    machines.count { !$0.hasRun && $0.interruptionMs == nil } >= Self.mostFalseStarts
+  }
 
   /// Gives up the last machine in order to look for another.
   package mutating func leaveMachine(because reason: String, blaming blame: MachineOutcome.Blame, now: Int64) {

@@ -33,6 +33,8 @@ package struct JobTask: Codable, Hashable, Sendable {
     package var idleMs: Int64 = 0
     /// A higher rank is taken only when no machine of a lower one is for sale.
     package var rank = 0
+    /// True if interruptible hours will do too; nil otherwise.
+    package var interruptible: Bool?
 
     package init() {}
 
@@ -115,6 +117,8 @@ package struct JobTask: Codable, Hashable, Sendable {
   package var terminalColumns: Int?
 
   package init() {}
+
+  package var acceptsInterruptions: Bool { resources.contains { $0.interruptible == true } }
 
   /// How many machines it runs on at once.
   package var machineCount: Int { nodes ?? 1 }

@@ -23,10 +23,12 @@ package enum MachineOutcome: Equatable, Sendable {
   /// The outcome when the machine's time has run out.
   package static let timeOver = MachineOutcome.left("its lease has expired", .nobody)
 
+  static let interrupted = MachineOutcome.left("the provider has interrupted it", .nobody)
+
   /// The outcome when a lease is over and its task has left no exit status.
   package init(unfinishedIn lease: LeaseDocument) {
     guard let ending = lease.ending else {
-      self = .timeOver
+      self = lease.interruptionMs == nil ? .timeOver : .interrupted
       return
     }
     let reason = lease.reason ?? "the lease was ended"
@@ -34,6 +36,7 @@ package enum MachineOutcome: Equatable, Sendable {
     self =
       switch (ending.fault, ending.by, ending.reason) {
       case _ where ending.isPathFailure == true: .left(reason, .nobody)
+      case (_, _, .interrupted): .interrupted
       case (.provider, _, _): .left(reason, .provider)
       case (.renter, .renter, _): .stopped
       case (.renter, _, .renterAbsent): .left(reason, .absentRenter)
@@ -53,7 +56,7 @@ extension LeaseDocument {
   /// - Parameter lastAnswerMs: when the machine last said that the task runs; nil if the runner has started since.
   /// - Returns: also whether the task may have finished unseen, so that running it again could repeat all of it.
   package func waitForFiles(lastAnswerMs: Int64?, patienceMs: Int64, now: Int64) -> (untilMs: Int64, isUnseen: Bool) {
-    guard ending?.fault != .provider else { return (now + Self.briefWaitMs, false) }
+    guard ending?.fault != .provider || ending?.reason == .interrupted else { return (now + Self.briefWaitMs, false) }
     let stopMs = ending?.timeMs ?? endMs
     let wasAway = lastAnswerMs.map { stopMs - $0 > 2 * patienceMs } ?? true
     // That is how a provider ends an unattended lease whose task is done.

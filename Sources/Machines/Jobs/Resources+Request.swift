@@ -18,6 +18,7 @@ extension JobTask.Resources {
     request.preferred = sizes.isEmpty ? nil : sizes
     request.dataBytes = dataBytes
     request.rank = rank
+    request.interruptible = interruptible
     return request
   }
 }

@@ -1,6 +1,8 @@
 import Market
+import WorkerProtocol
 
-/// The script that runs beside a task: it stops the task at its deadline, copies buckets, and records the exit status.
+/// The script that runs beside a task: it stops the task at its deadline or at the notice of an interruption, copies
+/// buckets, and records the exit status.
 extension TaskScript {
   /// The seconds between two uploads to a bucket that the machine writes itself.
   private static let uploadSeconds = 60
@@ -54,6 +56,7 @@ extension TaskScript {
       until [ -n "$deadline" ] && [ "$(date +%s)" -ge "$deadline" ]; do
         ! \(group?.hasFailed ?? "false") || { cause=\(Self.cancelledStatus); break; }
         sleep 1
+        \(stopsAtNotice ? "[ ! -e \(NoticeFile.interrupted.path) ] || break" : "")
         restore_keys
         ! read -r written < \(memory)/deadline || deadline=$written
       done

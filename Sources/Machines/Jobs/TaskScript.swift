@@ -33,6 +33,7 @@ package struct TaskScript {
   let places: TaskPlaces
   /// Nil on a single machine.
   let group: GroupScript?
+  let stopsAtNotice: Bool
   private let idleMs: Int64
   private let variables: [[String]]
 
@@ -40,12 +41,14 @@ package struct TaskScript {
   ///   - idleMs: for how long the machine is to stay after the task.
   ///   - variables: each a name and a value.
   package init(
-    _ task: JobTask, places: TaskPlaces, group: MachineGroup? = nil, idleMs: Int64 = 0, variables: [[String]]
+    _ task: JobTask, places: TaskPlaces, group: MachineGroup? = nil, idleMs: Int64 = 0, stopsAtNotice: Bool = true,
+    variables: [[String]]
   ) {
     self.group = group.map { GroupScript(group: $0, places: places) }
     self.task = task
     self.places = places
     self.idleMs = idleMs
+    self.stopsAtNotice = stopsAtNotice
     self.variables = variables
   }
 

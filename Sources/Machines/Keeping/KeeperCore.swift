@@ -114,11 +114,11 @@ package struct KeeperCore: RunnerCore {
       status.problem = lease.path?.reason ?? "lease \(lease.name) is \(lease.state.rawValue)"
       return forget([.save], into: &effects)
     }
-    let isEnding = lease.extendedBy == nil && now >= lease.endMs - Self.lastSaveLeadMs
-    let needsLastSave = isEnding && savedBeforeEndMs != lease.endMs
+    let isEnding = lease.stopMs.map { now >= $0 - Self.lastSaveLeadMs } ?? false
+    let needsLastSave = isEnding && savedBeforeEndMs != lease.stopMs
     let needsCheck = status.isRestored && status.state == .waiting
     guard requests.contains(.save) || needsLastSave || needsCheck || transferPause.isOver(now: now) else { return }
-    if isEnding { savedBeforeEndMs = lease.endMs }
+    if isEnding { savedBeforeEndMs = lease.stopMs }
     begin(status.isRestored ? .save : .restore, with: lease, into: &effects)
   }
 

@@ -4,6 +4,8 @@ package struct ScalingPolicy: Codable, Hashable, Sendable {
 
   package var minimum = 1
   package var maximum = 1
+  /// How many replicas of an interruptible task get firm hours; nil for none.
+  package var firmCount: Int?
   /// The requests per second that one replica should get; nil if the count is fixed.
   package var targetRate: Double?
   /// How long the load has to stay high before replicas are added.

@@ -85,11 +85,13 @@ package struct Fleet: Codable, Hashable, Sendable {
     let hourlyMicros = replicas.map { situation[$0].hourlyMicros }.filter { $0 > 0 }.max() ?? target.hourlyMicros
     let affordable = service.budget.affordableCount(hourlyMicros: hourlyMicros)
     autoscaler.follow(rate: situation.rate, affordable: affordable, target.scaling, now: now)
-    retireSurplus(besides: target.number, in: situation)
+    retireSurplus(besides: target, in: situation)
 
     let isAffordable = situation.leftMicros >= Billing.micros(hourly: hourlyMicros, for: target.task.stepMs)
-    guard isAffordable, now >= nextLaunchMs, needsReplica(of: target.number, in: situation) else { return }
-    replicas.append(Replica(job: newJob, version: target.number, now: now))
+    guard isAffordable, now >= nextLaunchMs, needsReplica(of: target, in: situation) else { return }
+    var replica = Replica(job: newJob, version: target.number, now: now)
+    if lacksFirmReplica(of: target, in: situation) { replica.isFirm = true }
+    replicas.append(replica)
   }
 
   /// Takes a step for a service that is being stopped. Its replicas finish their requests first.
@@ -199,16 +201,25 @@ package struct Fleet: Codable, Hashable, Sendable {
     }
   }
 
-  private func needsReplica(of version: Int, in situation: Situation) -> Bool {
+  private func firmCount(of target: Service.Version) -> Int { min(target.firmCount, wantedCount) }
+
+  private func lacksFirmReplica(of target: Service.Version, in situation: Situation) -> Bool {
+    let current = dependable(in: situation).map { replicas[$0] }.filter { $0.version == target.number }
+    return current.count { $0.isFirm == true } < firmCount(of: target)
+  }
+
+  private func needsReplica(of target: Service.Version, in situation: Situation) -> Bool {
     // One purchase at a time, so that each knows the providers of the others.
     guard !replicas.contains(where: { $0.phase == .waiting }) else { return false }
     let dependable = dependable(in: situation)
-    let currentCount = dependable.count { replicas[$0].version == version }
+    let currentCount = dependable.count { replicas[$0].version == target.number }
+    let isLacking = currentCount < wantedCount || lacksFirmReplica(of: target, in: situation)
     // An update has one replica more than is wanted.
-    return currentCount < wantedCount && dependable.count <= wantedCount
+    return isLacking && dependable.count <= wantedCount
   }
 
-  private mutating func retireSurplus(besides version: Int, in situation: Situation) {
+  private mutating func retireSurplus(besides target: Service.Version, in situation: Situation) {
+    let version = target.number
     let now = situation.timeMs
     for index in replicas.indices where replicas[index].version != version && replicas[index].readyMs == nil {
       if !replicas[index].isRetired { retire(index, now: now) }
@@ -216,7 +227,10 @@ package struct Fleet: Codable, Hashable, Sendable {
 
     let current = dependable(in: situation).filter { replicas[$0].version == version }
     let bestFirst = current.filter { replicas[$0].phase == .ready } + current.filter { replicas[$0].phase != .ready }
-    for index in bestFirst.dropFirst(wantedCount) { retire(index, now: now) }
+    let firm = bestFirst.filter { replicas[$0].isFirm == true }.prefix(firmCount(of: target))
+    // A firm replica takes another's place only once it is ready.
+    let placesLeft = wantedCount - firm.count { replicas[$0].phase == .ready }
+    for index in bestFirst.filter({ !firm.contains($0) }).dropFirst(placesLeft) { retire(index, now: now) }
 
     // Those that are outdated or expiring serve until others have taken their places.
     let ready = replicas.indices.filter { replicas[$0].phase == .ready }

@@ -23,7 +23,7 @@ package struct Replica: Codable, Hashable, Sendable {
     package var downloadMs: Int64?
     /// Whether its lease is paused, which only a payment would help.
     package var isPaused = false
-    /// Whether its next step should have been bought by now.
+    /// Whether its next step should have been bought by now, or its provider has announced an interruption.
     package var isExpiring = false
     /// Whether the owner has stopped its job, or the provider is draining its machine.
     package var isDismissed = false
@@ -43,7 +43,7 @@ package struct Replica: Codable, Hashable, Sendable {
     case task
     /// The machine failed, or ran out of time.
     case machine
-    /// Nothing could be bought.
+    /// Nothing could be bought, or the provider has taken back interruptible hours.
     case market
   }
 
@@ -56,6 +56,8 @@ package struct Replica: Codable, Hashable, Sendable {
   package private(set) var readyMs: Int64?
   /// Whether it has served for long enough that its end would not count as a failed start.
   var isStable = false
+  /// True if it has to get firm hours although its task accepts others.
+  var isFirm: Bool?
 
   init(job: String, version: Int, now: Int64) {
     self.job = job
@@ -93,14 +95,15 @@ extension Replica.Observation {
     self.init()
     isDismissed = isToStop || job.machines.last?.drainNoticeMs != nil
     let machine = job.machines.last.flatMap { $0.leases.isEmpty ? nil : $0 }
-    if job.state.isOver { ending = machine == nil ? .market : job.status == nil ? .machine : .task }
+    let isInterrupted = machine?.interruptionMs != nil
+    if job.state.isOver { ending = machine == nil || isInterrupted ? .market : job.status == nil ? .machine : .task }
     guard let machine else { return }
     hasMachine = true
     startedMs = machine.startedMs
     downloadMs = machine.download?.timeMs
     isPaused = job.state == .paused
-    isExpiring = job.isNextStepOverdue(now: now)
-    drainMs = job.signalMs(forEndAt: machine.endMs) - min(Self.longestDrainLeadMs, machine.stepMs / 10)
+    isExpiring = isInterrupted || job.isNextStepOverdue(now: now)
+    drainMs = job.signalMs(forEndAt: machine.stopMs) - min(Self.longestDrainLeadMs, machine.stepMs / 10)
     hourlyMicros = machine.hourlyMicros
   }
 }

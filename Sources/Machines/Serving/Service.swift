@@ -6,7 +6,7 @@ package struct Service: Codable, Hashable, Sendable {
   /// What one `serve` command has asked for.
   package struct Version: Codable, Hashable, Sendable {
     package let number: Int
-    package let task: JobTask
+    package private(set) var task: JobTask
     package let role: ReplicaRole
     package let probe: ReadinessProbe
     package var scaling: ScalingPolicy
@@ -16,6 +16,8 @@ package struct Service: Codable, Hashable, Sendable {
     package var hourlyMicros: Int64 = 0
     /// The hourly price of the most expensive machine in the confirmed plan; nil in the files of earlier versions.
     package var confirmedPriceMicros: Int64?
+    /// The same for the firm replicas of an interruptible task; nil without any.
+    package var confirmedFirmPriceMicros: Int64?
 
     package init(task: JobTask, role: ReplicaRole, probe: ReadinessProbe, scaling: ScalingPolicy) {
       number = role.version
@@ -31,7 +33,18 @@ package struct Service: Codable, Hashable, Sendable {
       return confirmedMicros > 0 ? Billing.highestPrice(after: confirmedMicros) : nil
     }
 
-    /// The task with that limit.
+    /// How many replicas get firm hours although the task accepts interruptible ones.
+    package var firmCount: Int { task.acceptsInterruptions ? scaling.firmCount ?? 0 : 0 }
+
+    /// The version as those replicas run it.
+    package var firm: Version {
+      var firm = self
+      for index in task.resources.indices { firm.task.resources[index].interruptible = nil }
+      firm.confirmedPriceMicros = confirmedFirmPriceMicros ?? 0
+      return firm
+    }
+
+    /// The task with the price limit.
     package var limitedTask: JobTask {
       var limited = task
       for index in limited.resources.indices {

@@ -149,7 +149,8 @@ package struct ServiceCore: RunnerCore {
     case .missing:
       let isStored = storedState.fleet.replicas.contains { $0.job == replica.job }
       guard replica.phase == .waiting, isStored, let version = service.version(replica.version) else { return nil }
-      return .launch(job: replica.job, version, of: service, createdMs: replica.sinceMs)
+      return .launch(
+        job: replica.job, replica.isFirm == true ? version.firm : version, of: service, createdMs: replica.sinceMs)
     case .damaged: return .stopJob(replica.job)
     case .found(_, let isStopRequested):
       return replica.phase == .stopping && !isStopRequested ? .stopJob(replica.job) : nil

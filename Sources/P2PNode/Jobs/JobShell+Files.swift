@@ -94,7 +94,7 @@ extension JobShell {
 
   private func sendScripts(peers: [MachineGroup.Peer]) async throws {
     let script = TaskScript(
-      job.task, places: places, group: try group(of: peers), idleMs: resources.idleMs,
+      job.task, places: places, group: try group(of: peers), idleMs: resources.idleMs, stopsAtNotice: job.stopsAtNotice,
       variables: try variables(addresses: isInGroup ? peers.map(\.address) : ["127.0.0.1"]))
     try Folder.create(folder.file("private/sent/bin/first"))
     for (name, text) in script.files { try WholeFile.replace(folder.file("private/sent/" + name), with: text) }

@@ -8,6 +8,8 @@ import NodeConsole
 struct EndWarning {
   private static let lastLeadMs: Int64 = 60_000
   private static let longestPauseMs: Int64 = 30_000
+  /// An interruption can come at any moment, with half a minute of notice.
+  private static let interruptiblePauseMs: Int64 = 2000
 
   /// The moments before the end at which to warn, in milliseconds. A short lease is first warned about halfway through.
   private static func leads(of lease: LeaseDocument) -> [Int64] {
@@ -24,13 +26,22 @@ struct EndWarning {
 
   /// The warning that has become due; nil if there is none.
   mutating func take(for lease: LeaseDocument, nowMs: Int64) -> String? {
+    if let stopMs = lease.interruptionMs {
+      guard !lease.isOver, nowMs < stopMs, exchange(&warnedAtMs, with: stopMs) != stopMs else { return nil }
+      return "The provider is interrupting lease \(lease.name). Your programs stop in "
+        + "\(Self.span(until: lease.stopMs ?? stopMs, nowMs: nowMs)), so save your work to /workspace."
+    }
     guard !lease.isOver, lease.extendedBy == nil, nowMs < lease.endMs,
       let dueMs = Self.leads(of: lease).map({ lease.endMs - $0 }).last(where: { $0 <= nowMs }), dueMs != warnedAtMs
     else { return nil }
     warnedAtMs = dueMs
-    let left = DurationText.brief(milliseconds: (lease.endMs - nowMs + 999) / 1000 * 1000)
+    let left = Self.span(until: lease.endMs, nowMs: nowMs)
     return "Lease \(lease.name) ends in \(left), and your programs with it. To extend it, run on your computer: "
       + command("extend \(lease.name) by 1h")
+  }
+
+  private static func span(until endMs: Int64, nowMs: Int64) -> String {
+    DurationText.brief(milliseconds: (endMs - nowMs + 999) / 1000 * 1000)
   }
 
   /// Writes the warnings to the terminal, which `ssh` has put in raw mode, until the task is cancelled.
@@ -44,6 +55,7 @@ struct EndWarning {
       if let warning = take(for: lease, nowMs: nowMs) {
         try? FileHandle.standardError.write(contentsOf: Data("\r\n[\(warning)]\r\n".utf8))
       }
+      if lease.interruptionNoticeMs != nil { pauseMs = Self.interruptiblePauseMs }
       pauseMs = Self.leads(of: lease).map { lease.endMs - $0 - nowMs }.filter { $0 > 0 }.reduce(pauseMs, min)
     } while (try? await Task.sleep(for: .milliseconds(pauseMs))) != nil
   }

@@ -30,7 +30,8 @@ struct EndedLeaseInspection: Sendable {
     try context.calls.make(.status)
     guard context.timeMs < wait.untilMs else {
       let loss = "the provider no longer keeps the task's files, so its result is unknown. \(context.resumeAdvice)"
-      return .outcome(wait.isUnseen ? .failed(loss) : MachineOutcome(unfinishedIn: lease))
+      let mayHaveFinished = wait.isUnseen && lease.interruptionMs == nil
+      return .outcome(mayHaveFinished ? .failed(loss) : MachineOutcome(unfinishedIn: lease))
     }
     if wait.isUnseen {
       context.tell("waiting for the provider, who keeps the outputs until \(context.time(wait.untilMs))")

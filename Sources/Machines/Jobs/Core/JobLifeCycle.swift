@@ -29,6 +29,9 @@ extension Job {
 
   package var lookTimeoutMs: Int64 { lifeCycle.lookTimeoutMs }
 
+  /// Whether the notice of an interruption stops the task at once. A replica keeps serving until it is replaced.
+  package var stopsAtNotice: Bool { lifeCycle.changesMachines }
+
   /// What to tell the owner while ``awaitsConsent`` holds.
   package var consentNote: String {
     "your node was restored, so it buys nothing until you run: p2pnode \(lifeCycle.subject) resume"

@@ -32,7 +32,8 @@ struct LeaseExtender: Sendable {
     let job = context.job
     let machine = context.machine
     let isResponsive = contact.trouble == nil || !machine.hasRun
-    isTrying = context.mayBuy && job.state != .paused && machine.drainNoticeMs == nil && isResponsive
+    let hasNotice = machine.drainNoticeMs != nil || machine.interruptionMs != nil
+    isTrying = context.mayBuy && job.state != .paused && !hasNotice && isResponsive
     let present = Inputs(budgetMicros: job.budgetMicros, unattendedUntilMs: job.unattendedUntilMs, endMs: machine.endMs)
     if exchange(&inputs, with: present) != present {
       nextPurchaseAheadMs = nil

@@ -28,7 +28,8 @@ struct LeaseWatch: Sendable {
 
   /// In how many seconds the task gets SIGTERM.
   func signalInSeconds(_ context: JobContext) -> Int64 {
-    let endMs = min(context.machine.endMs, fatalPauseMs ?? .max)
+    if context.machine.interruptionMs != nil, context.job.stopsAtNotice { return 0 }
+    let endMs = min(context.machine.stopMs, fatalPauseMs ?? .max)
     return max(0, (context.job.signalMs(forEndAt: endMs) - context.timeMs) / 1000)
   }
 
@@ -80,11 +81,19 @@ struct LeaseWatch: Sendable {
     }
     let lease = try context.calls.lease(after: .leaseInUse(held.id))
     context.machine.update(lease)
+    guard context.machine.members[rank].lease(at: context.timeMs)?.id == lease.id else {
+      // An interruption has cancelled it, so the files are in an earlier lease.
+      return try read(rank, isUnattended: isUnattended, &contact, &context)
+    }
     guard context.timeMs < lease.endMs, !lease.isOver else { return .over(lease, rank: rank) }
+    if let stopMs = lease.interruptionMs, known[rank]?.interruptionMs == nil {
+      context.tell("the provider needs the machine back at \(context.time(stopMs))")
+    }
     known[rank] = try setUp(lease, isUnattended: isUnattended, &context)
 
     let isPaused = try notePause(of: lease, contact, &context)
-    if isPaused || context.timeMs < lease.startMs || lease.download != nil { contact.excuseSilence() }
+    let dueMs = max(lease.startMs, context.machine.sinceMs + (context.machine.waitMs ?? 0))
+    if isPaused || context.timeMs < dueMs || lease.download != nil { contact.excuseSilence() }
     if let path = lease.path, path.isNetworkAtFault {
       // A path that is only limited does not explain a machine that has stopped answering.
       if !path.carriesShells { contact.excuseSilence() }

@@ -91,7 +91,7 @@ struct MachineSearch: Sendable {
     guard context.job.machines.isEmpty,
       var inherited = context.job.bestInheritedMachine(from: finished, now: context.timeMs),
       let held = inherited.members[0].lease(at: context.timeMs), let lease = try context.calls.knownLease(held.id),
-      !lease.isOver
+      !lease.isOver, lease.interruptionMs == nil
     else { return false }
     if lease.setup?.image == inherited.resources.image {
       inherited.inheritance?.outOfMemoryKills = lease.outOfMemoryKills
@@ -160,6 +160,7 @@ struct MachineSearch: Sendable {
     let request = context.job.request(like: step, for: context.job.coveredPlannedMs(on: step))
     return try context.calls.plans(for: request).plans.filter {
       $0.terms.startMs <= step.terms.startMs + context.slotMs
+        && $0.terms.interruptionNoticeMs == step.terms.interruptionNoticeMs
     }
   }
 

@@ -69,6 +69,7 @@ struct MachineUse: Sendable {
       return
     case nil: break
     }
+    if context.machine.interruptionMs != nil, !context.machine.hasTask { return leave(.interrupted, &context) }
     if let outcome = try task.advance(&leases, &contact, &context) ?? outcomeOfSilence(context) {
       return leave(outcome, &context)
     }

@@ -126,6 +126,7 @@ struct TaskControl: Sendable {
   /// The task has got SIGTERM at its deadline. More time may have been bought since, or a pause may have been averted.
   private mutating func continueAfterInterruption(_ leases: LeaseWatch, _ context: inout JobContext) -> MachineOutcome?
   {
+    guard context.machine.interruptionMs == nil else { return .interrupted }
     let graceMs = context.job.task.graceMs
     guard context.job.signalMs(forEndAt: context.machine.endMs) - context.timeMs > graceMs else { return .timeOver }
     guard leases.signalInSeconds(context) > graceMs / 1000 else { return nil }
