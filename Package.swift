@@ -30,7 +30,7 @@ let topLevel: [Target] = [
       "NodeClient",
       "NodeConsole", "NodeCrypto", "NodeFiles", "NodeServer", "Programs", "Purchasing", "Running", "ServiceProxy",
       "Serving",
-      "Settlement", "Store", "WalletConnect", "Worker", "WorkerProtocol", "Workspaces", "Yams",
+      "Settlement", "Standing", "Store", "WalletConnect", "Worker", "WorkerProtocol", "Workspaces", "Yams",
     ]),
 ]
 

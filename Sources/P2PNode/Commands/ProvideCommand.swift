@@ -21,6 +21,7 @@ struct ProvideCommand: ReportingCommand {
       "The price of a GPU-hour (default: a suggestion). With several kinds of GPU, repeat it as CLASS=AMOUNT.",
       valueName: "amount"))
   var price: [String] = []
+  @OptionGroup var interruptible: InterruptibleOptions
   @Option(help: ArgumentHelp("Where the machine is, such as EU-FR.", valueName: "region")) var region: String?
   @OptionGroup(title: "Getting paid") var payment: PaymentOptions
   @Option(
@@ -46,7 +47,7 @@ struct ProvideCommand: ReportingCommand {
   var workerOptions: [String] = []
 
   func validate() throws {
-    let hasOffer = !price.isEmpty || region != nil || minGpus != nil
+    let hasOffer = !price.isEmpty || interruptible.isGiven || region != nil || minGpus != nil
     let hasTerms = credit != nil || billing != nil || payment.isGiven
     let hasSettings = hasOffer || hasTerms || openPort != nil || !workerOptions.isEmpty
     if let minGpus, minGpus < 1 { throw ValidationError("--min-gpus must be at least 1.") }
@@ -74,6 +75,7 @@ struct ProvideCommand: ReportingCommand {
   ) async throws {
     // The flags are checked first, since the machine's check can take minutes.
     let typedPrices = try TypedPrices(price, currency: node.genesis.currency)
+    try interruptible.check(in: node.genesis)
     let stated = try node.statedSettings()
     let question = PaymentQuestion(node: node, dialog: dialog)
     var settings = try await question.completing(payment).settings(besides: stated, in: node.genesis.currency)
@@ -101,7 +103,7 @@ struct ProvideCommand: ReportingCommand {
     }
 
     let sale = MachineSale(node: node, dialog: dialog)
-    try await sale.start(prices: typedPrices, region: region, smallest: minGpus)
+    try await sale.start(prices: typedPrices, interruptible, region: region, smallest: minGpus)
     try await PortQuestion(node: node, dialog: dialog).run()
     try await ProviderSummary(node: node, services: services).show()
   }

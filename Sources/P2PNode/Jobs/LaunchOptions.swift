@@ -8,6 +8,10 @@ import WorkerProtocol
 
 extension LeaseTemplate: ExpressibleByArgument {}
 
+extension ArgumentHelp {
+  static var interruptible: ArgumentHelp { "Also accept cheaper hours that the provider can take back after a notice." }
+}
+
 /// What can be said of a task beside its file, and wins over that.
 struct LaunchOptions: ParsableArguments {
   @Option(help: "The job's name (default: the task's, or its last command).") var name: String?
@@ -36,6 +40,7 @@ struct LaunchOptions: ParsableArguments {
   var grace: String?
   @Option(help: ArgumentHelp("Start with the outputs of an earlier job.", valueName: "job")) var resume: String?
   @Flag(help: "Rent a new machine instead of reusing one that an earlier job has paid for.") var newMachine = false
+  @Flag(help: .interruptible) var interruptible = false
   @Flag(help: .partialMarket) var partialMarket = false
   @Flag(help: "Let the machine access the task's buckets directly, with credentials that you pass with --env.")
   var directBuckets = false
@@ -180,6 +185,7 @@ struct LaunchOptions: ParsableArguments {
     var one = stated
     one.gpus = request?.count ?? one.gpus
     one.image = image ?? one.image
+    if interruptible { one.interruptible = true }
     one.ports = Set(samePorts).subtracting(mapped.map(\.remote)).sorted()
     one.mappedPorts = mapped.isEmpty ? nil : mapped
     try LeaseSetupDocument(image: one.image).check()

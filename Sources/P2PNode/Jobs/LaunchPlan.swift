@@ -26,6 +26,8 @@ struct LaunchPlan {
     var image: String?
     /// What has to be bought for the expected work.
     var expectedMicros: Int64
+    /// Nil for firm hours.
+    var interruptible: InterruptibleDocument?
     /// The job whose machine is taken over.
     var reusedJob: String?
     /// Whether the job has to wait for a machine or for other jobs. That costs nothing.
@@ -193,6 +195,17 @@ struct LaunchPlan {
 }
 
 extension LaunchPlan.Document {
+  private func interruptionWarnings(for job: Job) -> [String] {
+    guard let interruptible else {
+      return job.task.acceptsInterruptions ? ["This machine is firm. No interruptible one is a better deal now."] : []
+    }
+    let exitTime = DurationText.format(milliseconds: min(job.task.graceMs, interruptible.noticeMs))
+    return [
+      "At the notice, the task gets SIGTERM and \(exitTime) to save its outputs. It continues from them on the best "
+        + "machine within its budget, which may be a firm one."
+    ]
+  }
+
   fileprivate init(buying step: PurchasePlan, for job: Job) {
     let terms = step.terms
     self.init(
@@ -202,7 +215,8 @@ extension LaunchPlan.Document {
       image: job.task.resources[terms.choice].image ?? step.quote.machine?.images.first,
       expectedMicros: step.expectedMicros)
     lockedMicros = step.depositMicros
-    warnings = step.warnings
+    interruptible = step.quote.interruptible
+    warnings = step.quote.interruptionNotes(currency: job.currency) + interruptionWarnings(for: job) + step.warnings
     let provider = IdentifierPrefix.short(terms.provider)
     if step.quote.isPaidByLightning,
       let note = step.quote.deposit?.prepaymentNote(provider: provider, currency: job.currency)
@@ -239,6 +253,10 @@ extension LaunchPlan.Document {
       image: kept.resources.image ?? lease.machine?.images.first,
       expectedMicros: job.expectedMicros(onInherited: kept))
     reusedJob = earlier
+    interruptible =
+      nextStep?.quote.interruptible ?? lease.interruptionNoticeMs.map(InterruptibleDocument.init(noticeMs:))
+    let notes = interruptible?.sentences(priceMicros: priceMicros, currency: job.currency) ?? []
+    warnings = notes + interruptionWarnings(for: job)
     guard let plannedMs = kept.plannedMs, kept.canRunUnattended else { return }
     let wantedMs = max(0, plannedMs - paidMs).roundedUp(to: kept.stepMs)
     let moreMs = nextStep.map { job.coveredMs(of: wantedMs, like: $0, stepMs: kept.stepMs) } ?? 0

@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Jobs
+import Market
 import NodeAPI
 import NodeClient
 import NodeCrypto
@@ -29,7 +30,12 @@ struct TaskDraft {
     for name in ["ssh", "rsync", "git", "setpriv"] where Program.find(name) == nil {
       throw JobError("\(name) is not installed; get it with: apt install openssh-client rsync git util-linux")
     }
-    var file = TaskFile(classes: try await client.call(API.network).gpuClasses)
+    let network = try await client.call(API.network)
+    guard network.hasInterruptibleHours || !options.interruptible else {
+      throw JobError(InterruptionNotice.unsupported)
+    }
+    var file = TaskFile(classes: network.gpuClasses)
+    file.readsSpotFields = network.hasInterruptibleHours
     try file.read(yaml ?? Array("workdir: .".utf8))
     file.task.run = command ?? file.task.run
     guard yaml != nil || !file.task.run.isEmpty else {

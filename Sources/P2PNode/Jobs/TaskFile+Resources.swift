@@ -39,6 +39,9 @@ extension TaskFile {
         }
       case "max_hourly_cost":
         one.hourlyMicros = try value(field, key, allowed: "an amount such as 10.50") { TypedNumber.micros($0[...]) }
+      case "use_spot" where readsSpotFields:
+        guard let usesSpot = field.bool else { throw refusal(field, key, allowed: "true or false") }
+        one.interruptible = usesSpot ? true : nil
       case "autostop": one.idleMs = try idle(field)
       default: try skip(key, needless: Self.needlessResources, known: Self.resourceFields)
       }

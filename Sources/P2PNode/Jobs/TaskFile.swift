@@ -24,6 +24,8 @@ struct TaskFile {
   ]
 
   let classes: [NetworkDocument.GPUClassDocument]
+  /// Whether the market has interruptible hours. Elsewhere the fields for spot instances are ignored.
+  var readsSpotFields = false
   var task = JobTask()
   /// `envs` and `secrets`; nil where the file leaves the value to whoever launches it.
   var variables: [String: String?] = [:]

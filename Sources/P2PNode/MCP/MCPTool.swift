@@ -49,6 +49,7 @@ enum MCPTool: String, CaseIterable {
         ("driver", "string", "The minimum driver version, such as 570."),
         ("cuda", "string", "The CUDA version that the driver must support, such as 12.8."),
         ("probed", "boolean", "Whether these figures must be measured, not declared by the provider."),
+        ("interruptible", "boolean", "Also accept cheaper hours that the provider can take back after a notice."),
         ("outputs", "string", "The file or folder to download; outputs by default."),
       ]
     case .status: [job, ("wait_seconds", "integer", "How long to wait for the job to end, at most 50.")]
@@ -76,7 +77,7 @@ enum MCPTool: String, CaseIterable {
   }
 
   /// The arguments as they would be typed on the command line. A null is the same as no argument.
-  private static func words(of arguments: [String: JSONValue]) throws -> [String: String] {
+  private func words(of arguments: [String: JSONValue]) throws -> [String: String] {
     var words: [String: String] = [:]
     for (name, value) in arguments {
       switch value {
@@ -84,7 +85,8 @@ enum MCPTool: String, CaseIterable {
       case .string(let text): words[name] = text
       case .integer(let number): words[name] = String(number)
       case .number(let number): words[name] = String(number)
-      case .boolean(let isSet) where name == "probed": words[name] = String(isSet)
+      case .boolean(let isSet) where parameters.contains { $0.name == name && $0.type == "boolean" }:
+        words[name] = String(isSet)
       case .boolean, .array, .object: throw JobError("the argument \"\(name.excerpt)\" must be a string or a number")
       }
     }
@@ -92,17 +94,23 @@ enum MCPTool: String, CaseIterable {
   }
 
   func call(_ given: [String: JSONValue], _ client: NodeClient) async throws -> String {
-    var arguments = try Self.words(of: given)
+    var arguments = try words(of: given)
     if let other = Set(arguments.keys).subtracting(parameters.map(\.name)).min() {
       throw JobError("an argument", is: other, allowed: parameters.map(\.name).joined(separator: ", "))
     }
     if self == .quote || self == .launch {
       let (yaml, command) = (arguments.removeValue(forKey: "task"), arguments.removeValue(forKey: "command"))
-      let probed = arguments.removeValue(forKey: "probed") ?? "false"
-      guard let isProbed = Bool(probed) else { throw JobError("probed", is: probed, allowed: "true or false") }
+      func takeFlag(_ name: String) throws -> Bool {
+        let text = arguments.removeValue(forKey: name) ?? "false"
+        guard let isSet = Bool(text) else { throw JobError(name, is: text, allowed: "true or false") }
+        return isSet
+      }
+      let isProbed = try takeFlag("probed")
+      let isInterruptible = try takeFlag("interruptible")
       var options = try LaunchOptions.parse(
         arguments.map { "--\(["gpu_class": "class", "duration": "for", "at_most": "at-most"][$0] ?? $0)=\($1)" })
       options.probed = isProbed
+      options.interruptible = isInterruptible
       let plan = try await LaunchPlan(
         yaml: yaml.map { Array($0.utf8) }, command: command, options, client, for: .agent)
       // The client would never learn of a job that is launched after it has cancelled the call.

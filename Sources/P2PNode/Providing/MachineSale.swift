@@ -14,10 +14,10 @@ struct MachineSale {
 
   private var currency: String { node.genesis.currency }
 
-  func start(prices: TypedPrices, region: String?, smallest: Int?) async throws {
+  func start(prices: TypedPrices, _ interruptible: InterruptibleOptions, region: String?, smallest: Int?) async throws {
     let standing = try await waitForGPUs()
     try prices.check(against: standing.classes.map(\.gpuClass))
-    let hasChanges = !prices.isEmpty || region != nil || smallest != nil
+    let hasChanges = !prices.isEmpty || interruptible.isGiven || region != nil || smallest != nil
     guard standing.offers.allSatisfy({ $0.isPlain(for: standing.classes) }) else {
       let advice = "Change them with: \(node.command("standing"))"
       guard !hasChanges else { throw JobError("your standing offers have rules that would be lost. \(advice)") }
@@ -28,14 +28,21 @@ struct MachineSale {
       standing.offers.first { $0.gpus == gpus.gpuClass || $0.gpus == "all" }
     }
     let lacksPrice = standing.classes.contains { prices.micros(for: $0.gpuClass) == nil && currentOffer(of: $0) == nil }
-    let suggestions = try await suggestedPrices(areNeeded: lacksPrice)
+    let suggestions = try await suggestedPrices(areNeeded: lacksPrice && !prices.isNone)
     var offers: [StandingOfferDocument] = []
     for gpus in standing.classes {
       let current = currentOffer(of: gpus)
       let suggestion = suggestions.first { $0.gpuClass == gpus.gpuClass }
-      let micros = try await price(of: gpus, typed: prices, current: current, suggestion: suggestion)
       // The offer names its class, so that a better GPU is not sold at this price when it is added later.
-      var offer = StandingOfferDocument(gpus: gpus.gpuClass, price: Decimal.format(micros: micros))
+      var offer = StandingOfferDocument(gpus: gpus.gpuClass, price: StandingOfferDocument.noPrice)
+      interruptible.apply(to: &offer, replacing: current)
+      let keepsNoPrice = current?.sellsFirmHours == false && prices.micros(for: gpus.gpuClass) == nil
+      if !prices.isNone, !keepsNoPrice {
+        let micros = try await price(of: gpus, typed: prices, current: current, suggestion: suggestion)
+        offer.price = Decimal.format(micros: micros)
+      } else if offer.interruptible == nil {
+        throw JobError("that would sell nothing. Name a price with --price or --interruptible.")
+      }
       offer.region = region ?? current?.region
       if let smallest, smallest > gpus.gpus {
         throw JobError("--min-gpus", is: "\(smallest)", allowed: "at most your \(gpus.gpus) x \(gpus.gpuClass)")
@@ -44,7 +51,7 @@ struct MachineSale {
       offers.append(offer)
     }
 
-    let terms = zip(standing.classes, offers).map { "\($0.gpus) x \($0.gpuClass) at \($1.price) \(currency)" }
+    let terms = zip(standing.classes, offers).map { "\($0.gpus) x \($0.gpuClass) \($1.priceText(currency))" }
     guard await dialog.confirm("Sell \(terms.joined(separator: " and ")) per GPU-hour?") else {
       throw JobError("your offers were not changed. To stop the services: sudo p2pnode provide --undo")
     }
@@ -124,13 +131,21 @@ struct MachineSale {
 }
 
 extension StandingOfferDocument {
+  fileprivate func priceText(_ currency: String) -> String {
+    guard let interruptible else { return "at \(price) \(currency)" }
+    guard sellsFirmHours else { return "only interruptibly, at \(interruptible) \(currency)" }
+    return "interruptibly at \(interruptible), and firmly at \(price) \(currency)"
+  }
+
   /// Whether it only gives all GPUs of a class a fixed price, so that `provide` can replace it without losing a rule.
   fileprivate func isPlain(for classes: [ClassWeekDocument]) -> Bool {
     var plain = StandingOfferDocument(gpus: gpus, price: price)
     plain.region = region
     plain.smallest = smallest
+    plain.interruptible = interruptible
+    plain.notice = notice
     let sellsAll = gpus == "all" || classes.contains { $0.gpuClass == gpus }
-    return self == plain && sellsAll && Decimal.parse(price) != nil
+    return self == plain && sellsAll && (Decimal.parse(price) != nil || !sellsFirmHours)
   }
 }
 

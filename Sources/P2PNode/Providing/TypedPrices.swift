@@ -1,10 +1,15 @@
+import NodeAPI
+
 /// The values of `provide --price`.
 struct TypedPrices {
+  /// Whether the owner wants to sell no firm hours.
+  let isNone: Bool
   private var general: Int64?
   private var byClass: [String: Int64] = [:]
 
   init(_ texts: [String], currency: String) throws {
-    for text in texts {
+    isNone = texts == [StandingOfferDocument.noPrice]
+    for text in texts where !isNone {
       let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
       let micros = try Self.micros(parts[parts.count - 1], named: "--price", currency: currency)
       let former = parts.count == 2 ? byClass.updateValue(micros, forKey: parts[0]) : general
@@ -20,7 +25,7 @@ struct TypedPrices {
     return try LaunchOptions.amount(bare == text.uppercased() ? text : bare, name)
   }
 
-  var isEmpty: Bool { general == nil && byClass.isEmpty }
+  var isEmpty: Bool { !isNone && general == nil && byClass.isEmpty }
 
   /// Throws if a price names a class that is not among the machine's.
   func check(against classes: [String]) throws {

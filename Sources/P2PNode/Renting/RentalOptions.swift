@@ -31,6 +31,7 @@ struct RentalOptions: ParsableArguments {
   @Option(help: ArgumentHelp("Rent only from this provider.", valueName: "id")) var provider: String?
   @Flag(help: "Pause the lease while your node is off, so that you pay only for time that it has checked.")
   var attended = false
+  @Flag(help: .interruptible) var interruptible = false
   @Flag(help: .partialMarket) var partialMarket = false
 
   /// - Parameter former: the request for the workspace's last rental, which fills in what the options leave out.
@@ -70,6 +71,7 @@ struct RentalOptions: ParsableArguments {
     options.ram = ram.map(Self.withUnit)
     options.disk = disk.map(Self.withUnit)
     options.near = near
+    options.interruptible = interruptible
     var file = TaskFile(classes: classes)
     file.task.resources[0].hourlyMicros = try maxPrice.map { try LaunchOptions.amount($0, "--max-price") }
     return try options.task(from: file, environment: ProcessInfo.processInfo.environment)

@@ -59,6 +59,9 @@ struct ServeOptions: ParsableArguments {
   @Option(help: ArgumentHelp("A file with NAME=VALUE lines. --env takes precedence.", valueName: "file"))
   var envFile: String?
   @Flag(help: "Start a task even if it seems to need what no machine here has.") var unchecked = false
+  @Flag(help: .interruptible) var interruptible = false
+  @Option(help: ArgumentHelp("With --interruptible: how many replicas stay firm (default: 0).", valueName: "count"))
+  var firmReplicas: Int?
   @Flag(help: .partialMarket) var partialMarket = false
 
   /// The task of the replicas' jobs.
@@ -101,6 +104,7 @@ struct ServeOptions: ParsableArguments {
     options.env = env
     options.envFile = envFile
     options.unchecked = unchecked
+    options.interruptible = interruptible
     options.partialMarket = partialMarket
     return options
   }
@@ -137,6 +141,9 @@ struct ServeOptions: ParsableArguments {
     for index in task.resources.indices {
       task.resources[index].ports = []
       task.resources[index].hourlyMicros = priceLimit ?? task.resources[index].hourlyMicros
+    }
+    guard firmReplicas == nil || task.acceptsInterruptions else {
+      throw JobError("--firm-replicas needs --interruptible; without that, all replicas are firm")
     }
     let policy = try scaling(over: draft.service.scaling ?? latest?.scaling ?? ScalingPolicy())
     var version = Service.Version(task: task, role: role, probe: try readinessProbe(of: draft), scaling: policy)
@@ -197,6 +204,11 @@ struct ServeOptions: ParsableArguments {
     }
     policy.targetRate = qps ?? policy.targetRate
     guard policy.minimum <= policy.maximum else { throw JobError("the minimum number of replicas exceeds the maximum") }
+    if let firmReplicas, !(0...policy.maximum).contains(firmReplicas) {
+      throw JobError(
+        "--firm-replicas", is: "\(firmReplicas)", allowed: "0 to \(policy.maximum), the number of replicas")
+    }
+    policy.firmCount = firmReplicas ?? policy.firmCount
     if let rate = policy.targetRate, !(0.0001...1e6).contains(rate) {
       throw JobError("the requests per second", is: "\(rate)", allowed: "0.0001 to 1000000")
     }

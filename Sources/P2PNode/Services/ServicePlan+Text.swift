@@ -11,7 +11,8 @@ extension ServicePlan {
     let period = DurationText.format(milliseconds: service.budget.periodMs)
     let cost = "costs    about \(money(periodMicros)) in \(period), at most \(money(service.budget.micros))"
     let kept = ["The task has not changed, so its replicas keep running."]
-    let lines = [heading, countRow, cost] + priceRow + (keepsReplicas ? kept : machineRows + warnings) + budgetWarnings
+    let lines =
+      [heading, countRow, cost] + priceRow + firmRow + (keepsReplicas ? kept : machineRows + warnings) + budgetWarnings
     return lines.map(TerminalText.clean).joined(separator: "\n")
   }
 
@@ -20,6 +21,13 @@ extension ServicePlan {
   private var priceRow: [String] {
     guard let limit = version.limitedTask.resources.compactMap(\.hourlyMicros).max() else { return [] }
     return ["price    at most \(money(limit)) an hour for each machine, now and later; --max-price changes that"]
+  }
+
+  private var firmRow: [String] {
+    guard version.firmCount > 0, let limit = version.firm.limitedTask.resources.compactMap(\.hourlyMicros).max() else {
+      return []
+    }
+    return ["firm     \(version.firmCount) of the replicas, each at up to \(money(limit)) an hour"]
   }
 
   private var countRow: String {
@@ -77,6 +85,7 @@ extension ServicePlan {
     let sharing = sharingCount > 1 ? " for \(sharingCount) replicas" : ""
     let credit =
       "Your credit with \(provider) lasts \(lasting)\(sharing). The service pauses there after that, unless you pay."
-    return plan.warnings + [plan.quote.isPaidByWallet ? prepayment : credit].compactMap { $0 }
+    let notes = plan.quote.interruptionNotes(currency: service.currency)
+    return notes + plan.warnings + [plan.quote.isPaidByWallet ? prepayment : credit].compactMap { $0 }
   }
 }

@@ -65,11 +65,16 @@ struct ServicePlan {
     } else {
       try await findMachines()
     }
+    if version.firmCount > 0, version.confirmedFirmPriceMicros == nil { try await priceFirmReplicas() }
   }
 
   var isUpdate: Bool { !service.versions.isEmpty }
   /// What the least number of replicas is expected to cost an hour.
-  var hourlyMicros: Int64 { version.hourlyMicros * Int64(version.scaling.minimum) }
+  var hourlyMicros: Int64 {
+    let firmCount = min(version.firmCount, version.scaling.minimum)
+    let firmMicros = (version.confirmedFirmPriceMicros ?? 0) * Int64(firmCount * version.task.machineCount)
+    return firmMicros + version.hourlyMicros * Int64(version.scaling.minimum - firmCount)
+  }
 
   func money(_ micros: Int64) -> String { "\(Market.Decimal.format(micros: micros)) \(service.currency)" }
 
@@ -134,6 +139,15 @@ struct ServicePlan {
     guard firstStepsMicros <= service.budget.micros else {
       throw JobError("the replicas' first steps cost \(money(firstStepsMicros)), which exceeds the budget")
     }
+  }
+
+  private mutating func priceFirmReplicas() async throws {
+    let request = service.job("", of: version.firm, results: "", now: 0).machineRequest
+    let found = try await client.call(API.planPurchase, body: request)
+    guard !found.plans.isEmpty else { throw JobError("no machine is free for the firm replicas: \(found.failure)") }
+    version.confirmedFirmPriceMicros = found.plans.prefix(version.firmCount).map {
+      $0.terms.priceMicros * $0.terms.gpus
+    }.max()
   }
 
   // MARK: Starting

@@ -10,8 +10,9 @@ struct ServiceSection {
 }
 
 extension TaskFile {
+  private static let firmCountField = "base_ondemand_fallback_replicas"
   private static let needlessInPolicy = [
-    "base_ondemand_fallback_replicas", "dynamic_ondemand_fallback", "spot_placer", "num_overprovision",
+    firmCountField, "dynamic_ondemand_fallback", "spot_placer", "num_overprovision",
   ]
 
   mutating func readService() throws -> ServiceSection {
@@ -61,15 +62,19 @@ extension TaskFile {
   }
 
   private mutating func readPolicy(_ node: Node) throws -> ScalingPolicy {
-    let known = [
+    var known = [
       "min_replicas", "max_replicas", "target_qps_per_replica", "upscale_delay_seconds", "downscale_delay_seconds",
     ]
+    if readsSpotFields { known.append(Self.firmCountField) }
     let fields = try section(node, "replica_policy", known: known, needless: Self.needlessInPolicy)
     var policy = ScalingPolicy()
     policy.minimum = try fields["min_replicas"].map { try replicaCount($0, "min_replicas") } ?? policy.minimum
     policy.maximum = try fields["max_replicas"].map { try replicaCount($0, "max_replicas") } ?? policy.minimum
     policy.targetRate = try fields["target_qps_per_replica"].map { node in
       try value(node, "target_qps_per_replica", allowed: "a number") { Double($0) }
+    }
+    policy.firmCount = try fields[Self.firmCountField].map { node in
+      try value(node, Self.firmCountField, allowed: "a number of replicas") { UInt8($0).map(Int.init) }
     }
     policy.upscaleDelayMs = try milliseconds("upscale_delay_seconds", in: fields) ?? policy.upscaleDelayMs
     policy.downscaleDelayMs = try milliseconds("downscale_delay_seconds", in: fields) ?? policy.downscaleDelayMs

@@ -47,6 +47,8 @@ extension StandingOfferDocument {
     }
   }
 
+  package var sellsFirmHours: Bool { price.lowercased() != Self.noPrice }
+
   /// As it is typed after `standing`.
   package var line: String { values.flatMap { [$0.word, $0.text] }.dropFirst().joined(separator: " ") }
 }

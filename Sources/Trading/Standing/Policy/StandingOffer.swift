@@ -46,7 +46,7 @@ package struct StandingOffer: Equatable, Sendable {
       }
     }
     let prices = "a price up to \(Decimal.format(micros: genesis.limits.priceMicros)) \(genesis.currency)"
-    if document.interruptible == nil || document.price.lowercased() != StandingOfferDocument.noPrice {
+    if document.interruptible == nil || document.sellsFirmHours {
       let allowed = "\(prices), or a formula such as index - 3% or cost + 15%"
       basis = try Self.read("price", document.price, allowed: allowed) { Self.basis($0, genesis) } as Basis
     }
