@@ -12,18 +12,18 @@ struct PriceAudit {
 
   func check() {
     let (index, offers) = world.witness.ask {
-      ($0.spotIndex(now: world.time), $0.book.ladder(gpuClass: World.gpuClass, side: .offer))
+      ($0.spotIndex(now: world.time), $0.book.ladder(gpuClass: world.gpuClass, side: .offer))
     }
     let asks = offers.map { SuggestedPrice.Ask(provider: $0.owner, price: $0.price) }
-    let name = World.genesis.gpuClass(at: World.gpuClass).id
-    let suggested = SuggestedPrice.of(name, index: index, asks: asks, genesis: World.genesis)?.priceMicros ?? 0
+    let name = world.genesis.gpuClass(at: world.gpuClass).id
+    let suggested = SuggestedPrice.of(name, index: index, asks: asks, genesis: world.genesis)?.priceMicros ?? 0
     world.require(Self.bounds.contains(suggested), .suggestion, "it is \(money(suggested))")
 
     for provider in world.providers {
       let claims = provider.recordedClaims
       // Only a standing offer reaches that far ahead.
       let standing = offers.filter {
-        $0.owner == provider.key && World.genesis.start(of: $0.order.body.window.end) > world.time + 20 * .hour
+        $0.owner == provider.key && world.genesis.start(of: $0.order.body.window.end) > world.time + 20 * .hour
       }
       for offer in standing {
         world.require(

@@ -116,7 +116,9 @@ struct SupplyAudit {
     }
     return world.witness.ask { market in
       let others = Set(market.feeds.sorted.map(\.author)).subtracting([provider.key])
-      return leases.first { market.quote($0.bid(atMost: micros), skipping: others, now: time).cheapest.isEmpty }
+      return leases.first {
+        market.quote($0.bid(in: world, atMost: micros), skipping: others, now: time).cheapest.isEmpty
+      }
     }
   }
 

@@ -109,6 +109,7 @@ struct ClaimMoves {
     hours.end = min(hours.end, hours.start + world.draw(2...12) * .slot, world.horizon)
     guard hours.start < hours.end else { return }
     buyer.buy(
-      hours.bid(atMost: buyer.cheat == nil ? min(offer.price.micros, RentingMoves.priceLimit) : offer.price.micros))
+      hours.bid(
+        in: world, atMost: buyer.cheat == nil ? min(offer.price.micros, RentingMoves.priceLimit) : offer.price.micros))
   }
 }

@@ -107,7 +107,7 @@ struct FaultMoves {
     owner.market.successor = successor
     owner.backup = nil
     _ = owner.market.rotate(
-      owner.market.ask { $0.nextHandover }.signed(by: successor, network: World.genesis.networkID))
+      owner.market.ask { $0.nextHandover }.signed(by: successor, network: world.genesis.networkID))
     node.after(1000) { owner.crash(for: 1000) }
   }
 

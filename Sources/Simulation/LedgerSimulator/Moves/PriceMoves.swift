@@ -34,7 +34,7 @@ struct PriceMoves {
     guard world.coverage.moves["place fake offers"] == nil else { return }
     let price = absurdPrice()
     world.did(.prices, by: world.providers[0], "sees three fresh keys offer at \(money(price))")
-    place((0..<3).map { .offer(distantHours(6 + $0).offer(at: price)) })
+    place((0..<3).map { .offer(distantHours(6 + $0).offer(in: world, at: price)) })
   }
 
   private func tradeInRing() {
@@ -42,7 +42,10 @@ struct PriceMoves {
     let provider = world.providers[0]
     let price = absurdPrice()
     world.did(.prices, by: provider, "follows the index while twelve fresh keys trade at \(money(price))")
-    place((0..<6).map(distantHours).flatMap { [.offer($0.offer(at: price)), .bid($0.bid(atMost: price))] })
+    place(
+      (0..<6).map(distantHours).flatMap {
+        [.offer($0.offer(in: world, at: price)), .bid($0.bid(in: world, atMost: price))]
+      })
     for (delay, formula) in [(2 * Int64.minute, "index - 3%"), (15 * .minute, "2.10")] {
       world.after(delay) {
         provider.settings.sell(at: formula)
@@ -59,7 +62,7 @@ struct PriceMoves {
       block.start > world.time + .minute
     else { return }
     world.did(.prices, by: deal.renter, on: deal, "praises its collateral under another key")
-    var offer = block.offer(at: 900 * .dollar)
+    var offer = block.offer(in: world, at: 900 * .dollar)
     offer.expiry = world.time + 20_000
     place([.offer(offer)])
   }

@@ -44,7 +44,7 @@ struct ProvidingMoves {
     }
     provider.manualOffers.append(offer)
     node.after(2000) {
-      node.supply?.place(hours.offer(at: offer.priceMicros)) { id in follow(offer, placedAs: id, by: node) }
+      node.supply?.place(hours.offer(in: world, at: offer.priceMicros)) { id in follow(offer, placedAs: id, by: node) }
     }
   }
 
@@ -60,7 +60,7 @@ struct ProvidingMoves {
     var hours = offer.hours
     hours.start = hours.end - .slot
     guard hours.end <= world.horizon else { return }
-    world.pickRunning(world.renters)?.buy(hours.bid(atMost: offer.priceMicros)) { deal in
+    world.pickRunning(world.renters)?.buy(hours.bid(in: world, atMost: offer.priceMicros)) { deal in
       if world.happens(oneIn: 2) { deal.renter.end(deal) }
     }
   }

@@ -27,7 +27,7 @@ struct RentingMoves {
     let delay = world.happens(oneIn: 3) ? world.draw(0...(.hour)) : 0
     var hours = world.hours(gpus: world.draw(1...3), slots: world.draw(1...18), after: delay)
     hours.end = min(hours.end, world.horizon)
-    var bid = hours.bid(atMost: Self.priceLimit)
+    var bid = hours.bid(in: world, atMost: Self.priceLimit)
     hours.end = min(hours.end + 30 * .minute, world.horizon)
     bid.window = hours.slots
     if world.happens(oneIn: 4) { bid.minimumGPUs = 1 }
@@ -46,17 +46,18 @@ struct RentingMoves {
     guard let deal = world.pickLease(where: { $0.terms.end < world.horizon }) else { return }
     let end = min(world.horizon, deal.terms.end + world.draw(1...6) * .slot)
     let hours = GPUBlock(gpus: Int64(deal.terms.gpus), start: deal.terms.end, end: end)
-    deal.renter.buy(hours.bid(atMost: Self.priceLimit), extending: deal)
+    deal.renter.buy(hours.bid(in: world, atMost: Self.priceLimit), extending: deal)
   }
 
   private func changeBid() {
     guard let renter = world.pickRunning(world.renters), let node = renter.node else { return }
     let hours = world.hours(gpus: 1, slots: 3, after: 15 * .minute)
     world.did(nil, by: renter, "places a low bid, and changes it")
-    node.submit(.place(.bid(hours.bid(atMost: .dollar)))) { result in
+    node.submit(.place(.bid(hours.bid(in: world, atMost: .dollar)))) { result in
       guard case .success(let id) = result else { return }
       node.after(world.draw(0...10 * .minute)) {
-        node.submit(world.happens(oneIn: 2) ? .cancel(id) : .amend(id, .bid(hours.bid(atMost: Self.priceLimit))))
+        node.submit(
+          world.happens(oneIn: 2) ? .cancel(id) : .amend(id, .bid(hours.bid(in: world, atMost: Self.priceLimit))))
       }
     }
   }

@@ -55,7 +55,7 @@ struct StrangerMoves {
     else { return }
     let bidder = join(.staysAway)
     let hours = world.hours(gpus: world.draw(1...4), slots: world.draw(6...60), after: world.draw(.slot...(.hour)))
-    world.after(15_000) { bidder.buy(hours.bid(atMost: 1_400_000)) }
+    world.after(15_000) { bidder.buy(hours.bid(in: world, atMost: 1_400_000)) }
     world.after(30_000) {
       provider.settings.sell(at: "1.40")
       world.did(.offers, by: provider, "now \(provider.settings)")
@@ -101,7 +101,7 @@ struct StrangerMoves {
     let resells = stranger.cheat == .blocksByReselling || stranger.cheat == .resellsToItself
     let isLong = resells || (stranger.cheat?.makesDeposit == false && world.happens(oneIn: 2))
     let hours = world.hours(gpus: world.draw(1...4), slots: world.draw(isLong ? 60...200 : 4...16), after: delay)
-    var bid = hours.bid(atMost: RentingMoves.priceLimit)
+    var bid = hours.bid(in: world, atMost: RentingMoves.priceLimit)
     bid.minimumGPUs = 1
     stranger.buy(bid) { deal in
       if stranger.cheat == .staysAway { stranger.stop() }
@@ -155,7 +155,7 @@ struct StrangerMoves {
     guard let host = deal.provider.node, let lease = deal.provider.openLease(deal) else { return }
     let end = End(trade: deal.trade, time: time, reason: .givenUp, fault: .renter)
     var record = LeaseRecord()
-    record.insert(SignedEnd(end, by: deal.renter.market.identity, as: .renter, network: World.genesis.networkID))
+    record.insert(SignedEnd(end, by: deal.renter.market.identity, as: .renter, network: world.genesis.networkID))
     world.did(.ending, by: deal.renter, on: deal, "dates its end \(world.text(time))")
     deal.givenBackAt = world.time
     deal.renter.stop()
@@ -178,7 +178,7 @@ struct StrangerMoves {
   private func replayVouchers(as thief: Owner) {
     guard let host = world.providers[0].node else { return }
     let channels = host.ledger.walletDemand(now: world.time).channels.sorted { $0.key < $1.key }
-    let copies = channels.map { $0.value.voucher.signed(by: thief.market.identity, network: World.genesis.networkID) }
+    let copies = channels.map { $0.value.voucher.signed(by: thief.market.identity, network: world.genesis.networkID) }
     host.post(.received(.account(AccountMessage(vouchers: copies).encoded()), from: thief.key))
     host.after(.minute) {
       world.require(host.accounts.coverMicros(of: thief.key) == 0, .ownDeposit, "\(thief) has cover")

@@ -20,7 +20,7 @@ final class LeaseDriver {
   init(_ node: RunningNode) {
     self.node = node
     let health = node.owner.machine.map { _ in MachineHealth(socket: "worker", now: node.world.time) }
-    machine = WorkerMachine(World.genesis, health: health)
+    machine = WorkerMachine(node.world.genesis, health: health)
     listing.hasOffered = node.owner.role == .provider
   }
 

@@ -97,7 +97,7 @@ final class PurchaseDriver {
     {
       return []
     }
-    let offers = document { $0.openOrders(World.gpuClass, .offer, limit: 100, stale: []).compactMap($0.openOrder) }
+    let offers = document { $0.openOrders(world.gpuClass, .offer, limit: 100, stale: []).compactMap($0.openOrder) }
     let withinMs: Int64 = request.startsNow == true ? .slot + .minute : .max
     let candidates = request.candidates(among: offers, leases: [], withinMs: withinMs, slotMs: .slot, now: nowMs)
     let quoted = candidates.compactMap { candidate in
@@ -114,7 +114,7 @@ final class PurchaseDriver {
 
   private func plan(_ question: QuoteRequest, for request: PurchaseRequest, isUnattended: Bool = false) -> PurchasePlan?
   {
-    guard let bid = try? OrderResolver(genesis: World.genesis, now: world.time).resolve(question) else { return nil }
+    guard let bid = try? OrderResolver(genesis: world.genesis, now: world.time).resolve(question) else { return nil }
     let quote = node.market.ask { $0.quote(bid, isApart: false, now: world.time) }
     guard var piece = document({ $0.quote(bid, quote, hasLimit: true) }).soonest.pieces.first,
       let provider = NodeID(hex: piece.provider)
@@ -124,7 +124,7 @@ final class PurchaseDriver {
     if piece.account?.credit == nil { node.ask(provider) }
     piece.delivery = world.owner(of: provider)?.machine == nil ? .byHand : .worker
     piece.deposit = node.payments?.deposit(with: provider, for: UnbilledTime(piece))
-    return PurchasePlan(piece, choice: 0, for: request, isUnattended: isUnattended, currency: World.genesis.currency)
+    return PurchasePlan(piece, choice: 0, for: request, isUnattended: isUnattended, currency: world.genesis.currency)
   }
 
   // MARK: Purchases
@@ -163,7 +163,7 @@ final class PurchaseDriver {
   }
 
   private func place(_ wanted: OrderRequest, under key: String, for request: Request) {
-    guard case .bid(let bid)? = try? OrderResolver(genesis: World.genesis, now: world.time).resolve(wanted) else {
+    guard case .bid(let bid)? = try? OrderResolver(genesis: world.genesis, now: world.time).resolve(wanted) else {
       return handle(.invalidBid(reason: "its hours have passed"), of: request)
     }
     busyKeys.insert(key)

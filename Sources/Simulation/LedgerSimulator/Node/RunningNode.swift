@@ -39,8 +39,8 @@ final class RunningNode {
     let (trades, formerKeys) = owner.market.ask { ($0.ownTrades, $0.predecessors(of: $0.own)) }
     for trade in trades { owner.world.noteSettled(trade.sale) }
     ledger = LedgerCore(
-      identity: owner.market.identity, formerKeys: formerKeys, network: World.genesis.networkID,
-      currency: World.genesis.currency, policy: owner.settings.policy, rows: owner.disk.rows, trades: trades,
+      identity: owner.market.identity, formerKeys: formerKeys, network: owner.world.genesis.networkID,
+      currency: owner.world.genesis.currency, policy: owner.settings.policy, rows: owner.disk.rows, trades: trades,
       now: owner.world.time)
   }
 

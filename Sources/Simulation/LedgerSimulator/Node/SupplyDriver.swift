@@ -81,9 +81,9 @@ final class SupplyDriver {
   // MARK: The core
 
   private func inputs() -> SupplyInputs {
-    var pricing = Situation(genesis: World.genesis, calendar: .utc)
+    var pricing = Situation(genesis: world.genesis, calendar: .utc)
     do {
-      pricing.offers = try node.owner.settings.standing.map { [try StandingOffer($0, genesis: World.genesis)] } ?? []
+      pricing.offers = try node.owner.settings.standing.map { [try StandingOffer($0, genesis: world.genesis)] } ?? []
     } catch {
       preconditionFailure("a move has made an invalid standing offer: \(error)")
     }
@@ -178,7 +178,7 @@ final class SupplyDriver {
 extension NodeCore {
   func spotIndex(now: Timestamp) -> Price? {
     SpotIndex.point(
-      of: genesis.gpuClass(at: World.gpuClass).id, at: SpotIndex.moment(atOrBefore: now), tape: ledger.tape
+      of: World.gpuClassName, at: SpotIndex.moment(atOrBefore: now), tape: ledger.tape
     ).price
   }
 }

@@ -83,7 +83,7 @@ private struct Cast {
     settings.sell(at: "2.100001")
     provider = world.add(.provider, settings, gpus: 2)
     world.run(for: .minute)
-    holder.buy(world.hours(gpus: 2, slots: 5, after: 15 * .minute).bid(atMost: RentingMoves.priceLimit))
+    holder.buy(world.hours(gpus: 2, slots: 5, after: 15 * .minute).bid(in: world, atMost: RentingMoves.priceLimit))
     world.run(for: 10_000)
     lease = world.deals[0]
     world.horizon = lease.terms.end

@@ -63,7 +63,7 @@ final class Owner: CustomStringConvertible {
     self.settings = settings
     self.settings.policy.hasWorker = gpus > 0
     logRange = Int(world.draw(50_000...500_000))
-    savings = EVMAddress(of: WalletKey(of: world.newIdentity(), network: World.genesis.networkID))
+    savings = EVMAddress(of: WalletKey(of: world.newIdentity(), network: world.genesis.networkID))
     market = world.network.addNode(identity: world.newIdentity())
     if gpus > 0 { machine = Machine(gpus: gpus, of: self) }
   }
@@ -146,7 +146,7 @@ final class Owner: CustomStringConvertible {
       world.log("\(self) starts as \(key.short())")
     }
     if settings.wallet != nil, walletKeys.count < market.names.count {
-      walletKeys.insert(WalletKey(of: market.identity, network: World.genesis.networkID), at: 0)
+      walletKeys.insert(WalletKey(of: market.identity, network: world.genesis.networkID), at: 0)
       addresses = walletKeys.map(EVMAddress.init(of:))
     }
     for deal in world.deals where deal.provider === self && deal.terms.provider != key && rotationTime < deal.terms.end

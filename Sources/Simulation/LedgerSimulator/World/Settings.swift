@@ -15,7 +15,7 @@ struct Settings: CustomStringConvertible {
     policy.rules.slotMilliseconds = .slot
     policy.rules.earlyMilliseconds = .slot
     policy.rules.readingMilliseconds = .slot / 2
-    policy.rules.saleLeadMilliseconds = World.genesis.limits.proposalMilliseconds
+    policy.rules.saleLeadMilliseconds = World.timing.limits.proposalMilliseconds
     policy.rules.endAfterMilliseconds = 20 * .minute
     policy.rules.coverWithinMilliseconds = 20 * .minute
     policy.invoicing.seller = BusinessDetails(

@@ -16,27 +16,27 @@ func money(_ micros: Int64) -> String { Decimal.format(micros: micros) }
 
 extension Timestamp {
   /// The start of the first slot that does not begin earlier.
-  var nextSlot: Timestamp { World.genesis.start(of: World.genesis.slot(startingFrom: self)) }
+  var nextSlot: Timestamp { World.timing.start(of: World.timing.slot(startingFrom: self)) }
 }
 
 extension GPUBlock {
   init(gpus: Int64, slots: SlotRange) {
-    self.init(gpus: gpus, start: World.genesis.start(of: slots.start), end: World.genesis.start(of: slots.end))
+    self.init(gpus: gpus, start: World.timing.start(of: slots.start), end: World.timing.start(of: slots.end))
   }
 
   var slots: SlotRange {
-    SlotRange(start: World.genesis.slot(containing: start), end: World.genesis.slot(startingFrom: end))
+    SlotRange(start: World.timing.slot(containing: start), end: World.timing.slot(startingFrom: end))
   }
 
   /// A bid for exactly these hours as one lease.
-  func bid(atMost micros: Int64) -> Bid {
+  func bid(in world: World, atMost micros: Int64) -> Bid {
     Bid(
-      gpuClasses: GPUClassList(World.gpuClass), gpus: Int32(gpus), durationSlots: slots.count, window: slots,
+      gpuClasses: GPUClassList(world.gpuClass), gpus: Int32(gpus), durationSlots: slots.count, window: slots,
       price: Price(micros: micros), minimumGPUs: Int32(gpus), expiry: start)
   }
 
-  func offer(at micros: Int64) -> Offer {
-    Offer(gpuClass: World.gpuClass, gpus: Int32(gpus), window: slots, price: Price(micros: micros), expiry: end - .slot)
+  func offer(in world: World, at micros: Int64) -> Offer {
+    Offer(gpuClass: world.gpuClass, gpus: Int32(gpus), window: slots, price: Price(micros: micros), expiry: end - .slot)
   }
 }
 

@@ -9,10 +9,12 @@ final class World {
   /// Runs begin some hours before this moment, so that many cross into a new month.
   /// It is the end of January 2027, because a restored wallet searches no further back than December 2026.
   static let monthEnd = Month(of: Timestamp(milliseconds: 1_800_000_000_000)).times.upperBound
-  static let genesis = SimulatedMarket.genesis(slotSeconds: .slot / 1000, tick: .hour, retry: 2 * .minute)
-  static let gpuClass = GPUClassIndex(0)
-  static let gpuClassName = genesis.gpuClass(at: gpuClass).id
+  /// The slots and limits, which all formats share.
+  static let timing = genesis(of: .v1)
+  static let gpuClassName = "h100-sxm-80g"
 
+  let genesis: Genesis
+  let gpuClass: GPUClassIndex
   let network: VirtualNetwork
   /// A node that never fails or trades. Others join through it, and the audit reads its book.
   let witness: VirtualNode
@@ -38,19 +40,26 @@ final class World {
   private var chance: SplitMix64
   private let trace: ((String) -> Void)?
 
-  init(seed: UInt64, trace: ((String) -> Void)? = nil) {
+  init(seed: UInt64, format: GenesisFormat = .v1, trace: ((String) -> Void)? = nil) {
     self.trace = trace
+    genesis = Self.genesis(of: format)
+    guard let gpuClass = genesis.gpuClass(named: Self.gpuClassName) else { preconditionFailure("the class is unknown") }
+    self.gpuClass = gpuClass
     chance = SplitMix64(seed: seed)
     var conditions = Conditions()
     conditions.batching = 0...0
     conditions.verification = 0...0
     conditions.shortestSleep = 50
-    network = VirtualNetwork(genesis: Self.genesis, seed: seed, conditions: conditions)
+    network = VirtualNetwork(genesis: genesis, seed: seed, conditions: conditions)
     network.gossip = .unhurried
     start = Self.monthEnd - .random(in: 1...4, using: &chance) * .hour
     horizon = start + 210 * .minute
     network.run(for: start - network.time)
     witness = network.addNode()
+  }
+
+  private static func genesis(of format: GenesisFormat) -> Genesis {
+    SimulatedMarket.genesis(format: format, slotSeconds: .slot / 1000, tick: .hour, retry: 2 * .minute)
   }
 
   // MARK: Time and chance
