@@ -8,7 +8,7 @@ public enum Feature: String, CaseIterable, Sendable {
 public enum Occurrence: CaseIterable, Sendable {
   case lease, cheatAdmitted, pause, lockout, resale, shareProceeds, repayment, foreclosure
   case killedInRound, replacement, reorganisation, pausedToken, depositFound, refund, withdrawalAfterNotice
-  case sponsoredDeposit, pathBlocked, pathFailure
+  case sponsoredDeposit, pathBlocked, pathFailure, interruption
   case lightningPayment, lightningRefund, lateSettlement, killedWhilePaying, resolvedByOwner
   case jobSucceeded, jobTookOver, jobCostChecked, jobResumed, replicaReady, workspaceResumed
   case runnerKilled, runnerDiskFull, runnerFileDamaged

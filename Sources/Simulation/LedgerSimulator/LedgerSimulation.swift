@@ -17,6 +17,8 @@ public struct LedgerSimulation: Sendable {
     case lightning
     /// Streams depend on a relay whose allowance runs out, and on routers that fail on one side.
     case paths
+    /// The market has the third format, and hours are sold both ways. The seed draws all other features.
+    case interruptions
   }
 
   /// The first violation of each rule that the run has broken.
@@ -32,7 +34,7 @@ public struct LedgerSimulation: Sendable {
   ///   - scenario: nil lets the seed decide.
   ///   - trace: receives a line for each move and each of its results.
   public init(seed: UInt64, scenario: Scenario? = nil, trace: ((String) -> Void)? = nil) {
-    let world = World(seed: seed, trace: trace)
+    let world = World(seed: seed, format: scenario == .interruptions ? .v3 : .v1, trace: trace)
     RandomPlay(world: world, scenario: scenario).play()
     self.init(finishing: world)
   }

@@ -12,6 +12,7 @@ public enum Allowance: CaseIterable, Sendable {
   case forgottenStrangers
   case unbilledReading
   case waivedRest
+  case freeNotice
   // Promise 3
   case rounding
   case lockoutRetry

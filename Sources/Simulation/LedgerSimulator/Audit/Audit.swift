@@ -9,7 +9,10 @@ struct Audit {
   func watch() {
     world.after(world.draw(.minute...(.slot))) {
       guard world.time < world.horizon else { return }
-      for provider in world.providers { SupplyAudit(provider).check() }
+      for provider in world.providers {
+        SupplyAudit(provider).check()
+        InterruptionAudit(provider: provider).watch()
+      }
       DeliveryAudit(world: world).checkLenders()
       DeliveryAudit(world: world).checkAdvances()
       PriceAudit(world: world).check()
@@ -21,6 +24,7 @@ struct Audit {
   func checkLeases() {
     for provider in world.providers {
       SupplyAudit(provider).checkDeliveries()
+      InterruptionAudit(provider: provider).checkBills()
       BudgetAudit(world: world).check(provider)
     }
     for owner in world.owners { owner.runners?.jobAudit.checkEnd() }

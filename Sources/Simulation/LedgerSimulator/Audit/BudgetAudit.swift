@@ -58,6 +58,7 @@ struct BudgetAudit {
       (.earnedCredit, earned), (.pauseLag, lag), (.depositGrace, tolerance(for: deals)),
       (.outage, used - usedMicros(outside: blind)),
       (.lostGPU, usedMicros(outside: blind) - usedMicros(outside: blind + degraded)), (.forgottenStrangers, forgotten),
+      (.freeNotice, microsAfterNotice(of: deals, hours: \.computed)),
     ]
     world.require(
       used, atMost: credit + paid, allowing: allowances, .credit,
@@ -74,7 +75,16 @@ struct BudgetAudit {
     return [
       (.earnedCredit, earned), (.depositGrace, tolerance(for: deals)), (.outage, outages),
       (.forgottenStrangers, forgottenMicros(of: deals, hours: keptHours)),
+      (.freeNotice, microsAfterNotice(of: deals, hours: keptHours)),
     ]
+  }
+
+  /// From its notice on, an interrupted lease is neither billed nor paused.
+  private func microsAfterNotice(of deals: [Deal], hours: (Deal) -> Timetable) -> Int64 {
+    deals.sum { deal in
+      guard let notice = deal.provider.papers.leases[deal.trade]?.noticePeriod else { return 0 }
+      return deal.micros(for: hours(deal).part(from: notice.since, to: notice.until.nextSlot))
+    }
   }
 
   /// A restored provider keeps the leases that it had sold until their renters reconnect.
@@ -121,7 +131,7 @@ struct BudgetAudit {
     // A claim charges for its hours itself.
     let withheld = papers.claims(on: deal).map(\.status.withheld).total
     let rest = restStart.map { deal.sale.hours.subtracting(withheld).part(from: $0) } ?? Timetable()
-    let owed = deal.delivered.union(rest)
+    let owed = deal.delivered.union(rest).part(to: record.noticePeriod?.since ?? .maximum)
     func gpuSeconds(in periods: [Period]) -> Int64 { owed.gpuSeconds - owed.removing(periods).gpuSeconds }
     let rules = provider.settings.policy.rules
     let reading = (rules.readingMilliseconds + 2 * rules.skewMilliseconds) / 1000 * Int64(deal.terms.gpus)

@@ -71,6 +71,9 @@ struct Papers {
   private mutating func read(_ record: LeaseRecord, of trade: TradeID, news: News) {
     let known = leases[trade] ?? LeaseRecord()
     leases[trade, default: known].merge(record)
+    if known.noticePeriod == nil, let notice = record.noticePeriod {
+      news { "the notice that lease \(trade.short()) stops at \($0.text(notice.until))" }
+    }
     if !known.hasEnd, let end = record.ends.first?.end {
       news {
         "the end of lease \(trade.short()) at \($0.text(end.time)): \(end.reason) by the \(end.fault), \(end.note)"

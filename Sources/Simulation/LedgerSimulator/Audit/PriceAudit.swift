@@ -12,7 +12,10 @@ struct PriceAudit {
 
   func check() {
     let (index, offers) = world.witness.ask {
-      ($0.spotIndex(now: world.time), $0.book.ladder(gpuClass: world.gpuClass, side: .offer))
+      (
+        $0.spotIndex(now: world.time),
+        $0.book.ladder(gpuClass: world.gpuClass, side: .offer).filter { $0.order.body.tier == .firm }
+      )
     }
     let asks = offers.map { SuggestedPrice.Ask(provider: $0.owner, price: $0.price) }
     let name = world.genesis.gpuClass(at: world.gpuClass).id

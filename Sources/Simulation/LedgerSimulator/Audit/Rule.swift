@@ -6,6 +6,8 @@ public enum Rule: String, CaseIterable, Sendable {
   case soldOnce = "1: no hour is sold twice"
   case claimedOnce = "1: no hour carries two claims"
   case deliveredOnce = "1: no hour is delivered twice"
+  case firmLease = "1: a firm lease is never interrupted"
+  case madeWay = "1: an interruptible lease makes way for a firm one, a power event and maintenance"
 
   case budget = "2: all strangers together cost no more than the budget"
   case credit = "2: a stranger uses no more than its credit"
@@ -14,6 +16,8 @@ public enum Rule: String, CaseIterable, Sendable {
   case ownDeposit = "2: a deposit covers only its own renter"
 
   case usableTime = "3: a renter pays only for time in which it could use the machine"
+  case noticeGiven = "3: an interruption comes after its notice"
+  case freeNotice = "3: nothing is billed from the notice of an interruption on"
   case pathBlamed = "3: no renter is blamed for a path that has failed"
   case shellsKept = "3: no transfer through a relay takes a shell away"
   case undeliveredClaim = "3: claimed hours that the provider does not deliver cost nothing"

@@ -28,10 +28,11 @@ struct SupplyAudit {
   func check() {
     guard let machine = provider.machine, isSettled(since: time - .minute) else { return }
     checkDoubleSales(on: machine)
-    let free = freeHours(on: machine)
+    let free = Tier.allCases.map { (tier: $0, hours: freeHours(on: machine, in: $0)) }
+    let unoffered = free.filter { unrentablePart(of: $0.hours, in: $0.tier) != nil }
     let unlisted = unlistedResales(on: machine)
     let unavailable = unavailableManualOffers(on: machine)
-    guard unrentablePart(of: free) != nil || !unlisted.isEmpty || !unavailable.isEmpty else { return }
+    guard !unoffered.isEmpty || !unlisted.isEmpty || !unavailable.isEmpty else { return }
     let standing = provider.settings.standing
     // The provider has a minute.
     world.after(.minute) {
@@ -45,13 +46,18 @@ struct SupplyAudit {
       for price in later.unavailableManualOffers(on: machine) {
         world.require(!unavailable.contains(price), .manualOffer, "that of \(provider) at \(money(price))")
       }
-      let stillFree = later.freeHours(on: machine)
-      guard stillFree.part(to: free.end) == free.part(from: later.firstSlot),
-        let block = later.unrentablePart(of: stillFree)
-      else { return }
-      world.require(
-        false, .freeHours, "\(provider) does not offer \(world.text(Timetable(block))) of \(world.text(stillFree))")
+      for (tier, hours) in unoffered { later.checkOffered(hours, on: machine, in: tier) }
     }
+  }
+
+  /// - Parameter free: what was free a minute ago.
+  private func checkOffered(_ free: Timetable, on machine: Machine, in tier: Tier) {
+    let stillFree = freeHours(on: machine, in: tier)
+    guard stillFree.part(to: free.end) == free.part(from: firstSlot),
+      let block = unrentablePart(of: stillFree, in: tier)
+    else { return }
+    let missing = world.text(Timetable(block))
+    world.require(false, .freeHours, "\(provider) does not offer \(tier) \(missing) of \(world.text(stillFree))")
   }
 
   /// Whether the provider has been able to act, and the witness has its feed.
@@ -80,16 +86,17 @@ struct SupplyAudit {
 
   private var firstSlot: Timestamp { max(time + 30_000, provider.shedUntil).nextSlot }
 
-  private func freeHours(on machine: Machine) -> Timetable {
+  private func freeHours(on machine: Machine, in tier: Tier) -> Timetable {
     // A broken machine repeats its trial once a minute, and an index may not exist.
     guard let standing = provider.settings.standing, !standing.price.hasPrefix("index"),
-      time > machine.changedAt + 2 * .minute
+      time > machine.changedAt + 2 * .minute, tier == .firm ? standing.sellsFirmHours : standing.interruptible != nil
     else { return Timetable() }
+    let competing = ownSales.filter { $0.terms.tier == .firm || tier == .interruptible }
     let gpus = min(machine.workingGPUs, Int64(standing.gpus.prefix(while: \.isNumber)) ?? .max)
     let forSale = Timetable(GPUBlock(gpus: gpus, start: firstSlot, end: (time + Self.reach).nextSlot))
     // Hours that are offered by hand have terms of their own.
     return forSale.removing(machine.maintenance + provider.manualOffers.map(\.window)).subtracting(
-      ownSales.map(papers.heldHours).total.adding(proposedHours))
+      competing.map(papers.heldHours).total.adding(proposedHours))
   }
 
   /// The hours that wait for the answer of a bidder. It gets a minute, and the provider another to notice.
@@ -110,14 +117,18 @@ struct SupplyAudit {
   }
 
   /// Tries the longest lease for each number of GPUs.
-  private func unrentablePart(of free: Timetable, atMost micros: Int64 = 1000 * .dollar) -> GPUBlock? {
+  private func unrentablePart(of free: Timetable, in tier: Tier = .firm, atMost micros: Int64 = 1000 * .dollar)
+    -> GPUBlock?
+  {
     let leases = Set(free.blocks.map(\.gpus)).sorted().flatMap { gpus in
       free.intersection(Timetable(GPUBlock(gpus: gpus, start: .zero, end: .maximum))).blocks.filter { $0.gpus == gpus }
     }
     return world.witness.ask { market in
       let others = Set(market.feeds.sorted.map(\.author)).subtracting([provider.key])
-      return leases.first {
-        market.quote($0.bid(in: world, atMost: micros), skipping: others, now: time).cheapest.isEmpty
+      return leases.first { hours in
+        var bid = hours.bid(in: world, atMost: micros)
+        if tier == .interruptible { bid.acceptInterruptions() }
+        return market.quote(bid, skipping: others, now: time).cheapest.isEmpty
       }
     }
   }
@@ -167,9 +178,12 @@ struct SupplyAudit {
 
   private func checkDoubleSales(on machine: Machine) {
     // An offer's first sale can come moments before its claim lists it.
-    let held = ownSales.filter { $0.soldAt < time - 5000 }.map(papers.heldHours).total.part(from: time.nextSlot)
-    world.require(
-      held.blocks.allSatisfy { $0.gpus <= machine.gpus.count }, .soldOnce, "\(provider) has sold \(world.text(held))")
+    for tier in Tier.allCases {
+      let sold = ownSales.filter { $0.soldAt < time - 5000 && $0.terms.tier == tier }
+      let held = sold.map(papers.heldHours).total.part(from: time.nextSlot)
+      world.require(
+        held.blocks.allSatisfy { $0.gpus <= machine.gpus.count }, .soldOnce, "\(provider) has sold \(world.text(held))")
+    }
     for deal in sales where time < deal.terms.end {
       let claimed = papers.claimedHours(of: deal)
       world.require(deal.sale.hours.contains(claimed), .claimedOnce, "\(deal): \(world.text(claimed))")

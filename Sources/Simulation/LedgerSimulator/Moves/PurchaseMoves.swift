@@ -26,6 +26,7 @@ struct PurchaseMoves {
     var request = PurchaseRequest(gpus: world.draw(1...3), durationMs: durationMs)
     request.provider = provider.key.hex
     request.byHand = true
+    request.machines?[0].interruptible = world.drawInterruptible()
     if let extended { request = PurchaseRequest(extending: extended.trade.hex, durationMs: durationMs) }
     renter.market.post(.fetchProfile(provider.key))
     renter.node?.ask(provider.key)

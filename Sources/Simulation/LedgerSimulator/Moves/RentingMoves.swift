@@ -31,6 +31,7 @@ struct RentingMoves {
     hours.end = min(hours.end + 30 * .minute, world.horizon)
     bid.window = hours.slots
     if world.happens(oneIn: 4) { bid.minimumGPUs = 1 }
+    if world.drawInterruptible() == true { bid.acceptInterruptions() }
     renter.buy(bid, then: plan)
   }
 
@@ -46,7 +47,9 @@ struct RentingMoves {
     guard let deal = world.pickLease(where: { $0.terms.end < world.horizon }) else { return }
     let end = min(world.horizon, deal.terms.end + world.draw(1...6) * .slot)
     let hours = GPUBlock(gpus: Int64(deal.terms.gpus), start: deal.terms.end, end: end)
-    deal.renter.buy(hours.bid(in: world, atMost: Self.priceLimit), extending: deal)
+    var bid = hours.bid(in: world, atMost: Self.priceLimit)
+    bid.requirements.minimumNotice = deal.terms.notice
+    deal.renter.buy(bid, extending: deal)
   }
 
   private func changeBid() {

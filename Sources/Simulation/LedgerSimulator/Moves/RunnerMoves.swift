@@ -32,6 +32,7 @@ struct RunnerMoves {
   private func newTask() -> JobTask {
     var task = JobTask()
     task.resources[0].gpuClasses = [World.gpuClassName]
+    task.resources[0].interruptible = world.drawInterruptible()
     task.stepMs = world.draw(2...6) * .slot
     return task
   }
@@ -78,6 +79,7 @@ struct RunnerMoves {
     var request = PurchaseRequest(gpus: 1, durationMs: world.draw(1...6) * .slot)
     request.workspace = "thesis"
     request.command = "train"
+    request.machines?[0].interruptible = world.drawInterruptible()
     guard let desk = host.owner.node?.purchases, let plan = desk.plans(for: request).plans.first else { return }
     world.did(nil, by: host.owner, "rents with its workspace")
     desk.buy(PurchaseOrder(request: request, terms: plan.terms), key: "rent-\(world.actionCount)", then: { _ in })

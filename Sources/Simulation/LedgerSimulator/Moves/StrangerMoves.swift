@@ -102,6 +102,7 @@ struct StrangerMoves {
     let isLong = resells || (stranger.cheat?.makesDeposit == false && world.happens(oneIn: 2))
     let hours = world.hours(gpus: world.draw(1...4), slots: world.draw(isLong ? 60...200 : 4...16), after: delay)
     var bid = hours.bid(in: world, atMost: RentingMoves.priceLimit)
+    if world.drawInterruptible() == true { bid.acceptInterruptions() }
     bid.minimumGPUs = 1
     stranger.buy(bid) { deal in
       if stranger.cheat == .staysAway { stranger.stop() }

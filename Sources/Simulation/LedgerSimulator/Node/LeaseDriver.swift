@@ -47,6 +47,7 @@ final class LeaseDriver {
         return
       }
       world.deal(trade).map(PathAudit.init)?.check(lease)
+      InterruptionAudit(provider: node.owner).checkEnd(of: lease)
       node.market.post(.supply(.leaseEnded(trade, at: min(time, world.time))))
       node.noteChange()
     case .keep, .send, .booked, .refuse: preconditionFailure("the ledger carries these out itself")

@@ -184,6 +184,8 @@ final class PurchaseDriver {
         owner.plans[id] = { [world] deal in
           let total = deal.terms.total.micros
           world.require(total <= request.order.terms.totalMicros, .plannedCost, "\(deal) costs \(money(total))")
+          let isAsConfirmed = deal.terms.tier == .firm || request.order.terms.interruptionNoticeMs != nil
+          world.require(isAsConfirmed, .firmLease, "\(deal) was confirmed as a firm one")
           request.useLease(deal)
         }
       }

@@ -28,7 +28,7 @@ final class SupplyDriver {
     // A real node reconciles every second, which matters only after a change.
     enqueue(
       { [unowned self] in .reconcile(inputs()) },
-      then: { [unowned self] in wake(after: isSettled ? .slot : 5000) })
+      then: { [unowned self] in wake(after: min(isSettled ? .slot : 5000, pauseUntilNextNotice)) })
   }
 
   init(_ node: RunningNode) {
@@ -47,6 +47,14 @@ final class SupplyDriver {
     return isDelisting || node.market.ask { !$0.lapsedReservations(now: .maximum).isEmpty }
   }
 
+  /// GPUs are needed back only from the start of a slot on.
+  private var pauseUntilNextNotice: Int64 {
+    let pauses = node.ledger.leases.interruptibleSales.compactMap(\.terms.notice).map { notice in
+      let horizon = world.time + notice.milliseconds + Interruptions.handoverMilliseconds
+      return min((horizon + 1).nextSlot - horizon, (world.time + 1).nextSlot - world.time)
+    }
+    return pauses.min() ?? .max
+  }
   private var isSettled: Bool { core.outcome.hasPlanned && core.outcome.failure == nil && !awaitsBidder }
 
   private var files: Files {

@@ -11,16 +11,18 @@ struct RandomPlay {
 
   func play() {
     let features = drawFeatures()
-    let hasJobs = scenario.map { $0 == .jobs } ?? world.happens(oneIn: 2)
-    let hasLightning = scenario.map { $0 == .lightning } ?? world.happens(oneIn: 2)
+    let focus = scenario == .interruptions ? nil : scenario
+    let hasJobs = focus.map { $0 == .jobs } ?? world.happens(oneIn: 2)
+    let hasLightning = focus.map { $0 == .lightning } ?? world.happens(oneIn: 2)
     if hasLightning { world.lightning = ModelLightning(world) }
     if scenario == .paths { world.paths = ModelPaths(world) }
     addParties(usingWallets: features.contains(.wallet))
     let jobMoves = hasJobs ? RunnerMoves(world: world).all : []
     let lightningMoves = hasLightning ? LightningMoves(world: world).all : []
     let pathMoves = scenario == .paths ? PathMoves(world: world).all : []
+    let interruptionMoves = scenario == .interruptions ? InterruptionMoves(world: world).all : []
     let usualMoves = Move.all(in: world).filter { $0.feature.map(features.contains) ?? true }
-    let moves = usualMoves + jobMoves + lightningMoves + pathMoves
+    let moves = usualMoves + jobMoves + lightningMoves + pathMoves + interruptionMoves
     let weighted = moves.flatMap { repeatElement($0, count: $0.weight) }
     world.run(for: .minute)
     world.isFaulty = world.happens(oneIn: 2)
@@ -51,6 +53,7 @@ struct RandomPlay {
     case .lightning: features.formUnion([.crash, .restore, .stranger])
     case .jobs: features.formUnion([.crash, .restore])
     case .paths: features.insert(.unattended)
+    case .interruptions: features.insert(.offers)
     case nil: break
     }
     return features
@@ -73,6 +76,7 @@ struct RandomPlay {
       var settings = Settings()
       settings.wallet = usingWallets ? wallet : nil
       settings.sell(gpus == 0 ? "2 h100-sxm-80g" : "all", at: money(world.draw(1_800_000...2_400_000)))
+      if scenario == .interruptions { InterruptionMoves(world: world).sellBothWays(&settings) }
       settings.policy.earlyEnd = world.happens(oneIn: paysFirst ? 2 : 3) ? .timeUsed : .wholeWindow
       settings.policy.strangerMicros = paysFirst ? 0 : world.draw(2...6) * .dollar
       settings.policy.strangersMicros = world.draw(8...24) * .dollar

@@ -179,7 +179,8 @@ final class JobDriver {
     case .start(_, let seconds):
       guard container.isRunning, container.tasks[attempt] == nil else { return .failed(Self.unreachable) }
       let workMs = job.replica == nil ? job.workLeftMs : .day
-      container.tasks[attempt] = ModelContainer.Process(workLeftMs: workMs, signalMs: now + seconds * 1000)
+      container.tasks[attempt] = ModelContainer.Process(
+        workLeftMs: workMs, signalMs: now + seconds * 1000, stopsAtNotice: job.stopsAtNotice)
       return .started(TaskStart(container: attempt, process: 1))
     case .fetch where host.isDiskFull: return .failed(WorkFailure(RunnerHost.noSpace))
     default: return .done

@@ -34,7 +34,7 @@ final class Deal: CustomStringConvertible {
     self.provider = provider
     self.renter = renter
     self.soldAt = soldAt
-    earlyEnd = provider.settings.policy.earlyEnd
+    earlyEnd = sale.terms.tier == .firm ? provider.settings.policy.earlyEnd : .timeUsed
   }
 
   var trade: TradeID { sale.trade }
@@ -46,6 +46,7 @@ final class Deal: CustomStringConvertible {
 
   /// The hours that its renter could use or has given back.
   var payable: Timetable {
+    guard terms.tier == .firm else { return delivered.removing(lockouts) }
     let givenBack = givenBackAt.map { sale.hours.part(from: $0) } ?? Timetable()
     return delivered.removing(lockouts).union(givenBack)
   }

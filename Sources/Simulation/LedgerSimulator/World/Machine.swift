@@ -155,7 +155,8 @@ final class Machine {
       removeContainer(id)
     case .close(let id): removeContainer(id)
     case .check(let scope): after(500) { self.check(scope) }
-    case .announce, .answerOwner: break
+    case .announce(.interrupted, let id): contents[id]?.warn(at: world.time.milliseconds)
+    case .announce(.draining, _), .answerOwner: break
     }
   }
 

@@ -6,6 +6,7 @@ final class ModelContainer {
   struct Process {
     var workLeftMs: Int64
     var signalMs: Int64
+    let stopsAtNotice: Bool
     var phase = TaskPhase.running
   }
 
@@ -17,6 +18,8 @@ final class ModelContainer {
   private(set) var command: String?
   private(set) var isRunning = false
   private(set) var isPaused = false
+  /// When the notice of an interruption arrived.
+  private(set) var warnedMs: Int64?
 
   func start(command: String?, isPaused: Bool) {
     self.command = command
@@ -27,6 +30,13 @@ final class ModelContainer {
   func stop() {
     isRunning = false
     for (attempt, task) in tasks where task.phase == .running { tasks[attempt]?.phase = .lost(.rebooted) }
+  }
+
+  func warn(at timeMs: Int64) {
+    warnedMs = warnedMs ?? timeMs
+    for (attempt, task) in tasks where task.phase == .running && task.stopsAtNotice {
+      tasks[attempt]?.phase = .interrupted
+    }
   }
 
   func compute(from startMs: Int64, to endMs: Int64) {

@@ -24,14 +24,17 @@ struct Settings: CustomStringConvertible {
   }
 
   mutating func sell(_ gpus: String = "all", at price: String) {
+    let former = standing
     standing = StandingOfferDocument(gpus: gpus, price: price)
+    standing?.interruptible = former?.interruptible
+    standing?.notice = former?.notice
     standing?.ahead = "1d"
   }
 
   var description: String {
     let payment = wallet == nil ? "pays by hand" : "has a wallet"
     guard let standing else { return payment }
-    return "\(payment), sells \(standing.gpus) at \(standing.price), credit \(money(policy.strangerMicros)) of "
+    return "\(payment), sells \(standing.line), credit \(money(policy.strangerMicros)) of "
       + "\(money(policy.strangersMicros)), knows \(policy.known.count), blocks \(policy.blocked.count), "
       + "bills \(policy.earlyEnd), \(policy.resale == nil ? "no resales" : "resells")"
   }
