@@ -28,7 +28,8 @@ struct ReplaySection: Section {
       progress(
         "\(name)/x\(load): \(week.offers.count) machines, \(week.bids.count) bids in \(options.scale.replayDays) days; "
           + "\(week.cutJobs) jobs cut")
-      return try rows("\(name)/x\(load)", week)
+      let tiers = TierReplay.rows("\(name)/x\(load)", week)
+      return try rows("\(name)/x\(load)", week) + tiers
         + (load == 1 ? LaunchReplay(week: week, seed: options.seed).rows("\(name)/launch") : [])
         + StandingReplay(week: week, genesis: genesis, prices: prices).rows("\(name)/x\(load)")
     }
