@@ -36,6 +36,12 @@ test("a listing has the price and the figures of all its GPUs, which fit in one 
   equal(listed(offers, { gpus: 8 }), []);
 });
 
+test("interruptible hours are listed only on request, in a row of their own", () => {
+  const offers = [offer("a"), offer("a", { attributes: { interruption_notice_ms: MINUTE } })];
+  equal(listed(offers).map((listing) => listing.offer), [offers[0]]);
+  equal(listed(offers, { interruptible: true }).length, 2);
+});
+
 test("offers that cannot be rented are not listed, and a provider's equal offers are one row", () => {
   const unrentable = [{ stale: true }, { all_or_none: true }, { state: "cancelled" }, { expiry_ms: 0 }, { gpu_classes: ["new"] }];
   equal(listed(unrentable.map((fields) => offer("a", fields))), []);

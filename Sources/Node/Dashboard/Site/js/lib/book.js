@@ -1,5 +1,7 @@
 // The open orders of one class and their sums at each price, updated with each change.
 
+import { isInterruptible } from "./terms.js";
+
 /** One side's price levels, best first. A change costs O(log levels), a new price also moves the rest of the list. */
 class Side {
   /** @param direction 1 where the lowest price is the best, -1 where the highest is. */
@@ -68,6 +70,8 @@ export class Book {
   put(order) {
     this.drop(order.id);
     if (order.state !== "open" && order.state !== "reserved") return;
+    // An interruptible offer would count the GPUs of a firm one again, at a price that no firm bid can take.
+    if (isInterruptible(order)) return;
     this.orders.set(order.id, order);
     this[order.side].add(order, 1);
     this.version += 1;

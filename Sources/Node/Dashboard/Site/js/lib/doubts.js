@@ -3,6 +3,7 @@
 // The node has the same rules and words for the console, in `OrderDoubts`; one table tests both.
 
 import { formatMicros, micros } from "./money.js";
+import { isInterruptible } from "./terms.js";
 
 /** A price is far from another one when it is more than so many times as high, or as low. */
 const FACTOR = 3n;
@@ -73,7 +74,7 @@ export function gpusOnOffer(offer, others) {
 export function doubtGPUs(offer, orders) {
   const [gpuClass] = offer.gpu_classes;
   const all = gpusOnOffer(offer, orders.filter((order) => order.side === "offer" && order.gpu_classes[0] === gpuClass
-    && ["open", "reserved", "filled"].includes(order.state)));
+    && !isInterruptible(order) && ["open", "reserved", "filled"].includes(order.state)));
   if (all === null) return "";
   return `With this offer, ${all} GPUs of ${gpuClass} are on offer for that time, ${all - offer.gpus} of them in other `
     + "offers. The same GPUs would be sold twice.";

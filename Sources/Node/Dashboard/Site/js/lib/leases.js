@@ -34,7 +34,7 @@ export const leaseState = (lease) => [stateName(lease.state), leaseReason(lease)
 export function timeLeft(lease, now) {
   if (isOver(lease)) return "";
   const isAhead = lease.state === "scheduled" && lease.start_ms > now;
-  const rest = (isAhead ? lease.start_ms : lease.end_ms) - now;
+  const rest = (isAhead ? lease.start_ms : lease.interruption_ms ?? lease.end_ms) - now;
   if (rest <= 0) return "ending now";
   const text = rest < MINUTE ? "less than a minute" : duration(Math.floor(rest / MINUTE) * MINUTE);
   return isAhead ? `starts in ${text}` : `${text} left`;
@@ -74,6 +74,7 @@ export function leaseNote(lease, now) {
   const isRenter = lease.role === "renter";
   const left = Math.floor((lease.fetch_end_ms - now) / MINUTE) * MINUTE;
   return [
+    interruptionNote(lease, now),
     pauseNote(lease, now),
     lease.path?.problem?.replace(/\.$/, ""),
     lease.download && downloadNote(lease.download),
@@ -85,6 +86,12 @@ export function leaseNote(lease, now) {
     !isRenter && lease.extended_by && `Continues as lease-${lease.extended_by.slice(0, 4)}`,
     isRenter && left > 0 && `You can download /workspace for another ${duration(left)}`,
   ].filter(Boolean).join(". ");
+}
+
+function interruptionNote(lease, now) {
+  if (!lease.interruption_notice_ms || isOver(lease)) return "";
+  if (!lease.interruption_ms) return `Interruptible after a notice of ${duration(lease.interruption_notice_ms)}`;
+  return `Interrupted: the machine stops at ${moment(lease.interruption_ms, now)}, and is free of charge until then`;
 }
 
 function downloadNote({ image, received_bytes: received, elapsed_ms: elapsed, is_overdue: isOverdue }) {

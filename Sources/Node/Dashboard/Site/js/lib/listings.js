@@ -2,6 +2,7 @@
 
 import { micros } from "./money.js";
 import { mebibytesOf } from "./profiles.js";
+import { isInterruptible } from "./terms.js";
 import { plural } from "./text.js";
 import { HOUR } from "./time.js";
 
@@ -16,6 +17,7 @@ import { HOUR } from "./time.js";
  * @property {number} diskGB
  * @property {bigint} maximumHourlyMicros
  * @property {boolean} onlyNow
+ * @property {boolean} interruptible Whether interruptible hours are listed too.
  */
 
 /**
@@ -37,7 +39,7 @@ import { HOUR } from "./time.js";
 /** @type {Filters} */
 export const NO_FILTERS = {
   gpuClass: "", gpus: 0, durationMs: 0, region: "", vramGB: 0, memoryGB: 0, diskGB: 0, maximumHourlyMicros: 0n,
-  onlyNow: false,
+  onlyNow: false, interruptible: false,
 };
 
 /**
@@ -104,7 +106,7 @@ function listingOf(offer, gpuClass, filters, slotMs, now) {
 
   const forAllGPUs = (figure) => figure && figure * gpus;
   return {
-    key: [offer.owner, gpuClass.id, offer.attributes?.region, offer.price_micros, gpus].join(),
+    key: [offer.owner, gpuClass.id, offer.attributes?.region, offer.price_micros, gpus, isInterruptible(offer)].join(),
     offer, gpuClass, gpus, maximumGPUs, ...period,
     isFreeNow: period.startMs <= nextSlotMs,
     hourlyMicros: micros(offer.price_micros) * BigInt(gpus),
@@ -127,6 +129,7 @@ function passes(listing, filters) {
     && (listing.memoryMiB ?? 0) >= mebibytesOf(filters.memoryGB)
     && (listing.diskMiB ?? 0) >= mebibytesOf(filters.diskGB)
     && (!filters.maximumHourlyMicros || listing.hourlyMicros <= filters.maximumHourlyMicros)
+    && (filters.interruptible || !isInterruptible(listing.offer))
     && (!filters.onlyNow || listing.isFreeNow);
 }
 

@@ -52,6 +52,7 @@ const conditions = {
   region: "are in another region", vram: "have too little GPU memory", interconnect: "have another interconnect",
   watts: "draw too much power", co2: "emit too much CO2", probed: "have figures that are declared, not measured",
   provider: "are from an excluded provider", record: "have a provider whose record is not good enough",
+  interruptible: "have other terms for interruptions",
   window: "have too few hours in common", gpus: "have too few free GPUs", stale_owner: "have an owner that is offline",
   already_tried: "were tried a moment ago", later: "are newer, so the other side proposes the trade",
   together: "are not enough to fill the whole order", post_only: "would trade immediately, which post-only forbids",

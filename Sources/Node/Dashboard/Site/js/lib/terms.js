@@ -32,6 +32,14 @@ export function termsOf(order, network, now) {
   ].filter((term) => term && term[1]);
 }
 
+/**
+ * @param {object} order
+ * @returns {boolean} Whether it is for hours that the provider may take back.
+ */
+export function isInterruptible(order) {
+  return Boolean(order.attributes?.interruption_notice_ms ?? order.requirements?.interruptible);
+}
+
 /** The terms that are `fok` or `all_or_none`: everything at once. */
 const isWhole = (order) => order.all_or_none || order.time_in_force === "fok";
 
@@ -67,6 +75,7 @@ function attributes(stated) {
   const probed = new Set(stated.probed ?? []);
   const value = (name, text) => text && `${text}${probed.has(name) ? " (measured)" : ""}`;
   return [
+    ["Interruptible", stated.interruption_notice_ms && `after a notice of ${duration(stated.interruption_notice_ms)}`],
     ["Region", value("region", stated.region)],
     ["Interconnect", value("interconnect", LINKS[stated.interconnect] ?? stated.interconnect)],
     ["Driver", value("driver", stated.driver)],
@@ -79,6 +88,7 @@ function attributes(stated) {
 function demands(demanded) {
   const nodes = (ids) => ids?.map((id) => id.slice(0, 8)).join(", ");
   return [
+    ["Interruptible", demanded.interruptible && "the provider may end the lease after a notice"],
     ["Region", demanded.regions?.join(" or ")],
     ["Interconnect", LINKS[demanded.interconnect] ?? demanded.interconnect],
     ["VRAM", demanded.minimum_vram_mib && `${memory(demanded.minimum_vram_mib)} per GPU or more`],

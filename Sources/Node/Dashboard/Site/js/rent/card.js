@@ -34,7 +34,11 @@ const ACTIONS = [
     applies: (lease) => Boolean(lease.ready_ms),
     run: ({ lease }) => showLog(`Log of ${lease.host}`, `leases/${lease.id}/log`, "The start command has no output yet."),
   },
-  { text: "Resell", applies: hasContainer, run: ({ lease }) => resellLease(lease) },
+  {
+    text: "Resell",
+    applies: (lease) => hasContainer(lease) && !lease.interruption_notice_ms,
+    run: ({ lease }) => resellLease(lease),
+  },
   { text: "Report", applies: hasContainer, run: ({ lease }) => reportProblem(lease) },
   { text: "End", kind: "danger", applies: hasContainer, run: endLease },
 ];

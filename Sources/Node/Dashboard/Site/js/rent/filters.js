@@ -48,6 +48,7 @@ export function filterForm(changed) {
   const disk = numberMenu([50, 100, 250, 500, 1000], atLeastGB);
   const price = number({ placeholder: "Any" });
   const onlyNow = check("Available now", "onlyNow");
+  const interruptible = check("Include interruptible", "interruptible");
   const priceField = field("Max price per hour", price);
 
   const toggle = h("button", { type: "button", class: "more-filters", text: "More filters", "aria-expanded": "false" });
@@ -57,7 +58,7 @@ export function filterForm(changed) {
   const element = h("form", {
     class: "filters", "aria-label": "Filters", oninput: changed, onsubmit: (event) => event.preventDefault(),
   }, field("GPU model", gpuClass), field("GPU count", gpus), toggle, field("Duration", length), field("Region", region),
-  field("GPU memory", vram), field("RAM", memory), field("Disk", disk), priceField, onlyNow);
+  field("GPU memory", vram), field("RAM", memory), field("Disk", disk), priceField, onlyNow, interruptible);
 
   return {
     element,
@@ -74,6 +75,7 @@ export function filterForm(changed) {
         diskGB: Number(disk.value),
         maximumHourlyMicros: maximum ?? NO_FILTERS.maximumHourlyMicros,
         onlyNow: onlyNow.firstChild.checked,
+        interruptible: interruptible.firstChild.checked,
       };
     },
     clear() {

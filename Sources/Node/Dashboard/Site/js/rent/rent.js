@@ -5,6 +5,7 @@ import { go } from "../core/router.js";
 import { now, state } from "../core/state.js";
 import { refresh } from "../core/sync.js";
 import { gpuName } from "../lib/listings.js";
+import { isInterruptible } from "../lib/terms.js";
 import { HOUR, duration, moment } from "../lib/time.js";
 import { field, select, word } from "../ticket/fields.js";
 import { checkout, durationField } from "./checkout.js";
@@ -60,8 +61,9 @@ export async function rent(listing, wantedMs) {
     const lengthMs = length.read();
     if (lengthMs < shortestMs) throw new Error(`This provider's shortest lease is ${duration(shortestMs)}.`);
     const name = workspace.value.trim() || undefined;
+    const machine = { gpu_classes: [gpuClass.id], gpus: Number(gpus.value), interruptible: isInterruptible(offer) };
     return {
-      ...running({ gpu_classes: [gpuClass.id], gpus: Number(gpus.value) }, setup.read()),
+      ...running(machine, setup.read()),
       duration_ms: lengthMs,
       provider: offer.owner,
       price_micros: offer.price_micros,

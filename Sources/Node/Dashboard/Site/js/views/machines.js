@@ -45,7 +45,9 @@ function twoLines(cell) {
 function gpuDetails({ gpus, maximumGPUs, offer }) {
   const cuda = offer.machine?.cuda;
   const downloadMbps = offer.machine?.download_mbps;
+  const noticeMs = offer.attributes?.interruption_notice_ms;
   return [
+    noticeMs && `interruptible after ${duration(noticeMs)}`,
     maximumGPUs > gpus && `up to ${maximumGPUs} GPUs`,
     cuda && `CUDA ${cuda}`,
     downloadMbps && `${count(downloadMbps)} Mbit/s`,
@@ -101,7 +103,8 @@ const Emptiness = { FILTERED: "filtered", NO_PEERS: "no peers", NO_OFFERS: "no o
 function emptyStates(clearFilters) {
   const linkTo = (view, text) => h("a", { class: "button", href: link(view), text });
   return {
-    [Emptiness.FILTERED]: emptyState("No machines match these filters", "Try fewer GPUs, a shorter duration or another region.",
+    [Emptiness.FILTERED]: emptyState("No machines match these filters",
+      "Try fewer GPUs, a shorter duration, another region or interruptible machines.",
       button("Clear filters", null, clearFilters)),
     [Emptiness.NO_PEERS]: emptyState("Your node is not connected to the market yet",
       "Machines appear here as soon as it reaches another node.", linkTo("network", "Check your peers")),
@@ -137,7 +140,7 @@ export function machinesView() {
   onView("machines", ["offers", "filters", "network", "status"], () => {
     const isLoaded = state.network !== null && state.loaded.has("offers");
     const find = (wanted) => (isLoaded ? listingsOf(state.offers.values(), state.network, wanted, now()) : []);
-    const all = find(NO_FILTERS);
+    const all = find({ ...NO_FILTERS, interruptible: true });
     const found = find(filters.read()).sort((a, b) => SORT_ORDERS[order.value](a, b) || a.key.localeCompare(b.key));
     const shown = found.slice(0, limit);
     filters.offerChoices(all);

@@ -17,6 +17,8 @@ import { field, select, word } from "../ticket/fields.js";
 const PARTS = [
   ["gpus", "GPUs", "all", "A number, a class, or both."],
   ["price", "Price", "", "2.10, index - 3% or cost + 15%"],
+  ["interruptible", "Interruptible price", "none", "0.20 or 50%, for hours that you can take back."],
+  ["notice", "Notice", "2m", "How long an interrupted renter has to leave."],
   ["least", "Minimum price", "none", "1.50, cost, or 1.50 and cost"],
   ["hours", "Hours", "always", "For example 22:00-08:00, Sat, Sun, in the node's time zone."],
   ["ahead", "Sell ahead", "7d", ""], ["shortest", "Shortest lease", "one slot", ""],
@@ -82,7 +84,8 @@ const dryRunLines = ({ troubles, dry_run: run }) => [
   `Your standing offers would place ${plural(run.offers.length, "offer")} now. They could have won ${run.trades} of `
     + `last week's ${plural(run.market_trades, "trade")}, earning ${roundMicros(run.earned_micros)} ${currency()}.`,
   ...run.offers.slice(0, 8).map((offer) =>
-    `${offer.gpus} × ${offer.gpu_class} at ${formatMicros(offer.price_micros)}, ${span(offer.start_ms, offer.end_ms, now())}`),
+    `${offer.gpus} × ${offer.gpu_class} at ${formatMicros(offer.price_micros)}, ${span(offer.start_ms, offer.end_ms, now())}`
+    + (offer.interruptible ? ", interruptible" : "")),
 ];
 
 function todayPanel() {
