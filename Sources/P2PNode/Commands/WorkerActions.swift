@@ -97,7 +97,7 @@ extension WorkerCommand {
     case .maintenance(let start, let duration):
       let nowMs = CommandInterpreter.systemClock().milliseconds
       let window = try MaintenanceText.window(start: start, duration: duration, in: .current, nowMs: nowMs)
-      let result = "The maintenance is planned. Leases that are already sold are kept. To see them: p2pnode status"
+      let result = "The maintenance is planned. Firm leases that are already sold are kept. To see them: p2pnode status"
       try confirm(result) { try $0.planMaintenance(window, nowMs: nowMs) }
     case .cancelMaintenance: try confirm("No maintenance is planned.") { try $0.cancelMaintenance() }
     case .enableGuards: try confirm("The guards are on for all new leases.") { try $0.enableGuards() }

@@ -37,6 +37,7 @@ extension DocumentText {
     lines += offerFacts(offers, scope: "per lease")
     lines.append(saving(quote, isOnePlan: isOnePlan))
     lines += providers(quote.cheapest.pieces + quote.soonest.pieces)
+    lines += quote.cheapest.pieces.flatMap { $0.interruptionNotes(currency: currency) }
     lines += quote.cheapest.pieces.creditWarnings.map { style($0, .yellow) }
     lines += (quote.cheapest.pieces + quote.soonest.pieces).deliveryWarnings.map { style($0, .yellow) }
     return lines.joined(separator: "\n")
