@@ -84,6 +84,7 @@ extension OperationText {
       ("region", attributes.region), ("interconnect", attributes.interconnect), ("driver", attributes.driver),
       ("watts", number(attributes.numbers[.watts])), ("co2", number(attributes.numbers[.co2])),
       ("vram", number(attributes.numbers[.vram])), ("probed", number(attributes.probed.rawValue)),
+      ("notice", text(attributes.notice)),
     ])
   }
 
@@ -94,7 +95,7 @@ extension OperationText {
       ("vram", number(demands.numbers[.vram])), ("probedOnly", demands.probedOnly ? "1" : ""),
       ("providers", names(demands.providers)), ("excluded", names(demands.excludedProviders)),
       ("settled", number(demands.minimumSettledTrades)),
-      ("failure", demands.maximumFailurePercent.map { "\($0)" } ?? ""),
+      ("failure", demands.maximumFailurePercent.map { "\($0)" } ?? ""), ("notice", text(demands.minimumNotice)),
     ])
   }
 
@@ -107,7 +108,7 @@ extension OperationText {
   }
 
   private static func offer(_ reader: FieldReader) throws(OperationTextError) -> Offer {
-    Offer(
+    var offer = Offer(
       gpuClass: GPUClassIndex(try reader.number("class")), gpus: try reader.number("gpus"),
       window: try reader.slots("window"), price: Price(micros: try reader.number("price")),
       minimumGPUs: try reader.number("least"), minimumSlots: try reader.number("slots"),
@@ -119,6 +120,8 @@ extension OperationText {
         ], probed: AttributeSet(rawValue: try reader.number("probed"))),
       expiry: Timestamp(milliseconds: try reader.number("expiry")), timeInForce: try timeInForce(reader),
       isPostOnly: reader.text("postOnly") == "1")
+    offer.attributes.notice = InterruptionNotice(milliseconds: try reader.number("notice"))
+    return offer
   }
 
   private static func bid(_ reader: FieldReader) throws(OperationTextError) -> Bid {
@@ -133,6 +136,7 @@ extension OperationText {
     demands.excludedProviders = try reader.identifiers("excluded")
     demands.minimumSettledTrades = try reader.number("settled")
     if !reader.text("failure").isEmpty { demands.maximumFailurePercent = try reader.number("failure") }
+    demands.minimumNotice = InterruptionNotice(milliseconds: try reader.number("notice"))
     var classes: [GPUClassIndex] = []
     for position in reader.list("classes") { classes.append(GPUClassIndex(try reader.integer("classes", position))) }
     return Bid(
@@ -151,6 +155,8 @@ extension OperationText {
   }
 
   private static func names<Tag>(_ ids: [Identifier<Tag>]) -> String { ids.map(name).joined(separator: ",") }
+
+  private static func text(_ notice: InterruptionNotice?) -> String { notice.map { "\($0.milliseconds)" } ?? "" }
 
   private static func number(_ value: UInt32) -> String { value == 0 ? "" : "\(value)" }
 

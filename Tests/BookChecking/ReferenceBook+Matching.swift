@@ -175,7 +175,7 @@ extension ReferenceBook {
     if !bid.classes.contains(offer.classes[0]) { return (.gpuClass, nil) }
     if offer.owner == bid.owner { return (.ownOrder, nil) }
     if offer.price > bid.price { return (.price, nil) }
-    if let demands = bid.demands, let failed = unmet(demands, offer, context) { return (.demand(failed), nil) }
+    if let failed = unmet(bid.demands ?? Requirements.Demands(), offer, context) { return (.demand(failed), nil) }
 
     var window = (start: bid.start, end: bid.end)
     if taker.terms.side == .bid, case .only(let slots) = context.hours {
@@ -241,6 +241,8 @@ extension ReferenceBook {
     if let percent = demands.maximumFailurePercent, record.failed > 0 {
       if record.failed * 100 > Int(percent) * (record.failed + record.settled) { return .record }
     }
+    if (machine.notice == nil) != (demands.minimumNotice == nil) { return .interruptible }
+    if machine.notice?.milliseconds ?? 0 < demands.minimumNotice?.milliseconds ?? 0 { return .interruptible }
     return nil
   }
 }

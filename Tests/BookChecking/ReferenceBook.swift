@@ -94,7 +94,8 @@ extension ReferenceBook {
   func depth(
     _ gpuClass: GPUClassIndex, from: Slot, hours: Int, slotsPerHour: Int64, levels: Int
   ) -> [(slots: SlotRange, offers: [Level], bids: [Level])] {
-    let (offers, bids) = (ladder(gpuClass, .offer), ladder(gpuClass, .bid))
+    let offers = ladder(gpuClass, .offer).filter { $0.terms.attributes.notice == nil }
+    let bids = ladder(gpuClass, .bid).filter { $0.terms.demands?.minimumNotice == nil }
     return (0..<max(0, hours)).map { hour in
       let start = from.index + Int64(hour) * slotsPerHour
       let end = start + slotsPerHour

@@ -147,7 +147,7 @@ extension StreamGenerator {
 
   private mutating func attributes() -> Attributes {
     guard !draw.once(in: 3) else { return Attributes() }
-    return Attributes(
+    var attributes = Attributes(
       region: draw.pick(["EU", "EU-FR", "US-CA", ""]), interconnect: draw.pick(["nvlink", "pcie", ""]),
       driver: draw.pick(["", "", "570.1"]),
       numbers: [
@@ -156,6 +156,12 @@ extension StreamGenerator {
         .vram: draw.pick([0, 0, 24_576, 81_920]),
       ],
       probed: AttributeSet(rawValue: draw.pick([0, 63, UInt32(draw.below(64))])))
+    attributes.notice = notice()
+    return attributes
+  }
+
+  private mutating func notice() -> InterruptionNotice? {
+    draw.once(in: 8) ? InterruptionNotice(milliseconds: draw.pick([30_000, 120_000])) : nil
   }
 
   private mutating func demands() -> Requirements {
@@ -170,6 +176,7 @@ extension StreamGenerator {
     if draw.once(in: 5) { demands.excludedProviders = owners() }
     demands.minimumSettledTrades = draw.pick([0, 0, 0, 0, 3])
     demands.maximumFailurePercent = draw.pick([nil, nil, nil, nil, 0, 40, 100])
+    demands.minimumNotice = notice()
     return Requirements(demands)
   }
 

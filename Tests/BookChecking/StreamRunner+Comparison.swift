@@ -126,11 +126,14 @@ extension StreamRunner {
       book.restingOrders(gpuClass: gpuClass, side: side, expiringAfter: time, limit: limit),
       left.prefix(limit).map(\.id))
     let total = book.total(gpuClass: gpuClass, side: side, expiringAfter: time, from: slot)
-    try expect("orders in all", total.orders, left.count)
-    try expect("the best price", total.best, left.first?.price)
+    let firm = left.filter { $0.order.body.tier == .firm }
+    let interruptible = left.first { $0.order.body.tier == .interruptible }
+    try expect("orders in all", total.orders, firm.count)
+    try expect("the best price", total.best, firm.first?.price)
+    try expect("the best interruptible price", total.bestInterruptible, interruptible?.price)
     try expect(
       "GPUs in all", total.gpus,
-      left.reduce(0) { sum, state in
+      firm.reduce(0) { sum, state in
         guard let calendar = state.calendar else { return sum + Int64(state.remainingGPUs) }
         return sum + Int64(calendar.runs.filter { $0.slots.end > slot }.map(\.free).max() ?? 0)
       })

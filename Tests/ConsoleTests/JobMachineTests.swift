@@ -167,4 +167,26 @@ struct JobMachineTests {
     try service.requestStop()
     #expect(folders[1].isStopRequested(as: role) && !folders[1].isStopRequested(as: nil))
   }
+
+  @Test("interruptible hours are taken only on request, and only if they save more than the lost work costs")
+  func interruptible() throws {
+    let spot = [("half", 1_000_000), ("barely", 1_999_000)].map { (owner: String, price: Int64) in
+      offer(owner, at: price, disk: nil) {
+        $0.attributes = AttributesDocument()
+        $0.attributes?.interruptionNoticeMs = 120_000
+      }
+    }
+    let offers = spot + [offer("firm", at: 2_000_000, disk: nil)]
+    #expect(try owners(task(""), offers) == ["firm"])
+    #expect(try owners(task("", "--interruptible"), offers) == ["half", "firm", "barely"])
+  }
+
+  @Test("use_spot is ignored in a market without interruptible hours", arguments: [true, false])
+  func useSpot(isSupported: Bool) throws {
+    var file = TaskFile(classes: FakeNode.network.gpuClasses)
+    file.readsSpotFields = isSupported
+    try file.read(Array("resources: {use_spot: true}\nrun: date".utf8))
+    let task = try LaunchOptions.parse([]).task(from: file, environment: [:]).0
+    #expect(task.acceptsInterruptions == isSupported && file.ignored.isEmpty == isSupported)
+  }
 }

@@ -99,4 +99,28 @@ struct PurchaseTests {
     var other = EndWarning { $0 }
     #expect(other.take(for: FakeNode.lease(.ready) { $0.extendedBy = "cd" }, nowMs: lease.endMs - 1000) == nil)
   }
+
+  @Test("a shell is warned once of an interruption, even if the lease is extended")
+  func interruptionWarning() {
+    let lease = FakeNode.lease(.ready) {
+      $0.extendedBy = "cd"
+      $0.interruptionMs = $0.startMs + 60_000
+    }
+    var warning = EndWarning { $0 }
+    #expect(warning.take(for: lease, nowMs: lease.startMs)?.contains("stop in 1m") == true)
+    #expect(warning.take(for: lease, nowMs: lease.startMs + 2000) == nil)
+  }
+
+  @Test("a plan shows the saving, the notice and the history, or a firm lease's wait")
+  func interruptible() {
+    let cheap = plan {
+      $0.interruptible = InterruptibleDocument(noticeMs: 120_000)
+      $0.interruptible?.firmPriceMicros = 5_000_000
+      $0.interruptible?.interruptions = 3
+      $0.interruptible?.rentedMs = 40 * hour
+    }
+    for fact in ["2m of notice", "save 60%", "3 interruptions in 40h"] { #expect(cheap.details.contains(fact)) }
+    #expect(plan { $0.waitMs = 90_000 }.details.contains("up to 1m30s late"))
+    #expect(!plan().terms.allows(cheap.terms, now: 0, slotMs: 60_000))
+  }
 }

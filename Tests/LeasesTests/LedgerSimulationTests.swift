@@ -79,6 +79,17 @@ struct LedgerSimulationTests {
     #expect(wanted.filter { coverage.occurrences[$0] == nil } == [], "the runs are too easy")
   }
 
+  @Test("interruptible leases make way after their notice, among all other features")
+  func interruptions() {
+    var coverage = Coverage()
+    for seed: UInt64 in 1...5 {
+      let run = LedgerSimulation(seed: seed, scenario: .interruptions)
+      #expect(run.violations == [], "simulate ledger --scenario interruptions --trace \(seed)")
+      coverage.add(run.coverage)
+    }
+    #expect(coverage.occurrences[.interruption] != nil, "the runs are too easy")
+  }
+
   @Test("Lightning pays each debt once, through kills, restores, late payments and a faulty relay")
   func lightning() {
     var coverage = Coverage()

@@ -20,10 +20,14 @@ struct Pair {
   var review = CheckResult.found(makeGPUs(2))
   private(set) var isFrozen = false
 
-  init(minutes: Int64 = 60, price: Int64 = 2_000_000, earlyEnd: EarlyEndTerm = .wholeWindow) throws {
+  init(
+    minutes: Int64 = 60, price: Int64 = 2_000_000, earlyEnd: EarlyEndTerm = .wholeWindow,
+    notice: InterruptionNotice? = nil
+  ) throws {
     var terms = makeSale(minutes: minutes).terms
     terms.price = Price(micros: price)
     terms.total = try #require(terms.price.total(gpus: 2, seconds: minutes * 60))
+    terms.notice = notice
     sale = Sale(terms, memoryMiB: 0)
     var record = LeaseRecord()
     record.insert(sale.setup())

@@ -17,7 +17,7 @@ struct CommandErrorTests {
   static let bidParts =
     "for, from, within, by, in, pieces, split, apart, co-located, all-or-none, interconnect, vram, driver, watts, co2, "
     + "cores, ram, disk, bandwidth, cuda, measured, providers, not-providers, trades, failures, gtc, ioc, fok, "
-    + "post-only, expires, partial-market"
+    + "post-only, expires, partial-market, interruptible"
 
   static let cases: [(String, String)] = [
     ("ofer 8", "\"ofer\" is not a command; did you mean offer? Run `help` to list the commands."),

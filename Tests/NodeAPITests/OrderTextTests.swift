@@ -126,10 +126,10 @@ struct OrderTextTests {
   func conditions() {
     let names = [
       "gpu_class", "own_order", "price", "region", "vram", "interconnect", "watts", "co2", "probed", "provider",
-      "record", "window", "gpus", "stale_owner", "already_tried", "later", "post_only",
+      "record", "interruptible", "window", "gpus", "stale_owner", "already_tried", "later", "post_only",
     ]
     let document = WhyDocument(
-      order: orderDocument(side: .bid), counterOrders: 17,
+      order: orderDocument(side: .bid), counterOrders: 18,
       conditions: names.map { .init(condition: $0, ruledOut: 1) }, matching: 0, bestCounterPriceMicros: nil,
       undecided: 0)
     let lines = text().why(document).split(separator: "\n").dropFirst(2).dropLast()
@@ -137,7 +137,8 @@ struct OrderTextTests {
       lines.map { $0.replacing("1  ruled out by ", with: "") } == [
         "the GPU class", "being your own", "the price", "the region", "too little video memory", "the interconnect",
         "the power draw", "the carbon intensity", "attributes that are declared, not measured",
-        "your list of providers", "the provider's public record", "the delivery window",
+        "your list of providers", "the provider's public record",
+        "firm against interruptible hours, or too short a notice", "the delivery window",
         "too few GPUs free for the whole duration", "a silent owner", "a recent failed attempt",
         "being newer, so its owner must propose the trade", "being post-only",
       ])

@@ -46,6 +46,10 @@ struct ExplanationTests {
     (.demand(.probed), .offer(9, owner: 7, time: 9, attributes: machine { $0.probed.remove(.interconnect) })),
     (.demand(.provider), .offer(10, owner: 66, time: 10, attributes: suitable)),
     (.demand(.record), .offer(11, owner: 8, time: 11, attributes: suitable)),
+    (
+      .demand(.interruptible),
+      .offer(18, owner: 7, time: 11, attributes: machine { $0.notice = .init(milliseconds: 1000) })
+    ),
     (.window, .offer(12, owner: 7, time: 12, window: slots(0, 3), attributes: suitable)),
     (.gpus, .offer(13, owner: 7, time: 13, gpus: 1, attributes: suitable)),
     (.staleOwner, .offer(14, owner: 77, time: 14, attributes: suitable)),
@@ -81,7 +85,7 @@ struct ExplanationTests {
     for condition in MatchCondition.allCases {
       #expect(explanation.count(condition) == ([.postOnly, .together].contains(condition) ? 0 : 1))
     }
-    #expect(explanation.counterOrders == 17)
+    #expect(explanation.counterOrders == 18)
     #expect(Self.book().matching(50, Self.context)?.offer == orderID(17))
   }
 
@@ -147,7 +151,7 @@ struct ExplanationTests {
     #expect(
       MatchCondition.allCases.map(\.name) == [
         "gpu_class", "own_order", "price", "region", "vram", "interconnect", "watts", "co2", "probed", "provider",
-        "record", "window", "gpus", "stale_owner", "already_tried", "later", "together", "post_only",
+        "record", "interruptible", "window", "gpus", "stale_owner", "already_tried", "later", "together", "post_only",
         "matching",
       ])
   }

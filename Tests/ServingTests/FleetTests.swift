@@ -1,6 +1,7 @@
 import Market
-import Serving
 import Testing
+
+@testable import Serving
 
 @Suite("A service's replicas")
 struct FleetTests {
@@ -124,5 +125,21 @@ struct FleetTests {
       #expect(service.machines.count <= service.fleet.wantedCount + 2, "hour \(hour)")
     }
     #expect(service.launchCount > 100 && !service.hasFailed)
+  }
+
+  @Test("a service keeps its number of firm replicas through losses and scaling")
+  func firmReplicas() throws {
+    var service = SimulatedService(replicas: 1...3, firmCount: 1)
+    service.rate = 3
+    service.run(minutes: 20)
+    #expect(service.ready.map(\.isFirm) == [true, nil, nil])
+
+    service.machines[try #require(service.ready.first).job]?.canExtend = false
+    #expect(service.run(minutes: 60) == 3)
+    #expect(service.ready.map(\.isFirm) == [nil, nil, true])
+
+    service.rate = 0
+    service.run(minutes: 60)
+    #expect(service.ready.map(\.isFirm) == [true])
   }
 }

@@ -34,13 +34,14 @@ struct SimulatedService {
   private var servers: [Int: Server] = [:]
   private let scaling: ScalingPolicy
 
-  init(replicas: ClosedRange<Int>, dailyBudget: Int64 = 1000, server: Server = .works) {
+  init(replicas: ClosedRange<Int>, dailyBudget: Int64 = 1000, server: Server = .works, firmCount: Int? = nil) {
     let budget = ServiceBudget(micros: dailyBudget * 1_000_000, periodMs: Self.day)
     service = Service(name: "chat", host: "127.0.0.1", port: 8000, budget: budget, currency: "USD")
     var scaling = ScalingPolicy()
     scaling.minimum = replicas.lowerBound
     scaling.maximum = replicas.upperBound
     scaling.targetRate = 1
+    scaling.firmCount = firmCount
     self.scaling = scaling
     update(to: server)
   }
@@ -52,7 +53,9 @@ struct SimulatedService {
     let role = ReplicaRole(service: service.name, version: service.versions.count + 1, port: 80)
     var probe = ReadinessProbe()
     probe.waitsForDownloads = server == .stallsAfterAnHour
-    var version = Service.Version(task: JobTask(), role: role, probe: probe, scaling: scaling)
+    var task = JobTask()
+    task.resources[0].interruptible = scaling.firmCount != nil
+    var version = Service.Version(task: task, role: role, probe: probe, scaling: scaling)
     version.hourlyMicros = Self.hourlyMicros
     service.versions.append(version)
     servers[version.number] = server

@@ -8,7 +8,7 @@ import NodeCrypto
 struct Seller {
   static let h100 = GPUClassIndex(0)
   static let monday = Timestamp(milliseconds: 1_797_811_200_000)
-  private static let network = """
+  static let firstFormat = """
     {"format": "p2pnode-network-v1", "name": "test", "currency": "USD", "slot_seconds": 900, "bootstrap": [],
      "gpu_classes": [{"id": "h100", "vendor": "NVIDIA", "model": "H100", "interface": "SXM", "vram_mib": 81559,
        "board_power_watts": 700}],
@@ -22,8 +22,8 @@ struct Seller {
   var time = monday
   var generator = SplitMix64(seed: 1)
 
-  init(_ lines: String..., power: String? = nil, gpuClass: String = "h100") throws {
-    let network = Self.network.replacing("h100", with: gpuClass)
+  init(_ lines: String..., power: String? = nil, gpuClass: String = "h100", network: String = firstFormat) throws {
+    let network = network.replacing("h100", with: gpuClass)
     situation = Situation(genesis: try Genesis(file: Array(network.utf8)), calendar: .utc)
     situation.machine = [Self.h100: 8]
     situation.tariff = power.flatMap { Tariff($0) }

@@ -15,10 +15,12 @@ struct HistoryTests {
         author: node(author), first: first, head: head, worth: worth, complaints: [complaint], bulletins: [[4, 5]]))
   }
 
-  private func trade(_ number: UInt64, buyer: UInt64 = 8, at time: Int64) throws -> SettledTrade {
+  private func trade(_ number: UInt64, of gpuClass: String = "h100", buyer: UInt64 = 8, at time: Int64) throws
+    -> SettledTrade
+  {
     try #require(
       SettledTrade(
-        id: TradeID(word0: number, word1: 0, word2: 0, word3: 0), gpuClass: "h100", provider: node(7),
+        id: TradeID(word0: number, word1: 0, word2: 0, word3: 0), gpuClass: gpuClass, provider: node(7),
         buyer: node(buyer), price: Price(micros: 5), gpuTime: GPUTime(gpuSeconds: 60),
         time: Timestamp(milliseconds: time)))
   }
@@ -88,6 +90,20 @@ struct HistoryTests {
       #expect(try store.receipts(after: trades[1].time, trades[1].id, of: nil, limit: 3) == [[2], [3]])
       #expect(try store.receipts(after: .zero, trades[0].id, of: node(9), limit: 3) == [[1], [3]])
       #expect(try store.recoveredReceipts() == [[1]])
+    }
+  }
+
+  @Test("a peer that does not know interruptible hours gets none of their receipts")
+  func tiers() throws {
+    try inTemporaryDirectory { directory in
+      let store = try EntryStore(in: directory)
+      let trades = try [trade(1, of: "h100" + SettledTrade.interruptibleSuffix, at: 10), trade(2, at: 20)]
+      let receipts = trades.enumerated().map {
+        StoredHistory.receipt($1, bytes: [UInt8($0)], expiry: nil, isRecovered: false)
+      }
+      try store.append([], history: receipts)
+      #expect(try store.receipts(after: .zero, trades[0].id, of: nil, limit: 1) == [[1]])
+      #expect(try store.receipts(after: .zero, trades[0].id, of: nil, withInterruptible: true, limit: 2) == [[0], [1]])
     }
   }
 }

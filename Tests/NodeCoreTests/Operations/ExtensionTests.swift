@@ -11,7 +11,7 @@ import Wire
 
 @Suite("what later versions add to the third format")
 struct ExtensionTests {
-  static let required = ExtensionField(number: 20, value: [1])
+  static let required = ExtensionField(number: 22, value: [1])
   static let optional = ExtensionField(number: 21, value: [])
 
   let genesis = SimulatedMarket.genesis(format: .v3)
@@ -254,5 +254,19 @@ struct ExtensionTests {
     reader.post(.bulletinVerified(.success(heartbeat.bulletin), connection: link))
     market.run(for: 200)
     #expect(!sender.openLinks.contains(link))
+  }
+
+  @Test("interruptible hours go only to a bid that asks for them, and its receipt has the offer's notice")
+  func interruptible() throws {
+    let notice = InterruptionNotice(milliseconds: 60_000)
+    try network.place(genesis.offer(4, at: 1).with(offer: { $0.attributes.notice = notice }), on: node)
+    network.run(for: 1000)
+    for (gpus, shortestMs) in [(1, 0), (2, 61_000), (3, 30_000)] as [(Int32, Int64)] {
+      let shortest = InterruptionNotice(milliseconds: shortestMs)
+      try network.place(genesis.bid(gpus, at: 3).with(bid: { $0.requirements.minimumNotice = shortest }), on: neighbour)
+    }
+    network.run(for: 5000)
+    let trades = try #require(node.core?.ledger.sorted)
+    #expect(trades.map(\.terms.gpus) == [3] && trades.map(\.terms.notice) == [notice])
   }
 }

@@ -14,7 +14,7 @@ import client
 from client import encode
 from nacl.signing import SigningKey
 
-OPTIONAL, REQUIRED = 21, 20
+OPTIONAL, REQUIRED = 21, 22
 OFFER, CHECKPOINT = 1, 13
 UNKNOWN_MESSAGE = 99
 SLOT_MS = 10_000

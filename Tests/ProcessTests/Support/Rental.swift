@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import NodeAPI
 import NodeProcesses
 import Testing
@@ -13,13 +14,15 @@ struct Rental {
 
   /// - Parameter idle: the options for idle work. With any, the provider sells by its settings alone.
   /// - Parameter isProviderHidden: whether the provider is the one that dials, as behind NAT; otherwise the renter is.
+  /// - Parameter standing: a standing offer to sell by, instead of an offer at `price`.
   /// - Parameter cluster: where the leases run; nil for podman on this machine.
   static func with(
     in cluster: TestCluster? = nil, isProviderHidden: Bool = false, price: Int = 2, settings: String = "",
     renterSettings: String = "", environment: [String: String] = [:], idle: [String] = [],
+    format: GenesisFormat = .v1, standing: String? = nil,
     _ body: (Rental) async throws -> Void
   ) async throws {
-    try await TestMarket.with { market in
+    try await TestMarket.with(format: format) { market in
       let (provider, renter) = (try market.node("provider"), try market.node("renter"))
       try provider.configure(settings)
       try renter.configure(renterSettings)
@@ -35,7 +38,9 @@ struct Rental {
       do {
         let rental = Rental(market: market, provider: provider, renter: renter, worker: worker, price: price)
         try await rental.start(isProviderHidden: isProviderHidden)
-        if idle.isEmpty {
+        if let standing {
+          try #require(try await provider.command("standing", standing).isSuccess)
+        } else if idle.isEmpty {
           let _: OrderDocument = try await provider.document("offer", "2 h100-sxm-80g at \(price) for 2h")
         }
         try await agreement(of: [provider, renter])

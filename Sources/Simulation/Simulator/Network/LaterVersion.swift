@@ -12,7 +12,7 @@ public struct LaterVersion: Dialect {
   /// The class whose orders only this version understands.
   public static let gpuClass = GPUClassIndex(1)
 
-  private static let requiredTerm = ExtensionField(number: 20, value: [])
+  private static let requiredTerm = ExtensionField(number: 22, value: [])
   private static let optionalNote = ExtensionField(number: 21, value: Array("from the future".utf8))
   /// Holds an operation of the earlier version.
   private static let wrapperNumber: UInt32 = 22

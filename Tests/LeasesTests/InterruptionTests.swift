@@ -1,0 +1,66 @@
+import Market
+import Records
+import Testing
+
+@testable import Leases
+
+@Suite("Interrupting a lease")
+struct InterruptionTests {
+  private let notice = InterruptionNotice(milliseconds: 2 * minute)
+
+  private func reclaimed(after minutes: Int64, notice: InterruptionNotice?) throws -> Pair {
+    var pair = try Pair(notice: notice)
+    pair.run(to: minutes)
+    pair.post(.reclaimed(pair.sale.trade), to: 0)
+    return pair
+  }
+
+  @Test("the machine runs free of charge during the notice, so interrupting at once earns nothing", arguments: [0, 10])
+  func freeNotice(minutes: Int64) throws {
+    var pair = try reclaimed(after: minutes, notice: notice)
+    let stop = start + (minutes + 2) * minute
+    #expect(pair.desks[1].disk.noticePeriod?.until == stop)
+    pair.run(to: minutes + 1)
+    #expect(!pair.desks[0].disk.hasEnd && !pair.isFrozen)
+
+    pair.run(to: 61)
+    let record = pair.desks[1].disk
+    let end = try #require(record.agreedEnd?.end)
+    #expect(end.time == stop && record.isProperInterruption(end, of: pair.sale))
+    #expect(pair.agreedMinutes == [minutes, minutes] && pair.billedMinutes == minutes)
+    #expect(pair.desks[0].core.interruptions.count == 1)
+  }
+
+  @Test("a renter does not sign for the notice")
+  func billedNotice() throws {
+    var pair = try reclaimed(after: 10, notice: notice)
+    pair.run(to: 12)
+    _ = pair.claim(minutes: 12, at: 12)
+    #expect(pair.agreedMinutes == [10, 10] && pair.objection != nil)
+  }
+
+  @Test("a firm lease, and one that ends within the notice anyway, run to their end", arguments: [true, false])
+  func notInterrupted(isFirm: Bool) throws {
+    var pair = try reclaimed(after: isFirm ? 10 : 59, notice: isFirm ? nil : notice)
+    pair.run(to: 61)
+    #expect(pair.agreedMinutes == [60, 60] && !pair.desks[1].disk.isInterrupted)
+  }
+
+  @Test("a notice is invalid in a firm lease, and when it is shorter than agreed", arguments: [true, false])
+  func invalidNotice(isFirm: Bool) throws {
+    let sale = try Pair(notice: isFirm ? nil : notice).sale
+    let period = Period(since: start, until: start + (isFirm ? 2 : 1) * minute)
+    let signed = SignedInterruption(
+      Interruption(trade: sale.trade, period: period), by: provider, as: .provider, network: networkID)
+    #expect(throws: (any Error).self) { try signed.verify(sale, network: networkID) }
+  }
+
+  @Test("a renter that leaves pays for the time used, whatever the provider's term for firm leases")
+  func givenBack() throws {
+    var pair = try Pair(earlyEnd: .wholeWindow, notice: notice)
+    pair.run(to: 10)
+    pair.post(.givenUp(pair.sale.trade, note: ""), to: 1)
+    pair.run(to: 61)
+    #expect(pair.agreedMinutes == [10, 10] && pair.billedMinutes == 10)
+  }
+}
