@@ -43,7 +43,7 @@ public struct Sale: Hashable, Sendable {
   /// The length of the lease.
   public var milliseconds: Int64 { terms.end - terms.start }
 
-  /// Whether its machine can go on in another lease of the same renter: as many GPUs of the same class and tier, right
+  /// Whether its machine can continue in another lease of the same renter: as many GPUs of the same class and tier, right
   /// after it.
   public func canGoOn(in next: Sale) -> Bool {
     let hasSameParties = terms.provider == next.terms.provider && terms.buyer == next.terms.buyer

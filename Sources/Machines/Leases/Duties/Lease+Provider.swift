@@ -33,6 +33,7 @@ extension Lease {
     /// Whether it extends a lease that the renter has accepted, even if that has ended since.
     let extendsAcceptedLease: Bool
     let extendsInterruptedLease: Bool
+    let extendsEndedLease: Bool
     /// Whether the two nodes have many leases with each other.
     let isOneOfMany: Bool
   }

@@ -184,10 +184,14 @@ public struct LeaseCore: Sendable {
     let earlier = sequence(first: lease, next: former).prefix { now < $0.sale.terms.end }
     let trades = chainBackwards(from: lease.sale.trade) + earlier.dropFirst().map(\.sale.trade)
     let chain = trades.compactMap { held[$0] }
-    guard let present = chain.last, let noticeMilliseconds = chain.compactMap(\.sale.terms.notice?.milliseconds).max()
-    else { return [] }
-    let period = Period(since: now, until: now + noticeMilliseconds)
-    let isInUse = present.record.isAccepted || present.extendsAcceptedLease || present.awaitsComparison
+    guard let present = chain.last else { return [] }
+    var period = Period(since: now, until: now + lease.interruptionNoticeMilliseconds)
+    // Each lease that would run during the notice gets at least its own.
+    for link in chain.reversed() where link.sale.trade == present.sale.trade || link.sale.terms.start < period.until {
+      period = Period(since: now, until: max(period.until, now + link.interruptionNoticeMilliseconds))
+    }
+    let inheritsContainer = present.extendsAcceptedLease && former(of: present) != nil
+    let isInUse = present.record.isAccepted || inheritsContainer || present.awaitsComparison
     let endsSoonerByItself = chain[0].sale.terms.end <= period.until
     guard !isInUse || !endsSoonerByItself else { return [] }
     for sale in chain.map(\.sale) {
@@ -238,6 +242,7 @@ public struct LeaseCore: Sendable {
       isDetached: former(of: lease).map { !$0.runsInto(lease, now: now) } ?? false,
       extendsAcceptedLease: extendsAcceptedLease(lease),
       extendsInterruptedLease: extended(by: lease)?.record.isInterrupted == true,
+      extendsEndedLease: extended(by: lease)?.record.hasEnd == true,
       isOneOfMany: hasManyLeases(with: lease.counterparty))
     lease.proceed(signer, rules, context: context, now: now, into: &effects)
     held[trade] = lease

@@ -7,6 +7,9 @@ import Records
 /// Billing stops at the notice, while the machine keeps running. So each interruption costs its provider the notice, and
 /// a lease that is interrupted at once earns nothing.
 extension Lease {
+  /// Zero for a firm lease.
+  var interruptionNoticeMilliseconds: Int64 { sale.terms.notice?.milliseconds ?? 0 }
+
   /// When the meter stops.
   var billingEnd: Timestamp {
     guard let notice = sale.terms.notice else { return stopTime }
@@ -31,8 +34,11 @@ extension Lease {
   /// Ends a lease whose notice is over, or that was to continue an interrupted one.
   mutating func concludeInterruption(_ signer: LeaseSigner, context: Context, now: Timestamp) {
     if let stop = record.noticePeriod?.until {
+      // Its notice was for a container that is gone, and a new one would only hold up the GPUs.
+      let hasNothingToContinue = context.extendsEndedLease && record.ready == nil
+      guard stop <= now || hasNothingToContinue else { return }
       // The worker has stopped it on time, even if this node was off.
-      if stop <= now { end(.interrupted, fault: .provider, signer, now: stop) }
+      end(.interrupted, fault: .provider, signer, now: min(stop, now))
     } else if context.extendsInterruptedLease, record.reading == nil {
       interrupt(after: nil, signer, now: now)
     }
