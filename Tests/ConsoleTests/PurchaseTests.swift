@@ -121,6 +121,7 @@ struct PurchaseTests {
     }
     for fact in ["2m of notice", "save 60%", "3 interruptions in 40h"] { #expect(cheap.details.contains(fact)) }
     #expect(plan { $0.waitMs = 90_000 }.details.contains("up to 1m30s late"))
+    #expect(plan { $0.waitMs = 4 * hour }.obstacle?.contains("rent them for longer") == true)
     #expect(!plan().terms.allows(cheap.terms, now: 0, slotMs: 60_000))
   }
 }

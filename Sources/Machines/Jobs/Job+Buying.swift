@@ -177,7 +177,15 @@ extension Job {
   package var shortestUsefulMs: Int64 { 2 * (task.graceMs + Self.marginMs) }
 
   /// When the task gets SIGTERM if its container ends at a moment.
-  package func signalMs(forEndAt endMs: Int64) -> Int64 { endMs - task.graceMs - Self.marginMs }
+  package func signalMs(forEndAt endMs: Int64) -> Int64 { endMs - fitToNotice(task.graceMs) - Self.marginMs }
+
+  /// Shortens a span before the machine's end, so that a replica serves for most of an interruption's notice.
+  package func fitToNotice(_ spanMs: Int64) -> Int64 {
+    guard let machine = machines.last, machine.interruptionMs != nil,
+      let noticeMs = machine.leases.last?.interruptionNoticeMs
+    else { return spanMs }
+    return min(spanMs, noticeMs / 6)
+  }
 
   /// When the budget makes the task stop, once that is near enough for a warning.
   package func budgetWarningMs(now: Int64, slotMs: Int64) -> Int64? {

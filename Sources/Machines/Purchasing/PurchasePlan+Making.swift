@@ -56,6 +56,10 @@ extension PurchasePlan {
     // A provider that restarts must not cost a renter its machine.
     let mayReturn = request.extends != nil && quote.path?.kind == .unreachable
     if needsShell, !mayReturn, let obstacle = quote.path?.obstacle(toSending: dataBytes) { return obstacle }
+    if let waitMs = quote.waitMs, waitMs >= terms.durationMs, request.extends == nil {
+      let wait = DurationText.format(milliseconds: waitMs)
+      return "Provider \(providerName) may need \(wait) to free its GPUs, so rent them for longer than that."
+    }
     guard request.machineCount == 1 || quote.terms?.connectsLeases == true else {
       return "Provider \(providerName) does not connect its machines with each other."
     }
@@ -86,7 +90,8 @@ extension PurchasePlan {
     }
     let isWhole = terms.unattendedMs >= terms.durationMs
     let shownMs = terms.unattendedMs < 60_000 ? terms.unattendedMs : terms.unattendedMs / 60_000 * 60_000
-    let span = isWhole ? "to its end" : "for up to \(DurationText.format(milliseconds: shownMs))"
+    let whole = quote.interruptible == nil ? "to its end" : "until it ends or is interrupted,"
+    let span = isWhole ? whole : "for up to \(DurationText.format(milliseconds: shownMs))"
     let keeper = quote.keepsAdvance ? "this provider's outdated node keeps" : "a dishonest provider can keep"
     let advance = " Your wallet prepays what your credit does not cover, and \(keeper) that."
     return "Once it is ready, the lease runs \(span) even while your computer sleeps, and you pay for that time."

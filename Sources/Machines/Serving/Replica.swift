@@ -103,7 +103,8 @@ extension Replica.Observation {
     downloadMs = machine.download?.timeMs
     isPaused = job.state == .paused
     isExpiring = isInterrupted || job.isNextStepOverdue(now: now)
-    drainMs = job.signalMs(forEndAt: machine.stopMs) - min(Self.longestDrainLeadMs, machine.stepMs / 10)
+    let leadMs = job.fitToNotice(min(Self.longestDrainLeadMs, machine.stepMs / 10))
+    drainMs = job.signalMs(forEndAt: machine.stopMs) - leadMs
     hourlyMicros = machine.hourlyMicros
   }
 }

@@ -17,10 +17,11 @@ struct InterruptibleOptions: ParsableArguments {
 
   /// Refuses what would be invalid with any firm price.
   func check(in genesis: Genesis) throws {
-    guard let interruptible, interruptible != StandingOfferDocument.noPrice else { return }
+    guard isGiven, interruptible != StandingOfferDocument.noPrice else { return }
     guard genesis.format.isExtensible else { throw JobError(InterruptionNotice.unsupported) }
     var offer = StandingOfferDocument(gpus: "all", price: "index")
-    apply(to: &offer, replacing: nil)
+    offer.interruptible = "50%"
+    apply(to: &offer, replacing: offer)
     do { _ = try StandingOffer(offer, genesis: genesis) } catch {
       throw JobError("--\(error.name)", is: error.value, allowed: error.allowed)
     }

@@ -55,6 +55,12 @@ struct MachineSale {
     guard await dialog.confirm("Sell \(terms.joined(separator: " and ")) per GPU-hour?") else {
       throw JobError("your offers were not changed. To stop the services: sudo p2pnode provide --undo")
     }
+    if let offer = offers.first, let price = offer.interruptible {
+      let notice = offer.notice ?? StandingOfferDocument.usualNotice
+      dialog.say(
+        "Interruptible hours sell at \(price), with \(notice) of notice. To take them back: \(node.command("shed now"))"
+      )
+    }
     var request = StandingRequest()
     request.offers = offers
     _ = try await node.client.call(API.changeStanding, body: request)

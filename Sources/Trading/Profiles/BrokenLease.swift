@@ -16,7 +16,7 @@ public struct BrokenLease: Hashable, Sendable {
 
   /// The proof in a lease's record; nil unless both parties have signed that the provider is at fault.
   ///
-  /// An interruptible lease has none: earlier versions cannot read its terms, and would bar whoever passed it on.
+  /// An interruptible lease has none: earlier versions cannot read its terms, and would bar any peer that sent it.
   public init?(sale: Sale, record: LeaseRecord) {
     guard sale.terms.tier == .firm, let end = record.agreedEnd, end.end.fault == .provider else { return nil }
     terms = sale.terms

@@ -68,6 +68,9 @@ public struct TradeLedger: Sendable {
   /// The trades of an order, in the order in which they became known here. Callers must not show that order.
   public func trades(of order: OrderID) -> [TradeID] { byOrder[order] ?? [] }
 
+  /// The trades of a node, in no order.
+  public func trades(with party: NodeID) -> some Sequence<Trade> { (byParty[party] ?? []).lazy.compactMap { self[$0] } }
+
   /// The legs of a purchase, in its order; empty if it is unknown.
   public func legs(of purchase: PurchaseID) -> [TradeID] { byPurchase[purchase] ?? [] }
 

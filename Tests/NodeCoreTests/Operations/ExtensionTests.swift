@@ -1,6 +1,7 @@
 import Gossip
 import Market
 import NodeCrypto
+import OrderBook
 import Profiles
 import Settlement
 import Simulator
@@ -259,7 +260,7 @@ struct ExtensionTests {
   @Test("interruptible hours go only to a bid that asks for them, and its receipt has the offer's notice")
   func interruptible() throws {
     let notice = InterruptionNotice(milliseconds: 60_000)
-    try network.place(genesis.offer(4, at: 1).with(offer: { $0.attributes.notice = notice }), on: node)
+    let offer = try network.place(genesis.offer(4, at: 1).with(offer: { $0.attributes.notice = notice }), on: node)
     network.run(for: 1000)
     for (gpus, shortestMs) in [(1, 0), (2, 61_000), (3, 30_000)] as [(Int32, Int64)] {
       let shortest = InterruptionNotice(milliseconds: shortestMs)
@@ -268,5 +269,16 @@ struct ExtensionTests {
     network.run(for: 5000)
     let trades = try #require(node.core?.ledger.sorted)
     #expect(trades.map(\.terms.gpus) == [3] && trades.map(\.terms.notice) == [notice])
+
+    // The lease is still in a firm renter's way after its offer is gone.
+    _ = try network.cancel(offer, on: node)
+    network.run(for: 1000)
+    let waits = [genesis.slots(60, 120), genesis.slots(120, 180)].map { slots in
+      let match = Match(
+        offer: offer, bid: offer, takerSide: .bid, gpus: 4, slots: slots, price: Price(micros: 1),
+        gpuClass: TestMarket.h100)
+      return neighbour.ask { $0.wait(for: match, of: trades[0].terms.provider, now: genesis.start(of: slots.start)) }
+    }
+    #expect(waits == [60_000 + genesis.limits.proposalMilliseconds, 0])
   }
 }

@@ -32,6 +32,7 @@ extension DocumentBuilder {
     document.terms = terms(of: node)
     document.claims = profile.claims?.count
     document.promisedBasisPoints = profile.claims?.promisedBasisPoints
+    if profile.interruptions != .init() { document.interruptions = profile.interruptions.count }
     document.addresses = profile.reach.addresses.map(\.description)
     document.relays = profile.reach.relays.map(\.node.hex)
     return document

@@ -37,7 +37,7 @@ extension DocumentBuilder {
         let waitSeconds = (core.wait(for: match, of: provider, now: now) + 999) / 1000
         piece.waitMs = waitSeconds > 0 ? waitSeconds * 1000 : nil
       } else {
-        piece.terms?.earlyEnd = .timeUsed
+        piece.terms?.restrictToInterruptibleHours()
       }
       return piece
     }

@@ -22,7 +22,7 @@ extension LeaseDocument {
     let profile = ledger.profile(of: sale.trade)?.profile
     machine = profile?.machine(of: terms.gpuClass).map { MachineDocument($0, gpus: terms.gpus) }
     self.terms = profile?.terms.map(ProviderTermsDocument.init)
-    if terms.tier == .interruptible { self.terms?.earlyEnd = .timeUsed }
+    if terms.tier == .interruptible { self.terms?.restrictToInterruptibleHours() }
     if let lease = ledger.leases.lease(sale.trade) { addStatus(of: lease, in: ledger, now: now) }
   }
 

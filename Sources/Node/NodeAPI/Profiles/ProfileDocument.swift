@@ -28,6 +28,8 @@ public struct ProfileDocument: Codable, Hashable, Sendable {
   public var claims: Int64?
   /// The most that shares take of its earnings, in hundredths of a percent; nil if it has never had a claim.
   public var promisedBasisPoints: Int64?
+  /// How often it has interrupted in the last week, by its own account; nil if it reports no interruptible leases.
+  public var interruptions: Int64?
   /// Where it can be dialled.
   public var addresses: [String] = []
   /// The ids of the nodes that relay connections to it.

@@ -44,3 +44,12 @@ extension QuoteDocument.Piece {
     return ["The machine may be up to \(wait) late while an interruptible lease leaves. You pay nothing for the wait."]
   }
 }
+
+extension ProviderTermsDocument {
+  /// Replaces the terms that apply only to firm leases.
+  public mutating func restrictToInterruptibleHours() {
+    earlyEnd = .timeUsed
+    resaleFeeBasisPoints = nil
+    takesPledges = nil
+  }
+}

@@ -4,6 +4,8 @@ import WorkerProtocol
 public struct StandingOfferDocument: Codable, Hashable, Sendable {
   /// The price of hours that are not for sale.
   public static let noPrice = "none"
+  /// The notice of interruptible hours, unless another is stated.
+  public static let usualNotice = "2m"
 
   /// `all`, a number, a class, or a number and a class.
   public var gpus: String

@@ -148,7 +148,8 @@ extension DocumentText {
         "  idle work on \(counted(report.gpus.count - interrupted, "GPU")) "
           + (report.idleEndedMs.map { "ended \(moment($0))" } ?? "is ending"))
     }
-    if report.gpus.contains(where: { $0.observedMs > 0 }) {
+    // Over a few milliseconds, the figure would be only the rounding of the joules.
+    if report.gpus.contains(where: { $0.observedMs >= 1000 }) {
       let ways = Set(report.gpus.map(\.measuredBy)).sorted().map {
         $0 == ShedReportDocument.estimate ? "estimated from \($0)" : "measured by \($0)"
       }

@@ -26,8 +26,10 @@ extension DocumentText {
         TerminalText.clean("\(lease.name): \($0)")
       }
     }
+    let interruptible = leases.filter { $0.interruptionNoticeMs != nil && !$0.isOver }.map(\.name)
+    let tiers = interruptible.isEmpty ? [] : ["Interruptible: \(interruptible.joined(separator: ", "))"]
     let pathProblems = Set(leases.filter { !$0.isOver }.compactMap { $0.path?.problem })
-    return render(table, notes: notes + pathProblems.sorted().map(TerminalText.clean))
+    return render(table, notes: tiers + notes + pathProblems.sorted().map(TerminalText.clean))
   }
 
   /// One lease.
@@ -42,7 +44,7 @@ extension DocumentText {
     if let noticeMs = lease.interruptionNoticeMs {
       rows.append(("interruptible", "with \(DurationText.format(milliseconds: noticeMs)) of notice"))
     }
-    if let stopMs = lease.interruptionMs, !lease.isOver { rows.append(("stops", time.short(milliseconds: stopMs))) }
+    if let stopMs = lease.interruptionMs { rows.append(("notice until", time.short(milliseconds: stopMs))) }
     if let next = lease.extendedBy { rows.append(("then", "lease \(Self.short(next))")) }
     if let stages = lease.stages { rows += stages.isEmpty ? [("kept", "nothing")] : stages.map { ("kept", block($0)) } }
     rows += lease.devices.map { ("GPU", Self.words($0)) }
@@ -139,7 +141,7 @@ extension DocumentText {
   }
 
   private func left(_ lease: LeaseDocument) -> String {
-    let left = lease.endMs - max(time.now.milliseconds, lease.startMs)
+    let left = (lease.stopMs ?? lease.endMs) - max(time.now.milliseconds, lease.startMs)
     return lease.isOver || left <= 0 ? "" : ", \(DurationText.brief(milliseconds: left)) left"
   }
 

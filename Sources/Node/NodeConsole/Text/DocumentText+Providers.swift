@@ -58,6 +58,7 @@ extension DocumentText {
     for limits in Self.distinct(profile.machines.compactMap { $0.machine.limits?.summary }) {
       table.append("limits", limits)
     }
+    if let count = profile.interruptions { table.append("interruptions", "\(count) in the last week") }
     for address in profile.addresses { table.append("address", address) }
     for relay in profile.relays { table.append("relay", Self.short(relay)) }
     for entry in profile.machines {

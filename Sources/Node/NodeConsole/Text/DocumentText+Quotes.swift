@@ -15,7 +15,7 @@ extension DocumentText {
     var lines = [bid.joined(separator: ", ")]
     guard quote.available != "none" else {
       lines.append(
-        "No offer matches right now, so a bid would have to wait. Run `depth CLASS` to see what is available.")
+        "No offer matches right now, so a bid would have to wait. Run `book CLASS` to see what is available.")
       return lines.joined(separator: "\n")
     }
     if quote.available == "part" {

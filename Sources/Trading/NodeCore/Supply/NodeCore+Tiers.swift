@@ -1,6 +1,7 @@
 import Market
 import NodeCrypto
 import OrderBook
+import Settlement
 
 /// What a provider's offers in one tier tell a renter about hours in the other.
 extension NodeCore {
@@ -14,13 +15,21 @@ extension NodeCore {
   /// bought now.
   public func wait(for match: Match, of provider: NodeID, now: Timestamp) -> Int64 {
     let interruptible = offers(of: provider, in: match.gpuClass).filter { $0.offer.tier == .interruptible }
-    guard let notice = interruptible.compactMap(\.offer.attributes.notice?.milliseconds).max() else { return 0 }
     // What interruptible offers still have, no lease has. But a cluster's offers do not say which machine they sell.
     let unused = interruptible.filter { $0.offer.window.contains(match.firstSlot) }.map {
       $0.state.calendar?.minimumFree(in: match.firstSlot) ?? 0
     }
-    guard unused.min() ?? 0 < match.gpus else { return 0 }
-    return max(0, now + genesis.limits.proposalMilliseconds + notice - genesis.start(of: match.slots.start))
+    guard genesis.format.isExtensible, unused.min() ?? 0 < match.gpus else { return 0 }
+
+    // A lease outlives its offer and keeps its notice. The offers stand in for trades that this node has missed.
+    let start = genesis.start(of: match.slots.start)
+    let gpuClass = genesis.gpuClass(at: match.gpuClass).id
+    let sold = ledger.trades(with: provider).lazy.map(\.terms).filter { terms in
+      terms.provider == provider && terms.gpuClass == gpuClass && terms.start <= start && start < terms.end
+    }
+    let notices = interruptible.compactMap(\.offer.attributes.notice) + Array(sold.compactMap(\.notice))
+    guard let longest = notices.map(\.milliseconds).max() else { return 0 }
+    return max(0, now + genesis.limits.proposalMilliseconds + longest - start)
   }
 
   /// O(the provider's orders).

@@ -9,8 +9,6 @@ struct InterruptibleTerms: Equatable, Sendable {
     case firmPrice(factor: Int64)
   }
 
-  private static let usualNotice = "2m"
-
   let basis: Basis
   let notice: InterruptionNotice
 
@@ -23,14 +21,18 @@ struct InterruptibleTerms: Equatable, Sendable {
       return nil
     }
     guard genesis.format.isExtensible else {
-      throw ValueError("interruptible", text, allowed: "nothing: \(InterruptionNotice.unsupported)")
+      throw ValueError("interruptible", text, allowed: "no value; \(InterruptionNotice.unsupported)")
     }
-    let prices = firmBasis == nil ? "a price such as 0.20" : "a price below the firm one, or a part of it such as 50%"
+    let prices =
+      firmBasis == nil
+      ? "an amount such as 0.20, since there is no firm price"
+      : "a price below the firm one, or a part of it such as 50%"
     basis = try StandingOffer.read("interruptible", text, allowed: prices) { Self.basis($0, below: firmBasis, genesis) }
 
     let shortest = InterruptionNotice.shortestMilliseconds(slotMilliseconds: genesis.slotMilliseconds)
     let spans = [shortest, InterruptionNotice.longestMilliseconds].map(DurationText.format).joined(separator: " to ")
-    notice = try StandingOffer.read("notice", document.notice ?? Self.usualNotice, allowed: spans) { text in
+    notice = try StandingOffer.read("notice", document.notice ?? StandingOfferDocument.usualNotice, allowed: spans) {
+      text in
       DurationText.parse(text).flatMap { $0 >= shortest ? InterruptionNotice(milliseconds: $0) : nil }
     }
   }

@@ -49,7 +49,7 @@ extension Situation {
     return ((price.micros + tick - 1) / tick * tick, price.reason)
   }
 
-  /// Nil if the minimum price stands in for a missing index.
+  /// Nil if the minimum price applies because there is no index.
   private func firmMicros(of share: Share, cost: Int64?) throws(Obstacle) -> Int64? {
     switch share.offer.basis {
     case nil: throw .notOffered

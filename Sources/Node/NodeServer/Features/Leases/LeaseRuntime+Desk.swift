@@ -149,7 +149,10 @@ extension LeaseRuntime: LeaseDesk {
     }
     let state = lease.state(now: now)
     (document.reason, document.isAgreed) = Self.reason(state, wasPaused: lease.record.isPaused)
-    document.reason = document.reason ?? waiting(lease, state)
+    // A job leaves during the notice, but the interruption is still the cause.
+    if document.reason == nil || (lease.record.isInterrupted && document.ending?.by == .renter) {
+      document.reason = waiting(lease, state)
+    }
     if let check = lease.record.ready?.check, check.milliseconds > 0 {
       document.checkMs = Int64(check.milliseconds)
     }
