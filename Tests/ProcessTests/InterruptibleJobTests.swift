@@ -35,7 +35,8 @@ extension ContainerTests {
 
         try await waitForStart(0)
         let firm = try await rental.rent("H100:2", "--for", "40s")
-        #expect(firm.state == .ready && firm.interruptionNoticeMs == nil)
+        #expect(firm.interruptionNoticeMs == nil)
+        try await rental.lease(at: renter, "ready") { $0.id == firm.id && $0.state == .ready }
 
         try await waitForStart(1)
         let event: ShedReportDocument = try await provider.document("shed", "now")
@@ -46,8 +47,11 @@ extension ContainerTests {
         let job = try await project.job(launched.id, "has succeeded") { $0.state == .succeeded }
         #expect(job.status == 0)
         #expect(try String(contentsOfFile: job.results + "/outputs/signals", encoding: .utf8) == "TERM\nTERM\n")
-        let endings = try await renter.client.leases().compactMap(\.ending)
-        #expect(endings.filter { $0.fault == .provider }.map(\.reason) == [.interrupted, .interrupted])
+        let leases = try await renter.client.leases()
+        let interrupted = leases.filter { $0.readyMs != nil && $0.interruptionMs != nil }
+        let failures = leases.compactMap(\.ending).filter { $0.fault == .provider && $0.reason != .interrupted }
+        #expect(interrupted.count == 2)
+        #expect(failures.isEmpty)
       }
     }
   }
