@@ -101,10 +101,13 @@ package struct WorkerCore: Sendable {
     reportChanges(into: &effects)
   }
 
-  /// The leases that are not over or paused and have all their GPUs, in any order. Only their meters run, so a node that
-  /// has forgotten a pause cannot bill it.
+  /// The leases whose time is billed, in any order. Only their meters run, so a node that has forgotten a pause or a
+  /// notice cannot bill it.
   package var delivered: [Entry] {
-    leases.values.filter { !$0.isOver && $0.incompleteSince == nil && $0.held.lease.isPaused != true }
+    leases.values.filter { entry in
+      let isFree = entry.held.lease.isPaused == true || entry.held.lease.isInterrupted == true
+      return !entry.isOver && entry.incompleteSince == nil && !isFree
+    }
   }
 
   package var sortedLeases: [Entry] { sortedLeases { _ in true } }
