@@ -74,6 +74,9 @@ public struct LeaseRecord: Hashable, Sendable {
   /// All ends, the provider's claim first.
   public var ends: [SignedEnd] { [agreedEnd, providerClaim, renterClaim].compactMap { $0 } }
 
+  /// The end in which the provider has admitted its own fault.
+  var admittedFault: End? { ends.first { $0.end.fault == .provider && $0.isSigned(by: .provider) }?.end }
+
   /// Adds a setup.
   public mutating func insert(_ other: SignedSetup) { setup = Self.greatest(setup, other) }
 

@@ -185,18 +185,14 @@ public struct LeaseCore: Sendable {
     let trades = chainBackwards(from: lease.sale.trade) + earlier.dropFirst().map(\.sale.trade)
     let chain = trades.compactMap { held[$0] }
     guard let present = chain.last else { return [] }
-    var period = Period(since: now, until: now + lease.interruptionNoticeMilliseconds)
-    // Each lease that would run during the notice gets at least its own.
-    for link in chain.reversed() where link.sale.trade == present.sale.trade || link.sale.terms.start < period.until {
-      period = Period(since: now, until: max(period.until, now + link.interruptionNoticeMilliseconds))
-    }
+    let notice = SharedNotice(for: chain.reversed(), atLeast: lease.interruptionNoticeMilliseconds, now: now)
     let inheritsContainer = present.extendsAcceptedLease && former(of: present) != nil
     let isInUse = present.record.isAccepted || inheritsContainer || present.awaitsComparison
-    let endsSoonerByItself = chain[0].sale.terms.end <= period.until
+    let endsSoonerByItself = chain[0].sale.terms.end <= notice.period.until
     guard !isInUse || !endsSoonerByItself else { return [] }
-    for sale in chain.map(\.sale) {
-      let getsNotice = isInUse && (sale.trade == present.sale.trade || sale.terms.start < period.until)
-      held[sale.trade]?.interrupt(after: getsNotice ? period : nil, signer, now: now)
+    for trade in trades {
+      let getsNotice = isInUse && notice.trades.contains(trade)
+      held[trade]?.interrupt(after: getsNotice ? notice.period : nil, signer, now: now)
     }
     return trades
   }

@@ -48,8 +48,7 @@ extension Lease {
   var interruptionHistory: InterruptionHistory? {
     guard own == .provider, sale.terms.tier == .interruptible else { return nil }
     // A failure counts too, since it leaves no public proof.
-    let providersEnd = record.ends.first { $0.end.fault == .provider && $0.isSigned(by: .provider) }
-    let time = record.noticePeriod?.since ?? providersEnd?.end.time
+    let time = record.noticePeriod?.since ?? record.admittedFault?.time
     // The extensions that end with a lease are part of the same interruption.
     let counts = time.map { record.setup?.setup.continues == nil || sale.terms.start <= $0 } ?? false
     let seconds = (record.agreedReading?.reading.gpuSeconds ?? 0) / Int64(sale.terms.gpus)

@@ -71,10 +71,7 @@ extension Lease {
     return EarlyEnding(time: endTime, cause: hasProviderFailed ? .failure : .released)
   }
 
-  private var hasProviderFailed: Bool {
-    let isAdmitted = record.ends.contains { $0.end.fault == .provider && $0.isSigned(by: .provider) }
-    return isAdmitted || notes.stop?.cause == .failure
-  }
+  private var hasProviderFailed: Bool { record.admittedFault != nil || notes.stop?.cause == .failure }
 
   /// The GPU-seconds until a moment that the lease has not billed because of its provider.
   func undeliveredGPUSeconds(until time: Timestamp) -> Int64 {
