@@ -83,11 +83,11 @@ struct ProviderWorker {
     guard try !missingPackages().isEmpty else { return }
     // Which engine can be installed depends on apt's lists, and those of a new machine are empty or old.
     dialog.say("Some packages are missing. Updating apt's package lists.")
-    try Self.apt(["update"])
+    try await Self.apt(["update"], dialog)
     let packages = try missingPackages()
     dialog.say("To run renters' containers, this machine needs these packages: \(packages.joined(separator: " "))")
     guard await dialog.confirm("Install them with apt?") else { return }
-    try Self.apt(["install", "--yes", "--no-install-recommends"] + packages)
+    try await Self.apt(["install", "--yes", "--no-install-recommends"] + packages, dialog)
   }
 
   private func missingPackages() throws -> [String] {
@@ -96,7 +96,19 @@ struct ProviderWorker {
     return MachineCheck.missingPackages(settings)
   }
 
-  private static func apt(_ arguments: [String]) throws {
-    try Program.run("env", ["DEBIAN_FRONTEND=noninteractive", "apt-get"] + arguments, within: .seconds(1800))
+  /// Waits while another program holds one of apt's locks, as unattended upgrades do on a new machine.
+  private static func apt(_ arguments: [String], _ dialog: SetupDialog) async throws {
+    let timeout = Duration.seconds(1800)
+    let deadline = ContinuousClock.now + timeout
+    for attempt in 1... {
+      do {
+        try Program.run("env", ["LC_ALL=C", "DEBIAN_FRONTEND=noninteractive", "apt-get"] + arguments, within: timeout)
+        return
+      } catch {
+        guard error.errorOutput.contains("Could not get lock"), ContinuousClock.now < deadline else { throw error }
+      }
+      if attempt == 1 { dialog.say("Another program is using apt. Waiting for it to finish.") }
+      try await Task.sleep(for: .seconds(3))
+    }
   }
 }
