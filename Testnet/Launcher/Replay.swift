@@ -7,6 +7,7 @@ import Synchronization
 final class Replay: Sendable {
   private let plan: ReplayPlan
   private let fleet: Fleet
+  private let bidders: [TestnetNode]
   private let offers = Atomic<Int>(0)
   private let bids = Atomic<Int>(0)
 
@@ -16,9 +17,10 @@ final class Replay: Sendable {
   private static let trialSeconds: Int64 = 600
 
   /// A replay of `plan` on the nodes of `fleet`, which must be started.
-  init(plan: ReplayPlan, fleet: Fleet) {
+  init(plan: ReplayPlan, fleet: Fleet, bidders: [TestnetNode]) {
     self.plan = plan
     self.fleet = fleet
+    self.bidders = bidders
   }
 
   /// How many offers were placed so far.
@@ -43,7 +45,7 @@ final class Replay: Sendable {
       self.offers.add(offers.count, ordering: .relaxed)
     }
     let start = ContinuousClock.now
-    try await deal(plan.bids, to: fleet.renters) { node, bid in
+    try await deal(plan.bids, to: bidders) { node, bid in
       try await Task.sleep(until: start + .milliseconds(bid.offsetMilliseconds))
       let now = Int64(Date().timeIntervalSince1970 * 1000)
       try await Self.insist(on: "bid of \(bid.gpus) \(bid.gpuClass)", at: node) { () async throws(NodeClientError) in

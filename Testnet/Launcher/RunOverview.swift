@@ -7,8 +7,23 @@ struct RunOverview {
   let entrance: LoopbackPort
   let isBootstrap: Bool
 
-  /// The text.
-  var text: String {
+  /// The screen that opens the console.
+  func greeting(detailsFile: String) -> String {
+    let suggestions = ["book", run.plan.example, "leases", run.fleet.treasury == nil ? "receipts" : "wallet"]
+    return """
+
+      A market of \(run.fleet.nodes.count) nodes is running, and you are one of its renters. Try:
+
+      \(suggestions.compactMap(\.self).map { "  " + $0 }.joined(separator: "\n"))
+
+      For the other nodes and the dashboard, see \(detailsFile)
+      Type quit to stop the market.
+
+      """
+  }
+
+  /// Each node, and the commands that use them.
+  var details: String {
     let executable = run.installation.nodeExecutable.shellWord
     let nodes = run.fleet.nodes.map { node in
       "  node \(node.number)  \(node.role.rawValue)\(node.role == .renter ? "  " : "")"
@@ -17,7 +32,7 @@ struct RunOverview {
     let example = run.fleet.providers.first?.directory ?? run.directory.path
     let peer = isBootstrap ? "" : " --peer \(entrance)"
     var lines = [
-      "", "The nodes are running, and the first one listens on \(entrance):", nodes.joined(separator: "\n"), "",
+      "The nodes are running, and the first one listens on \(entrance):", nodes.joined(separator: "\n"), "",
       "Open a console or the dashboard on any of them:", "  \(executable) console --data \(example.shellWord)",
       "  \(executable) dashboard --open --data \(example.shellWord)",
       "Providers sell through standing offers. In their consoles, try: standing, shed now",
@@ -38,11 +53,6 @@ struct RunOverview {
         "The directories are kept. To restart a node later:",
         "  \(executable) run --data \(example.shellWord) --passphrase-file \(run.directory.passphraseFile.shellWord)",
       ]
-    }
-    switch run.ending {
-    case .console: lines.append("This console is on the first renter's node. Leaving it stops all nodes.\n")
-    case .untilSignal: lines.append("The nodes run until this process receives SIGINT or SIGTERM.")
-    case .summary: break
     }
     return lines.joined(separator: "\n")
   }

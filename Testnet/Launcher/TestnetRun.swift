@@ -36,7 +36,10 @@ struct TestnetRun: Sendable {
   /// - Returns: the summary, when the ending asks for one.
   func run() async throws -> RunSummary? {
     let (entrance, isBootstrap) = try await fleet.start()
-    let replay = Replay(plan: plan, fleet: fleet)
+    // The console's node starts without trades, so that its user sees only their own.
+    let sparesFirstRenter = ending == .console && fleet.renters.count > 1
+    let bidders = Array(fleet.renters.dropFirst(sparesFirstRenter ? 1 : 0))
+    let replay = Replay(plan: plan, fleet: fleet, bidders: bidders)
     let progress = ProgressReport(plan: plan, replay: replay, fleet: fleet, output: output)
     return try await withThrowingTaskGroup(of: Void.self) { group in
       defer { group.cancelAll() }
@@ -45,19 +48,20 @@ struct TestnetRun: Sendable {
         try await replay.run()
         return ending == .summary ? try await converge(replay) : nil
       }
-      if ending != .summary {
-        Self.print(RunOverview(run: self, entrance: entrance, isBootstrap: isBootstrap).text)
-        try await stay()
-      }
+      if ending != .summary { try await stay(RunOverview(run: self, entrance: entrance, isBootstrap: isBootstrap)) }
       return summary
     }
   }
 
-  private func stay() async throws {
+  private func stay(_ overview: RunOverview) async throws {
     if ending == .console, let renter = fleet.renters.first {
+      let detailsFile = "\(directory.path)/nodes.txt"
+      try (overview.details + "\n").write(toFile: detailsFile, atomically: true, encoding: .utf8)
+      Self.print(overview.greeting(detailsFile: detailsFile))
       trap.leaveInterruptsToChild()
       try await ConsoleProcess.run(executable: installation.nodeExecutable, directory: renter.directory)
     } else {
+      Self.print("\n\(overview.details)\nThe nodes run until this process receives SIGINT or SIGTERM.")
       while true { try await Task.sleep(for: .seconds(3600)) }
     }
   }

@@ -91,7 +91,7 @@ struct ConsoleSessionTests {
     #expect(
       written.texts(.output).first?.hasPrefix("local testnet: node ababababab, 4 peers, 2 open orders\n") == true)
     lines.state.withLock { state in
-      #expect(state.prompts == Array(repeating: "local testnet running> ", count: 3))
+      #expect(state.prompts == Array(repeating: "local testnet> ", count: 3))
       #expect(state.completions[0].gpuClasses == ["h100-sxm-80g", "h200-sxm-141g"])
       #expect(state.completions[0].ownOrders == [])
       #expect(state.completions[1].ownOrders == ["3f2a111111"])

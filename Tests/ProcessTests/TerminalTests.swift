@@ -20,7 +20,7 @@ extension NodeProcessTests {
       let session = try await TerminalSession(
         Self.shell("\"$@\"; echo left with $?; exec cat", NodeBinary.path, "console", "--data", node.directory),
         columns: columns)
-      try await session.see("the prompt") { $0.last?.hasSuffix("running>") == true }
+      try await session.see("the prompt") { $0.last?.hasSuffix(">") == true }
       return session
     }
 
@@ -35,7 +35,7 @@ extension NodeProcessTests {
       let text = text.filter { $0 != " " }
       return {
         let screen = $0.joined().filter { $0 != " " }
-        return screen.contains("running>" + text) && screen.hasSuffix(text)
+        return screen.contains(">" + text) && screen.hasSuffix(text)
       }
     }
 
@@ -52,13 +52,13 @@ extension NodeProcessTests {
         $0.contains(where: isTold) && isTyping(half)($0)
       }
       let told = try #require(screen.firstIndex(where: isTold))
-      let prompt = try #require(screen.lastIndex { $0.contains("running>") })
+      let prompt = try #require(screen.lastIndex { $0.contains(">") })
       #expect(told < prompt)
-      #expect(screen.count { $0.contains("running>") } == 1)
+      #expect(screen.count { $0.contains(">") } == 1)
       try await session.type("FR")
       try await session.press("Enter")
       try await session.see("the offer as understood") {
-        $0.joined().contains("77.77") && $0.last?.hasSuffix("running>") == true
+        $0.joined().contains("77.77") && $0.last?.hasSuffix(">") == true
       }
       let orders: [OrderDocument] = try await seller.client.call(API.orders)
       let placed = try #require(orders.last { $0.priceMicros == 77_770_000 && $0.state == .open })
@@ -77,7 +77,7 @@ extension NodeProcessTests {
       try await session.see("the question") { $0.joined(separator: " ").contains("Place it? [y/N]") }
       try await session.type(answer)
       try await session.press("Enter")
-      try await session.see("the prompt") { $0.last?.hasSuffix("running>") == true }
+      try await session.see("the prompt") { $0.last?.hasSuffix(">") == true }
       let micros: Int64 = answer == "y" ? 8_010_000 : 8_020_000
       let placed = try await seller.client.call(API.orders).filter { $0.priceMicros == micros }
       #expect(placed.count == (answer == "y" ? 1 : 0))
@@ -136,7 +136,7 @@ extension NodeProcessTests {
       _ = try await seller.client.call(API.cancelOrder, order.id)
       try await session.see("that it has gone") { !$0.contains { $0.contains(price) } }
       try await session.press(key)
-      let after = try await session.see("the prompt") { $0.last?.hasSuffix("running>") == true }
+      let after = try await session.see("the prompt") { $0.last?.hasSuffix(">") == true }
       // See isTyping.
       let command = "watch book a100-sxm-80g"
       let typed = try #require(before.last)

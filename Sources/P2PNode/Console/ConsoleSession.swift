@@ -10,7 +10,7 @@ struct ConsoleSession: Sendable {
   /// Writes text, without a line break at its end, to a stream. False when that failed, which ends the session.
   let write: @Sendable (Terminal.Stream, String) -> Bool
 
-  /// Runs the lines that a user types. The prompt shows the node's state, and ^C cancels the running command.
+  /// Runs the lines that a user types. ^C cancels the running command.
   ///
   /// - Returns: whether a node answered at the beginning.
   func converse(_ lines: some LineSource) async -> Bool {
@@ -74,13 +74,13 @@ struct ConsoleSession: Sendable {
     return await lines.next(prompt: prompt(await status), completion: completion)
   }
 
-  /// The prompt, such as `local testnet running> `.
+  /// The prompt, such as `local testnet> `. It shows the node's state only when that needs attention.
   func prompt(_ status: StatusDocument?) -> String {
     let colours = interpreter.colours
     guard let status else { return TextStyle.red.apply(to: "no node", colours: colours) + "> " }
     let name = TextStyle.bold.apply(to: TerminalText.clean(status.networkName), colours: colours)
+    guard status.trouble != nil || status.state != .running else { return "\(name)> " }
     let state = status.trouble == nil ? status.state.rawValue : "trouble"
-    let style: TextStyle = status.trouble == nil && status.state == .running ? .green : .yellow
-    return "\(name) \(style.apply(to: TerminalText.clean(state), colours: colours))> "
+    return "\(name) \(TextStyle.yellow.apply(to: TerminalText.clean(state), colours: colours))> "
   }
 }

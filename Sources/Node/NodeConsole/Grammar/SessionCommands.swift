@@ -66,7 +66,7 @@ struct StopDeclaration: CommandDeclaration {
 struct QuitDeclaration: CommandDeclaration {
   let name = "quit"
   let aliases = ["exit"]
-  let summary = "Leave the console. The node keeps running."
+  let summary = "Leave the console."
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) -> Command {
     .quit

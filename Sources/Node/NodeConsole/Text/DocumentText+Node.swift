@@ -74,7 +74,7 @@ extension DocumentText {
     let node = style(Self.short(status.node), .cyan)
     let peers = counted(status.peers, "peer")
     return "\(style(status.networkName, .bold)): node \(node), \(peers), \(counted(status.orders, "open order"))\n"
-      + style("Press Tab to complete, or type help. quit leaves the node running.", .dim)
+      + style("Press Tab to complete, or type help.", .dim)
   }
 
   private func state(_ state: StatusDocument.State) -> TextStyle {
