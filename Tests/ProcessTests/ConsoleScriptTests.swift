@@ -91,7 +91,7 @@ extension NodeProcessTests {
       #expect(result.exit == .status(64))
       #expect(
         result.error
-          == "error: \"ofer\" is not a command; did you mean offer? p2pnode --help lists the commands\n")
+          == "error: \"ofer\" is not a command; did you mean offer? p2pnode help all lists the commands\n")
       #expect(try await NodeBinary.run(["help", "offer"]).exit == .status(0))
     }
 

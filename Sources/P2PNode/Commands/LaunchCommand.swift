@@ -75,13 +75,17 @@ struct JobCommand: ReportingCommand {
 
       resume lets it buy again after you have restored your node.
 
-      run is used internally: launch starts it to manage the job.
-
       Example: p2pnode job 3fa2 logs --follow
       Example: p2pnode job 3fa2 budget 50
       """)
 
-  enum Action: String, CaseIterable, ExpressibleByArgument { case show, logs, budget, unattended, stop, resume, run }
+  enum Action: String, CaseIterable, ExpressibleByArgument {
+    case show, logs, budget, unattended, stop, resume
+    /// Runs the background process. Only p2pnode itself uses this, so help leaves it out.
+    case run
+
+    static var allValueStrings: [String] { allCases.filter { $0 != .run }.map(\.rawValue) }
+  }
 
   @OptionGroup var data: DataOption
   @Argument(help: "The job's id, or its first digits.") var id: String

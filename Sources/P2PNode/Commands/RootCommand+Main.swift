@@ -16,13 +16,14 @@ extension P2PNode {
       return nil
     }
     let near = NearestWord.question(for: word, among: names.sorted()).map { $0 + " " } ?? ""
-    return "error: \"\(TerminalText.clean(word))\" is not a command; \(near)p2pnode --help lists the commands"
+    return "error: \"\(TerminalText.clean(word))\" is not a command; \(near)p2pnode help all lists the commands"
   }
 
   /// Runs the command in the process's arguments. For an unknown command the nearest one is suggested.
   static func main() async {
     _ = PassphraseSource.inherited
     let words = Array(CommandLine.arguments.dropFirst())
+    if let help = RootHelp.text(for: words) { return Terminal.write(help, to: .output) }
     if let complaint = complaint(about: words) {
       Terminal.write(complaint, to: .error)
       Glibc.exit(ExitCode.validationFailure.rawValue)

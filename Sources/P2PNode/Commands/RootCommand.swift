@@ -16,14 +16,17 @@ struct P2PNode: AsyncParsableCommand {
     version: Version.text,
     groupedSubcommands: HelpSection.groups(sections))
 
+  /// The commands that `--help` lists.
+  static let everydaySection = HelpSection(
+    title: "Everyday",
+    entries: [
+      .command(JoinCommand.self), .command(RentCommand.self), .command(LaunchCommand.self), .declared("leases"),
+      .command(SSHCommand.self), .declared("extend"), .declared("end"), .declared("pay"),
+      .command(ProvideCommand.self), .command(DashboardCommand.self), .declared("status"),
+    ])
+
   private static let sections = [
-    HelpSection(
-      title: "Getting started",
-      entries: [
-        .command(JoinCommand.self), .command(RentCommand.self), .command(ProvideCommand.self),
-        .command(LaunchCommand.self),
-        .declared("leases"), .command(SSHCommand.self), .command(DashboardCommand.self), .declared("status"),
-      ]),
+    everydaySection,
     HelpSection(
       title: "Node",
       entries: [

@@ -36,12 +36,16 @@ struct ServiceCommand: ReportingCommand {
 
       resume lets it buy again after you have restored your node.
 
-      run is used internally: serve starts it to manage the service.
-
       Example: p2pnode service chat logs
       """)
 
-  enum Action: String, CaseIterable, ExpressibleByArgument { case show, logs, budget, stop, resume, run }
+  enum Action: String, CaseIterable, ExpressibleByArgument {
+    case show, logs, budget, stop, resume
+    /// Runs the background process. Only p2pnode itself uses this, so help leaves it out.
+    case run
+
+    static var allValueStrings: [String] { allCases.filter { $0 != .run }.map(\.rawValue) }
+  }
 
   private static let shownLogBytes = 65_536
   private static let stopPatience = Duration.seconds(90)

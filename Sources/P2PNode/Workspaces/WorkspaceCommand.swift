@@ -46,12 +46,16 @@ struct WorkspaceCommand: ReportingCommand {
 
       delete removes a stopped workspace's files and their history from this computer.
 
-      keep is used internally: the node starts it to restore and save the workspace.
-
       Example: p2pnode workspace thesis stop
       """)
 
-  enum Action: String, CaseIterable, ExpressibleByArgument { case show, save, stop, delete, keep }
+  enum Action: String, CaseIterable, ExpressibleByArgument {
+    case show, save, stop, delete
+    /// Runs the background process. Only p2pnode itself uses this, so help leaves it out.
+    case keep
+
+    static var allValueStrings: [String] { allCases.filter { $0 != .keep }.map(\.rawValue) }
+  }
 
   @OptionGroup var data: DataOption
   @Argument(help: "The workspace's name.") var name: String

@@ -43,7 +43,7 @@ struct HelpDeclaration: CommandDeclaration {
   let details = "Example: help bid"
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    guard !reader.isAtEnd else { return .help(nil) }
+    guard !reader.isAtEnd, !reader.accept("all") else { return .help(nil) }
     let word = try reader.next("a command")
     guard let command = CommandCatalog.command(for: word) else { throw reader.failure(.unknownCommand(word)) }
     return .help(command.name)
