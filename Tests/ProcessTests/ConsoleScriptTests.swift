@@ -95,6 +95,17 @@ extension NodeProcessTests {
       #expect(try await NodeBinary.run(["help", "offer"]).exit == .status(0))
     }
 
+    @Test(
+      "--json prints an error as a document",
+      arguments: [
+        ["workspace", "missing"], ["job", "ffff"], ["rent", "nonsense", "--dry-run"], ["jobs", "--nonsense"],
+      ])
+    func errorsAsJSON(words: [String]) async throws {
+      let result = try await NodeBinary.run(words + ["--json", "--data", node.directory])
+      let problem = try NodeJSON.decode(ProblemDocument.self, from: Array(result.output.utf8))
+      #expect(!result.isSuccess && result.error.contains(problem.detail), "\(result)")
+    }
+
     @Test("quit ends the script, whatever follows")
     func quit() async throws {
       let result = try await node.command("console", input: "quit\nnonsense\n")

@@ -92,7 +92,7 @@ struct JobCommand: ReportingCommand {
   @Argument(help: "What to do.") var action = Action.show
   @Argument(help: "The amount for budget, or the span for unattended.") var value: String?
   @Flag(name: .shortAndLong, help: "Keep showing the log until the job ends.") var follow = false
-  @Flag(help: "Print the job as one JSON document.") var json = false
+  @Flag(help: "Print the job or its log as one JSON document.") var json = false
 
   func perform() async throws {
     let folder = try JobFolder(named: id, in: data.directory)
@@ -101,6 +101,11 @@ struct JobCommand: ReportingCommand {
     }
     switch action {
     case .run: return try await JobRunner.run(folder)
+    case .logs where json:
+      try folder.resume()
+      while follow, try !folder.job().state.isOver { try await folder.wait(seconds: 10) }
+      var log = JobLog(folder, keepsStyles: false)
+      return try show(log.remainingText(), asJSON: true, "")
     case .logs:
       try folder.resume()
       var log = JobLog(folder)

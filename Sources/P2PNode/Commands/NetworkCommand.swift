@@ -69,10 +69,12 @@ struct NetworkCommand: ParsableCommand {
     @OptionGroup var data: DataOption
     @OptionGroup var output: OutputOption
 
+    var json: Bool { output.isJSON }
+
     func perform() async throws {
       let invitation = try MarketAddresses(in: data.directory).invitation(to: try data.directory.genesis())
       let document = ["invitation": invitation.description, "network": invitation.network.hex]
-      try show(document, asJSON: output.isJSON, invitation.description)
+      try show(document, asJSON: json, invitation.description)
     }
   }
 }

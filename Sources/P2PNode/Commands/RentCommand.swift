@@ -27,7 +27,7 @@ struct RentCommand: ReportingCommand {
   @Flag(name: .shortAndLong, help: "Do not ask before buying.") var yes = false
   @Flag(help: "Only show the machines.") var dryRun = false
   @Flag(name: .shortAndLong, help: "Print the lease's name instead of opening a shell.") var detach = false
-  @Flag(help: "Print the lease as one JSON document instead of opening a shell.") var json = false
+  @Flag(help: "Print the lease, or the plans of a dry run, as one JSON document. Open no shell.") var json = false
   @OptionGroup var data: DataOption
   @OptionGroup var passphrase: PassphraseOption
 
@@ -42,7 +42,7 @@ struct RentCommand: ReportingCommand {
 
     let dialog = RentalDialog(request: request, client: client, network: network)
     let plans = try await dialog.plans(patience: hasStarted ? Self.discoveryTime : .zero)
-    guard !dryRun else { return Terminal.write(dialog.text(of: plans), to: .output) }
+    guard !dryRun else { return try show(plans, asJSON: json, dialog.text(of: plans)) }
     var lease = try await dialog.rent(from: plans, isConfirmed: yes)
     let ending = workspace.map { "To save and stop: \(hosts.typed("workspace \($0.name) stop"))" }
     let advice = ending ?? "To end it: \(hosts.typed("end \(lease.name)"))"

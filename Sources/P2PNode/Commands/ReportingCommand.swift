@@ -1,15 +1,24 @@
 import ArgumentParser
 import NodeAPI
+import NodeClient
 
 /// A command whose errors are shown as the console shows them.
 protocol ReportingCommand: AsyncParsableCommand {
+  /// Whether `--json` was given.
+  var json: Bool { get }
+
   func perform() async throws
 }
 
 extension ReportingCommand {
+  var json: Bool { false }
+
   func run() async throws {
     do { try await perform() } catch let exit as ExitCode { throw exit } catch {
-      throw Terminal.report("\(error)".replacing("\n", with: " "))
+      let detail = "\(error)".replacing("\n", with: " ")
+      let local = ProblemDocument(type: "urn:p2pnode:failed", title: "The command failed", status: 400, detail: detail)
+      if json { try Terminal.put((error as? NodeClientError)?.problem ?? local) }
+      throw Terminal.report(detail)
     }
   }
 
@@ -31,7 +40,7 @@ struct OutputOption: ParsableArguments {
 
   /// Prints an error, with `--json` also as a document, and returns the exit code to throw.
   func report(_ problem: ProblemDocument) throws -> ExitCode {
-    if isJSON { try Terminal.put(NodeJSON.text(problem, layout: .pretty), to: .output) }
+    if isJSON { try Terminal.put(problem) }
     return Terminal.report(problem.detail)
   }
 
@@ -41,6 +50,9 @@ struct OutputOption: ParsableArguments {
 }
 
 extension Terminal {
+  /// Prints the document that `--json` gives for an error.
+  static func put(_ problem: ProblemDocument) throws { try put(NodeJSON.text(problem, layout: .pretty), to: .output) }
+
   /// Prints an error, and returns the exit code to throw.
   static func report(_ message: String, status: ExitCode = .failure) -> ExitCode {
     write("error: \(TerminalText.clean(message))", to: .error)

@@ -28,6 +28,24 @@ extension P2PNode {
       Terminal.write(complaint, to: .error)
       Glibc.exit(ExitCode.validationFailure.rawValue)
     }
-    await main(words)
+    do {
+      var command = try await parse(reportingJSON: words)
+      guard var asynchronous = command as? any AsyncParsableCommand else { return try command.run() }
+      try await asynchronous.run()
+    } catch {
+      exit(withError: error)
+    }
+  }
+
+  /// A line that cannot be parsed never reaches the command that would honour its `--json`.
+  private static func parse(reportingJSON words: [String]) async throws -> any ParsableCommand {
+    do {
+      return try await asyncParseAsRoot(words)
+    } catch {
+      let wantsJSON = words.prefix { $0 != "--" }.contains("--json")
+      guard wantsJSON, !exitCode(for: error).isSuccess else { throw error }
+      try Terminal.put(.badCommand(message(for: error)))
+      throw error
+    }
   }
 }

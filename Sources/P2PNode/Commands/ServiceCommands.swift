@@ -54,7 +54,7 @@ struct ServiceCommand: ReportingCommand {
   @Argument(help: "The service's name.") var name: String
   @Argument(help: "What to do.") var action = Action.show
   @Argument(help: "The new budget.") var value: String?
-  @Flag(help: "Print the service as one JSON document.") var json = false
+  @Flag(help: "Print the service or its log as one JSON document.") var json = false
 
   func validate() throws {
     guard (action == .budget) != (value != nil) else { return }
@@ -69,6 +69,7 @@ struct ServiceCommand: ReportingCommand {
     case .run: return try await ServiceRunner.run(folder)
     case .logs:
       let log = try JobFolder.read(folder.file("log"), from: -Self.shownLogBytes, count: Self.shownLogBytes)
+      guard !json else { return try show(String(decoding: log, as: UTF8.self), asJSON: true, "") }
       return try FileHandle.standardOutput.write(contentsOf: log)
     case .show: try folder.resume()
     case .budget:

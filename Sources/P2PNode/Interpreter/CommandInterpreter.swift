@@ -193,8 +193,7 @@ struct CommandInterpreter: Sendable {
 
   /// The result for a line that was not understood.
   private func failure(inLine error: CommandError) -> CommandResult {
-    var result = failure(
-      kind: "bad-command", title: "The command was not understood", status: 400, detail: error.description)
+    var result = failure(problem: .badCommand(error.description))
     guard case .text = format, error.words.count > 1 else { return result }
     result.failure = error.pointer + "\n" + (result.failure ?? "")
     return result
@@ -211,6 +210,12 @@ struct CommandInterpreter: Sendable {
     var result = CommandResult(failure: "\(label) \(TerminalText.clean(problem.detail))", isSuccess: false)
     if case .json(let layout) = format { result.output = Self.json(problem, layout) }
     return result
+  }
+}
+
+extension ProblemDocument {
+  static func badCommand(_ detail: String) -> Self {
+    Self(type: "urn:p2pnode:bad-command", title: "The command was not understood", status: 400, detail: detail)
   }
 }
 

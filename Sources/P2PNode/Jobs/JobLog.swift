@@ -7,15 +7,21 @@ struct JobLog {
   let folder: JobFolder
   private var offset = 0
   private var hasBar = false
-  private var filter = LogFilter(keepsStyles: Terminal.showsColours(.output))
+  private var filter: LogFilter
 
-  init(_ folder: JobFolder) { self.folder = folder }
+  init(_ folder: JobFolder, keepsStyles: Bool = Terminal.showsColours(.output)) {
+    self.folder = folder
+    filter = LogFilter(keepsStyles: keepsStyles)
+  }
 
   /// - Parameter follows: whether to continue until the job is over.
   mutating func show(follows: Bool) async throws {
     for turn in 0... {
       let isLast = try !follows || folder.job().state.isOver
-      while try showMore() {}
+      while let text = try nextText() {
+        try write((hasBar ? "\r\u{1B}[K" : "") + text)
+        hasBar = false
+      }
       if isLast { break }
       showBar()
       if turn % 100 == 99 { try folder.resume() }
@@ -24,17 +30,21 @@ struct JobLog {
     if filter.isStyled { try write(LogFilter.reset) }
   }
 
-  /// - Returns: whether there was more.
-  private mutating func showMore() throws -> Bool {
+  mutating func remainingText() throws -> String {
+    var whole = ""
+    while let text = try nextText() { whole += text }
+    return whole
+  }
+
+  /// Nil at the end of the log.
+  private mutating func nextText() throws -> String? {
     let path = folder.file("log")
     // A replica's log is shortened from time to time.
     offset = min(offset, Int(LocalFiles.status(path)?.bytes ?? 0))
     let bytes = try JobFolder.read(path, from: offset)
-    guard !bytes.isEmpty else { return false }
+    guard !bytes.isEmpty else { return nil }
     offset += bytes.count
-    try write((hasBar ? "\r\u{1B}[K" : "") + filter.text(of: bytes))
-    hasBar = false
-    return true
+    return filter.text(of: bytes)
   }
 
   private mutating func showBar() {
