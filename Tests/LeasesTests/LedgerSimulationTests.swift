@@ -18,6 +18,7 @@ struct LedgerSimulationTests {
     "reaches the cores only by ending leases": ["POST jobs/{id}/stop", "POST workspaces/{name}/stop"],
     "applies settings, which the moves change directly": [
       "POST settings/reload", "PUT wallet", "PUT wallet/lightning", "POST wallet/lightning/disconnect",
+      "PUT invoice-settings",
     ],
     "changes only what programs in a container may do": ["worker enableGuards"],
     "says where money goes outside the node": ["PUT payment-methods"],

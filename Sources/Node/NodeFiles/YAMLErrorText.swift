@@ -11,6 +11,13 @@ public enum YAMLErrorText {
     return String(words.joined(separator: " ").prefix(maximumCharacters))
   }
 
+  /// Names a likely cause of any error in pasted text: a character that looks like a space where YAML needs a real one.
+  public static func hint(for yaml: String) -> String? {
+    let lines = yaml.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+    let index = lines.firstIndex { $0.contains(/(^|[:,-]) *[\u{A0}\u{2007}\u{202F}]/) }
+    return index.map { "Line \($0 + 1) has a non-breaking space; replace it with an ordinary one." }
+  }
+
   private static func explanation(of error: any Error) -> String {
     switch error as? YamlError {
     case .scanner(let context, let problem, let mark, _), .parser(let context, let problem, let mark, _),

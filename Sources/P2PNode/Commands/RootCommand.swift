@@ -31,7 +31,7 @@ struct P2PNode: AsyncParsableCommand {
       title: "Node",
       entries: [
         .command(NetworkCommand.self), .command(InitCommand.self),
-        .command(RunCommand.self), .command(ConfigCommand.self), .declared("stop"),
+        .command(RunCommand.self), .command(ConfigCommand.self), .declared("reload"), .declared("stop"),
         .command(BackupCommand.self), .command(KeyCommand.self), .command(WorkerCommand.self),
         .command(BlockCommand.self),
       ]),

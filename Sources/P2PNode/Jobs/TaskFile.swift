@@ -49,7 +49,15 @@ struct TaskFile {
   }
 
   mutating func read(_ bytes: [UInt8]) throws {
-    for (key, value) in try pairs(Self.root(of: bytes), "the task") where value.null == nil {
+    let yaml = String(decoding: PlainText.utf8(bytes), as: UTF8.self)
+    do { try readFields(of: Self.root(of: yaml)) } catch {
+      guard let hint = YAMLErrorText.hint(for: yaml) else { throw error }
+      throw JobError("\(error) (\(hint))")
+    }
+  }
+
+  private mutating func readFields(of root: Node) throws {
+    for (key, value) in try pairs(root, "the task") where value.null == nil {
       switch key {
       case "name": task.name = try text(value, key)
       case "resources": task.resources = try resources(value, over: task.resources[0])
@@ -77,8 +85,7 @@ struct TaskFile {
     replaceMissingAccelerators()
   }
 
-  private static func root(of bytes: [UInt8]) throws -> Node {
-    let yaml = String(decoding: PlainText.utf8(bytes), as: UTF8.self)
+  private static func root(of yaml: String) throws -> Node {
     // A few lines of aliases can stand for gigabytes.
     let aliases = yaml.contains(/&\w/) ? yaml.matches(of: /[:,?\[{-]\s*\*\w/).count : 0
     guard aliases <= 24 else { throw JobError("the task has too many YAML aliases (\(aliases)): the limit is 24") }

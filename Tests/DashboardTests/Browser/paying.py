@@ -43,9 +43,16 @@ def invoice(stage, provider, renter):
     customer = stage.renter.get("status")["node"]
     number = f"{customer[:12].upper()}-0001"
     month = stage.provider.get("earnings")[0]["month"]
+    provider.get_by_role("button", name="Your invoice details").click()
+    details = provider.get_by_role("dialog")
+    expect(details.get_by_label("Address")).to_have_value("Hamburg")
+    details.get_by_label("Address").fill("Bremen")
+    details.get_by_role("button", name="Save").click()
+    expect(details).to_have_count(0)
+
     provider.get_by_role("button", name=f"Invoice {customer[:8]}").click()
     dialog = provider.get_by_role("dialog")
-    dialog.get_by_label("Month", exact=True).fill(month)
+    expect(dialog.get_by_label("Month", exact=True)).to_have_value(month)
     dialog.get_by_role("button", name="Issue").click()
     expect(dialog).to_contain_text(number)
     dialog.get_by_role("button", name="Close").click()
@@ -54,6 +61,7 @@ def invoice(stage, provider, renter):
     with renter.expect_download() as download:
         renter.get_by_role("button", name=f"{number} as xml").click()
     assert "<ram:GrandTotalAmount>10.00<" in download.value.path().read_text()
+    assert "Bremen" in download.value.path().read_text()
 
     provider.get_by_role("button", name=f"Cancel {number}").click()
     dialog.get_by_role("button", name="Cancel the invoice").click()

@@ -126,6 +126,8 @@ def main():
                          "decimals": 18, "rate": "1.00"},
                "other": "cash"}
     assert node.ask("/v1/payment-methods", "PUT", methods) == methods
+    details = node.ask("/v1/invoice-settings")
+    assert node.ask("/v1/invoice-settings", "PUT", details) == details
     print(json.dumps(sorted(node.checked)))
 
 

@@ -220,6 +220,8 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var troubles: [String]?
   /// Those of the troubles that only wait for the owner, such as a payment to confirm; nil without any.
   public var reminders: [String]?
+  /// In the answer to a reload: the changed settings that apply only after a restart; nil without any.
+  public var needsRestart: [String]?
   /// What concerns all of its accounts together.
   public var ledger: LedgerStatusDocument?
   /// Why the node writes nothing to its feed, so that orders are refused: `feed-end` while it waits for a peer that knows

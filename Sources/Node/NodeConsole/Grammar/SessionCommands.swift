@@ -1,7 +1,9 @@
+import NodeAPI
+
 extension CommandTopic {
   /// Commands that control the console or the node.
   package static let session = CommandTopic(commands: [
-    WatchDeclaration(), HelpDeclaration(), StopDeclaration(), QuitDeclaration(),
+    WatchDeclaration(), HelpDeclaration(), ReloadDeclaration(), StopDeclaration(), QuitDeclaration(),
   ])
 }
 
@@ -51,6 +53,23 @@ struct HelpDeclaration: CommandDeclaration {
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
     arguments.isEmpty ? CommandCatalog.names : []
+  }
+}
+
+struct ReloadDeclaration: CommandDeclaration {
+  let name = "reload"
+  let summary = "Apply your changes to config.yaml."
+  let details = """
+    If the file has an error, nothing changes. Leases are not disturbed.
+
+    Example: reload
+    """
+
+  func parse(_ reader: inout WordReader, with parser: CommandParser) -> Command {
+    .call(API.reloadSettings) { _, status in
+      let pending = status.needsRestart.map { " Restart the node to apply: \($0.joined(separator: ", "))" }
+      return "The settings have been reloaded." + (pending ?? "")
+    }
   }
 }
 

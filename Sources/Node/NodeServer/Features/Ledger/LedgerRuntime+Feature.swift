@@ -18,6 +18,7 @@ nonisolated extension LedgerRuntime: NodeFeature {
   func addRoutes(to routes: inout Routes) {
     AccountRoutes(ledger: self).addRoutes(to: &routes)
     InvoiceRoutes(ledger: self).addRoutes(to: &routes)
+    InvoiceSettingsRoutes(ledger: self).addRoutes(to: &routes)
     PaymentMethodRoutes(ledger: self).addRoutes(to: &routes)
   }
 

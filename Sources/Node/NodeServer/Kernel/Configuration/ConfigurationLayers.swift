@@ -1,5 +1,6 @@
 import Configuration
 import NodeAPI
+import NodeFiles
 
 /// The sources of a value; the first one that has it counts.
 package enum ConfigurationLayer: String, Sendable {
@@ -44,7 +45,11 @@ package struct ConfigurationLayers: Sendable {
     let variables = environment.filter { $0.key.hasPrefix(Self.prefix) && !$0.value.isEmpty }
     try Self.check(variables, known: known)
     let text = if let draft { draft } else { try ConfigurationFile.text(at: path) }
-    let file = try ConfigurationFile(text, path: path, known: known, sections: sections)
+    let file: ConfigurationFile?
+    do { file = try ConfigurationFile(text, path: path, known: known, sections: sections) } catch {
+      guard let hint = YAMLErrorText.hint(for: text) else { throw error }
+      throw .unreadable("\(error.brief) (\(hint))")
+    }
     let provider = EnvironmentVariablesProvider(environmentVariables: variables).prefixKeys(with: "p2pnode")
     let environmentValues = provider.snapshot()
     func entry(of key: ConfigurationKey) -> Entry? {

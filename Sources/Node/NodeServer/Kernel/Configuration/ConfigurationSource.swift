@@ -24,10 +24,17 @@ package struct ConfigurationSource: Sendable {
   ///
   /// - Throws: if the node would not start with that file.
   package func edited(_ values: [String: String]) throws -> ConfigurationText {
+    try edited(texts: values.mapValues { $0.isEmpty ? [] : [$0] })
+  }
+
+  /// The same for settings that may be lists.
+  func edited(texts values: [String: [String]]) throws -> ConfigurationText {
     var file = try ConfigurationText(path: path)
     for entry in try layers(draft: file.text).entries {
-      guard let value = values[entry.key.name], entry.layer != .file || entry.texts != [value] else { continue }
-      try file.set(entry.key, to: value.isEmpty ? nil : Self.quoted(value))
+      guard let texts = values[entry.key.name], entry.layer != .file || entry.texts != texts else { continue }
+      let nodes = texts.map(Self.quoted)
+      let isList = entry.key.kind == .list && !nodes.isEmpty
+      try file.set(entry.key, to: isList ? Node(nodes) : nodes.first)
     }
     do throws(ConfigurationError) {
       _ = try NodeSettings(try layers(draft: file.text), genesis: genesis)
@@ -43,14 +50,9 @@ package struct ConfigurationSource: Sendable {
   ///
   /// - Throws: if the node would not start with that file.
   package func edited(list name: String, _ change: (inout [String]) throws -> Void) throws -> ConfigurationText {
-    var file = try ConfigurationText(path: path)
-    for entry in try layers(draft: file.text).entries where entry.key.name == name {
-      var values = entry.texts
-      try change(&values)
-      try file.set(entry.key, to: values.isEmpty ? nil : Node(values.map(Self.quoted)))
-    }
-    _ = try NodeSettings(try layers(draft: file.text), genesis: genesis)
-    return file
+    var values = try layers().entries.first { $0.key.name == name }?.texts ?? []
+    try change(&values)
+    return try edited(texts: [name: values])
   }
 
   /// Quotes keep an address such as 0x12 from being read as a number.

@@ -37,8 +37,13 @@ struct APIServer: Sendable {
     EventRoutes(events: events, sources: sources, genesis: context.node.genesis).addRoutes(to: &routes)
     routes.add(API.status) { _ in await status.document() }
     routes.add(API.reloadSettings) { [reloader] _ in
-      if let refusal = await reloader.reload() { throw Problem.notNow("The settings were not reloaded", refusal) }
-      return await status.document()
+      switch await reloader.reload() {
+      case .refused(let reason): throw Problem.notNow("The settings were not reloaded", reason)
+      case .applied(let needsRestart):
+        var document = await status.document()
+        document.needsRestart = needsRestart.isEmpty ? nil : needsRestart
+        return document
+      }
     }
     routes.add(API.stop) { _ in
       requestStop()

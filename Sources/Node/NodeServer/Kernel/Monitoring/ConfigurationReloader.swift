@@ -4,6 +4,11 @@ import Synchronization
 /// Reads the configuration again. Settings that can change while the node runs do so at once; the log names those that
 /// need a restart. With an invalid configuration nothing changes, and log and status say why until a valid one is read.
 struct ConfigurationReloader: Sendable {
+  enum Outcome {
+    case applied(needsRestart: [String])
+    case refused(reason: String)
+  }
+
   let source: ConfigurationSource
   /// The settings at the start of the node.
   let settings: NodeSettings
@@ -12,9 +17,8 @@ struct ConfigurationReloader: Sendable {
 
   private var logger: Logger { log.logger() }
 
-  /// - Returns: why the configuration was refused; nil if it applies now.
   @discardableResult
-  func reload() async -> String? {
+  func reload() async -> Outcome {
     let new: NodeSettings
     do {
       new = try await source.edits.run {
@@ -28,7 +32,7 @@ struct ConfigurationReloader: Sendable {
       let reason = (error as? ConfigurationError)?.brief ?? "\(error)"
       operations.configurationTrouble.withLock { $0 = "\(outcome): \(reason)" }
       logger.error("\(outcome)", metadata: ["why": "\(error)"])
-      return reason
+      return .refused(reason: reason)
     }
     log.level = new.logLevel
     operations.configurationTrouble.withLock { $0 = nil }
@@ -43,7 +47,7 @@ struct ConfigurationReloader: Sendable {
       logger.warning(
         "settings that change at the next start", metadata: ["settings": "\(waiting.joined(separator: ", "))"])
     }
-    return nil
+    return .applied(needsRestart: waiting)
   }
 }
 
@@ -55,7 +59,7 @@ extension NodeSettings {
       (.http, http != new.http), (.httpAllowRemote, httpAllowsRemote != new.httpAllowsRemote),
       (.httpNames, httpNames != new.httpNames), (.keepHistory, keepsHistory != new.keepsHistory),
       (.logFormat, logFormat != new.logFormat), (.renters, renters != new.renters),
-      (.worker, worker != new.worker),
+      (.worker, worker != new.worker), (.newKeyAllowance, newKeyAllowanceBytes != new.newKeyAllowanceBytes),
     ]
     return changes.filter(\.1).map(\.0.name)
   }

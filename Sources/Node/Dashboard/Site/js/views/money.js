@@ -10,6 +10,7 @@ import { micros, roundMicros } from "../lib/money.js";
 import { gpuHours, shortID } from "../lib/text.js";
 import { moment, utc } from "../lib/time.js";
 import { button, emptyLine, idButton, list, onView, panel } from "../panels/ui.js";
+import { editBusinessDetails } from "../ticket/business.js";
 import { ask, explainQuestion, facts } from "../ticket/dialog.js";
 import { monthInput } from "../ticket/fields.js";
 import { cancelInvoice, downloadInvoice, issueInvoice, totalText } from "../ticket/invoice.js";
@@ -109,7 +110,8 @@ function invoicesPanel() {
     ["Party", "what", ({ direction, name }) => `${direction === "issued" ? "to" : "from"} ${name}`],
     ["Total", "number", totalText], ["Note", "what", invoiceRemark],
   ], invoiceActions);
-  return panel("Invoices", {}, rows, follow(rows, async () => (await get("sales-invoices")).reverse()));
+  const tools = [button("Your details", "Your invoice details", editBusinessDetails)];
+  return panel("Invoices", { tools }, rows, follow(rows, async () => (await get("sales-invoices")).reverse()));
 }
 
 function invoiceRemark({ is_cancelled: isCancelled, cancels, corrects }) {
