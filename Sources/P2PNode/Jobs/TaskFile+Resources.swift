@@ -159,7 +159,9 @@ struct GPURequest {
     // `2x4090` and `2 x 4090` are how marketplaces write it.
     let written = text.wholeMatch(of: /([0-9]{1,2}) *[x×] *(.+)/).map { "\($0.2):\($0.1)" } ?? text
     var parts = written.split(separator: ":").map { $0.trimmingCharacters(in: .whitespaces) }
-    let number = parts.count > 1 || name.hasPrefix("--") ? parts.last.flatMap(Double.init) : nil
+    // No machine has a thousand GPUs, so `--gpus 4090` names a model.
+    let isBareCount = name.hasPrefix("--") && text.wholeMatch(of: /[0-9]{4}/) == nil
+    let number = parts.count > 1 || isBareCount ? parts.last.flatMap(Double.init) : nil
     if number != nil { parts.removeLast() }
     guard number ?? 1 > 0, number ?? 1 <= Self.maximumCount, number != nil || !parts.isEmpty else {
       throw JobError(name, is: text, allowed: "1 to 4096 GPUs, with or without a model, such as H100:8")

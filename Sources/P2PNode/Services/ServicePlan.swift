@@ -34,8 +34,7 @@ struct ServicePlan {
     self.client = client
     proxyOptions = try options.proxyOptions()
     draft = try await options.draft(yaml: yaml, command: command, client, isDryRun: isDryRun)
-    let taskName = draft.task.name.lowercased().replacing(/[^a-z0-9]+/, with: "-")
-    let name = options.name ?? (taskName.isEmpty ? "default" : taskName)
+    let name = options.name ?? Self.serviceName(forTask: draft.task.name)
     guard let folder = ServiceFolder(name, in: DataDirectory(path: client.dataDirectory)) else {
       throw JobError(
         "the service's name", is: name, allowed: "up to 23 lowercase letters, digits and hyphens; use --name")
@@ -77,6 +76,13 @@ struct ServicePlan {
   }
 
   func money(_ micros: Int64) -> String { "\(Market.Decimal.format(micros: micros)) \(service.currency)" }
+
+  /// A task's name in the characters that a service's name may have.
+  static func serviceName(forTask name: String) -> String {
+    let latin = name.applyingTransform(StringTransform("Any-Latin; Latin-ASCII"), reverse: false) ?? name
+    let hyphenated = latin.lowercased().replacing(/[^a-z0-9]+/, with: "-").trimmingPrefix("-")
+    return hyphenated.isEmpty ? "default" : String(hyphenated)
+  }
 
   private static func newService(
     _ name: String, at address: ServiceAddress, _ options: ServeOptions, _ client: NodeClient
