@@ -107,6 +107,7 @@ extension ContainerTests {
         _ = try await rental.shell(lease, "touch /dev/shm/memory")
         let extended = try await rental.renter.command("extend", lease.name, "by", "1h")
         try #require(extended.isSuccess, "\(extended)")
+        #expect(extended.output.hasPrefix("Lease \(lease.name) now runs until"), "\(extended)")
         let next = try await rental.lease(at: rental.renter, "the next one") {
           $0.id != lease.id && $0.state == .ready
         }

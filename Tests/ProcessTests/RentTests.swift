@@ -105,6 +105,8 @@ extension ContainerTests {
           try await eventually("the first provider's offer is gone") {
             try await !renter.command("rent", "--dry-run").output.contains(first.counterparty.prefix(8))
           }
+          let planned = try await renter.command("rent", "--dry-run", "--json")
+          #expect(throws: Never.self) { try JSONSerialization.jsonObject(with: Data(planned.output.utf8)) }
           let second = try await rental.rent("--workspace", "thesis")
           #expect(second.counterparty != first.counterparty)
           let look = "cd /workspace && cat result && env/bin/python -c 'import sys; print(sys.prefix)'"

@@ -25,7 +25,7 @@ extension PurchasePlan {
       terms.unattendedMs = lackingMicros == 0 ? terms.durationMs : coveredMs
     }
     notes = quote.interruptionNotes(currency: currency)
-    notes += [lockNote(currency), terms.earlyEnd.text, absenceNote(isUnattended: isUnattended)]
+    notes += [lockNote(currency), terms.earlyEnd.text, absenceNote(isUnattended: isUnattended)].compactMap(\.self)
     if let limits = quote.machine?.limits?.summary { notes.append("The lease's limits: \(limits).") }
     warnings = [quote].deliveryWarnings + coverWarnings(currency) + Self.loginWarnings(for: request)
     let isCovered = lackingMicros == 0 || quote.isPaidByLightning
@@ -68,12 +68,11 @@ extension PurchasePlan {
     return explained.isEmpty ? "Provider \(providerName) requires payment in advance." : explained
   }
 
-  private func lockNote(_ currency: String) -> String {
-    guard let deposit = quote.deposit, deposit.lightning == nil || deposit.problem == nil else {
-      return "Nothing is locked. To pay the provider: p2pnode pay \(providerName)"
-    }
+  /// Nil if no wallet is involved.
+  private func lockNote(_ currency: String) -> String? {
+    guard let deposit = quote.deposit, deposit.lightning == nil || deposit.problem == nil else { return nil }
     if let note = deposit.prepaymentNote(provider: providerName, currency: currency) { return note }
-    guard terms.lockedMicros > 0 else { return "Nothing more is locked: your deposit with the provider covers it." }
+    guard terms.lockedMicros > 0 else { return "Your deposit with the provider already covers it." }
     let locked = "\(Decimal.format(micros: terms.lockedMicros)) \(currency)"
     let gas = deposit.gasClause(currency: currency)
     let notice = DurationText.format(milliseconds: deposit.noticeMs)

@@ -106,8 +106,9 @@ struct Transfer: Sendable {
 }
 
 extension Program.Failure {
-  /// rsync's last line only names its exit status. The cause comes first.
+  /// rsync's last line only names its exit status. The cause comes first, and is trimmed to fit into a sentence.
   package var firstMessage: String {
-    errorOutput.split(whereSeparator: \.isNewline).first.map { String($0.prefix(300)) } ?? reason
+    guard let line = errorOutput.split(whereSeparator: \.isNewline).first else { return reason }
+    return String(line.prefix(300)).replacing(/^error: |\.$/, with: "")
   }
 }

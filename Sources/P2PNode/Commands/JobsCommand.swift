@@ -1,7 +1,6 @@
 import ArgumentParser
 import Foundation
 import Jobs
-import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
@@ -110,7 +109,7 @@ struct JobsCommand: ReportingCommand {
   }
 
   private static func summary(of jobs: [JobDocument]) -> String {
-    let spent = Market.Decimal.format(micros: jobs.map(\.spentMicros).reduce(0, +))
+    let spent = CostText.format(micros: jobs.map(\.spentMicros).reduce(0, +))
     return "\(counts(of: jobs)); \(spent) \(jobs[0].currency) in all"
   }
 
@@ -125,7 +124,7 @@ struct JobsCommand: ReportingCommand {
       ["JOB", "STATE", .init("SPENT", .decimal), .init("AT MOST", .decimal), "MACHINE", "TOKEN"]
         + (hasSweeps ? ["SWEEP", "NAME"] : ["NAME"]), spare: ["MACHINE"])
     for job in jobs {
-      let amounts = [job.spentMicros, job.budgetMicros].map { Market.Decimal.format(micros: $0) }
+      let amounts = [job.spentMicros, job.budgetMicros].map(CostText.format)
       let names = (hasSweeps ? [job.sweep ?? ""] : []) + [String(job.name.prefix(24))]
       let cells = [job.id, job.stateText] + amounts + [job.host ?? "", job.token ?? ""] + names
       table.append(cells.map { .init($0) })

@@ -51,7 +51,7 @@ extension CommandInterpreter {
     let extensionsMicros = try await client.extensions(of: lease).map(\.totalMicros).reduce(0, +)
     let micros = lease.totalMicros - (lease.reading?.agreedMicros ?? 0) + extensionsMicros
     var warnings = [
-      "You agree to pay up to \(text.money(micros)) for time in which your node cannot check the machine. "
+      "You agree to pay up to \(text.cost(micros)) for time in which your node cannot check the machine. "
         + "A dishonest provider can keep all that you pay in advance."
     ]
     if lease.readyMs == nil { warnings.append("Keep your node running until the lease is ready.") }
@@ -105,8 +105,12 @@ extension CommandInterpreter {
         notExtended("the price has risen from \(former) to \(price) per GPU-hour. To pay that, add: at \(price)"))
     }
     let outcome = try await client.buy(PurchaseOrder(request: request, terms: plan.terms))
-    guard let bid = outcome.leases.first?.bid else { return .declined(notExtended(outcome.reason)) }
-    let result = try await showWithFills(client.call(API.order, bid), text)
+    guard let bought = outcome.leases.first, let bid = bought.bid else { return .declined(notExtended(outcome.reason)) }
+    let end = text.time.short(milliseconds: bought.endMs)
+    let result = show(try await client.call(API.order, bid)) { _ in
+      "Lease \(named.name) now runs until \(end), for \(text.cost(bought.totalMicros)) more. "
+        + "Your programs keep running, and you log in as before."
+    }
     return result.with(question == nil ? labelled(plan.warnings) : [])
   }
 

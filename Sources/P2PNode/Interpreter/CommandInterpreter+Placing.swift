@@ -75,7 +75,7 @@ extension CommandInterpreter {
   }
 
   /// A bid, and how to use what it has bought.
-  func showWithFills(_ order: OrderDocument, _ text: DocumentText) async throws -> CommandResult {
+  private func showWithFills(_ order: OrderDocument, _ text: DocumentText) async throws -> CommandResult {
     guard case .text = format else { return show(order, text.order) }
     let trades = order.gpusTraded ?? 0 > 0 ? try await client.trades(.mine) : []
     var fills: [String] = []

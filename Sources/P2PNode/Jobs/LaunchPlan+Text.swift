@@ -35,8 +35,8 @@ extension LaunchPlan {
       ("image", image),
       ("terms", plan.terms.map { words.terms($0) } ?? "unknown"),
       ("starts", plan.isQueued ? queued : "by \(start), and should end \(words.time.short(milliseconds: plan.endMs))"),
-      ("costs", "about \(words.money(plan.expectedMicros)), at most \(words.money(plan.budgetMicros))"),
-      ("steps", "of \(span(plan.stepMs)) for \(words.money(stepMicros)); \(billing)"),
+      ("costs", "about \(words.cost(plan.expectedMicros)), at most \(words.cost(plan.budgetMicros))"),
+      ("steps", "of \(span(plan.stepMs)) for \(words.cost(stepMicros)); \(billing)"),
     ] + lockRows + limitRows
   }
 
@@ -82,7 +82,7 @@ extension LaunchPlan {
     let payment = isPaidByDeposit ? advance : ""
     return [
       ("runs", "for \(span(plan.unattendedMs)) without your node\(trial)" + (isShort ? "; \(advice)" : "")),
-      ("risks", "\(words.money(plan.entrustedMicros)) for time that your node cannot check\(payment)"),
+      ("risks", "\(words.cost(plan.entrustedMicros)) for time that your node cannot check\(payment)"),
       stop,
       ("keeps", "its outputs and its log for \(span(keepMs)) after the end, if the provider has space"),
     ]

@@ -29,7 +29,7 @@ extension PurchasePlan {
   func summary(_ words: DocumentText) -> String {
     let span = DurationText.format(milliseconds: terms.durationMs)
     let start = words.time.short(milliseconds: terms.startMs)
-    return "from \(start) for \(span), at a total of \(words.money(terms.totalMicros))"
+    return "from \(start) for \(span), at a total of \(words.cost(terms.totalMicros))"
   }
 
   /// The notes and the warnings, one on each line.
@@ -42,7 +42,7 @@ extension PurchasePlan {
       "\(terms.gpus) x \(terms.gpuClass)\(tier)", machine?.text(of: .cores).map { String($0.prefix { $0 != " " }) },
       machine?.memoryMib.map(MachineDocument.size), machine?.diskMib.map(MachineDocument.size), region,
       words.time.short(milliseconds: terms.startMs), Decimal.format(micros: hourlyMicros),
-      Decimal.format(micros: terms.totalMicros), IdentifierPrefix.short(terms.provider),
+      CostText.format(micros: terms.totalMicros), IdentifierPrefix.short(terms.provider),
     ]
     return texts.map { $0 ?? "" }
   }

@@ -46,7 +46,7 @@ struct RentalDialog {
       if let lease = outcome.leases.first {
         if lease.counterparty != plan.terms.provider {
           let provider = IdentifierPrefix.short(lease.counterparty)
-          let total = words.money(lease.totalMicros)
+          let total = words.cost(lease.totalMicros)
           Terminal.write("That machine is no longer available. You got one from \(provider), for \(total).", to: .error)
         }
         return lease

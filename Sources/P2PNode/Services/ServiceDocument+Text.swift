@@ -4,7 +4,7 @@ import NodeConsole
 
 /// A service for a person.
 extension ServiceDocument {
-  private func money(_ micros: Int64) -> String { "\(Decimal.format(micros: micros)) \(currency)" }
+  private func money(_ micros: Int64) -> String { "\(CostText.format(micros: micros)) \(currency)" }
 
   var budgetText: String { "\(money(budgetMicros)) in \(DurationText.format(milliseconds: budgetPeriodMs))" }
 

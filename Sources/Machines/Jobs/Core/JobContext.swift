@@ -81,7 +81,7 @@ struct JobContext: Sendable {
 
   mutating func log(_ note: String) { unwrittenLog.append(.note(note)) }
 
-  func money(_ micros: Int64) -> String { "\(Decimal.format(micros: micros)) \(job.currency)" }
+  func money(_ micros: Int64) -> String { "\(CostText.format(micros: micros)) \(job.currency)" }
 
   func time(_ milliseconds: Int64) -> String {
     let text = TimeText(calendar: calendar, now: .zero + timeMs, showsSeconds: slotMs % 60_000 != 0)

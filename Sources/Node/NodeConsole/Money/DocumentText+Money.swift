@@ -29,10 +29,10 @@ extension DocumentText {
     if ledger.strangerCostMicros > 0 {
       let limit = money(ledger.strangerLimitMicros)
       lines.append(
-        "Strangers are using \(money(ledger.strangerCostMicros)) of their shared \(limit) credit for 30 days.")
+        "Strangers are using \(cost(ledger.strangerCostMicros)) of their shared \(limit) credit for 30 days.")
     }
     if let limit = ledger.monthLimitMicros, let spent = ledger.monthSpentMicros {
-      lines.append("You have spent or committed \(money(spent)) of this month's \(money(limit)).")
+      lines.append("You have spent or committed \(cost(spent)) of this month's \(money(limit)).")
     }
     if let restored = ledger.restoredMs {
       lines.append(
@@ -67,7 +67,8 @@ extension DocumentText {
   public func history(_ history: AccountHistoryDocument) -> String {
     let account = history.account
     // A customer's own terms would read like those that it has with this node.
-    let isCustomer = account.agreed.soldMicros > 0 && account.agreed.boughtMicros == 0
+    let hasBought = account.agreed.boughtMicros + account.claimed.boughtMicros + (account.bookedMicros ?? 0) > 0
+    let isCustomer = !hasBought && history.lines.contains { $0.kind == .lease || $0.kind == .correction }
     var lines = [balance(account), "Its credit limit with you is \(money(account.limitMicros))."]
     lines += (isCustomer ? [] : credit(account)) + [conduct(account), ""]
     if let deposit = account.depositMicros, deposit > 0 {
@@ -100,7 +101,7 @@ extension DocumentText {
     let node = TerminalText.clean(Self.short(account.node) + (account.name.map { " (\($0))" } ?? ""))
     let net = account.agreed.netMicros
     return net == 0
-      ? "You are even with \(node)." : net > 0 ? "\(node) owes you \(money(net))." : "You owe \(node) \(money(-net))."
+      ? "You are even with \(node)." : net > 0 ? "\(node) owes you \(cost(net))." : "You owe \(node) \(cost(-net))."
   }
 
   func conduct(_ account: AccountDocument) -> String {
@@ -202,8 +203,8 @@ extension DocumentText {
 
   /// The rows of `lease ID` about its meter.
   func meter(_ reading: ReadingDocument) -> [(String, String)] {
-    var rows = [("charged", "\(money(reading.agreedMicros)) for \(gpuHours(reading.gpuSeconds)) GPU-hours")]
-    if reading.claimedMicros > 0 { rows.append(("unconfirmed", "\(money(reading.claimedMicros)) more")) }
+    var rows = [("charged", "\(cost(reading.agreedMicros)) for \(gpuHours(reading.gpuSeconds)) GPU-hours")]
+    if reading.claimedMicros > 0 { rows.append(("unconfirmed", "\(cost(reading.claimedMicros)) more")) }
     guard let source = reading.source else { return rows }
     let memory = MemoryText.format(mebibytes: reading.memoryMib ?? 0)
     return rows + [
@@ -213,7 +214,9 @@ extension DocumentText {
 
   /// What is about to stop for money, and what helps.
   func pause(_ lease: LeaseDocument) -> String? {
-    let objection = lease.reading?.objection.map { "\($0); to sign anyway: lease \(lease.name) sign" }
+    let objection = lease.reading?.objection.map {
+      "\($0); to accept the charge for that time: lease \(lease.name) sign"
+    }
     if let deadline = lease.coverDeadlineMs {
       let lapse = "the booking will be cancelled \(time.short(milliseconds: deadline))"
       return lease.role == .provider

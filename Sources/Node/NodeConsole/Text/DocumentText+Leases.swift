@@ -16,7 +16,7 @@ extension DocumentText {
     let latest = leases.sorted { $0.startMs < $1.startMs }.reversed()
     for lease in latest.filter(isInUse) + latest.filter({ !isInUse($0) }) {
       table.append([
-        .init(lease.name, .cyan), .init(lease.state.rawValue, leaseState(lease.state)), .init(Self.verb(lease)),
+        .init(lease.name, .cyan), .init(lease.stateText, stateStyle(of: lease)), .init(Self.verb(lease)),
         .init(lease.gpuClass), .init(lease.gpus), .init(time.short(milliseconds: lease.startMs)),
         .init(time.short(milliseconds: lease.endMs)),
       ])
@@ -59,7 +59,7 @@ extension DocumentText {
     if lease.setup?.unattended == true { rows.append(("unattended", "runs while the renter's node is off")) }
     var table = TextTable(["", ""])
     for (name, value) in rows { table.append(name, value) }
-    var lines = ["\(heading(lease)), \(TerminalText.clean(other)), \(money(lease.totalMicros))"]
+    var lines = ["\(heading(lease)), \(TerminalText.clean(other)), \(cost(lease.totalMicros))"]
     let notes = [
       reason(lease), lease.path?.problem, lease.download?.text, lease.imageProblem, lease.outOfMemoryText,
       problem(lease),
@@ -124,7 +124,7 @@ extension DocumentText {
   }
 
   private func heading(_ lease: LeaseDocument) -> String {
-    "lease \(style(lease.name, .cyan)) \(style(lease.state.rawValue, leaseState(lease.state))): "
+    "lease \(style(lease.name, .cyan)) \(style(lease.stateText, stateStyle(of: lease))): "
       + "\(lease.gpus) x \(TerminalText.clean(lease.gpuClass))"
   }
 
@@ -160,12 +160,22 @@ extension DocumentText {
 
   private static func verb(_ lease: LeaseDocument) -> String { lease.role == .provider ? "sell" : "rent" }
 
-  private func leaseState(_ state: LeaseDocument.State) -> TextStyle {
-    switch state {
+  private func stateStyle(of lease: LeaseDocument) -> TextStyle {
+    switch lease.state {
     case .ready: .green
     case .preparing, .scheduled, .paused, .withheld: .yellow
-    case .failed: .red
+    case .failed where !lease.isCancelled: .red
     default: .dim
     }
   }
+}
+
+extension LeaseDocument {
+  /// Whether it was called off before it became usable, so that nothing has gone wrong.
+  fileprivate var isCancelled: Bool {
+    let isWithdrawn = isGivenBack == true && ending?.by == .renter
+    return state == .failed && (isWithdrawn || ending?.reason == .interrupted)
+  }
+
+  fileprivate var stateText: String { isCancelled ? "cancelled" : state.rawValue }
 }

@@ -2,6 +2,9 @@ import Market
 import NodeAPI
 
 extension DocumentText {
+  private static let crossedNote =
+    "A bid at or above the best offer is waiting for other hours, GPUs or terms. To see which: why ORDER"
+
   /// The market at a glance: the classes that have orders.
   public func summary(_ classes: [BookSummaryDocument]) -> String { summary(classes, isPartial: false) }
 
@@ -28,7 +31,9 @@ extension DocumentText {
     }
     let count = stale.reduce(0, +)
     let leftOut = count == 0 ? "" : " " + hiddenOrders(count, isPartial: isPartial)
-    return render(table, notes: ["Prices in \(currency) per GPU-hour.\(leftOut)"])
+    let isCrossed = busy.contains { ($0.bestBidMicros ?? .min) >= ($0.bestOfferMicros ?? .max) }
+    return render(
+      table, notes: ["Prices in \(currency) per GPU-hour.\(leftOut)"] + (isCrossed ? [Self.crossedNote] : []))
   }
 
   func hiddenOrders(_ count: Int, isPartial: Bool) -> String {
@@ -75,7 +80,7 @@ extension DocumentText {
     let best = [book.offers, book.bids].map { side in side.first { !$0.stale && !$0.isInterruptible }?.priceMicros }
     switch (best[0], best[1]) {
     case (let offer?, let bid?) where offer >= bid: label = "spread \(price(offer - bid))"
-    case (.some, .some): label = "prices cross"
+    case (.some, .some): label = "prices overlap, but hours, GPUs or terms differ; see: why ORDER"
     case (nil, _): label = lack(of: "offers", among: book.offers)
     case (_, nil): label = lack(of: "bids", among: book.bids)
     }
@@ -135,7 +140,7 @@ extension DocumentText {
     let sides =
       "\(isSale ? "to" : "from") \(Self.short(other)), order \(Self.short(order)), trade \(Self.short(trade.id))"
     return "\(style(Self.role(trade.role), isSale ? .red : .green)) "
-      + TerminalText.clean("\(what), \(lease), for \(money(trade.totalMicros)), \(sides)")
+      + TerminalText.clean("\(what), \(lease), for \(cost(trade.totalMicros)), \(sides)")
   }
 
   private func state(_ state: TradeDocument.State) -> TextStyle {

@@ -48,6 +48,8 @@ public struct DocumentText: Sendable {
 
   package func money(_ micros: Int64) -> String { "\(Decimal.format(micros: micros)) \(currency)" }
 
+  package func cost(_ micros: Int64) -> String { "\(CostText.format(micros: micros)) \(currency)" }
+
   func price(_ micros: Int64) -> String { "\(Decimal.format(micros: micros)) \(currency) per GPU-hour" }
 
   /// `a or b`; `any class` for all of the network's. A long list is cut short: a bid for any class from a node with

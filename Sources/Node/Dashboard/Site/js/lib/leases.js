@@ -18,8 +18,11 @@ export const isOver = ({ state }) => state === "ended" || state === "failed";
 /** Whether a lease is of interest now. One that is over stays in sight for a while, so that its reason is seen. */
 export const isCurrent = (lease, now) => !isOver(lease) || lease.end_ms > now - HOUR;
 
-/** The name of a lease's state. */
-export const stateName = (state) => states[state] ?? state;
+/** The name of a lease's state. One that was called off before it became usable has not failed. */
+export function stateName({ state, ending, is_given_back: isGivenBack }) {
+  const isCalledOff = (isGivenBack && ending?.by === "renter") || ending?.reason === "interrupted";
+  return state === "failed" && isCalledOff ? "cancelled" : states[state] ?? state;
+}
 
 /** Why a lease is in its state; "" without a reason. A reason that only one side has signed is marked. */
 export function leaseReason({ reason, is_agreed: isAgreed, by_hand: isByHand }) {
@@ -28,7 +31,7 @@ export function leaseReason({ reason, is_agreed: isAgreed, by_hand: isByHand }) 
 }
 
 /** A lease's state, and the reason if there is one. */
-export const leaseState = (lease) => [stateName(lease.state), leaseReason(lease)].filter(Boolean).join(": ");
+export const leaseState = (lease) => [stateName(lease), leaseReason(lease)].filter(Boolean).join(": ");
 
 /** How long until a lease begins or ends, to the minute; "" for one that is over. */
 export function timeLeft(lease, now) {

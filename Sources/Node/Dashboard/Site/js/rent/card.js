@@ -1,7 +1,7 @@
 // One rented machine: its state, its cost so far, how to connect, and what the renter can do with it.
 
 import { h, setAttribute, setText } from "../core/dom.js";
-import { now } from "../core/state.js";
+import { now, state } from "../core/state.js";
 import { deviceNames, isOver, leaseNote, leaseReason, stateName, timeLeft } from "../lib/leases.js";
 import { centsText, hourlyText, micros } from "../lib/money.js";
 import { machineText } from "../lib/profiles.js";
@@ -58,6 +58,7 @@ export function rentalCard() {
   let current = null;
   const title = h("h3");
   const name = h("span");
+  const workspace = h("span", { class: "note" });
   const status = h("span", { class: "pill" });
   const note = h("p", { class: "rental-note" });
   const [time, cost, image, machine, provider] = ["Time", "Cost so far", "Image", "Machine", "Provider"].map(fact);
@@ -67,7 +68,7 @@ export function rentalCard() {
   const connection = connectionPanel();
   const buttons = ACTIONS.map(({ text, kind, run }) => h("button", { type: "button", class: kind, text, onclick: () => run(current) }));
   const card = h("article", { class: "rental" },
-    h("header", {}, title, name, status, h("div", { class: "rental-actions" }, buttons)),
+    h("header", {}, title, name, workspace, status, h("div", { class: "rental-actions" }, buttons)),
     note,
     h("dl", { class: "rental-facts" }, [time, cost, image, machine, provider].map(({ element }) => element)),
     connection);
@@ -81,8 +82,10 @@ export function rentalCard() {
     setText(title, gpusText(lease.gpus, lease.gpu_class));
     setID(name, lease.id, "trade");
     setText(name.firstChild, lease.host);
-    setText(status, stateName(lease.state));
-    setAttribute(status, "data-state", lease.state);
+    const kept = state.workspaces.find((one) => one.lease === lease.id);
+    setText(workspace, kept ? `Workspace ${kept.name}` : "");
+    setText(status, stateName(lease));
+    setAttribute(status, "data-state", stateName(lease));
     setText(note, notes.charAt(0).toUpperCase() + notes.slice(1));
 
     setText(time.value, timeLeft({ ...lease, end_ms: last.end_ms }, now()));

@@ -50,11 +50,17 @@ function payButton(plan) {
 }
 
 /**
+ * @param {string} text One of the node's warnings.
+ * @returns {string} Without the terminal's command for paying, because the dialog has a button for that.
+ */
+const withoutPayCommand = (text) => text.replace(/ To pay: pay \S+ \S+/, "");
+
+/**
  * @param {{plan?: object, skipped?: object, warnings?: string[], problem?: string}} planned
  * @returns {Array<?HTMLElement>}
  */
 function summaryOf({ plan, skipped, warnings, problem }) {
-  if (problem) return [h("p", { class: "problem", text: problem }), payButton(skipped)];
+  if (problem) return [h("p", { class: "problem", text: withoutPayCommand(problem) }), payButton(skipped)];
   if (!plan) return [h("p", { class: "note", text: "Getting the price…" })];
   const { terms, quote } = plan;
   const runs = span(terms.start_ms, terms.start_ms + terms.duration_ms, now());
@@ -67,7 +73,7 @@ function summaryOf({ plan, skipped, warnings, problem }) {
       ["Total", `${centsText(terms.total_micros)} ${currency()}`, "total"],
     ]),
     ...plan.notes.map((text) => h("p", { class: "note", text })),
-    ...[...plan.warnings, ...warnings].map((text) => h("p", { class: "warning", text: sentence(text) })),
+    ...[...plan.warnings, ...warnings].map((text) => h("p", { class: "warning", text: sentence(withoutPayCommand(text)) })),
     payButton(plan),
   ];
 }

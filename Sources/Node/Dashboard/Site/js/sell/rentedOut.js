@@ -3,7 +3,7 @@
 import { h, keyedRows, setAttribute, setText } from "../core/dom.js";
 import { now } from "../core/state.js";
 import { meteredMicros } from "../lib/extensions.js";
-import { deviceNames, leaseNote, leaseState, timeLeft } from "../lib/leases.js";
+import { deviceNames, leaseNote, leaseState, stateName, timeLeft } from "../lib/leases.js";
 import { span, utc } from "../lib/time.js";
 import { setAmount, setID, table } from "../panels/ui.js";
 import { loadWatcher } from "../rent/load.js";
@@ -32,7 +32,7 @@ function leaseRow(list) {
     setText(name.firstChild, lease.host);
     setText(stateText, leaseState(lease));
     setText(note, leaseNote(lease, now()));
-    setAttribute(status, "data-state", lease.state);
+    setAttribute(status, "data-state", stateName(lease));
     setText(remaining, timeLeft(lease, now()));
     setText(period, span(lease.start_ms, lease.end_ms, now()));
     setAttribute(time, "title", `${utc(lease.start_ms)} – ${utc(lease.end_ms)}`);
