@@ -1,4 +1,4 @@
-/// A loss that the audit accepts up to a bound. PROMISES.md states each bound.
+/// A loss that the audit accepts up to a bound. BOUNDS.md states each bound.
 public enum Allowance: CaseIterable, Sendable {
   // Promise 1
   case unheardRenter
