@@ -27,6 +27,7 @@ public enum Allowance: CaseIterable, Sendable {
   case lostAccount
   case discountOnInvoice
   case unconfirmedClaim
+  case spentBalance
   case lostClaim
   case unattributedPayment
   case waitingRepayment

@@ -82,8 +82,24 @@ struct PaymentAudit {
     // For up to a day, a restored provider waits to hear what the parties know of an earlier claim.
     let awaitsParties = provider.restoredAt.map { recorded.claim.time < $0 && world.time < $0 + .day } ?? false
     let isWaiting = action == .accept ? status.stage == .accepted : status.stage < .closing
+    let chargeMicros = papers.micros(action == .accept ? .price : .repayment, of: id)
+    if isWaiting, hasSpentBalance(countedWith: payment, toward: chargeMicros, at: provider) {
+      return world.allow(.spentBalance)
+    }
     world.require(
       !isWaiting, allowing: .unconfirmedClaim, if: awaitsParties, .purpose,
       "claim \(id.short()) is \(status.stage) after \(payment.reference) to \(action) it")
+  }
+
+  /// Whether the payer's balance was to pay part of a charge, and its leases have since spent that beyond its credit.
+  private func hasSpentBalance(countedWith payment: Payment, toward chargeMicros: Int64, at provider: Owner) -> Bool {
+    guard let payer = world.owner(of: payment.payer), let accounts = provider.node?.accounts else { return false }
+    let papers = provider.papers
+    let laterLeases = world.deals(from: provider, to: payer).filter { deal in
+      (papers.endTime(of: deal) ?? deal.terms.end) > payment.time
+    }
+    let spendableMicros = min(chargeMicros - payment.micros, laterLeases.sum { papers.cost(of: $0) })
+    let excessMicros = papers.balance(of: payer, with: provider) - accounts.creditStatus(of: payer.key).limitMicros
+    return excessMicros > 0 && excessMicros <= spendableMicros
   }
 }
