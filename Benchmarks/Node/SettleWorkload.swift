@@ -24,19 +24,24 @@ struct SettleWorkload {
     let bare = try BareSettlement(file: laboratory.path("bare"), network: laboratory.genesis.networkID)
     let watch = try FeedWatch(of: provider.identity.nodeID, in: renter, laboratory.genesis)
     let copies = try FeedWatch(of: renter.identity.nodeID, in: provider, laboratory.genesis)
-    var (spans, floors): ([Double], [Double]) = ([], [])
+    let ownEntry = try OwnEntrySignal(of: renter.identity.nodeID)
+    var spans: [Double] = []
+    var floors: [Double] = []
     laboratory.tell("\(trades) trades, one at a time")
     let client = renter.client
     for _ in 1...trades {
       floors.append(try bare.run() * 1000)
       let start = ContinuousClock.now
       async let placed = client.place(Self.bid)
-      // The maker's entry carries the whole receipt, and is durable there before it leaves.
-      try await watch.wait { if case .accept = $0 { true } else { false } }
+      // The maker's entry carries the whole receipt, and is durable there before it leaves. The taker stores it
+      // together with an entry of its own.
+      repeat { try await ownEntry.wait() } while try !watch.hasNew({ if case .accept = $0 { true } else { false } })
       spans.append((ContinuousClock.now - start).seconds * 1000)
       _ = try await placed
       // The network is idle again once the taker's copy has come as well.
-      try await copies.wait { if case .receipt = $0 { true } else { false } }
+      try await provider.poll("it stores the receipt", seconds: 30, every: .milliseconds(1)) {
+        try copies.hasNew { if case .receipt = $0 { true } else { false } } ? () : nil
+      }
     }
     spans.sort()
     floors.sort()
@@ -55,32 +60,25 @@ struct SettleWorkload {
   }
 }
 
-/// Waits for operations of one node in the store of another, where they are durable.
+/// Looks for operations of one node in the store of another, where they are durable.
 private final class FeedWatch {
   private let author: NodeID
-  private let subject: Subject
   private let codec: OperationCodec
   private let reader: StoreReader
   private var sequence: UInt64 = 0
 
   init(of author: NodeID, in subject: Subject, _ genesis: Genesis) throws {
     self.author = author
-    self.subject = subject
     codec = OperationCodec(genesis: genesis)
     reader = try StoreReader(path: subject.storeFile)
   }
 
-  /// Returns when an entry that was not seen before has an operation that is `wanted`.
-  func wait(for wanted: (Operation) -> Bool) async throws {
-    // The store reader waits for the next commit, so this does not poll.
-    try await subject.poll("the next step of a trade", seconds: 30, every: .zero) {
-      let version = try reader.version()
-      for entry in try reader.entries(of: author, after: sequence) {
-        sequence = entry.sequence
-        if try codec.operations(of: entry).contains(where: wanted) { return () }
-      }
-      try await reader.change(from: version, seconds: 1)
-      return nil
+  /// Whether an entry that was not seen before has an operation that is `wanted`.
+  func hasNew(_ wanted: (Operation) -> Bool) throws -> Bool {
+    for entry in try reader.entries(of: author, after: sequence) {
+      sequence = entry.sequence
+      if try codec.operations(of: entry).contains(where: wanted) { return true }
     }
+    return false
   }
 }
