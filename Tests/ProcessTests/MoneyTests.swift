@@ -189,6 +189,24 @@ extension NodeProcessTests {
       return (payee, payer, bill)
     }
 
+    @Test("by bank pays an IBAN without a rate in the market's currency, as provide has promised")
+    func bankWithoutRate() async throws {
+      try await TestMarket.with { market in
+        let payee = try market.node("payee")
+        let payer = try market.node("payer")
+        let iban = "DE89370400440532013000"
+        try payee.configure("pay: {bank: {iban: \(iban), holder: A}, transfer: {account: IBAN \(iban), holder: A}}")
+        try await payee.start()
+        try await payer.start(peers: [try await payee.address()])
+        let bill: BillDocument = try await eventually("there is a bill") {
+          try await payer.document("pay", payee.id(), "10", "by", "bank") as BillDocument
+        }
+        #expect(bill.sent == "10.00 USD" && bill.destination?.contains(iban) == true)
+        try await payer.pay(bill, to: payee)
+        try await payer.account("it is final") { $0.agreed.netMicros == 10_000_000 }
+      }
+    }
+
     @Test("a payment outlives a kill and a new key, its reference counts once, and a new address has to be agreed to")
     func once() async throws {
       try await TestMarket.with { market in

@@ -16,6 +16,7 @@ extension AccountCore {
     let payment = try payment(with: payee, completed, now: now)
     completed.amountMicros = payment.micros
     completed.reference = payment.reference
+    completed.way = payment.method.map { "\($0.kind)" } ?? completed.way
     completed.address = payment.method?.address
     completed.rateMicros = payment.method?.rate?.micros
     completed.rateSource = payment.method?.rate?.source
@@ -67,7 +68,7 @@ extension AccountCore {
     }
 
     let stated = conditions(of: other)
-    guard let stated, var method = stated.methods.first(where: { "\($0.kind)" == name }) else {
+    guard let stated, var method = chosenMethod(among: stated.methods, by: request) else {
       let names = (stated?.methods ?? []).map { "\($0.kind)" }.joined(separator: ", ")
       guard !names.isEmpty else { throw Problem.badRequest("\(other.short()) has not set up any payment method") }
       throw Problem.badRequest("the payment method is \"\(name.excerpt)\"; allowed: \(names)")
@@ -108,9 +109,19 @@ extension AccountCore {
   private func preferredMethod(among offered: [PaymentMethod], lastUsed: PaymentMethod?) -> PaymentMethod? {
     let usable = offered.filter { $0.addressFault == nil }
     if let asBefore = usable.first(where: { $0.kind == lastUsed?.kind }) { return asBefore }
-    let priced = usable.first { $0.rate != nil || $0.currency == currency }
+    let priced = usable.first(where: isPriced)
     return priced ?? usable.first ?? offered.first
   }
+
+  /// The method that a request names. `bank` also means an account that is not in euros, if only that can be billed.
+  private func chosenMethod(among offered: [PaymentMethod], by request: PaymentRequest) -> PaymentMethod? {
+    let named = offered.first { "\($0.kind)" == request.way }
+    if let named, isPriced(named) || request.rateMicros != nil { return named }
+    guard request.way == "\(PaymentMethod.Kind.bank)" else { return named }
+    return offered.first { $0.isBankTransfer && isPriced($0) } ?? named
+  }
+
+  private func isPriced(_ method: PaymentMethod) -> Bool { method.rate != nil || method.currency == currency }
 
   /// The payee's rate, unless the request states another.
   private func rate(of method: PaymentMethod, _ request: PaymentRequest) throws -> Rate {
