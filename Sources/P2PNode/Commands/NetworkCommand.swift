@@ -36,7 +36,8 @@ struct NetworkCommand: ParsableCommand {
 
     @Option(
       help: ArgumentHelp(
-        "The network format: 3 can gain new rules, 2 admits older versions (default: ask, or 2 in a script or with --json).",
+        "The network format: 3 has interruptible hours and can gain new rules, 2 admits older versions "
+          + "(default: ask, or 2 in a script or with --json).",
         valueName: "number"))
     var format: NewMarketFormat?
 

@@ -35,7 +35,7 @@ struct ProvideCommand: ReportingCommand {
   var minGpus: Int?
   @Flag(inversion: .prefixedNo, help: "Ask your router to open the node's port, by UPnP or NAT-PMP (default: ask you).")
   var openPort: Bool?
-  @Flag(name: .shortAndLong, help: "Ask nothing: install missing packages, accept the suggested price, and sell.")
+  @Flag(name: .shortAndLong, help: "Ask nothing, and accept each suggestion, including packages and the price.")
   var yes = false
   @Flag(help: "Stop selling, and stop the services once no lease needs them.") var undo = false
   @OptionGroup var data: DataOption

@@ -75,7 +75,8 @@ struct WorkspaceCommand: ReportingCommand {
     case .delete: return try await delete(folder)
     }
     let workspace = folder.document
-    let places = ["Files: \(workspace.path)"] + workspace.history.map { "Earlier: \($0)" }
+    var places = ["Files: \(workspace.path)"] + workspace.history.map { "Earlier: \($0)" }
+    if workspace.state == .stopped { places.append("To resume it: p2pnode rent --workspace \(name)") }
     try show(workspace, asJSON: json, ([WorkspacesCommand.table([workspace])] + places).joined(separator: "\n"))
   }
 

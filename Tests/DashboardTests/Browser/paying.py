@@ -43,7 +43,7 @@ def invoice(stage, provider, renter):
     customer = stage.renter.get("status")["node"]
     number = f"{customer[:12].upper()}-0001"
     month = stage.provider.get("earnings")[0]["month"]
-    provider.get_by_role("button", name="Your invoice details").click()
+    provider.get_by_role("button", name="Your details").click()
     details = provider.get_by_role("dialog")
     expect(details.get_by_label("Address")).to_have_value("Hamburg")
     details.get_by_label("Address").fill("Bremen")

@@ -109,7 +109,7 @@ struct StandingDeclaration: CommandDeclaration {
 struct ShedDeclaration: CommandDeclaration {
   let name = "shed"
   let usage = "shed [on MACHINES] [now [NOTE] | for DURATION [NOTE] | off]"
-  let summary = "Save power: withdraw unsold hours, stop idle work."
+  let summary = "Take back all GPUs that have no firm lease."
   let details = """
     Interruptible leases end after their notice, and firm leases keep running.
     Standing offers return when the power event ends, but offers that you placed

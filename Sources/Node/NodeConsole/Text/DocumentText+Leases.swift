@@ -28,8 +28,11 @@ extension DocumentText {
     }
     let interruptible = leases.filter { $0.interruptionNoticeMs != nil && !$0.isOver }.map(\.name)
     let tiers = interruptible.isEmpty ? [] : ["Interruptible: \(interruptible.joined(separator: ", "))"]
+    let extensions = leases.filter { !$0.isOver }.compactMap { lease in
+      lease.extendedBy.map { "\(lease.name) is extended by \($0.prefix(lease.name.count))" }
+    }
     let pathProblems = Set(leases.filter { !$0.isOver }.compactMap { $0.path?.problem })
-    return render(table, notes: tiers + notes + pathProblems.sorted().map(TerminalText.clean))
+    return render(table, notes: tiers + extensions + notes + pathProblems.sorted().map(TerminalText.clean))
   }
 
   /// One lease.
@@ -45,7 +48,8 @@ extension DocumentText {
       rows.append(("interruptible", "with \(DurationText.format(milliseconds: noticeMs)) of notice"))
     }
     if let stopMs = lease.interruptionMs { rows.append(("notice until", time.short(milliseconds: stopMs))) }
-    if let next = lease.extendedBy { rows.append(("then", "lease \(Self.short(next))")) }
+    if let ending = lease.ending { rows.append(("ended early", time.short(milliseconds: ending.timeMs))) }
+    if let next = lease.extendedBy { rows.append(("extended", "by lease \(Self.short(next))")) }
     if let stages = lease.stages { rows += stages.isEmpty ? [("kept", "nothing")] : stages.map { ("kept", block($0)) } }
     rows += lease.devices.map { ("GPU", Self.words($0)) }
     if let promised = lease.machine { rows.append(("machine", machine(promised))) }
@@ -59,7 +63,8 @@ extension DocumentText {
     if lease.setup?.unattended == true { rows.append(("unattended", "runs while the renter's node is off")) }
     var table = TextTable(["", ""])
     for (name, value) in rows { table.append(name, value) }
-    var lines = ["\(heading(lease)), \(TerminalText.clean(other)), \(cost(lease.totalMicros))"]
+    let total = (lease.ending == nil ? "" : "booked for ") + cost(lease.totalMicros)
+    var lines = ["\(heading(lease)), \(TerminalText.clean(other)), \(total)"]
     let notes = [
       reason(lease), lease.path?.problem, lease.download?.text, lease.imageProblem, lease.outOfMemoryText,
       problem(lease),

@@ -110,7 +110,7 @@ function invoicesPanel() {
     ["Party", "what", ({ direction, name }) => `${direction === "issued" ? "to" : "from"} ${name}`],
     ["Total", "number", totalText], ["Note", "what", invoiceRemark],
   ], invoiceActions);
-  const tools = [button("Your details", "Your invoice details", editBusinessDetails)];
+  const tools = [button("Your details", null, editBusinessDetails)];
   return panel("Invoices", { tools }, rows, follow(rows, async () => (await get("sales-invoices")).reverse()));
 }
 
