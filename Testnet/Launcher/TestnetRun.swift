@@ -36,6 +36,7 @@ struct TestnetRun: Sendable {
   /// - Returns: the summary, when the ending asks for one.
   func run() async throws -> RunSummary? {
     let (entrance, isBootstrap) = try await fleet.start()
+    if fleet.isDelivered { output.say("The providers check each GPU before they sell it, which takes a few minutes.") }
     // The console's node starts without trades, so that its user sees only their own.
     let sparesFirstRenter = ending == .console && fleet.renters.count > 1
     let bidders = Array(fleet.renters.dropFirst(sparesFirstRenter ? 1 : 0))
