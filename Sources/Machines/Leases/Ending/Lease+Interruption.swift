@@ -36,7 +36,9 @@ extension Lease {
     if let stop = record.noticePeriod?.until {
       // Its notice was for a container that is gone, and a new one would only hold up the GPUs.
       let hasNothingToContinue = context.extendsEndedLease && record.ready == nil
-      guard stop <= now || hasNothingToContinue else { return }
+      // A restored provider gives notice before it knows whether a lease has started. A start now would cut that short.
+      let hasNeverStarted = !awaitsComparison && !record.isAccepted && record.setup?.setup.continues == nil
+      guard stop <= now || hasNothingToContinue || hasNeverStarted else { return }
       // The worker has stopped it on time, even if this node was off.
       end(.interrupted, fault: .provider, signer, now: min(stop, now))
     } else if context.extendsInterruptedLease, record.reading == nil {
