@@ -56,6 +56,7 @@ struct KeeperCoreTests {
     keeper.lease.state = .ready
     keeper.run(seconds: 11)
     #expect(keeper.transfers == [.restore, .save, .refill, .save])
+    #expect(keeper.stored.warning?.hasSuffix("may be missing") == true)
     #expect(keeper.stored.state == .running && keeper.machineEpoch == 1000)
   }
 

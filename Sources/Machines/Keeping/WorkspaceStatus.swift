@@ -12,7 +12,7 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
   package var state = WorkspaceDocument.State.waiting
   package var isRestored = false
   package var problem: String?
-  /// Why the rental before this one was left without its last save.
+  /// Why changes from an earlier rental or machine may be missing.
   package var warning: String?
   /// How many transfers have failed in a row; nil for none.
   package var failures: Int?
@@ -42,6 +42,11 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
 
   /// Whether the machine still waits for the saved files.
   package var isAwaitingFiles: Bool { state == .waiting || state == .restoring }
+
+  /// The warning for a lease whose machine has to get the files again.
+  package var refillWarning: String {
+    "lease \(IdentifierPrefix.short(lease)) was restored from the last save, so changes after that save may be missing"
+  }
 
   /// Why files are at risk; nil if they are not.
   package func trouble(now: Int64) -> String? {

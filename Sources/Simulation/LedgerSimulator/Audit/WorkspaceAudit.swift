@@ -11,6 +11,7 @@ final class WorkspaceAudit {
   /// The files that are not saved, and about which the owner has not been warned.
   private var unsaved: [(file: Int, time: Timestamp)] = []
   private var saved: Set<Int> = []
+  private var readRefillWarnings: Set<String> = []
 
   init(host: RunnerHost) { self.host = host }
 
@@ -26,6 +27,8 @@ final class WorkspaceAudit {
   func readWarnings() {
     guard let status = folder.latestStatus else { return }
     if status.trouble(now: world.time.milliseconds) != nil { unsaved = [] }
+    // It stays in the status, but says nothing about what is written later.
+    if status.warning == status.refillWarning, readRefillWarnings.insert(status.refillWarning).inserted { unsaved = [] }
     if status.warning != nil, let rental = world.deal(named: status.rental) {
       unsaved.removeAll { $0.time <= rental.soldAt + .minute }
     }
