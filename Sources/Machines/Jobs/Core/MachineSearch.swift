@@ -131,7 +131,8 @@ struct MachineSearch: Sendable {
   }
 
   private mutating func buy(among steps: [PurchasePlan], _ context: inout JobContext) throws -> Bool {
-    if !steps.isEmpty { try context.updateBillsOfReleasedMachines() }
+    // Also with nothing to buy, because `jobs` shows the cost while the job waits.
+    try context.updateBillsOfReleasedMachines()
     let job = context.job
     for step in steps {
       let machine = job.newMachine(for: step)
