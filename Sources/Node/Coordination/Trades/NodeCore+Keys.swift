@@ -15,7 +15,9 @@ extension NodeCore {
     for key in keys {
       // A restored node may know only an owner's latest key, and would refuse what the earlier ones have signed.
       let succession = predecessors(of: key).reversed() + succession(from: key)
-      events += zip(succession, succession.dropFirst()).map { LedgerEvent.handedOver(from: $0, to: $1) }
+      // Straight to the latest key. An account that has just taken over another cannot be handed on until it is stored,
+      // and the balance would be split meanwhile.
+      events += succession.dropLast().map { LedgerEvent.handedOver(from: $0, to: succession.last ?? key) }
     }
     return events
   }
