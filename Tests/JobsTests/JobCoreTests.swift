@@ -34,6 +34,18 @@ struct JobCoreTests {
     #expect(rig.leases.map(\.totalMicros) == [500_000, 550_000, 550_000])
   }
 
+  @Test("a job that waits for another machine shows a bill that has grown")
+  func lateBillWhileWaiting() {
+    var rig = JobRig.running()
+    rig.leases[0].costMicros = 50_000
+    rig.silentProviders = ["aaaa"]
+    rig.prices = [:]
+    rig.run(seconds: 5 * 60)
+    rig.leases[0].costMicros = 400_000
+    rig.run(seconds: 60)
+    #expect(rig.stored.state == .buying && rig.stored.spentMicros == 400_000)
+  }
+
   @Test("it tries the next provider when one declines")
   func declined() {
     var rig = JobRig()

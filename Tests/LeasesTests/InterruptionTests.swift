@@ -31,6 +31,20 @@ struct InterruptionTests {
     #expect(pair.desks[0].core.interruptions.count == 1)
   }
 
+  @Test("a restored provider does not start a lease to which it has already given notice")
+  func neverStarted() throws {
+    let sale = try Pair(notice: notice).sale
+    var desk = Desk(.provider)
+    _ = desk.post(.workerConnected(running: [:]), .settled(sale, origin: .restored))
+    _ = desk.post(.reclaimed(sale.trade))
+    #expect(desk.disk.noticePeriod != nil && !desk.disk.hasEnd)
+
+    var record = LeaseRecord()
+    record.insert(sale.setup())
+    _ = desk.post(.received(LeaseMessage(trade: sale.trade, record: record), from: renter.nodeID))
+    #expect(desk.disk.providerClaim?.end.reason == .interrupted)
+  }
+
   @Test("a renter does not sign for the notice")
   func billedNotice() throws {
     var pair = try reclaimed(after: 10, notice: notice)

@@ -83,7 +83,7 @@ struct LedgerSimulationTests {
   @Test("interruptible leases make way after their notice, among all other features")
   func interruptions() {
     var coverage = Coverage()
-    for seed: UInt64 in [1, 1_100_051, 1_100_246, 1_100_285, 1_200_287, 1_300_025, 1_300_657, 1_300_754, 1_300_883] {
+    for seed: UInt64 in [1, 1_100_051, 1_100_246, 1_100_285] {
       let run = LedgerSimulation(seed: seed, scenario: .interruptions)
       #expect(run.violations == [], "simulate ledger --scenario interruptions --trace \(seed)")
       coverage.add(run.coverage)

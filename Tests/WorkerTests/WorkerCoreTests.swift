@@ -196,6 +196,17 @@ struct WorkerCoreTests {
     #expect(machine.core.delivered.isEmpty, "its meter stands still")
   }
 
+  @Test("the meter stops at the notice of an interruption")
+  func notice() throws {
+    var machine = try Machine.running()
+    var lease = Self.lease()
+    _ = machine(.command(.prepare(lease)))
+    #expect(machine.core.delivered.count == 1)
+    lease.isInterrupted = true
+    _ = machine(.command(.prepare(lease)))
+    #expect(machine.core.delivered.isEmpty)
+  }
+
   @Test("a lease that has run waits for an engine that does not answer, however long that takes")
   func silentEngine() {
     var machine = Machine()

@@ -1,3 +1,5 @@
+import Accounts
+import Coordination
 import Gossip
 import Market
 import NodeCrypto
@@ -175,6 +177,18 @@ struct RotationTests {
         #expect(core.record(of: feeds[index].identity.nodeID).own.rejects.stopping == min(index + 1, 5), "\(index)")
       }
     }
+  }
+
+  @Test("the ledger hears of each former key with the latest one, so that one step joins their accounts")
+  mutating func keyEvents() {
+    maker.append([], at: epoch)
+    taker.append([], at: epoch)
+    maker.append([rotate(maker, to: taker.identity)], at: epoch)
+    taker.append([rotate(taker, to: heir.identity)], at: epoch + 100)
+    var targets: [NodeID: NodeID] = [:]
+    let events = core(maker.entries + taker.entries).keyEvents(watching: [maker.identity.nodeID])
+    for case .handedOver(let old, let new) in events { targets[old] = new }
+    #expect(targets == [maker.identity.nodeID: heir.identity.nodeID, taker.identity.nodeID: heir.identity.nodeID])
   }
 
   @Test("keys that hand over in a circle count each once")
