@@ -8,7 +8,12 @@ struct TypedNamesTests {
     "a task's name in any script becomes a service's name",
     arguments: [("My Chat", "my-chat"), ("Café Größe", "cafe-grosse"), ("бот", "bot"), ("🙂", "default")])
   func serviceName(task: String, service: String) {
-    #expect(ServicePlan.serviceName(forTask: task) == service)
+    #expect(ServicePlan.serviceName(forTask: task, among: ["other"]) == service)
+  }
+
+  @Test("a task keeps the name that the release gave its service")
+  func releasedServiceName() {
+    #expect(ServicePlan.serviceName(forTask: "Café", among: ["caf-"]) == "caf-")
   }
 
   @Test("--gpus takes a model's number as the model, and a small number as a count")

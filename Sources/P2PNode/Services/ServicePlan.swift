@@ -34,8 +34,10 @@ struct ServicePlan {
     self.client = client
     proxyOptions = try options.proxyOptions()
     draft = try await options.draft(yaml: yaml, command: command, client, isDryRun: isDryRun)
-    let name = options.name ?? Self.serviceName(forTask: draft.task.name)
-    guard let folder = ServiceFolder(name, in: DataDirectory(path: client.dataDirectory)) else {
+    let directory = DataDirectory(path: client.dataDirectory)
+    let knownNames = ServiceFolder.all(in: directory).map(\.name)
+    let name = options.name ?? Self.serviceName(forTask: draft.task.name, among: knownNames)
+    guard let folder = ServiceFolder(name, in: directory) else {
       throw JobError(
         "the service's name", is: name, allowed: "up to 23 lowercase letters, digits and hyphens; use --name")
     }
@@ -78,10 +80,14 @@ struct ServicePlan {
   func money(_ micros: Int64) -> String { "\(Market.Decimal.format(micros: micros)) \(service.currency)" }
 
   /// A task's name in the characters that a service's name may have.
-  static func serviceName(forTask name: String) -> String {
+  static func serviceName(forTask name: String, among knownNames: [String]) -> String {
+    func hyphenated(_ text: String) -> String { text.lowercased().replacing(/[^a-z0-9]+/, with: "-") }
+
+    // Earlier versions did not transliterate, and the same task must still update the service that they started.
+    if knownNames.contains(hyphenated(name)) { return hyphenated(name) }
     let latin = name.applyingTransform(StringTransform("Any-Latin; Latin-ASCII"), reverse: false) ?? name
-    let hyphenated = latin.lowercased().replacing(/[^a-z0-9]+/, with: "-").trimmingPrefix("-")
-    return hyphenated.isEmpty ? "default" : String(hyphenated)
+    let newName = hyphenated(latin).trimmingPrefix("-")
+    return newName.isEmpty ? "default" : String(newName)
   }
 
   private static func newService(
