@@ -6,6 +6,8 @@ import NodeConsole
 extension ServiceDocument {
   private func money(_ micros: Int64) -> String { "\(CostText.format(micros: micros)) \(currency)" }
 
+  private var priceText: String { "\(Decimal.format(micros: hourlyMicros)) \(currency) an hour" }
+
   var budgetText: String { "\(money(budgetMicros)) in \(DurationText.format(milliseconds: budgetPeriodMs))" }
 
   /// Its address and how it is doing, in one line.
@@ -15,7 +17,7 @@ extension ServiceDocument {
     let first = roundTrips.dropLast().joined(separator: ", ")
     let distance = roundTrips.last.map { ", \(first.isEmpty ? "" : first + " and ")\($0) ms away" } ?? ""
     return
-      "\(url)   \(readyReplicas.count) of \(wantedReplicas) replicas ready\(distance), \(money(hourlyMicros)) an hour"
+      "\(url)   \(readyReplicas.count) of \(wantedReplicas) replicas ready\(distance), \(priceText)"
   }
 
   var text: String {

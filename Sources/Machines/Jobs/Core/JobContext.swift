@@ -83,6 +83,8 @@ struct JobContext: Sendable {
 
   func money(_ micros: Int64) -> String { "\(CostText.format(micros: micros)) \(job.currency)" }
 
+  func price(hourlyMicros: Int64) -> String { "\(Decimal.format(micros: hourlyMicros)) \(job.currency) an hour" }
+
   func time(_ milliseconds: Int64) -> String {
     let text = TimeText(calendar: calendar, now: .zero + timeMs, showsSeconds: slotMs % 60_000 != 0)
     return text.short(milliseconds: milliseconds)

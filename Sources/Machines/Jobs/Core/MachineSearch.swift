@@ -179,7 +179,8 @@ struct MachineSearch: Sendable {
         + "To raise it: p2pnode job \(context.job.id) budget AMOUNT"
     }
     if let hourlyMicros = found.hourlyMicrosAboveLimit {
-      return "waiting for a machine within the price limit; a free one costs \(context.money(hourlyMicros)) an hour"
+      return
+        "waiting for a machine within the price limit; a free one costs \(context.price(hourlyMicros: hourlyMicros))"
     }
     let reason = found.skipped.first?.obstacle.map { " (\($0))" } ?? ""
     return "waiting for a free machine, which costs nothing\(reason)"

@@ -67,7 +67,7 @@ struct ReplicaLifeCycle: JobLifeCycle {
       return
     }
     warnedEndMs = endMs
-    let rise = refusedPriceMicros.map { "the price has risen to \(context.money($0)) an hour" }
+    let rise = refusedPriceMicros.map { "the price has risen to \(context.price(hourlyMicros: $0))" }
     let reason = rise ?? "the next step is not for sale or not affordable"
     context.tell("its lease ends at \(context.time(endMs)), and \(reason)")
   }
