@@ -173,7 +173,7 @@ package struct KeeperCore: RunnerCore {
       return begin(.rescue, with: lease, into: &effects)
     case (.save, .unmarked) where !hasRefilled:
       hasRefilled = true
-      status.warning = status.refillWarning
+      status.noteRefill()
       return begin(.refill, with: lease, into: &effects)
     case (.refill, .done):
       return begin(.save, with: lease, into: &effects)

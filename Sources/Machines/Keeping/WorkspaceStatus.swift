@@ -48,6 +48,14 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
     "lease \(IdentifierPrefix.short(lease)) was restored from the last save, so changes after that save may be missing"
   }
 
+  package var warnsOfRefill: Bool { warning?.contains(refillWarning) == true }
+
+  /// Adds to an earlier warning, which is about other changes.
+  mutating func noteRefill() {
+    guard !warnsOfRefill else { return }
+    warning = [warning, refillWarning].compactMap(\.self).joined(separator: "; ")
+  }
+
   /// Why files are at risk; nil if they are not.
   package func trouble(now: Int64) -> String? {
     if let problem, failures ?? 0 >= Self.alarmingFailures { return problem }

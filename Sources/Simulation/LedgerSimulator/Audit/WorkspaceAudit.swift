@@ -28,7 +28,7 @@ final class WorkspaceAudit {
     guard let status = folder.latestStatus else { return }
     if status.trouble(now: world.time.milliseconds) != nil { unsaved = [] }
     // It stays in the status, but says nothing about what is written later.
-    if status.warning == status.refillWarning, readRefillWarnings.insert(status.refillWarning).inserted { unsaved = [] }
+    if status.warnsOfRefill, readRefillWarnings.insert(status.refillWarning).inserted { unsaved = [] }
     if status.warning != nil, let rental = world.deal(named: status.rental) {
       unsaved.removeAll { $0.time <= rental.soldAt + .minute }
     }
