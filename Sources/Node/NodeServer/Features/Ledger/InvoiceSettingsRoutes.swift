@@ -46,14 +46,6 @@ struct InvoiceSettingsRoutes: Sendable {
       guard let new = texts[entry.key.name], new != entry.texts else { continue }
       throw Problem.notNow(failure, "\(entry.key.variable) overrides config.yaml. Unset it and restart the node.")
     }
-
-    let file: ConfigurationText
-    do { file = try source.edited(texts: texts) } catch { throw Problem.badRequest("\(error)") }
-    do {
-      try file.save()
-      await ledger.apply(try source.settings())
-    } catch {
-      throw Problem.notNow(failure, "\(error)")
-    }
+    await ledger.apply(try source.save(texts, failure: failure))
   }
 }

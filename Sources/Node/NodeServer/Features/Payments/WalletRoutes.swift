@@ -35,17 +35,10 @@ struct WalletRoutes: Sendable {
     }
     guard !wanted.chain.isEmpty, wanted.payout?.isEmpty != true else { throw Problem.badRequest("a value is empty") }
     let source = wallet.ledger.configuration
-    var values: [String: String] = [:]
-    values[WalletSettings.chain.name] = wallet.view == nil ? wanted.chain : nil
-    values[WalletSettings.payout.name] = wanted.payout
-    let file: ConfigurationText
-    do { file = try source.edited(values) } catch { throw Problem.badRequest("\(error)") }
-    do {
-      try file.save()
-      await wallet.apply(try source.settings())
-    } catch {
-      throw Problem.notNow("The wallet was not set up", "\(error)")
-    }
+    var texts: [String: [String]] = [:]
+    texts[WalletSettings.chain.name] = wallet.view == nil ? [wanted.chain] : nil
+    texts[WalletSettings.payout.name] = wanted.payout.map { [$0] }
+    await wallet.apply(try source.save(texts, failure: "The wallet was not set up"))
   }
 
   private func view() throws(Problem) -> WalletRuntime.View {
