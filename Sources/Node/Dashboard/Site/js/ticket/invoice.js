@@ -30,8 +30,8 @@ export function downloadInvoice({ id, number }, format) {
  * @returns {Promise<Date>} In the earliest month with sales after the customer's last invoice, or else today.
  */
 async function monthToInvoice(node) {
-  const [{ lines }, invoices] = await Promise.all([get(`accounts/${node}`), get("sales-invoices")]);
-  const issued = invoices.filter((one) => one.node === node && one.direction === "issued" && !one.is_cancelled && !one.cancels);
+  const [{ lines }, invoices] = await Promise.all([get(`accounts/${node}`), get(`sales-invoices?node=${node}`)]);
+  const issued = invoices.filter((one) => one.direction === "issued" && !one.is_cancelled && !one.cancels);
   const sales = lines.filter((line) => ["lease", "correction"].includes(line.kind) && line.amount_micros > 0);
   const unbilled = sales.map((line) => line.time_ms).filter((time) => issued.every(({ month }) => month < utc(time).slice(0, 7)));
   return new Date(unbilled.reduce((earliest, time) => Math.min(earliest, time), now()));
