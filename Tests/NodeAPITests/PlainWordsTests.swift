@@ -18,6 +18,7 @@ struct PlainWordsTests {
       let unused = lease(.failed) {
         $0.isGivenBack = true
         $0.ending = .init(timeMs: 0, by: party, fault: .renter, reason: .givenUp)
+        $0.markIfCancelled()
       }
       return text().lease(unused, login: "")
     }

@@ -68,6 +68,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var isAgreed: Bool?
   /// `true` when the renter has ended it and owes the rest.
   public var isGivenBack: Bool?
+  /// True for a failed lease that was called off before it became usable, so that nothing has gone wrong.
+  public var isCancelled: Bool?
   /// What the renter has reported to be wrong with the machine; nil when it is nothing.
   public var problem: String?
   /// `true` in the last ten minutes of a lease that can be used, unless the whole lease is that short, and during the

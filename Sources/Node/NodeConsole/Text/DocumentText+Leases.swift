@@ -169,18 +169,12 @@ extension DocumentText {
     switch lease.state {
     case .ready: .green
     case .preparing, .scheduled, .paused, .withheld: .yellow
-    case .failed where !lease.isCancelled: .red
+    case .failed where lease.isCancelled != true: .red
     default: .dim
     }
   }
 }
 
 extension LeaseDocument {
-  /// Whether it was called off before it became usable, so that nothing has gone wrong.
-  fileprivate var isCancelled: Bool {
-    let isWithdrawn = isGivenBack == true && ending?.by == .renter
-    return state == .failed && (isWithdrawn || ending?.reason == .interrupted)
-  }
-
-  fileprivate var stateText: String { isCancelled ? "cancelled" : state.rawValue }
+  fileprivate var stateText: String { isCancelled == true ? "cancelled" : state.rawValue }
 }

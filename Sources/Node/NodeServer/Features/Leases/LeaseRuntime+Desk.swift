@@ -165,6 +165,7 @@ extension LeaseRuntime: LeaseDesk {
     }) {
       document.isGivenBack = true
     }
+    document.markIfCancelled()
     let lightning = ledger.core.accounts.lightningStatus
     document.reading?.explainPause(of: lease, by: lightning, now: now)
     document.coverDeadlineMs = state.isOver ? nil : lease.manualCoverDeadline(lightning, now: now)?.milliseconds

@@ -19,10 +19,7 @@ export const isOver = ({ state }) => state === "ended" || state === "failed";
 export const isCurrent = (lease, now) => !isOver(lease) || lease.end_ms > now - HOUR;
 
 /** The name of a lease's state. One that was called off before it became usable has not failed. */
-export function stateName({ state, ending, is_given_back: isGivenBack }) {
-  const isCalledOff = (isGivenBack && ending?.by === "renter") || ending?.reason === "interrupted";
-  return state === "failed" && isCalledOff ? "cancelled" : states[state] ?? state;
-}
+export const stateName = (lease) => (lease.is_cancelled ? "cancelled" : states[lease.state] ?? lease.state);
 
 /** Why a lease is in its state; "" without a reason. A reason that only one side has signed is marked. */
 export function leaseReason({ reason, is_agreed: isAgreed, by_hand: isByHand }) {
