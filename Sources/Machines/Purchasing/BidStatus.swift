@@ -6,6 +6,8 @@ package struct BidStatus: Sendable {
   private let leases: [LeaseDocument]
   package var wasProposed = false
   package var wasRejected = false
+  /// Whether the provider has rejected it because the offer was no longer open.
+  package var wasOfferClosed = false
   /// Whether its provider sells nothing to this node until a debt is paid.
   package var isBarred = false
 
@@ -23,10 +25,13 @@ package struct BidStatus: Sendable {
     return PurchaseOutcome(leases.isEmpty ? .failed : .bought, leases: leases)
   }
 
+  /// Whether the offer of its plan was gone, which says nothing against the provider's other offers.
+  var hasMissedOffer: Bool { !isBarred && (!wasProposed || wasOfferClosed) }
+
   /// What the provider has done, if the bid has failed.
   var refusal: String {
     if isBarred { return "sells to you again once you have paid what you owe" }
-    guard wasProposed else { return "has just sold the machine or taken it off the market" }
+    if hasMissedOffer { return "has just sold the machine or taken it off the market" }
     return wasRejected ? "has declined" : "did not answer"
   }
 }

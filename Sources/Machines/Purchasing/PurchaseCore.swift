@@ -4,12 +4,16 @@ import NodeAPI
 ///
 /// Each attempt places its bid under a key of its own, which the store keeps with the bid. So a repeated request finds
 /// the attempts that were made, even after a crash, and continues from there.
+///
+/// A provider withdraws its offer and places a new one whenever a lease ends early. A purchase that falls between the two,
+/// such as that of a workspace that is resumed at once, waits for the new offer.
 package struct PurchaseCore: Sendable {
   package enum Event: Sendable {
     case requested
     /// The attempt has placed no bid before.
     case noBid
     case plans(PurchasePlans)
+    case paused
     /// The bid was not placed, because a wallet has yet to pay ahead.
     case awaitingPayment(PurchasePlan)
     case invalidBid(reason: String)
@@ -20,17 +24,22 @@ package struct PurchaseCore: Sendable {
     /// Follows the bid that the attempt has placed, if there is one.
     case findBid(attempt: Int)
     case plan(PurchaseRequest)
+    case pause(milliseconds: Int64)
     /// Stores what a new machine is to run, and then places the bid and follows it.
     case placeBid(OrderRequest, PurchasePlan, attempt: Int)
     case reply(PurchaseOutcome)
   }
 
-  private static let mostAttempts = 3
+  private static let mostRefusals = 3
+  private static let mostPauses = 4
+  private static let pauseMs: Int64 = 1000
 
   private let order: PurchaseOrder
   private let isWithdrawn: Bool
   private let slotMs: Int64
-  /// One for each attempt that has failed.
+  private var attempt = 0
+  private var pauseCount = 0
+  /// The providers that are not asked again.
   private var refusals: [(provider: String, reason: String)] = []
   /// What the present attempt has yet to plan, and why its first request has found nothing.
   private var requests: ArraySlice<PurchaseRequest> = []
@@ -46,16 +55,17 @@ package struct PurchaseCore: Sendable {
     switch event {
     case .requested:
       return .findBid(attempt: 0)
-    case .noBid:
+    case .noBid, .paused:
       guard !isWithdrawn else { return reply(PurchaseOutcome(.failed, reason: "the purchase was withdrawn")) }
       requests = freshRequests[...]
+      shortage = nil
       return planNext()
     case .plans(let found):
       guard let plan = found.plans.first(where: { order.terms.allows($0.terms, now: now, slotMs: slotMs) }) else {
         shortage = shortage ?? found.reason ?? "the price, the start or the terms have changed"
         return planNext()
       }
-      return .placeBid(plan.terms.bid(for: order.request, slotMs: slotMs), plan, attempt: refusals.count)
+      return .placeBid(plan.terms.bid(for: order.request, slotMs: slotMs), plan, attempt: attempt)
     case .awaitingPayment(let plan):
       let provider = IdentifierPrefix.short(plan.terms.provider)
       let money = plan.quote.isPaidByLightning ? "Lightning payment to" : "deposit with"
@@ -79,7 +89,12 @@ package struct PurchaseCore: Sendable {
   }
 
   private mutating func planNext() -> Effect {
-    requests.popFirst().map(Effect.plan) ?? reply(PurchaseOutcome(.failed, reason: shortage))
+    if let request = requests.popFirst() { return .plan(request) }
+    guard refusals.isEmpty, pauseCount < Self.mostPauses else {
+      return reply(PurchaseOutcome(.failed, reason: shortage))
+    }
+    pauseCount += 1
+    return .pause(milliseconds: Self.pauseMs)
   }
 
   private mutating func follow(_ status: BidStatus, now: Int64) -> Effect {
@@ -88,8 +103,10 @@ package struct PurchaseCore: Sendable {
     var outcome = status.outcome(machineCount: Int(order.request.machineCount), now: now)
     if outcome.state == .waiting { outcome.reason = "\(name) has not answered yet" }
     guard outcome.state == .failed else { return reply(outcome) }
-    refusals.append((provider, "\(name) \(status.refusal)"))
-    return refusals.count < Self.mostAttempts ? .findBid(attempt: refusals.count) : reply(outcome)
+    let mayAskAgain = attempt == 0 && status.hasMissedOffer
+    if !mayAskAgain { refusals.append((provider, "\(name) \(status.refusal)")) }
+    attempt += 1
+    return refusals.count < Self.mostRefusals ? .findBid(attempt: attempt) : reply(outcome)
   }
 
   private func reply(_ outcome: PurchaseOutcome) -> Effect {

@@ -166,6 +166,8 @@ def extend_and_stop(page: Page, node: Node, home: Path) -> None:
     page.get_by_role("button", name="Resume thesis").click()
     assert all("ending" in lease for lease in node.get("leases")), "the extension has not ended"
     dialog.get_by_role("button", name="Rent", exact=True).click()
+    # Unlike a check of its visibility, this shows the dialog's error when it fails.
+    expect(dialog).to_have_text([])
     expect(panel(page, "Workspaces")).to_contain_text("running")
     expect(card.locator(".pill")).to_have_text("ready")
     assert shell(page, home, "cat /workspace/note") == "hello from the page\n"

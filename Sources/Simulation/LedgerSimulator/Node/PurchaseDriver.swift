@@ -31,7 +31,7 @@ final class PurchaseDriver {
   private unowned let node: RunningNode
   /// By the request's number; nil once it is answered.
   private var replies: [Reply?] = []
-  /// The keys of the bids that are being placed. A repeated request waits for those.
+  /// The keys of the requests that pause or are placing a bid. A repeated request waits for those.
   private var busyKeys: Set<String> = []
 
   init(_ node: RunningNode) { self.node = node }
@@ -148,13 +148,22 @@ final class PurchaseDriver {
     switch request.core.handle(event, now: nowMs) {
     case .findBid(let attempt): findBid(under: "\(request.key)-\(attempt)", for: request)
     case .plan(let wanted): handle(.plans(plans(for: wanted)), of: request)
+    case .pause(let milliseconds): pause(request, for: milliseconds)
     case .placeBid(let bid, _, let attempt): place(bid, under: "\(request.key)-\(attempt)", for: request)
     case .reply(let outcome): reply(to: request.number, .success(outcome))
     }
   }
 
+  private func pause(_ request: Request, for milliseconds: Int64) {
+    busyKeys.insert(request.key)
+    node.after(milliseconds) { [self] in
+      busyKeys.remove(request.key)
+      handle(.paused, of: request)
+    }
+  }
+
   private func findBid(under key: String, for request: Request) {
-    guard !busyKeys.contains(key) else { return reply(to: request.number, .success(PurchaseOutcome(.waiting))) }
+    guard !busyKeys.contains(request.key) else { return reply(to: request.number, .success(PurchaseOutcome(.waiting))) }
     guard let earlier = owner.disk.keyedBids[key] else { return handle(.noBid, of: request) }
     guard earlier.order == request.order else {
       return reply(to: request.number, .failure(CallFailure(.refused(status: 422), "the key has been used")))
@@ -166,10 +175,10 @@ final class PurchaseDriver {
     guard case .bid(let bid)? = try? OrderResolver(genesis: world.genesis, now: world.time).resolve(wanted) else {
       return handle(.invalidBid(reason: "its hours have passed"), of: request)
     }
-    busyKeys.insert(key)
+    busyKeys.insert(request.key)
     owner.prepare(for: bid) { [self] in
       node.submit(.place(.bid(bid))) { [self] result in
-        busyKeys.remove(key)
+        busyKeys.remove(request.key)
         guard case .success(let id) = result else {
           guard case .failure(.notDurableYet) = result else {
             return handle(.invalidBid(reason: "\(result)"), of: request)
@@ -200,6 +209,9 @@ final class PurchaseDriver {
       let trades = node.market.ask { $0.ledger.trades(of: bid) }
       var status = BidStatus(placed, leases: trades.compactMap { lease($0.hex) })
       status.wasProposed = !trades.isEmpty
+      status.wasOfferClosed = node.market.ask { core in
+        trades.contains { core.ledger[$0]?.rejection?.reason == .orderClosed }
+      }
       handle(.bid(status), of: request)
     }
   }

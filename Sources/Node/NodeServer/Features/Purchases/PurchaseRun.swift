@@ -25,6 +25,9 @@ struct PurchaseRun: Sendable {
       switch core.handle(event, now: node.clock.now.milliseconds) {
       case .findBid(let attempt): event = try await findBid(under: key(of: attempt))
       case .plan(let request): event = .plans(try await planner.plans(for: request))
+      case .pause(let milliseconds):
+        try await Task.sleep(for: .milliseconds(milliseconds))
+        event = .paused
       case .placeBid(let bid, let plan, let attempt): event = try await place(bid, for: plan, under: key(of: attempt))
       case .reply(let outcome): return outcome
       }
@@ -63,11 +66,13 @@ struct PurchaseRun: Sendable {
     guard document.gpusTraded == 0 else { return BidStatus(document, leases: await leases(boughtWith: bid)) }
 
     var status = BidStatus(document, leases: [])
-    let states = await node.read { core, _ in core.ledger.trades(of: bid).compactMap { core.ledger[$0]?.state } }
+    let rejections = await node.read { core, _ in core.ledger.trades(of: bid).map { core.ledger[$0]?.rejection?.reason }
+    }
     let provider = status.provider.flatMap { NodeID(hex: $0) }
     let account = await planner.leases.ledger.read { accounts in provider.map(accounts.document(of:)) }
-    status.wasProposed = !states.isEmpty
-    status.wasRejected = states.contains(.rejected)
+    status.wasProposed = !rejections.isEmpty
+    status.wasRejected = rejections.contains { $0 != nil }
+    status.wasOfferClosed = rejections.contains(.orderClosed)
     status.isBarred = account?.buys == false
     return status
   }

@@ -1,0 +1,71 @@
+import NodeAPI
+import Purchasing
+import Testing
+
+@Suite("A purchase whose provider is replacing its offer")
+struct PurchaseCoreTests {
+  private enum Answer {
+    case accepts, declines, hasClosedOffer
+  }
+
+  private static let hour: Int64 = 3_600_000
+  private let request = PurchaseRequest(machines: [MachineRequest(gpuClasses: ["h100"], gpus: 1)], durationMs: hour)
+
+  private var plan: PurchasePlan {
+    let piece = QuoteDocument.Piece(
+      offer: "", provider: "aa", providerRecord: RecordDocument(), gpuClass: "h100", gpus: 1, startMs: 0,
+      endMs: Self.hour, priceMicros: 1, totalMicros: 1)
+    return PurchasePlan(piece, choice: 0, for: request, isUnattended: false, currency: "USD")
+  }
+
+  private func status(after answer: Answer) -> BidStatus {
+    var bid = OrderDocument(
+      id: "", side: .bid, state: .cancelled, owner: "", own: true, stale: false, gpuClasses: ["h100"], gpus: 1,
+      gpusLeft: 0, startMs: 0, endMs: Self.hour, durationMs: Self.hour, priceMicros: 1, minimumGpus: 1, minimumMs: nil,
+      attributes: nil, requirements: nil, placedMs: 0, expiryMs: Self.hour, calendar: nil)
+    bid.undecided = 0
+    bid.gpusTraded = 0
+    var status = BidStatus(bid, leases: answer == .accepts ? [FakeNode.lease(.ready) { _ in }] : [])
+    status.wasProposed = true
+    status.wasRejected = answer != .accepts
+    status.wasOfferClosed = answer == .hasClosedOffer
+    return status
+  }
+
+  /// Buys from the only provider, whose offer is in the book from `offeredMs` on.
+  private func buy(offeredMs: Int64 = 0, answers: [Answer]) throws -> PurchaseOutcome {
+    var core = PurchaseCore(PurchaseOrder(request: request, terms: plan.terms), isWithdrawn: false, slotMs: 60_000)
+    var event = PurchaseCore.Event.requested
+    var now: Int64 = 0
+    while true {
+      switch core.handle(event, now: now) {
+      case .findBid:
+        event = .noBid
+      case .plan(let asked):
+        var found = PurchasePlans()
+        if now >= offeredMs, asked.avoidedProviders == [] { found.plans = [plan] }
+        event = .plans(found)
+      case .pause(let milliseconds):
+        now += milliseconds
+        event = .paused
+      case .placeBid(_, _, let attempt):
+        event = .bid(status(after: try #require(answers.dropFirst(attempt).first)))
+      case .reply(let outcome):
+        return outcome
+      }
+    }
+  }
+
+  @Test("it waits a few seconds for the new offer")
+  func gap() throws {
+    #expect(try buy(offeredMs: 2500, answers: [.accepts]).state == .bought)
+    #expect(try buy(offeredMs: 10_000, answers: [.accepts]).state == .failed)
+  }
+
+  @Test("it asks once more after a bid for the old offer, but not after a refusal")
+  func closedOffer() throws {
+    #expect(try buy(answers: [.hasClosedOffer, .accepts]).state == .bought)
+    #expect(try buy(answers: [.hasClosedOffer, .hasClosedOffer, .accepts]).state == .failed)
+    #expect(try buy(answers: [.declines, .accepts]).reason == "provider aa has declined")
+  }
+}
