@@ -95,6 +95,25 @@ struct JobCoreTests {
     #expect(rig.reports == [] && rig.leases.count == 1 && rig.stored.note == "running")
   }
 
+  @Test("a lease that waits because a later booking holds the funds is paused", arguments: [true, false])
+  func crowdedOut(hasOtherBooking: Bool) {
+    var rig = JobRig()
+    rig.silentProviders = ["aaaa"]
+    rig.run(seconds: 5)
+    rig.leases[0].state = .preparing
+    let totalMicros = rig.leases[0].totalMicros
+    let nothing = BalanceDocument(
+      soldMicros: 0, boughtMicros: 0, receivedMicros: 0, paidMicros: 0, correctedMicros: 0, netMicros: 0)
+    rig.account = AccountDocument(
+      node: "aaaa", currency: "USD", agreed: nothing, claimed: nothing, limitMicros: 0, sells: false, buys: true,
+      leasesKept: 0, leasesBroken: 0, leasesAccused: 0)
+    rig.account?.credit = CreditDocument(limitMicros: totalMicros, pauseAfterMs: 0, endAfterMs: 0)
+    rig.account?.bookedMicros = hasOtherBooking ? 2 * totalMicros : totalMicros
+    rig.run(seconds: 200)
+    #expect(rig.reports == (hasOtherBooking ? [] : ["aaaa"]))
+    #expect((rig.stored.state == .paused) == hasOtherBooking)
+  }
+
   @Test("on a full disk it buys nothing, a stop still ends its lease, and the log follows later")
   func fullDisk() {
     var rig = JobRig.running()

@@ -12,6 +12,7 @@ struct JobRig {
   var leases: [LeaseDocument] = []
   /// By rank, once the task has been started on the present machines.
   var phases: [Int: TaskPhase] = [:]
+  var account: AccountDocument?
   var restoredMs: Int64?
   var isNodeOff = false
   var isDiskFull = false
@@ -123,6 +124,7 @@ struct JobRig {
       return .status(
         NodeStatus(timeMs: time, slotMs: 1000, hasPeers: true, isRecovering: false, restoredMs: restoredMs))
     case .lease(let id), .leaseInUse(let id): return .lease(leases[Int(id)!])
+    case .account: return account.map(JobAnswer.account)
     case .allLeases: return .leases(leases)
     case .roundTrips: return .roundTrips(prices.mapValues { _ in 1 })
     case .plans(let request): return .plans(plans(for: request))

@@ -63,8 +63,17 @@ extension Job.Machine {
 extension LeaseDocument {
   /// Whether the account with its provider covers less than the minute that a paused lease needs to continue.
   package func isOutOfFunds(in account: AccountDocument) -> Bool {
-    account.credit != nil && account.unusedCoverMicros < Billing.micros(hourly: priceMicros * gpus, for: 60_000)
+    account.credit != nil && account.unusedCoverMicros < minuteMicros
   }
+
+  /// Whether the renter's other leases leave less than a minute for this one, which has not started. The provider keeps
+  /// the funds for those that were covered first, even if they start later.
+  func isCrowdedOut(in account: AccountDocument) -> Bool {
+    let lackingMicros = account.lackingCoverMicros
+    return account.credit != nil && lackingMicros > 0 && totalMicros - lackingMicros < minuteMicros
+  }
+
+  private var minuteMicros: Int64 { Billing.micros(hourly: priceMicros * gpus, for: 60_000) }
 
   /// A provider that bills by use charges in full for a booking that is cancelled, and almost nothing for one that is
   /// ended as soon as it starts.

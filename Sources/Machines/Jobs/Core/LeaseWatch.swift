@@ -140,8 +140,13 @@ struct LeaseWatch: Sendable {
     -> Bool
   {
     guard lease.state == .preparing, context.timeMs >= lease.startMs else { return false }
-    let isSilent = contact.trouble.map { context.activeMs - $0.sinceMs > Self.usualCheckMs } ?? false
-    return try (context.job.state == .paused || isSilent) && context.calls.isOutOfFunds(for: lease)
+    let isPaused = context.job.state == .paused
+    let silenceMs = contact.trouble.map { context.activeMs - $0.sinceMs } ?? 0
+    guard isPaused || silenceMs > Self.usualCheckMs, let account = try context.calls.account(with: lease.counterparty)
+    else { return false }
+    // Only the provider knows which leases it has covered, so a slow start comes first as an explanation.
+    let isOverdue = isPaused || silenceMs > context.job.task.patienceMs / 2
+    return lease.isOutOfFunds(in: account) || (isOverdue && lease.isCrowdedOut(in: account))
   }
 }
 
