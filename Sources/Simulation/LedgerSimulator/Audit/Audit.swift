@@ -50,4 +50,12 @@ extension World {
   func deals(from provider: Owner, to renter: Owner) -> [Deal] {
     deals.filter { $0.provider === provider && $0.renter === renter }
   }
+
+  /// Peers return the pruned trades of a node's present key, but not those of its former keys.
+  func hasLostAccount(_ provider: Owner, with renter: Owner) -> Bool {
+    guard renter.cheat != nil, let restoredAt = provider.restoredAt, provider.rotationTime < restoredAt,
+      provider.node?.accounts.journal(of: renter.key).charges.isEmpty == true
+    else { return false }
+    return deals(from: provider, to: renter).allSatisfy { $0.terms.provider != provider.key }
+  }
 }

@@ -43,18 +43,11 @@ struct PaymentAudit {
     guard let accounts = provider.node?.accounts, !world.deals(from: provider, to: stranger).isEmpty else { return }
     let expected = provider.papers.balance(of: stranger, with: provider)
     let shown = accounts.journal(of: stranger.key).agreed.net
-    let isLost = accounts.journal(of: stranger.key).charges.isEmpty && mayHaveLostTrades(provider, with: stranger)
-    if isLost, shown != expected { return world.allow(.lostAccount) }
+    if shown != expected, world.hasLostAccount(provider, with: stranger) { return world.allow(.lostAccount) }
     let wasDoubted = accounts.doubt(about: stranger.key) != nil || provider.acceptedStrangers.contains(stranger.key)
     world.require(
       shown == expected, allowing: .doubtfulBalance, if: wasDoubted, .balance,
       "\(provider) shows \(money(shown)) for \(stranger), not \(money(expected))")
-  }
-
-  /// Peers return the pruned trades of a node's present key, but not those of its former keys.
-  private func mayHaveLostTrades(_ provider: Owner, with renter: Owner) -> Bool {
-    guard let restoredAt = provider.restoredAt, provider.rotationTime < restoredAt else { return false }
-    return world.deals(from: provider, to: renter).allSatisfy { $0.terms.provider != provider.key }
   }
 
   func check(_ invoices: [Invoice], by seller: Owner, to customer: Owner) {

@@ -197,7 +197,14 @@ struct RevenueAudit {
     for file in accounts.claims.all where accounts.role(in: file) != nil {
       var check = ClaimAudit(of: file, for: Set(accounts.ownKeys), now: world.time)
       check.publicSales = world.deals.filter { $0.provider.has(file.claim.provider) }.map(\.sale)
-      world.require(check.findings.isEmpty, .accusation, "\(owner), claim \(file.id.short()): \(check.findings)")
+      world.require(
+        check.findings.isEmpty, allowing: .lostAccount, if: check.findings.allSatisfy(isAboutLostAccount), .accusation,
+        "\(owner), claim \(file.id.short()): \(check.findings)")
     }
+  }
+
+  private func isAboutLostAccount(_ finding: ClaimFinding) -> Bool {
+    guard case .missingSale(let trade) = finding, let deal = world.deal(trade) else { return false }
+    return world.hasLostAccount(deal.provider, with: deal.renter)
   }
 }
