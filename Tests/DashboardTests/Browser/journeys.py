@@ -11,11 +11,13 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from browser import Visitor, panel
-from nodes import Node, eventually, market
+from nodes import GENESIS, Node, eventually, market
 from playwright.sync_api import Page, expect
 
 ROOT = Path(__file__).resolve().parents[3]
 IBAN = "DE89370400440532013000"
+# A provider syncs before it answers, and creating or removing a lease's disk can hold up a sync for seconds.
+NETWORK = {**GENESIS, "limits": {**GENESIS["limits"], "proposal_ms": 10_000}}
 
 
 @contextlib.contextmanager
@@ -44,7 +46,7 @@ def journeys(stage) -> None:
         directory = Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="p2p page ")))
         storage = Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="p2p-page-")))
         socket = cleanup.enter_context(worker(binary, storage, image))
-        provider, renter = market(binary, directory, provider_config=f"worker: {socket}")
+        provider, renter = market(binary, directory, provider_config=f"worker: {socket}", network=NETWORK)
         cleanup.callback(provider.kill)
         cleanup.callback(renter.kill)
         visitors = [Visitor(stage.browser, 1280, 720), Visitor(stage.browser, 375, 720)]

@@ -194,11 +194,11 @@ PROVIDER_CONFIG = (
     "invoice: {name: <i>Example</i>, address: Hamburg, country: DE, tax_id: DE136695976}")
 
 
-def market(binary, directory, provider_config=PROVIDER_CONFIG):
+def market(binary, directory, provider_config=PROVIDER_CONFIG, network=GENESIS):
     """A provider and a renter that know each other."""
     genesis = os.path.join(directory, "network.json")
     with open(genesis, "w") as file:
-        json.dump(GENESIS, file)
+        json.dump(network, file)
     provider = Node(binary, os.path.join(directory, "provider"), genesis)
     renter = Node(binary, os.path.join(directory, "renter"), genesis)
     (provider.directory / "config.yaml").write_text(provider_config)
