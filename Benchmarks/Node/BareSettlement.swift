@@ -29,7 +29,7 @@ final class BareSettlement {
   init(file path: String, network: NetworkID) throws {
     self.network = network
     keys = (try VerifyingKey(taker.nodeID), try VerifyingKey(maker.nodeID))
-    file = try Self.check("open", open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600))
+    file = try NodeBenchmarkError.check("open", open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600))
     ends = try Self.connectedPair()
   }
 
@@ -71,20 +71,21 @@ final class BareSettlement {
 
   private func sync() throws {
     let written = entry.withUnsafeBytes { pwrite(file, $0.baseAddress, $0.count, position) }
-    _ = try Self.check("pwrite", Int32(written))
+    try NodeBenchmarkError.check("pwrite", Int32(written))
     position = (position + written) % Self.fileBytes
-    _ = try Self.check("fdatasync", fdatasync(file))
+    try NodeBenchmarkError.check("fdatasync", fdatasync(file))
   }
 
   private func send() throws {
     var received = [UInt8](repeating: 0, count: entry.count)
-    _ = try Self.check("write", Int32(entry.withUnsafeBytes { write(ends.0, $0.baseAddress, $0.count) }))
-    _ = try Self.check("read", Int32(received.withUnsafeMutableBytes { read(ends.1, $0.baseAddress, $0.count) }))
+    try NodeBenchmarkError.check("write", Int32(entry.withUnsafeBytes { write(ends.0, $0.baseAddress, $0.count) }))
+    try NodeBenchmarkError.check(
+      "read", Int32(received.withUnsafeMutableBytes { read(ends.1, $0.baseAddress, $0.count) }))
   }
 
   private static func connectedPair() throws -> (Int32, Int32) {
     func descriptor() throws -> Int32 {
-      try check("socket", socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0))
+      try NodeBenchmarkError.check("socket", socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0))
     }
     let listener = try descriptor()
     defer { close(listener) }
@@ -95,22 +96,15 @@ final class BareSettlement {
     let client = try descriptor()
     try withUnsafeMutablePointer(to: &address) { pointer in
       try pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { address in
-        _ = try check("bind", bind(listener, address, length))
-        _ = try check("listen", listen(listener, 1))
-        _ = try check("getsockname", getsockname(listener, address, &length))
-        _ = try check("connect", connect(client, address, length))
+        try NodeBenchmarkError.check("bind", bind(listener, address, length))
+        try NodeBenchmarkError.check("listen", listen(listener, 1))
+        try NodeBenchmarkError.check("getsockname", getsockname(listener, address, &length))
+        try NodeBenchmarkError.check("connect", connect(client, address, length))
       }
     }
-    let server = try check("accept", accept(listener, nil, nil))
+    let server = try NodeBenchmarkError.check("accept", accept(listener, nil, nil))
     var yes: Int32 = 1
     setsockopt(client, Int32(IPPROTO_TCP), TCP_NODELAY, &yes, socklen_t(MemoryLayout<Int32>.size))
     return (client, server)
-  }
-
-  private static func check(_ call: String, _ result: Int32) throws -> Int32 {
-    guard result >= 0 else {
-      throw NodeBenchmarkError.system(call: call, reason: String(cString: strerror(errno)))
-    }
-    return result
   }
 }

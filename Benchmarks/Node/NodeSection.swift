@@ -46,6 +46,13 @@ enum NodeBenchmarkError: Error, CustomStringConvertible {
   /// A call to the system failed.
   case system(call: String, reason: String)
 
+  /// The result of a call to the system, unless that has failed.
+  @discardableResult
+  static func check<Value: SignedInteger>(_ call: String, _ result: Value) throws -> Value {
+    guard result >= 0 else { throw system(call: call, reason: String(cString: strerror(errno))) }
+    return result
+  }
+
   /// What was wrong, and what to do about it.
   var description: String {
     switch self {

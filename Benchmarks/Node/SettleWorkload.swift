@@ -5,7 +5,7 @@ import NodeCore
 import NodeCrypto
 import Store
 
-/// From the bid, typed on one node, until the receipt is durable on both: over loopback, one trade at a time on an idle
+/// From the request for a bid, sent to one node's API, until the receipt is durable on both: over loopback, one trade at a time on an idle
 /// network.
 struct SettleWorkload {
   private let trades: Int
@@ -28,16 +28,23 @@ struct SettleWorkload {
     var spans: [Double] = []
     var floors: [Double] = []
     laboratory.tell("\(trades) trades, one at a time")
-    let client = renter.client
-    for _ in 1...trades {
+    let connection = try OrderConnection(to: renter)
+    for number in 1...trades {
+      let request = try OrderConnection.request(placing: Self.bid, key: "bid-\(number)")
       floors.append(try bare.run() * 1000)
+      var sequence = try ownEntry.sequence() + 1
       let start = ContinuousClock.now
-      async let placed = client.place(Self.bid)
+      var end = start
+      try connection.send(request)
       // The maker's entry carries the whole receipt, and is durable there before it leaves. The taker stores it
-      // together with an entry of its own.
-      repeat { try await ownEntry.wait() } while try !watch.hasNew({ if case .accept = $0 { true } else { false } })
-      spans.append((ContinuousClock.now - start).seconds * 1000)
-      _ = try await placed
+      // together with the entry after its bid, unless a tick comes between the two.
+      repeat {
+        sequence += 1
+        try ownEntry.wait(for: sequence)
+        end = .now
+      } while try !watch.hasNew({ if case .accept = $0 { true } else { false } })
+      spans.append((end - start).seconds * 1000)
+      try connection.readAnswer()
       // The network is idle again once the taker's copy has come as well.
       try await provider.poll("it stores the receipt", seconds: 30, every: .milliseconds(1)) {
         try copies.hasNew { if case .receipt = $0 { true } else { false } } ? () : nil
