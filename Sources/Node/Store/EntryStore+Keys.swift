@@ -30,19 +30,19 @@ extension EntryStore {
 
   /// Keeps a key, and forgets those that are past their time.
   static func insert(_ key: StoredKey, into database: Database) throws {
-    try database.execute(sql: "DELETE FROM order_key WHERE time < ?", arguments: [key.time - keyMilliseconds])
-    try database.execute(
-      sql: "INSERT OR IGNORE INTO order_key (key, request, order_id, time) VALUES (?, ?, ?, ?)",
-      arguments: [Data(key.key.bytes), Data(key.request.bytes), Data(key.order.bytes), key.time])
+    try database.run("DELETE FROM order_key WHERE time < ?", [key.time - keyMilliseconds])
+    try database.run(
+      "INSERT OR IGNORE INTO order_key (key, request, order_id, time) VALUES (?, ?, ?, ?)",
+      [Data(key.key.bytes), Data(key.request.bytes), Data(key.order.bytes), key.time])
   }
 
   /// The order that was placed under a key; nil when there is none, or it was too long ago.
   public func orderKey(_ key: Digest) throws(StoreError) -> StoredKey? {
     try using { pool in
-      try pool.read { database in
-        guard
-          let row = try Row.fetchOne(
-            database, sql: "SELECT request, order_id, time FROM order_key WHERE key = ?", arguments: [Data(key.bytes)]),
+      // Every bid waits for this, and a single statement needs no transaction around it.
+      try pool.unsafeRead { database in
+        let sql = "SELECT request, order_id, time FROM order_key WHERE key = ?"
+        guard let row = try database.rows(sql, [Data(key.bytes)]).first,
           let request = Digest(bytes: try Self.value("request", of: row) as Data),
           let order = OrderID(bytes: try Self.value("order_id", of: row) as Data)
         else { return nil }

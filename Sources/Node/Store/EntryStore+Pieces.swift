@@ -25,7 +25,7 @@ extension EntryStore {
     let sql =
       bid.mayLieApart
       ? "INSERT OR IGNORE INTO apart_bid (order_id) VALUES (?)" : "DELETE FROM apart_bid WHERE order_id = ?"
-    try database.execute(sql: sql, arguments: [Data(bid.order.bytes)])
+    try database.run(sql, [Data(bid.order.bytes)])
   }
 
   /// The bids whose pieces may lie apart, ascending. The pieces of all others belong together.

@@ -38,9 +38,9 @@ extension EntryStore {
   /// The request under a key; nil when there is none, or it was too long ago.
   public func request(under key: Digest) throws(StoreError) -> StoredRequest? {
     try using { pool in
-      try pool.read { database in
+      try pool.unsafeRead { database in
         let sql = "SELECT request, answer FROM request_key WHERE key = ?"
-        guard let row = try Row.fetchOne(database, sql: sql, arguments: [Data(key.bytes)]) else { return nil }
+        guard let row = try database.rows(sql, [Data(key.bytes)]).first else { return nil }
         guard let request = Digest(bytes: try Self.value("request", of: row) as Data) else {
           throw DatabaseError(resultCode: .SQLITE_CORRUPT, message: "the hash of a request is damaged")
         }

@@ -169,6 +169,8 @@ struct OrderFeature: NodeFeature {
   }
 
   private func makeRoom(for command: OrderCommand) async throws(Problem) -> [OrderID] {
+    // A bid must not wait for the standing offers' actor.
+    guard case .place(.offer, _, _) = command else { return [] }
     do {
       return try await standing.makeRoom(for: command)
     } catch {
@@ -198,17 +200,17 @@ struct OrderFeature: NodeFeature {
 
   /// What looks like a mistake in an order. It is worked out before the order is in the book, where it would be compared
   /// with itself.
-  private func doubts(about command: OrderCommand) async -> DocumentBuilder.Doubts {
+  @WriterActor private func doubts(about command: OrderCommand) -> DocumentBuilder.Doubts {
     guard case .place(let body, _, _) = command else { return DocumentBuilder.Doubts() }
-    var doubts = await node.document { $0.doubts(about: body) }
-    if await waitsForCatchUp(command) { doubts.warnings.append(Self.catchUpWarning) }
+    var doubts = node.document { $0.doubts(about: body) }
+    if waitsForCatchUp(command) { doubts.warnings.append(Self.catchUpWarning) }
     return doubts
   }
 
   /// Whether the core would hold back the order's matching until the book is whole.
-  private func waitsForCatchUp(_ command: OrderCommand) async -> Bool {
+  @WriterActor private func waitsForCatchUp(_ command: OrderCommand) -> Bool {
     guard case .place(_, _, let placement) = command, !placement.allowsPartialMarket else { return false }
-    return await node.read { core, _ in !core.hasWholeBook }
+    return !node.core.hasWholeBook
   }
 
   /// `POST /v1/check`: refuses what would be refused, and places nothing.

@@ -21,7 +21,9 @@ final class KeyedRequests: Sendable {
       return try await route.respond(request, context)
     }
     let body = try await request.bytes(limit: APIServer.maximumBodyBytes)
-    let content = [request.method.rawValue, request.uri.string, Self.normalized(json: body)]
+    // A transactional route compares the bodies itself.
+    let document = route.repetition == .transactional ? "" : Self.normalized(json: body)
+    let content = [request.method.rawValue, request.uri.string, document]
     let key = try IdempotencyKey(text, request: content, token: Caller.token)
     let buffered = Request(head: request.head, body: RequestBody(buffer: ByteBuffer(bytes: body)))
     return try await inTurn(key) {
