@@ -14,7 +14,7 @@ import struct Glibc.__priority_which_t
 import func Glibc.sched_yield
 import func Glibc.setpriority
 
-/// Checks entries on all cores, off the event loops and the writer: decodes the operations, then verifies every
+/// Checks entries on all cores, off the event loops and a busy writer: decodes the operations, then verifies every
 /// signature in them. Results come back in any order; the core puts the entries in theirs.
 ///
 /// The connections have fair turns. The first invalid entry ends its connection, and the connection's other waiting
@@ -33,6 +33,8 @@ final class VerificationPool: Sendable {
   private static let maximumTasks = ProcessInfo.processInfo.activeProcessorCount
   /// Results that are reported together, less than a millisecond's work.
   private static let batchCount = 16
+  /// Enough for one trade, and too little for more than a few signatures.
+  private static let smallEntryBytes = 1024
   /// The nice value of the threads: a third of another thread's share where both want a core.
   private static let niceness: Int32 = 5
 
@@ -94,8 +96,20 @@ final class VerificationPool: Sendable {
   /// Entries that wait.
   var waitingCount: Int { state.withLock { $0.waiting.count } }
 
+  /// Remembers the signatures in an own entry, which come back in the counterparty's answer.
+  func trust(_ entry: SignedEntry, operations: [Operation]) {
+    let checks = OperationCodec.signatureChecks(of: entry, operations: operations)
+    for check in checks where check.domain != .entry && check.node == entry.author { known.insert(check) }
+  }
+
   /// Checks entries.
-  func check(_ jobs: [Job]) {
+  ///
+  /// - Parameter isCallerIdle: lets the caller's thread check a single small entry, which is quicker than waking another
+  ///   thread and being woken by it.
+  func check(_ jobs: [Job], isCallerIdle: Bool) {
+    if isCallerIdle, jobs.count == 1, let job = jobs.first, job.entry.bytes.count <= Self.smallEntryBytes, isIdle {
+      return completion([Outcome(entry: job.entry, result: result(of: job.entry), credit: job.credit)])
+    }
     let newTasks = state.withLock { state in
       for job in jobs {
         state.waiting.append(job, from: job.credit.connection.id, byteCount: job.entry.bytes.count)

@@ -274,15 +274,18 @@ final class NodeRuntime {
 
   private func performAll() {
     performEffects()
+    // Each use of the property would copy the whole core.
+    let core = core
     let trades = settling.take(from: core)
+    let due = core.nextWake
+    writeNotes.follow(isFeedEndKnown: core.isFeedEndKnown, obstacle: core.obstacle(now: clock.now), writer: writer)
     if !trades.isEmpty { announce(.settled(trades)) }
     history.trimWhenDue(now: clock.now)
-    writeNotes.follow(isFeedEndKnown: core.isFeedEndKnown, obstacle: core.obstacle(now: clock.now), writer: writer)
     if !toVerify.isEmpty {
-      pool.check(toVerify)
+      pool.check(toVerify, isCallerIdle: !inbox.withLock { $0.isScheduled })
       toVerify = []
     }
-    scheduleTimer()
+    scheduleTimer(for: due)
     changes.signal()
   }
 
@@ -330,6 +333,7 @@ final class NodeRuntime {
     case .persist(let entry, let operations):
       note(entry, operations)
       if entry.author == own {
+        pool.trust(entry, operations: operations)
         settling.noteProposals(in: operations, board: core.board)
         if operations.contains(where: \.placesOffer) { announce(.offered) }
       }
@@ -387,8 +391,7 @@ final class NodeRuntime {
     }
   }
 
-  private func scheduleTimer() {
-    let due = core.nextWake
+  private func scheduleTimer(for due: Timestamp) {
     // A timer that fires too early sets the next one. Resetting it here would happen with nearly every event.
     if let armed = timerDeadline, armed <= due { return }
     timerDeadline = due
