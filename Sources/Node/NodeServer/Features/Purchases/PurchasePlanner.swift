@@ -25,6 +25,7 @@ struct PurchasePlanner: Sendable {
   /// - Parameter request: it has passed its check.
   func plans(for asked: PurchaseRequest) async throws -> PurchasePlans {
     let workspace = try await unusedWorkspace(of: asked)
+    if let lastLease = workspace?.lease { await leases.waitForReturnedHours(of: lastLease) }
     let isExtension = asked.extends != nil
     if !isExtension { try await quotes.gate.waitForWholeBook(unless: asked.partialMarket) }
     let gaps = await gapsInBook()
