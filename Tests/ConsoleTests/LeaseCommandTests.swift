@@ -186,6 +186,7 @@ struct LeaseCommandTests {
       LeaseEntry(FakeNode.lease(state, change: change), time: time)
     }
     #expect(entry(.failed) { $0.reason = "no such image" } == .closed("lease abab has failed: no such image"))
+    #expect(entry(.failed) { $0.isCancelled = true } == .closed("lease abab was cancelled"))
     #expect(entry(.ended) { _ in } == .closed("lease abab has ended"))
     #expect(entry(.scheduled) { $0.startMs += 3_600_000 } == .later(start: "Mon 13:00"))
     #expect(

@@ -25,6 +25,7 @@ enum LeaseEntry: Equatable {
     case _ where lease.role == .provider: self = .closed("you are the provider of \(name); only its renter can log in")
     case .ended where lease.fetchEndMs != nil: self = .open
     case .ended: self = .closed("\(name) has ended\(reason)")
+    case .failed where lease.isCancelled == true: self = .closed("\(name) was cancelled\(reason)")
     case .failed: self = .closed("\(name) has failed\(reason)")
     case .preparing where lease.path?.kind == .blocked, .paused where lease.path?.kind == .blocked:
       self = .closed("\(name) cannot be used at the moment. \(lease.path?.problem ?? "")")
