@@ -141,7 +141,9 @@ public struct LeaseCore: Sendable {
       held[trade]?.looked(outcome, rules, now: now)
       return [trade]
     case .path(let renter, let news):
-      return inOrder(index.inUse[renter].filter { held[$0]?.note(news, now: now) == true })
+      // In one expression, the call would keep a copy of all leases alive while they change.
+      let affected = index.inUse[renter].filter { held[$0]?.note(news, now: now) == true }
+      return inOrder(affected)
     case .progressed(let trade, let progress):
       // A download does not get more time by continuing in an extension.
       if let lease = held[trade], lease.watch.progress == nil, lease.watch.downloadClock == nil {
@@ -318,6 +320,9 @@ extension LeaseCore {
     guard let position = held.index(forKey: trade), held.values[position].own == party else { return nil }
     return held.values[position].counterparty
   }
+
+  /// The leases with one key of another node.
+  public func trades(with node: NodeID) -> Set<TradeID> { index.byCounterparty[node] }
 
   /// Whether this node has so many leases with the other party of a lease that it looks at each one less often.
   public func isOneOfMany(_ lease: LeaseView) -> Bool { hasManyLeases(with: lease.sale.node(lease.own.other)) }

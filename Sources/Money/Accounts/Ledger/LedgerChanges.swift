@@ -22,10 +22,17 @@ extension LedgerCore {
   /// The sales that are not finished or have changed since the last tick, by ascending ids.
   public var liveSales: [Sale] { activity.live.sorted().compactMap { sales[$0] } }
 
-  /// The leases that are not finished or have changed since the last tick, by ascending ids. A view is a large copy, so
-  /// only those are made whose other party `isIncluded`.
-  public func liveLeases(as party: Party, with isIncluded: (NodeID) -> Bool = { _ in true }) -> [LeaseView] {
-    let trades = activity.live.filter { leases.counterparty(of: $0, as: party).map(isIncluded) ?? false }
+  /// The leases that are not finished or have changed since the last tick, by ascending ids.
+  public func liveLeases(as party: Party) -> [LeaseView] { views(of: activity.live, as: party) }
+
+  /// Those of them whose other party has replaced its key. They are looked for every second, and are rare.
+  func liveLeasesWithFormerKeys(as party: Party) -> [LeaseView] {
+    let trades = accounts.successors.keys.filter(hasReplacedKey).flatMap(leases.trades(with:))
+    return views(of: activity.live.intersection(trades), as: party)
+  }
+
+  private func views(of candidates: Set<TradeID>, as party: Party) -> [LeaseView] {
+    let trades = candidates.filter { leases.counterparty(of: $0, as: party) != nil }
     return trades.sorted().compactMap(leases.lease)
   }
 

@@ -7,11 +7,7 @@ import Settlement
 extension LedgerCore {
   /// The live leases that this node has ended for that reason.
   public var abandonedRentals: [LeaseView] {
-    rentalsFromFormerKeys.filter { $0.record.renterClaim?.end.reason == .notPrepared }
-  }
-
-  private var rentalsFromFormerKeys: [LeaseView] {
-    liveLeases(as: .renter, with: hasReplacedKey)
+    liveLeasesWithFormerKeys(as: .renter).filter { $0.record.renterClaim?.end.reason == .notPrepared }
   }
 
   func hasReplacedKey(_ node: NodeID) -> Bool { accounts.presentKey(of: node) != node }
@@ -23,7 +19,7 @@ extension LedgerCore {
   }
 
   mutating func endAbandonedRentals(now: Timestamp, into effects: inout [LedgerEffect]) {
-    for lease in rentalsFromFormerKeys where !lease.state(now: now).isOver {
+    for lease in liveLeasesWithFormerKeys(as: .renter) where !lease.state(now: now).isOver {
       let terms = lease.sale.terms
       let newKey = accounts.presentKey(of: terms.provider)
       // Until the provider restarts, its old key still delivers, and would charge for an end as if the renter had left.

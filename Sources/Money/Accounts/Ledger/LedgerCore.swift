@@ -152,7 +152,7 @@ public struct LedgerCore: Sendable {
     case .tick(let connected):
       tidy(connected: connected, now: now, into: &effects)
       endAbandonedRentals(now: now, into: &effects)
-      let unsettled = accounts.isRecovering(now: now) ? leases.leases : liveLeases(as: .provider, with: hasReplacedKey)
+      let unsettled = accounts.isRecovering(now: now) ? leases.leases : liveLeasesWithFormerKeys(as: .provider)
       updateSalesToFormerKeys(among: unsettled, now: now, into: &effects)
       post(AccountEvent.timer, now: now, into: &effects)
       reviewLiveClaims(now: now, into: &effects)

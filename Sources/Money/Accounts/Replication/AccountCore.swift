@@ -44,7 +44,7 @@ public struct AccountCore: Sendable {
   /// The versions of the nodes that have been connected.
   var versions: [NodeID: LedgerVersion] = [:]
   var numbers = AccountNumbers()
-  private var successors: [NodeID: NodeID] = [:]
+  private(set) var successors: [NodeID: NodeID] = [:]
   /// The nodes that are being dialled, and until when.
   private var calls: [NodeID: Timestamp] = [:]
 
