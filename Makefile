@@ -2,7 +2,7 @@
 
 .DEFAULT_GOAL := help
 .PHONY: help setup build build-tests build-regressions deb image test test-all test-long test-package test-release \
-  check-software test-docker test-lightning test-soak test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
+  check-software test-docker test-lightning test-soak test-optimized test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
 
 # One debug build serves every task. The targets that decide are optimized in it (see Package.swift).
 export P2PNODE_OPTIMIZE = 1
@@ -27,6 +27,7 @@ help:
 	@echo 'make simulate      Run simulated networks of real nodes.'
 	@echo 'make explore       Check every reachable state of small markets.'
 	@echo 'make sanitize      Simulate 60 seeds under the address sanitizer.'
+	@echo 'make test-optimized  Run the tests against a release build of the node.'
 	@echo 'make test-races    Run the process tests on nodes under the thread sanitizer.'
 	@echo 'make mutants       Plant bugs, and check that the simulator finds them.'
 	@echo 'make fuzz          Run each parser under libFuzzer for a minute.'
@@ -115,6 +116,10 @@ test-soak:
 	@Tests/Soak/install .build-soak
 	@folder=$$(scripts/build product p2pnode) && unshare --net sh -c 'ip link set lo up && exec "$$@"' sh \
 	  .build-soak/python/bin/python3 Tests/Soak/soak.py "$$folder/p2pnode" .build-soak/task $(ARGS)
+
+# The optimizer has faults of its own, which the debug build of the other tests cannot show.
+test-optimized: build-tests
+	@folder=$$(CONFIG=release scripts/build product p2pnode) && P2PNODE_BINARY="$$folder/p2pnode" scripts/test $(ARGS)
 
 test-races: build-tests
 	@folder=$$(scripts/build races) && scripts/test-races "$$folder/p2pnode" $(ARGS)

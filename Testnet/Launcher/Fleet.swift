@@ -84,7 +84,12 @@ final class Fleet: Sendable {
   func stop() async -> [String] {
     let nodes = nodes
     let complaints = await withTaskGroup(of: (Int, String?).self) { group in
-      for node in nodes { group.addTask { (node.number, await node.stop()) } }
+      for node in nodes {
+        group.addTask {
+          let outcome = await node.stop()
+          return (node.number, outcome)
+        }
+      }
       return await group.reduce(into: [Int: String]()) { $0[$1.0] = $1.1 }
     }
     // One that has ended before was reported then.

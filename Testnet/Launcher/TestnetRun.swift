@@ -102,7 +102,12 @@ struct TestnetRun: Sendable {
 
   private func summarize(_ replay: Replay) async throws -> RunSummary {
     let holdings = try await withThrowingTaskGroup(of: (Int, RunSummary.Holdings).self) { group in
-      for node in fleet.nodes { group.addTask { (node.number, try await self.holdings(of: node)) } }
+      for node in fleet.nodes {
+        group.addTask {
+          let holdings = try await self.holdings(of: node)
+          return (node.number, holdings)
+        }
+      }
       return try await group.reduce(into: []) { $0.append($1) }.sorted { $0.0 < $1.0 }.map(\.1)
     }
     let milliseconds = (ContinuousClock.now - startedAt) / .milliseconds(1)

@@ -78,6 +78,11 @@ struct RepositoryStyleTests {
     expectNone(where: { $0.hasPrefix("Tests/") }) { source, _ in StyleRules.sleeps(in: source) }
   }
 
+  @Test("no returned tuple is built across a suspension")
+  func suspendedTuples() {
+    expectNone(where: { !$0.hasPrefix("Tests/") }) { source, _ in StyleRules.suspendedTuples(in: source) }
+  }
+
   @Test("nothing is left to do")
   func notes() {
     expectNone { source, _ in StyleRules.notes(in: source) }

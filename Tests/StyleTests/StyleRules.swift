@@ -83,6 +83,15 @@ enum StyleRules {
     SwiftCode(source).words.filter { isSleep($0) }.map { "\($0.line): \($0.text)" }
   }
 
+  /// Returned tuples with an `await` after their first element. In optimized builds of Swift 6.3, a task loses the
+  /// elements before the `await`; see pull request 91911 of swiftlang/swift.
+  static func suspendedTuples(in source: String) -> [String] {
+    let lines = SwiftCode(source).text.split(separator: "\n", omittingEmptySubsequences: false)
+    let pattern = /(^ *|return |\{ | in )(try )?\([^{=]*, [^{=]*await\s/
+    let found = lines.enumerated().filter { $1.contains("await ") && $1.contains(pattern) }
+    return found.map { "\($0.offset + 1): await the value before making the tuple" }
+  }
+
   /// Notes of unfinished work, in code, comments or text.
   static func notes(in source: String) -> [String] {
     let marks = ["TO" + "DO", "FIX" + "ME", "XX" + "X"]

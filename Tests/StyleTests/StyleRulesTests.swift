@@ -18,6 +18,16 @@ struct StyleRulesTests {
     ]
     """)
 
+  @Test("an await inside a returned tuple is found, and one among a call's arguments is not")
+  func suspendedTuples() {
+    let source = """
+      group.addTask { (peer, await roundTrip(to: peer)) }
+      return (shell.rank, .success(try await shell.look()))
+      return max(1, await count())
+      """
+    #expect(StyleRules.suspendedTuples(in: source).map(\.first) == ["1", "2"])
+  }
+
   @Test("targets, paths and dependencies are read from the manifest")
   func manifest() throws {
     #expect(

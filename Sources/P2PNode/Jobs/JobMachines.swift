@@ -77,7 +77,10 @@ actor JobMachines {
     await withTaskGroup(of: (rank: Int, result: Result<TaskSnapshot, WorkFailure>).self) { group in
       for shell in shells {
         group.addTask {
-          do { return (shell.rank, .success(try await shell.look(signalInSeconds: signalInSeconds))) } catch {
+          do {
+            let snapshot = try await shell.look(signalInSeconds: signalInSeconds)
+            return (shell.rank, .success(snapshot))
+          } catch {
             return (shell.rank, .failure(WorkFailure("\(error)")))
           }
         }

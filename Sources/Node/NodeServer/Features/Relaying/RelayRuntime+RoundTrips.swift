@@ -35,7 +35,12 @@ extension RelayRuntime {
   func roundTrips(to peers: Set<NodeID>) async -> [NodeID: RoundTrip] {
     await ledger.connect(to: peers)
     return await withTaskGroup(of: (NodeID, RoundTrip).self) { group in
-      for peer in peers { group.addTask { (peer, await self.roundTrip(to: peer)) } }
+      for peer in peers {
+        group.addTask {
+          let roundTrip = await self.roundTrip(to: peer)
+          return (peer, roundTrip)
+        }
+      }
       var roundTrips: [NodeID: RoundTrip] = [:]
       for await (peer, roundTrip) in group { roundTrips[peer] = roundTrip }
       return roundTrips
