@@ -71,16 +71,15 @@ final class BareSettlement {
 
   private func sync() throws {
     let written = entry.withUnsafeBytes { pwrite(file, $0.baseAddress, $0.count, position) }
-    try NodeBenchmarkError.check("pwrite", Int32(written))
+    try NodeBenchmarkError.check("pwrite", written)
     position = (position + written) % Self.fileBytes
     try NodeBenchmarkError.check("fdatasync", fdatasync(file))
   }
 
   private func send() throws {
     var received = [UInt8](repeating: 0, count: entry.count)
-    try NodeBenchmarkError.check("write", Int32(entry.withUnsafeBytes { write(ends.0, $0.baseAddress, $0.count) }))
-    try NodeBenchmarkError.check(
-      "read", Int32(received.withUnsafeMutableBytes { read(ends.1, $0.baseAddress, $0.count) }))
+    try NodeBenchmarkError.check("write", entry.withUnsafeBytes { write(ends.0, $0.baseAddress, $0.count) })
+    try NodeBenchmarkError.check("read", received.withUnsafeMutableBytes { read(ends.1, $0.baseAddress, $0.count) })
   }
 
   private static func connectedPair() throws -> (Int32, Int32) {

@@ -5,8 +5,8 @@ import NodeCore
 import NodeCrypto
 import Store
 
-/// From the request for a bid, sent to one node's API, until the receipt is durable on both: over loopback, one trade at a time on an idle
-/// network.
+/// From the request for a bid, sent to one node's API, until the receipt is durable on both: over loopback, one
+/// trade at a time on an idle network.
 struct SettleWorkload {
   private let trades: Int
 

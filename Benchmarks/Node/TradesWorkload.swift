@@ -115,7 +115,7 @@ private struct Work {
     }
     let path = laboratory.path("bare")
     let file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
-    guard file >= 0 else { throw NodeBenchmarkError.system(call: "open", reason: String(cString: strerror(errno))) }
+    try NodeBenchmarkError.check("open", file)
     defer { close(file) }
     let pieces = 64
     return Spent.measure {
