@@ -33,14 +33,14 @@ struct PurchaseCoreTests {
   }
 
   /// Buys from the only provider, whose offer is in the book from `offeredMs` on.
-  private func buy(offeredMs: Int64 = 0, answers: [Answer]) throws -> PurchaseOutcome {
+  private func buy(offeredMs: Int64 = 0, earlierBids: [Answer] = [], answers: [Answer]) throws -> PurchaseOutcome {
     var core = PurchaseCore(PurchaseOrder(request: request, terms: plan.terms), isWithdrawn: false, slotMs: 60_000)
     var event = PurchaseCore.Event.requested
     var now: Int64 = 0
     while true {
       switch core.handle(event, now: now) {
-      case .findBid:
-        event = .noBid
+      case .findBid(let attempt):
+        event = attempt < earlierBids.count ? .bid(status(after: earlierBids[attempt])) : .noBid
       case .plan(let asked):
         var found = PurchasePlans()
         if now >= offeredMs, asked.avoidedProviders == [] { found.plans = [plan] }
@@ -60,6 +60,13 @@ struct PurchaseCoreTests {
   func gap() throws {
     #expect(try buy(offeredMs: 2500, answers: [.accepts]).state == .bought)
     #expect(try buy(offeredMs: 10_000, answers: [.accepts]).state == .failed)
+  }
+
+  @Test("a repeated request finds what a fourth bid has bought, although the first now counts as refused")
+  func repeated() throws {
+    let refused = [Answer](repeating: .declines, count: 3)
+    #expect(try buy(earlierBids: refused + [.accepts], answers: []).state == .bought)
+    #expect(try buy(earlierBids: refused, answers: []).state == .failed)
   }
 
   @Test("it asks once more after a bid for the old offer, but not after a refusal")

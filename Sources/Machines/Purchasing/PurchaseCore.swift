@@ -57,6 +57,7 @@ package struct PurchaseCore: Sendable {
       return .findBid(attempt: 0)
     case .noBid, .paused:
       guard !isWithdrawn else { return reply(PurchaseOutcome(.failed, reason: "the purchase was withdrawn")) }
+      guard refusals.count < Self.mostRefusals else { return reply(PurchaseOutcome(.failed, reason: nil)) }
       requests = freshRequests[...]
       shortage = nil
       return planNext()
@@ -106,7 +107,8 @@ package struct PurchaseCore: Sendable {
     let mayAskAgain = attempt == 0 && status.hasMissedOffer
     if !mayAskAgain { refusals.append((provider, "\(name) \(status.refusal)")) }
     attempt += 1
-    return refusals.count < Self.mostRefusals ? .findBid(attempt: attempt) : reply(outcome)
+    // Even after the last refusal: an earlier request may have counted fewer, and bought with a further bid.
+    return .findBid(attempt: attempt)
   }
 
   private func reply(_ outcome: PurchaseOutcome) -> Effect {

@@ -66,7 +66,8 @@ struct PurchaseRun: Sendable {
     guard document.gpusTraded == 0 else { return BidStatus(document, leases: await leases(boughtWith: bid)) }
 
     var status = BidStatus(document, leases: [])
-    let rejections = await node.read { core, _ in core.ledger.trades(of: bid).map { core.ledger[$0]?.rejection?.reason }
+    let rejections = await node.read { core, _ in
+      core.ledger.trades(of: bid).map { core.ledger[$0]?.rejection?.reason }
     }
     let provider = status.provider.flatMap { NodeID(hex: $0) }
     let account = await planner.leases.ledger.read { accounts in provider.map(accounts.document(of:)) }
