@@ -17,6 +17,7 @@ struct JobGroupTests {
       ([.interrupted, .running], false, .running),
       ([.interrupted, .ended(status: 1)], false, .interrupted),
       ([.ended(status: 1), .early], true, .notReady),
+      ([], false, .notReady),
       ([.ended(status: 0), .running], true, .running),
       ([.running, .ended(status: 3)], true, .ended(status: 3, rank: 1)),
       ([.ended(status: 0), .ended(status: 0)], true, .ended(status: 0, rank: 0)),

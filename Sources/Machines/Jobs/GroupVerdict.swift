@@ -1,6 +1,6 @@
 /// What to do about a task, given what each of its machines says. A task on one machine is a group of one.
 package enum GroupVerdict: Equatable, Sendable {
-  /// A container does not have the task's setup yet.
+  /// No machine has answered, or a container does not have the task's setup yet.
   case notReady
   case noImage
   case noRsync
@@ -30,7 +30,7 @@ package enum GroupVerdict: Equatable, Sendable {
       self = .noImage
     } else if phases.contains(.noRsync) {
       self = .noRsync
-    } else if phases.contains(.early) {
+    } else if phases.isEmpty || phases.contains(.early) {
       self = .notReady
     } else if losses.contains(.rebooted) || (wasSuspended && losses.contains(.containerRestarted)) {
       self = .restart

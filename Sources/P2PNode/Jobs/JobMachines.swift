@@ -87,7 +87,7 @@ actor JobMachines {
       }
       var results: [Int: Result<TaskSnapshot, WorkFailure>] = [:]
       for await (rank, result) in group { results[rank] = result }
-      return shells.compactMap { results[$0.rank] }
+      return shells.map { results[$0.rank] ?? .failure(WorkFailure("the machine has not answered")) }
     }
   }
 
