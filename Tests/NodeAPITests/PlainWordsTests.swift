@@ -16,7 +16,6 @@ struct PlainWordsTests {
   func cancelled() {
     func heading(endedBy party: LeaseDocument.Ending.Party) -> String {
       let unused = lease(.failed) {
-        $0.isGivenBack = true
         $0.ending = .init(timeMs: 0, by: party, fault: .renter, reason: .givenUp)
         $0.markIfCancelled()
       }

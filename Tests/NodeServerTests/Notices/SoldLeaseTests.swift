@@ -36,6 +36,10 @@ struct SoldLeaseTests {
     #expect(unused.hasFailed)
     unused.extendsUnfundedLease = true
     #expect(!unused.hasFailed)
+    var booking = lease(.failed(ending(.givenUp, fault: .renter)))
+    #expect(booking.hasFailed)
+    booking.isCancelled = true
+    #expect(!booking.hasFailed)
     #expect(!lease(.ended(ending(.givenUp, fault: .renter))).hasFailed)
   }
 

@@ -48,7 +48,7 @@ extension LeaseDocument {
 
 extension LeaseDocument.Ending {
   /// Nil unless the lease was ended early. If the two parties disagree, this is what this node has signed.
-  fileprivate init?(_ lease: LeaseView) {
+  package init?(_ lease: LeaseView) {
     let record = lease.record
     guard let time = lease.endTime,
       let signed = record.agreedEnd ?? record.claim(of: lease.own) ?? record.claim(of: lease.own.other)

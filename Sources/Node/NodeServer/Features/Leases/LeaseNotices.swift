@@ -2,6 +2,7 @@ import Accounts
 import Coordination
 import Leases
 import Market
+import NodeAPI
 import NodeCrypto
 import Settlement
 import WorkerProtocol
@@ -96,6 +97,7 @@ final class LeaseNotices: NoticeSource {
     guard let lease = core.lease(sale.trade) else { return sold }
     sold.state = lease.state(now: now)
     sold.endTime = lease.endTime
+    if case .failed = sold.state { sold.isCancelled = LeaseDocument.Ending(lease)?.isDeliberate == true }
     sold.promised = lease.promise.resources
     sold.pause = lease.record.reading?.pause
     let extended = lease.record.setup?.setup.continues.flatMap(core.lease)

@@ -21,6 +21,8 @@ struct SoldLease: Sendable {
   var pause: Pause?
   /// Whether it extends a lease at whose end the renter's credit had run out.
   var extendsUnfundedLease = false
+  /// Whether it was called off before it became usable.
+  var isCancelled = false
   /// What the renter has not signed for, in micro-units.
   var unsignedMicros: Int64 = 0
   /// What the profile promised at the trade.
@@ -55,10 +57,11 @@ struct SoldLease: Sendable {
     }
   }
 
-  /// Whether it never started, or the machine failed later. A step that had no funds is no failure.
+  /// Whether it never started, or the machine failed later. A cancelled booking is no failure, nor is a step that
+  /// had no funds.
   var hasFailed: Bool {
     guard !ends.contains(where: { $0.reason == .interrupted }) else { return false }
-    if case .failed = state, !extendsUnfundedLease { return true }
+    if case .failed = state, !extendsUnfundedLease, !isCancelled { return true }
     return isMachineBlamed
   }
 
