@@ -78,6 +78,14 @@ struct RouteTests {
     }
   }
 
+  @Test("a mistyped id is quoted as it was typed")
+  func mistypedID() async throws {
+    try await TestAPI().serve { client in
+      let error = await #expect(throws: NodeClientError.self) { try await client.call(API.order, "my order") }
+      #expect(error?.problem.detail.contains("\"my order\"") == true)
+    }
+  }
+
   @Test("a token expires by the clock that the node was given")
   func givenClock() async throws {
     let milliseconds = Atomic<Int64>(1_000_000)

@@ -10,7 +10,10 @@ struct RouteRequest<Body>: Sendable {
   let parameters: Parameters
 
   /// A part of the path.
-  func parameter(_ name: String) throws -> String { try parameters.require(name) }
+  func parameter(_ name: String) throws -> String {
+    let text = try parameters.require(name)
+    return text.removingPercentEncoding ?? text
+  }
 
   func query(_ name: String) -> String? { http.uri.queryParameters[name[...]].map(String.init) }
 
