@@ -41,7 +41,7 @@ public enum Repetition: Sendable {
     switch history {
     case .unused: self == .atMostOnce ? .recordAndRun : .run
     case .begun: .refuseAsInterrupted
-    case .answered: self == .transactional ? .run : .replay
+    case .answered: .replay
     case .otherRequest: .refuseAsReused
     }
   }

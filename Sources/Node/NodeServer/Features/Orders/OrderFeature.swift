@@ -169,8 +169,6 @@ struct OrderFeature: NodeFeature {
   }
 
   private func makeRoom(for command: OrderCommand) async throws(Problem) -> [OrderID] {
-    // A bid must not wait for the standing offers' actor.
-    guard case .place(.offer, _, _) = command else { return [] }
     do {
       return try await standing.makeRoom(for: command)
     } catch {

@@ -39,7 +39,9 @@ extension StandingRuntime {
 
   /// Suspends those offers, and returns them. An owner who offers the machine again after a drain must not be refused
   /// because the node has done so first.
-  func makeRoom(for command: OrderCommand) async throws -> [OrderID] {
+  ///
+  /// Every order passes through here, and a bid must not wait for this actor.
+  nonisolated func makeRoom(for command: OrderCommand) async throws -> [OrderID] {
     guard case .place(.offer(let offer), _, _) = command, await !offersGivingWay(to: command).isEmpty else { return [] }
     let outcome = try await turns.run { await self.carryOut(.makeRoom(for: offer)) }
     if let failure = outcome.failure { throw failure }

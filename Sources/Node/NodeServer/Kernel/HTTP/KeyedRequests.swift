@@ -89,9 +89,8 @@ final class KeyedRequests: Sendable {
     history: Repetition.History, answer: [UInt8]
   ) {
     do throws(StoreError) {
-      if try node.store.orderKey(key.digest) != nil {
-        return (route.repetition == .transactional ? .answered : .otherRequest, [])
-      }
+      // A transactional route looks for its own keys.
+      if route.repetition != .transactional, try node.store.orderKey(key.digest) != nil { return (.otherRequest, []) }
       guard let stored = try node.store.request(under: key.digest) else { return (.unused, []) }
       guard stored.request == key.request else { return (.otherRequest, []) }
       guard let answer = stored.answer else { return (.begun, []) }

@@ -36,13 +36,16 @@ struct MethodMiddleware<Context: RequestContext>: RouterMiddleware {
   func handle(
     _ request: Request, context: Context, next: (Request, Context) async throws -> Response
   ) async throws -> Response {
-    let methods = table.methods(of: request.uri.path)
-    guard methods.isEmpty || methods.contains(request.method.rawValue) else {
+    do {
+      return try await next(request, context)
+    } catch {
+      // Only a request that has failed pays for the search through all routes.
+      let methods = table.methods(of: request.uri.path)
+      if methods.isEmpty || methods.contains(request.method.rawValue) { throw error }
       let allowed = methods.joined(separator: ", ")
       throw Problem(
         status: .methodNotAllowed, kind: "http", title: "Method Not Allowed",
         detail: "the method is \(request.method.rawValue); allowed: \(allowed)", headers: [.allow: allowed])
     }
-    return try await next(request, context)
   }
 }
