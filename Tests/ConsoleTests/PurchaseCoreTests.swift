@@ -6,16 +6,22 @@ import Testing
 struct PurchaseCoreTests {
   private enum Answer {
     case accepts, declines, hasClosedOffer
+    /// Declines until its next review of its offers.
+    case acceptsAfterPause
   }
 
   private static let hour: Int64 = 3_600_000
   private let request = PurchaseRequest(machines: [MachineRequest(gpuClasses: ["h100"], gpus: 1)], durationMs: hour)
 
+  private var noticeMs: Int64?
+
   private var plan: PurchasePlan {
     let piece = QuoteDocument.Piece(
       offer: "", provider: "aa", providerRecord: RecordDocument(), gpuClass: "h100", gpus: 1, startMs: 0,
       endMs: Self.hour, priceMicros: 1, totalMicros: 1)
-    return PurchasePlan(piece, choice: 0, for: request, isUnattended: false, currency: "USD")
+    var plan = PurchasePlan(piece, choice: 0, for: request, isUnattended: false, currency: "USD")
+    plan.terms.interruptionNoticeMs = noticeMs
+    return plan
   }
 
   private func status(after answer: Answer) -> BidStatus {
@@ -49,7 +55,8 @@ struct PurchaseCoreTests {
         now += milliseconds
         event = .paused
       case .placeBid(_, _, let attempt):
-        event = .bid(status(after: try #require(answers.dropFirst(attempt).first)))
+        let answer = try #require(answers.dropFirst(attempt).first)
+        event = .bid(status(after: answer == .acceptsAfterPause && now > 6000 ? .accepts : answer))
       case .reply(let outcome):
         return outcome
       }
@@ -67,6 +74,13 @@ struct PurchaseCoreTests {
     let refused = [Answer](repeating: .declines, count: 3)
     #expect(try buy(earlierBids: refused + [.accepts], answers: []).state == .bought)
     #expect(try buy(earlierBids: refused, answers: []).state == .failed)
+  }
+
+  @Test("after a refusal of interruptible hours, it pauses and asks once more")
+  mutating func outdatedOffer() throws {
+    noticeMs = 30_000
+    #expect(try buy(answers: [.declines, .acceptsAfterPause]).state == .bought)
+    #expect(try buy(answers: [.declines, .declines, .accepts]).state == .failed)
   }
 
   @Test("it asks once more after a bid for the old offer, but not after a refusal")

@@ -5,8 +5,8 @@ import NodeAPI
 /// Each attempt places its bid under a key of its own, which the store keeps with the bid. So a repeated request finds
 /// the attempts that were made, even after a crash, and continues from there.
 ///
-/// A provider withdraws its offer and places a new one whenever a lease ends early. A purchase that falls between the two,
-/// such as that of a workspace that is resumed at once, waits for the new offer.
+/// A provider replaces its offer whenever a lease ends early, and its interruptible offer after each firm sale. A purchase
+/// that falls between the old offer and the new one, such as that of a workspace that is resumed at once, waits.
 package struct PurchaseCore: Sendable {
   package enum Event: Sendable {
     case requested
@@ -33,12 +33,16 @@ package struct PurchaseCore: Sendable {
   private static let mostRefusals = 3
   private static let mostPauses = 4
   private static let pauseMs: Int64 = 1000
+  /// A provider reviews its offers every five seconds, in steps that are one second apart.
+  private static let reviewMs: Int64 = 7000
 
   private let order: PurchaseOrder
   private let isWithdrawn: Bool
   private let slotMs: Int64
   private var attempt = 0
   private var pauseCount = 0
+  /// Whether the offer that the last bid has missed may still be in the book.
+  private var mustPause = false
   /// The providers that are not asked again.
   private var refusals: [(provider: String, reason: String)] = []
   /// What the present attempt has yet to plan, and why its first request has found nothing.
@@ -58,6 +62,7 @@ package struct PurchaseCore: Sendable {
     case .noBid, .paused:
       guard !isWithdrawn else { return reply(PurchaseOutcome(.failed, reason: "the purchase was withdrawn")) }
       guard refusals.count < Self.mostRefusals else { return reply(PurchaseOutcome(.failed, reason: nil)) }
+      if exchange(&mustPause, with: false) { return .pause(milliseconds: Self.reviewMs) }
       requests = freshRequests[...]
       shortage = nil
       return planNext()
@@ -104,7 +109,10 @@ package struct PurchaseCore: Sendable {
     var outcome = status.outcome(machineCount: Int(order.request.machineCount), now: now)
     if outcome.state == .waiting { outcome.reason = "\(name) has not answered yet" }
     guard outcome.state == .failed else { return reply(outcome) }
-    let mayAskAgain = attempt == 0 && status.hasMissedOffer
+    // From a firm sale until the replacement, the provider declines bids for its interruptible offer.
+    let mayBeOutdated = order.terms.interruptionNoticeMs != nil && status.wasRejected && !status.isBarred
+    let mayAskAgain = attempt == 0 && (status.hasMissedOffer || mayBeOutdated)
+    mustPause = mayAskAgain && mayBeOutdated
     if !mayAskAgain { refusals.append((provider, "\(name) \(status.refusal)")) }
     attempt += 1
     // Even after the last refusal: an earlier request may have counted fewer, and bought with a further bid.

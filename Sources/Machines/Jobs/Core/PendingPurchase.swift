@@ -60,7 +60,9 @@ struct PendingPurchase: Sendable {
     }
     let span = DurationText.format(milliseconds: lease.endMs - lease.startMs)
     let cost = context.money(leases.map(\.totalMicros).reduce(0, +))
-    let note = "bought \(span) from \(IdentifierPrefix.short(lease.counterparty)) for \(cost): \(context.hosts)"
+    let tier = context.job.task.acceptsInterruptions && lease.interruptionNoticeMs == nil ? " of firm time" : ""
+    let provider = IdentifierPrefix.short(lease.counterparty)
+    let note = "bought \(span)\(tier) from \(provider) for \(cost): \(context.hosts)"
     context.log(note)
     if !keepsNote { context.job.note = note }
   }

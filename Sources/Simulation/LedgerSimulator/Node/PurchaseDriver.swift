@@ -209,9 +209,9 @@ final class PurchaseDriver {
       let trades = node.market.ask { $0.ledger.trades(of: bid) }
       var status = BidStatus(placed, leases: trades.compactMap { lease($0.hex) })
       status.wasProposed = !trades.isEmpty
-      status.wasOfferClosed = node.market.ask { core in
-        trades.contains { core.ledger[$0]?.rejection?.reason == .orderClosed }
-      }
+      let rejections = node.market.ask { core in trades.compactMap { core.ledger[$0]?.rejection?.reason } }
+      status.wasRejected = !rejections.isEmpty
+      status.wasOfferClosed = rejections.contains(.orderClosed)
       handle(.bid(status), of: request)
     }
   }
