@@ -1,109 +1,109 @@
-import Glibc
+import Foundation
 import NodeCrypto
 
-/// The signatures, checks, syncs and messages that one trade needs until its receipt is durable on both sides, one after
-/// the other on one thread and nothing else:
+/// The signatures, checks, syncs and messages that one trade needs until its receipt is durable on both sides, and nothing
+/// else. Each party is one thread, which sleeps until its next message arrives.
 ///
-/// | step | signs | verifies | syncs | sends |
-/// |---|---|---|---|---|
-/// | the command to the taker's node | | | | 1 |
-/// | bid and proposal | terms, entry | | 1 | 1 |
-/// | acceptance | acceptance, entry | terms, entry | 1 | 1 |
-/// | the taker's store | | acceptance, entry | 1 | |
-final class BareSettlement {
-  private let file: Int32
-  private var position = 0
-  private let network: NetworkID
-  private let (taker, maker) = (Identity.generate(), Identity.generate())
-  private let keys: (taker: VerifyingKey, maker: VerifyingKey)
-  /// Two ends of a TCP connection over loopback.
-  private var ends: (Int32, Int32)
+/// | step | party | verifies | signs | syncs | sends to |
+/// |---|---|---|---|---|---|
+/// | command | client | | | | taker |
+/// | bid and proposal | taker | | terms, entry | 1 | maker |
+/// | acceptance | maker | terms, entry | acceptance, entry | 1 | taker |
+/// | receipt | taker | acceptance, entry | entry | 1 | client |
+struct BareSettlement {
+  private let client: LoopbackSocket
 
-  /// Bytes of an entry with what a trade needs, and of the signed terms or acceptance in it.
-  private static let entryBytes = 600
-  private static let partBytes = 300
-  /// Where the file starts over, as a write-ahead log does.
-  private static let fileBytes = 4 << 20
-
-  /// Writes to a file at `path`.
+  /// Starts the two parties, which write to files whose names begin with `path`. They end with this value.
   init(file path: String, network: NetworkID) throws {
-    self.network = network
-    keys = (try VerifyingKey(taker.nodeID), try VerifyingKey(maker.nodeID))
-    file = try NodeBenchmarkError.check("open", open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600))
-    ends = try Self.connectedPair()
+    let (client, toClient) = try LoopbackSocket.pair()
+    let (toMaker, toTaker) = try LoopbackSocket.pair()
+    let takerKey = Identity.generate()
+    let makerKey = Identity.generate()
+    self.client = client
+
+    Self.startThread {
+      let taker = try BareParty(takerKey, counterparty: makerKey.nodeID, file: path + "-taker", network: network)
+      while try toClient.receive(count: BareParty.entry.count) != nil {
+        try toMaker.send(taker.commit(stating: .terms))
+        guard try taker.receive(.acceptance, from: toMaker) else { return }
+        try toClient.send(taker.commit())
+      }
+    }
+    Self.startThread {
+      let maker = try BareParty(makerKey, counterparty: takerKey.nodeID, file: path + "-maker", network: network)
+      while try maker.receive(.terms, from: toTaker) {
+        try toTaker.send(maker.commit(stating: .acceptance))
+      }
+    }
   }
 
-  deinit {
-    for descriptor in [file, ends.0, ends.1] { close(descriptor) }
-  }
-
-  /// Does it once; seconds.
+  /// Settles one trade, and returns the seconds that it took.
   func run() throws -> Double {
     try Spent.measure {
-      try send()
-      let proposal = sign(.terms, by: taker)
-      try sync()
-      try send()
-      verify(proposal, .terms, of: keys.taker)
-      let acceptance = sign(.acceptance, by: maker)
-      try sync()
-      try send()
-      verify(acceptance, .acceptance, of: keys.maker)
-      try sync()
+      try client.send(BareParty.entry)
+      guard try client.receive(count: BareParty.entry.count) != nil else {
+        throw NodeBenchmarkError.wrong(what: "the floor's taker has not answered")
+      }
     }.wall
   }
 
-  private let entry = [UInt8](repeating: 7, count: BareSettlement.entryBytes)
-  private let part = [UInt8](repeating: 8, count: BareSettlement.partBytes)
-
-  private func sign(_ domain: SigningDomain, by identity: Identity) -> [Signature] {
-    [
-      identity.sign(part, domain: domain, network: network), identity.sign(entry, domain: .entry, network: network),
-    ]
-  }
-
-  private func verify(_ signatures: [Signature], _ domain: SigningDomain, of key: VerifyingKey) {
-    let areValid =
-      key.isValid(signatures[0], over: part, domain: domain, network: network)
-      && key.isValid(signatures[1], over: entry, domain: .entry, network: network)
-    precondition(areValid, "a signature of our own is not valid")
-  }
-
-  private func sync() throws {
-    let written = entry.withUnsafeBytes { pwrite(file, $0.baseAddress, $0.count, position) }
-    try NodeBenchmarkError.check("pwrite", written)
-    position = (position + written) % Self.fileBytes
-    try NodeBenchmarkError.check("fdatasync", fdatasync(file))
-  }
-
-  private func send() throws {
-    var received = [UInt8](repeating: 0, count: entry.count)
-    try NodeBenchmarkError.check("write", entry.withUnsafeBytes { write(ends.0, $0.baseAddress, $0.count) })
-    try NodeBenchmarkError.check("read", received.withUnsafeMutableBytes { read(ends.1, $0.baseAddress, $0.count) })
-  }
-
-  private static func connectedPair() throws -> (Int32, Int32) {
-    func descriptor() throws -> Int32 {
-      try NodeBenchmarkError.check("socket", socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0))
-    }
-    let listener = try descriptor()
-    defer { close(listener) }
-    var address = sockaddr_in()
-    address.sin_family = sa_family_t(AF_INET)
-    address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
-    var length = socklen_t(MemoryLayout<sockaddr_in>.size)
-    let client = try descriptor()
-    try withUnsafeMutablePointer(to: &address) { pointer in
-      try pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { address in
-        try NodeBenchmarkError.check("bind", bind(listener, address, length))
-        try NodeBenchmarkError.check("listen", listen(listener, 1))
-        try NodeBenchmarkError.check("getsockname", getsockname(listener, address, &length))
-        try NodeBenchmarkError.check("connect", connect(client, address, length))
+  private static func startThread(_ party: @escaping @Sendable () throws -> Void) {
+    Thread.detachNewThread {
+      do {
+        try party()
+      } catch {
+        preconditionFailure("a party of the floor has failed: \(error)")
       }
     }
-    let server = try NodeBenchmarkError.check("accept", accept(listener, nil, nil))
-    var yes: Int32 = 1
-    setsockopt(client, Int32(IPPROTO_TCP), TCP_NODELAY, &yes, socklen_t(MemoryLayout<Int32>.size))
-    return (client, server)
+  }
+}
+
+/// The key and the file of one side of a ``BareSettlement``.
+private final class BareParty {
+  /// As long as an entry with what a trade needs, and as the terms or the acceptance in it.
+  static let entry = [UInt8](repeating: 7, count: 600)
+  private static let statement = [UInt8](repeating: 8, count: 300)
+  private static let signatureBytes = 64
+
+  private let identity: Identity
+  private let counterparty: VerifyingKey
+  private let network: NetworkID
+  private let file: Int32
+
+  init(_ identity: Identity, counterparty: NodeID, file path: String, network: NetworkID) throws {
+    self.identity = identity
+    self.counterparty = try VerifyingKey(counterparty)
+    self.network = network
+    file = try NodeBenchmarkError.check("open", open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o600))
+  }
+
+  deinit { close(file) }
+
+  /// Signs an entry and the statement in it, and syncs the result.
+  ///
+  /// - Returns: the signatures, padded to the length of an entry.
+  func commit(stating domain: SigningDomain? = nil) throws -> [UInt8] {
+    var message = identity.sign(Self.entry, domain: .entry, network: network).bytes
+    if let domain { message += identity.sign(Self.statement, domain: domain, network: network).bytes }
+    message += Self.entry.dropFirst(message.count)
+    try NodeBenchmarkError.check("write", write(file, message, message.count))
+    try NodeBenchmarkError.check("fdatasync", fdatasync(file))
+    return message
+  }
+
+  /// Waits for what the counterparty has committed, and verifies it.
+  ///
+  /// - Returns: false when the counterparty has ended.
+  func receive(_ domain: SigningDomain, from socket: LoopbackSocket) throws -> Bool {
+    guard let message = try socket.receive(count: Self.entry.count) else { return false }
+    try verify(message[...], over: Self.entry, domain: .entry)
+    try verify(message.dropFirst(Self.signatureBytes), over: Self.statement, domain: domain)
+    return true
+  }
+
+  private func verify(_ bytes: ArraySlice<UInt8>, over text: [UInt8], domain: SigningDomain) throws {
+    guard let signature = Signature(bytes: bytes.prefix(Self.signatureBytes)),
+      counterparty.isValid(signature, over: text, domain: domain, network: network)
+    else { throw NodeBenchmarkError.wrong(what: "a signature of the floor is not valid") }
   }
 }
