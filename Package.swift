@@ -127,7 +127,7 @@ let machines = group(
     .target(name: "Leases", dependencies: ["Market", "NodeCrypto", "Records", "Settlement", "Wire"]),
     .target(name: "WorkerProtocol", dependencies: ["Market"]),
     .target(name: "WorkerCore", dependencies: ["WorkerProtocol"]),
-    .target(name: "Purchasing", dependencies: ["Market", "NodeAPI", "WorkerProtocol"]),
+    .target(name: "Purchasing", dependencies: ["Market", "NodeAPI", "Settlement", "WorkerProtocol"]),
     .target(name: "Running", dependencies: []),
     .target(
       name: "Jobs", dependencies: ["Market", "NodeAPI", "NodeCrypto", "Purchasing", "Running", "WorkerProtocol"]),

@@ -14,6 +14,7 @@ struct PurchaseCoreTests {
   private let request = PurchaseRequest(machines: [MachineRequest(gpuClasses: ["h100"], gpus: 1)], durationMs: hour)
 
   private var noticeMs: Int64?
+  private var hasOtherProviders = false
 
   private var plan: PurchasePlan {
     let piece = QuoteDocument.Piece(
@@ -31,16 +32,14 @@ struct PurchaseCoreTests {
       attributes: nil, requirements: nil, placedMs: 0, expiryMs: Self.hour, calendar: nil)
     bid.undecided = 0
     bid.gpusTraded = 0
-    var status = BidStatus(bid, leases: answer == .accepts ? [FakeNode.lease(.ready) { _ in }] : [])
-    status.wasProposed = true
-    status.wasRejected = answer != .accepts
-    status.wasOfferClosed = answer == .hasClosedOffer
-    return status
+    if answer == .accepts { return BidStatus(bid, leases: [FakeNode.lease(.ready) { _ in }]) }
+    return BidStatus(bid, leases: [], rejections: [answer == .hasClosedOffer ? .orderClosed : .noCapacity])
   }
 
-  /// Buys from the only provider, whose offer is in the book from `offeredMs` on.
+  /// Buys from an offer that is in the book from `offeredMs` on.
   private func buy(offeredMs: Int64 = 0, earlierBids: [Answer] = [], answers: [Answer]) throws -> PurchaseOutcome {
-    var core = PurchaseCore(PurchaseOrder(request: request, terms: plan.terms), isWithdrawn: false, slotMs: 60_000)
+    var core = PurchaseCore(
+      PurchaseOrder(request: request, terms: plan.terms), isWithdrawn: false, slotMs: 60_000, relistingMs: 8000)
     var event = PurchaseCore.Event.requested
     var now: Int64 = 0
     while true {
@@ -49,7 +48,7 @@ struct PurchaseCoreTests {
         event = attempt < earlierBids.count ? .bid(status(after: earlierBids[attempt])) : .noBid
       case .plan(let asked):
         var found = PurchasePlans()
-        if now >= offeredMs, asked.avoidedProviders == [] { found.plans = [plan] }
+        if now >= offeredMs, hasOtherProviders || asked.avoidedProviders == [] { found.plans = [plan] }
         event = .plans(found)
       case .pause(let milliseconds):
         now += milliseconds
@@ -73,7 +72,13 @@ struct PurchaseCoreTests {
   func repeated() throws {
     let refused = [Answer](repeating: .declines, count: 3)
     #expect(try buy(earlierBids: refused + [.accepts], answers: []).state == .bought)
-    #expect(try buy(earlierBids: refused, answers: []).state == .failed)
+  }
+
+  @Test("it gives up after three refusals, although other providers remain")
+  mutating func refusals() throws {
+    hasOtherProviders = true
+    #expect(try buy(answers: [.declines, .declines, .accepts]).state == .bought)
+    #expect(try buy(answers: [.declines, .declines, .declines, .accepts]).state == .failed)
   }
 
   @Test("after a refusal of interruptible hours, it pauses and asks once more")

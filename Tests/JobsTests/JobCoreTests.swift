@@ -23,6 +23,13 @@ struct JobCoreTests {
     #expect(rig.phases == [0: .interrupted] && rig.stored.note.contains("is used up") && rig.core.isFinished)
   }
 
+  @Test("the log says that hours are firm only if the task accepts cheaper ones", arguments: [true, false])
+  func firmHours(acceptsInterruptions: Bool) throws {
+    let rig = JobRig.running { $0.task.resources[0].interruptible = acceptsInterruptions }
+    let purchase = try #require(rig.log.first { $0.hasPrefix("bought") })
+    #expect(purchase.contains("of firm time") == acceptsInterruptions)
+  }
+
   @Test("a bill that grows after the job has left its machine counts against the budget")
   func lateBill() {
     var rig = JobRig.running { $0.budgetMicros = 1_600_000 }

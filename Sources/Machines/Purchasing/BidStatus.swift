@@ -1,19 +1,19 @@
 import NodeAPI
+import Settlement
 
 /// What has become of a purchase's bid.
 package struct BidStatus: Sendable {
   private let bid: OrderDocument
   private let leases: [LeaseDocument]
-  package var wasProposed = false
-  package var wasRejected = false
-  /// Whether the provider has rejected it because the offer was no longer open.
-  package var wasOfferClosed = false
+  /// One for each trade that was proposed for the bid; nil if the provider has not rejected it.
+  private let rejections: [RejectReason?]
   /// Whether its provider sells nothing to this node until a debt is paid.
   package var isBarred = false
 
-  package init(_ bid: OrderDocument, leases: [LeaseDocument]) {
+  package init(_ bid: OrderDocument, leases: [LeaseDocument], rejections: [RejectReason?] = []) {
     self.bid = bid
     self.leases = leases
+    self.rejections = rejections
   }
 
   package var provider: String? { bid.requirements?.providers?.first }
@@ -25,8 +25,10 @@ package struct BidStatus: Sendable {
     return PurchaseOutcome(leases.isEmpty ? .failed : .bought, leases: leases)
   }
 
+  var wasRejected: Bool { rejections.contains { $0 != nil } }
+
   /// Whether the offer of its plan was gone, which says nothing against the provider's other offers.
-  var hasMissedOffer: Bool { !isBarred && (!wasProposed || wasOfferClosed) }
+  var hasMissedOffer: Bool { !isBarred && (rejections.isEmpty || rejections.contains(.orderClosed)) }
 
   /// What the provider has done, if the bid has failed.
   var refusal: String {

@@ -33,12 +33,12 @@ package struct PurchaseCore: Sendable {
   private static let mostRefusals = 3
   private static let mostPauses = 4
   private static let pauseMs: Int64 = 1000
-  /// A provider reviews its offers every five seconds, in steps that are one second apart.
-  private static let reviewMs: Int64 = 7000
 
   private let order: PurchaseOrder
   private let isWithdrawn: Bool
   private let slotMs: Int64
+  /// How long a provider may take to replace its offer.
+  private let relistingMs: Int64
   private var attempt = 0
   private var pauseCount = 0
   /// Whether the offer that the last bid has missed may still be in the book.
@@ -49,10 +49,11 @@ package struct PurchaseCore: Sendable {
   private var requests: ArraySlice<PurchaseRequest> = []
   private var shortage: String?
 
-  package init(_ order: PurchaseOrder, isWithdrawn: Bool, slotMs: Int64) {
+  package init(_ order: PurchaseOrder, isWithdrawn: Bool, slotMs: Int64, relistingMs: Int64) {
     self.order = order
     self.isWithdrawn = isWithdrawn
     self.slotMs = slotMs
+    self.relistingMs = relistingMs
   }
 
   package mutating func handle(_ event: Event, now: Int64) -> Effect {
@@ -62,7 +63,7 @@ package struct PurchaseCore: Sendable {
     case .noBid, .paused:
       guard !isWithdrawn else { return reply(PurchaseOutcome(.failed, reason: "the purchase was withdrawn")) }
       guard refusals.count < Self.mostRefusals else { return reply(PurchaseOutcome(.failed, reason: nil)) }
-      if exchange(&mustPause, with: false) { return .pause(milliseconds: Self.reviewMs) }
+      if exchange(&mustPause, with: false) { return .pause(milliseconds: relistingMs) }
       requests = freshRequests[...]
       shortage = nil
       return planNext()

@@ -32,8 +32,11 @@ package struct SupplyCore: Sendable {
     case placementsSaved(revision: Int)
   }
 
-  /// How often all offers are reviewed while the inputs stay the same.
+  /// How often all offers are reviewed while the inputs stay the same. A review after each sale would let a burst of
+  /// sales use up a standing offer's changes for the hour.
   package static let planningMilliseconds: Int64 = 5000
+  /// How long a buyer should allow for offers to follow a sale or an early end: the next review, and the way there and back.
+  package static let relistingMilliseconds: Int64 = planningMilliseconds + 3000
   /// The market waits while steps are taken.
   private static let maximumStepsAtOnce = 16
 

@@ -8,6 +8,7 @@ import NodeAPI
 import NodeCore
 import NodeCrypto
 import Purchasing
+import Supplying
 import WorkerProtocol
 
 /// What a node does for a renter's programs: it shows leases, gathers plans, and carries out a ``PurchaseCore``'s effects.
@@ -134,7 +135,8 @@ final class PurchaseDriver {
   ) {
     var order = asked
     let isWithdrawn = order.isWithdrawn.take() == true
-    let core = PurchaseCore(order, isWithdrawn: isWithdrawn, slotMs: .slot)
+    let core = PurchaseCore(
+      order, isWithdrawn: isWithdrawn, slotMs: .slot, relistingMs: SupplyCore.relistingMilliseconds)
     replies.append(reply)
     handle(.requested, of: Request(number: replies.count - 1, order: order, key: key, useLease: useLease, core: core))
   }
@@ -207,11 +209,8 @@ final class PurchaseDriver {
         return reply(to: request.number, .failure(CallFailure(.refused(status: 404), "the order is not known")))
       }
       let trades = node.market.ask { $0.ledger.trades(of: bid) }
-      var status = BidStatus(placed, leases: trades.compactMap { lease($0.hex) })
-      status.wasProposed = !trades.isEmpty
-      let rejections = node.market.ask { core in trades.compactMap { core.ledger[$0]?.rejection?.reason } }
-      status.wasRejected = !rejections.isEmpty
-      status.wasOfferClosed = rejections.contains(.orderClosed)
+      let rejections = node.market.ask { core in trades.map { core.ledger[$0]?.rejection?.reason } }
+      let status = BidStatus(placed, leases: trades.compactMap { lease($0.hex) }, rejections: rejections)
       handle(.bid(status), of: request)
     }
   }

@@ -2,18 +2,16 @@ import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import Supplying
 
 extension LeaseRuntime {
-  /// How long after a lease's early end its provider has usually offered the hours again.
-  private nonisolated static let relistingMs: Int64 = 8000
-
   /// Waits for the hours of a lease that has only just ended. Until they are back in the book, its machine looks busy,
   /// and a plan would book the time after them.
   nonisolated func waitForReturnedHours(of id: String) async {
     guard let lease = await leases(matching: id).first, let endedMs = lease.ending?.timeMs,
       let provider = NodeID(hex: lease.counterparty)
     else { return }
-    let remainingMs = Self.relistingMs - max(0, node.clock.now.milliseconds - endedMs)
+    let remainingMs = SupplyCore.relistingMilliseconds - max(0, node.clock.now.milliseconds - endedMs)
     guard remainingMs > 0 else { return }
 
     let tier: Tier = lease.interruptionNoticeMs == nil ? .firm : .interruptible

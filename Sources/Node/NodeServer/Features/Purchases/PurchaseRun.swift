@@ -3,6 +3,7 @@ import NodeAPI
 import NodeCore
 import NodeCrypto
 import Purchasing
+import Supplying
 
 /// Carries out the effects of a ``PurchaseCore`` for one request.
 struct PurchaseRun: Sendable {
@@ -19,7 +20,9 @@ struct PurchaseRun: Sendable {
   private var node: NodeRuntime { planner.leases.node }
 
   func advance() async throws -> PurchaseOutcome {
-    var core = PurchaseCore(order, isWithdrawn: isWithdrawn, slotMs: node.genesis.slotMilliseconds)
+    var core = PurchaseCore(
+      order, isWithdrawn: isWithdrawn, slotMs: node.genesis.slotMilliseconds,
+      relistingMs: SupplyCore.relistingMilliseconds)
     var event = PurchaseCore.Event.requested
     while true {
       switch core.handle(event, now: node.clock.now.milliseconds) {
@@ -65,15 +68,12 @@ struct PurchaseRun: Sendable {
     let document = try await orders.document(of: bid)
     guard document.gpusTraded == 0 else { return BidStatus(document, leases: await leases(boughtWith: bid)) }
 
-    var status = BidStatus(document, leases: [])
     let rejections = await node.read { core, _ in
       core.ledger.trades(of: bid).map { core.ledger[$0]?.rejection?.reason }
     }
+    var status = BidStatus(document, leases: [], rejections: rejections)
     let provider = status.provider.flatMap { NodeID(hex: $0) }
     let account = await planner.leases.ledger.read { accounts in provider.map(accounts.document(of:)) }
-    status.wasProposed = !rejections.isEmpty
-    status.wasRejected = rejections.contains { $0 != nil }
-    status.wasOfferClosed = rejections.contains(.orderClosed)
     status.isBarred = account?.buys == false
     return status
   }
