@@ -67,6 +67,13 @@ struct CommandInterpreterTests {
     #expect(node.requests.last == "cancel 3f2a" + String(repeating: "1", count: 60))
   }
 
+  @Test("cancel with the id of a lease points to end")
+  func cancelLease() async {
+    node.state.withLock { $0.leases = [FakeNode.lease(.ready)] }
+    #expect(await run("cancel abab").failure?.contains("to cancel the booking: end abab") == true)
+    #expect(await run("cancel cdcd").failure?.contains("no order cdcd") == true)
+  }
+
   @Test("an amend asks for the order first, and states only what changes")
   func amend() async {
     _ = await run("bid 4 h100-sxm-80g at 2.40 for 3h")

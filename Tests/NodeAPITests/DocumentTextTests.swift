@@ -217,7 +217,7 @@ struct DocumentTextTests {
 
   @Test("trades show what was sold and bought")
   func trades() {
-    let trade = TradeDocument(
+    var trade = TradeDocument(
       id: String(repeating: "ab", count: 32), state: .settled, role: .buyer, offer: "", bid: "",
       provider: String(repeating: "1", count: 64), buyer: String(repeating: "2", count: 64), taker: "buyer",
       gpuClass: "h100-sxm-80g", gpus: 4, startMs: noon.milliseconds, endMs: noon.milliseconds + 3 * hour,
@@ -229,6 +229,9 @@ struct DocumentTextTests {
       lines[1].hasPrefix("ababababab  settled  bought  h100-sxm-80g     4   2.10  25.20  Mon 12:00:00  Mon 15:00"))
     #expect(lines[1].hasSuffix("3h  1111111111  2222222222"))
     #expect(lines[2] == "Money in USD, prices per GPU-hour.")
+
+    trade.state = .released
+    #expect(text().trades([trade], scope: .mine).contains("ababababab  released  bid  "))
   }
 
   @Test("colours change nothing but the codes")

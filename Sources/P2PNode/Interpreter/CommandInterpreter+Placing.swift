@@ -85,8 +85,21 @@ extension CommandInterpreter {
 
   /// Cancels the one order whose id begins with `id`.
   func cancel(_ id: String, _ text: DocumentText) async throws -> CommandResult {
-    let order = try await client.call(API.cancelOrder, try await client.call(API.order, id).id)
+    let order = try await client.call(API.cancelOrder, try await orderToCancel(id).id)
     return show(order, text.order).with(labelled(order.warnings))
+  }
+
+  /// People also try to cancel a booking, so the error for a lease's id names the right command.
+  private func orderToCancel(_ id: String) async throws(NodeClientError) -> OrderDocument {
+    do {
+      return try await client.call(API.order, id)
+    } catch {
+      guard case .problem(var problem) = error, problem.status == 404,
+        let lease = try? await client.call(API.lease, id)
+      else { throw error }
+      problem.detail = "\(lease.name) is a lease. To end it, or to cancel the booking: end \(lease.name)"
+      throw .problem(problem)
+    }
   }
 
   /// Amends an own order. The allowed changes depend on its side, so the order is fetched first.

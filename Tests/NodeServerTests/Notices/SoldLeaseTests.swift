@@ -14,18 +14,26 @@ struct SoldLeaseTests {
   private static let hour: Int64 = 3_600_000
 
   /// A lease of one hour that starts at an hour.
-  private func lease(at hour: Int64 = 0, _ state: LeaseState) -> SoldLease {
+  private func lease(at hour: Int64 = 0, _ state: LeaseState, notice: InterruptionNotice? = nil) -> SoldLease {
     let start = Self.start + hour * Self.hour
-    let terms = Terms(
+    var terms = Terms(
       offer: Blake2b.hash([1]), bid: Blake2b.hash([2]), provider: Blake2b.hash([3]), buyer: Blake2b.hash([4]),
       takerSide: .bid, gpuClass: "h100", gpus: 1, start: start, end: start + Self.hour, price: Price(micros: 2_000_000),
       total: Amount(micros: 2_000_000), currency: "USD", deadline: start, makerSequence: 1,
       makerHead: Blake2b.hash([5]), nonce: .init(high: 0, low: 0))
+    terms.notice = notice
     return SoldLease(trade: Sale(terms, memoryMiB: 0).trade, terms: terms, state: state)
   }
 
   private func ending(_ reason: EndReason, fault: Party) -> LeaseEnding {
     .agreed(End(trade: Blake2b.hash([6]), time: Self.start, reason: reason, fault: fault, note: "the note"))
+  }
+
+  @Test("a sale says whether it is interruptible")
+  func sales() {
+    let interruptible = lease(.scheduled, notice: InterruptionNotice(milliseconds: 60_000))
+    #expect(interruptible.saleNotice.message.contains("in total (interruptible lease "))
+    #expect(lease(.scheduled).saleNotice.message.contains("in total (lease "))
   }
 
   @Test("a lease has failed if it never started or its machine is blamed, but not if it was given back")

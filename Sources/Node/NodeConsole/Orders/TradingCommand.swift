@@ -149,7 +149,7 @@ struct CancelDeclaration: CommandDeclaration {
   let name = "cancel"
   let usage = "cancel ORDER"
   let summary = "Cancel one of your open orders."
-  let details = "\(OrderHelp.orderID)\n\nExample: cancel 3f2a9c"
+  let details = "\(OrderHelp.orderID)\nTo cancel a booking, use end.\n\nExample: cancel 3f2a9c"
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     .order(.cancel(order: try parser.orderID(&reader)))

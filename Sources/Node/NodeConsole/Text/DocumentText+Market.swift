@@ -108,7 +108,7 @@ extension DocumentText {
     for trade in trades.reversed() {
       table.append([
         .init(Self.short(trade.id), .cyan), .init(trade.state.rawValue, state(trade.state)),
-        .init(Self.role(trade.role)), .init(trade.gpuClass), .init(trade.gpus),
+        .init(Self.part(in: trade)), .init(trade.gpuClass), .init(trade.gpus),
         .init(Decimal.format(micros: trade.priceMicros)), .init(Decimal.format(micros: trade.totalMicros)),
         .init(time.short(milliseconds: trade.startMs)), .init(time.short(milliseconds: trade.endMs)),
         .init(span(trade.startMs, trade.endMs)), .init(Self.short(trade.provider)), .init(Self.short(trade.buyer)),
@@ -149,6 +149,16 @@ extension DocumentText {
     case .proposed, .held: .yellow
     case .rejected, .disputed: .red
     default: .dim
+    }
+  }
+
+  /// Until a trade settles, this node has only asked for the hours or offered them.
+  private static func part(in trade: TradeDocument) -> String {
+    switch (trade.state, trade.role) {
+    case (.settled, _), (.disputed, _): role(trade.role)
+    case (_, .provider): "offered"
+    case (_, .buyer): "bid"
+    default: ""
     }
   }
 

@@ -74,9 +74,10 @@ struct SoldLease: Sendable {
 
   var saleNotice: Notice {
     let duration = DurationText.format(milliseconds: terms.end - terms.start)
+    let kind = terms.tier == .interruptible ? "interruptible lease" : "lease"
     let message =
       "Sold \(terms.gpus) x \(terms.gpuClass) to \(terms.buyer.short()) for \(duration) from \(terms.start.utcMinute), "
-      + "at \(Decimal.format(micros: terms.total.micros)) \(terms.currency) in total (lease \(trade.short()))."
+      + "at \(Decimal.format(micros: terms.total.micros)) \(terms.currency) in total (\(kind) \(trade.short()))."
     var notice = self.notice(.sale, message)
     notice.amountMicros = terms.total.micros
     return notice
