@@ -70,7 +70,7 @@ struct CommandInterpreterTests {
   @Test("cancel with the id of a lease points to end")
   func cancelLease() async {
     node.state.withLock { $0.leases = [FakeNode.lease(.ready)] }
-    #expect(await run("cancel abab").failure?.contains("to cancel the booking: end abab") == true)
+    #expect(await run("cancel abab").failure?.contains("`end abab` ends. You still owe the full price") == true)
     #expect(await run("cancel cdcd").failure?.contains("no order cdcd") == true)
   }
 

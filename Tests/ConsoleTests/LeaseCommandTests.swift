@@ -65,6 +65,20 @@ struct LeaseCommandTests {
     #expect(await interpreter().run(line: "end abab").isSuccess)
   }
 
+  @Test("the question names the price of cancelling a booking, also where the provider bills by use")
+  func endBooking() async {
+    var lease = FakeNode.lease(.scheduled)
+    lease.earlyEnd = .used
+    lease.costMicros = 4_200_000
+    let warning = "Cancelling it before it starts costs 4.20 USD."
+    give(lease)
+    #expect(await interpreter { !$0.contains(warning) }.run(line: "end abab").isSuccess)
+
+    lease.startMs += 1_800_000
+    give(lease)
+    #expect(await interpreter { !$0.contains(warning) }.run(line: "end abab").failure == "The lease was not ended.")
+  }
+
   @Test("the log keeps its lines, and nothing in it moves the cursor")
   func log() async {
     #expect(await interpreter().run(line: "lease abab log").output == "epoch  1\n\u{FFFD}[31mred")

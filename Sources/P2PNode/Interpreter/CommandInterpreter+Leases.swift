@@ -131,7 +131,7 @@ extension CommandInterpreter {
       let loss =
         "\(text.lease(lease, login: login(lease)))\nEverything on the machine will stop, "
         + "and the remaining time will be lost."
-        + lease.costOfEnding(with: extensions) + (stepNote.map { " \($0)" } ?? "")
+        + lease.costOfEnding(with: extensions, nowMs: now.milliseconds) + (stepNote.map { " \($0)" } ?? "")
       guard await question("\(loss) End it?") else { return .declined("The lease was not ended.") }
       let proposal =
         "Hours stay on sale only as far as your credit and payments cover them.\n"

@@ -95,9 +95,10 @@ extension CommandInterpreter {
       return try await client.call(API.order, id)
     } catch {
       guard case .problem(var problem) = error, problem.status == 404,
-        let lease = try? await client.call(API.lease, id)
+        let lease = try? await client.call(API.lease, id), !lease.isOver
       else { throw error }
-      problem.detail = "\(lease.name) is a lease. To end it, or to cancel the booking: end \(lease.name)"
+      let cost = lease.costOfEnding(with: try await client.extensions(of: lease), nowMs: now.milliseconds)
+      problem.detail = "\(lease.name) is a lease, which `end \(lease.name)` ends.\(cost)"
       throw .problem(problem)
     }
   }

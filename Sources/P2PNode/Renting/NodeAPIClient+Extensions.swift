@@ -1,3 +1,4 @@
+import Jobs
 import Market
 import NodeAPI
 import NodeClient
@@ -21,10 +22,11 @@ extension NodeAPIClient {
 
 extension LeaseDocument {
   /// What ending it costs its renter, as sentences that each begin with a space.
-  func costOfEnding(with extensions: [LeaseDocument]) -> String {
+  func costOfEnding(with extensions: [LeaseDocument], nowMs: Int64) -> String {
     guard role == .renter else { return "" }
     let open = extensions.filter { !$0.isOver }
-    return open.isEmpty ? ownCostOfEnding : "\(ownCostOfEnding) \(costOfEndingExtensions(open))"
+    let own = ownCostOfEnding(nowMs: nowMs)
+    return open.isEmpty ? own : "\(own) \(costOfEndingExtensions(open))"
   }
 
   func costOfEndingExtensions(_ open: [LeaseDocument]) -> String {
@@ -33,7 +35,11 @@ extension LeaseDocument {
     return "The hours that extend it end too, \(cost)."
   }
 
-  private var ownCostOfEnding: String {
+  private func ownCostOfEnding(nowMs: Int64) -> String {
+    if isCheaperToEndAtItsStart(now: nowMs), problem == nil, let costMicros {
+      return " Cancelling it before it starts costs \(Decimal.format(micros: costMicros)) \(currency). "
+        + EarlyEndDocument.used.text
+    }
     if earlyEnd == .used { return " \(EarlyEndDocument.used.text)" }
     return problem == nil
       ? " You still owe the full price, unless the machine has failed and you report that first."

@@ -91,7 +91,8 @@ struct WorkspaceCommand: ReportingCommand {
     guard let lease = try await runningLease(of: folder) else { return try folder.dismissTrouble() }
     if Terminal.isInteractive, !yes, !json, !lease.isOver {
       let extensions = try await data.client.extensions(of: lease)
-      let question = "Your programs will stop.\(lease.costOfEnding(with: extensions)) Stop workspace \(name)?"
+      let cost = lease.costOfEnding(with: extensions, nowMs: CommandInterpreter.systemClock().milliseconds)
+      let question = "Your programs will stop.\(cost) Stop workspace \(name)?"
       guard await TerminalQuestion.ask(question) else { throw JobError("the workspace was not stopped") }
     }
     try folder.ask(to: .stop)

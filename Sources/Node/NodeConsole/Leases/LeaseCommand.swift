@@ -186,6 +186,7 @@ struct EndDeclaration: CommandDeclaration {
     your extensions of the lease. A workspace is saved first. NOTE tells the other
     party why.
 
+    A firm booking that has not started still costs its whole price.
     If you have to pay for the remaining hours anyway, you can resell them. In a
     terminal, end offers to do that. In a script, run resell first.
 

@@ -79,6 +79,7 @@ public enum CommandRefusal: Error, Equatable, CustomStringConvertible {
       "offer \(id) is suspended until the machine can deliver it. To change it, cancel it and place a new one"
     case .alreadyTraded(let id, let side, let trades):
       "order \(id) is already \(Self.traded(side)) in \(Self.names(of: trades)); trades cannot be undone"
+        + (side == .bid ? ", but you can `resell` or `end` the lease" : "")
     case .fewerThanTraded(let gpus, let traded, let side, let trades):
       "cannot reduce gpus to \(gpus): \(traded) are already \(Self.traded(side)) in \(Self.names(of: trades)). Use "
         + "\(traded) or more, or cancel the remainder of the order"
