@@ -8,7 +8,7 @@ struct Report: ParsableCommand {
     abstract: "Measure everything that has a target, and write the tables into docs/internals/TESTING.md.")
 
   @Option(parsing: .upToNextOption, help: "The sizes of the measured networks.")
-  var nodes: [Int] = [10, 100, 1000, 5000]
+  var nodes: [Int] = [10, 100, 1000]
   @Option(help: "Seconds to measure in each.")
   var seconds: Int64 = 20
   @Option(help: "The document. The part between its marks is replaced.")
