@@ -174,4 +174,13 @@ struct KeeperCoreTests {
     #expect(RestoreMarker.ungated(RestoreMarker(rental: "52c1").gated(command)) == command)
     #expect(RestoreMarker.ungated(command) == command)
   }
+
+  @Test("a lease that the node has forgotten is trouble, even if the status knows of no restore")
+  func forgottenLease() {
+    var core = KeeperCore(WorkspaceStatus(rental: "first"))
+    var effects: [KeeperEffect] = []
+    core.handle(.lease(nil), now: 0, into: &effects)
+    #expect(core.status.state == .stopped)
+    #expect(core.status.trouble(now: 0) == "the node no longer knows its last lease")
+  }
 }

@@ -66,7 +66,8 @@ package struct KeeperCore: RunnerCore {
       if hasLeft(lease) { finish(lease, now: now, into: &effects) } else { tend(lease, now: now, into: &effects) }
       storeStatus(into: &effects)
     case .lease(nil):
-      stop(problem: status.isRestored ? "the node no longer knows its last lease" : nil, into: &effects)
+      // Nothing can show that the machine had no work: a damaged status has forgotten the restore.
+      stop(problem: "the node no longer knows its last lease", into: &effects)
     case .nodeStopped:
       isNodeStopped = true
     case .transferred(let transfer, let lease, let outcome, let durationMs):
