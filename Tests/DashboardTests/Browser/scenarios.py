@@ -114,7 +114,7 @@ def receipts(page, node):
     rows = panel(page, "Receipts").locator("tbody tr")
     expect(rows).to_have_count(1)
     search = page.get_by_role("searchbox", name="Search receipts")
-    search.fill("a100")
+    search.fill("a100-sxm")
     expect(rows).to_have_count(0)
     search.fill(f"{CLASS} {node.get('status')['node'][:12]}")
     expect(rows).to_have_count(1)
