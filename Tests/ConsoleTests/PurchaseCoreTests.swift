@@ -72,6 +72,7 @@ struct PurchaseCoreTests {
   func repeated() throws {
     let refused = [Answer](repeating: .declines, count: 3)
     #expect(try buy(earlierBids: refused + [.accepts], answers: []).state == .bought)
+    #expect(try buy(earlierBids: refused, answers: []).state == .failed)
   }
 
   @Test("it gives up after three refusals, although other providers remain")

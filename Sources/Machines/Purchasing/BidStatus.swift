@@ -8,7 +8,7 @@ package struct BidStatus: Sendable {
   /// One for each trade that was proposed for the bid; nil if the provider has not rejected it.
   private let rejections: [RejectReason?]
   /// Whether its provider sells nothing to this node until a debt is paid.
-  package var isBarred = false
+  private(set) var isBarred = false
 
   package init(_ bid: OrderDocument, leases: [LeaseDocument], rejections: [RejectReason?] = []) {
     self.bid = bid
@@ -17,6 +17,9 @@ package struct BidStatus: Sendable {
   }
 
   package var provider: String? { bid.requirements?.providers?.first }
+
+  /// Adds what this node's account with the provider says about a refusal.
+  package mutating func note(_ account: AccountDocument?) { isBarred = account?.buys == false }
 
   package func outcome(machineCount: Int, now: Int64) -> PurchaseOutcome {
     // A provider that has died with the proposal may have accepted it. That matters until the lease would be over.

@@ -210,7 +210,9 @@ final class PurchaseDriver {
       }
       let trades = node.market.ask { $0.ledger.trades(of: bid) }
       let rejections = node.market.ask { core in trades.map { core.ledger[$0]?.rejection?.reason } }
-      let status = BidStatus(placed, leases: trades.compactMap { lease($0.hex) }, rejections: rejections)
+      var status = BidStatus(placed, leases: trades.compactMap { lease($0.hex) }, rejections: rejections)
+      let provider = status.provider.flatMap { NodeID(hex: $0) }
+      status.note(provider.map(node.accounts.document(of:)))
       handle(.bid(status), of: request)
     }
   }

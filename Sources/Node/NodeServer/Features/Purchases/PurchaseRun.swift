@@ -74,7 +74,7 @@ struct PurchaseRun: Sendable {
     var status = BidStatus(document, leases: [], rejections: rejections)
     let provider = status.provider.flatMap { NodeID(hex: $0) }
     let account = await planner.leases.ledger.read { accounts in provider.map(accounts.document(of:)) }
-    status.isBarred = account?.buys == false
+    status.note(account)
     return status
   }
 
