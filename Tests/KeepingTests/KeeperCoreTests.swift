@@ -182,5 +182,8 @@ struct KeeperCoreTests {
     core.handle(.lease(nil), now: 0, into: &effects)
     #expect(core.status.state == .stopped)
     #expect(core.status.trouble(now: 0) == "the node no longer knows its last lease")
+
+    let next = WorkspaceStatus(rental: "second", stored: core.status)
+    #expect(next.warning?.hasSuffix("may be missing: the node no longer knows its last lease") == true)
   }
 }

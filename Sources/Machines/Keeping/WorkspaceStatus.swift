@@ -30,10 +30,14 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
     guard let stored else { return }
     if stored.rental == rental {
       self = stored
-    } else if stored.isRestored, let problem = stored.problem {
+    } else if stored.mayHaveHadWork, let problem = stored.problem {
       warning = "the last changes on lease \(IdentifierPrefix.short(stored.lease)) may be missing: \(problem)"
     }
   }
+
+  /// Whether a problem puts changes at risk. A keeper stops with a problem only if it does, even when a damaged status
+  /// has forgotten the restore.
+  package var mayHaveHadWork: Bool { isRestored || state == .stopped }
 
   /// The rental to work on. An earlier one that has not had its last save comes before this one.
   package func unfinished(after stored: WorkspaceStatus?) -> WorkspaceStatus? {

@@ -144,8 +144,8 @@ package struct WorkspaceFolder: Sendable {
     guard let known, let cause = statusFile.isOutdated ? Self.outdatedProblem : known.trouble(now: now) else {
       return nil
     }
-    guard known.isRestored else { return "Workspace \(name) is not restored: \(cause)." }
-    guard known.state != .stopped else { return "Workspace \(name) lacks its latest changes: \(cause)." }
+    guard known.mayHaveHadWork else { return "Workspace \(name) is not restored: \(cause)." }
+    guard known.state != .stopped else { return "Workspace \(name) may lack its latest changes: \(cause)." }
     return "Workspace \(name) is not being saved: \(cause). Fix that, or copy /workspace from lease "
       + "\(IdentifierPrefix.short(known.lease)) before its provider deletes the files."
   }
