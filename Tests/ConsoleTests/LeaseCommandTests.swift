@@ -71,12 +71,17 @@ struct LeaseCommandTests {
     lease.earlyEnd = .used
     lease.costMicros = 4_200_000
     let warning = "Cancelling it before it starts costs 4.20 USD."
+    lease.owesRest = false
     give(lease)
-    #expect(await interpreter { !$0.contains(warning) }.run(line: "end abab").isSuccess)
+    #expect(await interpreter { $0.contains("You pay only for the time used.") }.run(line: "end abab").isSuccess)
 
-    lease.startMs += 1_800_000
+    lease.owesRest = true
     give(lease)
     #expect(await interpreter { !$0.contains(warning) }.run(line: "end abab").failure == "The lease was not ended.")
+
+    lease.problem = "it has no GPU"
+    give(lease)
+    #expect(await interpreter { $0.contains("it will charge the rest") }.run(line: "end abab").isSuccess)
   }
 
   @Test("the log keeps its lines, and nothing in it moves the cursor")

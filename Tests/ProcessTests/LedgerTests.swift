@@ -19,6 +19,7 @@ extension ContainerTests {
         #expect(bid.gpusTraded ?? 0 == 0)
         try await renter.pay(renter.document("pay", provider.id(), "7"), to: provider)
         let lease = try await rental.lease(at: renter, "metered") { $0.reading?.agreedMicros ?? 0 > 0 }
+        #expect(lease.owesRest == false)
 
         let rotation = ["key", "rotate", "--data", provider.directory]
         let refused = try await NodeBinary.run(rotation, environment: TestNode.environment)
@@ -54,6 +55,7 @@ extension ContainerTests {
         #expect(lapsed.reason?.hasSuffix("it was not paid for: the booking was not covered in time") == true)
 
         let lease = try await rental.buy(for: "20m")
+        #expect(lease.owesRest == true)
         #expect(try await renter.command("lease", lease.name, "report", "it is broken").isSuccess)
         #expect(try await renter.command("end", lease.name).isSuccess)
         try await renter.account("the rest is claimed") { $0.claimed.boughtMicros > lease.totalMicros / 2 }

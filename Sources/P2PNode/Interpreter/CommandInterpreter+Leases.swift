@@ -122,16 +122,12 @@ extension CommandInterpreter {
   func end(_ id: String, note: String?, _ text: DocumentText) async throws -> CommandResult {
     let lease = try await client.call(API.lease, id)
     let resale = await resale(insteadOfEnding: lease)
-    var extensions = lease.role == .renter ? try await client.extensions(of: lease).filter { !$0.isOver } : []
+    let cost = try await CostOfEnding(lease, client: client, nowMs: now.milliseconds)
     var warnings: [String] = []
-    let stepNote = noteOnNextStep(among: extensions)
-    if stepNote != nil { extensions = [] }
-    if let stepNote, question == nil { warnings.append(stepNote) }
     if let question, !lease.isOver {
       let loss =
         "\(text.lease(lease, login: login(lease)))\nEverything on the machine will stop, "
-        + "and the remaining time will be lost."
-        + lease.costOfEnding(with: extensions, nowMs: now.milliseconds) + (stepNote.map { " \($0)" } ?? "")
+        + "and the remaining time will be lost.\(cost.text)"
       guard await question("\(loss) End it?") else { return .declined("The lease was not ended.") }
       let proposal =
         "Hours stay on sale only as far as your credit and payments cover them.\n"
@@ -148,22 +144,12 @@ extension CommandInterpreter {
         "You still owe the remaining hours. Next time, run `resell LEASE at PRICE` first to keep them on sale."
       ]
     }
-    if question == nil, extensions.contains(where: { $0.costMicros ?? $0.totalMicros > 0 }) {
-      warnings.append(lease.costOfEndingExtensions(extensions))
-    }
+    if question == nil, let warning = cost.warning { warnings.append(warning) }
     warnings += try await stopWorkspace(on: lease)
     let current = try await client.call(API.lease, lease.id)
     let isEndedByKeeper = current.isOver && !lease.isOver
     let ended = isEndedByKeeper ? current : try await client.call(API.endLease, lease.id, body: LeaseNote(note: note))
     return show(ended, text).with(labelled(warnings))
-  }
-
-  /// Says so if the node will leave the extensions to the job that has bought them.
-  private func noteOnNextStep(among extensions: [LeaseDocument]) -> String? {
-    guard let directory = (client as? NodeClient).map({ DataDirectory(path: $0.dataDirectory) }),
-      let job = OpenJobs.job(endingAtNoCost: extensions, in: directory, nowMs: now.milliseconds)
-    else { return nil }
-    return "Job \(job) ends its next step as soon as that starts, which saves its price. Keep your node running."
   }
 
   /// Has the lease's workspace saved, after which its keeper ends the lease.

@@ -90,9 +90,9 @@ struct WorkspaceCommand: ReportingCommand {
   private func stop(_ folder: WorkspaceFolder) async throws {
     guard let lease = try await runningLease(of: folder) else { return try folder.dismissTrouble() }
     if Terminal.isInteractive, !yes, !json, !lease.isOver {
-      let extensions = try await data.client.extensions(of: lease)
-      let cost = lease.costOfEnding(with: extensions, nowMs: CommandInterpreter.systemClock().milliseconds)
-      let question = "Your programs will stop.\(cost) Stop workspace \(name)?"
+      let nowMs = CommandInterpreter.systemClock().milliseconds
+      let cost = try await CostOfEnding(lease, client: data.client, nowMs: nowMs)
+      let question = "Your programs will stop.\(cost.text) Stop workspace \(name)?"
       guard await TerminalQuestion.ask(question) else { throw JobError("the workspace was not stopped") }
     }
     try folder.ask(to: .stop)

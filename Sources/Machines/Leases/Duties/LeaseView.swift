@@ -73,6 +73,9 @@ public struct LeaseView: Sendable {
     return sale.micros(gpuSeconds: agreed.gpuSeconds + sale.gpuSeconds(from: agreed.time, to: sale.terms.end))
   }
 
+  /// Whether its renter has to pay for the rest of the window if it leaves a working machine at a moment.
+  public func owesRest(ifEndedAt time: Timestamp) -> Bool { lease.owesRest(leavingAt: time) }
+
   /// What a lease that is not over costs in all if its renter ends it at a moment.
   public func micros(ifEndedAt time: Timestamp) -> Int64 {
     let rest = sale.gpuSeconds(from: max(time, sale.terms.start), to: sale.terms.end)

@@ -43,6 +43,7 @@ extension LeaseDocument {
     let cost = ledger.cost(of: lease, now: now)
     costMicros = cost.micros
     isCostFinal = cost.isFinal ? true : nil
+    if !isOver { owesRest = lease.owesRest(ifEndedAt: now) }
   }
 }
 

@@ -121,6 +121,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var costMicros: Int64?
   /// `true` once that cost is the provider's last bill.
   public var isCostFinal: Bool?
+  /// Of a renter, until the lease is over: whether that cost includes the remaining time.
+  public var owesRest: Bool?
   /// When the booking lapses unless the renter covers it; nil when it is covered or paid as it goes.
   public var coverDeadlineMs: Int64?
   /// Of a renter: the download that the container waits for; nil when the provider reports none.

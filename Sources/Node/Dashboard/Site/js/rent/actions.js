@@ -51,7 +51,7 @@ export function reportProblem(lease) {
  */
 function costOfLease(lease) {
   if (lease.problem) return "You reported a problem, so your node does not sign for the remaining time.";
-  if (lease.interruption_notice_ms || (lease.early_end === "used" && lease.ready_ms)) return "You pay only for the time used.";
+  if (lease.owes_rest === false) return "You pay only for the time used.";
   return `You still pay the full ${centsText(lease.total_micros)} ${lease.currency}.`;
 }
 

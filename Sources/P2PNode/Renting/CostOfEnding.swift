@@ -1,0 +1,57 @@
+import Market
+import NodeAPI
+import NodeClient
+import NodeFiles
+
+/// What a renter is told about the cost of ending a lease, which ends its extensions too.
+struct CostOfEnding {
+  private let lease: LeaseDocument
+  private let extensions: [LeaseDocument]
+  /// The job that has bought the extensions, if the node leaves their end to it.
+  private let job: String?
+
+  init(_ lease: LeaseDocument, client: any NodeAPIClient, nowMs: Int64) async throws(NodeClientError) {
+    let open = lease.role == .renter ? try await client.extensions(of: lease).filter { !$0.isOver } : []
+    let directory = (client as? NodeClient).map { DataDirectory(path: $0.dataDirectory) }
+    self.lease = lease
+    extensions = open
+    job = directory.flatMap { OpenJobs.job(endingAtNoCost: open, in: $0, nowMs: nowMs) }
+  }
+
+  /// Sentences that each begin with a space.
+  var text: String {
+    guard lease.role == .renter else { return "" }
+    return extensions.isEmpty ? " \(leaseText)" : " \(leaseText) \(extensionsText)"
+  }
+
+  /// What someone who was not asked first has to know about the extensions.
+  var warning: String? { extensionsMicros > 0 ? extensionsText : nil }
+
+  private var leaseText: String {
+    guard lease.isBilledToItsEnd else { return "You pay only for the time used." }
+    guard lease.problem == nil else {
+      return "If the provider finds that the machine works, it will charge the rest of the price."
+    }
+    guard lease.earlyEnd == .used, let costMicros = lease.costMicros else {
+      return "You still owe the full price, unless the machine has failed and you report that first."
+    }
+    return "Cancelling it before it starts costs \(money(costMicros)). \(EarlyEndDocument.used.text)"
+  }
+
+  private var extensionsText: String {
+    if let job {
+      return "Job \(job) ends its next step as soon as that starts, which saves its price. Keep your node running."
+    }
+    let cost = extensionsMicros == 0 ? "at no cost" : "and you still owe \(money(extensionsMicros)) for them"
+    return "The hours that extend it end too, \(cost)."
+  }
+
+  private var extensionsMicros: Int64 { extensions.map { $0.costMicros ?? $0.totalMicros }.reduce(0, +) }
+
+  private func money(_ micros: Int64) -> String { "\(Decimal.format(micros: micros)) \(lease.currency)" }
+}
+
+extension LeaseDocument {
+  /// Whether ending it now saves nothing. A node of an earlier version states only the provider's term.
+  var isBilledToItsEnd: Bool { owesRest ?? (earlyEnd != .used) }
+}
