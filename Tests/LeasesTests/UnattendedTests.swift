@@ -145,6 +145,23 @@ struct UnattendedTests {
     #expect(billedMinutes == (formerNumber == 0 ? 0 : 60))
   }
 
+  @Test("an extension that was bought before the lease was ready is free to give up as soon as it is")
+  func extendedBeforeReady() {
+    let sale = makeSale()
+    let next = makeSale(from: 60 * minute, number: 1)
+    var notes = LeaseNotes()
+    notes.earlyEnd = .timeUsed
+    var desk = Desk(.renter, at: start + minute)
+    let setup = Setup(trade: next.trade, revision: 1, keys: [], continues: sale.trade, isUnattended: true)
+    _ = desk.post(.settled(sale, kept: LeaseRecord(), notes: notes), .settled(next, kept: LeaseRecord(), notes: notes))
+    _ = desk.post(.setUp(setup))
+    #expect(desk.core.lease(next.trade)?.micros(ifEndedAt: desk.now) == next.terms.total.micros)
+
+    let accepted = LeaseMessage(trade: sale.trade, record: LeaseRecord(sale.countersigned()))
+    _ = desk.post(.received(accepted, from: provider.nodeID))
+    #expect(desk.core.lease(next.trade)?.micros(ifEndedAt: desk.now) == 0)
+  }
+
   @Test("work that is done also ends the extensions")
   func doneBeforeExtension() {
     let next = makeSale(from: 60 * minute, number: 1)

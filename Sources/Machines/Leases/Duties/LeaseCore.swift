@@ -47,8 +47,19 @@ public struct LeaseCore: Sendable {
   public mutating func handle(_ event: LeaseEvent, now: Timestamp, into effects: inout [LeaseEffect]) -> [TradeID] {
     let trades = apply(event, now: now, into: &effects)
     for trade in trades { proceed(trade, now: now, into: &effects) }
+    let extensions = trades.flatMap(extensionsUnawareOfAcceptance)
+    for trade in extensions { proceed(trade, now: now, into: &effects) }
     if haveImagesChanged, isWorkerKnown { prefetch(into: &effects) }
-    return trades
+    return trades + extensions
+  }
+
+  /// The extensions that were bought before a lease was accepted, which changes what it costs to give them up.
+  private func extensionsUnawareOfAcceptance(of trade: TradeID) -> [TradeID] {
+    index.byFormer[trade].sorted().flatMap { next -> [TradeID] in
+      guard let lease = held[next] else { return [] }
+      let isUnaware = !lease.extendsAcceptedLease && extendsAcceptedLease(lease)
+      return isUnaware ? chainBackwards(from: next) : []
+    }
   }
 
   /// Tells the worker which images to fetch, those of the earliest leases first.
