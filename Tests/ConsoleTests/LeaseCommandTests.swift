@@ -79,6 +79,8 @@ struct LeaseCommandTests {
     give(lease)
     #expect(await interpreter { !$0.contains(warning) }.run(line: "end abab").failure == "The lease was not ended.")
 
+    #expect(await interpreter().run(line: "end abab").warnings.first?.hasSuffix("full price of 4.20 USD.") == true)
+
     lease.problem = "it has no GPU"
     give(lease)
     #expect(await interpreter { $0.contains("it will charge the rest") }.run(line: "end abab").isSuccess)

@@ -37,6 +37,19 @@ struct PurchaseTests {
     #expect(ranking() == ["nearest", "taken"])
   }
 
+  @Test("a plan says what cancelling costs, unless that is free")
+  func cancelling() {
+    func warns(_ plan: PurchasePlan) -> Bool { plan.details.contains("before they start costs their whole price") }
+    #expect(warns(plan()))
+    #expect(!warns(plan { $0.interruptible = InterruptibleDocument(noticeMs: 30_000) }))
+
+    let request = PurchaseRequest(extending: "abab", durationMs: hour)
+    for isUnattended in [true, false] {
+      let longer = PurchasePlan(plan().quote, choice: 0, for: request, isUnattended: isUnattended, currency: "USD")
+      #expect(warns(longer) == !isUnattended)
+    }
+  }
+
   @Test("a lease runs unattended for as long as it is covered")
   func unattended() {
     #expect(plan().terms.unattendedMs == 5 * hour / 2)

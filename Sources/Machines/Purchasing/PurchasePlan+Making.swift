@@ -25,7 +25,8 @@ extension PurchasePlan {
       terms.unattendedMs = lackingMicros == 0 ? terms.durationMs : coveredMs
     }
     notes = quote.interruptionNotes(currency: currency)
-    notes += [lockNote(currency), terms.earlyEnd.text, absenceNote(isUnattended: isUnattended)].compactMap(\.self)
+    let endingNote = endingNote(isUnattendedExtension: isUnattended && request.extends != nil)
+    notes += [lockNote(currency), endingNote, absenceNote(isUnattended: isUnattended)].compactMap(\.self)
     if let limits = quote.machine?.limits?.summary { notes.append("The lease's limits: \(limits).") }
     warnings = [quote].deliveryWarnings + coverWarnings(currency) + Self.loginWarnings(for: request)
     let isCovered = lackingMicros == 0 || quote.isPaidByLightning
@@ -46,6 +47,12 @@ extension PurchasePlan {
 
   private var admission: AdmissionDocument {
     quote.account?.credit?.admission ?? (quote.terms?.requiresCover == true ? .covered : .credit)
+  }
+
+  private func endingNote(isUnattendedExtension: Bool) -> String {
+    let isFreeToCancel = isUnattendedExtension || terms.interruptionNoticeMs != nil
+    guard terms.earlyEnd == .used, !isFreeToCancel else { return terms.earlyEnd.text }
+    return "\(terms.earlyEnd.text) Cancelling these hours before they start costs their whole price."
   }
 
   private func obstacle(for request: PurchaseRequest, isCovered: Bool) -> String? {

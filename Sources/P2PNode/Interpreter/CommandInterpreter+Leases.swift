@@ -3,7 +3,6 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
-import NodeFiles
 import Purchasing
 import WorkerProtocol
 
@@ -123,11 +122,11 @@ extension CommandInterpreter {
     let lease = try await client.call(API.lease, id)
     let resale = await resale(insteadOfEnding: lease)
     let cost = try await CostOfEnding(lease, client: client, nowMs: now.milliseconds)
-    var warnings: [String] = []
+    var warnings = question == nil ? cost.warnings : []
     if let question, !lease.isOver {
+      let stopping = lease.state == .scheduled ? "The booking will be cancelled" : "Everything on the machine will stop"
       let loss =
-        "\(text.lease(lease, login: login(lease)))\nEverything on the machine will stop, "
-        + "and the remaining time will be lost.\(cost.text)"
+        "\(text.lease(lease, login: login(lease)))\n\(stopping), and the remaining time will be lost.\(cost.text)"
       guard await question("\(loss) End it?") else { return .declined("The lease was not ended.") }
       let proposal =
         "Hours stay on sale only as far as your credit and payments cover them.\n"
@@ -140,11 +139,8 @@ extension CommandInterpreter {
         warnings += ["Covered hours stay on sale. To change their price: resell \(lease.name) at PRICE"]
       }
     } else if resale != nil {
-      warnings += [
-        "You still owe the remaining hours. Next time, run `resell LEASE at PRICE` first to keep them on sale."
-      ]
+      warnings += ["Next time, run `resell LEASE at PRICE` first to keep the remaining hours on sale."]
     }
-    if question == nil, let warning = cost.warning { warnings.append(warning) }
     warnings += try await stopWorkspace(on: lease)
     let current = try await client.call(API.lease, lease.id)
     let isEndedByKeeper = current.isOver && !lease.isOver

@@ -24,19 +24,28 @@ struct CostOfEnding {
     return extensions.isEmpty ? " \(leaseText)" : " \(leaseText) \(extensionsText)"
   }
 
-  /// What someone who was not asked first has to know about the extensions.
-  var warning: String? { extensionsMicros > 0 ? extensionsText : nil }
+  /// What is still owed, for someone who was not asked first.
+  var warnings: [String] {
+    guard lease.role == .renter else { return [] }
+    var debts: [String] = []
+    if !lease.isOver, lease.isBilledToItsEnd { debts.append(lease.problem == nil ? "\(fullPriceText)." : leaseText) }
+    if extensionsMicros > 0 { debts.append(extensionsText) }
+    return debts
+  }
 
   private var leaseText: String {
     guard lease.isBilledToItsEnd else { return "You pay only for the time used." }
     guard lease.problem == nil else {
       return "If the provider finds that the machine works, it will charge the rest of the price."
     }
-    guard lease.earlyEnd == .used, let costMicros = lease.costMicros else {
-      return "You still owe the full price, unless the machine has failed and you report that first."
+    guard lease.earlyEnd == .used else {
+      return "\(fullPriceText), unless the machine has failed and you report that first."
     }
-    return "Cancelling it before it starts costs \(money(costMicros)). \(EarlyEndDocument.used.text)"
+    return "Cancelling it before it starts costs \(money(lease.microsIfEnded)). "
+      + "If you wait until it is ready, you pay only for the time used."
   }
+
+  private var fullPriceText: String { "You still owe the full price of \(money(lease.microsIfEnded))" }
 
   private var extensionsText: String {
     if let job {
@@ -46,7 +55,7 @@ struct CostOfEnding {
     return "The hours that extend it end too, \(cost)."
   }
 
-  private var extensionsMicros: Int64 { extensions.map { $0.costMicros ?? $0.totalMicros }.reduce(0, +) }
+  private var extensionsMicros: Int64 { extensions.map(\.microsIfEnded).reduce(0, +) }
 
   private func money(_ micros: Int64) -> String { "\(Decimal.format(micros: micros)) \(lease.currency)" }
 }
@@ -54,4 +63,6 @@ struct CostOfEnding {
 extension LeaseDocument {
   /// Whether ending it now saves nothing. A node of an earlier version states only the provider's term.
   var isBilledToItsEnd: Bool { owesRest ?? (earlyEnd != .used) }
+
+  fileprivate var microsIfEnded: Int64 { costMicros ?? totalMicros }
 }

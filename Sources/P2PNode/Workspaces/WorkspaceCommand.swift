@@ -89,11 +89,12 @@ struct WorkspaceCommand: ReportingCommand {
 
   private func stop(_ folder: WorkspaceFolder) async throws {
     guard let lease = try await runningLease(of: folder) else { return try folder.dismissTrouble() }
+    let cost = try await CostOfEnding(lease, client: data.client, nowMs: CommandInterpreter.systemClock().milliseconds)
     if Terminal.isInteractive, !yes, !json, !lease.isOver {
-      let nowMs = CommandInterpreter.systemClock().milliseconds
-      let cost = try await CostOfEnding(lease, client: data.client, nowMs: nowMs)
       let question = "Your programs will stop.\(cost.text) Stop workspace \(name)?"
       guard await TerminalQuestion.ask(question) else { throw JobError("the workspace was not stopped") }
+    } else {
+      for warning in cost.warnings { Terminal.write("warning: \(TerminalText.clean(warning))", to: .error) }
     }
     try folder.ask(to: .stop)
     let workspace = try await WorkspaceProgress.follow(folder) { $0.state != .stopping }

@@ -183,8 +183,8 @@ struct EndDeclaration: CommandDeclaration {
   let details = """
     \(leaseIDHelp)
     Everything on the machine stops, and you lose the remaining time, including
-    your extensions of the lease. A workspace is saved first. NOTE tells the other
-    party why.
+    your extensions of the lease. A workspace is saved first, and a job stops.
+    NOTE tells the other party why.
 
     A firm booking that has not started still costs its whole price.
     If you have to pay for the remaining hours anyway, you can resell them. In a
