@@ -125,6 +125,7 @@ let machines = group(
   "Machines",
   [
     .target(name: "Leases", dependencies: ["Market", "NodeCrypto", "Records", "Settlement", "Wire"]),
+    .target(name: "GPUChecks", dependencies: ["Market"]),
     .target(name: "WorkerProtocol", dependencies: ["Market"]),
     .target(name: "WorkerCore", dependencies: ["WorkerProtocol"]),
     .target(name: "Purchasing", dependencies: ["Market", "NodeAPI", "Settlement", "WorkerProtocol"]),
@@ -139,7 +140,7 @@ let machines = group(
     .target(
       name: "Worker",
       dependencies: [
-        "CLinux", "Files", "Hardware", "Leases", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket",
+        "CLinux", "Files", "GPUChecks", "Hardware", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket",
         "Programs", "WorkerCore", "WorkerProtocol", "Yams",
       ]),
   ])
@@ -173,14 +174,12 @@ let node = group(
       name: "NodeServer",
       dependencies: [
         "Accounts", "CPortMapping", "CQREncode", "ChainClient", "Channels", "Configuration", "Coordination",
-        "Dashboard", "EVM",
-        "Files", "Gossip", "HTTPTypes", "Hummingbird", "HummingbirdCore", "Invoicing", "Jobs", "Keeping", "Leases",
-        "Lightning",
-        "LightningClient", "Logging",
-        "Market", "MarketData", "Metrics", "NIOCore", "NIOHTTPTypes", "NIOPosix", "NodeAPI", "NodeCore", "NodeCrypto",
-        "NodeFiles", "NodeMetrics", "OrderBook", "PriceFiles", "Profiles", "Programs", "Purchasing", "Records",
-        "Relaying", "ServiceLifecycle", "Settlement", "Standing", "Store", "Supplying", "Transport", "UnixSignals",
-        "WalletConnect", "WorkerProtocol", "Yams",
+        "Dashboard", "EVM", "Files", "GPUChecks", "Gossip", "HTTPTypes", "Hummingbird", "HummingbirdCore", "Invoicing",
+        "Jobs", "Keeping", "Leases", "Lightning", "LightningClient", "Logging", "Market", "MarketData", "Metrics",
+        "NIOCore", "NIOHTTPTypes", "NIOPosix", "NodeAPI", "NodeCore", "NodeCrypto", "NodeFiles", "NodeMetrics",
+        "OrderBook", "PriceFiles", "Profiles", "Programs", "Purchasing", "Records", "Relaying", "ServiceLifecycle",
+        "Settlement", "Standing", "Store", "Supplying", "Transport", "UnixSignals", "WalletConnect", "WorkerProtocol",
+        "Yams",
       ]),
   ])
 
@@ -231,11 +230,10 @@ let tools: [Target] = [
   .executableTarget(
     name: "Benchmarks",
     dependencies: [
-      "Accounts", "CMalloc", "CSodium", "GRDB", "Gossip", "HeapModule", "Jobs", "Leases", "Logging", "Market",
-      "MarketFiles",
-      "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto",
-      "NodeProcesses", "OrderBook", "PriceFiles", "Profiles", "Programs", "Purchasing", "Records", "Settlement",
-      "Simulator", "Standing", "Store", "Transport", "Wire", "WorkerProtocol", "Workspaces",
+      "Accounts", "CMalloc", "CSodium", "GPUChecks", "GRDB", "Gossip", "HeapModule", "Jobs", "Leases", "Logging",
+      "Market", "MarketFiles", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket", "NodeAPI", "NodeClient", "NodeCore",
+      "NodeCrypto", "NodeProcesses", "OrderBook", "PriceFiles", "Profiles", "Programs", "Purchasing", "Records",
+      "Settlement", "Simulator", "Standing", "Store", "Transport", "Wire", "WorkerProtocol", "Workspaces",
     ],
     path: "Benchmarks", exclude: ["Serving/token_streams.py"]),
 ]
@@ -291,9 +289,8 @@ let tests: [Target] = [
   .testTarget(
     name: "LeasesTests",
     dependencies: [
-      "Accounts", "Channels", "EVM", "Gossip", "Invoicing", "Leases", "LedgerSimulator", "Lightning", "Market",
-      "NodeCore",
-      "NodeCrypto", "Profiles", "Records", "Settlement", "TestLength", "Wire",
+      "Accounts", "Channels", "EVM", "GPUChecks", "Gossip", "Invoicing", "Leases", "LedgerSimulator", "Lightning",
+      "Market", "NodeCore", "NodeCrypto", "Profiles", "Records", "Settlement", "TestLength", "Wire",
     ]),
   .testTarget(
     name: "NodeCoreTests",
@@ -324,7 +321,7 @@ let tests: [Target] = [
   .testTarget(
     name: "WorkerTests",
     dependencies: [
-      "Files", "Hardware", "Leases", "Market", "NodeAPI", "NodeProcesses", "Programs", "TestLength", "Worker",
+      "Files", "GPUChecks", "Hardware", "Market", "NodeAPI", "NodeProcesses", "Programs", "TestLength", "Worker",
       "WorkerCore", "WorkerProtocol",
     ],
     exclude: ["Client"]),
@@ -463,7 +460,7 @@ let optimized: Set = [
   "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "MarketData", "Settlement", "Records", "Leases", "Accounts",
   "NodeCore",
   "Simulator", "LedgerSimulator", "Standing", "Supplying", "PriceFiles", "BookChecking", "Invoicing", "EVM", "Channels",
-  "Profiles", "WorkerCore", "Lightning", "Serving", "Jobs",
+  "Profiles", "WorkerCore", "Lightning", "Serving", "Jobs", "GPUChecks",
 ]
 if Context.environment["P2PNODE_OPTIMIZE"] != nil {
   for target in package.targets where optimized.contains(target.name) {

@@ -1,5 +1,5 @@
 import Foundation
-import Leases
+import GPUChecks
 import NIOCore
 import NIOPosix
 import NodeAPI

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Leases
+@testable import GPUChecks
 
 @Suite("The capacity check")
 struct CapacityCheckTests {

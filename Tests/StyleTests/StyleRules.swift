@@ -20,6 +20,7 @@ enum StyleRules {
     "Records": [],
     "Relaying": [],
     "Leases": [],
+    "GPUChecks": [],
     "EVM": [],
     "Channels": [],
     "Profiles": [],

@@ -1,5 +1,5 @@
 import Foundation
-import Leases
+import GPUChecks
 import NodeAPI
 import NodeProcesses
 import Programs

@@ -1,6 +1,6 @@
 import Files
 import Foundation
-import Leases
+import GPUChecks
 import Market
 import Programs
 import WorkerCore

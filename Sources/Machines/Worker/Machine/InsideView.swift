@@ -1,6 +1,6 @@
 import Foundation
+import GPUChecks
 import Hardware
-import Leases
 import WorkerProtocol
 
 /// The GPUs and other resources that a program in a lease's container has.

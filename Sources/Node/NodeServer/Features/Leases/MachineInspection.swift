@@ -1,3 +1,4 @@
+import GPUChecks
 import Leases
 import Market
 import NIOCore
