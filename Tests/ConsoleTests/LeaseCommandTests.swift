@@ -75,9 +75,13 @@ struct LeaseCommandTests {
     give(lease)
     #expect(await interpreter { $0.contains("You pay only for the time used.") }.run(line: "end abab").isSuccess)
 
-    lease.owesRest = true
-    give(lease)
-    #expect(await interpreter { !$0.contains(warning) }.run(line: "end abab").failure == "The lease was not ended.")
+    // A node of an earlier version does not say whether the rest is owed.
+    lease.startMs = noon.milliseconds + 60_000
+    for owesRest in [nil, true] {
+      lease.owesRest = owesRest
+      give(lease)
+      #expect(await interpreter { !$0.contains(warning) }.run(line: "end abab").failure == "The lease was not ended.")
+    }
 
     #expect(await interpreter().run(line: "end abab").warnings.first?.hasSuffix("full price of 4.20 USD.") == true)
 

@@ -33,10 +33,9 @@ extension Job.Machine {
   func cost(of leases: [LeaseDocument]) -> Int64 { leases.map(cost(of:)).reduce(0, +) }
 
   private func cost(of lease: LeaseDocument) -> Int64 {
-    let statedMicros = lease.costMicros ?? lease.totalMicros
-    guard !lease.isOver else { return statedMicros }
+    guard !lease.isOver else { return lease.microsIfEnded }
     guard let leftMs, leftMs < lease.endMs else { return lease.totalMicros }
-    return lease.isCheaperToEndAtItsStart(now: leftMs) ? 0 : statedMicros
+    return lease.isCheaperToEndAtItsStart(now: leftMs) ? 0 : lease.microsIfEnded
   }
 
   // MARK: The files of earlier versions
@@ -61,6 +60,9 @@ extension Job.Machine {
 }
 
 extension LeaseDocument {
+  /// What it costs if it ends now. A node of an earlier version states only the whole price.
+  package var microsIfEnded: Int64 { costMicros ?? totalMicros }
+
   /// Whether the account with its provider covers less than the minute that a paused lease needs to continue.
   package func isOutOfFunds(in account: AccountDocument) -> Bool {
     account.credit != nil && account.unusedCoverMicros < minuteMicros

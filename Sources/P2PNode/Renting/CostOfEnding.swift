@@ -1,3 +1,4 @@
+import Jobs
 import Market
 import NodeAPI
 import NodeClient
@@ -9,12 +10,14 @@ struct CostOfEnding {
   private let extensions: [LeaseDocument]
   /// The job that has bought the extensions, if the node leaves their end to it.
   private let job: String?
+  private let owesRest: Bool
 
   init(_ lease: LeaseDocument, client: any NodeAPIClient, nowMs: Int64) async throws(NodeClientError) {
     let open = lease.role == .renter ? try await client.extensions(of: lease).filter { !$0.isOver } : []
     let directory = (client as? NodeClient).map { DataDirectory(path: $0.dataDirectory) }
     self.lease = lease
     extensions = open
+    owesRest = lease.isBilledToItsEnd(now: nowMs)
     job = directory.flatMap { OpenJobs.job(endingAtNoCost: open, in: $0, nowMs: nowMs) }
   }
 
@@ -28,13 +31,13 @@ struct CostOfEnding {
   var warnings: [String] {
     guard lease.role == .renter else { return [] }
     var debts: [String] = []
-    if !lease.isOver, lease.isBilledToItsEnd { debts.append(lease.problem == nil ? "\(fullPriceText)." : leaseText) }
+    if !lease.isOver, owesRest { debts.append(lease.problem == nil ? "\(fullPriceText)." : leaseText) }
     if extensionsMicros > 0 { debts.append(extensionsText) }
     return debts
   }
 
   private var leaseText: String {
-    guard lease.isBilledToItsEnd else { return "You pay only for the time used." }
+    guard owesRest else { return "You pay only for the time used." }
     guard lease.problem == nil else {
       return "If the provider finds that the machine works, it will charge the rest of the price."
     }
@@ -62,7 +65,8 @@ struct CostOfEnding {
 
 extension LeaseDocument {
   /// Whether ending it now saves nothing. A node of an earlier version states only the provider's term.
-  var isBilledToItsEnd: Bool { owesRest ?? (earlyEnd != .used) }
-
-  fileprivate var microsIfEnded: Int64 { costMicros ?? totalMicros }
+  func isBilledToItsEnd(now: Int64) -> Bool {
+    if let owesRest { return owesRest }
+    return earlyEnd != .used || isCheaperToEndAtItsStart(now: now)
+  }
 }
