@@ -1,4 +1,5 @@
 import Foundation
+import NodeClient
 import Testing
 
 extension NodeProcessTests {
@@ -19,21 +20,45 @@ extension NodeProcessTests {
       }
     }
 
-    /// After a year, a node may forget what has ended. The last start shows what that has left on its disk.
     @Test(
       "a node opens a directory of e08d389 and answers as the release did, also when it starts again a year later",
       arguments: ["provider", "renter", "bystander"])
     func opensE08d389(_ name: String) async throws {
       try await TestMarket.with { market in
         let released = try await ReleasedNode(name, of: .ofE08d389, in: market)
-        for days: Int64 in [0, 365, 366] {
-          try released.launch(daysLater: days)
-          try await released.expectSameAnswers()
-          try await released.expectSameInvoices()
-          #expect(try await released.node.stop() == .status(0))
-        }
-        try expectSameFiles(at: released.node, as: .ofE08d389)
+        try await expectSameForAYear(at: released, as: .ofE08d389)
       }
+    }
+
+    @Test(
+      "a node opens a directory of fd86957f in the third format, with its interruptible leases and its token",
+      arguments: ["provider", "renter"])
+    func opensFd86957f(_ name: String) async throws {
+      try await TestMarket.with { market in
+        let release = ReleasedFixtures.ofFd86957f
+        let released = try await ReleasedNode(name, of: release, in: market)
+        try released.launch()
+        try await released.expectSameAnswers(about: "leases")
+        if name == "renter" {
+          let token = try release.text("token.txt").trimmingCharacters(in: .newlines)
+          var agent = released.node.client
+          agent.token = token
+          #expect(try await agent.leases().map(\.name) == ["5934"])
+        }
+        #expect(try await released.node.stop() == .status(0))
+        try await expectSameForAYear(at: released, as: release)
+      }
+    }
+
+    /// After a year, a node may forget what has ended. The last start shows what that has left on its disk.
+    private func expectSameForAYear(at released: ReleasedNode, as release: ReleasedFixtures) async throws {
+      for days: Int64 in [0, 365, 366] {
+        try released.launch(daysLater: days)
+        try await released.expectSameAnswers()
+        try await released.expectSameInvoices()
+        #expect(try await released.node.stop() == .status(0))
+      }
+      try expectSameFiles(at: released.node, as: release)
     }
 
     /// No file is set aside as damaged, and the owner's own files are unchanged.

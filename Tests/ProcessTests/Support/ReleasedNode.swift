@@ -37,9 +37,9 @@ struct ReleasedNode {
     try node.launch(listen: "0.0.0.0:0", through: { Self.offline + ["env"] + clock + $0 })
   }
 
-  /// Waits until the node gives the answers in `answers/NAME.json`.
-  func expectSameAnswers() async throws {
-    let answers = try release.answers(node.name)
+  /// Waits until the node gives the answers in `answers/NAME.json`, or in `answers/NAME-TOPIC.json`.
+  func expectSameAnswers(about topic: String? = nil) async throws {
+    let answers = try release.answers(topic.map { "\(node.name)-\($0)" } ?? node.name)
     try await eventually("\(node.name) answers as the release did") { () throws -> Bool in
       let changes = try answers.flatMap { route, released in
         try JSONValue(parsing: RawRequest.get(route, from: node).body).changes(since: released, at: route)

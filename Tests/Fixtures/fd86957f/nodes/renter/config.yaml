@@ -1,0 +1,1 @@
+invoice: {name: Example Labs GmbH, address: "Ringstraße 2, Bremen", country: DE}
