@@ -21,7 +21,7 @@ public enum InsideView {
         found.problem = "the GPUs do not compute: \(error)"
       }
     }
-    return products.reduce(try WorkerJSON.line(found), +)
+    return products.reduce(into: try WorkerJSON.line(found), +=)
   }
 
   /// What the drivers report, as the worker reads it.
