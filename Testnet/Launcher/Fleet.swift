@@ -64,18 +64,35 @@ final class Fleet: Sendable {
   func start() async throws -> (entrance: LoopbackPort, isBootstrap: Bool) {
     let (entrance, isBootstrap) = try chooseEntrance()
     let peer = isBootstrap ? nil : entrance
-    try await start(1, listen: entrance.description, peer: peer)
-    try await withThrowingTaskGroup(of: Void.self) { group in
-      // Opening an identity takes a core and much memory for a moment, so only a few nodes start at the same time.
-      let width = max(ProcessInfo.processInfo.activeProcessorCount, 1)
-      for number in 2...count {
-        if number > width + 1 { try await group.next() }
-        group.addTask { try await self.start(number, listen: "127.0.0.1:0", peer: peer) }
-      }
-      try await group.waitForAll()
-    }
+    if image != nil { output.say("The providers check each GPU before they sell it.") }
+    // Checking their GPUs takes the workers most of the start, so none of them waits for another.
+    let sockets = try await forEach(1...count) { try await self.prepare($0) }
+    try await start(1, listen: entrance.description, peer: peer, worker: sockets[1])
+    try await forEach(2...count) { try await self.start($0, listen: "127.0.0.1:0", peer: peer, worker: sockets[$0]) }
     try await waitForPeers()
     return (entrance, isBootstrap)
+  }
+
+  /// Opening an identity takes a core and much memory for a moment, so this works on only a few nodes at a time.
+  ///
+  /// - Returns: the results that are not nil, by the node's number.
+  @discardableResult
+  private func forEach<Value: Sendable>(
+    _ numbers: ClosedRange<Int>, _ body: @escaping @Sendable (Int) async throws -> Value?
+  ) async throws -> [Int: Value] {
+    try await withThrowingTaskGroup(of: (number: Int, value: Value?).self) { group in
+      let width = max(ProcessInfo.processInfo.activeProcessorCount, 1)
+      var values: [Int: Value] = [:]
+      for (position, number) in numbers.enumerated() {
+        if position >= width, let done = try await group.next() { values[done.number] = done.value }
+        group.addTask {
+          let value = try await body(number)
+          return (number, value)
+        }
+      }
+      for try await done in group { values[done.number] = done.value }
+      return values
+    }
   }
 
   /// Stops all nodes at once, then their workers with all that these run, even when the task is cancelled.
@@ -117,21 +134,35 @@ final class Fleet: Sendable {
     do { return try LoopbackPort.findFree() } catch { throw .process(error) }
   }
 
-  private func start(_ number: Int, listen: String, peer: LoopbackPort?) async throws {
-    let path = directory.nodeDirectory(number)
-    var environment = ProcessInfo.processInfo.environment
-    environment["P2PNODE_PASSPHRASE"] = directory.passphrase
+  private var environment: [String: String] {
+    ProcessInfo.processInfo.environment.merging(["P2PNODE_PASSPHRASE": directory.passphrase]) { _, ours in ours }
+  }
+
+  private func role(of number: Int) -> TestnetNode.Role { number <= count / 2 ? .provider : .renter }
+
+  /// Creates a node's directory unless it was kept, and starts its worker.
+  ///
+  /// - Returns: the worker's socket; nil for a node without one.
+  private func prepare(_ number: Int) async throws -> String? {
     if !directory.holdsNode(number) {
       try await TestnetNode.create(
-        number: number, directory: path, executable: installation.nodeExecutable,
+        number: number, directory: directory.nodeDirectory(number), executable: installation.nodeExecutable,
         networkFile: installation.networkFile, environment: environment)
     }
     try Task.checkCancellation()
-    let role: TestnetNode.Role = number <= count / 2 ? .provider : .renter
+    guard role(of: number) == .provider else { return nil }
+    return try await startWorker(of: number)
+  }
+
+  private func start(_ number: Int, listen: String, peer: LoopbackPort?, worker: String?) async throws {
+    try Task.checkCancellation()
+    let path = directory.nodeDirectory(number)
+    let role = role(of: number)
+    var environment = environment
     try Treasury.configure(path, with: treasury?.settings(of: number, role: role) ?? [])
     environment["P2PNODE_HTTP"] = "127.0.0.1:0"
     if treasury == nil { environment.merge(Self.playMoneySettings) { chosen, _ in chosen } }
-    if role == .provider { environment["P2PNODE_WORKER"] = try await startWorker(of: number) }
+    environment["P2PNODE_WORKER"] = worker
     let node = try TestnetNode(
       number: number, role: role, directory: path,
       executable: installation.nodeExecutable, listen: listen, peer: peer, environment: environment)

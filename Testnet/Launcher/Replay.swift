@@ -28,8 +28,8 @@ final class Replay: Sendable {
   /// How many bids were placed so far.
   var bidsPlaced: Int { bids.load(ordering: .relaxed) }
 
-  /// Gives each provider its standing offers, then places the bids at their times.
-  func run() async throws {
+  /// Gives each provider its standing offers.
+  func placeOffers() async throws {
     try await deal(ReplayPlan.deal(plan.offers, to: fleet.providers.count), to: fleet.providers) { node, offers in
       var policy = StandingRequest()
       (policy.offers, policy.powerPrice) = (offers.map(\.standing), "0.30; 22:00-06:00 0.18")
@@ -44,6 +44,10 @@ final class Replay: Sendable {
       }
       self.offers.add(offers.count, ordering: .relaxed)
     }
+  }
+
+  /// Places the bids at their times.
+  func placeBids() async throws {
     let start = ContinuousClock.now
     try await deal(plan.bids, to: bidders) { node, bid in
       try await Task.sleep(until: start + .milliseconds(bid.offsetMilliseconds))

@@ -12,7 +12,7 @@ struct RunOverview {
     let suggestions = ["book", run.plan.example, "leases", run.fleet.treasury == nil ? "receipts" : "wallet"]
     return """
 
-      A market of \(run.fleet.nodes.count) nodes is running, and you are one of its renters. Try:
+      A market of \(run.fleet.nodes.count) nodes is running, and you are one of its renters. The others are placing their bids. Try:
 
       \(suggestions.compactMap(\.self).map { "  " + $0 }.joined(separator: "\n"))
 

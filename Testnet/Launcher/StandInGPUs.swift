@@ -5,7 +5,8 @@ import WorkerProtocol
 /// What `p2pnode worker --stand-in` takes in the place of the machine's own GPUs.
 enum StandInGPUs {
   /// GPUs of each class that nothing is offered of at the start, for whoever sells more at a provider's console.
-  static let sparePerClass: Int64 = 8
+  /// Each one lengthens the start, because the worker checks it.
+  static let sparePerClass: Int64 = 2
 
   /// The GPUs of a provider: one for each that `offers` sell, and some more of the same classes.
   ///

@@ -15,7 +15,7 @@ struct TestnetCommand: AsyncParsableCommand {
       Half of the nodes are providers, which offer machines from real listings. The other half are renters, which \
       place the first jobs of a real demand trace as bids. One slot of this network represents 900 s, and durations \
       are scaled down to match. If this machine can run containers, providers run each lease in a \
-      container with simulated GPUs. After the replay, a console opens on a renter's node; without a terminal, the \
+      container with simulated GPUs. During the replay, a console opens on a renter's node; without a terminal, the \
       nodes run until SIGINT or SIGTERM. With --exit, the command waits until all trades are decided and all books \
       are equal, prints a summary and stops the nodes. It exits with status 0 only if both sides of every trade hold \
       its receipt.

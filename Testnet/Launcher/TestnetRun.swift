@@ -5,11 +5,11 @@ import NodeClient
 
 /// One run of the testnet: start, replay and ending.
 struct TestnetRun: Sendable {
-  /// What to do after the replay.
+  /// What to do besides the replay.
   enum Ending: Sendable {
     /// Wait until all nodes agree, and count the trades.
     case summary
-    /// Open a console on a renter's node.
+    /// Open a console on a renter's node, as soon as the machines are on sale.
     case console
     /// Run until a signal comes.
     case untilSignal
@@ -36,7 +36,6 @@ struct TestnetRun: Sendable {
   /// - Returns: the summary, when the ending asks for one.
   func run() async throws -> RunSummary? {
     let (entrance, isBootstrap) = try await fleet.start()
-    if fleet.isDelivered { output.say("The providers check each GPU before they sell it, which takes a few minutes.") }
     // The console's node starts without trades, so that its user sees only their own.
     let sparesFirstRenter = ending == .console && fleet.renters.count > 1
     let bidders = Array(fleet.renters.dropFirst(sparesFirstRenter ? 1 : 0))
@@ -46,11 +45,22 @@ struct TestnetRun: Sendable {
       defer { group.cancelAll() }
       group.addTask { await progress.watchNodes(passphraseFile: directory.isKept ? directory.passphraseFile : nil) }
       let summary = try await progress.reporting {
-        try await replay.run()
+        try await replay.placeOffers()
+        if ending != .console { try await replay.placeBids() }
         return ending == .summary ? try await converge(replay) : nil
       }
+      if ending == .console { group.addTask { await placeBidsInBackground(replay) } }
       if ending != .summary { try await stay(RunOverview(run: self, entrance: entrance, isBootstrap: isBootstrap)) }
       return summary
+    }
+  }
+
+  /// A failure does not take the console away from its user.
+  private func placeBidsInBackground(_ replay: Replay) async {
+    do {
+      try await replay.placeBids()
+    } catch {
+      if !Task.isCancelled { output.say("The replay has stopped: \(error)") }
     }
   }
 
