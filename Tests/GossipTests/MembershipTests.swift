@@ -204,6 +204,20 @@ struct MembershipTests {
     #expect(driver.take().closes == [node(2)])
   }
 
+  @Test(
+    "a node that lacks links shuffles with its neighbour, since no walk ends in a small market",
+    arguments: [(2, 1), (4, 6)])
+  mutating func shortShuffle(links: Int, steps: Int) {
+    for number in 0..<UInt64(links) { driver.open(2 + number) }
+    _ = driver.take()
+    driver.now = driver.now + 10_000
+    driver.plan()
+    let sent = driver.take().compactMap { action -> Int? in
+      if case .send(.shuffleRequest(_, let steps, _), _) = action { steps } else { nil }
+    }
+    #expect(sent == [steps])
+  }
+
   @Test("a shuffle travels over links, is answered where it ends, and the answer goes back the same way")
   mutating func shuffles() {
     driver.link(2)

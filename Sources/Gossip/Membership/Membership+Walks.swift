@@ -132,10 +132,12 @@ extension Membership {
     shuffleCount += 1
     let id = generator.next()
     _ = returns.note(id, from: own, now: now, walks: parameters.walks)
-    actions.append(
-      .send(
-        .shuffleRequest(id: id, steps: parameters.walks.shuffleSteps, addresses: exchanged(with: partner, now: now)),
-        to: partner))
+    // A walk is dropped when it meets a node twice, which in a small market it always does.
+    // So a node that lacks links asks its neighbour directly, if it has addresses to give in return.
+    let addresses = exchanged(with: partner, now: now)
+    let asksDirectly = degree < parameters.views.randomTarget && !addresses.isEmpty
+    let steps = asksDirectly ? 1 : parameters.walks.shuffleSteps
+    actions.append(.send(.shuffleRequest(id: id, steps: steps, addresses: addresses), to: partner))
     return nextShuffle
   }
 
