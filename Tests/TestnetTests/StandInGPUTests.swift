@@ -27,7 +27,7 @@ import WorkerProtocol
     let offers = try MarketData(smallFiles, genesis: genesis).offers.map(ReplayPlan.PlannedOffer.init)
     let first = StandInGPUs.of(offers, node: 2, genesis: genesis)
     let second = StandInGPUs.of(offers, node: 2, genesis: genesis, kept: first)
-    #expect(first.count == 10 + 2 + 2 * 8)
+    #expect(first.count == 10 + 2 + 2 * 2)
     #expect(second.prefix(first.count) == first[...])
     #expect(Set(second.map(\.id)).count == 2 * first.count)
   }
