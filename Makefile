@@ -1,23 +1,21 @@
 # The project's tasks. `make help` lists them; scripts/build explains CONFIG and QUICK.
 
 .DEFAULT_GOAL := help
-.PHONY: help setup build build-tests build-regressions deb image test test-all test-long test-package test-release \
+.PHONY: help setup build build-tests build-regressions deb image test test-module test-all test-long test-package test-release \
   check-software test-docker test-lightning test-soak test-optimized test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
-
-# One debug build serves every task. The targets that decide are optimized in it (see Package.swift).
-export P2PNODE_OPTIMIZE = 1
 
 help:
 	@echo 'make testnet       Start a local market of five nodes, and open its console.'
 	@echo 'make build         Build everything.'
 	@echo 'make test          Test every feature once. ARGS="--filter NAME" selects tests.'
+	@echo 'make test-module   Build incrementally and run one test module (MODULE=NAME).'
 	@echo 'make test-all      Run those tests and the long ones.'
 	@echo 'make lint          Check Swift formatting; lint Python, shell and JavaScript.'
 	@echo 'make setup         Install the packages that the build and the tests need.'
 	@echo
 	@echo 'make deb           Build a Debian package in dist/.'
 	@echo 'make image         Build a root file system for a container in dist/.'
-	@echo 'make test-package  Build both, and try them in Debian 12 and 13. Needs root.'
+	@echo 'make test-package  Build both, rent with the program, and try Debian 12 and 13. Needs root.'
 	@echo 'make test-release  Try the package in virtual machines with Debian 12 and 13. Needs root.'
 	@echo 'make check-software  Compare the table of images and versions with PyPI.'
 	@echo 'make test-docker   Rent through compose.yaml, as from a laptop. Needs root.'
@@ -78,6 +76,9 @@ lint:
 test: build-tests
 	@$(if $(LONG),LONG=1) scripts/test $(ARGS)
 
+test-module: setup
+	@folder=$$(scripts/build module "$(MODULE)") && scripts/test --build "$$folder" $(or $(ARGS),--filter .)
+
 test-all: LONG = 1
 test-all: test test-long
 
@@ -85,6 +86,7 @@ test-long: build-tests
 	@scripts/test-long
 
 test-package:
+	@scripts/setup --testnet
 	@scripts/setup --test-package
 	@image=$$(scripts/package image | tail -n 1) && scripts/test-package "$${image%.tar.gz}.deb" "$$image"
 
@@ -115,7 +117,7 @@ test-soak:
 	@scripts/setup --testnet
 	@Tests/Soak/install .build-soak
 	@folder=$$(scripts/build product p2pnode) && unshare --net sh -c 'ip link set lo up && exec "$$@"' sh \
-	  .build-soak/python/bin/python3 Tests/Soak/soak.py "$$folder/p2pnode" .build-soak/task $(ARGS)
+	  env PYTHONPATH=Tests/Support .build-soak/python/bin/python3 Tests/Soak/soak.py "$$folder/p2pnode" .build-soak/task $(ARGS)
 
 # The optimizer has faults of its own, which the debug build of the other tests cannot show.
 test-optimized: build-tests

@@ -202,7 +202,8 @@ let simulation = group(
         "Serving",
         "Settlement", "Simulator", "Standing", "Supplying", "Wire", "WorkerCore", "WorkerProtocol",
       ]),
-    .executableTarget(name: "Simulate", dependencies: ["ArgumentParser", "Gossip", "LedgerSimulator", "Simulator"]),
+    .executableTarget(
+      name: "Simulate", dependencies: ["ArgumentParser", "Gossip", "LedgerSimulator", "Market", "Simulator"]),
   ])
 
 /// Programs that start real nodes.
@@ -290,7 +291,7 @@ let tests: [Target] = [
     name: "LeasesTests",
     dependencies: [
       "Accounts", "Channels", "EVM", "GPUChecks", "Gossip", "Invoicing", "Leases", "LedgerSimulator", "Lightning",
-      "Market", "NodeCore", "NodeCrypto", "Profiles", "Records", "Settlement", "TestLength", "Wire",
+      "Market", "NodeCore", "NodeCrypto", "Profiles", "Records", "Settlement", "Simulator", "TestLength", "Wire",
     ]),
   .testTarget(
     name: "NodeCoreTests",
@@ -454,22 +455,26 @@ for target in package.targets where target.type != .system {
   target.swiftSettings = (target.swiftSettings ?? []) + strictness
 }
 
-// The Makefile sets the variable. What decides is optimized in the debug build too: simulations of whole networks take a
-// quarter of the time. Not by default, since a package with unsafe flags cannot be a dependency.
-let optimized: Set = [
-  "NodeCrypto", "Market", "Wire", "OrderBook", "Gossip", "MarketData", "Settlement", "Records", "Leases", "Accounts",
-  "NodeCore",
-  "Simulator", "LedgerSimulator", "Standing", "Supplying", "PriceFiles", "BookChecking", "Invoicing", "EVM", "Channels",
-  "Profiles", "WorkerCore", "Lightning", "Serving", "Jobs", "GPUChecks",
+// scripts/build sets the variable to choose what a debug build optimizes. By default it optimizes nothing, since a package
+// with unsafe flags cannot be a dependency.
+let optimized: [String: Set<String>] = [
+  // Without it, checking one stand-in GPU would take many seconds.
+  "minimal": ["GPUChecks"],
+  // Simulations of whole networks then take a quarter of the time, and compiling these targets four times as long.
+  "cores": [
+    "Accounts", "BookChecking", "Channels", "EVM", "GPUChecks", "Gossip", "Invoicing", "Jobs", "Leases",
+    "LedgerSimulator", "Lightning", "Market", "MarketData", "NodeCore", "NodeCrypto", "OrderBook", "PriceFiles",
+    "Profiles", "Records", "Serving", "Settlement", "Simulator", "Standing", "Supplying", "Wire", "WorkerCore",
+  ],
 ]
-if Context.environment["P2PNODE_OPTIMIZE"] != nil {
-  for target in package.targets where optimized.contains(target.name) {
+if let level = Context.environment["P2PNODE_OPTIMIZE"], let names = optimized[level] {
+  for target in package.targets where names.contains(target.name) {
     target.swiftSettings = (target.swiftSettings ?? []) + [.unsafeFlags(["-O"], .when(configuration: .debug))]
   }
 }
 
 // Parts of the package that build in a minute or two, without a network library but for the parsers. Each is these targets
-// and all that they depend on.
+// and all that they depend on. The name of one target also selects a part.
 let parts: [String: Set<String>] = [
   "book": ["BookCheck", "OrderBookTests"],
   "core": [
@@ -499,7 +504,8 @@ for target in package.targets where target.name == "Benchmarks" {
     target.swiftSettings = (target.swiftSettings ?? []) + [.define("NODE_BENCHMARKS")]
   }
 }
-if let part, let wanted = parts[part] {
+if let part {
+  let wanted = parts[part] ?? [part]
   var kept = wanted
   var unvisited = wanted
   while let next = unvisited.popFirst() {
