@@ -1,5 +1,7 @@
 import Foundation
 import LedgerSimulator
+import Market
+import Simulator
 import TestLength
 import Testing
 
@@ -57,7 +59,7 @@ struct LedgerSimulationTests {
   @Test("the promises hold for any mix of commands, faults and cheats")
   func seeds() {
     var coverage = Coverage()
-    for seed: UInt64 in Array(1...14) + [1_020_165] {
+    for seed: UInt64 in 1...14 {
       let run = LedgerSimulation(seed: seed)
       #expect(run.violations == [], "simulate ledger --trace \(seed)")
       coverage.add(run.coverage)
@@ -68,9 +70,13 @@ struct LedgerSimulationTests {
   @Test("jobs, services and workspaces keep the promises through kills, full disks, damage and restores")
   func jobs() {
     var coverage = Coverage()
-    for seed: UInt64 in [5, 18, 900_263, 910_108] {
-      let run = LedgerSimulation(seed: seed, scenario: .jobs)
-      #expect(run.violations == [], "simulate ledger --scenario jobs --trace \(seed)")
+    // The last two once broke a promise.
+    let runs: [(UInt64, GenesisFormat)] = [
+      (1, .v3), (2, .v3), (3, .v3), (4, .v3), (5, .v1), (18, .v1), (900_263, .v1), (910_108, .v1),
+    ]
+    for (seed, format) in runs {
+      let run = LedgerSimulation(seed: seed, scenario: .jobs, format: format)
+      #expect(run.violations == [], "simulate ledger --scenario jobs --trace \(seed) --format \(format.number)")
       coverage.add(run.coverage)
     }
     let wanted: [Occurrence] = [
@@ -112,6 +118,19 @@ struct LedgerSimulationTests {
       coverage.add(run.coverage)
     }
     #expect([.pathBlocked, .pathFailure].filter { coverage.occurrences[$0] == nil } == [], "the runs are too easy")
+  }
+
+  @Test("seed 1020165, which once broke a promise in the first format")
+  func formerFailure() {
+    #expect(LedgerSimulation(seed: 1_020_165, format: .v1).violations == [])
+  }
+
+  @Test("a recording gives the seed's own run with all moves, and makes only those that are kept")
+  func recording() {
+    let recording = LedgerRecording(seed: 4)
+    #expect(recording.replay(recording.moves).fingerprint == LedgerSimulation(seed: 4).fingerprint)
+    let made = recording.replay(recording.moves.suffix(20)).coverage.moves.values.reduce(0, +)
+    #expect((1...20).contains(made))
   }
 
   @Test("a seed gives the same run again, also when it is traced")

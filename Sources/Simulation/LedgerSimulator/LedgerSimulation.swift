@@ -1,3 +1,6 @@
+import Market
+import Simulator
+
 /// Providers, their customers and dishonest strangers in one market, audited for the eight promises.
 ///
 /// Every node runs the real market, ledger, wallet and supply cores, and every machine the real worker core. Disks,
@@ -32,9 +35,10 @@ public struct LedgerSimulation: Sendable {
   ///
   /// - Parameters:
   ///   - scenario: nil lets the seed decide.
+  ///   - format: nil lets the seed decide.
   ///   - trace: receives a line for each move and each of its results.
-  public init(seed: UInt64, scenario: Scenario? = nil, trace: ((String) -> Void)? = nil) {
-    let world = World(seed: seed, format: scenario == .interruptions ? .v3 : .v1, trace: trace)
+  public init(seed: UInt64, scenario: Scenario? = nil, format: GenesisFormat? = nil, trace: ((String) -> Void)? = nil) {
+    let world = World(seed: seed, format: format ?? Self.format(ofSeed: seed, in: scenario), trace: trace)
     RandomPlay(world: world, scenario: scenario).play()
     self.init(finishing: world)
   }
@@ -45,6 +49,10 @@ public struct LedgerSimulation: Sendable {
     coverage = world.coverage
     fingerprint = world.network.trace.value
     world.network.discardEvents()
+  }
+
+  static func format(ofSeed seed: UInt64, in scenario: Scenario?) -> GenesisFormat {
+    scenario == .interruptions ? .v3 : SimulatedMarket.format(ofSeed: seed)
   }
 
   /// The name of each move, with the routes and worker options that it stands for.

@@ -1,19 +1,11 @@
-import Dispatch
-import Glibc
 import Simulator
-import Synchronization
 
-/// Runs many seeds in parallel. Runs share no state.
+/// What many runs of the market's simulation have found.
 struct Batch {
-  let scenario: Scenario
-  let cut: PlanCut
-  let first: UInt64
-  let count: Int
-  let threads: Int?
   /// Runs with violations, ascending by seed.
   private(set) var failures: [RunResult] = []
-  /// The fingerprint of each run.
-  private(set) var traces: [UInt64] = []
+  /// The fingerprint of each run, by seed.
+  private var fingerprints: [UInt64: UInt64] = [:]
   private var milliseconds: Int64 = 0
   private var events = 0
   private var settled = 0
@@ -21,49 +13,30 @@ struct Batch {
   private var confirmed = 0
   private var slowestHealing: Int64 = 0
 
-  init(scenario: Scenario, cut: PlanCut, first: UInt64, count: Int, threads: Int?) {
-    self.scenario = scenario
-    self.cut = cut
-    self.first = first
-    self.count = count
-    self.threads = threads
-  }
+  private var count: Int { fingerprints.count }
 
-  /// Runs all seeds, then calls `report` for each failure.
-  mutating func run(report: (RunResult) -> Void) {
-    let results = Mutex<[RunResult?]>(Array(repeating: nil, count: count))
-    let next = Atomic<Int>(0)
-    let (scenario, cut, first, count) = (scenario, cut, first, count)
-    DispatchQueue.concurrentPerform(iterations: threads ?? Self.cores) { _ in
-      while true {
-        let index = next.add(1, ordering: .relaxed).oldValue
-        guard index < count else { return }
-        CrashNote.runs(first &+ UInt64(index))
-        let result = SimulationRun(cut.applied(to: Plan(scenario, seed: first &+ UInt64(index)))).run()
-        results.withLock { $0[index] = result }
-      }
-    }
-    for result in results.withLock({ $0 }).compactMap({ $0 }) {
-      traces.append(result.trace)
-      milliseconds += result.milliseconds
-      events += result.events
-      settled += result.settled
-      purchases += result.purchases
-      confirmed += result.confirmed
-      slowestHealing = max(slowestHealing, result.healingMilliseconds)
-      if !result.violations.isEmpty {
-        failures.append(result)
-        report(result)
-      }
-    }
-  }
+  /// The fingerprints, ascending by seed.
+  var traces: [UInt64] { fingerprints.sorted { $0.key < $1.key }.map(\.value) }
 
-  private static var cores: Int { max(1, Int(sysconf(Int32(_SC_NPROCESSORS_ONLN)))) }
+  mutating func add(_ result: RunResult) {
+    fingerprints[result.seed] = result.trace
+    milliseconds += result.milliseconds
+    events += result.events
+    settled += result.settled
+    purchases += result.purchases
+    confirmed += result.confirmed
+    slowestHealing = max(slowestHealing, result.healingMilliseconds)
+    guard !result.violations.isEmpty else { return }
+    failures.append(result)
+    failures.sort { $0.seed < $1.seed }
+  }
 
   /// Compares the fingerprints with those of another process, in which sets and dictionaries have another order.
   mutating func compare(with others: [UInt64], report: (RunResult) -> Void) {
+    let seeds = fingerprints.keys.sorted()
+    let traces = traces
     for index in traces.indices where !others.indices.contains(index) || others[index] != traces[index] {
-      let seed = first &+ UInt64(index)
+      let seed = seeds[index]
       let other = others.indices.contains(index) ? hex(others[index]) : "none"
       let violation = Violation(rule: .notReproducible, details: "traces \(hex(traces[index])) and \(other)")
       if let failed = failures.firstIndex(where: { $0.seed == seed }) {

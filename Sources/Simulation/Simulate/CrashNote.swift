@@ -36,7 +36,7 @@ enum CrashNote {
         prepend(UInt8(0x30 + rest % 10))
         rest /= 10
       } while rest > 0
-      for byte in "the process ends at simulate --seed ".utf8.reversed() { prepend(byte) }
+      for byte in "the process ends in seed ".utf8.reversed() { prepend(byte) }
       _ = Glibc.write(2, text.baseAddress! + start, text.count - start)
     }
     if signal == SIGILL { sigaction(SIGILL, &before.0, nil) } else { sigaction(SIGTRAP, &before.1, nil) }

@@ -1,18 +1,19 @@
 import ArgumentParser
+import Glibc
 import LedgerSimulator
+import Simulator
 
 /// `simulate ledger`: audits the eight promises.
 struct Ledger: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "ledger",
     abstract: "Runs markets, machines, accounts and wallets together, and audits the eight promises.",
-    discussion: "Prints each broken rule with its seed.")
+    discussion: "Prints each broken rule when it is found, with the command that replays it.")
 
-  @Option(help: "The first seed.")
-  var start: UInt64 = 1
+  @OptionGroup var options: SweepOptions
 
   @Option(help: "How many seeds to run.")
-  var seeds: UInt64 = 100
+  var seeds: Int = 100
 
   @Option(help: "What the runs concentrate on; without it, each seed decides.")
   var scenario: LedgerSimulation.Scenario?
@@ -20,14 +21,23 @@ struct Ledger: ParsableCommand {
   @Option(help: "Instead of seeds, play every small case of claims with up to so many moves after each opening.")
   var depth: Int?
 
-  @Flag(help: "Print one JSON document.")
-  var json = false
-
   @Option(help: ArgumentHelp("Run only this seed, and print each move and its results.", valueName: "seed"))
   var trace: UInt64?
 
+  @Option(
+    help: "With --trace, the numbers of the moves to keep, such as 1,4-7, or none.", transform: SweepOptions.numbers)
+  var moves: [Int]?
+
   @Flag(help: "Also print how often each move was made, and each pair of features met.")
   var coverage = false
+
+  func validate() throws {
+    try options.validate(seeds: seeds, needsThirdFormat: scenario == .interruptions)
+    guard moves == nil || trace != nil else { throw ValidationError("--moves requires --trace") }
+    guard depth == nil || (options.timeLimit == nil && options.format == nil && !options.shorten) else {
+      throw ValidationError("--depth cannot be used with --time-limit, --format or --shorten")
+    }
+  }
 
   func run() throws {
     if let depth { try explore(depth: depth) } else { try runSeeds() }
@@ -41,18 +51,59 @@ struct Ledger: ParsableCommand {
   }
 
   private func runSeeds() throws {
-    var report = LedgerReport()
-    for offset in 0..<(trace == nil ? seeds : 1) {
-      let seed = trace ?? start &+ offset
-      let run = LedgerSimulation(seed: seed, scenario: scenario, trace: trace == nil ? nil : { print($0) })
-      report.add(run, seed: seed)
-      for violation in run.violations where !json {
-        print("seed \(seed): \(violation.rule.rawValue): \(violation.detail)")
-      }
+    CrashNote.install()
+    if let trace, let last = moves?.last {
+      let count = recording(of: trace).moves.count
+      guard last < count else { throw ValidationError("--moves has \(last); allowed for this seed: 0 to \(count - 1)") }
     }
-    if coverage, !json { print(report.coverageText) }
-    print(json ? report.json : report.summary)
-    if !report.holds { throw ExitCode(1) }
+    var report = LedgerReport()
+    let sweep = Sweep(first: trace ?? options.start, count: trace == nil ? seeds : 1, options: options) { play($0) }
+    let end = sweep.run { seed, run in
+      report.add(run, seed: seed)
+      guard !run.violations.isEmpty, !options.json else { return }
+      for violation in run.violations { print("seed \(seed): \(violation.rule.rawValue): \(violation.detail)") }
+      print("  replay: \(command(replaying: seed, moves: moves))")
+    }
+    end.warn()
+    if coverage, !options.json { print(report.coverageText) }
+    print(options.json ? report.json : report.summary)
+    if options.shorten, end.cause != .interrupt, let first = report.broken.first {
+      shorten(first.seed, breaking: first.rules[0])
+    }
+    throw end.exitCode(isBroken: !report.broken.isEmpty)
+  }
+
+  private func play(_ seed: UInt64) -> LedgerSimulation {
+    let log: ((String) -> Void)? = trace == nil ? nil : { print($0) }
+    if let moves { return recording(of: seed).replay(moves, trace: log) }
+    return LedgerSimulation(seed: seed, scenario: scenario, format: options.format, trace: log)
+  }
+
+  private func recording(of seed: UInt64) -> LedgerRecording {
+    CrashNote.runs(seed)
+    return LedgerRecording(seed: seed, scenario: scenario, format: options.format)
+  }
+
+  /// Each attempt takes seconds, so it prints every improvement, and can be stopped when one is short enough.
+  private func shorten(_ seed: UInt64, breaking rule: Rule) {
+    let recording = recording(of: seed)
+    let all = moves ?? recording.moves
+    print("shortening the \(all.count) moves of seed \(seed)")
+    let needed = DeltaDebugging.minimize(all) { fewer in
+      fflush(nil)
+      let stillFails = recording.replay(fewer).violations.contains { $0.rule == rule }
+      if stillFails { print("  \(fewer.count) left: --moves \(PlanCut.text(fewer))") }
+      return stillFails
+    }
+    print("  shortened: \(command(replaying: seed, moves: needed))")
+  }
+
+  private func command(replaying seed: UInt64, moves: [Int]?) -> String {
+    var words = ["simulate ledger --trace \(seed)"]
+    if let scenario { words.append("--scenario \(scenario.rawValue)") }
+    if let format = options.format { words.append("--format \(format.number)") }
+    if let moves { words.append("--moves \(PlanCut.text(moves))") }
+    return words.joined(separator: " ")
   }
 }
 

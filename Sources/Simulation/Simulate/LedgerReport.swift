@@ -5,20 +5,21 @@ struct LedgerReport {
   private static let namedSeeds = 8
 
   private var count = 0
-  private var broken: [(seed: UInt64, rules: [Rule])] = []
+  /// Ascending by seed.
+  private(set) var broken: [(seed: UInt64, rules: [Rule])] = []
   private var coverage = Coverage()
-
-  var holds: Bool { broken.isEmpty }
 
   mutating func add(_ run: LedgerSimulation, seed: UInt64) {
     count += 1
     coverage.add(run.coverage)
-    if !run.violations.isEmpty { broken.append((seed, run.violations.map(\.rule))) }
+    guard !run.violations.isEmpty else { return }
+    broken.append((seed, run.violations.map(\.rule)))
+    broken.sort { $0.seed < $1.seed }
   }
 
   var json: String {
     let entries = broken.map { #"{"seed":\#($0.seed),"rule":"\#($0.rules[0].rawValue)"}"# }
-    return #"{"violations":[\#(entries.joined(separator: ","))]}"#
+    return #"{"seeds":\#(count),"violations":[\#(entries.joined(separator: ","))]}"#
   }
 
   /// The broken rules, each with its first seeds.

@@ -12,17 +12,16 @@ struct Seeds: ParsableCommand {
   var seed: UInt64?
   @Option(help: "Number of seeds.")
   var seeds = 1
-  @Option(help: "The first seed.")
-  var start: UInt64 = 1
+  @OptionGroup var options: SweepOptions
   @Option(help: "The kind of trouble: \(Scenario.allCases.map(\.rawValue).joined(separator: ", ")).")
   var scenario: Scenario = .swarm
   @Option(help: "Honest nodes at the start, instead of what the seed draws.")
   var nodes: Int?
   @Option(help: "Seconds of the safety phase, instead of what the seed draws.")
   var seconds: Int64?
-  @Option(help: "Numbers of the steps to keep, such as 1,4-7, or none.", transform: numbers)
+  @Option(help: "Numbers of the steps to keep, such as 1,4-7, or none.", transform: SweepOptions.numbers)
   var steps: [Int]?
-  @Option(help: "Indices of the hostile nodes to keep, from 0, or none.", transform: numbers)
+  @Option(help: "Indices of the hostile nodes to keep, from 0, or none.", transform: SweepOptions.numbers)
   var hostile: [Int]?
   @Option(help: "Faults to leave out: packets, clocks or processing. May be repeated.")
   var calm: [PlanCut.Part] = []
@@ -32,37 +31,25 @@ struct Seeds: ParsableCommand {
   var tracesOnly = false
   @Flag(help: "Print every event.")
   var trace = false
-  @Flag(help: "Shorten the first run that breaks a rule.")
-  var shorten = false
-  @Flag(help: "Print one JSON document.")
-  var json = false
   @Flag(help: "The same as the subcommand report.")
   var report = false
   @Flag(help: "What continuous integration runs: 500 seeds, each twice.")
   var ci = false
-  @Option(help: "Number of threads; all cores by default.")
-  var threads: Int?
-
-  private static func numbers(_ text: String) throws -> [Int] {
-    guard let numbers = PlanCut.numbers(text) else {
-      throw ValidationError("\(text) is not a list of numbers; allowed: numbers and ranges such as 1,4-7, or none")
-    }
-    return numbers
-  }
 
   func validate() throws {
-    guard (1...10_000_000).contains(seeds) else { throw ValidationError("--seeds is \(seeds); allowed: 1 to 10000000") }
+    try options.validate(seeds: seeds, needsThirdFormat: scenario == .versions)
     if let nodes, !(1...500).contains(nodes) { throw ValidationError("--nodes is \(nodes); allowed: 1 to 500") }
     if let seconds, !(1...86_400).contains(seconds) {
       throw ValidationError("--seconds is \(seconds); allowed: 1 to 86400")
     }
-    if let threads, !(1...256).contains(threads) {
-      throw ValidationError("--threads is \(threads); allowed: 1 to 256")
+    guard options.timeLimit == nil || !(twice || ci || seed != nil) else {
+      throw ValidationError("--time-limit cannot be used with --seed, --twice or --ci")
     }
   }
 
   private var cut: PlanCut {
     var cut = PlanCut()
+    cut.format = options.format
     cut.nodes = nodes
     cut.seconds = seconds
     cut.steps = steps
@@ -74,23 +61,32 @@ struct Seeds: ParsableCommand {
   func run() throws {
     CrashNote.install()
     if report { return try Report.parse([]).run() }
+    let json = options.json
     if let seed, !json, !tracesOnly { return try runOne(seed) }
-    var batch = Batch(
-      scenario: scenario, cut: cut, first: seed ?? start, count: ci ? 500 : seed == nil ? seeds : 1,
-      threads: threads)
+    let count = ci ? 500 : seed == nil ? seeds : 1
+    let sweep = Sweep(first: seed ?? options.start, count: count, options: options) { [cut, scenario] seed in
+      SimulationRun(cut.applied(to: Plan(scenario, seed: seed))).run()
+    }
+    var batch = Batch()
     let clock = ContinuousClock()
     let begin = clock.now
-    batch.run { result in if !json, !tracesOnly { show(result) } }
+    let end = sweep.run { _, result in
+      batch.add(result)
+      if !result.violations.isEmpty, !json, !tracesOnly { show(result) }
+    }
+    end.warn()
     if tracesOnly { return batch.traces.forEach { print(String($0, radix: 16)) } }
-    if twice || ci { batch.compare(with: try again()) { result in if !json { show(result) } } }
+    if twice || ci, end.cause == .completion {
+      batch.compare(with: try again()) { result in if !json { show(result) } }
+    }
     let took = begin.duration(to: clock.now)
     if json {
       print(batch.json)
     } else {
       print(batch.summary(seconds: Double(took.components.seconds) + Double(took.components.attoseconds) / 1e18))
     }
-    if shorten, let first = batch.failures.first { shortenRun(first) }
-    if !batch.failures.isEmpty { throw ExitCode(1) }
+    if options.shorten, end.cause != .interrupt, let first = batch.failures.first { shortenRun(first) }
+    throw end.exitCode(isBroken: !batch.failures.isEmpty)
   }
 
   /// Runs the same seeds in a new process and returns their fingerprints.
@@ -109,6 +105,7 @@ struct Seeds: ParsableCommand {
   private func runOne(_ seed: UInt64) throws {
     let plan = cut.applied(to: Plan(scenario, seed: seed))
     print(plan)
+    CrashNote.runs(seed)
     let result = SimulationRun(plan, log: trace ? { print($0) } : nil).run()
     print(
       "  \(result.milliseconds / 1000) s of virtual time, \(result.events) events, \(result.entries) entries, "
@@ -120,7 +117,7 @@ struct Seeds: ParsableCommand {
     }
     if result.violations.isEmpty { return print("  everything holds") }
     for violation in result.violations { print("  VIOLATION \(violation)") }
-    if shorten { shortenRun(result) }
+    if options.shorten { shortenRun(result) }
     throw ExitCode(1)
   }
 

@@ -15,7 +15,7 @@ struct ExtensionTests {
   static let required = ExtensionField(number: 22, value: [1])
   static let optional = ExtensionField(number: 21, value: [])
 
-  let genesis = SimulatedMarket.genesis(format: .v3)
+  let genesis = SimulatedMarket.genesis()
   let network: VirtualNetwork
   let node: VirtualNode
   /// It hears everything from `node`.

@@ -15,7 +15,7 @@ struct HeartbeatTests {
   let offer: OrderID
 
   init() throws {
-    network = VirtualNetwork(genesis: SimulatedMarket.genesis(format: .v3), seed: 65)
+    network = VirtualNetwork(genesis: SimulatedMarket.genesis(), seed: 65)
     witness = network.addNode()
     provider = network.addNode()
     network.settleIn()

@@ -6,39 +6,85 @@ import Market
 struct RandomPlay {
   private static let length = 2 * Int64.hour
 
+  /// A move as it was drawn, with what it takes to make it again.
+  struct Turn {
+    fileprivate let moveIndex: Int
+    fileprivate let chanceBefore: SplitMix64
+    fileprivate let chanceAfter: SplitMix64
+    fileprivate let end: Timestamp
+  }
+
   let world: World
   let scenario: LedgerSimulation.Scenario?
 
-  func play() {
+  /// Draws moves until the time is up.
+  @discardableResult
+  func play() -> [Turn] {
+    let moves = begin()
+    var turns: [Turn] = []
+    while world.time < world.start + Self.length, let index = world.pick(Array(moves.indices)) {
+      let chanceBefore = world.chance
+      let wasPossible = make(moves[index])
+      // Some moves come while the messages and writes of the last one are under way.
+      let pause = wasPossible ? world.draw(world.happens(oneIn: 4) ? 0...300 : 0...4 * .minute) : 10_000
+      turns.append(
+        Turn(moveIndex: index, chanceBefore: chanceBefore, chanceAfter: world.chance, end: world.time + pause))
+      world.run(for: pause)
+    }
+    stopFaults()
+    return turns
+  }
+
+  /// Makes some of the moves that ``play()`` has drawn for the same seed, each at its original time.
+  func replay(_ turns: [Turn], keeping kept: Set<Int>) {
+    let moves = begin()
+    for (number, turn) in turns.enumerated() {
+      if kept.contains(number) {
+        world.log("move \(number): \(moves[turn.moveIndex].name)")
+        world.chance = turn.chanceBefore
+        make(moves[turn.moveIndex])
+      }
+      world.chance = turn.chanceAfter
+      world.run(for: turn.end - world.time)
+    }
+    stopFaults()
+  }
+
+  /// Sets the market up, and returns the moves to draw from, each as often as its weight says.
+  private func begin() -> [Move] {
     let features = drawFeatures()
     let focus = scenario == .interruptions ? nil : scenario
     let hasJobs = focus.map { $0 == .jobs } ?? world.happens(oneIn: 2)
     let hasLightning = focus.map { $0 == .lightning } ?? world.happens(oneIn: 2)
+    let mayInterrupt = scenario == nil && world.genesis.format.isExtensible
+    world.hasInterruptions = scenario == .interruptions || (mayInterrupt && world.happens(oneIn: 2))
     if hasLightning { world.lightning = ModelLightning(world) }
     if scenario == .paths { world.paths = ModelPaths(world) }
     addParties(usingWallets: features.contains(.wallet))
     let jobMoves = hasJobs ? RunnerMoves(world: world).all : []
     let lightningMoves = hasLightning ? LightningMoves(world: world).all : []
     let pathMoves = scenario == .paths ? PathMoves(world: world).all : []
-    let interruptionMoves = scenario == .interruptions ? InterruptionMoves(world: world).all : []
+    let interruptionMoves = world.hasInterruptions ? InterruptionMoves(world: world).all : []
     let usualMoves = Move.all(in: world).filter { $0.feature.map(features.contains) ?? true }
     let moves = usualMoves + jobMoves + lightningMoves + pathMoves + interruptionMoves
-    let weighted = moves.flatMap { repeatElement($0, count: $0.weight) }
     world.run(for: .minute)
     world.isFaulty = world.happens(oneIn: 2)
     world.killsRunners = hasJobs && !world.happens(oneIn: 4)
     Audit(world: world).watch()
-    while world.time < world.start + Self.length, let move = world.pick(weighted) {
-      let before = world.actionCount
-      move.play()
-      guard world.actionCount > before else {
-        world.run(for: 10_000)
-        continue
-      }
-      world.coverage.moves[move.name, default: 0] += 1
-      // Some moves come while the messages and writes of the last one are under way.
-      world.run(for: world.draw(world.happens(oneIn: 4) ? 0...300 : 0...4 * .minute))
-    }
+    return moves.flatMap { repeatElement($0, count: $0.weight) }
+  }
+
+  /// - Returns: whether the move was possible.
+  @discardableResult
+  private func make(_ move: Move) -> Bool {
+    let before = world.actionCount
+    move.play()
+    guard world.actionCount > before else { return false }
+    world.coverage.moves[move.name, default: 0] += 1
+    return true
+  }
+
+  private func stopFaults() {
     world.isFaulty = false
     world.killsRunners = false
   }
@@ -76,7 +122,7 @@ struct RandomPlay {
       var settings = Settings()
       settings.wallet = usingWallets ? wallet : nil
       settings.sell(gpus == 0 ? "2 h100-sxm-80g" : "all", at: money(world.draw(1_800_000...2_400_000)))
-      if scenario == .interruptions { InterruptionMoves(world: world).sellBothWays(&settings) }
+      if world.hasInterruptions { InterruptionMoves(world: world).sellBothWays(&settings) }
       settings.policy.earlyEnd = world.happens(oneIn: paysFirst ? 2 : 3) ? .timeUsed : .wholeWindow
       settings.policy.strangerMicros = paysFirst ? 0 : world.draw(2...6) * .dollar
       settings.policy.strangersMicros = world.draw(8...24) * .dollar

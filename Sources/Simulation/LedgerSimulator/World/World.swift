@@ -10,7 +10,7 @@ final class World {
   /// It is the end of January 2027, because a restored wallet searches no further back than December 2026.
   static let monthEnd = Month(of: Timestamp(milliseconds: 1_800_000_000_000)).times.upperBound
   /// The slots and limits, which all formats share.
-  static let timing = genesis(of: .v1)
+  static let timing = genesis(of: .v3)
   static let gpuClassName = "h100-sxm-80g"
 
   let genesis: Genesis
@@ -26,6 +26,8 @@ final class World {
   /// A customer who lends and invests, and never rents.
   var financier: Owner?
   var killsRunners = false
+  /// Whether providers also sell interruptible hours.
+  var hasInterruptions = false
   var coverage = Coverage()
   private(set) lazy var miner = Miner(world: self)
   /// Nil in a run without Lightning.
@@ -37,10 +39,11 @@ final class World {
   private(set) var violations: [Violation] = []
   /// Counts the calls of ``did(_:by:on:_:)``.
   private(set) var actionCount = 0
-  private var chance: SplitMix64
+  /// A replay sets it, so that a move draws the same numbers when earlier ones are left out.
+  var chance: SplitMix64
   private let trace: ((String) -> Void)?
 
-  init(seed: UInt64, format: GenesisFormat = .v1, trace: ((String) -> Void)? = nil) {
+  init(seed: UInt64, format: GenesisFormat = .v3, trace: ((String) -> Void)? = nil) {
     self.trace = trace
     genesis = Self.genesis(of: format)
     guard let gpuClass = genesis.gpuClass(named: Self.gpuClassName) else { preconditionFailure("the class is unknown") }
@@ -56,6 +59,7 @@ final class World {
     horizon = start + 210 * .minute
     network.run(for: start - network.time)
     witness = network.addNode()
+    log("the market has the format \(format.rawValue)")
   }
 
   private static func genesis(of format: GenesisFormat) -> Genesis {

@@ -7,7 +7,7 @@ public enum SimulatedMarket {
 
   /// A genesis with at least two GPU classes. Spans are in milliseconds unless named otherwise.
   public static func genesis(
-    format: GenesisFormat = .v1, slotSeconds: Int64 = 10, tick: Int64 = 5000, skew: Int64 = 2000,
+    format: GenesisFormat = .v3, slotSeconds: Int64 = 10, tick: Int64 = 5000, skew: Int64 = 2000,
     proposal: Int64 = 6000, retry: Int64 = 5000, checkpointEntries: Int64 = GenesisLimits.defaultCheckpointEntries
   ) -> Genesis {
     let classes = """
@@ -39,4 +39,27 @@ public enum SimulatedMarket {
 extension SimulatedMarket {
   /// The market for which plans are drawn.
   static let swarm = genesis()
+
+  /// The format that a seed plays: the third for two seeds in three.
+  ///
+  /// It has a generator of its own, so a seed draws the same parties and faults when its format is set by hand.
+  public static func format(ofSeed seed: UInt64) -> GenesisFormat {
+    var chance = SplitMix64(seed: seed ^ 0x666F_726D_6174)
+    return switch chance.next() % 6 {
+    case 0: .v1
+    case 1: .v2
+    default: .v3
+    }
+  }
+}
+
+extension GenesisFormat {
+  /// Its number, as `--format` takes it.
+  public var number: Int {
+    switch self {
+    case .v1: 1
+    case .v2: 2
+    case .v3: 3
+    }
+  }
 }

@@ -7,6 +7,8 @@ public struct Plan: Sendable {
   public var scenario: Scenario
   /// The seed of the plan, which also seeds the run.
   public var seed: UInt64
+  /// The market's format.
+  public var format: GenesisFormat
   /// Number of honest nodes at the start.
   public var nodes: Int
   /// The hostile nodes.
@@ -99,8 +101,6 @@ public enum Scenario: String, CaseIterable, Sendable {
   case hostile
   /// A swarm in a market of the third format. Half of the nodes run the ``LaterVersion``, and some upgrade to it.
   case versions
-
-  var format: GenesisFormat { self == .versions ? .v3 : .v1 }
 }
 
 /// The behaviour of a hostile node. Most run a real core and alter its effects, so they act like honest nodes except in

@@ -1,3 +1,5 @@
+import Market
+
 /// Reductions of and changes to a drawn plan. They can be given on the command line, and are what a shortened run is
 /// reduced to.
 public struct PlanCut: Sendable, Equatable {
@@ -11,6 +13,8 @@ public struct PlanCut: Sendable, Equatable {
     case processing
   }
 
+  /// The market's format; nil keeps the drawn one.
+  public var format: GenesisFormat?
   /// Number of honest nodes at the start; nil keeps the drawn number.
   public var nodes: Int?
   /// Numbers of the steps to keep, ascending; nil keeps all.
@@ -28,6 +32,7 @@ public struct PlanCut: Sendable, Equatable {
   /// Returns the plan with these changes.
   public func applied(to plan: Plan) -> Plan {
     var cut = plan
+    if let format { cut.format = format }
     if let nodes { cut.nodes = nodes }
     if let seconds { cut.milliseconds = seconds * 1000 }
     if let steps {
@@ -59,16 +64,18 @@ public struct PlanCut: Sendable, Equatable {
   /// The command-line options that describe this cut.
   public var arguments: String {
     var words: [String] = []
+    if let format { words.append("--format \(format.number)") }
     if let nodes { words.append("--nodes \(nodes)") }
     if let seconds { words.append("--seconds \(seconds)") }
-    if let hostile { words.append("--hostile \(hostile.isEmpty ? "none" : Self.text(hostile))") }
-    if let steps { words.append("--steps \(steps.isEmpty ? "none" : Self.text(steps))") }
+    if let hostile { words.append("--hostile \(Self.text(hostile))") }
+    if let steps { words.append("--steps \(Self.text(steps))") }
     for part in calm { words.append("--calm \(part.rawValue)") }
     return words.joined(separator: " ")
   }
 
-  /// Formats ascending numbers as ranges, such as `1,4-7`.
-  static func text(_ numbers: [Int]) -> String {
+  /// Formats ascending numbers as ranges, such as `1,4-7`, or as `none`.
+  public static func text(_ numbers: [Int]) -> String {
+    guard !numbers.isEmpty else { return "none" }
     var parts: [String] = []
     var index = 0
     while index < numbers.count {
@@ -80,7 +87,7 @@ public struct PlanCut: Sendable, Equatable {
     return parts.joined(separator: ",")
   }
 
-  /// Parses the format of ``text(_:)`` or `none`; returns nil for anything else.
+  /// Parses the format of ``text(_:)``; returns nil for anything else.
   public static func numbers(_ text: String) -> [Int]? {
     guard text != "none" else { return [] }
     var numbers: [Int] = []

@@ -1,7 +1,7 @@
 /// Finds a smaller run that breaks the same rule: with fewer steps, nodes and faults, and in less time.
 ///
-/// Steps are removed in halves, quarters and so on (Zeller's delta debugging), everything else one at a time. Each
-/// attempt is a complete run, so that the result can be replayed.
+/// Steps are removed by ``DeltaDebugging``, everything else one at a time. Each attempt is a complete run, so that the
+/// result can be replayed.
 public struct Shrinker {
   /// Runs the plan with a cut and returns the violations.
   public typealias Attempt = (PlanCut) -> [Violation]
@@ -50,16 +50,7 @@ public struct Shrinker {
   }
 
   private mutating func dropSteps() {
-    var size = max(1, (cut.steps?.count ?? 0) / 2)
-    while left > 0 {
-      var start = 0
-      while start < cut.steps?.count ?? 0, left > 0 {
-        let end = min(start + size, cut.steps?.count ?? 0)
-        if !keep({ $0.steps?.removeSubrange(start..<end) }) { start = end }
-      }
-      if size == 1 { return }
-      size /= 2
-    }
+    cut.steps = DeltaDebugging.minimize(cut.steps ?? []) { steps in keep { $0.steps = steps } }
   }
 
   private mutating func dropHostile() {

@@ -1,0 +1,50 @@
+import ArgumentParser
+import Foundation
+import Market
+import Simulator
+
+/// The options that both simulations have for running many seeds.
+struct SweepOptions: ParsableArguments {
+  @Option(help: "The first seed.")
+  var start: UInt64 = 1
+  @Option(help: "The market's format, instead of what the seed draws: 1, 2 or 3.", transform: Self.format(numbered:))
+  var format: GenesisFormat?
+  @Option(help: "Number of threads.")
+  var threads: Int = ProcessInfo.processInfo.activeProcessorCount
+  @Option(help: ArgumentHelp("Stop after this time and report the finished seeds, as on Ctrl-C.", valueName: "seconds"))
+  var timeLimit: Int?
+  @Flag(help: "Shorten the first run that breaks a rule.")
+  var shorten = false
+  @Flag(help: "Print one JSON document.")
+  var json = false
+
+  func validate() throws {
+    guard (1...256).contains(threads) else { throw ValidationError("--threads is \(threads); allowed: 1 to 256") }
+    if let timeLimit, !(1...10_000_000).contains(timeLimit) {
+      throw ValidationError("--time-limit is \(timeLimit); allowed: 1 to 10000000")
+    }
+    guard !(shorten && json) else { throw ValidationError("--shorten prints text, so it cannot be used with --json") }
+  }
+
+  /// Checks the options that each simulation declares for itself.
+  func validate(seeds: Int, needsThirdFormat: Bool) throws {
+    guard (1...10_000_000).contains(seeds) else { throw ValidationError("--seeds is \(seeds); allowed: 1 to 10000000") }
+    if needsThirdFormat, let format, format != .v3 {
+      throw ValidationError("--format is \(format.number); allowed in this scenario: 3")
+    }
+  }
+
+  static func numbers(_ text: String) throws -> [Int] {
+    guard let numbers = PlanCut.numbers(text) else {
+      throw ValidationError("\(text) is not a list of numbers; allowed: numbers and ranges such as 1,4-7, or none")
+    }
+    return numbers
+  }
+
+  private static func format(numbered text: String) throws -> GenesisFormat {
+    guard let format = GenesisFormat.allCases.first(where: { "\($0.number)" == text }) else {
+      throw ValidationError("allowed: 1, 2 or 3")
+    }
+    return format
+  }
+}
