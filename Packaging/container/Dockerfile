@@ -1,4 +1,6 @@
-FROM swift:6.3-bookworm AS build
+# The compiler of Packaging/swift-version.
+ARG SWIFT_VERSION=6.3.1
+FROM swift:${SWIFT_VERSION}-bookworm AS build
 WORKDIR /source
 COPY . .
 RUN bash scripts/setup && swift build -c release --static-swift-stdlib -debug-info-format none --product p2pnode

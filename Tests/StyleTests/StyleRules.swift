@@ -85,7 +85,7 @@ enum StyleRules {
   }
 
   /// Returned tuples with an `await` after their first element. In optimized builds of Swift 6.3, a task loses the
-  /// elements before the `await`; see pull request 91911 of swiftlang/swift.
+  /// elements before the `await`; the fix in pull request 91911 of swiftlang/swift was reverted.
   static func suspendedTuples(in source: String) -> [String] {
     let lines = SwiftCode(source).text.split(separator: "\n", omittingEmptySubsequences: false)
     let pattern = /(^ *|return |\{ | in )(try )?\([^{=]*, [^{=]*await\s/

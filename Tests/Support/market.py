@@ -70,11 +70,11 @@ class Market:
         self.folder = folder
         self.workers = []
         self.processes = []
-        self.network = REPOSITORY / "Testnet/network.json"
+        self.network = REPOSITORY / "Testnet/network-v3.json"
         # That file names this port as the first node's.
         self.next_port = 47100
         self.image = subprocess.check_output([REPOSITORY / "scripts/testnet-image"], text=True).split()[-1]
-        os.environ["P2PNODE_PASSPHRASE"] = "soak"
+        os.environ["P2PNODE_PASSPHRASE"] = "correct horse battery staple"
 
     def next_address(self):
         self.next_port += 1
