@@ -16,7 +16,7 @@ struct MarketScale: Hashable, Sendable {
   /// The real nodes of the simulated overlay, and for how long their traffic is counted.
   var simulatedNodes = 32
   var simulatedMinutes = 24
-  /// For how long the idle node is watched. In 30 s every provider ticks once, and each peer compares once.
+  /// For how long the idle node is watched. In 30 s heartbeats come in three batches, and each peer compares once.
   var idleSeconds = 30
   /// For how long nothing must change before a node counts as steady.
   var steadySeconds = 5

@@ -14,7 +14,7 @@ struct Options: Sendable {
   var scale = Scale.full
   /// How large the reference market is.
   var market = MarketScale.full
-  /// The directory with `network.json` and `data`.
+  /// The directory with `network-v3.json` and `data`.
   var testnetDirectory = "Testnet"
   /// The node's program; nil for the one beside this program.
   var nodeBinary: String?
@@ -40,7 +40,7 @@ struct Options: Sendable {
                         growth=10 (times the history),flood=20000 (keys),released=50 (providers in market/released),
                         in seconds idle=30,steady=5,limit=600, and in market/traffic nodes=32,minutes=24
       --seed N          the seed of all streams; 1 without it
-      --testnet DIR     where network.json and data are, for the replay; Testnet without it
+      --testnet DIR     where network-v3.json and data are, for the replay; Testnet without it
       --node FILE       the node's program; without it p2pnode, in the directory of this program
       --baseline FILE   the program of an earlier version, as the floor of node/few-renters
       --json            one JSON document on standard output: {"rows":[{"name","value","unit","floor","ratio","target",

@@ -7,6 +7,7 @@ import NIOCore
 import NIOPosix
 import NodeCore
 import NodeCrypto
+import Profiles
 import Synchronization
 import Transport
 import Wire
@@ -21,6 +22,7 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
 
   private let queue = DispatchQueue(label: "benchmarks.source")
   private let identity = Identity.generate()
+  private let network: NetworkID
   private let codec: OperationCodec
   /// The only address that the gossip core knows of the node, and so the only one that it can pass on.
   private let knownAddress: PeerAddress
@@ -66,6 +68,7 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
   init(_ feeds: [[SignedEntry]], genesis: Genesis, knownAddress: PeerAddress, takesEntries: Bool, seed: UInt64) throws {
     self.knownAddress = knownAddress
     self.takesEntries = takesEntries
+    network = genesis.networkID
     codec = OperationCodec(genesis: genesis)
     entries = Dictionary(uniqueKeysWithValues: feeds.map { ($0[0].author, $0) })
     var parameters = GossipParameters.standard
@@ -74,6 +77,7 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
       own: identity.nodeID, network: genesis.networkID, format: genesis.format, limits: genesis.limits,
       agent: "benchmark", listenPort: 0,
       advertisedHost: nil, bootstrap: [knownAddress], seed: seed, now: .present, parameters: parameters)
+    if genesis.format.hasHeartbeats { gossip.features = .bulletins }
     for entry in feeds.joined() where gossip.restore(entry, role: role(of: entry)) != .next {
       throw NodeBenchmarkError.wrong(what: "entry \(entry.sequence) of a feed of our own does not follow")
     }
@@ -123,6 +127,11 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
       }
     }
     push(new)
+  }
+
+  /// Announces a bulletin, and gives it to the peers that ask.
+  func publish(_ bulletin: Bulletin) {
+    queue.async { self.handle { $0.publish(bulletin, now: .present, into: &$1) } }
   }
 
   /// Sends entries in one message, without keeping them.
@@ -177,7 +186,11 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
     case .deliver(let entry): entries[entry.author, default: []].append(entry)
     case .jump(let entry): entries[entry.author] = [entry]
     case .verifyProof, .collect, .freeze, .greeted, .heard: break
-    case .verifyBulletin, .keepBulletin, .dropBulletin: break
+    case .verifyBulletin(let bytes, let connection):
+      // Otherwise it would ask for the same profiles at every comparison.
+      let result = Bulletin.verifying(bytes, network: network)
+      gossip.bulletinVerified(result, connection: connection, now: .present, into: &effects)
+    case .keepBulletin, .dropBulletin: break
     case .lookUp, .load, .discard, .noteNewKey, .heardReceipts: break
     }
   }

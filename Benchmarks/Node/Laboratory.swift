@@ -7,8 +7,10 @@ import NodeProcesses
 
 /// A market of its own in a temporary directory, and the nodes on it.
 final class Laboratory {
-  /// How soon a lease can begin in the market, and how often its providers tick.
+  /// How soon a lease can begin in the market, and how and how often its providers show that they are alive.
   struct Timing {
+    /// One with a catalogue.
+    var format: GenesisFormat = .v3
     var slotSeconds = 60
     var proposalMilliseconds = 10_000
     var tickMilliseconds = 60_000
@@ -45,15 +47,8 @@ final class Laboratory {
   private static func genesisText(_ timing: Timing) -> String {
     """
     {
-      "format": "p2pnode-network-v1", "name": "benchmark", "currency": "USD", "slot_seconds": \(timing.slotSeconds),
-      "gpu_classes": [
-        {"id": "h100-sxm-80g", "vendor": "NVIDIA", "model": "H100", "interface": "SXM", "vram_mib": 81559,
-         "board_power_watts": 700},
-        {"id": "h200-sxm-141g", "vendor": "NVIDIA", "model": "H200", "interface": "SXM", "vram_mib": 143771,
-         "board_power_watts": 700},
-        {"id": "b200-sxm-180g", "vendor": "NVIDIA", "model": "B200", "interface": "SXM", "vram_mib": 183359,
-         "board_power_watts": 1000}
-      ],
+      "format": "\(timing.format.rawValue)", "name": "benchmark", "slot_seconds": \(timing.slotSeconds),
+      "nonce": "00112233445566778899aabbccddeeff",
       "limits": {
         "skew_ms": 2000, "tick_ms": \(timing.tickMilliseconds), "proposal_ms": \(timing.proposalMilliseconds),
         "retry_ms": 1000, "operations_per_entry": 256,
@@ -66,8 +61,10 @@ final class Laboratory {
     """
   }
 
-  /// The market's GPU classes.
+  /// The GPU classes that are traded.
   static let classes = ["h100-sxm-80g", "h200-sxm-141g", "b200-sxm-180g"]
+  /// The number of the first of them in the catalogue, where numbers never change.
+  static let gpuClass = GPUClassIndex(2)
 
   /// A node with an empty store.
   func subject(_ name: String) throws -> Subject {

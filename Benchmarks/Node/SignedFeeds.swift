@@ -48,7 +48,7 @@ struct SignedFeeds: Sendable {
         let from = firstSlot + Int64.random(in: 0..<1000, using: &generator)
         let window = SlotRange(start: from, end: from + Int64.random(in: 60..<1440, using: &generator))
         let offer = Offer(
-          gpuClass: GPUClassIndex(0), gpus: Int32.random(in: 1...8, using: &generator), window: window,
+          gpuClass: Laboratory.gpuClass, gpus: Int32.random(in: 1...8, using: &generator), window: window,
           price: Price(micros: Int64.random(in: 2_000_000..<4_000_000, using: &generator)),
           expiry: genesis.start(of: window.end))
         payload += codec.encode(.place(.offer(offer)))

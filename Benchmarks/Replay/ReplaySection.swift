@@ -48,7 +48,7 @@ struct ReplaySection: Section {
       String(decoding: try content("data/\(name)"), as: UTF8.self)
     }
     // The testnet's market, with the slots of a real one.
-    let network = String(decoding: try content("network.json"), as: UTF8.self)
+    let network = String(decoding: try content("network-v3.json"), as: UTF8.self)
       .replacing(/"slot_seconds":\s*\d+/, with: "\"slot_seconds\": \(ReplayWeek.slotMilliseconds / 1000)")
     let genesis = try Genesis(file: Array(network.utf8))
     let files = MarketData.Files(
@@ -116,6 +116,6 @@ struct ReplayError: Error, CustomStringConvertible {
   let path: String
 
   var description: String {
-    "\(path) cannot be read; allowed: --testnet DIR with network.json and data, which is Testnet in the project"
+    "\(path) cannot be read; allowed: --testnet DIR with network-v3.json and data, which is Testnet in the project"
   }
 }

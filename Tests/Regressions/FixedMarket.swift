@@ -23,11 +23,8 @@ struct FixedMarket {
 
   private static let genesisText = """
     {
-      "format": "p2pnode-network-v1", "name": "regressions", "currency": "USD", "slot_seconds": 900,
-      "gpu_classes": [
-        {"id": "h100-sxm-80g", "vendor": "NVIDIA", "model": "H100", "interface": "SXM", "vram_mib": 81559,
-         "board_power_watts": 700}
-      ],
+      "format": "p2pnode-network-v3", "name": "regressions", "currency": "USD", "slot_seconds": 900,
+      "nonce": "00112233445566778899aabbccddeeff",
       "limits": {
         "skew_ms": 2000, "tick_ms": 60000, "proposal_ms": 10000, "retry_ms": 1000, "operations_per_entry": 256,
         "entry_bytes": 32000, "entries_per_second": 100000, "entry_burst": 1000000, "open_orders_per_author": 50000,

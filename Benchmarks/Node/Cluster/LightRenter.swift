@@ -24,7 +24,7 @@ actor LightRenter {
 
   private let genesis: Genesis
   private let provider: NodeID
-  private let link: ProviderLink
+  private let link: DirectLink
   private var ledger: LedgerCore
   private var head: Head
   private var tasks: [Task<Void, Never>] = []
@@ -32,7 +32,7 @@ actor LightRenter {
   init(of provider: NodeID, at address: PeerAddress, genesis: Genesis) {
     self.genesis = genesis
     self.provider = provider
-    link = ProviderLink(to: address)
+    link = DirectLink(to: address)
     head = .origin(of: genesis.networkID)
     ledger = LedgerCore(
       identity: identity, network: genesis.networkID, currency: genesis.currency, policy: MoneyPolicy(), now: .present)
@@ -63,7 +63,7 @@ actor LightRenter {
       throw NodeBenchmarkError.wrong(what: "the price of a lease is too high")
     }
     let now = Timestamp.present
-    let gpuClass = GPUClassIndex(0)
+    let gpuClass = Laboratory.gpuClass
     let start = genesis.start(of: slots.start)
     let bid = Bid(
       gpuClasses: GPUClassList(gpuClass), gpus: 1, durationSlots: slots.count, window: slots, price: price,

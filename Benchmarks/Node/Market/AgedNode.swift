@@ -49,7 +49,7 @@ final class AgedNode {
     return last.feeds
   }
 
-  /// Connects the providers' peer, and waits until the node has stored the ticks that it has missed.
+  /// Connects the providers' peer, and waits until the node has stored the entries that it has missed.
   func connect() async throws {
     guard let address else { preconditionFailure("the node has not been started") }
     proxy.forward(to: address)
@@ -58,7 +58,7 @@ final class AgedNode {
     try await subject.wait("it has a peer", seconds: seconds, every: Self.pause) { $0.peers > 0 ? () : nil }
     let reader = try StoreReader(path: subject.storeFile)
     var missing = await peer.heads[...]
-    try await subject.poll("it has the providers' latest ticks", seconds: seconds, every: Self.pause) {
+    try await subject.poll("it has the providers' latest entries", seconds: seconds, every: Self.pause) {
       missing = try missing.drop { try reader.holds($0.author, at: $0.sequence) }
       return missing.isEmpty ? () : nil
     }

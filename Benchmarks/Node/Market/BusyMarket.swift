@@ -2,7 +2,6 @@ import Gossip
 import HeapModule
 import Market
 import NodeCrypto
-import Profiles
 import Settlement
 
 /// The members of a market of the third format that trade all day, and what they publish as time passes.
@@ -118,9 +117,7 @@ struct BusyMarket {
     let interval = genesis.liveness.intervalMilliseconds
     let isDue = feed.head.time + interval <= time
     due.insert(Due(time: (isDue ? time : feed.head.time) + interval, step: .beat(provider: number)))
-    guard isDue else { return [] }
-    let heartbeat = Heartbeat(time: time, sequence: feed.head.sequence)
-    return [.heartbeat(heartbeat.signed(by: feed.identity, network: genesis.networkID).bulletin)]
+    return isDue ? [.heartbeat(feed.heartbeat(at: time))] : []
   }
 
   private mutating func placeOffer(of number: Int, at time: Timestamp) {

@@ -1,14 +1,27 @@
-/// When the nodes that are played write checkpoints.
+/// When the nodes that are played write entries and checkpoints.
 enum FeedStyle: Sendable {
-  /// As this version does: often, and twice when nothing has been open for a while.
+  /// As this version does in the third format: few entries, many checkpoints, and one when nothing has been open for a
+  /// while.
   case current
-  /// As the first release does: seldom, and never at the end of a feed.
+  /// As the first release does: ticks, few checkpoints, and none at the end of a feed.
   case released
+
+  /// The tick of a real market.
+  static let tickMilliseconds: Int64 = 30 * Milliseconds.second
+
+  /// The longest time between two entries of a provider. Without ticks, an empty entry an hour stands for the changes to
+  /// its offers.
+  var entryIntervalMilliseconds: Int64 {
+    switch self {
+    case .current: Milliseconds.hour
+    case .released: Self.tickMilliseconds
+    }
+  }
 
   /// The entries between two checkpoints of a provider.
   var entriesPerCheckpoint: Int {
     switch self {
-    case .current: 64
+    case .current: 4
     case .released: 10_000
     }
   }

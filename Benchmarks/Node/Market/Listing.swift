@@ -5,7 +5,7 @@ import Settlement
 /// An offer that a renter can take, and the end of its seller's feed at that moment.
 struct Listing: Sendable {
   /// The class of all offers. One class is the hardest case for a plan.
-  static let gpuClass = GPUClassIndex(0)
+  static let gpuClass = Laboratory.gpuClass
   /// How long a member takes to answer another.
   static let answerMilliseconds: Int64 = 100
 

@@ -22,7 +22,7 @@ struct MarketCosts {
   init(_ name: String, in market: PlayedMarket, restarts: Int) async throws {
     let node = market.node
     let client = node.subject.client
-    // Otherwise, catching up with the ticks since the history was written would count as its cost.
+    // Otherwise, catching up with the entries since the history was written would count as its cost.
     try await node.connect()
     market.laboratory.tell("restarting")
     var starts = Series()
@@ -40,7 +40,8 @@ struct MarketCosts {
     idleShare = (try ProcessUse(node.subject.identifier).processorSeconds - before) / Double(market.scale.idleSeconds)
 
     market.laboratory.tell("planning")
-    // The first plan waits for the providers, whom nobody can dial.
+    let calls = market.answering.call(node.address)
+    defer { calls.cancel() }
     guard try await PlanSearch(asking: client, for: market.cheapest, limitSeconds: market.scale.limitSeconds).isFound
     else { throw NodeBenchmarkError.wrong(what: "the aged node does not plan the cheapest machine") }
     try await Self.checkOffers(in: market)

@@ -22,11 +22,14 @@ struct MarketJoin {
     let subject = try market.newNode(name)
     let bytesBefore = market.proxy.byteCount
     let start = ContinuousClock.now
-    try await subject.launch(peers: [market.proxy.address.description])
+    let address = try await subject.launch(peers: [market.proxy.address.description])
+    let calls = market.answering.call(PeerAddress(address))
+    defer { calls.cancel() }
     search = try await PlanSearch(asking: subject.client, for: market.cheapest, limitSeconds: market.scale.limitSeconds)
     bytes = market.proxy.byteCount - bytesBefore
     seconds = (search.end - start).seconds
-    let peers = try await subject.client.call(API.peers).map(\.address)
+    let callers = market.answering.identities.map(\.nodeID.hex)
+    let peers = try await subject.client.call(API.peers).filter { !callers.contains($0.node) }.map(\.address)
     guard peers.allSatisfy({ $0 == market.proxy.address.description }) else {
       throw NodeBenchmarkError.wrong(what: "the new node got around the proxy; its peers are \(peers)")
     }

@@ -7,10 +7,12 @@ struct MarketSection: Section {
   init(options: Options) { self.options = options }
 
   nonisolated func measure(progress: Progress) async throws -> [Row] {
-    let timing = Laboratory.Timing(tickMilliseconds: Int(PlayedFeed.tickMilliseconds))
+    let timing = Laboratory.Timing(tickMilliseconds: Int(FeedStyle.tickMilliseconds))
+    var ticking = timing
+    ticking.format = .v2
     let workloads: [LaboratoryWorkload] = [
       ("reference", timing, { try await ReferenceWorkload(options.market, runs: options.runs).measure(in: $0) }),
-      ("released", timing, { try await ReleasedWorkload(options.market).measure(in: $0) }),
+      ("released", ticking, { try await ReleasedWorkload(options.market).measure(in: $0) }),
       ("traffic", timing, { try TrafficWorkload(options.market, in: $0).measure() }),
     ]
     let start = ContinuousClock.now

@@ -2,14 +2,12 @@ import Gossip
 import Market
 import NodeCore
 import NodeCrypto
+import Profiles
 import Settlement
 import Wire
 
 /// Writes the feed of one member as its node would, and keeps what its checkpoints have to state.
 struct PlayedFeed: Sendable {
-  /// The time between two ticks while an offer is open.
-  static let tickMilliseconds = 30 * Milliseconds.second
-
   let identity: Identity
   let genesis: Genesis
   private let style: FeedStyle
@@ -89,12 +87,17 @@ struct PlayedFeed: Sendable {
     counts.sold += sale.gpuTime
   }
 
-  /// Writes the ticks and checkpoints that are due up to `time`.
+  /// Writes the empty entries and checkpoints that are due up to `time`.
   mutating func tick(until time: Timestamp) {
-    while head.time + Self.tickMilliseconds <= time {
-      write([], at: head.time + Self.tickMilliseconds)
+    while head.time + style.entryIntervalMilliseconds <= time {
+      write([], at: head.time + style.entryIntervalMilliseconds)
       if entriesSinceCheckpoint >= style.entriesPerCheckpoint { writeCheckpoint(at: head.time + 1) }
     }
+  }
+
+  /// A sign of life outside of the feed.
+  func heartbeat(at time: Timestamp) -> Bulletin {
+    Heartbeat(time: time, sequence: head.sequence).signed(by: identity, network: genesis.networkID).bulletin
   }
 
   /// Two different entries that both follow the head, as from a node and its restored backup.
@@ -123,11 +126,10 @@ struct PlayedFeed: Sendable {
 
   // MARK: Checkpoints
 
-  /// Writes the two checkpoints of a member who has nothing open, if they are due by `now`.
+  /// Writes the checkpoint of a member who has nothing open, if it is due by `now`.
   mutating func close(now: Timestamp) {
     guard let pause = style.closingMilliseconds, head.time + pause < now else { return }
     writeCheckpoint(at: head.time + pause)
-    writeCheckpoint(at: head.time + 1)
   }
 
   /// Writes the checkpoint that a node's own clock asks for at `time`, if any.

@@ -16,6 +16,11 @@ final class PlayedMarket {
   /// The provider that every plan should name.
   var cheapest: NodeID { providers[0].identity.nodeID }
 
+  var answering: AnsweringProviders {
+    let identities = providers.prefix(AnsweringProviders.count).map(\.identity)
+    return AnsweringProviders(identities: identities, network: laboratory.genesis.networkID)
+  }
+
   /// Runs `body` with a market that has no history yet, and whose node is stopped.
   static func playing<Value>(
     _ scale: MarketScale, style: FeedStyle, in laboratory: Laboratory, _ body: (PlayedMarket) async throws -> Value

@@ -2,7 +2,7 @@ import Gossip
 import Market
 import NodeCrypto
 
-/// A provider that has ticked since before the market's history began. Only the end of its feed is ever written.
+/// A provider that has been selling since before the market's history began. Only the end of its feed is ever written.
 struct PlayedProvider: Sendable {
   /// A part of the provider's feed that begins with a checkpoint, and the feeds of the renters of its running leases.
   struct Excerpt: Sendable {
@@ -21,7 +21,7 @@ struct PlayedProvider: Sendable {
   private let genesis: Genesis
   private let style: FeedStyle
   private let since: Timestamp
-  /// Its place among all providers, from 0 to below 1. It spreads their ticks and checkpoints evenly.
+  /// Its place among all providers, from 0 to below 1. It spreads their entries and checkpoints evenly.
   private let phase: Double
 
   /// Provider `number` of `count`. The first one is the cheapest by far.
@@ -45,7 +45,7 @@ struct PlayedProvider: Sendable {
 
   /// What a node holds of the feed at `now`: everything from the last but one checkpoint on.
   func excerpt(at now: Timestamp, leases: Int, using generator: inout SplitMix64) throws -> Excerpt {
-    let cycle = Double(style.entriesPerCheckpoint) * Double(PlayedFeed.tickMilliseconds)
+    let cycle = Double(style.entriesPerCheckpoint) * Double(style.entryIntervalMilliseconds)
     let start = now - Int64(cycle * (1 + phase))
     let times = (0..<leases).map { _ in now - Int64.random(in: Self.leaseAges, using: &generator) }.sorted()
     var renters: [[SignedEntry]] = []
@@ -75,7 +75,7 @@ struct PlayedProvider: Sendable {
     return Excerpt(feed: feed, renters: renters)
   }
 
-  private func sequence(at time: Timestamp) -> UInt64 { UInt64((time - since) / PlayedFeed.tickMilliseconds) }
+  private func sequence(at time: Timestamp) -> UInt64 { UInt64((time - since) / style.entryIntervalMilliseconds) }
 
   private func standingOffer(placedAt time: Timestamp, gpus: Int) -> PlayedOffer {
     let offer = Listing.offer(gpus: gpus, price: price, from: time, days: Self.offerDays, genesis: genesis)

@@ -2,12 +2,14 @@ import Gossip
 import Market
 import NodeCrypto
 
-/// Keeps the providers ticking, and passes their entries on through one peer.
+/// Keeps the providers alive, and passes their entries and heartbeats on through one peer.
 actor ProviderPeer {
   private static let pause = Duration.milliseconds(100)
 
   nonisolated let source: FeedSource
   private var feeds: [PlayedFeed]
+  /// When each provider sends its next heartbeat.
+  private var nextHeartbeats: [Timestamp]
   private var ticking: Task<Void, Never>?
 
   /// - Parameter feeds: `source` holds what has been written of them.
@@ -18,6 +20,11 @@ actor ProviderPeer {
       return feed
     }
     self.source = source
+    // The first ones are spread over the past interval.
+    let now = Timestamp.present
+    nextHeartbeats = feeds.enumerated().map { number, feed in
+      now - feed.genesis.liveness.intervalMilliseconds * Int64(number) / Int64(feeds.count)
+    }
   }
 
   /// The sequence of the latest entry of each provider.
@@ -44,9 +51,14 @@ actor ProviderPeer {
 
   private func tick() {
     let now = Timestamp.present
-    for number in feeds.indices where feeds[number].head.time + PlayedFeed.tickMilliseconds <= now {
+    for number in feeds.indices {
       feeds[number].tick(until: now)
-      source.publish(feeds[number].takeEntries())
+      let entries = feeds[number].takeEntries()
+      if !entries.isEmpty { source.publish(entries) }
+      let due = nextHeartbeats[number]
+      guard due <= now, feeds[number].genesis.format.hasHeartbeats else { continue }
+      source.publish(feeds[number].heartbeat(at: due))
+      nextHeartbeats[number] = due + feeds[number].genesis.liveness.intervalMilliseconds
     }
   }
 }

@@ -12,9 +12,9 @@ import Transport
 import Wire
 import WorkerProtocol
 
-/// A renter's direct link to its provider, without the rest of the gossip. Over such a link, a real node too gets only
-/// the provider's own entries.
-final class ProviderLink: TransportDelegate {
+/// A played member's direct link to a real node, without the rest of the gossip. Over such a link, a real member too gets
+/// only that node's own entries.
+final class DirectLink: TransportDelegate {
   enum Event: Sendable {
     case greeted(LedgerVersion)
     case heard(CounterpartyMessage)
@@ -95,13 +95,13 @@ final class ProviderLink: TransportDelegate {
     case .lease(let bytes): continuation.yield(.heard(.lease(Array(bytes))))
     case .account(let bytes): continuation.yield(.heard(.account(Array(bytes))))
     case .push(let push): continuation.yield(.entries(push.entries))
-    case nil: continuation.yield(.failed("the provider sent an unreadable message"))
+    case nil: continuation.yield(.failed("the node sent an unreadable message"))
     default: break
     }
   }
 
   func disconnected(_ connection: Connection, reason: DisconnectReason) {
-    continuation.yield(.failed("the connection to the provider ended: \(reason)"))
+    continuation.yield(.failed("the connection to the node ended: \(reason)"))
   }
 
   func writable(_ connection: Connection) {}
