@@ -38,11 +38,8 @@ final class TortureMarket: Sendable {
   private static func genesisText(name: String) -> String {
     """
     {
-      "format": "p2pnode-network-v1", "name": "\(name)", "currency": "USD", "slot_seconds": 10,
-      "gpu_classes": [
-        {"id": "\(OrderFlow.gpuClass)", "vendor": "NVIDIA", "model": "H100", "interface": "SXM", "vram_mib": 81559,
-         "board_power_watts": 700}
-      ],
+      "format": "p2pnode-network-v3", "name": "\(name)", "currency": "USD", "slot_seconds": 10,
+      "nonce": "00112233445566778899aabbccddeeff",
       "limits": {
         "skew_ms": 2000, "tick_ms": 1000, "proposal_ms": 3000, "retry_ms": 1000, "operations_per_entry": 256,
         "entry_bytes": 32000, "entries_per_second": 1000, "entry_burst": 5000, "open_orders_per_author": 50000,

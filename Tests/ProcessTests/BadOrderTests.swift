@@ -95,8 +95,9 @@ extension NodeProcessTests {
       unknown.gpuClasses = ["h100-sxm-8g"]
       var negative = OrderRequest.offer(gpus: 1, priceMicros: -1)
       negative.durationMs = 10_000
+      let classes = try await node.client.call(API.network).gpuClasses.map(\.id).joined(separator: ", ")
       let cases = [
-        (unknown, "GPU class is \"h100-sxm-8g\" (did you mean h100-sxm-80g?); allowed: h100-sxm-80g, a100-sxm-80g"),
+        (unknown, "GPU class is \"h100-sxm-8g\" (did you mean h100-sxm-80g?); allowed: \(classes)"),
         (.offer(gpus: 0, priceMicros: 1), "gpus is 0; allowed: 1 to 64"),
         (.bid(gpus: -3, priceMicros: 1), "gpus is -3; allowed: 1 to 64"),
         (.offer(gpus: .max, priceMicros: 1), "gpus is 9223372036854775807; allowed: 1 to 64"),

@@ -48,7 +48,7 @@ extension NodeProcessTests {
     @Test("each GPU is listed with what its driver reports and with its class")
     func listed() async throws {
       let gpus = try FakeGPUs(
-        nvml: "driver 550.54.15\n" + FakeGPUs.lines(2, FakeGPUs.h100) + "gpu 6138 -1 -1 -1 NVIDIA RTX A2000\n",
+        nvml: "driver 550.54.15\n" + FakeGPUs.lines(2, FakeGPUs.h100) + "gpu 6138 -1 -1 -1 NVIDIA GTX 1060\n",
         rocmSMI: """
           echo 'WARNING: a card sleeps'
           echo '{"card0": {"Card Series": "AMD Instinct MI300X OAM", "Unique ID": "0xab",'
@@ -64,7 +64,7 @@ extension NodeProcessTests {
       h100.driver = "550.54.15"
       h100.wattsPerGpu = 700
       h100.gpuClass = "h100-sxm-80g"
-      var small = DeviceDocument(source: "nvml", index: 2, vendor: "NVIDIA", name: "NVIDIA RTX A2000", vramMib: 6138)
+      var small = DeviceDocument(source: "nvml", index: 2, vendor: "NVIDIA", name: "NVIDIA GTX 1060", vramMib: 6138)
       small.uuid = "GPU-00000000-0000-4000-8000-000000000002"
       small.interconnect = "pcie"
       small.driver = "550.54.15"
@@ -75,9 +75,9 @@ extension NodeProcessTests {
       mi300x.uuid = "0xab"
       mi300x.driver = "6.8.5"
       mi300x.wattsPerGpu = 750
+      mi300x.gpuClass = "mi300x-192g"
       let classes = try await node.client.call(API.network).gpuClasses
       small.advice = GPUClassMatching.advice(name: small.name, memoryMiB: small.vramMib, among: classes)
-      mi300x.advice = GPUClassMatching.advice(name: mi300x.name, memoryMiB: mi300x.vramMib, among: classes)
       #expect(Array(document.devices.dropFirst()) == [h100, small, mi300x])
       #expect(document.sources.map(\.state) == [.read, .read] && document.sources.allSatisfy { $0.problems.isEmpty })
 
@@ -85,9 +85,9 @@ extension NodeProcessTests {
       #expect(text.isSuccess)
       let rows = text.output.split(separator: "\n").map { $0.split(separator: " ").joined(separator: " ") }
       #expect(rows.contains("1 NVIDIA H100 80GB HBM3 81559 h100-sxm-80g nvlink 550.54.15 700"))
-      #expect(rows.contains("2 NVIDIA RTX A2000 6138 none in this market pcie 550.54.15 -"))
+      #expect(rows.contains("2 NVIDIA GTX 1060 6138 none in this market pcie 550.54.15 -"))
       #expect(rows.contains("nvml read 3 GPUs"))
-      #expect(rows.contains { $0.hasPrefix("NVIDIA RTX A2000 with 6138 MiB has no class in this market.") })
+      #expect(rows.contains { $0.hasPrefix("NVIDIA GTX 1060 with 6138 MiB has no class in this market.") })
     }
 
     @Test("an offer from the hardware marks what was read as probed and what was typed as declared")
@@ -134,9 +134,9 @@ extension NodeProcessTests {
       #expect(order.gpus == 2)
       _ = try await node.client.call(API.cancelOrder, order.id)
 
-      let smallA100 = "gpu 40960 400000 0 0 NVIDIA A100-SXM4-40GB\n"
+      let smallA100 = "gpu 32768 400000 0 0 NVIDIA A100-SXM4-32GB\n"
       let advice =
-        "NVIDIA A100-SXM4-40GB with 40960 MiB has no class in this market. The nearest class, a100-sxm-80g, has 81920 "
+        "NVIDIA A100-SXM4-32GB with 32768 MiB has no class in this market. The nearest class, a100-sxm-40g, has 40960 "
         + "MiB. To sell it, join or start a market whose network file has a class for it. "
         + "In a market that uses the GPU catalogue, a software update may add one."
       let refused = try await run(line, on: FakeGPUs(nvml: "driver 1\n" + smallA100))

@@ -109,7 +109,10 @@ extension NodeProcessTests {
         try await renter.start(options: Self.http)
         try await provider.start(peers: [try await renter.address()])
         let offer = try await provider.client.place(.offer(gpus: 8, priceMicros: 2_000_000))
-        try await agreement(of: [provider, renter])
+        // A node that has lost its last peer cannot tell who is silent.
+        let bystander = try market.node("bystander")
+        try await bystander.start(peers: [try await renter.address()])
+        try await agreement(of: [provider, renter, bystander])
         let stream = try await EventStream(of: try await HTTPListener(of: renter), query: "?topics=owners")
         try await stream.wait(for: "reset") { $0.name == "reset" }
         provider.send(SIGSTOP)

@@ -27,7 +27,8 @@ extension NodeProcessTests {
 
         try disk.fill()
         let why = "the disk that holds \(provider.file("store.sqlite")) is full; free some space"
-        // The offer is open, so the node has a tick to write every second.
+        // The provider cannot store or answer this bid yet. It must not get lost.
+        let waiting = try await renter.client.place(.bid(gpus: 2, priceMicros: 1_000_000))
         try await eventually("the node notices") { try await provider.client.call(API.status).trouble == why }
         let refused = try await provider.command("offer", "1 h100-sxm-80g at 5 for 1h", "--json")
         #expect(refused.exit == .status(1))
@@ -36,8 +37,6 @@ extension NodeProcessTests {
             == ProblemDocument(
               type: "urn:p2pnode:store", title: "The node cannot write to its database", status: 507,
               detail: "cannot write to the database: \(why). Nothing was placed"))
-        // The provider cannot answer this bid yet. It must not get lost.
-        let waiting = try await renter.client.place(.bid(gpus: 2, priceMicros: 1_000_000))
         let state = try await provider.client.call(API.status).state
         #expect(state == .running)
 
@@ -51,6 +50,7 @@ extension NodeProcessTests {
 
         // A node that cannot write can still be stopped.
         try disk.fill()
+        _ = try await renter.client.place(.offer(gpus: 1, priceMicros: 9_000_000))
         try await eventually("the node notices again") { try await provider.client.call(API.status).trouble == why }
         #expect(try await provider.stop() == .status(0))
         disk.free()

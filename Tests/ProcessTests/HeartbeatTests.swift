@@ -6,7 +6,7 @@ extension NodeProcessTests {
   struct HeartbeatTests {
     @Test("a provider that has died is not rented from, and then leaves the book")
     func deadProvider() async throws {
-      try await TestMarket.with(format: .v3) { market in
+      try await TestMarket.with { market in
         let nodes = try ["renter", "cheap", "expensive"].map { try market.node($0) }
         let (renter, cheap, expensive) = (nodes[0], nodes[1], nodes[2])
         try await renter.start()

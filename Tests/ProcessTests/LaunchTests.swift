@@ -100,7 +100,7 @@ extension NodeProcessTests {
         bid.durationMs = 3_600_000
         #expect(await refusal { try await client.place(bid) }.contains("fok or ioc"))
         bid.timeInForce = "fok"
-        #expect(await refusal { try await client.place(bid) }.contains("cannot buy a100-sxm-80g"))
+        #expect(await refusal { try await client.place(bid) }.contains(/cannot buy \S+; allowed: h100-sxm-80g/))
         bid.gpuClasses = ["h100-sxm-80g"]
         let lease = try #require(try await renter.client.leases().first)
         #expect(

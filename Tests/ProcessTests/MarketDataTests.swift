@@ -46,7 +46,8 @@ extension NodeProcessTests.TradeMade {
       #expect(known.identities == 2)
       #expect(known.gpuSeconds == 4 * 3 * 3600)
       #expect(known.timeMs % 60_000 == 0)
-      #expect(try await renter.client.call(API.currentIndex).map(\.gpuClass) == ["h100-sxm-80g", "a100-sxm-80g"])
+      let classes = try await renter.client.call(API.network).gpuClasses.map(\.id)
+      #expect(try await renter.client.call(API.currentIndex).map(\.gpuClass) == classes)
       let range = try #require(IntervalRange(spanMs: 300_000, intervalMs: 60_000))
       let series = try await renter.client.call(
         API.indexHistory, query: ["gpu_class": "h100-sxm-80g", "interval_ms": range.intervalMs, "count": range.count])

@@ -13,6 +13,10 @@ extension NodeProcessTests {
       try String(contentsOfFile: node.file("config.yaml"), encoding: .utf8)
     }
 
+    private func h100Prices(at node: TestNode) async throws -> [SuggestedPriceDocument] {
+      try await node.client.call(API.suggestedPrices).prices.filter { $0.gpuClass == "h100-sxm-80g" }
+    }
+
     @Test("the first provider gets the reference price, and the second what the first asks")
     func prices() async throws {
       try await TestMarket.with { market in
@@ -22,14 +26,14 @@ extension NodeProcessTests {
         try await second.start(peers: [try await first.address()])
         let reference = SuggestedPriceDocument(
           gpuClass: "h100-sxm-80g", priceMicros: 1_870_000, basis: .reference, referenceMicros: 1_870_000)
-        #expect(try await second.client.call(API.suggestedPrices).prices == [reference])
+        #expect(try await h100Prices(at: second) == [reference])
 
         _ = try await first.client.place(.offer(gpus: 1, priceMicros: 2_345_678))
         try await agreement(of: [first, second])
         let asked = SuggestedPriceDocument(
           gpuClass: "h100-sxm-80g", priceMicros: 2_350_000, basis: .offers, referenceMicros: 1_870_000)
-        #expect(try await second.client.call(API.suggestedPrices).prices == [asked])
-        #expect(try await first.client.call(API.suggestedPrices).prices == [reference], "its own offer does not count")
+        #expect(try await h100Prices(at: second) == [asked])
+        #expect(try await h100Prices(at: first) == [reference], "its own offer does not count")
       }
     }
 

@@ -14,7 +14,7 @@ extension ContainerTests {
 
     @Test("a workspace is saved over a punched connection, then through the relay, and then through a mapped port")
     func paths() async throws {
-      try await Homes.with(NATLab(servers: 1, homes: 2), format: .v3) { homes in
+      try await Homes.with(NATLab(servers: 1, homes: 2)) { homes in
         try homes.server.configure("relay: {mbit_per_second: 10000}\n")
         try await homes.startAndOffer()
         try await homes.plan(showing: .direct)

@@ -72,7 +72,9 @@ extension NodeProcessTests {
           from: RawRequest.get("/v1/templates", from: node).body.utf8)
         let jupyter = try #require(document.templates.first { $0.name == .jupyter })
         #expect(jupyter.image == SoftwareTable().jupyter.name && jupyter.port == 8888 && jupyter.minimumDriver == "570")
-        #expect(jupyter.gpuClasses == ["h100-sxm-80g", "a100-sxm-80g"])
+        #expect(Set(jupyter.gpuClasses).isSuperset(of: ["h100-sxm-80g", "a100-sxm-80g"]))
+        let listed = market.genesis.gpuClasses.filter { jupyter.gpuClasses.contains($0.id) }
+        #expect(Set(listed.map(\.vendor)) == ["NVIDIA"])
       }
     }
 

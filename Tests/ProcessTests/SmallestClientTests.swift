@@ -27,7 +27,7 @@ extension NodeProcessTests {
       .enabled(if: python != nil, "python3 with PyNaCl is missing; Debian has it as python3-nacl"))
     func client() async throws {
       let python = try #require(Self.python)
-      try await TestMarket.with { market in
+      try await TestMarket.with(format: .v1) { market in
         let node = try market.node("node")
         try await node.start()
         let offer = try await node.client.place(.offer(gpus: 8, priceMicros: 1_000_000))
@@ -48,7 +48,7 @@ extension NodeProcessTests {
       .enabled(if: python != nil, "python3 with PyNaCl is missing; Debian has it as python3-nacl"))
     func laterVersion() async throws {
       let python = try #require(Self.python)
-      try await TestMarket.with(format: .v3) { market in
+      try await TestMarket.with { market in
         let node = try market.node("node")
         let start = try await node.start().timeMs
         func take(_ step: String) async throws {

@@ -24,7 +24,7 @@ extension NodeProcessTests {
           ("[]", "network file: the document must be an object"),
           ("{}", "network file: the document is missing the field format"),
           (
-            text.replacing("network-v1", with: "network-v9"),
+            text.replacing("network-v3", with: "network-v9"),
             "network file: format is \"p2pnode-network-v9\"; allowed: \"p2pnode-network-v1\" or \"p2pnode-network-v2\" or \"p2pnode-network-v3\""
           ),
           (

@@ -29,7 +29,8 @@ extension NodeProcessTests {
 
     @Test("a node whose network file has other bytes says that its peer is in another network, and which its own is")
     func otherNetwork() async throws {
-      try await TestMarket.with { market in
+      // Only in the first format does the id depend on the bytes.
+      try await TestMarket.with(format: .v1) { market in
         let node = try market.node("node")
         try await node.start()
         let stranger = market.uncreatedNode("stranger")

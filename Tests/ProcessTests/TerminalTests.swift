@@ -102,7 +102,7 @@ extension NodeProcessTests {
       let session = try await console(of: seller)
       try await session.type("dep")
       try await session.press("Tab")
-      try await session.type("h1")
+      try await session.type("h100-s")
       try await session.press("Tab")
       try await session.see("the whole command", isTyping("depth h100-sxm-80g"))
       try await session.press("C-u")

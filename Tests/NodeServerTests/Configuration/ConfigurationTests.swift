@@ -123,7 +123,7 @@ struct ConfigurationTests {
     #expect(settings.logLevel == .trace)
     #expect(settings.logFormat == nil)
     #expect(!settings.offers.acceptsOffers)
-    #expect(settings.offers.minimumPrices == [GPUClassIndex(1): Price(micros: 1_200_000)])
+    #expect(settings.offers.minimumPrices == [GPUClassIndex(5): Price(micros: 1_200_000)])
     #expect(settings.offers.maximumOpenGPUs == 0)
     #expect(settings.offers.attributes == Attributes(region: "EU-FR", numbers: [.watts: 650]))
   }

@@ -75,7 +75,7 @@ struct MachineHealthTests {
   @Test("a worker without a status sells its GPUs, and is down without any")
   mutating func olderWorker() {
     report(nil)
-    #expect(machine.availability.state == .selling && machine.sellable.gpus == [GPUClassIndex(0): 2])
+    #expect(machine.availability.state == .selling && machine.sellable.gpus == [GPUClassIndex(2): 2])
     report(nil, gpus: [])
     #expect(machine.health?.outage == .noGPUs)
   }
@@ -85,7 +85,7 @@ struct MachineHealthTests {
     var status = MachineStatus(.ready)
     status.withheld = [WithheldGPU(id: "g2", reason: "a desktop uses it")]
     report(status, gpus: Self.h100 + [LeasedGPUDocument(id: "g3", name: "Acme\u{1B}[2J Z9", memoryMib: 1234)])
-    #expect(machine.sellable.gpus == [GPUClassIndex(0): 1])
+    #expect(machine.sellable.gpus == [GPUClassIndex(2): 1])
     #expect(machine.problems.map(\.kind) == [.gpuWithheld, .gpuWithoutClass])
     #expect(machine.problems.last?.message.hasPrefix("1 x Acme\u{FFFD}[2J Z9 with 1234 MiB") == true)
   }

@@ -59,7 +59,7 @@ struct AttackKeys {
     var attributes = Attributes()
     attributes.driver = String(repeating: "1", count: 32)
     let offer = Offer(
-      gpuClass: GPUClassIndex(0), gpus: 1, window: window, price: Self.price, minimumGPUs: 1, minimumSlots: 1,
+      gpuClass: genesis.h100, gpus: 1, window: window, price: Self.price, minimumGPUs: 1, minimumSlots: 1,
       attributes: attributes, expiry: genesis.start(of: window.end))
     let encoded = OperationCodec(genesis: genesis).encode(.place(.offer(offer)))
     oneOffer = encoded

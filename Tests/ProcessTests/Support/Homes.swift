@@ -15,9 +15,9 @@ struct Homes {
   var renter: TestNode { rental.renter }
 
   /// Starts the worker, but no node.
-  static func with(_ lab: NATLab, format: GenesisFormat = .v1, _ body: (Homes) async throws -> Void) async throws {
+  static func with(_ lab: NATLab, _ body: (Homes) async throws -> Void) async throws {
     defer { lab.remove() }
-    try await TestMarket.with(format: format) { market in
+    try await TestMarket.with { market in
       let provider = try market.node("provider")
       let worker = try WorkerProcess(
         executable: NodeBinary.path, directory: provider.directory, image: await WorkerProcess.makeImage(),

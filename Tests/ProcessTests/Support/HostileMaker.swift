@@ -56,7 +56,7 @@ final class HostileMaker: TransportDelegate {
     return .place(
       .offer(
         Offer(
-          gpuClass: GPUClassIndex(0), gpus: gpus, window: window, price: Price(micros: 2_000_000), minimumGPUs: 1,
+          gpuClass: genesis.h100, gpus: gpus, window: window, price: Price(micros: 2_000_000), minimumGPUs: 1,
           minimumSlots: 1, attributes: Attributes(), expiry: genesis.start(of: window.end))))
   }
 

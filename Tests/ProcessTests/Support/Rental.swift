@@ -19,7 +19,7 @@ struct Rental {
   static func with(
     in cluster: TestCluster? = nil, isProviderHidden: Bool = false, price: Int = 2, settings: String = "",
     renterSettings: String = "", environment: [String: String] = [:], idle: [String] = [],
-    format: GenesisFormat = .v1, standing: String? = nil,
+    format: GenesisFormat = .v3, standing: String? = nil,
     _ body: (Rental) async throws -> Void
   ) async throws {
     try await TestMarket.with(format: format) { market in

@@ -22,7 +22,7 @@ final class TestMarket: Sendable {
   }
 
   /// Calls `body` with a new market, and then removes its processes and files.
-  static func with(format: GenesisFormat = .v1, _ body: (TestMarket) async throws -> Void) async throws {
+  static func with(format: GenesisFormat = .v3, _ body: (TestMarket) async throws -> Void) async throws {
     let market = try TestMarket(format: format)
     do {
       try await body(market)
@@ -57,7 +57,7 @@ final class TestMarket: Sendable {
 
   /// A genesis file with short ticks, proposals and slots, which keep waits short, and small limits, which are easy to
   /// exceed.
-  static func genesisText(name: String, format: GenesisFormat = .v1) -> String {
+  static func genesisText(name: String, format: GenesisFormat = .v3) -> String {
     let nonce = #""nonce": "00112233445566778899aabbccddeeff""#
     let classes = """
       "gpu_classes": [
@@ -81,4 +81,9 @@ final class TestMarket: Sendable {
       }
       """
   }
+}
+
+extension Genesis {
+  /// The class that the tests trade, whose number depends on the format.
+  var h100: GPUClassIndex { gpuClass(named: "h100-sxm-80g")! }
 }

@@ -22,8 +22,9 @@ extension OrderRequest {
 
 /// Waits until no trade is undecided on any of the nodes, and all have the same book and have caught up on entries.
 ///
-/// A node with an open order publishes a tick every second. On a busy machine one of those is always on its way, so the
-/// nodes' counts may never be equal. Instead, each has to reach the highest count seen when their books first agreed.
+/// In the first two formats, a node with an open order publishes a tick every second. On a busy machine one of those is
+/// always on its way, so the nodes' counts may never be equal. Instead, each has to reach the highest count seen when
+/// their books first agreed.
 ///
 /// - Parameter trades: the fewest settled trades to wait for.
 /// - Returns: the statuses at that moment, in the order of the nodes.
