@@ -76,7 +76,7 @@ struct ConnectCommand: AsyncParsableCommand {
       {
         Terminal.write("warning: \(TerminalText.clean(problem))\r", to: .error)
       }
-      var warning = EndWarning(command: hosts.typed)
+      var warning = EndWarning(command: hosts.directory.typed)
       await warning.watch(id, hosts.client)
     }
   }

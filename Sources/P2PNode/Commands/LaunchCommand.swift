@@ -43,9 +43,8 @@ struct LaunchCommand: ReportingCommand {
       }
     }
     let folder = try plan.launch()
-    Terminal.write(
-      "Job \(folder.id) keeps running if you close this terminal. To follow it: p2pnode job \(folder.id) logs --follow",
-      to: .error)
+    let follow = data.directory.typed("job \(folder.id) logs --follow")
+    Terminal.write("Job \(folder.id) keeps running if you close this terminal. To follow it: \(follow)", to: .error)
     var log = JobLog(folder)
     while !detach, try !folder.job().state.isOver {
       try await json ? folder.wait(seconds: 10) : log.show(follows: true)

@@ -44,8 +44,8 @@ struct RentCommand: ReportingCommand {
     let plans = try await dialog.plans(patience: hasStarted ? Self.discoveryTime : .zero)
     guard !dryRun else { return try show(plans, asJSON: json, dialog.text(of: plans)) }
     var lease = try await dialog.rent(from: plans, isConfirmed: yes)
-    let ending = workspace.map { "To save and stop: \(hosts.typed("workspace \($0.name) stop"))" }
-    let advice = ending ?? "To end it: \(hosts.typed("end \(lease.name)"))"
+    let ending = workspace.map { "To save and stop: \(data.directory.typed("workspace \($0.name) stop"))" }
+    let advice = ending ?? "To end it: \(data.directory.typed("end \(lease.name)"))"
     Terminal.write("You have rented lease \(lease.name). \(advice)", to: .error)
 
     if workspace != nil || !(detach || json) {

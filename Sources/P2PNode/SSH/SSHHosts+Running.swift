@@ -30,7 +30,7 @@ extension SSHHosts {
     let words = DocumentText(network: try await client.call(API.network), now: CommandInterpreter.systemClock())
     let lines = [
       "Lease \(lease.name) runs until \(words.time.short(milliseconds: endMs)).",
-      "For another shell, or to return to this one: \(typed("ssh \(lease.name)"))",
+      "For another shell, or to return to this one: \(directory.typed("ssh \(lease.name)"))",
       advice,
     ]
     return lines.compactMap { $0 }.joined(separator: "\n")

@@ -59,11 +59,6 @@ struct SSHHosts {
   /// The `ssh` command that uses such a file, as rsync's `--rsh` takes it.
   static func command(readingOnly path: String) -> String { "ssh -F \"\(path)\"" }
 
-  /// A command for this node as the user has to type it.
-  func typed(_ words: String) -> String {
-    "p2pnode \(words)" + (Self.isStandard(directory) ? "" : " --data \(directory.path.shellWord)")
-  }
-
   static func requireSSH() throws(JobError) {
     let advice = "apt install openssh-client (Debian, Ubuntu), dnf install openssh-clients (Fedora)"
     guard Program.isInstalled("ssh") else { throw JobError("ssh is not installed; get it with: \(advice)") }
@@ -97,7 +92,7 @@ struct SSHHosts {
     }
   }
 
-  private static func isStandard(_ directory: DataDirectory) -> Bool {
+  fileprivate static func isStandard(_ directory: DataDirectory) -> Bool {
     absolute(directory.path) == absolute(DataDirectory.standard().path)
   }
 
@@ -134,4 +129,11 @@ enum SSHSetupError: Error, Equatable, CustomStringConvertible {
 /// The home directory of the user.
 enum UserHome {
   static var path: String { ProcessInfo.processInfo.environment["HOME"] ?? NSHomeDirectory() }
+}
+
+extension DataDirectory {
+  /// A command for this node as the user has to type it.
+  func typed(_ words: String) -> String {
+    "p2pnode \(words)" + (SSHHosts.isStandard(self) ? "" : " --data \(path.shellWord)")
+  }
 }

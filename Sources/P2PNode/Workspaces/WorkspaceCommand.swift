@@ -76,7 +76,9 @@ struct WorkspaceCommand: ReportingCommand {
     }
     let workspace = folder.document
     var places = ["Files: \(workspace.path)"] + workspace.history.map { "Earlier: \($0)" }
-    if workspace.state == .stopped { places.append("To resume it: p2pnode rent --workspace \(name)") }
+    if workspace.state == .stopped {
+      places.append("To resume it: " + data.directory.typed("rent --workspace \(name)"))
+    }
     try show(workspace, asJSON: json, ([WorkspacesCommand.table([workspace])] + places).joined(separator: "\n"))
   }
 
@@ -99,7 +101,7 @@ struct WorkspaceCommand: ReportingCommand {
     try folder.ask(to: .stop)
     let workspace = try await WorkspaceProgress.follow(folder) { $0.state != .stopping }
     guard let problem = workspace.problem else { return }
-    let advice = " The lease is still running. To end it anyway: p2pnode end \(lease.name)"
+    let advice = " The lease is still running. To end it anyway: " + data.directory.typed("end \(lease.name)")
     throw JobError("workspace \(name): \(problem).\(workspace.state == .stopped ? "" : advice)")
   }
 
