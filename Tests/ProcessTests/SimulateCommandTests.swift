@@ -15,6 +15,15 @@ struct SimulateCommandTests {
     #expect(try await FinishedCommand.run(program, words + ["2"], within: .seconds(140)) == serial)
   }
 
+  @Test(
+    "an option that would have no effect is refused",
+    arguments: ["--trace 1 --json", "--trace 1 --seeds 5", "--depth 0 --scenario jobs"])
+  func conflicts(line: String) async throws {
+    let result = try await FinishedCommand.run(program, ["ledger"] + line.components(separatedBy: " "))
+    #expect(result.exit == .status(64))
+    #expect(result.error.contains("cannot be used with"))
+  }
+
   @Test("it reports what it has at its time limit")
   func timeLimit() async throws {
     let result = try await FinishedCommand.run(program, ["ledger", "--seeds", "1000000", "--time-limit", "1"])

@@ -57,13 +57,14 @@ struct Batch {
     return trace.value
   }
 
-  var json: String {
+  func json(end: SweepEnd) -> String {
     let violations = failures.flatMap { result in
       result.violations.map { violation in
         #"{"seed":\#(result.seed),"rule":"\#(violation.rule)","details":"\#(Self.escaped(violation.details))"}"#
       }
     }
-    return #"{"seeds":\#(count),"violations":[\#(violations.joined(separator: ","))],"trace":"\#(hex(trace))"}"#
+    let list = violations.joined(separator: ",")
+    return #"{"seeds":\#(count),\#(end.jsonFields),"violations":[\#(list)],"trace":"\#(hex(trace))"}"#
   }
 
   private func hex(_ value: UInt64) -> String {

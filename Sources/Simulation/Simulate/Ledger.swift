@@ -10,10 +10,12 @@ struct Ledger: ParsableCommand {
     abstract: "Runs markets, machines, accounts and wallets together, and audits the eight promises.",
     discussion: "Prints each broken rule when it is found, with the command that replays it.")
 
+  private static let defaultSeeds: Int = 100
+
   @OptionGroup var options: SweepOptions
 
-  @Option(help: "How many seeds to run.")
-  var seeds: Int = 100
+  @Option(help: "How many seeds to run. (default: \(Self.defaultSeeds))")
+  var seeds: Int?
 
   @Option(help: "What the runs concentrate on; without it, each seed decides.")
   var scenario: LedgerSimulation.Scenario?
@@ -31,12 +33,22 @@ struct Ledger: ParsableCommand {
   @Flag(help: "Also print how often each move was made, and each pair of features met.")
   var coverage = false
 
+  private var seedCount: Int { trace == nil ? seeds ?? Self.defaultSeeds : 1 }
+
   func validate() throws {
-    try options.validate(seeds: seeds, needsThirdFormat: scenario == .interruptions)
+    try options.validate(seeds: seedCount, needsThirdFormat: scenario == .interruptions)
     guard moves == nil || trace != nil else { throw ValidationError("--moves requires --trace") }
-    guard depth == nil || (options.timeLimit == nil && options.format == nil && !options.shorten) else {
-      throw ValidationError("--depth cannot be used with --time-limit, --format or --shorten")
-    }
+    if options.json { try SweepOptions.refuse(["--trace": trace != nil, "--coverage": coverage], with: "--json") }
+    let range: KeyValuePairs<String, Bool> = ["--start": options.start != nil, "--seeds": seeds != nil]
+    if trace != nil { try SweepOptions.refuse(range, with: "--trace") }
+    guard let depth else { return }
+    guard depth >= 0 else { throw ValidationError("--depth is \(depth); allowed: 0 or more") }
+    let forSeeds: KeyValuePairs<String, Bool> = [
+      "--scenario": scenario != nil, "--trace": trace != nil, "--coverage": coverage, "--json": options.json,
+      "--format": options.format != nil, "--time-limit": options.timeLimit != nil, "--shorten": options.shorten,
+    ]
+    try SweepOptions.refuse(range, with: "--depth")
+    try SweepOptions.refuse(forSeeds, with: "--depth")
   }
 
   func run() throws {
@@ -57,7 +69,7 @@ struct Ledger: ParsableCommand {
       guard last < count else { throw ValidationError("--moves has \(last); allowed for this seed: 0 to \(count - 1)") }
     }
     var report = LedgerReport()
-    let sweep = Sweep(first: trace ?? options.start, count: trace == nil ? seeds : 1, options: options) { play($0) }
+    let sweep = Sweep(first: trace ?? options.firstSeed, count: seedCount, options: options) { play($0) }
     let end = sweep.run { seed, run in
       report.add(run, seed: seed)
       guard !run.violations.isEmpty, !options.json else { return }
@@ -65,8 +77,8 @@ struct Ledger: ParsableCommand {
       print("  replay: \(command(replaying: seed, moves: moves))")
     }
     end.warn()
-    if coverage, !options.json { print(report.coverageText) }
-    print(options.json ? report.json : report.summary)
+    if coverage { print(report.coverageText) }
+    print(options.json ? report.json(end: end) : report.summary)
     if options.shorten, end.cause != .interrupt, let first = report.broken.first {
       shorten(first.seed, breaking: first.rules[0])
     }

@@ -17,9 +17,9 @@ struct LedgerReport {
     broken.sort { $0.seed < $1.seed }
   }
 
-  var json: String {
+  func json(end: SweepEnd) -> String {
     let entries = broken.map { #"{"seed":\#($0.seed),"rule":"\#($0.rules[0].rawValue)"}"# }
-    return #"{"seeds":\#(count),"violations":[\#(entries.joined(separator: ","))]}"#
+    return #"{"seeds":\#(count),\#(end.jsonFields),"violations":[\#(entries.joined(separator: ","))]}"#
   }
 
   /// The broken rules, each with its first seeds.

@@ -42,8 +42,15 @@ struct Seeds: ParsableCommand {
     if let seconds, !(1...86_400).contains(seconds) {
       throw ValidationError("--seconds is \(seconds); allowed: 1 to 86400")
     }
-    guard options.timeLimit == nil || !(twice || ci || seed != nil) else {
-      throw ValidationError("--time-limit cannot be used with --seed, --twice or --ci")
+    if options.timeLimit != nil {
+      try SweepOptions.refuse(["--seed": seed != nil, "--twice": twice, "--ci": ci], with: "--time-limit")
+    }
+    if options.json { try SweepOptions.refuse(["--trace": trace], with: "--json") }
+    guard let seed else { return }
+    try SweepOptions.refuse(["--start": options.start != nil, "--seeds": seeds != 1], with: "--seed")
+    let stepCount = Plan(scenario, seed: seed).steps.count
+    if let last = steps?.last, last >= stepCount {
+      throw ValidationError("--steps has \(last); allowed for this seed: 0 to \(stepCount - 1)")
     }
   }
 
@@ -64,7 +71,7 @@ struct Seeds: ParsableCommand {
     let json = options.json
     if let seed, !json, !tracesOnly { return try runOne(seed) }
     let count = ci ? 500 : seed == nil ? seeds : 1
-    let sweep = Sweep(first: seed ?? options.start, count: count, options: options) { [cut, scenario] seed in
+    let sweep = Sweep(first: seed ?? options.firstSeed, count: count, options: options) { [cut, scenario] seed in
       SimulationRun(cut.applied(to: Plan(scenario, seed: seed))).run()
     }
     var batch = Batch()
@@ -81,7 +88,7 @@ struct Seeds: ParsableCommand {
     }
     let took = begin.duration(to: clock.now)
     if json {
-      print(batch.json)
+      print(batch.json(end: end))
     } else {
       print(batch.summary(seconds: Double(took.components.seconds) + Double(took.components.attoseconds) / 1e18))
     }

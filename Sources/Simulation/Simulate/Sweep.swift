@@ -69,7 +69,7 @@ final class Sweep<Outcome: Sendable>: Sendable {
   private func takeSeed() -> UInt64? {
     state.withLock { state in
       guard let offset = state.unstarted.popFirst() else { return nil }
-      let seed = first &+ offset
+      let seed = first + offset
       state.unreported.insert(seed)
       return seed
     }
@@ -96,6 +96,8 @@ struct SweepEnd {
   let finished: Int
   /// The seeds that were running.
   let unfinished: [UInt64]
+
+  var jsonFields: String { #""cut":\#(cause != .completion),"unfinished":\#(unfinished)"# }
 
   /// Says on standard error if the sweep was cut short.
   func warn() {

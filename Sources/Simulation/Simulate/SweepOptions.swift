@@ -5,8 +5,8 @@ import Simulator
 
 /// The options that both simulations have for running many seeds.
 struct SweepOptions: ParsableArguments {
-  @Option(help: "The first seed.")
-  var start: UInt64 = 1
+  @Option(help: "The first seed. (default: 1)")
+  var start: UInt64?
   @Option(help: "The market's format, instead of what the seed draws: 1, 2 or 3.", transform: Self.format(numbered:))
   var format: GenesisFormat?
   @Option(help: "Number of threads.")
@@ -18,20 +18,31 @@ struct SweepOptions: ParsableArguments {
   @Flag(help: "Print one JSON document.")
   var json = false
 
+  var firstSeed: UInt64 { start ?? 1 }
+
   func validate() throws {
     guard (1...256).contains(threads) else { throw ValidationError("--threads is \(threads); allowed: 1 to 256") }
     if let timeLimit, !(1...10_000_000).contains(timeLimit) {
       throw ValidationError("--time-limit is \(timeLimit); allowed: 1 to 10000000")
     }
-    guard !(shorten && json) else { throw ValidationError("--shorten prints text, so it cannot be used with --json") }
+    if json { try Self.refuse(["--shorten": shorten], with: "--json") }
   }
 
   /// Checks the options that each simulation declares for itself.
   func validate(seeds: Int, needsThirdFormat: Bool) throws {
     guard (1...10_000_000).contains(seeds) else { throw ValidationError("--seeds is \(seeds); allowed: 1 to 10000000") }
+    guard firstSeed <= UInt64.max - UInt64(seeds - 1) else {
+      throw ValidationError("--start is \(firstSeed), which leaves no room for \(seeds) seeds")
+    }
     if needsThirdFormat, let format, format != .v3 {
       throw ValidationError("--format is \(format.number); allowed in this scenario: 3")
     }
+  }
+
+  /// Throws if one of these options is given, because `other` would leave it without effect.
+  static func refuse(_ isGiven: KeyValuePairs<String, Bool>, with other: String) throws {
+    guard let name = isGiven.first(where: \.value)?.key else { return }
+    throw ValidationError("\(name) cannot be used with \(other)")
   }
 
   static func numbers(_ text: String) throws -> [Int] {
