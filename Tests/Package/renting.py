@@ -63,7 +63,7 @@ def job(renter):
     project = challenge.project(renter.market.folder / "job")
     launch = ["launch", "--yes", "--gpus", "H100", "--for", "10m", "--"]
     renter.run(*launch, f"mkdir -p outputs && {SOLVE} > outputs/answer", folder=project)
-    [finished] = renter.document("jobs")["jobs"]
+    [finished] = renter.document("jobs")
     assert finished["state"] == "succeeded", json.dumps(finished)
     challenge.check_file("the job's output", Path(finished["results"]) / "outputs/answer")
 

@@ -1,4 +1,3 @@
-import Gossip
 import NodeAPI
 
 /// A new node and one that was away for a week both plan a purchase, during a flood of new keys and a fork.
@@ -38,8 +37,7 @@ struct FloodScenario {
   /// Starts a node behind the slow line. The task ends with its rows when it has the right plan.
   private func join(_ subject: Subject) async throws -> Task<[Row], any Error> {
     let start = ContinuousClock.now
-    let address = try await subject.launch(peers: [market.proxy.address.description])
-    let calls = market.answering.call(PeerAddress(address))
+    let calls = try await market.join(subject)
     let name = "flood/\(subject.name)"
     return Task { [client = subject.client, cheapest = market.cheapest, limit = market.scale.limitSeconds] in
       defer { calls.cancel() }

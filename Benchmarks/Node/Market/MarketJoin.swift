@@ -22,8 +22,7 @@ struct MarketJoin {
     let subject = try market.newNode(name)
     let bytesBefore = market.proxy.byteCount
     let start = ContinuousClock.now
-    let address = try await subject.launch(peers: [market.proxy.address.description])
-    let calls = market.answering.call(PeerAddress(address))
+    let calls = try await market.join(subject)
     defer { calls.cancel() }
     search = try await PlanSearch(asking: subject.client, for: market.cheapest, limitSeconds: market.scale.limitSeconds)
     bytes = market.proxy.byteCount - bytesBefore

@@ -79,6 +79,16 @@ final class PlayedMarket {
     return Double(try node.diskBytes - bytesBefore) / Double(members)
   }
 
+  /// Starts a node behind the slow line, and returns the task that keeps the ``answering`` providers connected to it.
+  func join(_ subject: Subject) async throws -> Task<Void, Never> {
+    let address = try await subject.launch(peers: [proxy.address.description])
+    // They serve no feeds, so they must not be the first peers that it asks.
+    try await subject.wait("it has begun to fetch feeds", every: .milliseconds(50)) {
+      $0.peers > 0 && $0.feeds > 0 ? () : nil
+    }
+    return answering.call(PeerAddress(address))
+  }
+
   /// A node that has never run.
   func newNode(_ name: String) throws -> Subject { try Self.undialable(laboratory.subject(name)) }
 
