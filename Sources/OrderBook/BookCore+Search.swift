@@ -3,7 +3,8 @@ import NodeCrypto
 
 /// Finding the best counter-order that can trade.
 extension BookCore {
-  /// The best counter-order of `taker` that can trade with it, by price, then priority; nil when there is none.
+  /// The best counter-order of `taker` that can trade with it, by price, then priority; nil when there is none. Among
+  /// offers of one price, an earlier start comes before priority.
   ///
   /// - Parameters:
   ///   - planned: offers of which more is to count as taken than is, with their calendars.
@@ -15,11 +16,40 @@ extension BookCore {
     guard taker.isBid else {
       return searchBids(taker, context, ladder: Self.ladderIndex(of: taker.classes[0], isBid: true))
     }
+    guard let cheapest = searchOffers(taker, context, from: .min, planned: planned, vain: &vain) else { return nil }
+    return cheapest.start > taker.start ? earliest(atPriceOf: cheapest, taker, context, planned: planned) : cheapest
+  }
+
+  /// Searches the offers of one price again, in a window that ends earlier each time.
+  private func earliest(
+    atPriceOf first: Candidate, _ taker: borrowing Taker, _ context: borrowing MatchContext,
+    planned: borrowing [Int32: CapacityCalendar]
+  ) -> Candidate {
+    var best = first
+    var sooner = copy taker
+    sooner.limit = first.rank
+    var vain = VainHints()
+    while true {
+      sooner.end = best.start - 1 + Int64(taker.slots)
+      guard let found = searchOffers(sooner, context, from: first.rank, planned: planned, vain: &vain) else {
+        return best
+      }
+      best = found
+    }
+  }
+
+  /// - Parameter lowestRank: no cheaper offer can trade.
+  @inline(__always)
+  private func searchOffers(
+    _ taker: borrowing Taker, _ context: borrowing MatchContext, from lowestRank: Int64,
+    planned: borrowing [Int32: CapacityCalendar], vain: inout VainHints
+  ) -> Candidate? {
     var best: Candidate?
     // An offer is in one ladder only: the best of several ladders is the best of each one's best.
     for gpuClass in taker.classes {
       let found = searchOffers(
-        taker, context, ladder: Self.ladderIndex(of: gpuClass, isBid: false), planned: planned, better: best,
+        taker, context, ladder: Self.ladderIndex(of: gpuClass, isBid: false), from: lowestRank, planned: planned,
+        better: best,
         vain: &vain)
       best = found ?? best
     }
@@ -34,7 +64,7 @@ extension BookCore {
 
   /// The best offer of a ladder, if it is better than `better`.
   private func searchOffers(
-    _ taker: borrowing Taker, _ context: borrowing MatchContext, ladder: Int,
+    _ taker: borrowing Taker, _ context: borrowing MatchContext, ladder: Int, from lowestRank: Int64,
     planned: borrowing [Int32: CapacityCalendar], better: Candidate?, vain: inout VainHints
   ) -> Candidate? {
     guard ladder < ladders.count, taker.slots >= 1, taker.start <= taker.end - Int64(taker.slots) else { return nil }
@@ -47,6 +77,7 @@ extension BookCore {
       for position in 0..<blocks[shelf].count {
         let leaf = blocks.member(shelf, position)
         if blocks.key(shelf, position).rank > limit { return nil }
+        if position + 1 < blocks[shelf].count, blocks.key(shelf, position + 1).rank < lowestRank { continue }
         guard mayServe(blocks[leaf].hints, need) else { continue }
         switch best(of: leaf, for: taker, need, context, planned: planned, limit: limit, better: better) {
         case .found(let candidate): return candidate

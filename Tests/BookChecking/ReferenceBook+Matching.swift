@@ -27,10 +27,16 @@ extension ReferenceBook {
     let context = gathered(taker, context)
     var best: (maker: Entry, piece: Piece)?
     for maker in entries where maker.rests && maker.terms.side != taker.terms.side {
-      if let best, !maker.isBetter(than: best.maker) { continue }
-      if let piece = judge(taker, maker, context).piece { best = (maker, piece) }
+      guard let piece = judge(taker, maker, context).piece else { continue }
+      if best.map({ Self.isBetter((maker, piece), than: $0) }) ?? true { best = (maker, piece) }
     }
     return best.map { result(taker, $0.maker, $0.piece) }
+  }
+
+  static func isBetter(_ one: (maker: Entry, piece: Piece), than other: (maker: Entry, piece: Piece)) -> Bool {
+    let isTie = one.maker.terms.side == .offer && one.maker.terms.price == other.maker.terms.price
+    guard isTie, one.piece.start != other.piece.start else { return one.maker.isBetter(than: other.maker) }
+    return one.piece.start < other.piece.start
   }
 
   private func result(_ taker: Entry, _ maker: Entry, _ piece: Piece) -> Match {
@@ -119,10 +125,10 @@ extension ReferenceBook {
     while rest.remaining > 0, plan.count < context.maximumLegs {
       var best: (maker: Entry, piece: Piece)?
       for maker in entries where maker.rests && maker.terms.side == .offer {
-        if let best, !maker.isBetter(than: best.maker) { continue }
         // A later offer that can fill an all-or-none bid alone is for its owner to propose.
         if bid.terms.isWhole, judge(bid, maker, alone).condition == .later { continue }
-        if let piece = judge(rest, maker, context, inPieces: bid.terms.isWhole).piece { best = (maker, piece) }
+        guard let piece = judge(rest, maker, context, inPieces: bid.terms.isWhole).piece else { continue }
+        if best.map({ Self.isBetter((maker, piece), than: $0) }) ?? true { best = (maker, piece) }
       }
       guard let best else { break }
       let match = result(rest, best.maker, best.piece)
