@@ -279,6 +279,7 @@ public struct GossipCore: Sendable {
     checkIsolation(now: now)
     newKeys.advance(to: now)
     offerFoundFeeds(now: now, into: &effects)
+    seekDoubtedEnds(now: now, into: &effects)
     if nextAntiEntropy <= now {
       nextAntiEntropy = now + parameters.antiEntropyMilliseconds
       if let connection = neighbours.randomElement(using: &generator)?.connection {

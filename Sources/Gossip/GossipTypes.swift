@@ -153,8 +153,8 @@ public struct Peer: Sendable {
   var nextPing: Timestamp
   var lastPing = Timestamp.zero
   var comparisons = ComparisonPacing()
-  /// Whether its feed was unknown here and is being looked for, so that the peer can be told where it ends.
-  var isOwedItsFeed = false
+  /// While the end of its feed is being looked for: the last sequence of which it has been told.
+  var toldHead: UInt64?
   var pingSent: (id: UInt64, at: Timestamp)?
 
   /// When it is pinged next unless it sends something.

@@ -29,7 +29,7 @@ struct RelayServiceTests {
   @Test(
     "a stream needs a live trade that the market has seen, and a link any trade of the last year",
     arguments: [
-      (20 * day, TradeFacts.Listing.settled, nil, nil), (-hour, .settled, nil, nil), (hour, .pruned, nil, nil),
+      (20 * day, TradeFacts.Listing.settled, nil, nil), (-hour, .settled, nil, nil), (hour, .forgotten, nil, nil),
       (hour, .missing, .tradeNotLive, nil), (-3 * hour, .settled, .tradeNotLive, nil),
       (-60 * day, .missing, .tradeNotLive, nil), (-400 * day, .settled, .noTrade, .noTrade),
     ] as [(Int64, TradeFacts.Listing, RelayRefusal?, RelayRefusal?)])

@@ -9,10 +9,9 @@ struct HistoryTests {
   private let now = Timestamp(milliseconds: 1_000_000)
 
   private func archive(_ author: UInt64, first: UInt64 = 1, head: UInt64 = 1, worth: Int) -> StoredHistory {
-    let complaint = StoredComplaint(subject: node(9), expiries: 2, lapses: 1)
     return .archive(
       StoredArchive(
-        author: node(author), first: first, head: head, worth: worth, complaints: [complaint], bulletins: [[4, 5]]))
+        author: node(author), first: first, head: head, worth: worth, bulletins: [[4, 5]]))
   }
 
   private func trade(_ number: UInt64, of gpuClass: String = "h100", buyer: UInt64 = 8, at time: Int64) throws
@@ -36,13 +35,11 @@ struct HistoryTests {
       #expect(try store.allEntries() == [entry(8, 1)] && store.hasArchive() && store.newKeys().isEmpty)
       #expect(try store.proofs().isEmpty && store.proofs(areArchived: true) == [proof])
       #expect(try store.archivedHeads(of: [node(7), node(8)]).mapValues(\.head) == [node(7): 5])
-      #expect(try store.archivedComplaints(about: [node(8), node(9)]).map(\.expiries) == [2])
 
       let feed = try store.load(node(7), now: now)
       #expect(feed.entries == [entry(7, 4), entry(7, 5)] && feed.proofs == [proof] && feed.bulletins == [[4, 5]])
       #expect(try !feed.isEstablished && store.newKeys().map(\.since) == [now])
       #expect(try store.allEntries() == feed.entries + [entry(8, 1)] && !store.hasArchive())
-      #expect(try store.archivedComplaints(about: [node(9)]).isEmpty)
     }
   }
 
@@ -56,7 +53,6 @@ struct HistoryTests {
       #expect(try store.trimArchive(to: 10_000, maximum: 10) == 0)
       #expect(try store.trimArchive(to: 500, maximum: 10) == 2 && archived() == [node(12), node(13)])
       #expect(try store.trimArchive(to: 0, maximum: 10) == 1 && archived() == [node(13)])
-      #expect(try store.archivedComplaints(about: [node(9)]).map(\.expiries) == [2])
     }
   }
 

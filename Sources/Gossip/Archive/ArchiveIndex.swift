@@ -38,6 +38,11 @@ struct ArchiveIndex: Sendable {
   /// How many feeds are loaded because others ask for them, which takes no signature.
   private static let courtesyRate = TokenRate(perThousandSeconds: 2000, burst: 64)
 
+  /// How many neighbours are asked for a feed, and for how many feeds one is asked at once.
+  static let searchWidth: Int = 32
+  /// A small part of what the neighbours load, which leaves the rest to members that are being restored.
+  private static let searchRate: TokenRate = TokenRate(perThousandSeconds: 250, burst: 8)
+
   /// Whether no feed has ever left the memory, so that the disk need not be asked.
   var isEmpty = true
   var courtesyLoads: TokenBucket
@@ -48,7 +53,25 @@ struct ArchiveIndex: Sendable {
   private var deferred: [NodeID: [Deferred]] = [:]
   private(set) var deferredBytes = 0
 
-  init(now: Timestamp) { courtesyLoads = TokenBucket(Self.courtesyRate, now: now) }
+  /// The authors whose last entries this node may have missed.
+  private var doubtedEnds: [NodeID] = []
+  private var searches: TokenBucket
+
+  init(now: Timestamp) {
+    courtesyLoads = TokenBucket(Self.courtesyRate, now: now)
+    searches = TokenBucket(Self.searchRate, now: now)
+  }
+
+  mutating func doubtEnd(of author: NodeID) {
+    if doubtedEnds.count < Self.maximumLookups { doubtedEnds.append(author) }
+  }
+
+  /// As many of them as the neighbours may be asked for now.
+  mutating func takeDoubtedEnds(now: Timestamp) -> [NodeID] {
+    let count = searches.take(doubtedEnds.count, now: now)
+    defer { doubtedEnds.removeLast(count) }
+    return doubtedEnds.suffix(count)
+  }
 
   /// What the archive has of an author whose feed is not in memory; nil until it has been asked.
   func location(of author: NodeID) -> ArchiveLocation? { isEmpty ? .absent : locations[author] }

@@ -9,7 +9,13 @@ extension GossipCore {
   public mutating func restoreArchive() { archive.isEmpty = false }
 
   /// Takes a feed out of the comparisons, until its next entry.
-  public mutating func markDormant(_ author: NodeID) { feeds.markDormant(author) }
+  ///
+  /// - Parameter end: when it left the live market. If this node was away then, it may lack the last entries.
+  public mutating func markDormant(_ author: NodeID, since end: Timestamp) {
+    let wasAway = catchUp.isBehind && end > feeds.latestTime
+    if wasAway, author != own, feeds.feed(of: author)?.isDormant == false { archive.doubtEnd(of: author) }
+    feeds.markDormant(author)
+  }
 
   /// Whether entries of a feed are on their way from a peer or from the disk.
   public func isBusy(with author: NodeID) -> Bool { archive.isLoading(author) || antiEntropy.isFetching(author) }
@@ -142,24 +148,50 @@ extension GossipCore {
     offerFeed(of: author, to: connection, now: now, into: &effects)
   }
 
-  /// Asks the other neighbours for the feed of a peer that is unknown here. It may be returning from a backup after a
-  /// long time, and must learn where its feed ends before it writes.
+  /// Asks the other neighbours for the feed of a peer, unless comparisons keep it current. The peer may be returning from
+  /// a backup after a long time, and must learn where its feed ends before it writes.
   mutating func seekFeed(of peer: Peer, into effects: inout [GossipEffect]) {
-    guard features.contains(.history), feeds.feed(of: peer.node) == nil else { return }
-    peers[peer.connection]?.isOwedItsFeed = true
-    for other in neighbours where other.node != peer.node && other.features.contains(.history) {
-      send(.search(peer.node), to: other.connection, into: &effects)
+    guard features.contains(.history) else { return }
+    // After an outage, the neighbour that has a feed may come back later than its author.
+    let waiting = peers.values.filter { $0.toldHead ?? 0 > 0 }.map(\.node).sorted()
+    for author in waiting.prefix(ArchiveIndex.searchWidth) where peer.features.contains(.history) {
+      send(.search(author), to: peer.connection, into: &effects)
+    }
+    guard feeds.feed(of: peer.node)?.isDormant ?? true else { return }
+    peers[peer.connection]?.toldHead = feeds.head(of: peer.node).sequence
+    search(for: [peer.node], into: &effects)
+  }
+
+  /// Asks for some of the feeds that have left the live market while this node was away.
+  mutating func seekDoubtedEnds(now: Timestamp, into effects: inout [GossipEffect]) {
+    guard isCaughtUp, !peers.isEmpty else { return }
+    let authors = archive.takeDoubtedEnds(now: now)
+    if !authors.isEmpty { search(for: authors, into: &effects) }
+  }
+
+  /// A server does not ask all of its members: first those that can be dialled, then those that have stayed longest.
+  private func search(for authors: [NodeID], into effects: inout [GossipEffect]) {
+    var sources = neighbours.filter { $0.features.contains(.history) }
+    if sources.count > ArchiveIndex.searchWidth {
+      sources.sort { $0.direction == $1.direction ? $0.connectedAt < $1.connectedAt : $0.direction == .outbound }
+    }
+    for source in sources.prefix(ArchiveIndex.searchWidth) {
+      for author in authors where author != source.node { send(.search(author), to: source.connection, into: &effects) }
     }
   }
 
-  /// Tells the peers whose feeds have been found where they end.
+  /// Tells the peers of whose feeds more has been found where they end.
   mutating func offerFoundFeeds(now: Timestamp, into effects: inout [GossipEffect]) {
-    for connection in peers.compactMap({ $1.isOwedItsFeed ? $0 : nil }).sorted() {
-      guard let author = peers[connection]?.node else { continue }
-      let head = feeds.head(of: author).sequence
-      guard head > 0, !antiEntropy.isBehind(author, head: head) else { continue }
-      peers[connection]?.isOwedItsFeed = false
-      offerFeed(of: author, to: connection, now: now, into: &effects)
+    for connection in peers.compactMap({ $1.toldHead == nil ? nil : $0 }).sorted() {
+      guard let peer = peers[connection], let toldHead = peer.toldHead else { continue }
+      let head = feeds.head(of: peer.node)
+      if head.sequence > toldHead, !antiEntropy.isBehind(peer.node, head: head.sequence) {
+        let hasWritten = head.time >= peer.connectedAt
+        peers[connection]?.toldHead = hasWritten ? nil : head.sequence
+        offerFeed(of: peer.node, to: connection, now: now, into: &effects)
+      } else if toldHead > 0, now - peer.connectedAt > parameters.ownFeedPatienceMilliseconds {
+        peers[connection]?.toldHead = nil
+      }
     }
   }
 }

@@ -3,23 +3,6 @@ import GRDB
 import Market
 import NodeCrypto
 
-/// What one archived feed, or several together, count in the public record of a node.
-public struct StoredComplaint: Hashable, Sendable {
-  /// The node.
-  public let subject: NodeID
-  /// The proposals that it did not answer.
-  public let expiries: Int
-  /// The holds that it let lapse.
-  public let lapses: Int
-
-  /// Counts about a node.
-  public init(subject: NodeID, expiries: Int, lapses: Int) {
-    self.subject = subject
-    self.expiries = expiries
-    self.lapses = lapses
-  }
-}
-
 /// A feed on its way to the archive.
 public struct StoredArchive: Sendable {
   /// The worth of a feed that is never deleted.
@@ -29,20 +12,18 @@ public struct StoredArchive: Sendable {
   let first: UInt64
   let head: UInt64
   let worth: Int
-  let complaints: [StoredComplaint]
   let bulletins: [[UInt8]]
 
   /// - Parameters:
   ///   - first: the first entry to keep.
   ///   - worth: from 0 to ``establishedWorth``; the lowest are deleted first.
   public init(
-    author: NodeID, first: UInt64, head: UInt64, worth: Int, complaints: [StoredComplaint], bulletins: [[UInt8]]
+    author: NodeID, first: UInt64, head: UInt64, worth: Int, bulletins: [[UInt8]]
   ) {
     self.author = author
     self.first = first
     self.head = head
     self.worth = worth
-    self.complaints = complaints
     self.bulletins = bulletins
   }
 }
@@ -55,15 +36,13 @@ public struct StoredFeed: Sendable {
   public let proofs: [StoredProof]
   /// The bulletins that were archived with it.
   public let bulletins: [[UInt8]]
-  /// What archived feeds say of it.
-  public let complaints: StoredComplaint?
   /// Whether its key is established.
   public let isEstablished: Bool
 }
 
 /// The feeds that have left the live market. Each is one row of a table of its own, so that a start reads none of them.
 extension EntryStore {
-  /// What a row, or a complaint, takes besides its blobs.
+  /// What a row takes besides its blobs.
   private static let rowOverheadBytes = 160
 
   // MARK: Writing
@@ -76,18 +55,13 @@ extension EntryStore {
     let proofBytes = try database.rows("SELECT total(length(bytes)) FROM fraud_entry WHERE author = ?", [author])
     let size =
       packedEntries.count + packedBulletins.count + Int(proofBytes.first?[0] as Double? ?? 0)
-      + rowOverheadBytes * (1 + feed.complaints.count)
+      + rowOverheadBytes
     try database.run(
       "INSERT OR REPLACE INTO archive VALUES (?, ?, ?, ?, ?, ?, ?)",
       [
         author, Int64(entries.first?.sequence ?? 1), Int64(feed.head), feed.worth, size, packedEntries,
         packedBulletins,
       ])
-    for complaint in feed.complaints {
-      try database.run(
-        "INSERT OR REPLACE INTO complaint VALUES (?, ?, ?, ?)",
-        [Data(complaint.subject.bytes), author, complaint.expiries, complaint.lapses])
-    }
     try deleteLiveFeed(of: feed.author, in: database)
   }
 
@@ -103,9 +77,7 @@ extension EntryStore {
   }
 
   private static func deleteArchived(_ author: NodeID, in database: Database) throws {
-    for table in ["archive", "complaint"] {
-      try database.run("DELETE FROM \(table) WHERE author = ?", [Data(author.bytes)])
-    }
+    try database.run("DELETE FROM archive WHERE author = ?", [Data(author.bytes)])
   }
 
   /// Reads a feed, after moving it back among the live ones if it is archived.
@@ -127,7 +99,6 @@ extension EntryStore {
         return StoredFeed(
           entries: try Self.liveEntries(of: author, from: base ?? 1, in: database),
           proofs: try Self.proofs(where: "author = ?", [key], in: database), bulletins: bulletins,
-          complaints: try Self.complaints(about: author, in: database),
           isEstablished: try database.rows("SELECT 1 FROM new_key WHERE author = ?", [key]).isEmpty)
       }
     }
@@ -190,13 +161,6 @@ extension EntryStore {
     }
   }
 
-  /// What archived feeds say of these nodes. Those of which they say nothing are left out.
-  public func archivedComplaints(about nodes: [NodeID]) throws(StoreError) -> [StoredComplaint] {
-    try using { pool in
-      try pool.read { database in try nodes.compactMap { try Self.complaints(about: $0, in: database) } }
-    }
-  }
-
   /// The keys that are not established, in the order in which they arrived.
   public func newKeys() throws(StoreError) -> [(author: NodeID, since: Timestamp)] {
     try using { pool in
@@ -205,14 +169,6 @@ extension EntryStore {
           (try Self.author(of: row), Timestamp(milliseconds: try Self.value("since", of: row)))
         }
       }
-    }
-  }
-
-  private static func complaints(about node: NodeID, in database: Database) throws -> StoredComplaint? {
-    let sql =
-      "SELECT sum(expiries) AS expiries, sum(lapses) AS lapses FROM complaint WHERE subject = ? GROUP BY subject"
-    return try database.rows(sql, [Data(node.bytes)]).first.map { row in
-      StoredComplaint(subject: node, expiries: try value("expiries", of: row), lapses: try value("lapses", of: row))
     }
   }
 

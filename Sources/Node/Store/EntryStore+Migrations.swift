@@ -123,6 +123,15 @@ extension EntryStore {
           CREATE TABLE missing_prices (id INTEGER PRIMARY KEY CHECK (id = 1), since INTEGER NOT NULL);
           """)
     }
+    migrator.registerMigration("14 unknown periods") { database in
+      // Earlier versions did not note when they were away. All that is certain is when their prices begin.
+      try database.execute(
+        sql: """
+          DROP TABLE complaint;
+          CREATE TABLE unknown_period (since INTEGER NOT NULL, until INTEGER NOT NULL);
+          INSERT INTO unknown_period SELECT 0, time FROM price ORDER BY time LIMIT 1;
+          """)
+    }
     return migrator
   }
 }

@@ -108,6 +108,11 @@ extension EntryStore {
     }
   }
 
+  /// The encoded receipts of a provider's sales, as far as they are kept.
+  public func receipts(soldBy provider: NodeID) throws(StoreError) -> [[UInt8]] {
+    try read("SELECT bytes FROM receipt WHERE provider = ? ORDER BY time", [Data(provider.bytes)], Self.receipt)
+  }
+
   /// The encoded receipt of a trade; nil if it is not kept.
   public func receipt(of trade: TradeID) throws(StoreError) -> [UInt8]? {
     try read("SELECT bytes FROM receipt WHERE trade = ?", [Data(trade.bytes)], Self.receipt).first
@@ -121,6 +126,15 @@ extension EntryStore {
   /// From when on prices are still to be fetched; nil when none are.
   public func pricesMissingSince() throws(StoreError) -> Timestamp? {
     try read("SELECT since FROM missing_prices", []) { Timestamp(milliseconds: try Self.value("since", of: $0)) }.first
+  }
+
+  /// The periods whose trades the node may have missed, ascending.
+  public func unknownPeriods() throws(StoreError) -> [Range<Timestamp>] {
+    try read("SELECT since, until FROM unknown_period ORDER BY since", []) { row in
+      let since = Timestamp(milliseconds: try Self.value("since", of: row))
+      let until = Timestamp(milliseconds: try Self.value("until", of: row))
+      return since < until ? since..<until : nil
+    }
   }
 
   private func read<Value>(

@@ -22,6 +22,8 @@ public enum StoredHistory: Sendable {
   case dropTrade(SettledTrade)
   /// Notes from when on prices are still to be fetched; nil when none are.
   case pricesMissing(since: Timestamp?)
+  /// Replaces the periods whose trades the node may have missed.
+  case unknownPeriods([Range<Timestamp>])
 }
 
 extension EntryStore {
@@ -41,6 +43,12 @@ extension EntryStore {
     case .pricesMissing(let since?):
       try database.run("INSERT OR REPLACE INTO missing_prices VALUES (1, ?)", [since.milliseconds])
     case .pricesMissing(nil): try database.run("DELETE FROM missing_prices", [])
+    case .unknownPeriods(let periods):
+      try database.run("DELETE FROM unknown_period", [])
+      for period in periods {
+        try database.run(
+          "INSERT INTO unknown_period VALUES (?, ?)", [period.lowerBound.milliseconds, period.upperBound.milliseconds])
+      }
     }
   }
 }

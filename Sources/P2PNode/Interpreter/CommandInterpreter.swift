@@ -124,10 +124,12 @@ struct CommandInterpreter: Sendable {
 
   private func perform(_ command: RouteCommand, _ text: DocumentText) async throws -> CommandResult {
     // The status comes first, so that part of the market is never taken for the whole.
-    let catchUp = command.showsMarket ? try await client.call(API.status).catchUp : nil
+    let status = command.showsMarket ? try await client.call(API.status) : nil
+    var text = text
+    text.unknownPeriods = status?.unknownPeriods ?? []
     let output = try await command.run(client, text)
     let result = show(output.document, isSuccess: output.isSuccess) { _ in output.text() }
-    guard let catchUp else { return result }
+    guard let catchUp = status?.catchUp else { return result }
     return result.with(labelled(["the node is \(catchUp.summary), so this may be incomplete"]))
   }
 

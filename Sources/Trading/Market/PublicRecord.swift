@@ -64,9 +64,8 @@ public struct RejectCounts: Hashable, Sendable {
   /// How many there are in all.
   public var total: Int { orderClosed + noCapacity + badTerms + stopping + noHold }
 
-  /// Those that count as the maker's failures: the terms were right, and it still did not trade. Wrong terms are the
-  /// taker's fault, and a maker may limit what it holds for purchases.
-  public var failures: Int { orderClosed + noCapacity + stopping }
+  /// Those that came after another buyer, or after the order's end. They are nobody's fault.
+  public var lostRaces: Int { orderClosed + noCapacity }
 }
 
 /// An amount of GPU time in whole GPU-seconds. Sums are clamped to ``maximum``: made-up trades cannot overflow them,
@@ -132,8 +131,8 @@ public struct PublicRecord: Hashable, Sendable {
   /// Trades that settled, on either side of the market.
   public var settled: Int { own.settled }
 
-  /// Proposals to it that it declined although the terms were right, or did not answer.
-  public var failed: Int { own.rejects.failures + expiries }
+  /// Proposals to it that it did not answer, or declined because it was shutting down.
+  public var failed: Int { own.rejects.stopping + expiries }
 
   /// Whether at most `percent` percent of its trades failed or ended as broken leases; true for an empty record.
   public func failsAtMost(percent: UInt32) -> Bool {
@@ -147,9 +146,9 @@ public struct PublicRecord: Hashable, Sendable {
   public var failurePercent: Int? { Self.percentUp(failed, of: settled + failed) }
 
   /// The share of accepts among the proposals to it that it answered or let expire, in percent, rounded down; nil when
-  /// there are none.
+  /// there are none. Lost races do not count.
   public var acceptPercent: Int? {
-    let asked = own.accepts + own.rejects.total + expiries
+    let asked = own.accepts + own.rejects.total - own.rejects.lostRaces + expiries
     return asked > 0 ? Int(clamping: 100 * Int128(own.accepts) / Int128(asked)) : nil
   }
 

@@ -7,8 +7,8 @@ public struct TradeFacts: Hashable, Sendable {
   public enum Listing: Hashable, Sendable {
     /// They show it as settled.
     case settled
-    /// It may be in a part of the feeds that the relay has pruned.
-    case pruned
+    /// The relay no longer knows, so the receipt has to do.
+    case forgotten
     /// They do not show it, or not yet.
     case missing
   }

@@ -17,6 +17,8 @@ package struct ClaimView: Sendable {
   /// Of the lease's renter: the lease, and what all claims charge for its hours.
   package private(set) var lease: (charge: Charge, hoursMicros: Int64)?
   package var findings: [ClaimFinding] = []
+  /// The periods in which the audit may have missed sales.
+  package var unknownPeriods: [UnknownPeriodDocument]?
   private let isProvider: Bool
   private let currency: String
   private var base: ClaimDocument
@@ -77,6 +79,7 @@ package struct ClaimView: Sendable {
   package var document: ClaimDocument {
     var document = base
     document.warnings += findingWarnings
+    document.unknownPeriods = unknownPeriods
     return document
   }
 

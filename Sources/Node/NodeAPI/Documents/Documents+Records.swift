@@ -21,7 +21,7 @@ public struct RecordDocument: Codable, Hashable, Sendable {
   public var sinceMs: Int64?
   /// Trades that settled, on either side of the market.
   public var settled: Int
-  /// Proposals to it that it declined though their terms were right, or that ended without its answer.
+  /// Proposals to it that it declined because it was shutting down, or that ended without its answer.
   public var failed: Int
   /// `failed` of a hundred that settled or failed, rounded up; nil without any.
   public var failurePercent: Int?

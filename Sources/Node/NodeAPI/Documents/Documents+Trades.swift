@@ -231,6 +231,8 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var waitsFor: String?
   /// How far the node has caught up with the market; nil once it has.
   public var catchUp: CatchUpDocument?
+  /// The periods whose trades the node may have missed, the oldest first; nil without any.
+  public var unknownPeriods: [UnknownPeriodDocument]?
   /// The use of the allowance for new keys; nil from an older node.
   public var newKeys: NewKeysDocument?
   /// `host:port` on which peers reach the node; nil when it does not listen.

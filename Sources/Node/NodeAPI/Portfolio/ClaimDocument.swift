@@ -82,6 +82,8 @@ public struct ClaimDocument: Codable, Hashable, Sendable {
   public var actions: [Action] = []
   /// What needs attention, a sentence each.
   public var warnings: [String] = []
+  /// The periods in which this node could not check the provider's reports against its sales; nil without any.
+  public var unknownPeriods: [UnknownPeriodDocument]?
   /// In `GET /v1/claims/{id}`: the sales that were reported, the earliest first.
   public var sales: [ClaimSaleDocument]?
   /// In `GET /v1/claims/{id}`: the monthly statements of a share.

@@ -175,6 +175,8 @@ public struct DryRunDocument: Codable, Hashable, Sendable {
   public var earnedMicros: Int64
   /// How the day-ahead prices were read; nil without any, or if they were refused.
   public var priceFile: PriceFileDocument?
+  /// The parts of the week whose trades the node may have missed; nil without any.
+  public var unknownPeriods: [UnknownPeriodDocument]?
 
   /// One with the fields that are always there.
   public init(offers: [PlannedOfferDocument], marketTrades: Int, trades: Int, gpuSeconds: Int64, earnedMicros: Int64) {

@@ -97,6 +97,9 @@ extension DocumentText {
     lines += (claim.statements ?? []).map {
       "Statement for \($0.month): \(counted($0.sales, "sale")), \(money($0.proceedsMicros))."
     }
+    if let periods = claim.unknownPeriods {
+      lines.append("Your node was away, and could not check for unreported sales \(list(periods)).")
+    }
     lines += claim.warnings.map { style($0, .yellow) } + [nextStep(of: claim)].compactMap { $0.map(TerminalText.clean) }
     return lines.joined(separator: "\n")
   }

@@ -94,10 +94,11 @@ extension DocumentText {
         .init(time.short(milliseconds: offer.startMs)), .init(time.short(milliseconds: offer.endMs)),
       ])
     }
+    let gap = run.unknownPeriods.map { " Your node may have missed trades \(list($0))." } ?? ""
     return """
       \(run.offers.isEmpty ? "It would offer nothing now." : table.render(colours: colours))
       It could have won \(run.trades) of last week's \(counted(run.marketTrades, "trade")): \
-      \(Self.hundredths(run.gpuSeconds * 2500 / 9)) GPU-hours, \(Self.hundredths(run.earnedMicros)) \(currency).
+      \(Self.hundredths(run.gpuSeconds * 2500 / 9)) GPU-hours, \(Self.hundredths(run.earnedMicros)) \(currency).\(gap)
       This was a dry run: nothing has changed.
       """
   }

@@ -98,7 +98,7 @@ extension DocumentText {
     guard !trades.isEmpty else {
       return scope == .mine
         ? "You have no trades yet. Run `why ORDER` to see why an open order has not traded."
-        : "No trades are known yet. Run `book` to see the market."
+        : "No recent trades are known. Run `candles CLASS` for earlier prices."
     }
     var table = TextTable(
       [

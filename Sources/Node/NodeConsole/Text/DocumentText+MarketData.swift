@@ -8,7 +8,9 @@ extension DocumentText {
     let span = classes.first.map {
       "the \(DurationText.format(milliseconds: $0.windowMs)) until \(time.short(milliseconds: $0.timeMs))"
     }
+    let gap = gapNote(inLastMs: classes.first?.windowMs ?? 0)
     guard let span, !traded.isEmpty else {
+      if let gap { return "No trades are known. \(gap)" }
       return "Nothing was traded in \(span ?? "the last day"). Run `book` to see the market."
     }
     var table = TextTable([
@@ -24,13 +26,15 @@ extension DocumentText {
     if traded.contains(where: { $0.valueMicros == nil }) {
       note += " A dash means that too few nodes traded to compute an index."
     }
-    return render(table, notes: [note])
+    return render(table, notes: [note, gap].compactMap(\.self))
   }
 
   /// What a class traded at, interval by interval.
   public func candles(_ candles: [CandleDocument], gpuClass: String, range: IntervalRange) -> String {
     let span = DurationText.format(milliseconds: range.intervalMs * Int64(range.count))
+    let gap = gapNote(inLastMs: range.intervalMs * Int64(range.count))
     guard !candles.isEmpty else {
+      if let gap { return "No trades of \(gpuClass) are known in the last \(span). \(gap)" }
       return "No \(gpuClass) was traded in the last \(span). Run `book \(gpuClass)` to see its orders."
     }
     var table = TextTable([
@@ -48,7 +52,20 @@ extension DocumentText {
       ])
     }
     let length = DurationText.format(milliseconds: range.intervalMs)
-    let note = "\(currency) per GPU-hour. Each row covers \(length); intervals without trades are omitted."
-    return render(table, notes: [note])
+    let note = "\(currency) per GPU-hour. Each row covers \(length); intervals without known trades are omitted."
+    return render(table, notes: [note, gap].compactMap(\.self))
+  }
+
+  private func gapNote(inLastMs spanMs: Int64) -> String? {
+    let periods = unknownPeriods.filter { $0.endMs > time.now.milliseconds - spanMs }
+    return periods.isEmpty ? nil : "Your node may have missed trades \(list(periods))."
+  }
+
+  /// Such as `before Mon 12:00, from Tue 08:00 to Fri 17:00`.
+  func list(_ periods: [UnknownPeriodDocument]) -> String {
+    periods.map { period in
+      let end = time.short(milliseconds: period.endMs)
+      return period.startMs == 0 ? "before \(end)" : "from \(time.short(milliseconds: period.startMs)) to \(end)"
+    }.joined(separator: ", ")
   }
 }

@@ -10,7 +10,7 @@ extension DocumentText {
       return scope == .mine
         ? "You have no receipts yet. You get one when both sides have signed a trade. "
           + "Run `trades` to see those in progress."
-        : "No receipts are known yet. Run `book` to see the market."
+        : "No recent receipts are known. Run `book` to see the market."
     }
     var table = TextTable(
       [

@@ -39,7 +39,10 @@ extension DocumentText {
     table.append(
       "fraud", record.proofs == 0 ? "none proven" : "proven, \(counted(record.proofs, "proof"))",
       record.proofs == 0 ? .plain : .red)
-    let lines = [render(table)] + (document.newcomer.map { [newcomerText($0)] } ?? [])
+    var lines = [render(table)] + (document.newcomer.map { [newcomerText($0)] } ?? [])
+    if record.sinceMs == nil, !document.own {
+      lines.append("Your node does not have this node's feed, so it does not know whether it has traded.")
+    }
     return (lines + (document.account.map { [balance($0), conduct($0)] } ?? [])).joined(separator: "\n")
   }
 

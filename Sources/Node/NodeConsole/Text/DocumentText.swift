@@ -20,6 +20,8 @@ public struct DocumentText: Sendable {
   public let colours: Bool
   /// The terminal's columns; nil when the text goes elsewhere.
   package let width: Int?
+  /// The periods whose trades the node may have missed.
+  package var unknownPeriods: [UnknownPeriodDocument] = []
 
   /// Text for a reader on `network` whose clock shows `now`.
   public init(

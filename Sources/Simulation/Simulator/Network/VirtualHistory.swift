@@ -17,6 +17,7 @@ public struct VirtualHistory {
   /// When each new key arrived.
   var newKeys: [NodeID: Timestamp] = [:]
   var pricesMissingSince: Timestamp?
+  var unknownPeriods: [Range<Timestamp>] = []
   /// The prices by trade.
   public internal(set) var prices: [TradeID: SettledTrade] = [:]
   var receipts: [TradeID: KeptReceipt] = [:]
@@ -30,14 +31,6 @@ public struct VirtualHistory {
   func location(of author: NodeID) -> ArchiveLocation {
     guard let summary = archive[author]?.summary else { return .absent }
     return .archived(head: summary.head, isEstablished: summary.worth == .established)
-  }
-
-  /// What archived feeds say of a node; nil if nothing.
-  func complaints(about node: NodeID) -> ComplaintCount? {
-    let counts = archive.values.flatMap(\.summary.complaints).filter { $0.subject == node }
-    guard !counts.isEmpty else { return nil }
-    return ComplaintCount(
-      subject: node, expiries: counts.reduce(0) { $0 + $1.expiries }, lapses: counts.reduce(0) { $0 + $1.lapses })
   }
 
   mutating func keep(_ price: SettledTrade, _ receipt: KeptReceipt?) {

@@ -211,12 +211,8 @@ public final class VirtualNode: Participant {
 
   private func restoreHistory() {
     let history = store.history
-    if history.archivedCount > 0 {
-      process?.core.restoreArchive()
-      for case let complaints? in store.feeds.keys.sorted().map(history.complaints) {
-        process?.core.restore(complaints)
-      }
-    }
+    if history.archivedCount > 0 { process?.core.restoreArchive() }
+    process?.core.restore(unknownPeriods: history.unknownPeriods)
     for (author, since) in history.newKeys.sorted(by: { ($0.value, $0.key) < ($1.value, $1.key) }) {
       process?.core.restore(newKey: author, since: since)
     }

@@ -136,6 +136,7 @@ public struct VirtualStore {
       history.prices[price.id] = nil
       history.receipts[price.id] = nil
     case .pricesMissing(let since): history.pricesMissingSince = since
+    case .unknownPeriods(let periods): history.unknownPeriods = periods
     }
   }
 
@@ -150,7 +151,6 @@ public struct VirtualStore {
     }
     loaded.entries = feeds[author]?.entries.map { pool[$0] } ?? []
     loaded.proofs = (proofs[author] ?? [:]).sorted { $0.key < $1.key }.map(\.value)
-    loaded.complaints = history.complaints(about: author)
     loaded.isEstablished = history.newKeys[author] == nil
     return loaded
   }

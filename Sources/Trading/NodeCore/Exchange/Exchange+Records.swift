@@ -29,12 +29,12 @@ extension Exchange {
     count(complaint, insteadOf: nil, of: node, by: author, into: &changes)
   }
 
-  /// Replaces what `author` said of another node in that node's record. A frozen feed does not count.
+  /// Replaces what `author` said of another node in that node's record. A frozen or dormant feed does not count.
   mutating func count(
     _ new: AuthorState.Complaint?, insteadOf old: AuthorState.Complaint?, of node: NodeID, by author: NodeID,
     into changes: inout [Change]
   ) {
-    guard !frozen.contains(author) else { return }
+    guard !frozen.contains(author), !dormant.contains(author) else { return }
     let (new, old) = (new ?? AuthorState.Complaint(), old ?? AuthorState.Complaint())
     change(node, into: &changes) {
       $0.expiries += new.expiries - old.expiries

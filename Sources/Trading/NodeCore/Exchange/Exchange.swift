@@ -18,8 +18,8 @@ struct Exchange: Sendable {
   var ledger = TradeLedger()
   /// When to see whether a trade can be forgotten.
   var tradeReviews = Heap<Ending<TradeID>>()
-  /// What archived feeds say of the nodes whose feeds are in memory. For look-up only.
-  var archivedComplaints: [NodeID: AuthorState.Complaint] = [:]
+  /// The authors whose feeds are in memory but have left the live market. Their complaints do not count.
+  var dormant: Set<NodeID> = []
   /// The bids in the book that demand something of a provider's record. A change of a record may open offers to them.
   var recordBids: Set<OrderID> = []
   /// Each node's public record, which includes those of the keys from which it took over. For look-up only.
@@ -86,6 +86,7 @@ struct Exchange: Sendable {
   /// Applies the time of an entry, whatever is in it: orders expire, and an open purchase ends if its last moment has
   /// passed. Repeating it for the same entry has no effect.
   mutating func enter(_ author: NodeID, at time: Timestamp, sequence: UInt64, into changes: inout [Change]) {
+    if !dormant.isEmpty { revive(author, into: &changes) }
     if authors.change(author, { $0.expire(at: time) }) { void(author, at: sequence, into: &changes) }
     if sequence == 1, authors[author]?.state.counts.since == nil {
       authors.change(author) { $0.counts.since = time }

@@ -11,9 +11,6 @@ extension Exchange {
   ///
   /// - Returns: the trades that this concerns.
   mutating func undo(_ author: NodeID, into changes: inout [Change]) -> [TradeID] {
-    for (node, complaint) in complaints(by: author) {
-      count(nil, insteadOf: complaint, of: node, by: author, into: &changes)
-    }
     removeState(of: author, into: &changes)
     undoRotation(by: author, into: &changes)
     if author == own {
@@ -25,21 +22,25 @@ extension Exchange {
     return trades
   }
 
-  /// Forgets an author whose feed goes to the archive. Its trades end by themselves, and its complaints stay in the
-  /// records of the nodes that are still in memory.
+  /// Forgets an author whose feed goes to the archive. Its trades end by themselves.
   mutating func archive(_ author: NodeID, into changes: inout [Change]) {
-    for (node, complaint) in complaints(by: author) {
-      count(nil, insteadOf: complaint, of: node, by: author, into: &changes)
-      if authors[node] != nil { addArchived(complaint, of: node, sign: 1, into: &changes) }
-    }
     removeState(of: author, into: &changes)
     forgetRecord(of: author, into: &changes)
   }
 
-  /// Notes that the feed of an author is back from the archive, so that its complaints do not count twice.
-  mutating func noteUnarchived(_ author: NodeID, into changes: inout [Change]) {
-    for (node, complaint) in complaints(by: author) where archivedComplaints[node] != nil {
-      addArchived(complaint, of: node, sign: -1, into: &changes)
+  /// Takes an author's complaints out of the records. Newcomers do not get its feed, and must arrive at the same records.
+  mutating func markDormant(_ author: NodeID, into changes: inout [Change]) {
+    for (node, complaint) in complaints(by: author) {
+      count(nil, insteadOf: complaint, of: node, by: author, into: &changes)
+    }
+    dormant.insert(author)
+  }
+
+  /// Counts them again, because the feed has grown.
+  mutating func revive(_ author: NodeID, into changes: inout [Change]) {
+    guard dormant.remove(author) != nil else { return }
+    for (node, complaint) in complaints(by: author) {
+      count(complaint, insteadOf: nil, of: node, by: author, into: &changes)
     }
   }
 
@@ -47,30 +48,17 @@ extension Exchange {
   mutating func forgetRecord(of node: NodeID, into changes: inout [Change]) {
     frozen.remove(node)
     count(brokenLeases: 0, of: node, into: &changes)
-    if let archived = archivedComplaints[node] { addArchived(archived, of: node, sign: -1, into: &changes) }
   }
 
-  /// Adds what archived feeds say of a node to its record, or takes it away if `sign` is negative.
-  mutating func addArchived(
-    _ complaint: AuthorState.Complaint, of node: NodeID, sign: Int, into changes: inout [Change]
-  ) {
-    let old = archivedComplaints[node] ?? AuthorState.Complaint()
-    let new = AuthorState.Complaint(
-      expiries: max(0, old.expiries + sign * complaint.expiries), lapses: max(0, old.lapses + sign * complaint.lapses))
-    archivedComplaints[node] = new == AuthorState.Complaint() ? nil : new
-    change(node, into: &changes) {
-      $0.expiries += new.expiries - old.expiries
-      $0.holdsLapsed += new.lapses - old.lapses
-    }
-  }
-
-  /// The complaints of an author that count, ascending by node.
-  func complaints(by author: NodeID) -> [(node: NodeID, complaint: AuthorState.Complaint)] {
-    guard !frozen.contains(author), let complaints = authors[author]?.state.complaints else { return [] }
+  /// Ascending by node.
+  private func complaints(by author: NodeID) -> [(node: NodeID, complaint: AuthorState.Complaint)] {
+    guard let complaints = authors[author]?.state.complaints else { return [] }
     return complaints.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
   }
 
   private mutating func removeState(of author: NodeID, into changes: inout [Change]) {
+    markDormant(author, into: &changes)
+    dormant.remove(author)
     laterAuthors.remove(author)
     for id in authors.remove(author)?.orders.live.ids.sorted() ?? [] where book.order(id) != nil {
       leave(id)

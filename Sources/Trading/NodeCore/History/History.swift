@@ -18,6 +18,8 @@ public enum HistoryChange: Sendable {
   case dropTrade(SettledTrade)
   /// Note from when on prices are still to be fetched; nil when none are.
   case pricesMissing(since: Timestamp?)
+  /// Replace the periods whose trades the node may have missed.
+  case unknownPeriods([Range<Timestamp>])
 }
 
 /// A question to the store. It is answered after all changes that were handed over before it are on disk.
@@ -52,27 +54,8 @@ public struct ArchivedFeed: Sendable {
   public let head: UInt64
   /// How much it is worth keeping.
   public let worth: Worth
-  /// What it counts in the records of others.
-  public let complaints: [ComplaintCount]
   /// The encoded proofs that its author broke leases.
   public let bulletins: [[UInt8]]
-}
-
-/// What one feed, or several together, count in the public record of a node.
-public struct ComplaintCount: Hashable, Sendable {
-  /// The node.
-  public let subject: NodeID
-  /// The proposals that it did not answer.
-  public let expiries: Int
-  /// The holds that it let lapse.
-  public let lapses: Int
-
-  /// Counts about a node.
-  public init(subject: NodeID, expiries: Int, lapses: Int) {
-    self.subject = subject
-    self.expiries = expiries
-    self.lapses = lapses
-  }
 }
 
 /// All that the store has of one author.
@@ -85,8 +68,6 @@ public struct LoadedFeed: Sendable {
   public var proofs: [FraudProof] = []
   /// The encoded bulletins that were archived with it.
   public var bulletins: [[UInt8]] = []
-  /// What archived feeds say of it.
-  public var complaints: ComplaintCount?
   /// Whether its key is established.
   public var isEstablished = false
 

@@ -18,8 +18,6 @@ extension NodeCore {
       guard restore(entry, operations: nil, into: &changes) == nil else { break }
     }
     if wasArchived {
-      exchange.noteUnarchived(author, into: &changes)
-      if let complaints = loaded.complaints { restore(complaints) }
       for case let content? in loaded.bulletins.map({ try? BulletinContent(decoding: $0) }) {
         if restore(content) == nil { effects.append(.keepBulletin(content.bulletin)) }
       }

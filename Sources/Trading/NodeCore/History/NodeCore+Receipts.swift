@@ -15,6 +15,9 @@ extension NodeCore {
   /// How far it is from both; nil when it has caught up. O(missing feeds).
   public var catchUp: CatchUp? { gossip.feedProgress ?? (hasRecentPrices ? nil : .fetchingPrices) }
 
+  /// The periods whose trades this node may have missed, because it had not joined or was away. Ascending.
+  public var unknownPeriods: [Range<Timestamp>] { receipts.unknownPeriods }
+
   // MARK: Storing
 
   /// Hands the trades that have settled, or no longer count, to the store.
@@ -96,7 +99,7 @@ extension NodeCore {
       if now < deadline, let peer = priceSource {
         return ask(peer, ReceiptRequest(time: max(start, .zero), isOwn: false), until: now, now: now, into: &effects)
       }
-      finishPrices(into: &effects)
+      finishPrices(hasFailed: !receipts.failedPeers.isEmpty, now: now, into: &effects)
     }
     while !receipts.ownSources.isEmpty {
       guard let peer = gossip.peer(receipts.ownSources.removeFirst()), let span = missingOwnReceipts else { continue }
@@ -127,7 +130,14 @@ extension NodeCore {
     receipts.transfer = nil
   }
 
-  private mutating func finishPrices(into effects: inout [NodeEffect]) {
+  private mutating func finishPrices(hasFailed: Bool, now: Timestamp, into effects: inout [NodeEffect]) {
+    let missedFrom = max(receipts.pricesMissingSince ?? now, .zero)
+    let knownFrom = hasFailed ? now : now - Retention.recentPriceMilliseconds
+    let isFirstNode = hasNobodyToAsk && missedFrom == .zero
+    if missedFrom < knownFrom, !isFirstNode {
+      receipts.noteUnknown(missedFrom..<knownFrom)
+      effects.append(.changeHistory(.unknownPeriods(receipts.unknownPeriods)))
+    }
     receipts.pricesMissingSince = nil
     receipts.pricesDeadline = nil
     receipts.failedPeers = []
@@ -173,7 +183,7 @@ extension NodeCore {
       return ask(peer, request, until: transfer.end, now: now, into: &effects)
     }
     receipts.transfer = nil
-    if !request.isOwn, hasWholeBook { finishPrices(into: &effects) }
+    if !request.isOwn, hasWholeBook { finishPrices(hasFailed: isOverdue, now: now, into: &effects) }
   }
 
   private mutating func take(_ trade: Trade, price: SettledTrade, now: Timestamp, into effects: inout [NodeEffect]) {

@@ -32,7 +32,7 @@ extension NodeCore {
   mutating func scheduleReviews(of authors: [NodeID], notBefore earliest: Timestamp, now: Timestamp) {
     for author in authors {
       let end = endOfLife(of: author, now: now)
-      if end <= now, gossip.features.contains(.history) { gossip.markDormant(author) }
+      if end <= now, gossip.features.contains(.history) { markDormant(author, since: end) }
       retention.schedule(author, at: max(end, earliest))
     }
   }
@@ -89,7 +89,7 @@ extension NodeCore {
     guard !gossip.isBusy(with: author) else {
       return retention.schedule(author, at: now + Retention.shortestStayMilliseconds)
     }
-    gossip.markDormant(author)
+    markDormant(author, since: end)
     if isNeeded {
       retention.schedule(author, at: tomorrow)
     } else if gossip.peer(author) != nil {
@@ -99,11 +99,15 @@ extension NodeCore {
     }
   }
 
+  private mutating func markDormant(_ author: NodeID, since end: Timestamp) {
+    gossip.markDormant(author, since: end)
+    var changes: [Change] = []
+    exchange.markDormant(author, into: &changes)
+    consider(changes)
+  }
+
   private mutating func archive(_ feed: Feed, of author: NodeID, into effects: inout [NodeEffect]) {
     let worth = worth(of: author)
-    let complaints = exchange.complaints(by: author).map {
-      ComplaintCount(subject: $0.node, expiries: $0.complaint.expiries, lapses: $0.complaint.lapses)
-    }
     let bulletins = gossip.retire(author)
     var changes: [Change] = []
     exchange.archive(author, into: &changes)
@@ -114,7 +118,7 @@ extension NodeCore {
     let lastCheckpoint = feed.isDoubted ? nil : feed.checkpoints.last
     let archived = ArchivedFeed(
       author: author, first: lastCheckpoint ?? feed.base + 1, head: feed.head.sequence, worth: worth,
-      complaints: complaints, bulletins: bulletins.filter(\.slot.isBrokenLease).map(\.bytes))
+      bulletins: bulletins.filter(\.slot.isBrokenLease).map(\.bytes))
     effects.append(.changeHistory(.archive(archived)))
     effects += bulletins.filter { $0.slot != .heartbeat }.map(NodeEffect.dropBulletin)
   }

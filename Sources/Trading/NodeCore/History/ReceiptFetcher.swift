@@ -23,6 +23,7 @@ struct ReceiptFetcher: Sendable {
   static let longestMilliseconds: Int64 = 600_000
   /// Trades can have been under way for this long before the last entry that a node saw.
   static let marginMilliseconds: Int64 = 600_000
+  private static let maximumUnknownPeriods: Int = 32
 
   /// From when on prices are missing; nil when none are.
   var pricesMissingSince: Timestamp?
@@ -33,4 +34,18 @@ struct ReceiptFetcher: Sendable {
   /// The peers that are still to be asked for own receipts.
   var ownSources: [NodeID] = []
   var transfer: Transfer?
+  /// The periods whose trades may be missing for good, ascending.
+  var unknownPeriods: [Range<Timestamp>] = []
+
+  /// Adds a period that ends after all others. Of too many, the oldest two become one.
+  mutating func noteUnknown(_ period: Range<Timestamp>) {
+    var start = period.lowerBound
+    while let last = unknownPeriods.last, last.upperBound >= start {
+      start = min(start, unknownPeriods.removeLast().lowerBound)
+    }
+    unknownPeriods.append(start..<period.upperBound)
+    guard unknownPeriods.count > Self.maximumUnknownPeriods else { return }
+    let oldest = unknownPeriods.removeFirst()
+    unknownPeriods[0] = oldest.lowerBound..<unknownPeriods[0].upperBound
+  }
 }

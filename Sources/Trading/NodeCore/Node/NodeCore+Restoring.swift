@@ -58,12 +58,8 @@ extension NodeCore {
   /// Notes that the store has an archive.
   public mutating func restoreArchive() { gossip.restoreArchive() }
 
-  /// Restores what archived feeds say of a node whose feed is in memory.
-  public mutating func restore(_ archived: ComplaintCount) {
-    var changes: [Change] = []
-    let complaint = AuthorState.Complaint(expiries: archived.expiries, lapses: archived.lapses)
-    exchange.addArchived(complaint, of: archived.subject, sign: 1, into: &changes)
-  }
+  /// Restores the periods whose trades may be missing.
+  public mutating func restore(unknownPeriods: [Range<Timestamp>]) { receipts.unknownPeriods = unknownPeriods }
 
   /// Notes that a key is not established yet. The keys come in the order in which they arrived.
   public mutating func restore(newKey author: NodeID, since: Timestamp) { gossip.restore(newKey: author, since: since) }

@@ -1,6 +1,7 @@
 import Accounts
 import Coordination
 import Leases
+import Logging
 import Market
 import NodeAPI
 import NodeCore
@@ -15,6 +16,12 @@ final class Portfolio: Sendable {
     let fileVersion: Int
     let time: Timestamp
     let findings: [ClaimFinding]
+    let unknownPeriods: [UnknownPeriodDocument]?
+  }
+
+  private struct ProviderRecord {
+    let sales: [Sale]
+    let promisedBasisPoints: Int64?
   }
 
   /// For how long a closed claim is listed.
@@ -27,8 +34,6 @@ final class Portfolio: Sendable {
   let leases: LeaseRuntime
   /// The latest checks of what providers have reported.
   private let audits = Mutex<[ClaimID: Audit]>([:])
-  /// The settled sales of audited providers, and how many trades each had when they were collected.
-  @WriterActor private var knownSales: [NodeID: (tradeCount: Int, sales: [Sale])] = [:]
 
   init(leases: LeaseRuntime) { self.leases = leases }
 
@@ -77,7 +82,9 @@ final class Portfolio: Sendable {
     return await node.read { core, now in
       views.map { view in
         var completed = view
-        completed.findings = audits.withLock { $0[view.file.id]?.findings } ?? []
+        let audit = audits.withLock { $0[view.file.id] }
+        completed.findings = audit?.findings ?? []
+        completed.unknownPeriods = audit?.unknownPeriods
         completed.addMarket(core, now: now)
         return completed
       }
@@ -93,29 +100,38 @@ final class Portfolio: Sendable {
   }
 
   private func audit(_ views: [ClaimView]) async {
-    let now = clock.now
-    for view in views {
-      let record = await publicRecord(of: view.file.claim.provider)
-      var audit = ClaimAudit(of: view.file, for: view.ownKeys, now: now)
-      audit.publicSales = record.sales
-      audit.publishedBasisPoints = record.promisedBasisPoints
-      audit.lease = view.lease
-      let result = Audit(fileVersion: view.file.version, time: now, findings: audit.findings)
-      audits.withLock { $0[view.file.id] = result }
+    for (provider, views) in Dictionary(grouping: views, by: \.file.claim.provider) {
+      do {
+        let record = try await publicRecord(of: provider)
+        for view in views { await audit(view, against: record) }
+      } catch {
+        node.logger.error("could not check a provider's reports against its sales", metadata: ["why": "\(error)"])
+      }
     }
   }
 
-  /// Reads all known trades, but only if the provider has traded since the last call.
-  @WriterActor private func publicRecord(of provider: NodeID) -> (sales: [Sale], promisedBasisPoints: Int64?) {
-    let core = node.core
-    let keys = core.succession(from: provider)
-    let tradeCount = keys.reduce(0) { $0 + core.ledger.settledCount(of: $1) }
-    if knownSales[provider]?.tradeCount != tradeCount {
-      let trades = core.ledger.latest(.max, before: nil) { $0.state == .settled && keys.contains($0.terms.provider) }
-      knownSales[provider] = (tradeCount, trades.map { Sale($0.terms, memoryMiB: 0) })
+  private func audit(_ view: ClaimView, against record: ProviderRecord) async {
+    let now = clock.now
+    var audit = ClaimAudit(of: view.file, for: view.ownKeys, now: now)
+    audit.publicSales = record.sales
+    audit.publishedBasisPoints = record.promisedBasisPoints
+    audit.lease = view.lease
+    let unknown = await node.unknownPeriods(from: view.file.status?.activatedAt ?? now, until: view.file.claim.end)
+    let result = Audit(fileVersion: view.file.version, time: now, findings: audit.findings, unknownPeriods: unknown)
+    let previous = audits.withLock { $0.updateValue(result, forKey: view.file.id) }
+    guard result.findings != previous?.findings ?? [] else { return }
+    // Otherwise the warning would expire with the receipts.
+    let unreported: [TradeID] = result.findings.compactMap {
+      if case .missingSale(let trade) = $0 { trade } else { nil }
     }
-    let profile = keys.last.flatMap(core.profile(of:))?.profile
-    return (knownSales[provider]?.sales ?? [], profile.map { $0.claims?.promisedBasisPoints ?? 0 })
+    await node.pinReceipts(of: unreported)
+  }
+
+  private func publicRecord(of provider: NodeID) async throws -> ProviderRecord {
+    let keys = await node.read { core, _ in core.succession(from: provider) }
+    let profile = await node.read { core, _ in keys.last.flatMap(core.profile(of:))?.profile }
+    let sales = try await node.settledTerms(soldBy: keys).map { Sale($0, memoryMiB: 0) }
+    return ProviderRecord(sales: sales, promisedBasisPoints: profile.map { $0.claims?.promisedBasisPoints ?? 0 })
   }
 
   // MARK: Holdings

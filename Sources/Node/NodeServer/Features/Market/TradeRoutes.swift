@@ -38,7 +38,9 @@ struct TradeRoutes: Sendable {
     } else {
       found = await node.read { core, _ in core.ledger.latest(.max, before: nil) { query.matches($0.id) } }
     }
-    try query.only(among: found.map(\.id), hint: "`trades all` lists them")
+    try query.only(
+      among: found.map(\.id),
+      hint: "`trades all` lists the recent ones. An older one needs its whole id, and may have been forgotten")
     let trade = found[0]
     return await node.document { ($0.trade(trade), $0.core.hasPublishedReceipt(trade) ? trade.receipt : nil) }
   }

@@ -15,11 +15,10 @@ extension NodeRuntime {
     }
     guard let verified = try? receipt.verify(network: genesis.networkID) else { return nil }
     let terms = verified.terms
-    let trade = verified.acceptance.trade
     return await read { core, now in
       TradeFacts(
         parties: [core.currentKey(of: terms.provider), core.currentKey(of: terms.buyer)], end: terms.end,
-        listing: core.listing(of: trade, terms, now: now))
+        listing: core.listing(of: verified.acceptance, terms, now: now))
     }
   }
 }
@@ -27,11 +26,12 @@ extension NodeRuntime {
 extension NodeCore {
   fileprivate func currentKey(of first: NodeID) -> NodeID { succession(from: first).last ?? first }
 
-  fileprivate func listing(of trade: TradeID, _ terms: Terms, now: Timestamp) -> TradeFacts.Listing {
-    if let known = ledger[trade] { return known.state == .settled ? .settled : .missing }
+  fileprivate func listing(of acceptance: Acceptance, _ terms: Terms, now: Timestamp) -> TradeFacts.Listing {
+    if let known = ledger[acceptance.trade] { return known.state == .settled ? .settled : .missing }
     // The acceptance is in the maker's feed, after the entry that the terms name.
     let isPruned = feeds.feed(of: terms.maker).map { $0.base > terms.makerSequence } ?? false
-    let isPossible = terms.end <= now + genesis.limits.horizonMilliseconds && feeds.feed(of: terms.taker) != nil
-    return isPruned && isPossible ? .pruned : .missing
+    let mayHaveLeftMemory = acceptance.time + Retention.endedTradeMilliseconds <= now
+    let isPossible = terms.end <= min(now, acceptance.time) + genesis.limits.horizonMilliseconds
+    return (isPruned || mayHaveLeftMemory) && isPossible ? .forgotten : .missing
   }
 }

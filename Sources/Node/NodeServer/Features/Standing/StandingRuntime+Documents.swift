@@ -47,6 +47,7 @@ extension StandingRuntime {
     document.dryRun = result
     if polled.curve.trouble == nil { document.dryRun?.priceFile = polled.curve.value?.file }
     document.troubles += Self.troubles(polled)
+    document.dryRun?.unknownPeriods = await node.unknownPeriods(from: start, until: now)
     return document
   }
 

@@ -40,6 +40,7 @@ struct StatusSource: EventSource {
       let predecessors = core.ownKeys.dropFirst().map(\.hex)
       if core.peers.isEmpty { document.unreached = runtime.unreached.documents }
       document.predecessors = predecessors.isEmpty ? nil : predecessors
+      if !core.unknownPeriods.isEmpty { document.unknownPeriods = core.unknownPeriods.map(UnknownPeriodDocument.init) }
       let obstacle = core.obstacle(now: now)
       let worstFirst = [
         core.storeTrouble, obstacle?.description, runtime.clock.trouble,

@@ -41,11 +41,8 @@ extension EntryStore {
 
   /// Restores what the market's history means for the live feeds. The archive itself is not read.
   private func restoreHistory(into core: inout NodeCore) throws(StoreError) {
-    if try hasArchive() {
-      core.restoreArchive()
-      let authors = core.feeds.sorted.map(\.author)
-      for complaints in try archivedComplaints(about: authors) { core.restore(ComplaintCount(complaints)) }
-    }
+    if try hasArchive() { core.restoreArchive() }
+    core.restore(unknownPeriods: try unknownPeriods())
     for key in try newKeys() { core.restore(newKey: key.author, since: key.since) }
     let network = core.genesis.networkID
     for case let trade? in try recoveredReceipts().map({ Trade(verifying: $0, network: network) }) {

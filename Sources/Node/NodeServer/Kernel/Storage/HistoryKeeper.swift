@@ -33,11 +33,8 @@ struct HistoryKeeper: Sendable {
     switch change {
     case .archive(let feed):
       if feed.worth != .established { mayExceedAllowance = true }
-      let complaints = feed.complaints.map {
-        StoredComplaint(subject: $0.subject, expiries: $0.expiries, lapses: $0.lapses)
-      }
       let stored = StoredArchive(
-        author: feed.author, first: feed.first, head: feed.head, worth: feed.worth.rawValue, complaints: complaints,
+        author: feed.author, first: feed.first, head: feed.head, worth: feed.worth.rawValue,
         bulletins: feed.bulletins)
       return [.archive(stored)]
     case .discard(let author): return [.discard(author)]
@@ -49,6 +46,7 @@ struct HistoryKeeper: Sendable {
       ]
     case .dropTrade(let price): return [.dropTrade(price)]
     case .pricesMissing(let since): return [.pricesMissing(since: since)]
+    case .unknownPeriods(let periods): return [.unknownPeriods(periods)]
     }
   }
 
@@ -87,7 +85,6 @@ struct HistoryKeeper: Sendable {
       }
       feed.proofs = stored.proofs.compactMap { FraudProof(stored: $0, maximumEntryBytes: genesis.limits.entryBytes) }
       feed.bulletins = stored.bulletins
-      feed.complaints = stored.complaints.map(ComplaintCount.init)
       feed.isEstablished = stored.isEstablished
       answer(.loaded(feed))
     }
@@ -130,11 +127,5 @@ struct HistoryKeeper: Sendable {
     }
     if entries.last?.hasValidSignature(network: genesis.networkID) == false { entries.removeLast() }
     return entries
-  }
-}
-
-extension ComplaintCount {
-  init(_ stored: StoredComplaint) {
-    self.init(subject: stored.subject, expiries: stored.expiries, lapses: stored.lapses)
   }
 }

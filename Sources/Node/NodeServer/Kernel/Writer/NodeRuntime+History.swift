@@ -1,6 +1,7 @@
 import Gossip
 import Market
 import MarketData
+import NodeAPI
 import NodeCore
 import NodeCrypto
 import Settlement
@@ -39,11 +40,24 @@ extension NodeRuntime {
   nonisolated func settledTerms(of gpuClass: String, since start: Timestamp) async throws -> [(Timestamp, Terms)] {
     await waitForStore()
     return try store.receipts(of: gpuClass, since: start).compactMap { time, bytes in
-      guard let receipt = Receipt(decoding: bytes), let terms = try? Terms(decoding: receipt.termsBytes) else {
-        return nil
-      }
-      return (time, terms)
+      Self.terms(inReceipt: bytes).map { (time, $0) }
     }
+  }
+
+  /// The terms of the sales of some keys, as far as their receipts are kept.
+  nonisolated func settledTerms(soldBy keys: [NodeID]) async throws -> [Terms] {
+    await waitForStore()
+    return try keys.flatMap { try store.receipts(soldBy: $0) }.compactMap(Self.terms)
+  }
+
+  private nonisolated static func terms(inReceipt bytes: [UInt8]) -> Terms? {
+    Receipt(decoding: bytes).flatMap { try? Terms(decoding: $0.termsBytes) }
+  }
+
+  /// The parts of a span whose trades may be missing from these answers; nil if there are none.
+  func unknownPeriods(from start: Timestamp, until end: Timestamp) -> [UnknownPeriodDocument]? {
+    let parts = core.unknownPeriods.map { $0.clamped(to: start..<max(start, end)) }.filter { !$0.isEmpty }
+    return parts.isEmpty ? nil : parts.map(UnknownPeriodDocument.init)
   }
 
   /// A trade that is in memory, or whose receipt is kept.
