@@ -1,3 +1,4 @@
+import Market
 import Wire
 
 /// A message as it came from a peer, read as far as that depends on its bytes alone.
@@ -25,6 +26,12 @@ public struct PeerMessage: Sendable {
   /// Reads a message. O(bytes).
   public init(_ bytes: [UInt8]) {
     content = bytes.withUnsafeBytes { Self.entries(in: $0) } ?? Self.decode(bytes)
+  }
+
+  /// What the sender's clock showed, if this is a pong that tells.
+  public var clock: Timestamp? {
+    guard case .other(.pong(let pong)) = content, pong.clockMs > 0 else { return nil }
+    return Timestamp(wire: pong.clockMs)
   }
 
   private init(content: Content) {

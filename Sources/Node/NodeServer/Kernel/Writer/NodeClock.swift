@@ -6,7 +6,7 @@ import Synchronization
 ///
 /// No node accepts an entry whose time is far ahead until that time, and a feed's times never go back, so its
 /// author could write nothing until then. A jump of the machine's clock is therefore ignored at first: the node
-/// continues by the old time until the entries of other nodes show that the new time is right, or the clock is set
+/// continues by the old time until other nodes show that the new time is right, or the clock is set
 /// back.
 struct NodeTime {
   /// The largest jump in milliseconds that is followed at once; every market tolerates a larger skew.
@@ -40,7 +40,7 @@ struct NodeTime {
     return machine
   }
 
-  /// Notes the time of another node's entry that has just arrived. After a jump, the machine's clock is followed again
+  /// Notes the time of another node's entry, heartbeat or pong. After a jump, the machine's clock is followed again
   /// when it is nearer to that time than the node's is.
   mutating func hear(_ entry: Timestamp, machine: Timestamp, steadyMilliseconds: Int64) {
     let current = now(machine: machine, steadyMilliseconds: steadyMilliseconds)
@@ -66,7 +66,7 @@ final class NodeClock: Sendable {
     time.withLock { $0.now(machine: machine, steadyMilliseconds: steadyMilliseconds) }
   }
 
-  /// Notes the time of another node's entry that has just arrived.
+  /// Notes the time of another node's entry, heartbeat or pong.
   func hear(_ entry: Timestamp) {
     time.withLock { $0.hear(entry, machine: machine, steadyMilliseconds: steadyMilliseconds) }
   }

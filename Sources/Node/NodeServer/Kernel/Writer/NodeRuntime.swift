@@ -236,6 +236,9 @@ final class NodeRuntime {
       timeRebuild { core.handle(.loaded(feed), now: now, into: &effects) }
     case .event(let event):
       if case .durable(let sequence) = event { timeOwnEntry(sequence) }
+      if case .bulletinVerified(.success(let bulletin), _) = event, bulletin.slot == .heartbeat {
+        clock.hear(bulletin.time)
+      }
       if case .timer = event, writer.isBusy { core.handle(.storeBusy, now: now, into: &effects) }
       core.handle(event, now: now, into: &effects)
     case .verified(let outcome):
@@ -248,6 +251,7 @@ final class NodeRuntime {
     case .dialed(let connection, let address):
       core.handle(.dialed(address, node: connection.remoteNode), now: now, into: &effects)
     case .message(let message, _, let credit):
+      if let time = message.clock { clock.hear(time) }
       core.handle(.received(credit.connection.id.rawValue, message), now: now, into: &effects)
       self.credit = credit
       performEffects()
