@@ -50,6 +50,8 @@ public struct GossipParameters: Sendable {
     public var nearLimit = 5
     /// With this many inbound links of the overlay, an urgent request evicts another one.
     public var inboundLimit = 24
+    /// Whether every request below that limit is granted. Members behind routers may have nowhere else to go.
+    public var isServer = false
     /// Between two such evictions.
     public var evictionMilliseconds: Int64 = 1000
     /// Between two checks for silent links, at least.
@@ -78,6 +80,8 @@ public struct GossipParameters: Sendable {
     public var eagerShuffles = 10
     /// Between two requests to be announced to others.
     public var joinMilliseconds: Int64 = 3000
+    /// The neighbours from which a newcomer's walks start, at most.
+    public var joinWalks = 36
     /// Steps of a shuffle.
     public var shuffleSteps = 6
     /// Addresses of neighbours in a shuffle. [HV] ka.
@@ -274,6 +278,13 @@ public struct GossipParameters: Sendable {
 
   /// The standard values.
   public init() {}
+
+  /// Makes room for so many members that dial in.
+  public mutating func serve(members: Int) {
+    views.isServer = members > views.inboundLimit
+    views.maximumConnections += members - views.inboundLimit
+    views.inboundLimit = members
+  }
 
   /// The values for a market without ticks. Its entries are few, so pings and single names would be a third of the traffic.
   func sparingTraffic(tickMilliseconds tick: Int64) -> GossipParameters {

@@ -66,8 +66,9 @@ struct Broadcast: Sendable {
   /// The neighbours, ascending: the order in which messages leave.
   private(set) var connections: [UInt64] = []
   private var slots = SlotSet()
-  /// The links that have no slot. They get only this node's own entries, and nothing is noted about them.
-  private var followers: Set<UInt64> = []
+  /// The links that have no slot, and whether each takes the entries of all authors. New entries are simply pushed to
+  /// them, and nothing is noted about them.
+  private var followers: [UInt64: Bool] = [:]
   /// By the slot of the neighbour from which an entry came, then by that of the one it goes to.
   private var cells: [[Cell]] = []
   var items: [UInt64: Item] = [:]
@@ -99,10 +100,10 @@ struct Broadcast: Sendable {
     guard neighbours[connection] == nil else { return }
     let mayHaveSlot = takesAll || neighbours.values.count(where: { !$0.takesAll }) < Self.slotsForCounterparties
     guard mayHaveSlot, let slot = slots.firstAbsent else {
-      followers.insert(connection)
+      followers[connection] = takesAll
       return
     }
-    followers.remove(connection)
+    followers[connection] = nil
     slots.insert(slot)
     // It is audited at its first announcement, so that a neighbour that passes nothing on is found early.
     neighbours[connection] = Neighbour(
@@ -120,7 +121,7 @@ struct Broadcast: Sendable {
 
   /// Removes a neighbour and its announcements. O(entries remembered).
   mutating func disconnected(_ connection: UInt64) {
-    followers.remove(connection)
+    followers[connection] = nil
     guard let gone = neighbours.removeValue(forKey: connection) else { return }
     slots.remove(gone.slot)
     connections.removeAll { $0 == connection }
@@ -199,7 +200,10 @@ struct Broadcast: Sendable {
       }
       if item.isNew, let row { cells[row][slot].sent(parameters) }
     }
-    return item.from == nil ? pushes + followers.sorted().filter { !holds($0) } : pushes
+    // Followers get no announcements, so they also get the recent entries that this node had to fetch.
+    guard !followers.isEmpty, item.isNew || now - entry.time < parameters.silentMilliseconds else { return pushes }
+    let takers = followers.filter { $0.key != item.from && ($0.value || item.from == nil) }
+    return pushes + takers.keys.sorted().filter { !holds($0) }
   }
 
   // MARK: Reports

@@ -137,10 +137,16 @@ extension Membership {
     close(node, .refused, addresses: nil, now: now, into: &actions)
   }
 
+  private var hasRoomForMember: Bool {
+    parameters.views.isServer
+      && contacts.values.count { $0.link != nil && $0.direction == .inbound } < parameters.views.inboundLimit
+  }
+
   /// Whether a link of this kind can be granted; ends another one for it if necessary.
   private mutating func makeRoom(
     for kind: LinkKind, isUrgent: Bool, roundTrip: Int64?, now: Timestamp, into actions: inout [MembershipAction]
   ) -> Bool {
+    if hasRoomForMember { return true }
     if kind == .direct {
       let inbound = contacts.values.reduce(0) { $0 + ($1.link == .direct && !$1.isOwnRequest ? 1 : 0) }
       return inbound < parameters.direct.maximumInbound
@@ -257,6 +263,8 @@ extension Membership {
   private mutating func replaceSilent(
     except node: NodeID? = nil, now: Timestamp, into actions: inout [MembershipAction]
   ) -> Bool {
+    // A member whose only link is its server has nothing to pass on.
+    guard !parameters.views.isServer else { return false }
     let silent = neighbours.filter { $0.isSilent && $0.node != node && !direct.isWanted($0.node) }
     guard let oldest = silent.min(by: { ($0.linkedAt, $0.node) < ($1.linkedAt, $1.node) }) else { return false }
     score.pause(oldest.node, now: now)

@@ -82,7 +82,9 @@ extension Membership {
     guard let contact = contacts[node], let address = contact.address, !contact.hasJoined else { return }
     contacts[node]?.hasJoined = true
     let newcomer = NodeAddress(node: node, address: address)
-    for neighbour in neighbours where neighbour.node != node {
+    var starts = neighbours.filter { $0.node != node }
+    if starts.count > parameters.walks.joinWalks { starts.shuffle(using: &generator) }
+    for neighbour in starts.prefix(parameters.walks.joinWalks) {
       actions.append(.send(.forwardJoin(newcomer, steps: parameters.walks.activeSteps), to: neighbour.node))
     }
   }

@@ -36,7 +36,7 @@ public struct RelayCore: Sendable {
     service = RelayService(limits: limits, usage: usage)
     check = ReachabilityCheck(port: port, advertisedHost: advertisedHost)
     selection = RelaySelection(seed: seed)
-    dialBacks = TokenBucket(TokenRate(perThousandSeconds: 1000, burst: 32), now: now)
+    dialBacks = TokenBucket(TokenRate(perThousandSeconds: 5000, burst: 32), now: now)
     isAvailable = service.isAvailable
   }
 

@@ -3,7 +3,7 @@ public struct RelayLimits: Hashable, Sendable {
   /// Whether the node relays at all.
   public var isEnabled = true
   /// The maximum number of circuits.
-  public var circuits = 128
+  public var circuits = 1024
   /// The maximum number of circuits that one node may open. The nodes at one address may open twice as many together.
   public var circuitsPerNode = 32
   /// The bandwidth of all circuits together, both directions added.

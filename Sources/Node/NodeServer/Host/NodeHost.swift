@@ -88,8 +88,12 @@ package struct NodeHost {
     }
     try await runtime.restore()
 
+    var limits = settings.transport
+    let furtherMembers = memberLimit(genesis: genesis, addresses: addresses) - settings.gossip.views.inboundLimit
+    limits.maximumConnections += furtherMembers
+    limits.maximumConnectionsFromLoopback += furtherMembers
     let transport = Transport(
-      identity: identity, network: genesis.networkID, configuration: settings.transport,
+      identity: identity, network: genesis.networkID, configuration: limits,
       eventLoopGroup: MultiThreadedEventLoopGroup.singleton,
       logger: logger, delegate: runtime)
     let plan = ListenPlan(
@@ -188,8 +192,19 @@ package struct NodeHost {
       seed: Sodium.randomNumber(), keepsHistory: settings.keepsHistory,
       store: store)
     configuration.gossip = settings.gossip
+    configuration.gossip.serve(members: memberLimit(genesis: genesis, addresses: addresses))
     configuration.newKeyAllowanceBytes = settings.newKeyAllowanceBytes
     return configuration
+  }
+
+  /// A server is a node at whose address others join.
+  private func memberLimit(genesis: Genesis, addresses: MarketAddresses) -> Int {
+    let serverLimit = 2000
+    let isInNetworkFile = genesis.bootstrapAddresses.contains { address in
+      address.scope != .loopback && (address.host == settings.advertise || LocalHost.addresses.contains(address.host))
+    }
+    let isServer = addresses.own != nil || isInNetworkFile
+    return settings.members ?? (isServer ? serverLimit : settings.gossip.views.inboundLimit)
   }
 
   /// Listens on the first of the addresses that is free.

@@ -98,6 +98,10 @@ extension ConfigurationKey {
   static let renters = ConfigurationKey(
     name: "renters", kind: .number(32...1000), standard: "32", allowed: "32 to 1000",
     summary: "How many renters this node serves at once", hasFlag: false)
+  static let members = ConfigurationKey(
+    name: "members", kind: .number(24...10_000), standard: nil, allowed: "24 to 10000",
+    summary: "How many nodes can follow the market through this one; by default 2000 on a server, and otherwise 24",
+    hasFlag: false)
   static let newKeyAllowance = ConfigurationKey(
     name: "new_key_allowance", kind: .text, standard: "256mib", allowed: "a size from 1mib to 1tib, such as 1gib",
     summary: "How much this node stores for all keys together that are new to the market", hasFlag: false)
@@ -111,7 +115,8 @@ extension ConfigurationKey {
     summary: "The log format; auto means human on a terminal and JSON lines elsewhere")
 
   private static let kernel = [
-    listen, advertise, peers, keepHistory, http, httpAllowRemote, httpNames, worker, renters, newKeyAllowance, logLevel,
+    listen, advertise, peers, keepHistory, http, httpAllowRemote, httpNames, worker, renters, members, newKeyAllowance,
+    logLevel,
     logFormat,
   ]
 

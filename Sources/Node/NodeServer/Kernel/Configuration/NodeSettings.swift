@@ -23,6 +23,8 @@ package struct NodeSettings: Sendable {
   /// The worker's socket; nil without a worker.
   var worker: String?
   var renters = GossipParameters.standard.direct.maximumInbound
+  /// Nil leaves it to whether the node is a server.
+  var members: Int?
   var newKeyAllowanceBytes = 256 << 20
   package var logLevel = Logger.Level.notice
   /// Nil chooses the format that suits standard error.
@@ -40,6 +42,7 @@ package struct NodeSettings: Sendable {
     httpNames = try layers.values(.httpNames) { HostPort($0) }
     worker = try layers.value(.worker) { Self.isSocketPath($0) ? $0 : nil }
     renters = try layers.number(.renters).map { Int($0) } ?? renters
+    members = try layers.number(.members).map { Int($0) }
     newKeyAllowanceBytes = try layers.value(.newKeyAllowance, Self.allowanceBytes) ?? newKeyAllowanceBytes
     logLevel = try layers.value(.logLevel) { Logger.Level(rawValue: $0) } ?? .notice
     logFormat = try layers.value(.logFormat) { ["auto", "human", "json"].contains($0) ? $0 : nil }

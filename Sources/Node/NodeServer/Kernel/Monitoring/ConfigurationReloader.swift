@@ -58,7 +58,7 @@ extension NodeSettings {
       (.listen, listen != new.listen), (.advertise, advertise != new.advertise), (.peers, peers != new.peers),
       (.http, http != new.http), (.httpAllowRemote, httpAllowsRemote != new.httpAllowsRemote),
       (.httpNames, httpNames != new.httpNames), (.keepHistory, keepsHistory != new.keepsHistory),
-      (.logFormat, logFormat != new.logFormat), (.renters, renters != new.renters),
+      (.logFormat, logFormat != new.logFormat), (.renters, renters != new.renters), (.members, members != new.members),
       (.worker, worker != new.worker), (.newKeyAllowance, newKeyAllowanceBytes != new.newKeyAllowanceBytes),
     ]
     return changes.filter(\.1).map(\.0.name)

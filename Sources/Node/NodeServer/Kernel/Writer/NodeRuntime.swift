@@ -87,6 +87,7 @@ final class NodeRuntime {
 
   /// The shortest time between two timers in milliseconds, whatever the core asks for.
   private static let shortestWait: Int64 = 5
+  private static let peersPerMillisecondOfWait: Int = 10
 
   let instruments: NodeInstruments
   let watch: SettlementWatch
@@ -401,7 +402,9 @@ final class NodeRuntime {
     timerDeadline = due
     timer?.cancel()
     let source = DispatchSource.makeTimerSource(queue: WriterActor.executor.queue)
-    source.schedule(deadline: .now() + .milliseconds(Int(clamping: max(Self.shortestWait, due - clock.now))))
+    // A timer visits every peer, so a server lets more come due in between.
+    let shortestWait = max(Self.shortestWait, Int64(connections.count / Self.peersPerMillisecondOfWait))
+    source.schedule(deadline: .now() + .milliseconds(Int(clamping: max(shortestWait, due - clock.now))))
     source.setEventHandler { @Sendable [weak self] in
       guard let self else { return }
       WriterActor.assumeIsolated {
