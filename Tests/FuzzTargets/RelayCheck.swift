@@ -20,6 +20,7 @@ public enum RelayCheck {
     let now = FuzzMarket.start
     let stranger = FuzzMarket.bystander.nodeID
     var core = RelayCore(
+      own: Blake2b.hash([]), hasWorker: false,
       port: 47_100, advertisedHost: nil, limits: RelayLimits(), usage: RelayUsage(month: Month(of: now)), seed: 1,
       now: now)
     var actions: [RelayAction] = []

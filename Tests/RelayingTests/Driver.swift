@@ -33,6 +33,7 @@ struct Driver {
     var limits = RelayLimits()
     configure(&limits)
     core = RelayCore(
+      own: Blake2b.hash([]), hasWorker: false,
       port: 4000, advertisedHost: advertisedHost, limits: limits,
       usage: RelayUsage(month: Month(of: start), bytes: usage), seed: 1, now: start)
   }

@@ -79,6 +79,7 @@ struct RelayNetwork {
     let before = hosts[number]
     kill(number)
     let core = RelayCore(
+      own: Blake2b.hash([]), hasWorker: false,
       port: 4000, advertisedHost: nil, limits: Self.limits,
       usage: before?.core.usage ?? RelayUsage(month: Month(of: now)), seed: generator.next(), now: now)
     hosts[number] = Host(
@@ -216,7 +217,7 @@ struct RelayNetwork {
     case .publish(_, let relays):
       // A profile's update may be late or lost.
       if Int.random(in: 0..<5, using: &generator) > 0 { hosts[actor]?.publishedRelays = relays }
-    case .answer, .close, .introduce, .state, .meet, .noteCut: break
+    case .answer, .close, .introduce, .state, .report, .meet, .noteCut: break
     }
   }
 

@@ -80,6 +80,8 @@ public struct PeerFeatures: OptionSet, Hashable, Sendable {
   public static let history = PeerFeatures(rawValue: 4)
   /// Interruptible orders, and the receipts of their trades.
   public static let interruptible = PeerFeatures(rawValue: 8)
+  /// Roll calls, and relayed calls over connections in either direction.
+  public static let rollCall = PeerFeatures(rawValue: 16)
 }
 
 extension GossipParameters {

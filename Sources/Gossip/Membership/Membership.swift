@@ -141,7 +141,9 @@ struct Membership: Sendable {
   mutating func hear(_ addresses: [NodeAddress], from peer: NodeID, now: Timestamp) {
     guard let contact = contacts[peer], !contact.isRelayed else { return }
     let source = contact.address.map { NetworkGroup($0) } ?? contact.group
-    let unknown = addresses.filter { $0.node != own && book[$0.address] == nil }
+    // A peer on the internet must not make this node dial into its own network.
+    let credible = addresses.filter { contact.scope != .global || $0.address.scope == .global }
+    let unknown = credible.filter { $0.node != own && book[$0.address] == nil }
     let count = score.takeAddresses(unknown.count, peer: peer, now: now)
     for item in unknown.prefix(count) { book.learn(item.address, source: source, now: now) }
   }
@@ -172,7 +174,7 @@ struct Membership: Sendable {
     let purpose = isDialled ? dials.removeValue(forKey: address)?.purpose ?? .random : nil
     contacts[node] = Contact(
       node: node, direction: direction, address: nil, group: NetworkGroup(address), since: now, purpose: purpose,
-      isRelayed: isRelayed, unlinkedSince: now)
+      isRelayed: isRelayed, scope: address.scope, unlinkedSince: now)
     score.connected(node, now: now)
     guard isDialled else {
       if direction == .outbound { request(.direct, of: node, now: now, into: &actions) }

@@ -117,6 +117,8 @@ struct Contact: Sendable {
   let purpose: DialPurpose?
   /// Whether it runs through a relay. Such a connection can only become a direct link, and carries no addresses.
   var isRelayed = false
+  /// From where the address at the other end can be dialled.
+  var scope: AddressScope
   var phase = Phase.open
   /// Since when it has no link: since it connected, or since it was asked for a link of the overlay over a direct one.
   var unlinkedSince: Timestamp

@@ -39,19 +39,34 @@ public enum RelayRefusal: UInt8, CaseIterable, Error, Sendable, CustomStringConv
   }
 }
 
-/// A relay's answer to a request for a circuit, a ping or its terms.
+/// What the answer to a roll call says of one node.
+public enum Attendance: UInt8, CaseIterable, Sendable {
+  /// It is not connected there.
+  case absent = 0
+  /// It is, and has a worker.
+  case withWorker
+  /// It is, and has none.
+  case withoutWorker
+}
+
+/// A relay's answer to a request for a circuit, a ping, a roll call or its terms.
 public struct RelayAnswer: Hashable, Sendable, WireCoded {
   /// The longest encoding in bytes.
-  public static let maximumBytes = 96
+  public static let maximumBytes = 128
 
   /// Why the request is refused; nil if it is granted.
   public let refusal: RelayRefusal?
   /// Of an introduction: where the other node's leg comes from.
   public let address: PeerAddress?
   public let terms: RelayTerms?
+  /// Of a roll call: one for each node, in the order of the request.
+  public let roll: [Attendance]
 
   /// An answer.
-  public init(refusal: RelayRefusal? = nil, address: PeerAddress? = nil, terms: RelayTerms? = nil) {
+  public init(
+    refusal: RelayRefusal? = nil, address: PeerAddress? = nil, terms: RelayTerms? = nil, roll: [Attendance] = []
+  ) {
+    self.roll = roll
     self.refusal = refusal
     self.address = address
     self.terms = terms
@@ -63,6 +78,7 @@ public struct RelayAnswer: Hashable, Sendable, WireCoded {
     wire.refusal = UInt32(refusal?.rawValue ?? 0)
     wire.address = address?.description ?? ""
     if let terms { wire.terms = terms.wire }
+    wire.roll = .init(roll.map(\.rawValue))
     return wire
   }
 
@@ -70,6 +86,7 @@ public struct RelayAnswer: Hashable, Sendable, WireCoded {
   public init(wire: WireRelayAnswer) throws(DocumentError) {
     address = try Field.address(wire.address, "address")
     terms = wire.hasTerms ? try RelayTerms(wire: wire.terms) : nil
+    roll = try wire.roll.map { byte throws(DocumentError) in try Field.choice(UInt32(byte), "roll") }
     guard wire.refusal != 0 else {
       refusal = nil
       return

@@ -18,7 +18,7 @@ public enum CircuitPurpose: Hashable, Sendable {
   var isStream: Bool { self == .stream || self == .lastSave }
 }
 
-/// Asks a relay for a circuit to the other party of a trade.
+/// Asks a relay for a circuit to another node.
 public struct CircuitRequest: Hashable, Sendable {
   /// The node to reach.
   public var target: NodeID
@@ -86,9 +86,13 @@ public enum RelayRequest: Hashable, Sendable, WireCoded {
   case dialBack(host: String)
   /// Asks what the relay would carry between the sender and a node.
   case terms(NodeID)
+  /// Asks which of these nodes are the receiver, or can be called through it.
+  case rollCall([NodeID])
 
   /// The longest encoding in bytes.
   public static let maximumBytes = 4000
+  /// The most nodes in a roll call.
+  public static let maximumRoll: Int = 120
 
   /// The generated message.
   public var wire: WireRelayRequest {
@@ -99,6 +103,7 @@ public enum RelayRequest: Hashable, Sendable, WireCoded {
     case .ping(let node): wire.ping = .init(node.bytes)
     case .dialBack(let host): wire.dialBack = host
     case .terms(let node): wire.terms = .init(node.bytes)
+    case .rollCall(let nodes): wire.rollCall = .init(nodes.flatMap(\.bytes))
     }
     return wire
   }
@@ -117,6 +122,13 @@ public enum RelayRequest: Hashable, Sendable, WireCoded {
       }
       self = .dialBack(host: host)
     case .terms(let node): self = .terms(try Field.identifier(node, "terms"))
+    case .rollCall(let bytes):
+      _ = try Field.number(bytes.count, "the length of roll_call", 1...Int64(Self.maximumRoll * NodeID.byteCount))
+      var nodes: [NodeID] = []
+      for start in stride(from: 0, to: bytes.count, by: NodeID.byteCount) {
+        nodes.append(try Field.identifier(bytes.dropFirst(start).prefix(NodeID.byteCount), "roll_call"))
+      }
+      self = .rollCall(nodes)
     case nil: throw .field("kind", value: "missing", allowed: "one kind of request")
     }
   }

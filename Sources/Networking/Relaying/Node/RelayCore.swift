@@ -11,6 +11,10 @@ public struct RelayCore: Sendable {
   private var dialer: CounterpartyDialer
   private var peers: [NodeID: RelayPeer] = [:]
   private var hasHadSeveralPeers = false
+  /// Whether the market reaches beyond this machine and its LAN.
+  public private(set) var hasHadGlobalPeer: Bool = false
+  private let own: NodeID
+  private let hasWorker: Bool
   private var dialBacksByHost = RateLimiter<String>(TokenRate(perThousandSeconds: 100, burst: 16))
   private var dialBacks: TokenBucket
   /// Each call costs a connection until its handshake ends, so one relay must not be able to use them all up.
@@ -29,9 +33,11 @@ public struct RelayCore: Sendable {
   ///   - usage: what it has relayed so far.
   ///   - gossip: says how many counterparties it dials.
   public init(
-    port: UInt16, advertisedHost: String?, limits: RelayLimits, usage: RelayUsage,
+    own: NodeID, hasWorker: Bool, port: UInt16, advertisedHost: String?, limits: RelayLimits, usage: RelayUsage,
     gossip: GossipParameters = .standard, seed: UInt64, now: Timestamp
   ) {
+    self.own = own
+    self.hasWorker = hasWorker
     dialer = CounterpartyDialer(maximumTargets: gossip.direct.maximumWanted)
     service = RelayService(limits: limits, usage: usage)
     check = ReachabilityCheck(port: port, advertisedHost: advertisedHost)
@@ -87,11 +93,11 @@ public struct RelayCore: Sendable {
     return dialer.routes(published: known, connected: selection.connected, now: now).filter { $0.node != node }
   }
 
-  /// Whether to dial an address from a profile. One on this machine or a private network is dialled only if the node
-  /// has peers there, so that a stranger cannot make it probe its surroundings.
+  /// Whether to dial an address from a profile. One on this machine or a private network is dialled only if the whole
+  /// market is there, so that a stranger cannot make it probe its surroundings.
   public func mayDial(_ address: PeerAddress) -> Bool {
     let scope = address.scope
-    return scope == .global || peers.values.contains { $0.relay == nil && $0.scope == scope }
+    return scope == .global || (!hasHadGlobalPeer && peers.values.contains { $0.relay == nil && $0.scope == scope })
   }
 
   // MARK: Events
@@ -140,6 +146,7 @@ public struct RelayCore: Sendable {
     peers[peer.node] = peer
     if peers.count > 1 { hasHadSeveralPeers = true }
     guard peer.relay == nil else { return }
+    if peer.scope == .global { hasHadGlobalPeer = true }
     check.connected(peer)
     if isAvailable, takesOffers(peer) { actions.append(.send(.available(true), to: peer.node)) }
   }
@@ -165,11 +172,10 @@ public struct RelayCore: Sendable {
       if !wasKnown, selection.connected.count == 1 { dialer.regainedRelay(now: now) }
     case .available(false): selection.withdrawn(by: peer.node)
     case .call(let ticket, let caller):
-      // The address is the one that this node has dialled itself, so a call cannot direct it anywhere else.
-      guard let relay = selection.relay(peer.node), callsByRelay.allows(peer.node, now: now) else { return }
+      guard let relay = relayAddress(of: peer), callsByRelay.allows(peer.node, now: now) else { return }
       actions.append(.accept(ticket: ticket, caller: caller, relay: relay))
     case .introduction(let ticket, let caller, let ipv6):
-      guard let relay = selection.relay(peer.node), callsByRelay.allows(peer.node, now: now) else { return }
+      guard let relay = relayAddress(of: peer), callsByRelay.allows(peer.node, now: now) else { return }
       let introduction = Introduction(
         ticket: ticket, caller: caller, relay: relay, ipv6: ipv6, isCounterparty: dialer.wants(caller))
       actions.append(.meet(introduction))
@@ -188,10 +194,25 @@ public struct RelayCore: Sendable {
     }
   }
 
+  /// Where to accept a call. It is the host at the other end of the connection, so a call cannot direct this node anywhere
+  /// else.
+  private func relayAddress(of peer: RelayPeer) -> NodeAddress? {
+    guard peer.direction == .inbound else { return selection.relay(peer.node) }
+    return peer.listens.map { NodeAddress(node: peer.node, address: $0) }
+  }
+
   // MARK: Relaying
 
-  /// Whether a node would accept a call: it has dialled this one, and has been told that it relays.
-  private func canCall(_ node: NodeID) -> Bool { peers[node].map(takesOffers) ?? false }
+  /// Whether a node would accept a call. One that this node has dialled may still be out of the caller's reach.
+  private func canCall(_ node: NodeID) -> Bool {
+    directPeer(node).map { takesOffers($0) || $0.listens != nil } ?? false
+  }
+
+  private func attendance(of node: NodeID) -> Attendance {
+    guard node != own else { return hasWorker ? .withWorker : .withoutWorker }
+    guard service.limits.isEnabled, canCall(node), let peer = peers[node] else { return .absent }
+    return peer.hasWorker ? .withWorker : .withoutWorker
+  }
 
   private mutating func serve(
     _ request: RelayRequest, from requester: Requester, now: Timestamp, into actions: inout [RelayAction]
@@ -208,6 +229,7 @@ public struct RelayCore: Sendable {
       case .terms(let target):
         try service.screen(requester, isTargetConnected: canCall(target), now: now)
         actions.append(.state(service.terms(for: requester, to: target), to: requester.id))
+      case .rollCall(let nodes): actions.append(.report(nodes.map(attendance), to: requester.id))
       case .accept(let ticket): actions.append(service.accept(ticket, from: requester, now: now))
       case .dialBack(let host):
         check.reached(by: requester.node, at: host, now: now)
@@ -241,7 +263,9 @@ public struct RelayCore: Sendable {
     service.expire(now: now, into: &actions)
     if isAvailable != service.isAvailable {
       isAvailable = service.isAvailable
-      for node in peers.keys.sorted() where canCall(node) { actions.append(.send(.available(isAvailable), to: node)) }
+      for node in peers.keys.sorted() where peers[node].map(takesOffers) == true {
+        actions.append(.send(.available(isAvailable), to: node))
+      }
     }
     check.plan(now: now, into: &actions)
     let wanted = selection.plan(needsRelays: check.result == .unreachable, now: now)

@@ -47,6 +47,10 @@ public struct RelayPeer: Hashable, Sendable {
   /// When the connection was opened.
   public let connectedAt: Timestamp
 
+  /// Whether its hello names a worker.
+  public var hasWorker: Bool = false
+  /// Where it can be dialled, if it also takes calls over connections that it has not opened.
+  public var listens: PeerAddress?
   let scope: AddressScope
 
   /// A peer.
@@ -121,6 +125,8 @@ public enum RelayAction: Hashable, Sendable {
   case introduce(caller: RequestID, callee: RequestID)
   /// Answer a request for the terms, and close its connection.
   case state(RelayTerms, to: RequestID)
+  /// Answer a roll call, and close its connection.
+  case report([Attendance], to: RequestID)
   /// Consider an introduction that one of this node's relays offers.
   case meet(Introduction)
   /// A relay has cut a transfer between this node and another.

@@ -17,27 +17,37 @@ struct NodePair: Hashable, Sendable {
 }
 
 /// The daily traffic of pairs of nodes that have no live trade. It is enough for readings, payments and invoices.
+///
+/// Keys are free, so all pairs that are called from one origin share a second allowance.
 struct PairAllowances: Sendable {
   static let bytesPerDay: Int64 = 16 << 20
+  static let bytesPerOrigin: Int64 = 2 * bytesPerDay
   static let capacity = 4096
   private static let dayMilliseconds: Int64 = 86_400_000
 
   private var day: Int64 = 0
-  private var used: [NodePair: Int64] = [:]
+  private var byPair: [NodePair: Int64] = [:]
+  private var byOrigin: [Origin: Int64] = [:]
 
-  mutating func hasAllowance(_ pair: NodePair, now: Timestamp) -> Bool {
+  mutating func hasAllowance(_ pair: NodePair, from origin: Origin, now: Timestamp) -> Bool {
     let today = now.milliseconds / Self.dayMilliseconds
     if today > day {
       day = today
-      used = [:]
+      byPair = [:]
+      byOrigin = [:]
     }
-    return used[pair, default: 0] < Self.bytesPerDay
+    return byPair[pair, default: 0] < Self.bytesPerDay && byOrigin[origin, default: 0] < Self.bytesPerOrigin
   }
 
-  mutating func charge(_ byteCount: Int, to pair: NodePair) {
-    // Refusing new pairs would let a crowd of keys block everyone's payments. That crowd gains nothing from a reset,
-    // since each new key has an allowance anyway.
-    if used[pair] == nil, used.count >= Self.capacity { used = [:] }
-    used[pair, default: 0] += Int64(byteCount)
+  mutating func charge(_ byteCount: Int, to pair: NodePair, from origin: Origin) {
+    Self.add(byteCount, for: pair, to: &byPair)
+    Self.add(byteCount, for: origin, to: &byOrigin)
+  }
+
+  private static func add<Key>(_ byteCount: Int, for key: Key, to used: inout [Key: Int64]) {
+    // Refusing newcomers would let a crowd block everyone's payments. That crowd gains nothing from a reset, since each
+    // of its members has an allowance anyway.
+    if used[key] == nil, used.count >= capacity { used = [:] }
+    used[key, default: 0] += Int64(byteCount)
   }
 }

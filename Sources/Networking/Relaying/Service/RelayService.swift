@@ -28,6 +28,8 @@ struct RelayService: Sendable {
     var pacer = Pacer()
 
     var pair: NodePair { NodePair(requester.node, target) }
+    /// Whether the relay knows of no trade between the two.
+    var isBetweenStrangers: Bool { liveUntil == .zero }
   }
 
   /// How long a target has to accept a call or to reply to an echo. It is shorter than the transport keeps a leg.
@@ -116,9 +118,12 @@ struct RelayService: Sendable {
   private mutating func checkCapacity(for circuit: Circuit, isLive: Bool, now: Timestamp) throws(RelayRefusal) {
     guard isLive || circuit.purpose == .link else { throw .tradeNotLive }
     guard traffic(of: 0, isQuiet: true, on: circuit, now: now) != nil,
-      isLive || allowances.hasAllowance(circuit.pair, now: now)
+      isLive || allowances.hasAllowance(circuit.pair, from: circuit.requester.origin, now: now)
     else { throw .budgetSpent }
     guard hasRoom(for: circuit.requester) else { throw .tooManyCircuits }
+    guard circuit.isBetweenStrangers else { return }
+    guard hasRoomForStranger(from: circuit.requester.origin) else { throw .tooManyCircuits }
+    guard echoesByTarget.allows(circuit.target, now: now) else { throw .tooManyRequests }
   }
 
   /// Joins a circuit or makes an introduction, if the sender was called with this ticket.
@@ -163,6 +168,13 @@ struct RelayService: Sendable {
     return carried.count < limits.circuits && ofNode < limits.circuitsPerNode && ofOrigin < 2 * limits.circuitsPerNode
   }
 
+  /// Strangers leave half of the circuits to leases.
+  private func hasRoomForStranger(from origin: Origin) -> Bool {
+    let carried = circuits.values.filter { $0.isBetweenStrangers && $0.purpose != .introduction }
+    let ofOrigin = carried.count { $0.requester.origin == origin }
+    return 2 * carried.count < limits.circuits && 2 * ofOrigin < limits.circuitsPerNode
+  }
+
   /// A later trade keeps the pair's open circuits alive, so that a shell survives the extension of its lease.
   private mutating func extend(_ pair: NodePair, until end: Timestamp) {
     for (id, circuit) in circuits where circuit.pair == pair && circuit.liveUntil < end {
@@ -182,8 +194,8 @@ struct RelayService: Sendable {
     circuits[id] = circuit
     guard let traffic else { return nil }
     if now >= circuit.liveUntil {
-      guard allowances.hasAllowance(circuit.pair, now: now) else { return nil }
-      allowances.charge(byteCount, to: circuit.pair)
+      guard allowances.hasAllowance(circuit.pair, from: circuit.requester.origin, now: now) else { return nil }
+      allowances.charge(byteCount, to: circuit.pair, from: circuit.requester.origin)
     }
     budget.charge(Int64(byteCount), of: traffic, to: circuit.user)
     let pause = meter.charge(byteCount, limits, now: now)

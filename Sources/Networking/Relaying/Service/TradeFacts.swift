@@ -32,8 +32,8 @@ public struct TradeFacts: Hashable, Sendable {
     self.listing = listing
   }
 
-  /// The facts of two nodes that have not traded, because the provider wants to be paid first. They get what the parties
-  /// of a trade that the market has not seen get: a brief link within a small daily allowance, and no streams.
+  /// The facts of two nodes that have not traded. They get what the parties of a trade that the market has not
+  /// seen get: a brief link within a small daily allowance, and no streams.
   public init(beforeFirstTradeOf parties: Set<NodeID>, now: Timestamp) {
     self.init(parties: parties, end: now, listing: .missing)
   }

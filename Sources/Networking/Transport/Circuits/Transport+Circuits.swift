@@ -16,7 +16,7 @@ extension Transport {
   /// - Parameter eventLoop: runs the connection; nil for any.
   /// - Throws: as `dial`.
   public func openRelayLeg(
-    host: String, port: Int, expecting node: NodeID, on eventLoop: (any EventLoop)? = nil
+    host: String, port: Int, expecting node: NodeID?, on eventLoop: (any EventLoop)? = nil
   ) async throws(TransportError) -> RelayLeg {
     let services = services
     return try await connect(host: host, port: port, on: eventLoop ?? eventLoopGroup) { id, completion in

@@ -212,6 +212,15 @@ public nonisolated struct WireRelayRequest: Sendable {
     set {kind = .terms(newValue)}
   }
 
+  /// 1 to 120 ids of 32 bytes: asks which of these nodes are the receiver, or connected to it
+  public var rollCall: Data {
+    get {
+      if case .rollCall(let v)? = kind {return v}
+      return Data()
+    }
+    set {kind = .rollCall(newValue)}
+  }
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public nonisolated enum OneOf_Kind: Equatable, Sendable {
@@ -225,6 +234,8 @@ public nonisolated struct WireRelayRequest: Sendable {
     case dialBack(String)
     /// 32 bytes: asks what the relay would carry between the sender and this node
     case terms(Data)
+    /// 1 to 120 ids of 32 bytes: asks which of these nodes are the receiver, or connected to it
+    case rollCall(Data)
 
   }
 
@@ -266,7 +277,7 @@ public nonisolated struct WireCircuitRequest: Sendable {
   public init() {}
 }
 
-/// The relay's answer to a request for a circuit, a ping or its terms.
+/// The relay's answer to a request for a circuit, a ping, a roll call or its terms.
 public nonisolated struct WireRelayAnswer: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -286,6 +297,9 @@ public nonisolated struct WireRelayAnswer: Sendable {
   public var hasTerms: Bool {self._terms != nil}
   /// Clears the value of `terms`. Subsequent reads from it will return its default value.
   public mutating func clearTerms() {self._terms = nil}
+
+  /// a byte for each node of a roll call: 0 not here, 1 has a worker, 2 has none
+  public var roll: Data = Data()
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -513,7 +527,7 @@ nonisolated extension WireRelayCall: SwiftProtobuf.Message, SwiftProtobuf._Messa
 
 nonisolated extension WireRelayRequest: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".RelayRequest"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}circuit\0\u{1}accept\0\u{1}ping\0\u{3}dial_back\0\u{1}terms\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}circuit\0\u{1}accept\0\u{1}ping\0\u{3}dial_back\0\u{1}terms\0\u{3}roll_call\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -566,6 +580,14 @@ nonisolated extension WireRelayRequest: SwiftProtobuf.Message, SwiftProtobuf._Me
           self.kind = .terms(v)
         }
       }()
+      case 6: try {
+        var v: Data?
+        try decoder.decodeSingularBytesField(value: &v)
+        if let v = v {
+          if self.kind != nil {try decoder.handleConflictingOneOf()}
+          self.kind = .rollCall(v)
+        }
+      }()
       default: break
       }
     }
@@ -596,6 +618,10 @@ nonisolated extension WireRelayRequest: SwiftProtobuf.Message, SwiftProtobuf._Me
     case .terms?: try {
       guard case .terms(let v)? = self.kind else { preconditionFailure() }
       try visitor.visitSingularBytesField(value: v, fieldNumber: 5)
+    }()
+    case .rollCall?: try {
+      guard case .rollCall(let v)? = self.kind else { preconditionFailure() }
+      try visitor.visitSingularBytesField(value: v, fieldNumber: 6)
     }()
     case nil: break
     }
@@ -686,7 +712,7 @@ nonisolated extension WireCircuitRequest: SwiftProtobuf.Message, SwiftProtobuf._
 
 nonisolated extension WireRelayAnswer: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".RelayAnswer"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}refusal\0\u{1}address\0\u{1}terms\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}refusal\0\u{1}address\0\u{1}terms\0\u{1}roll\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -697,6 +723,7 @@ nonisolated extension WireRelayAnswer: SwiftProtobuf.Message, SwiftProtobuf._Mes
       case 1: try { try decoder.decodeSingularUInt32Field(value: &self.refusal) }()
       case 2: try { try decoder.decodeSingularStringField(value: &self.address) }()
       case 3: try { try decoder.decodeSingularMessageField(value: &self._terms) }()
+      case 4: try { try decoder.decodeSingularBytesField(value: &self.roll) }()
       default: break
       }
     }
@@ -716,6 +743,9 @@ nonisolated extension WireRelayAnswer: SwiftProtobuf.Message, SwiftProtobuf._Mes
     try { if let v = self._terms {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 3)
     } }()
+    if !self.roll.isEmpty {
+      try visitor.visitSingularBytesField(value: self.roll, fieldNumber: 4)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -723,6 +753,7 @@ nonisolated extension WireRelayAnswer: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if lhs.refusal != rhs.refusal {return false}
     if lhs.address != rhs.address {return false}
     if lhs._terms != rhs._terms {return false}
+    if lhs.roll != rhs.roll {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -5,7 +5,7 @@ import NodeCrypto
 /// The settings with which a node starts.
 public struct NodeConfiguration: Sendable {
   /// The optional parts of the protocol that this version speaks.
-  public static let allFeatures: PeerFeatures = [.bulletins, .relay, .history, .interruptible]
+  public static let allFeatures: PeerFeatures = [.bulletins, .relay, .history, .interruptible, .rollCall]
 
   /// The market.
   public var genesis: Genesis

@@ -51,7 +51,12 @@ struct ClaimRoutes: Sendable {
     await ledger.outlooks(of: [provider])
     await ledger.ask([provider], opens: false)
     let keys = await ledger.read { $0.keys(of: provider).map(\.hex) }
-    return await portfolio.claims(isAll: isAll).filter { keys.contains($0.provider) }
+    let claims = await portfolio.claims(isAll: isAll).filter { keys.contains($0.provider) }
+    if claims.isEmpty, provider != node.own, await node.read({ core, _ in core.peer(provider) == nil }) {
+      throw Problem.notNow(
+        "The provider does not answer", "node \(provider.short()) cannot be reached, so its offers to you are unknown")
+    }
+    return claims
   }
 
   private func claim(_ request: RouteRequest<some Any>) async throws -> ClaimFile {

@@ -6,16 +6,11 @@ import NodeCrypto
 /// What a buyer learns of providers before it buys. An offer has no field for it, so the node dials them and reads their
 /// hello. For a provider that cannot be dialled, it goes by the profile.
 extension LedgerRuntime {
-  /// How long a question waits for a provider that is being dialled, in milliseconds.
-  /// It is longer where a provider that has not answered is not rented from, so that a relay has time too.
-  private var dialMilliseconds: Int64 { node.genesis.format.hasHeartbeats ? 5000 : 2000 }
-
   @discardableResult
   func outlooks(of providers: Set<NodeID>) async -> [NodeID: DeliveryOutlook] {
-    let asked = connect(to: providers)
-    for (provider, since) in asked {
-      let remaining = min(since - clock.now, 0) + dialMilliseconds
-      await node.waitUntil(atMost: .milliseconds(remaining)) { $0.peer(provider)?.hasGreeted == true }
+    connect(to: providers)
+    await withDiscardingTaskGroup { [meet] group in
+      for provider in providers { group.addTask { await meet(provider) } }
     }
     let peers = await node.read { core, _ in core.peers }
     var found: [NodeID: DeliveryOutlook] = [:]

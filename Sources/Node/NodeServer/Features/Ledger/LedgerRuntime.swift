@@ -37,8 +37,10 @@ final class LedgerRuntime {
   private let isStoreCopied: Bool
 
   private var observers: [@LedgerActor (LedgerUpdate) -> Void] = []
-  /// The providers that a buyer has asked about, and when first.
+  /// The providers that a buyer has asked about, and when last.
   private var interests: [NodeID: Timestamp] = [:]
+  /// Connects to a node by any path, and returns when it has greeted or cannot be reached.
+  private(set) var meet: @Sendable (NodeID) async -> Void = { _ in }
   private(set) var core: LedgerCore
   var service: ServiceLog
   private(set) var settings: MoneySettings
@@ -86,6 +88,8 @@ final class LedgerRuntime {
   }
 
   func observe(_ observer: @escaping @LedgerActor (LedgerUpdate) -> Void) { observers.append(observer) }
+
+  func dial(with meet: @escaping @Sendable (NodeID) async -> Void) { self.meet = meet }
 
   // MARK: Input
 
@@ -154,13 +158,9 @@ final class LedgerRuntime {
   func publishTerms() { announce(.termsChanged) }
 
   /// Connects with providers that a buyer asks about.
-  ///
-  /// - Returns: since when each is being dialled.
-  @discardableResult
-  func connect(to providers: Set<NodeID>) -> [NodeID: Timestamp] {
-    for provider in providers where interests[provider] == nil { interests[provider] = clock.now }
+  func connect(to providers: Set<NodeID>) {
+    for provider in providers { interests[provider] = clock.now }
     updatePeers()
-    return interests.filter { providers.contains($0.key) }
   }
 
   func read<Value: Sendable>(_ body: @Sendable (AccountCore) -> Value) -> Value { body(core.accounts) }
@@ -266,7 +266,7 @@ final class LedgerRuntime {
   private func updatePeers() {
     interests = interests.filter { clock.now < $0.value + Self.interestMilliseconds }
     let counterparties = core.wantedPeers
-    let wanted = counterparties + interests.keys.sorted()
+    let wanted = counterparties + interests.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map(\.key)
     guard wanted != wantedPeers else { return }
     wantedPeers = wanted
     node.post(.leasesOpen(with: wanted))

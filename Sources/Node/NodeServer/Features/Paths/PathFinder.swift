@@ -189,10 +189,10 @@ final class PathFinder: NodeFeature {
   }
 
   private func needsRelay(to provider: NodeID) async -> Bool {
-    if let link = link(to: provider) { return link.relay != nil }
+    let isBehindRouter = await !relays.node.reach(of: provider).relays.isEmpty
     // The provider dials a reachable renter after the trade.
-    if case .reachable = relays.core.withLock({ $0.reachability }) { return false }
-    return await !relays.node.reach(of: provider).relays.isEmpty
+    if isBehindRouter, case .reachable = relays.core.withLock({ $0.reachability }) { return false }
+    return link(to: provider).map { $0.relay != nil } ?? isBehindRouter
   }
 
   /// The path to the other party of a lease; nil if it is not known.

@@ -6,12 +6,10 @@ import Relaying
 import Settlement
 
 extension NodeRuntime {
-  /// What a request for a circuit rests on; nil if it is nothing. A receipt is verified on the caller's thread.
+  /// What a request for a circuit rests on; nil if its receipt is invalid. A receipt is verified on the caller's thread.
   nonisolated func tradeFacts(of request: CircuitRequest, from sender: NodeID) async -> TradeFacts? {
     guard let receipt = request.receipt else {
-      return await read { core, now in
-        core.requiresCover(request.target) ? TradeFacts(beforeFirstTradeOf: [sender, request.target], now: now) : nil
-      }
+      return TradeFacts(beforeFirstTradeOf: [sender, request.target], now: clock.now)
     }
     guard let verified = try? receipt.verify(network: genesis.networkID) else { return nil }
     let terms = verified.terms

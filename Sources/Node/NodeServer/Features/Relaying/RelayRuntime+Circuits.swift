@@ -9,10 +9,14 @@ import Profiles
 import Records
 import Relaying
 import Settlement
+import Synchronization
 import Transport
 
 /// This node as an end of circuits.
 extension RelayRuntime {
+  /// How long one way of connecting is tried alone.
+  private static let headStart: Duration = .seconds(1)
+
   /// Opens a stream to a counterparty through the first relay that can reach it.
   func openStream(
     to peer: NodeID, for purpose: CircuitPurpose, on eventLoop: (any EventLoop)?
@@ -22,22 +26,60 @@ extension RelayRuntime {
     }
   }
 
-  /// Connects to a counterparty: directly if it publishes an address that answers, otherwise through a relay.
-  func link(with peer: NodeID) async {
+  /// Connects to a node that the owner is waiting for. Returns when it has sent its hello, or cannot be expected to.
+  func meet(_ peer: NodeID) async {
+    let hasGreeted: @Sendable (NodeCore) -> Bool = { $0.peer(peer)?.hasGreeted == true }
+    let isBehindRouter = await !node.reach(of: peer).relays.isEmpty
+    // The membership is dialling it too.
+    if !isBehindRouter { await node.waitUntil(atMost: Self.headStart, hasGreeted) }
+    let hasFailed = Mutex(false)
+    if await node.read({ core, _ in core.peer(peer) == nil }) {
+      Task {
+        guard await !link(with: peer), isBehindRouter else { return }
+        hasFailed.withLock { $0 = true }
+        node.changes.signal()
+      }
+    }
+    await node.waitUntil(atMost: meetingTimeout) { core in hasGreeted(core) || hasFailed.withLock { $0 } }
+  }
+
+  /// It is longer where a provider that has not answered is not rented from.
+  private var meetingTimeout: Duration { .seconds(node.genesis.format.hasHeartbeats ? 4 : 1) }
+
+  /// Connects to a node: directly if it answers at an address, otherwise through a relay.
+  @discardableResult
+  func link(with peer: NodeID) async -> Bool {
+    let attempt = linkAttempts.withLock { attempts in
+      let attempt = attempts[peer] ?? Task { await attemptLink(with: peer) }
+      attempts[peer] = attempt
+      return attempt
+    }
+    return await attempt.value
+  }
+
+  private func attemptLink(with peer: NodeID) async -> Bool {
+    defer { linkAttempts.withLock { $0[peer] = nil } }
     let reach = await node.reach(of: peer)
-    if await dial(peer, at: reach.addresses) { return }
+    // A router that drops the dial must not hold up the relay. A direct link that comes later replaces the relayed one.
+    let direct = Task { await dial(peer, at: reach.addresses) }
+    if await direct.value(within: Self.headStart) == true { return true }
     do {
       _ = try await throughRelays(to: peer, for: .link, reach: reach, on: nil) { leg in
         try await self.transport.dial(peer, through: leg)
       }
+      return true
     } catch {
       logger.debug("could not reach a counterparty", metadata: ["node": "\(peer.short())", "why": "\(error)"])
+      return await direct.value
     }
   }
 
-  /// Connects to a node at the first of its published addresses that answers.
-  func dial(_ peer: NodeID, at addresses: [PeerAddress]) async -> Bool {
-    for address in addresses where core.withLock({ $0.mayDial(address) }) {
+  /// Connects to a node on this machine's LAN, or at the first of its published addresses that answers.
+  func dial(_ peer: NodeID, at published: [PeerAddress]) async -> Bool {
+    var addresses = core.withLock { published.filter($0.mayDial) }
+    let isMarketOnInternet = core.withLock { $0.hasHadGlobalPeer }
+    if isMarketOnInternet, let local = await lan.address(of: peer) { addresses.insert(local, at: 0) }
+    for address in addresses {
       guard let connection = try? await transport.dial(host: address.host, port: Int(address.port), expecting: peer)
       else { continue }
       node.post([.dialed(connection, address)])
@@ -58,11 +100,6 @@ extension RelayRuntime {
     let relays = routes(to: peer, reach: reach)
     guard !relays.isEmpty else { throw .unreachable(["it has no known relay"]) }
     let receipt = await latestReceipt(with: peer)
-    if receipt == nil {
-      guard purpose == .link, await node.read({ core, _ in core.requiresCover(peer) }) else {
-        throw .unreachable(["relays serve only the parties of a trade"])
-      }
-    }
     let request = CircuitRequest(target: peer, purpose: purpose, receipt: receipt)
     var reasons: [String] = []
     var shortage: StreamError?

@@ -33,6 +33,9 @@ final class RelayRuntime: Sendable {
   let onIntroduction = Callback<Introduction>()
   let onCut = Callback<(peer: NodeID, relay: NodeID)>()
 
+  let lan: LANDiscovery
+  /// The attempts to link that are under way.
+  let linkAttempts = Mutex<[NodeID: Task<Bool, Never>]>([:])
   private let usageFile: RelayUsageFile
   private let savedUsage: Mutex<RelayUsage>
   private let queue = DispatchQueue(label: "p2pnode.relay")
@@ -47,17 +50,20 @@ final class RelayRuntime: Sendable {
     clock = context.clock
     logger = context.logger
     advertisedHost = context.settings.advertise
+    lan = LANDiscovery(context)
     usageFile = RelayUsageFile(context.directory, logger: logger)
     let now = clock.now
     let usage = try usageFile.load() ?? RelayUsage(month: Month(of: now))
     savedUsage = Mutex(usage)
     core = Mutex(
       RelayCore(
-        port: UInt16(clamping: listening.port), advertisedHost: advertisedHost, limits: context.settings.section(),
+        own: node.own, hasWorker: context.settings.worker != nil, port: UInt16(clamping: listening.port),
+        advertisedHost: advertisedHost, limits: context.settings.section(),
         usage: usage, gossip: context.settings.gossip, seed: Sodium.randomNumber(), now: now))
     results = CounterFamily("p2pnode_relay_requests_total", label: "result", in: node.instruments.registry)
     node.acceptRelayLeg.set { self.accept($0) }
     await node.observe { self.nodeUpdated($0) }
+    await ledger.dial(with: { await self.meet($0) })
     await ledger.observe { update in
       if case .counterparties(let nodes) = update { self.post(.wanted(nodes)) }
     }
@@ -77,11 +83,12 @@ final class RelayRuntime: Sendable {
   }
 
   private func greeted(_ peer: Peer) {
-    post(
-      .connected(
-        RelayPeer(
-          node: peer.node, connection: peer.connection, address: peer.address, direction: peer.direction,
-          relay: peer.relay, speaksRelay: peer.features.contains(.relay), connectedAt: peer.connectedAt)))
+    var relayPeer = RelayPeer(
+      node: peer.node, connection: peer.connection, address: peer.address, direction: peer.direction,
+      relay: peer.relay, speaksRelay: peer.features.contains(.relay), connectedAt: peer.connectedAt)
+    relayPeer.hasWorker = peer.delivery == .worker
+    if peer.features.contains(.rollCall) { relayPeer.listens = peer.listens }
+    post(.connected(relayPeer))
   }
 
   /// A peer has sent a relay message. One that cannot be read is ignored, since a later version may add kinds.
@@ -143,6 +150,7 @@ final class RelayRuntime: Sendable {
     case .join(let caller, let callee): join(caller, callee)
     case .introduce(let caller, let callee): introduce(caller, callee)
     case .state(let terms, let id): leg(id)?.finish(with: RelayAnswer(terms: terms).encoded())
+    case .report(let roll, let id): leg(id)?.finish(with: RelayAnswer(roll: roll).encoded())
     case .meet(let introduction): onIntroduction(introduction)
     case .noteCut(let peer, let relay): onCut((peer, relay))
     case .close(let id): leg(id)?.close()
@@ -186,6 +194,8 @@ final class RelayRuntime: Sendable {
 
 extension RelayRuntime {
   func run() async throws {
+    let responder = await lan.startAnswering()
+    defer { responder?.close(promise: nil) }
     await Periodic.run(every: Self.tick) {
       self.post(.timer)
       self.saveUsage(ifGrownBy: Self.unsavedByteLimit)
