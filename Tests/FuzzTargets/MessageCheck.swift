@@ -203,7 +203,8 @@ private struct FuzzedNode {
     case .verifyBulletin(let bytes, let connection):
       let result = Bulletin.verifying(bytes, network: core.genesis.networkID)
       core.handle(.bulletinVerified(result, connection: connection), now: now, into: &effects)
-    case .serve, .places, .lieApart, .greeted, .heard, .reply, .rotated, .keepBulletin, .dropBulletin, .profileRefused:
+    case .serve, .places, .lieApart, .greeted, .heard, .reply, .rotated, .keepBulletin, .dropBulletin, .profileRefused,
+      .callRoll:
       break
     }
   }

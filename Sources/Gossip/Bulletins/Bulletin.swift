@@ -44,6 +44,8 @@ public struct Bulletin: Hashable, Sendable {
   public let bytes: [UInt8]
   /// Its name.
   public let name: Name
+  /// Whether it is a heartbeat with which its author leaves.
+  public var isGoodbye: Bool = false
 
   /// A bulletin with the facts that were read from its bytes.
   public init(subject: NodeID, slot: Slot, time: Timestamp, bytes: [UInt8]) {

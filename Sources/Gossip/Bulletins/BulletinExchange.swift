@@ -42,6 +42,7 @@ struct BulletinExchange: Sendable {
   var holders: [Bulletin.Name: [UInt64]] = [:]
   /// The nodes whose profiles the owner has asked for, and until when.
   var searches: [NodeID: Timestamp] = [:]
+  var unfetchedGoodbye: Bulletin.Name?
   var nextAnnouncement: Timestamp?
   var nextComparison: Timestamp
 

@@ -42,6 +42,7 @@ extension GossipCore {
       let allowed = bulletins.links[connection]?.serving.take(names.count, now: now) ?? 0
       let held = names.prefix(allowed).compactMap { bulletins.board[$0]?.bytes }
       send(.answer(held), to: connection, into: &effects)
+      if let goodbye = bulletins.unfetchedGoodbye, names.contains(goodbye) { bulletins.unfetchedGoodbye = nil }
     case .answer(let answer): receivedAnswer(answer, on: connection, into: &effects)
     case .digest(let digest):
       let isPaused = bulletins.links[connection]?.pausedUntil ?? .zero > now

@@ -19,6 +19,7 @@ extension GossipCore {
 
   /// Keeps and announces a bulletin that this node has made.
   public mutating func publish(_ bulletin: Bulletin, now: Timestamp, into effects: inout [GossipEffect]) {
+    if bulletin.isGoodbye { bulletins.unfetchedGoodbye = bulletin.name }
     keep(bulletin, isExempt: true, holders: [], now: now, into: &effects)
   }
 
@@ -45,8 +46,7 @@ extension GossipCore {
       }
       guard !isEarly(bulletin, now: now), !bulletins.board.hasExpired(bulletin, now: now) else { return }
       guard feeds.head(of: bulletin.subject).sequence > 0 else {
-        guard bulletin.slot != .heartbeat else { return }
-        if isCaughtUp { pauseComparisons(on: connection, now: now) }
+        if isCaughtUp, bulletin.slot != .heartbeat { pauseComparisons(on: connection, now: now) }
         return bulletins.parked.park(bulletin)
       }
       let isSought = bulletin.slot == .profile && bulletins.searches[bulletin.subject] != nil

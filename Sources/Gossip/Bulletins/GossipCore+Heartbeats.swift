@@ -17,9 +17,12 @@ extension GossipCore {
     feeds.noteHeartbeat(of: author, at: time, sequence: sequence)
   }
 
+  /// Whether a peer has yet to fetch this node's goodbye.
+  public var isSayingGoodbye: Bool { bulletins.unfetchedGoodbye != nil && !bulletins.links.isEmpty }
+
   /// Whether a heartbeat only confirms that its author is still there. Those are announced in batches.
   func isRoutine(_ bulletin: Bulletin, after displaced: Bulletin?) -> Bool {
-    guard bulletin.slot == .heartbeat, let displaced else { return false }
+    guard bulletin.slot == .heartbeat, let displaced, !bulletin.isGoodbye, !displaced.isGoodbye else { return false }
     let gap = bulletin.time - displaced.time
     return (liveness.intervalMilliseconds / 2...liveness.silenceMilliseconds).contains(gap)
   }

@@ -94,6 +94,9 @@ struct EntryBudget: Equatable, Sendable {
 ///
 /// A feed begins with its first entry or, when the earlier ones are pruned, with the first part of a checkpoint.
 public struct Feed: Sendable {
+  /// The sequence in the heartbeat of an author that stops.
+  public static let goodbyeSequence: UInt64 = .max
+
   /// The last entry.
   public private(set) var head: Head
   /// The first sequence that a proof of fraud voids; nil when there is no such proof.
@@ -138,8 +141,11 @@ public struct Feed: Sendable {
 
   /// When its author was last known to be alive: by its last entry, or by a heartbeat that names no later one.
   public var lastSignOfLife: Timestamp {
-    heartbeat.sequence <= head.sequence ? max(head.time, heartbeat.time) : head.time
+    heartbeat.sequence <= head.sequence || hasSaidGoodbye ? max(head.time, heartbeat.time) : head.time
   }
+
+  /// Whether the last thing heard of its author is that it stops.
+  public var hasSaidGoodbye: Bool { heartbeat.sequence == Self.goodbyeSequence && heartbeat.time >= head.time }
 
   /// Whether its author cannot be relied on.
   public var isDoubted: Bool { isContradicted || hasOverstatedRate }

@@ -27,7 +27,13 @@ public struct Heartbeat: Signable, WireCoded {
   /// Asks whether another node runs with the same key. It is no sign of life.
   public static func probe(at time: Timestamp) -> Heartbeat { Heartbeat(time: time, sequence: 0) }
 
-  /// Whether it is such a question.
+  /// Says that its author is stopping. Earlier versions take it for no sign of life, since they lack that entry.
+  public static func goodbye(at time: Timestamp) -> Heartbeat { Heartbeat(time: time, sequence: Feed.goodbyeSequence) }
+
+  /// Whether its author is stopping.
+  public var isGoodbye: Bool { sequence == Feed.goodbyeSequence }
+
+  /// Whether it asks for another node with the same key.
   public var isProbe: Bool { sequence == 0 }
 
   /// The heartbeat as a message.
@@ -52,6 +58,8 @@ extension Signed<Heartbeat> {
   public var bulletin: Bulletin {
     var envelope = WireBulletin()
     envelope.heartbeat = wire
-    return Bulletin(subject: signer, slot: .heartbeat, time: statement.time, bytes: envelope.encoded())
+    var bulletin = Bulletin(subject: signer, slot: .heartbeat, time: statement.time, bytes: envelope.encoded())
+    bulletin.isGoodbye = statement.isGoodbye
+    return bulletin
   }
 }

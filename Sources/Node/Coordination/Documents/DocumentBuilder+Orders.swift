@@ -33,6 +33,7 @@ extension DocumentBuilder {
     document.postOnly = order.body.isPostOnly
     document.allOrNone = order.body.isAllOrNone
     document.ownerRecord = record(of: order.owner)
+    document.ownerFailure = recentFailure(of: order.owner)
     switch order.body {
     case .offer(let offer):
       document.minimumGpus = Int64(offer.minimumGPUs)

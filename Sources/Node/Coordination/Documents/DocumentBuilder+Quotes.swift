@@ -32,6 +32,7 @@ extension DocumentBuilder {
         priceMicros: match.price.micros, totalMicros: total.micros)
       piece.machine = machine(of: provider, gpuClass: match.gpuClass, gpus: match.gpus)
       piece.terms = terms(of: provider)
+      piece.providerFailure = recentFailure(of: provider)
       piece.interruptible = interruptible(match, of: provider)
       if piece.interruptible == nil {
         let waitSeconds = (core.wait(for: match, of: provider, now: now) + 999) / 1000

@@ -55,6 +55,8 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
     public var delivery: DeliveryOutlook?
     /// How shells and files would travel; nil if that is not known.
     public var path: PathDocument?
+    /// How the provider has failed this node lately; nil if it has not.
+    public var providerFailure: ProviderFailure?
     /// What is open with the provider, and the credit that it gives.
     public var account: AccountDocument?
     /// What the wallet would lock for all pieces from the provider; nil if it cannot pay the provider by deposit.

@@ -301,6 +301,8 @@ public struct OrderDocument: Codable, Hashable, Sendable {
   public var ownerRecord = RecordDocument()
   /// Why the order is stale: `silent`, `no_answer` or `false_checkpoint`; nil when it is not.
   public var staleBecause: String?
+  /// How its owner has failed this node lately; nil if it has not.
+  public var ownerFailure: ProviderFailure?
   /// In the answer to an amend, whether the order kept its place in time; nil elsewhere.
   public var keptPriority: Bool?
   /// The name of the API token under which it was placed; nil for the owner's.

@@ -28,7 +28,7 @@ extension [QuoteDocument.Piece] {
     var seen: Set<String> = []
     return filter { seen.insert($0.provider).inserted }.flatMap { piece in
       let delivery = piece.delivery?.warning.map { "Provider \(IdentifierPrefix.short(piece.provider)) \($0)." }
-      return [delivery, piece.path?.warning].compactMap { $0 }
+      return [delivery, piece.path?.warning, piece.failureWarning].compactMap { $0 }
     }
   }
 }

@@ -63,7 +63,7 @@ extension World {
       }
     case .disconnect, .verifyProof, .places, .lieApart, .changeHistory, .queryHistory, .verifyReceipts, .serve, .dial,
       .reply, .rotated, .prune,
-      .greeted, .heard, .verifyBulletin, .keepBulletin, .dropBulletin, .profileRefused:
+      .greeted, .heard, .verifyBulletin, .keepBulletin, .dropBulletin, .profileRefused, .callRoll:
       break
     }
   }
@@ -156,6 +156,8 @@ extension World {
       advertisedHost: nil, bootstrap: [], seed: UInt64(node) << 32 | UInt64(nodes[node].disk[node].count),
       gossip: Self.quiet)
     configuration.keepsHistory = true
+    // A maker can fail right after its answer, so the call would rule out no state.
+    configuration.features.remove(.rollCall)
     var core = NodeCore(configuration, now: time)
     for feed in nodes[node].disk {
       for number in feed {

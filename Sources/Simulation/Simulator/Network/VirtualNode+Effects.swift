@@ -74,6 +74,7 @@ extension VirtualNode {
         network.conditions.verification, .bulletinVerified(network.pool.result(ofBulletin: bytes), connection: link))
     case .keepBulletin(let bulletin): store.bulletins[bulletin.name] = bulletin.bytes
     case .dropBulletin(let bulletin): store.bulletins[bulletin.name] = nil
+    case .callRoll(let nodes): post(.rollCalled(Dictionary(uniqueKeysWithValues: nodes.map { ($0, presence(of: $0)) })))
     case .profileRefused(let reason): preconditionFailure("a simulated node has an invalid profile: \(reason)")
     case .places, .greeted, .heard: break
     case .lieApart(let bid, let isApart): store.keep(bid, isApart: isApart)
@@ -185,6 +186,13 @@ extension VirtualNode {
       id: rest.request, entries: entries.map { ($0.bytes, $0.signature.bytes) }, done: rest.ranges.isEmpty)
     send(answer, priority: .bulk, over: rest.link)
     if !rest.ranges.isEmpty { schedule(rest, after: network.conditions.serving) }
+  }
+
+  /// Only whole nodes answer calls.
+  private func presence(of other: NodeID) -> Presence {
+    let copies = network.nodes.filter { $0.nodeID == other }
+    guard !copies.isEmpty else { return .unreachable }
+    return copies.contains { $0.isListening && network.reach.connects(index, $0.index) } ? .present : .absent
   }
 }
 

@@ -56,7 +56,7 @@ extension NodeCore {
     while builder.hasRoom {
       guard case .notSeveral = proposePurchase(id, &builder) else { return }
       guard isOpen(id, at: builder.time), machineAllowsTrading(id, at: builder.time),
-        let match = nextMatch(for: id, context: matchContext(for: id, joining: joined, at: builder.time)),
+        let match = nextMatch(for: id, context: preferredContext(for: id, joining: joined, at: builder.time)),
         let terms = terms(for: match, at: builder.time)
       else {
         duties.matching.matched(id)
@@ -74,6 +74,7 @@ extension NodeCore {
         write(.cancel(id), &builder)
         return
       }
+      if awaitMakers(of: CollectionOfOne(match), for: id, now: builder.time) { return }
       write(.propose(terms.signed(by: identity, network: genesis.networkID)), &builder)
       builder.address(terms.maker)
     }
@@ -130,6 +131,7 @@ extension NodeCore {
     let isOffer = exchange.ownOrders[id]?.order.side == .offer
     var skippedOwners = duties.stale.owners
     if !isOffer, !creditLimits.providers.isEmpty { skippedOwners.formUnion(creditLimits.providers) }
+    if let order = exchange.ownOrders[id]?.order.body { skippedOwners.formUnion(absentOwners(for: order)) }
     var context = context(at: time, staleOwners: skippedOwners, excluding: excluded)
     if isOffer { context.allowances = buyerAllowances }
     if let joined {
@@ -139,6 +141,18 @@ extension NodeCore {
     }
     context.hours = pieceHours(of: id)
     return context
+  }
+
+  /// The same without the last resorts, if the order can do without them.
+  mutating func preferredContext(for id: OrderID, joining joined: OrderID? = nil, at time: Timestamp) -> MatchContext {
+    let context = matchContext(for: id, joining: joined, at: time)
+    guard let order = exchange.ownOrders[id]?.order.body else { return context }
+    let lastResorts = lastResorts(for: order, now: time)
+    guard !lastResorts.isEmpty else { return context }
+    var preferred = context
+    preferred.staleOwners.formUnion(lastResorts)
+    if exchange.match(id, context: preferred) != nil { return preferred }
+    return exchange.book.purchase(id, context: preferred).isEmpty ? context : preferred
   }
 
   func context(at time: Timestamp, staleOwners: Set<NodeID>, excluding tried: Set<OrderID>) -> MatchContext {
@@ -173,11 +187,21 @@ extension NodeCore {
   ///   - skipped: providers whose offers are left out.
   /// - Complexity: that of ``OrderBook/quote(_:context:)`` and O(feeds).
   public func quote(_ bid: Bid, isApart: Bool = false, skipping skipped: Set<NodeID> = [], now: Timestamp) -> Quote {
+    let stale = staleOwners(now: now).union(creditLimits.providers).union(skipped).union(absentOwners(for: .bid(bid)))
+    let anywhere = quote(bid, isApart: isApart, without: stale, now: now)
+    let lastResorts = lastResorts(for: .bid(bid), now: now)
+    let providers = (anywhere.cheapest + anywhere.soonest).compactMap { book.order($0.offer)?.owner }
+    guard !lastResorts.isDisjoint(with: providers) else { return anywhere }
+    let preferred = quote(bid, isApart: isApart, without: stale.union(lastResorts), now: now)
+    func gpus(in quote: Quote) -> Int32 { quote.cheapest.reduce(0) { $0 + $1.gpus } }
+    return gpus(in: preferred) < gpus(in: anywhere) ? anywhere : preferred
+  }
+
+  private func quote(_ bid: Bid, isApart: Bool, without stale: Set<NodeID>, now: Timestamp) -> Quote {
     let head = gossip.feeds.head(of: own)
     let time = max(now, head.time)
     let position = OperationPosition(author: own, time: time, sequence: head.sequence + 1, index: 0)
     let order = Order(id: position.orderID(network: genesis.networkID), priority: position.priority, body: .bid(bid))
-    let stale = staleOwners(now: now).union(creditLimits.providers).union(skipped)
     var excluded = duties.sent.windows.orders
     while true {
       var context = context(at: time, staleOwners: stale, excluding: excluded)

@@ -57,6 +57,7 @@ extension NodeCore {
       heardReceipts(bytes, on: connection, from: peer, into: &effects)
     case .greeted(let node, let delivery, let version):
       effects.append(.greeted(node, delivery, ledgerVersion: version))
+      if rollCall.nextDue != nil { note([node: .present], now: now) }
       if isFeedEndKnown { askForOwnReceipts(of: node) }
     case .heard(let message, let node): effects.append(.heard(message, from: node))
     case .verifyBulletin(let bytes, let connection): effects.append(.verifyBulletin(bytes, connection: connection))

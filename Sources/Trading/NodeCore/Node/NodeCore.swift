@@ -78,6 +78,10 @@ public struct NodeCore: Sendable {
   var profileSchedule = ProfileSchedule()
   /// The own heartbeats of this process.
   var pulse = Pulse()
+  /// Which other nodes have answered a call.
+  var rollCall = RollCall()
+  /// Which providers have failed this node.
+  var deliveries = DeliveryHistory()
   /// What the ledger last allowed, less the sales since then.
   public internal(set) var creditLimits = CreditLimits()
   /// The only nodes that it sells to; nil while it has room for more renters.
@@ -140,6 +144,8 @@ public struct NodeCore: Sendable {
         connection, node: node, address: relay.address, direction: direction, relay: relay.node, now: now,
         into: &gossipEffects)
     case .keepRelays(let relays): gossip.keep(relays: relays, now: now, into: &gossipEffects)
+    case .callRoll(let nodes): call(nodes, now: now)
+    case .rollCalled(let answers): note(answers, now: now)
     case .ping(let node): gossip.ping(node, now: now)
     case .disconnected(let connection): gossip.disconnected(connection, now: now, into: &gossipEffects)
     case .drained(let connection): gossip.drained(connection, now: now, into: &gossipEffects)
@@ -192,6 +198,9 @@ public struct NodeCore: Sendable {
       gossip.delivery = delivery
       gossip.ledgerVersion = ledgerVersion
       return
+    case .delivered(let outcome):
+      deliveries.note(outcome, now: now)
+      return
     case .noteChanges(let isOn):
       exchange.log = isOn ? exchange.log ?? ChangeLog() : nil
       return
@@ -209,6 +218,7 @@ public struct NodeCore: Sendable {
     if let write = nextWrite { next = min(next, write) }
     if let due = nextProfile { next = min(next, due) }
     if let due = nextHeartbeat { next = min(next, due) }
+    if let due = rollCall.nextDue { next = min(next, due) }
     if let due = duties.nextDue { next = min(next, due) }
     if let due = nextRetentionStep { next = min(next, due) }
     if let due = receipts.transfer?.deadline { next = min(next, due) }
@@ -239,6 +249,7 @@ public struct NodeCore: Sendable {
     writeEntry(now: now, into: &effects)
     publishProfile(now: now, into: &effects)
     publishHeartbeat(now: now)
+    makeCalls(now: now, into: &effects)
     if duties.takeCounterpartyChange() || linkedForProfiles != gossip.soughtProfiles { keepDirectLinks(now: now) }
     drainGossip(now: now, into: &effects)
     fetchReceipts(now: now, into: &effects)

@@ -47,6 +47,8 @@ public enum NodeEffect: Sendable {
   case dropBulletin(Bulletin)
   /// Tell the owner that the own profile is invalid and was not published.
   case profileRefused(reason: String)
+  /// Ask these nodes, or their relays, whether they are online; comes back as ``NodeEvent/rollCalled(_:)``.
+  case callRoll([NodeID])
   /// Open a connection.
   case dial(PeerAddress)
   /// End a connection.

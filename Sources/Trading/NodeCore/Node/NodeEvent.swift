@@ -65,6 +65,10 @@ public enum NodeEvent: Sendable {
   case keepRelays([NodeID])
   /// Measure the round trip to a peer now.
   case ping(NodeID)
+  /// Find out whether these nodes are online, unless that is known.
+  case callRoll([NodeID])
+  /// Some answers to ``NodeEffect/callRoll(_:)``. A later one replaces an earlier one.
+  case rollCalled([NodeID: Presence])
   /// The ledger's credit limits have changed. They count all sales that are settled and on disk.
   case creditLimits(CreditLimits)
   /// Send a message about a lease to its other party. It may be lost.
@@ -99,6 +103,8 @@ public enum NodeEvent: Sendable {
   case listening(port: UInt16)
   /// The hello is to say this about leases and accounts. It comes before the first connection.
   case delivering(Delivery, ledgerVersion: UInt32)
+  /// A lease that this node rents has become ready, or has failed.
+  case delivered(DeliveryOutcome)
   /// Start or stop noting changes for ``NodeCore/takeChanges()``.
   case noteChanges(Bool)
   /// What the node can sell has changed. It is boxed, so that the frequent events stay small.

@@ -14,6 +14,9 @@ struct Pulse: Sendable {
   var probe: Timestamp?
   /// The time of another node's probe that is still to be answered.
   var unanswered: Timestamp?
+  var hasSaidGoodbye: Bool = false
+  /// Whether the peers still hold the goodbye of an earlier process.
+  var isThoughtGone: Bool = false
 }
 
 /// Showing that this node is alive without writing to its feed, and learning the same of others.
@@ -26,11 +29,20 @@ extension NodeCore {
     guard genesis.format.hasHeartbeats, gossip.publishedOwnSequence > 0, writeGuard.clockDifference == nil else {
       return nil
     }
-    if needsProbe { return .zero }
+    if needsProbe || needsGoodbye { return .zero }
     guard state == .running else { return nil }
     if pulse.unanswered != nil { return .zero }
     guard hasOpenBusiness, storeTrouble == nil, understandsOwnFeed else { return nil }
+    if pulse.isThoughtGone { return .zero }
     return max(pulse.lastAlive, gossip.feeds.head(of: own).time) + genesis.liveness.intervalMilliseconds
+  }
+
+  /// Whether a stopping node should stay a moment longer, so that a peer can fetch its goodbye.
+  public var isSayingGoodbye: Bool { gossip.isSayingGoodbye }
+
+  private var needsGoodbye: Bool {
+    state == .stopping && !pulse.hasSaidGoodbye && isFeedEndKnown && hasFinished
+      && exchange.book.hasOrders(ownedBy: own)
   }
 
   private var needsProbe: Bool {
@@ -46,7 +58,11 @@ extension NodeCore {
     if needsProbe {
       pulse.probe = time
       heartbeat = .probe(at: time)
+    } else if needsGoodbye {
+      pulse.hasSaidGoodbye = true
+      heartbeat = .goodbye(at: time)
     } else {
+      pulse.isThoughtGone = false
       pulse.lastAlive = now
       heartbeat = Heartbeat(time: time, sequence: gossip.publishedOwnSequence, answering: pulse.unanswered.take())
     }
@@ -60,6 +76,7 @@ extension NodeCore {
     guard signed.signer != own else { return heardOwn(heartbeat, into: &effects) }
     guard !heartbeat.isProbe else { return }
     gossip.noteHeartbeat(of: signed.signer, at: heartbeat.time, sequence: heartbeat.sequence)
+    if heartbeat.isGoodbye { duties.stale.owners.insert(signed.signer) }
     noteSignOfLife(of: signed.signer)
   }
 
@@ -75,6 +92,7 @@ extension NodeCore {
       // It has replaced what this process sent, perhaps before that had reached everybody.
       pulse.probe = nil
       pulse.lastAlive = .zero
+      pulse.isThoughtGone = heartbeat.isGoodbye
     }
   }
 }

@@ -60,6 +60,7 @@ extension NodeCore {
   mutating func bulletinChanged(_ bulletin: Bulletin) {
     switch bulletin.slot {
     case .profile:
+      rollCall.noteSignOfLife(of: bulletin.subject)
       if bulletin.subject == own, let latest = profile(of: own) { profileSchedule.notePublished(latest.profile) }
       exchange.noteOrders(of: bulletin.subject)
     case .brokenLease:

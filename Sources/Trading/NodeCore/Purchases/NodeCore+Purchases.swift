@@ -198,7 +198,7 @@ extension NodeCore {
   enum PurchaseAttempt {
     /// There are not several offers for it. A single trade may fill it.
     case notSeveral
-    /// A purchase is proposed, or the bid has to wait for another one.
+    /// A purchase is proposed, or the bid has to wait.
     case done
     /// The entry is full.
     case noRoom
@@ -215,7 +215,8 @@ extension NodeCore {
       if let placement = duties.matching.placements[id], placement.leases > 1 {
         matches = groupMatches(for: id, placement: placement, at: builder.time)
       } else {
-        matches = exchange.book.purchase(id, context: matchContext(for: id, at: builder.time))
+        let context = preferredContext(for: id, at: builder.time)
+        matches = exchange.book.purchase(id, context: context)
       }
       let expired = matches.map(\.maker).filter { !isOpen($0, at: builder.time) }
       if expired.isEmpty { break }
@@ -228,6 +229,7 @@ extension NodeCore {
       duties.matching.wait(id)
       return .done
     }
+    if awaitMakers(of: matches, for: id, now: builder.time) { return .done }
     guard builder.hasRoom(for: matches.count * OperationCodec.legBytes) else { return .noRoom }
     let legs = legs(of: matches, at: builder.time)
     guard legs.count == matches.count else { return .notSeveral }

@@ -1,6 +1,7 @@
 import Gossip
 import Market
 import NodeAPI
+import NodeCore
 import NodeCrypto
 
 /// What a buyer learns of providers before it buys. An offer has no field for it, so the node dials them and reads their
@@ -22,7 +23,8 @@ extension LedgerRuntime {
       let hasRelay = await !node.reach(of: provider).relays.isEmpty
       // Only a worker measures figures.
       let machines = await node.read { core, _ in core.profile(of: provider)?.profile.machines ?? [] }
-      let delivery: DeliveryOutlook = machines.contains { !$0.measured.isEmpty } ? .worker : .unknown
+      var delivery: DeliveryOutlook = machines.contains { !$0.measured.isEmpty } ? .worker : .unknown
+      if await node.read({ core, _ in core.presence(of: provider) }) == .manual { delivery = .byHand }
       found[provider] = isDialled || hasRelay ? delivery : .unreachable
     }
     return found

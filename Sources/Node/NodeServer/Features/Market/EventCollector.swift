@@ -114,7 +114,7 @@ final class EventCollector: EventSource {
     // A node that has just started has no heartbeats yet.
     if core.genesis.format.hasHeartbeats { isFetching = !core.hasWholeBook }
     let fallen = isFetching ? [] : core.silentOwners(now: now).filter { silent[$0] == nil }
-    let back = silent.keys.filter { !core.isSilent($0, now: now) }.sorted()
+    let back = silent.keys.filter { !core.isOffline($0, now: now) }.sorted()
     guard !fallen.isEmpty || !back.isEmpty else { return [] }
     let open = core.book.openOrders(of: Set(fallen + back), expiringAfter: now)
     var news: [TopicEvent] = []

@@ -40,10 +40,7 @@ struct QuoteRoutes: Sendable {
 
   /// What a bid would buy now, and how its providers deliver.
   func quote(_ bid: Bid, isApart: Bool, hasLimit: Bool) async -> QuoteDocument {
-    var quote = await node.read { core, now in
-      let quote = core.quote(bid, isApart: isApart, now: now)
-      return DocumentBuilder(core: core, now: now).quote(bid, quote, hasLimit: hasLimit)
-    }
+    var quote = await quoteAmongPresent(bid, isApart: isApart, hasLimit: hasLimit)
     let providers = (quote.cheapest.pieces + quote.soonest.pieces).compactMap { NodeID(hex: $0.provider) }
     await node.fetchProfiles(of: providers)
     await paths.prepare(for: Set(providers))
@@ -70,6 +67,20 @@ struct QuoteRoutes: Sendable {
     await complete(&quote.cheapest.pieces)
     await complete(&quote.soonest.pieces)
     return quote
+  }
+
+  /// Calls the providers first, as the bid itself would.
+  private func quoteAmongPresent(_ bid: Bid, isApart: Bool, hasLimit: Bool) async -> QuoteDocument {
+    let deadline = ContinuousClock.now + NodeRuntime.rollCallTimeout
+    while true {
+      let (document, unheard) = await node.read { core, now in
+        let quote = core.quote(bid, isApart: isApart, now: now)
+        let unheard = core.nodesToCall(before: quote.cheapest + quote.soonest, of: .bid(bid), now: now)
+        return (DocumentBuilder(core: core, now: now).quote(bid, quote, hasLimit: hasLimit), unheard)
+      }
+      guard !unheard.isEmpty, ContinuousClock.now < deadline else { return document }
+      await node.callRoll(unheard, awaiting: 1)
+    }
   }
 
   private func pathOutlooks(of providers: [NodeID]) async -> [NodeID: PathDocument] {

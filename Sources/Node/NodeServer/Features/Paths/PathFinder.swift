@@ -23,6 +23,8 @@ final class PathFinder: NodeFeature {
   init(_ context: NodeContext, relays: RelayRuntime) {
     self.relays = relays
     puncher = HolePuncher(relays: relays, answersCalls: context.settings.worker != nil)
+    let caller = RollCaller(relays: relays)
+    relays.node.onRollCall.set { nodes in Task { await caller.call(nodes) } }
     relays.onCut.set { cut in self.change(cut.peer) { $0.noteCut(by: cut.relay, now: self.now) } }
   }
 

@@ -16,6 +16,7 @@ struct PurchaseFeature: NodeFeature {
     let quotes = QuoteRoutes(payments: payments, gate: orders.gate, paths: orders.leases.paths)
     planner = PurchasePlanner(quotes: quotes, leases: orders.leases, spending: orders.spending)
     setups = try await PlannedSetups(leases: orders.leases)
+    await DeliveryReporter(payments.ledger)
   }
 
   private var leases: LeaseRuntime { orders.leases }

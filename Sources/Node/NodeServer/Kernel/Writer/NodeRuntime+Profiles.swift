@@ -23,6 +23,17 @@ extension NodeRuntime {
     return Reach()
   }
 
+  nonisolated static let rollCallTimeout: Duration = .seconds(10)
+
+  /// Has nodes called, and returns when the presence of the first few is known.
+  func callRoll(_ nodes: [NodeID], awaiting count: Int) async {
+    guard nodes.contains(where: { core.presence(of: $0) == nil }) else { return }
+    post(.callRoll(nodes))
+    await waitUntil(atMost: Self.rollCallTimeout) { core in
+      nodes.prefix(count).allSatisfy { core.presence(of: $0) != nil }
+    }
+  }
+
   /// Starts a search for those of the nodes' profiles that are missing.
   func fetchProfiles(of nodes: [NodeID]) {
     for node in core.missingProfiles(of: nodes) { post(.fetchProfile(node)) }

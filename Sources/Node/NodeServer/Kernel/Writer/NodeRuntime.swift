@@ -38,6 +38,8 @@ final class NodeRuntime {
   let acceptStream = Callback<(stream: any Channel, node: NodeID)> { $0.stream.close(promise: nil) }
   let acceptRelayLeg = Callback<RelayLeg> { $0.close() }
 
+  /// Carries out ``NodeEffect/callRoll(_:)``.
+  let onRollCall = Callback<[NodeID]>()
   private(set) var core: NodeCore
   private var observers: [@WriterActor (NodeUpdate) -> Void] = []
   private var effects: [NodeEffect] = []
@@ -179,6 +181,7 @@ final class NodeRuntime {
   nonisolated func stop(seconds: Int) async {
     post(.stop)
     await waitUntil(atMost: .seconds(seconds)) { ($0.state == .stopping && $0.hasFinished) || $0.state == .frozen }
+    await waitUntil(atMost: .seconds(1)) { !$0.isSayingGoodbye }
     await WriterActor.run { timer?.cancel() }
     await transport?.shutdown()
     await WriterActor.run { isClosing = true }
@@ -374,6 +377,7 @@ final class NodeRuntime {
       if let profile = bulletin.signedProfile { announce(.profile(profile)) }
     case .dropBulletin(let bulletin): deleteBulletin(named: bulletin.name)
     case .profileRefused(let reason): logger.error("could not publish the profile", metadata: ["why": "\(reason)"])
+    case .callRoll(let nodes): onRollCall(nodes)
     case .dial(let address): dial(address)
     case .disconnect(let connection, let cause):
       instruments.disconnects[cause.metricLabel].increment()
