@@ -72,7 +72,10 @@ extension Job {
 
   /// Whether the job has left as many machines before its task could start as it may.
   package var hasTooManyFalseStarts: Bool {
-    machines.count { !$0.hasRun && $0.interruptionMs == nil } >= Self.mostFalseStarts
+    // A machine that was never delivered costs nothing, and says nothing about the task.
+    let delivered = machines.filter { machine in machine.problem == nil || machine.leases.contains { $0.readyMs != nil }
+    }
+    return delivered.count { !$0.hasRun && $0.interruptionMs == nil } >= Self.mostFalseStarts
   }
 
   /// Gives up the last machine in order to look for another.

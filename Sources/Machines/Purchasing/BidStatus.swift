@@ -30,12 +30,16 @@ package struct BidStatus: Sendable {
 
   var wasRejected: Bool { rejections.contains { $0 != nil } }
 
+  /// Whether another buyer has got the hours.
+  var hasLostRace: Bool { !isBarred && rejections.contains(.noCapacity) }
+
   /// Whether the offer of its plan was gone, which says nothing against the provider's other offers.
   var hasMissedOffer: Bool { !isBarred && (rejections.isEmpty || rejections.contains(.orderClosed)) }
 
   /// What the provider has done, if the bid has failed.
   var refusal: String {
     if isBarred { return "sells to you again once you have paid what you owe" }
+    if hasLostRace { return "has just sold the machine to another renter" }
     if hasMissedOffer { return "has just sold the machine or taken it off the market" }
     return wasRejected ? "has declined" : "did not answer"
   }

@@ -14,6 +14,8 @@ package struct PurchaseCore: Sendable {
     case noBid
     case plans(PurchasePlans)
     case paused
+    /// Instead of a pause: the confirmed provider has just sold such hours to another buyer, so they will not be back.
+    case soldToRival
     /// The bid was not placed, because a wallet has yet to pay ahead.
     case awaitingPayment(PurchasePlan)
     case invalidBid(reason: String)
@@ -41,6 +43,7 @@ package struct PurchaseCore: Sendable {
   private let relistingMs: Int64
   private var attempt = 0
   private var pauseCount = 0
+  private var hasLostRace: Bool = false
   /// Whether the offer that the last bid has missed may still be in the book.
   private var mustPause = false
   /// The providers that are not asked again.
@@ -67,6 +70,9 @@ package struct PurchaseCore: Sendable {
       requests = freshRequests[...]
       shortage = nil
       return planNext()
+    case .soldToRival:
+      hasLostRace = true
+      return reply(PurchaseOutcome(.failed, reason: "another renter has just taken the machine"))
     case .plans(let found):
       guard let plan = found.plans.first(where: { order.terms.allows($0.terms, now: now, slotMs: slotMs) }) else {
         shortage = shortage ?? found.reason ?? "the price, the start or the terms have changed"
@@ -110,6 +116,7 @@ package struct PurchaseCore: Sendable {
     var outcome = status.outcome(machineCount: Int(order.request.machineCount), now: now)
     if outcome.state == .waiting { outcome.reason = "\(name) has not answered yet" }
     guard outcome.state == .failed else { return reply(outcome) }
+    if status.hasLostRace { hasLostRace = true }
     // From a firm sale until the replacement, the provider declines bids for its interruptible offer.
     let mayBeOutdated = order.terms.interruptionNoticeMs != nil && status.wasRejected && !status.isBarred
     let mayAskAgain = attempt == 0 && (status.hasMissedOffer || mayBeOutdated)
@@ -126,6 +133,7 @@ package struct PurchaseCore: Sendable {
     if let reason = outcome.reason, outcome.state != .failed || reasons.isEmpty { reasons.append(reason) }
     var explained = outcome
     explained.reason = reasons.isEmpty ? nil : reasons.joined(separator: "; ")
+    if outcome.state == .failed, hasLostRace { explained.lostRace = true }
     return .reply(explained)
   }
 }

@@ -50,10 +50,12 @@ extension PurchaseRequest {
     return question
   }
 
-  /// By the request's ranks, and within a rank the best first. Last resorts come after all others.
+  /// By the request's ranks, and within a rank the best first. Then come the last resorts, and then the providers
+  /// that have just failed this renter.
   private func sorted(_ candidates: [Candidate]) -> [Candidate] {
     let byCost = placement.ranking(candidates.map(\.machine)).map { candidates[$0] }
     let ranked = byCost.sorted { $0.kind.rank ?? 0 < $1.kind.rank ?? 0 }
-    return ranked.filter { !$0.isLastResort } + ranked.filter(\.isLastResort)
+    let suitableFirst = ranked.filter { !$0.isLastResort } + ranked.filter(\.isLastResort)
+    return suitableFirst.filter { $0.offer.ownerFailure == nil } + suitableFirst.filter { $0.offer.ownerFailure != nil }
   }
 }

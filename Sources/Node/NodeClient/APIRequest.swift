@@ -17,6 +17,8 @@ public struct APIRequest: Hashable, Sendable, CustomStringConvertible {
   public var body: [UInt8]?
   /// With a key, the node carries out the request only once, so the client may repeat it.
   public var idempotencyKey: String?
+  /// Whether a long search should answer early, with its progress.
+  public var prefersProgress: Bool = false
 
   /// A request without a document. Pass `id` exactly when the route's path has a parameter.
   public init<Body, Answer>(_ route: APIRoute<Body, Answer>, _ id: String? = nil, query: Query = [:]) {

@@ -1,6 +1,23 @@
 import NodeAPI
 
 extension NodeAPIClient {
+  /// The plans for a request, however long the search takes.
+  ///
+  /// - Parameter tell: gets the number of providers that have been checked, whenever it has grown.
+  public func plans(for request: PurchaseRequest, tell: ((Int) -> Void)? = nil) async throws(NodeClientError)
+    -> PurchasePlans
+  {
+    var call = APIRequest(API.planPurchase, body: request)
+    call.prefersProgress = tell != nil
+    var told = 0
+    while true {
+      let found: PurchasePlans = try await answer(to: call)
+      guard let count = found.searchedProviders else { return found }
+      if count > told { tell?(count) }
+      told = count
+    }
+  }
+
   /// Has the node carry out a plan, and waits until the purchase has succeeded or failed.
   ///
   /// - Parameters:

@@ -72,6 +72,7 @@ public struct NodeClient: NodeAPIClient {
       headers.add(name: "Accept", value: "\(type), application/problem+json")
       if request.body != nil { headers.add(name: "Content-Type", value: "application/json") }
       if let key = request.idempotencyKey { headers.add(name: "Idempotency-Key", value: key) }
+      if request.prefersProgress { headers.add(name: "Prefer", value: API.progressPreference) }
       let method = HTTPMethod(rawValue: request.method.rawValue)
       return try await exchange.send(method, request.target, headers: headers, body: request.body) { answer in
         guard (200..<300).contains(answer.status) else { throw try await problem(in: &answer, to: request.description) }

@@ -40,21 +40,30 @@ struct RentCommand: ReportingCommand {
     let network = try await client.call(API.network)
     let request = try options.request(classes: network.gpuClasses, resuming: workspace?.document.request)
 
-    let dialog = RentalDialog(request: request, client: client, network: network)
+    var dialog = RentalDialog(request: request, client: client, network: network, isConfirmed: yes)
     let plans = try await dialog.plans(patience: hasStarted ? Self.discoveryTime : .zero)
     guard !dryRun else { return try show(plans, asJSON: json, dialog.text(of: plans)) }
-    var lease = try await dialog.rent(from: plans, isConfirmed: yes)
-    let ending = workspace.map { "To save and stop: \(data.directory.typed("workspace \($0.name) stop"))" }
-    let advice = ending ?? "To end it: \(data.directory.typed("end \(lease.name)"))"
-    Terminal.write("You have rented lease \(lease.name). \(advice)", to: .error)
-
-    if workspace != nil || !(detach || json) {
-      lease = try await LeaseEntry.wait(for: lease.id, client, waitsForStart: true)
-    }
+    let lease = try await rent(from: plans, &dialog)
     if let workspace { try await waitUntilRestored(workspace, on: lease) }
     guard !detach, !json else { return try show(lease, asJSON: json, lease.name) }
     if lease.setup.flatMap(LeaseTemplate.init(of:)) != nil { return try await TemplateTunnel(to: lease, hosts).run() }
-    try await hosts.logIn(to: lease, [], advice: advice)
+    try await hosts.logIn(to: lease, [], advice: advice(for: lease))
+  }
+
+  /// If the command waits for the machine, it replaces one that is not delivered.
+  private func rent(from plans: PurchasePlans, _ dialog: inout RentalDialog) async throws -> LeaseDocument {
+    var rental = try await dialog.rent(from: plans)
+    while true {
+      Terminal.write("You have rented lease \(rental.lease.name). \(advice(for: rental.lease))", to: .error)
+      guard options.workspace != nil || !(detach || json) else { return rental.lease }
+      if let ready = try await dialog.waitForDelivery(of: rental) { return ready }
+      rental = try await dialog.replace(rental)
+    }
+  }
+
+  private func advice(for lease: LeaseDocument) -> String {
+    let saving = options.workspace.map { "To save and stop: \(data.directory.typed("workspace \($0) stop"))" }
+    return saving ?? "To end it: \(data.directory.typed("end \(lease.name)"))"
   }
 
   private func folder(ofWorkspace name: String) throws -> WorkspaceFolder {

@@ -91,7 +91,7 @@ extension CommandInterpreter {
     }
     var request = PurchaseRequest(extending: lease.id, durationMs: milliseconds)
     request.priceMicros = priceMicros
-    let found = try await client.call(API.planPurchase, body: request)
+    let found = try await client.plans(for: request)
     guard let plan = found.plans.first else { return .declined(notExtended(found.reason)) }
     if let question {
       guard await question("\(plan.details)\nExtend lease \(named.name) \(plan.summary(text))?") else {

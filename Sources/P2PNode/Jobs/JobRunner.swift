@@ -89,7 +89,7 @@ actor JobRunner: Runner {
     case .account(let provider): return .account(try await owner.call(API.account, provider).account)
     case .load(let lease): _ = try await owner.call(API.leaseLoad, lease)
     case .roundTrips(let providers): return .roundTrips(try await client.roundTrips(to: providers))
-    case .plans(let request): return .plans(try await client.call(API.planPurchase, body: request))
+    case .plans(let request): return .plans(try await client.plans(for: request))
     case .purchase(let order, let key): return .outcome(try await client.advancePurchase(order, key: key))
     case .formerBid(let bid, let key): return .outcome(try await outcome(ofFormer: bid, key: key))
     case .setUp(let lease, let setup): return .lease(try await client.call(API.setUpLease, lease, body: setup))

@@ -111,13 +111,13 @@ struct LaunchPlan {
       reusing.machines = [machine]
       var nextStep: PurchasePlan?
       if let request = reusing.extending(by: machine.stepMs) {
-        nextStep = try await client.call(API.planPurchase, body: request).plans.first
+        nextStep = try await client.plans(for: request).plans.first
       }
       isPaidByDeposit = nextStep?.quote.isPaidByDeposit == true
       document = Document(reusing: machine, of: earlier, for: reusing, nextStep: nextStep, now: now)
       let missingMs = now + document.unattendedMs - machine.endMs
       if isPaidByDeposit, missingMs > 0, let request = reusing.extending(by: missingMs) {
-        document.lockedMicros = try await client.call(API.planPurchase, body: request).lockedMicros ?? 0
+        document.lockedMicros = try await client.plans(for: request).lockedMicros ?? 0
       }
     } else {
       var request = job.machineRequest
@@ -126,7 +126,7 @@ struct LaunchPlan {
       let isFree = found.plans.contains { $0.expectedMicros <= limit }
       if !isFree {
         request.startsNow = nil
-        found = try await client.call(API.planPurchase, body: request)
+        found = try await client.plans(for: request)
       }
       let best = try Self.bestPlan(among: found, limit: limit, isUsersLimit: limit == atMost, network.currency)
       let plannedMicros = Billing.micros(hourly: best.hourlyMicros, for: job.plannedMs(on: best))
@@ -139,7 +139,7 @@ struct LaunchPlan {
       if isPaidByDeposit, job.coveredPlannedMs(on: best) > best.terms.durationMs {
         var planned = job.request(like: best, for: job.coveredPlannedMs(on: best))
         planned.startsNow = request.startsNow
-        document.lockedMicros = try await client.call(API.planPurchase, body: planned).lockedMicros ?? 0
+        document.lockedMicros = try await client.plans(for: planned).lockedMicros ?? 0
       }
     }
     job.note = obstacle?.note ?? ""
@@ -157,8 +157,8 @@ struct LaunchPlan {
   private static func firstPlans(for request: PurchaseRequest, _ client: NodeClient, _ requester: Requester)
     async throws -> PurchasePlans
   {
-    if case .agent = requester { return try await client.call(API.planPurchase, body: request) }
-    return try await CatchUpWait.retrying { try await client.call(API.planPurchase, body: request) }
+    if case .agent = requester { return try await client.plans(for: request) }
+    return try await CatchUpWait.retrying { try await client.plans(for: request, tell: PurchasePlans.showProgress) }
   }
 
   /// The outputs are copied at launch, so later ones would silently be missing.

@@ -10,6 +10,10 @@ extension PurchasePlans {
     return skipped.isEmpty ? "\(why). To see what is on offer: p2pnode book" : why
   }
 
+  static func showProgress(checked count: Int) {
+    Terminal.write("Looking for a machine that works. Providers checked: \(count).", to: .error)
+  }
+
   /// The machines as a table, and the providers that were passed over.
   func table(_ words: DocumentText) -> String {
     let columns: [TextTable.Column] = [
@@ -20,7 +24,12 @@ extension PurchasePlans {
     for (index, plan) in plans.enumerated() { table.append((["\(index + 1)"] + plan.cells(words)).map { .init($0) }) }
     let machines = table.render(colours: Terminal.showsColours(.error), width: Terminal.width(of: .error))
     let passedOver = skipped.prefix(3).compactMap(\.obstacle).map { TerminalText.clean("Skipped: \($0)") }
-    return ([machines] + passedOver).joined(separator: "\n")
+    let unusable =
+      unusableProviders.map { ["Skipped as offline, unreachable or manual: \($0) provider\($0 == 1 ? "" : "s")."] }
+      ?? []
+    // The first plan's warnings follow the table anyway.
+    let failed = plans.dropFirst().compactMap(\.quote.failureWarning)
+    return ([machines] + passedOver + unusable + failed).joined(separator: "\n")
   }
 }
 

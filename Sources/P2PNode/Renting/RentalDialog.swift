@@ -1,17 +1,32 @@
 import Foundation
+import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
+import Purchasing
 
 /// Shows the node's plans for a rental, and has it carry out the one that the user confirms.
 struct RentalDialog {
-  /// How often a purchase is planned again without a person to confirm it.
-  private static let mostUnaskedPlans = 3
+  /// A lease, and the plan that the user has agreed to.
+  struct Rental {
+    let lease: LeaseDocument
+    let plan: PurchasePlan
+  }
 
-  let request: PurchaseRequest
-  let client: NodeClient
-  let network: NetworkDocument
+  private let client: NodeClient
+  private let network: NetworkDocument
+  /// Whether the user has agreed to the best plan in advance.
+  private let isConfirmed: Bool
+  private var attempts: RentalAttempts
 
+  init(request: PurchaseRequest, client: NodeClient, network: NetworkDocument, isConfirmed: Bool) {
+    self.client = client
+    self.network = network
+    self.isConfirmed = isConfirmed
+    attempts = RentalAttempts(request)
+  }
+
+  private var nowMs: Int64 { CommandInterpreter.systemClock().milliseconds }
   private var words: DocumentText { DocumentText(network: network, now: CommandInterpreter.systemClock()) }
 
   /// - Parameter patience: how long to look for a machine. A node that has just started has yet to learn the book.
@@ -19,7 +34,7 @@ struct RentalDialog {
     let deadline = ContinuousClock.now + patience
     while true {
       let found = try await CatchUpWait.retrying(dialingTime: deadline - .now) {
-        try await client.call(API.planPurchase, body: request)
+        try await client.plans(for: attempts.request, tell: PurchasePlans.showProgress)
       }
       if !found.plans.isEmpty { return found }
       guard ContinuousClock.now < deadline, found.skipped.isEmpty else { throw JobError(found.failure) }
@@ -30,32 +45,78 @@ struct RentalDialog {
   /// The machines, and what to know about the first one.
   func text(of found: PurchasePlans) -> String { found.table(words) + "\n" + found.plans[0].details }
 
-  /// - Parameter isConfirmed: whether the user has agreed to the best plan in advance.
-  func rent(from first: PurchasePlans, isConfirmed: Bool) async throws -> LeaseDocument {
+  mutating func rent(from first: PurchasePlans) async throws -> Rental {
     var found = first
-    var failures = 0
     while true {
       Terminal.write(text(of: found), to: .error)
       let plan = isConfirmed ? found.plans[0] : try await choose(among: found.plans)
-      let outcome = try await CatchUpWait.retrying {
-        try await client.buy(PurchaseOrder(request: request, terms: plan.terms)) { reason in
-          Terminal.write(TerminalText.clean("Waiting, because \(reason)."), to: .error)
-        }
-      }
-      let reason = TerminalText.clean(outcome.reason ?? "the plan is out of date")
-      if let lease = outcome.leases.first {
-        if lease.counterparty != plan.terms.provider {
-          let provider = IdentifierPrefix.short(lease.counterparty)
-          let total = words.cost(lease.totalMicros)
-          Terminal.write("That machine is no longer available. You got one from \(provider), for \(total).", to: .error)
-        }
-        return lease
-      }
-      failures += 1
-      guard !isConfirmed || failures < Self.mostUnaskedPlans else { throw JobError("nothing was rented: \(reason)") }
-      Terminal.write("Nothing was rented: \(reason.trimmingCharacters(in: ["."])). Looking again.", to: .error)
-      found = try await plans(patience: .zero)
+      let start = ContinuousClock.now
+      let outcome = try await buy(plan)
+      if let lease = outcome.leases.first { return Rental(lease: lease, plan: plan) }
+      let reason = TerminalText.clean(outcome.reason ?? "the plan is out of date").trimmingCharacters(in: ["."])
+      Terminal.write("Nothing was rented: \(reason). Looking again.", to: .error)
+      let elapsedMs = Int64((ContinuousClock.now - start) / .milliseconds(1))
+      let pause = attempts.noteFailure(outcome, at: plan.terms.provider, elapsedMs: elapsedMs)
+      if isConfirmed { try await Task.sleep(for: .milliseconds(Int64.random(in: pause))) }
+      found = try await otherPlans(after: "nothing was rented: \(reason)")
     }
+  }
+
+  /// The lease once it is ready; nil if its provider has failed to deliver it. It is then ended.
+  func waitForDelivery(of rental: Rental) async throws -> LeaseDocument? {
+    var watch = DeliveryWatch(startMs: max(rental.lease.startMs, nowMs), waitMs: rental.plan.quote.waitMs)
+    var hasFailed = false
+    let lease = try await LeaseEntry.wait(
+      for: rental.lease.id, client, waitsForStart: true,
+      givesUp: { lease in
+        hasFailed = watch.hasFailed(lease, now: nowMs)
+        return hasFailed
+      })
+    guard hasFailed else { return lease }
+    var reason = lease.reason ?? "its time is over"
+    if !lease.isOver {
+      reason = "the machine did not become ready"
+      _ = try await client.call(API.reportLease, lease.id, body: LeaseNote(note: reason))
+      _ = try await client.call(API.endLease, lease.id, body: LeaseNote(note: nil))
+    }
+    Terminal.write(
+      TerminalText.clean("Lease \(lease.name) has failed: \(reason). Looking for another machine."), to: .error)
+    return nil
+  }
+
+  /// Buys another machine on the terms that the user has agreed to, or else shows new plans.
+  mutating func replace(_ failed: Rental) async throws -> Rental {
+    attempts.avoid(failed.lease.counterparty)
+    let found = try await otherPlans(after: "lease \(failed.lease.name) has failed")
+    let slotMs = words.slotMs
+    if let plan = found.plans.first(where: { failed.plan.terms.allows($0.terms, now: nowMs, slotMs: slotMs) }),
+      let lease = try await buy(plan).leases.first
+    {
+      return Rental(lease: lease, plan: plan)
+    }
+    return try await rent(from: found)
+  }
+
+  private func otherPlans(after failure: String) async throws -> PurchasePlans {
+    do {
+      return try await plans(patience: .zero)
+    } catch is JobError {
+      throw JobError("\(failure), and no other machine is available. To see what is on offer: p2pnode book")
+    }
+  }
+
+  private func buy(_ plan: PurchasePlan) async throws -> PurchaseOutcome {
+    let outcome = try await CatchUpWait.retrying {
+      try await client.buy(PurchaseOrder(request: attempts.request, terms: plan.terms)) { reason in
+        Terminal.write(TerminalText.clean("Waiting, because \(reason)."), to: .error)
+      }
+    }
+    if let lease = outcome.leases.first, lease.counterparty != plan.terms.provider {
+      let provider = IdentifierPrefix.short(lease.counterparty)
+      let total = words.cost(lease.totalMicros)
+      Terminal.write("That machine is no longer available. You got one from \(provider), for \(total).", to: .error)
+    }
+    return outcome
   }
 
   private func choose(among plans: [PurchasePlan]) async throws -> PurchasePlan {

@@ -53,11 +53,13 @@ enum LeaseEntry: Equatable {
   /// - Parameters:
   ///   - name: the lease's id, its first digits, or its host.
   ///   - waitsForStart: whether to wait even if the lease does not begin soon.
+  ///   - givesUp: ends the wait, although the lease cannot be used.
   ///   - tell: reports progress, by default on standard error.
   /// - Returns: the lease.
   static func wait(
     for name: String, _ client: any NodeAPIClient, waitsForStart: Bool = false,
-    tell: (String) -> Void = { Terminal.write(TerminalText.clean($0), to: .error) }
+    tell: (String) -> Void = { Terminal.write(TerminalText.clean($0), to: .error) },
+    givesUp: (LeaseDocument) -> Bool = { _ in false }
   ) async throws -> LeaseDocument {
     let network = try await client.call(API.network)
     var id = LeaseDocument.digits(of: name)
@@ -67,6 +69,7 @@ enum LeaseEntry: Equatable {
     return try await client.wait(on: [.leases]) { () -> LeaseDocument? in
       let lease = try await client.leaseWithMachine(of: id)
       id = lease.id
+      if givesUp(lease) { return lease }
       let text = DocumentText(network: network, now: CommandInterpreter.systemClock())
       switch LeaseEntry(lease, time: text.time) {
       case .open: return lease

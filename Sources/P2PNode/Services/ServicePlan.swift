@@ -127,11 +127,11 @@ struct ServicePlan {
     var request = service.job("", of: version, results: "", now: 0).machineRequest
     request.environment = RegistryLogin(environment: draft.variables)?.environment
     var found = try await CatchUpWait.retrying { [client, request] in
-      try await client.call(API.planPurchase, body: request)
+      try await client.plans(for: request, tell: PurchasePlans.showProgress)
     }
     if found.plans.isEmpty {
       request.startsNow = nil
-      found = try await client.call(API.planPurchase, body: request)
+      found = try await client.plans(for: request)
       guard !found.plans.isEmpty else { throw JobError(found.failure) }
       guard isUpdate else { throw JobError("no suitable machine is free now") }
       waitsForMachine = true
@@ -155,7 +155,7 @@ struct ServicePlan {
 
   private mutating func priceFirmReplicas() async throws {
     let request = service.job("", of: version.firm, results: "", now: 0).machineRequest
-    let found = try await client.call(API.planPurchase, body: request)
+    let found = try await client.plans(for: request)
     guard !found.plans.isEmpty else { throw JobError("no machine is free for the firm replicas: \(found.failure)") }
     version.confirmedFirmPriceMicros = found.plans.prefix(version.firmCount).map {
       $0.terms.priceMicros * $0.terms.gpus

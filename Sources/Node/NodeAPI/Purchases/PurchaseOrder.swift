@@ -33,6 +33,8 @@ public struct PurchaseOutcome: Codable, Hashable, Sendable {
   public var leases: [LeaseDocument]
   /// What it waits for, why it has failed, or why another provider was taken.
   public var reason: String?
+  /// `true` if it has failed because another buyer was faster.
+  public var lostRace: Bool?
 
   /// An outcome.
   public init(_ state: State, leases: [LeaseDocument] = [], reason: String? = nil) {
@@ -45,6 +47,8 @@ public struct PurchaseOutcome: Codable, Hashable, Sendable {
 extension API {
   /// Finds the best ways to buy something, without buying it.
   public static let planPurchase = APIRoute<PurchaseRequest, PurchasePlans>(.post, "purchases/plan", access: .token)
+  /// With this `Prefer` header, a long search for plans answers early, with its progress.
+  public static let progressPreference: String = "respond-async"
   /// Carries out a plan.
   public static let purchase = APIRoute<PurchaseOrder, PurchaseOutcome>(
     .post, "purchases", access: .token, repetition: .transactional)

@@ -91,6 +91,11 @@ public struct PurchasePlans: Codable, Hashable, Sendable {
   /// What the cheapest free machine costs an hour, if only the request's price limit rules it out.
   public var hourlyMicrosAboveLimit: Int64?
 
+  /// How many providers this search has found to be offline, unreachable or manual; nil for none.
+  public var unusableProviders: Int?
+  /// How many providers have been checked, if the search is still running. Repeat the request to get its result.
+  public var searchedProviders: Int?
+
   /// No plans yet.
   public init() {}
 }

@@ -22,7 +22,11 @@ struct PurchaseFeature: NodeFeature {
   private var leases: LeaseRuntime { orders.leases }
 
   func addRoutes(to routes: inout Routes) {
-    routes.add(API.planPurchase) { try await planner.plans(for: permitted($0.body())) }
+    let searches = RunningSearches(planner: planner)
+    routes.add(API.planPurchase) { call in
+      let reportsProgress = call.http.headers[.prefer] == API.progressPreference
+      return try await searches.plans(for: permitted(call.body()), reportsProgress: reportsProgress)
+    }
     routes.add(API.purchase) { call in
       var order = try await call.body()
       guard let text = call.http.headers[.idempotencyKey] else {

@@ -8,12 +8,6 @@ import WorkerProtocol
 
 /// Gathers the offers and quotes from which the plans for a purchase are made.
 struct PurchasePlanner: Sendable {
-  /// The node dials each provider that it quotes, so only the best few are compared in full.
-  private static let finalists = 3
-  private static let mostQuotes = 15
-  private static let mostFetchedProfiles = 8
-  private static let mostOffersPerClass = 1000
-
   let quotes: QuoteRoutes
   let leases: LeaseRuntime
   let spending: SpendingLimit
@@ -23,7 +17,9 @@ struct PurchasePlanner: Sendable {
   private var nowMs: Int64 { node.clock.now.milliseconds }
 
   /// - Parameter request: it has passed its check.
-  func plans(for asked: PurchaseRequest) async throws -> PurchasePlans {
+  func plans(for asked: PurchaseRequest, progress: @escaping OfferSearch.Progress = { _ in }) async throws
+    -> PurchasePlans
+  {
     let workspace = try await unusedWorkspace(of: asked)
     if let lastLease = workspace?.lease { await leases.waitForReturnedHours(of: lastLease) }
     let isExtension = asked.extends != nil
@@ -38,9 +34,10 @@ struct PurchasePlanner: Sendable {
       request.machines?[index].software = software
       request.machines?[index].dataBytes = (machine.dataBytes ?? 0) + (workspace?.bytes ?? 0)
     }
-    var answer = isExtension ? try await extensionPlans(for: request) : await newMachinePlans(for: request)
+    var search = OfferSearch(for: request, planner: self, progress: progress)
+    var answer = isExtension ? try await extensionPlans(for: request) : await search.run()
     answer.skipped = answer.plans.filter { $0.obstacle != nil }
-    answer.plans = Array(answer.plans.filter { $0.obstacle == nil }.prefix(Self.finalists))
+    answer.plans = Array(answer.plans.filter { $0.obstacle == nil }.prefix(OfferSearch.finalists))
     answer.reason = answer.plans.isEmpty ? answer.skipped.first?.obstacle ?? answer.reason : nil
     for index in answer.plans.indices { answer.plans[index].warnings += warnings }
     if let reason = answer.reason, answer.skipped.isEmpty {
@@ -109,65 +106,14 @@ struct PurchasePlanner: Sendable {
 
   // MARK: New machines
 
-  private func newMachinePlans(for request: PurchaseRequest) async -> PurchasePlans {
-    var offers = await offers(for: request)
-    if await fetchProfiles(for: request, of: offers) { offers = await self.offers(for: request) }
-    let needsHistory = request.machines?.contains { $0.image != nil || $0.interruptible == true } == true
-    let own = needsHistory ? await leases.leases(matching: "") : []
-    let withinMs = request.startsNow == true ? await nextStartWithinMs : .max
-    let candidates = request.candidates(
-      among: offers, leases: own, withinMs: withinMs, slotMs: genesis.slotMilliseconds, now: nowMs)
-
-    var unasked = candidates.prefix(Self.mostQuotes)
-    var quoted: [Candidate] = []
-    var answer = PurchasePlans()
-    while !unasked.isEmpty, answer.plans.count(where: { $0.obstacle == nil }) < Self.finalists {
-      quoted += await quote(Array(unasked.prefix(Self.finalists)), for: request)
-      unasked = unasked.dropFirst(Self.finalists)
-      // A quote can start a slot later than its offer.
-      answer.plans = request.plans(of: quoted).filter {
-        $0.terms.startMs - nowMs - genesis.slotMilliseconds <= withinMs
-      }
-    }
-    if candidates.isEmpty {
-      answer.hourlyMicrosAboveLimit = request.lowestHourlyMicros(
-        among: offers, withinMs: withinMs, slotMs: genesis.slotMilliseconds, now: nowMs)
-    }
-    answer.reason = request.shortage(
-      among: offers, slotMs: genesis.slotMilliseconds, currency: genesis.currency, now: nowMs)
-    return answer
-  }
-
   /// How soon a machine that is free now can start: in the first slot that leaves both nodes time for the sale.
-  @LedgerActor private var nextStartWithinMs: Int64 {
+  @LedgerActor var nextStartWithinMs: Int64 {
     let rules = leases.core.rules
     return rules.slotMilliseconds + 2 * rules.saleLeadMilliseconds
   }
 
-  private func offers(for request: PurchaseRequest) async -> [OrderDocument] {
-    let classes = Set((request.machines ?? []).flatMap(\.gpuClasses)).sorted().compactMap(genesis.gpuClass(named:))
-    let ids = await node.document { builder in
-      let stale = builder.core.ownersNotTaken(now: builder.now)
-      return classes.flatMap { builder.openOrders($0, .offer, limit: Self.mostOffersPerClass, stale: stale) }
-    }
-    return await BookRoutes(node: node).openOrders(ids)
-  }
-
-  /// Fetches the missing profiles of the cheapest offers, if the request depends on them.
-  ///
-  /// - Returns: whether any were missing.
-  private func fetchProfiles(for request: PurchaseRequest, of offers: [OrderDocument]) async -> Bool {
-    let demanding = (request.machines ?? []).filter { !$0.demand.isEmpty }
-    let unknown = offers.filter { offer in offer.machine == nil && demanding.contains { $0.hasGPUs(offer) } }
-    let cheapest = unknown.sorted { $0.priceMicros < $1.priceMicros }.prefix(Self.mostFetchedProfiles)
-    let providers = cheapest.compactMap { NodeID(hex: $0.owner) }
-    await node.fetchProfiles(of: providers)
-    await node.waitForProfiles(of: providers)
-    return !providers.isEmpty
-  }
-
   /// Quotes the candidates side by side, and keeps their order.
-  private func quote(_ candidates: [Candidate], for request: PurchaseRequest) async -> [Candidate] {
+  func quote(_ candidates: [Candidate], for request: PurchaseRequest) async -> [Candidate] {
     let answers = candidates.map { candidate in Task { await quote(candidate, for: request) } }
     var quoted: [Candidate] = []
     for answer in answers {

@@ -1,4 +1,5 @@
 import Market
+import MarketData
 import NodeAPI
 import NodeCore
 import NodeCrypto
@@ -9,6 +10,8 @@ import Supplying
 struct PurchaseRun: Sendable {
   /// How long a request waits for a provider's answer.
   private static let answerTimeout = Duration.seconds(5)
+  /// A sale that is no older than this may have come after the plan.
+  private static let raceMilliseconds: Int64 = 30_000
 
   let order: PurchaseOrder
   let key: IdempotencyKey
@@ -29,12 +32,23 @@ struct PurchaseRun: Sendable {
       case .findBid(let attempt): event = try await findBid(under: key(of: attempt))
       case .plan(let request): event = .plans(try await planner.plans(for: request))
       case .pause(let milliseconds):
-        try await Task.sleep(for: .milliseconds(milliseconds))
-        event = .paused
+        event = try await pause(for: .milliseconds(milliseconds))
       case .placeBid(let bid, let plan, let attempt): event = try await place(bid, for: plan, under: key(of: attempt))
       case .reply(let outcome): return outcome
       }
     }
+  }
+
+  private func pause(for duration: Duration) async throws -> PurchaseCore.Event {
+    let terms = order.terms
+    let isNewFirmLease = order.request.extends == nil && terms.interruptionNoticeMs == nil
+    let isSold = await node.read { core, now in
+      let sales = core.ledger.tape.trades(of: terms.gpuClass, from: now - Self.raceMilliseconds, until: .maximum)
+      return sales.contains { $0.buyer != core.own && $0.provider.hex == terms.provider }
+    }
+    if isNewFirmLease, isSold { return .soldToRival }
+    try await Task.sleep(for: duration)
+    return .paused
   }
 
   private func key(of attempt: Int) throws -> IdempotencyKey {

@@ -7,6 +7,8 @@ extension HTTPField.Name {
   static let idempotentReplayed = Self("Idempotent-Replayed")!
   /// `Last-Event-ID`, the id of the last event that a client has seen.
   static let lastEventID = Self("Last-Event-ID")!
+  /// `Prefer`, from RFC 7240.
+  static let prefer = Self("Prefer")!
   /// `Referrer-Policy`.
   static let referrerPolicy = Self("Referrer-Policy")!
   /// `Sec-Fetch-Site`, in which a browser tells whether the request comes from the same site.
