@@ -2,7 +2,7 @@ import Market
 import Simulator
 
 /// The moves that a seed draws, which can be played again with some of them left out.
-public struct LedgerRecording {
+public struct LedgerRecording: Sendable {
   private let seed: UInt64
   private let scenario: LedgerSimulation.Scenario?
   private let format: GenesisFormat

@@ -64,12 +64,14 @@ struct Ledger: ParsableCommand {
 
   private func runSeeds() throws {
     CrashNote.install()
-    if let trace, let last = moves?.last {
-      let count = recording(of: trace).moves.count
+    let recorded = moves == nil ? nil : trace.map(recording)
+    if let count = recorded?.moves.count, let last = moves?.last {
       guard last < count else { throw ValidationError("--moves has \(last); allowed for this seed: 0 to \(count - 1)") }
     }
     var report = LedgerReport()
-    let sweep = Sweep(first: trace ?? options.firstSeed, count: seedCount, options: options) { play($0) }
+    let sweep = Sweep(first: trace ?? options.firstSeed, count: seedCount, options: options) {
+      play($0, from: recorded)
+    }
     let end = sweep.run { seed, run in
       report.add(run, seed: seed)
       guard !run.violations.isEmpty, !options.json else { return }
@@ -85,9 +87,9 @@ struct Ledger: ParsableCommand {
     throw end.exitCode(isBroken: !report.broken.isEmpty)
   }
 
-  private func play(_ seed: UInt64) -> LedgerSimulation {
+  private func play(_ seed: UInt64, from recorded: LedgerRecording?) -> LedgerSimulation {
     let log: ((String) -> Void)? = trace == nil ? nil : { print($0) }
-    if let moves { return recording(of: seed).replay(moves, trace: log) }
+    if let moves, let recorded { return recorded.replay(moves, trace: log) }
     return LedgerSimulation(seed: seed, scenario: scenario, format: options.format, trace: log)
   }
 
