@@ -120,6 +120,7 @@ extension GossipCore {
     peers[connection]?.link = kind
     broadcast.connected(connection, takesAll: kind != .direct, now: now)
     if peer.relay == nil { startBulletins(with: peer, now: now, into: &effects) }
+    if peer.link == .direct, kind != .direct, isCaughtUp { askForHeartbeats(on: connection, into: &effects) }
     // History is not fetched at a relay's expense.
     guard peer.link == nil, peer.relay == nil else { return }
     seekFeed(of: peer, into: &effects)

@@ -18,11 +18,15 @@ extension Membership {
     }
   }
 
-  mutating func request(_ kind: LinkKind, of node: NodeID, now: Timestamp, into actions: inout [MembershipAction]) {
+  mutating func request(_ wanted: LinkKind, of node: NodeID, now: Timestamp, into actions: inout [MembershipAction]) {
     guard let contact = contacts[node] else { return }
+    // A neighbour on the LAN is no link to a market on the internet.
+    let isCutOff = !contacts.values.contains { $0.isNeighbour && $0.node != node && $0.scope >= contact.scope }
+    // A direct link to its only relay would not bring this node the market.
+    let kind = isCutOff && !contact.isRelayed && direct.relays.contains(node) ? .random : wanted
     contacts[node]?.phase = .requested(kind)
     contacts[node]?.isOwnRequest = true
-    let isUrgent = degree == 0 && kind != .direct
+    let isUrgent = isCutOff && kind != .direct
     let roundTrip = contact.roundTripMilliseconds ?? 0
     actions.append(.send(.neighbour(kind, isUrgent: isUrgent, roundTripMilliseconds: roundTrip), to: node))
     if isUrgent, nextJoin <= now {
