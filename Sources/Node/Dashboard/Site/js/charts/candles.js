@@ -47,7 +47,7 @@ export function candleChart() {
       if (!range) {
         for (const name of ["grid", "volume", "wick", "body up", "body down", "line index"]) plot.path(name, "");
         for (const name of ["axis-y", "axis-x", "axis-x below"]) plot.texts(name, []);
-        return { empty: state.loaded.has("candles") ? "No trades in this period." : "Loading…" };
+        return { empty: state.loaded.has("candles") ? "No trades are known in this period." : "Loading…" };
       }
       const end = (Math.floor(now() / interval) + 1) * interval;
       const start = Math.min(candles[0]?.start_ms ?? end, end - FEWEST * interval);

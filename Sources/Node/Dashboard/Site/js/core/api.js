@@ -28,11 +28,11 @@ export class Unreachable extends Error {
 }
 
 const PATIENCE_MS = 20_000;
-/** Placing a bid may first wait 20 seconds for its deposit. */
+/** Placing a bid may first wait 20 seconds for its deposit, and a search for plans may take 25. */
 const ORDER_PATIENCE_MS = 40_000;
 
 async function call(method, path, body, headers = {}, isText = false) {
-  const patience = method === "POST" && ["orders", "purchases"].includes(path) ? ORDER_PATIENCE_MS : PATIENCE_MS;
+  const patience = method === "POST" && ["orders", "purchases", "purchases/plan"].includes(path) ? ORDER_PATIENCE_MS : PATIENCE_MS;
   let response;
   let text;
   try {

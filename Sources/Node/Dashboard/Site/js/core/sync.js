@@ -17,7 +17,7 @@ const OTHERS_TRADES = 5000;
 /** How many own trades, leases and receipts are fetched, the latest ones. */
 const OWN_TRADES = 10_000;
 const HISTORY = 240;
-const CANDLES = 160;
+export const CANDLES = 160;
 
 /** The shortest time between two fetches of a topic after events, in milliseconds. */
 const PACE = {

@@ -177,6 +177,19 @@ export function reliabilityText(record) {
   return { score: `${permille / 10}%`, basis: plural(record.settled, "trade") };
 }
 
+const FAILURE_TEXTS = { never_ready: "never became ready", not_as_sold: "was not as sold", ended_early: "was ended early" };
+
+/**
+ * @param {object} offer
+ * @returns {?{score: string, basis: string}} Null unless its provider has just failed this renter.
+ */
+export function failureText({ owner_failure: failure }) {
+  return failure ? { score: "Failed you", basis: `your last lease ${FAILURE_TEXTS[failure] ?? "failed"}` } : null;
+}
+
+/** @type {function(Listing, Listing): number} Puts such providers last, whatever the sort order. */
+export const failedLast = (a, b) => Boolean(a.offer.owner_failure) - Boolean(b.offer.owner_failure);
+
 const byPrice = (a, b) => Number(a.hourlyMicros - b.hourlyMicros);
 const reliabilityOf = (listing) => reliability(listing.offer.owner_record) ?? 0;
 

@@ -28,7 +28,7 @@ export function tapePanel() {
   const list = table("Settled trades, latest first", [
     ["Time"], ["Price", "number"], ["GPUs", "number"], ["Delivery"],
   ], "");
-  const empty = emptyLine("trades", "No trades yet.");
+  const empty = emptyLine("trades", "No recent trades.");
   const element = panel("Trades", { className: "tape", tools: [choice] }, h("div", { class: "scroll" }, list), empty);
   const fill = pooledRows(list.body, ROWS, () => {
     const line = list.row(["", "number strong", "number", "delivery"]);

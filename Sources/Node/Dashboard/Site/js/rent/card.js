@@ -27,6 +27,7 @@ const ACTIONS = [
     applies: (lease) => lease.state === "ready" && runsJupyter(lease),
     run: ({ lease }) => openJupyter(lease),
   },
+  { text: "Find another machine", applies: (lease) => lease.state === "failed", run: () => location.assign("#/machines") },
   { text: "Extend", applies: isOpen, run: extend },
   { text: "Change image", applies: (lease) => isOpen(lease) && Boolean(lease.setup), run: ({ lease }) => changeImage(lease) },
   {

@@ -4,7 +4,7 @@ import { h, keyedRows, setAttribute, setChildren, setText } from "../core/dom.js
 import { mark } from "../core/frames.js";
 import { link } from "../core/router.js";
 import { currency, now, state } from "../core/state.js";
-import { NO_FILTERS, SORT_ORDERS, listingsOf, reliabilityText } from "../lib/listings.js";
+import { NO_FILTERS, SORT_ORDERS, failedLast, failureText, listingsOf, reliabilityText } from "../lib/listings.js";
 import { hourlyText } from "../lib/money.js";
 import { RECORD_CAUTION, recordText, sizeText } from "../lib/profiles.js";
 import { count, plural, shortID } from "../lib/text.js";
@@ -71,7 +71,7 @@ function listingRow(list, wantedMs) {
     current = listing;
     const { offer } = listing;
     const name = gpusText(listing.gpus, listing.gpuClass.id);
-    const { score, basis } = reliabilityText(offer.owner_record);
+    const { score, basis } = failureText(offer) ?? reliabilityText(offer.owner_record);
     const freeMs = listing.endMs - listing.startMs;
     const shownFreeMs = freeMs < MINUTE ? freeMs : Math.floor(freeMs / MINUTE) * MINUTE;
     showGPU(name, gpuDetails(listing));
@@ -141,7 +141,8 @@ export function machinesView() {
     const isLoaded = state.network !== null && state.loaded.has("offers");
     const find = (wanted) => (isLoaded ? listingsOf(state.offers.values(), state.network, wanted, now()) : []);
     const all = find({ ...NO_FILTERS, interruptible: true });
-    const found = find(filters.read()).sort((a, b) => SORT_ORDERS[order.value](a, b) || a.key.localeCompare(b.key));
+    const found = find(filters.read())
+      .sort((a, b) => failedLast(a, b) || SORT_ORDERS[order.value](a, b) || a.key.localeCompare(b.key));
     const shown = found.slice(0, limit);
     filters.offerChoices(all);
     showRows(shown);
