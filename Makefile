@@ -2,7 +2,7 @@
 
 .DEFAULT_GOAL := help
 .PHONY: help setup build build-tests build-regressions deb image test test-module test-all test-long test-package test-release \
-  check-software test-docker test-lightning test-soak test-optimized test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
+  check-software test-docker test-lightning test-soak test-month test-optimized test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
 
 help:
 	@echo 'make testnet       Start a local market of five nodes, and open its console.'
@@ -21,6 +21,7 @@ help:
 	@echo 'make test-docker   Rent through compose.yaml, as from a laptop. Needs root.'
 	@echo 'make test-lightning  Rent with real Electrum wallets on regtest. Needs root.'
 	@echo 'make test-soak     Serve a real model for half an hour while providers fail. Needs root.'
+	@echo 'make test-month    Rehearse 35 days of a market behind routers. Needs root.'
 	@echo
 	@echo 'make simulate      Run simulated networks of real nodes.'
 	@echo 'make explore       Check every reachable state of small markets.'
@@ -35,7 +36,7 @@ help:
 	@echo 'make bench         Measure the order book and whole nodes in a release build.'
 	@echo 'make regressions   Count allocations and instructions against thresholds.'
 	@echo
-	@echo 'ARGS=--help lists the options of testnet, simulate, torture, fuzz and bench.'
+	@echo 'ARGS=--help lists the options of testnet, simulate, torture, test-month, fuzz and bench.'
 	@echo 'CONFIG=release optimizes build, testnet and torture. QUICK= builds for gdb.'
 
 # Building
@@ -118,6 +119,9 @@ test-soak:
 	@Tests/Soak/install .build-soak
 	@folder=$$(scripts/build product p2pnode) && unshare --net sh -c 'ip link set lo up && exec "$$@"' sh \
 	  env PYTHONPATH=Tests/Support .build-soak/python/bin/python3 Tests/Soak/soak.py "$$folder/p2pnode" .build-soak/task $(ARGS)
+
+test-month: setup
+	@folder=$$(scripts/build product p2pnode faults month) && "$$folder/month" $(ARGS)
 
 # The optimizer has faults of its own, which the debug build of the other tests cannot show.
 test-optimized: build-tests

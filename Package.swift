@@ -220,6 +220,17 @@ let tools: [Target] = [
       "WorkerProtocol",
     ],
     path: "Testnet/Launcher"),
+  .target(
+    name: "PlayedMembers",
+    dependencies: [
+      "Gossip", "Logging", "Market", "NIOCore", "NIOPosix", "NodeCore", "NodeCrypto", "Profiles", "Settlement",
+      "Transport", "Wire",
+    ], path: "Testnet/Members"),
+  .executableTarget(
+    name: "MonthRehearsal",
+    dependencies: [
+      "ArgumentParser", "Gossip", "Market", "NodeAPI", "NodeCrypto", "NodeProcesses", "PlayedMembers", "WorkerProtocol",
+    ], path: "Testnet/Month"),
   // Preloaded into a node, never linked: it stands in front of the C library.
   .target(name: "CFaults", path: "Testnet/Faults"),
   .executableTarget(
@@ -233,7 +244,8 @@ let tools: [Target] = [
     dependencies: [
       "Accounts", "CMalloc", "CSodium", "GPUChecks", "GRDB", "Gossip", "HeapModule", "Jobs", "Leases", "Logging",
       "Market", "MarketFiles", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket", "NodeAPI", "NodeClient", "NodeCore",
-      "NodeCrypto", "NodeProcesses", "OrderBook", "PriceFiles", "Profiles", "Programs", "Purchasing", "Records",
+      "NodeCrypto", "NodeProcesses", "OrderBook", "PlayedMembers", "PriceFiles", "Profiles", "Programs", "Purchasing",
+      "Records",
       "Settlement", "Simulator", "Standing", "Store", "Transport", "Wire", "WorkerProtocol", "Workspaces",
     ],
     path: "Benchmarks", exclude: ["Serving/token_streams.py"]),
@@ -352,7 +364,7 @@ let tests: [Target] = [
     name: "DocsTests",
     dependencies: [
       "Gossip", "Leases", "Market", "MarketData", "NodeAPI", "NodeConsole", "NodeCore", "NodeCrypto", "OrderBook",
-      "Records", "Settlement", "Wire",
+      "Profiles", "Records", "Settlement", "Wire",
     ],
     exclude: ["vectors"]),
   .testTarget(name: "StyleTests"),
@@ -373,6 +385,7 @@ let package = Package(
     .executable(name: "p2pnode", targets: ["P2PNode"]),
     .executable(name: "testnet", targets: ["Testnet"]),
     .executable(name: "torture", targets: ["Torture"]),
+    .executable(name: "month", targets: ["MonthRehearsal"]),
     .library(name: "faults", type: .dynamic, targets: ["CFaults"]),
     .library(name: "fakenvml", type: .dynamic, targets: ["CFakeNVML"]),
     .executable(name: "benchmarks", targets: ["Benchmarks"]),

@@ -22,6 +22,10 @@ struct MarketScale: Hashable, Sendable {
   var steadySeconds = 5
   /// How long a node may take to become steady, to catch up, or to make the right plan.
   var limitSeconds = 600
+  /// The sizes of `market/unusable`, `market/race` and `market/server`.
+  var unusableOffers: Int = 300
+  var racingRenters: Int = 50
+  var serverMembers: Int = 1_000
 
   /// The sizes that the targets are for.
   static let full = MarketScale()
@@ -29,7 +33,8 @@ struct MarketScale: Hashable, Sendable {
   /// Small enough for every build of continuous integration.
   static let quick = MarketScale(
     providers: 20, leases: 50, members: 150, trades: 500, floodKeys: 200, releasedProviders: 2, simulatedNodes: 4,
-    simulatedMinutes: 1, idleSeconds: 1, steadySeconds: 1, limitSeconds: 60)
+    simulatedMinutes: 1, idleSeconds: 1, steadySeconds: 1, limitSeconds: 60, unusableOffers: 30, racingRenters: 5,
+    serverMembers: 150)
 
   /// The names in `--market`, with the least value of each.
   private static var fields: [(name: String, path: WritableKeyPath<MarketScale, Int>, minimum: Int)] {
@@ -38,6 +43,7 @@ struct MarketScale: Hashable, Sendable {
       ("providers", \.providers, 2), ("leases", \.leases, 0), ("members", \.members, 10), ("trades", \.trades, 0),
       ("growth", \.growth, 2), ("flood", \.floodKeys, 0), ("released", \.releasedProviders, 1),
       ("idle", \.idleSeconds, 1), ("steady", \.steadySeconds, 1), ("limit", \.limitSeconds, 1),
+      ("unusable", \.unusableOffers, 3), ("racers", \.racingRenters, 2), ("homes", \.serverMembers, 2),
     ]
   }
 

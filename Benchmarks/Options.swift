@@ -32,12 +32,14 @@ struct Options: Sendable {
     usage: make bench ARGS="OPTIONS"
 
       --only NAME,...   measure these sections (book, replay, verify, node, market, streams, serve) or workloads
-                        (book/rectangle) and nothing else; without it: book, node, market/reference, streams, serve
+                        (book/rectangle) and nothing else; without it: book, node, streams, serve, and of market
+                        reference, unusable, race and server
       --replay          the same as --only replay: the real offers and a week of the real demand
       --runs N          run each workload N times, in turn with the others; 1 to 100, 5 without it
       --quick           small workloads, to see that everything works: its numbers say nothing
       --market N=V,...  other sizes for the market; without it providers=2000,leases=5000,members=15000,trades=50000,
                         growth=10 (times the history),flood=20000 (keys),released=50 (providers in market/released),
+                        unusable=300 (offers),racers=50 (in market/race),homes=1000 (in market/server),
                         in seconds idle=30,steady=5,limit=600, and in market/traffic nodes=32,minutes=24
       --seed N          the seed of all streams; 1 without it
       --testnet DIR     where network-v3.json and data are, for the replay; Testnet without it
@@ -103,7 +105,7 @@ struct Selection: Hashable, Sendable {
   static let known: [(section: String, workloads: [String])] = [
     ("book", BookSection.workloads), ("replay", []), ("verify", []),
     ("node", ["ingest", "settle", "trades", "backlog", "growth", "history", "idle", "cluster", "few-renters"]),
-    ("market", ["reference", "released", "traffic"]), ("streams", []), ("serve", []),
+    ("market", ["reference", "released", "traffic", "unusable", "race", "server"]), ("streams", []), ("serve", []),
   ]
 
   /// The names that can be selected, for an error.
@@ -114,7 +116,9 @@ struct Selection: Hashable, Sendable {
   private let names: [String]
 
   /// What is measured when nothing is selected.
-  init() { names = ["book", "node", "market/reference", "streams", "serve"] }
+  init() {
+    names = ["book", "node", "market/reference", "market/unusable", "market/race", "market/server", "streams", "serve"]
+  }
 
   /// The names in `list`, which commas separate.
   init(_ list: String) throws(OptionsError) {

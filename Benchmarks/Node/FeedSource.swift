@@ -7,6 +7,7 @@ import NIOCore
 import NIOPosix
 import NodeCore
 import NodeCrypto
+import PlayedMembers
 import Profiles
 import Synchronization
 import Transport

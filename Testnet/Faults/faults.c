@@ -10,6 +10,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <pthread.h>
+#include <semaphore.h>
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -414,16 +415,39 @@ int unlink(const char *path) {
 
 static bool is_wall_clock(clockid_t clock) { return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE; }
 
+static int64_t offset_of(clockid_t clock) {
+  if (control == NULL) return 0;
+  if (is_wall_clock(clock)) return load(&control->clock_offset_ms) + load(&control->skipped_ms);
+  return clock == CLOCK_BOOTTIME ? load(&control->skipped_ms) : 0;
+}
+
+static struct timespec shifted(struct timespec time, int64_t offset_ms) {
+  int64_t nanoseconds = time.tv_nsec + offset_ms % 1000 * 1000000;
+  int64_t carry = nanoseconds < 0 ? -1 : nanoseconds >= 1000000000 ? 1 : 0;
+  time.tv_sec += offset_ms / 1000 + carry;
+  time.tv_nsec = nanoseconds - carry * 1000000000;
+  return time;
+}
+
 int clock_gettime(clockid_t clock, struct timespec *time) {
   int result = (int)syscall(SYS_clock_gettime, clock, time);
-  if (result == 0 && control != NULL && is_wall_clock(clock)) {
-    int64_t offset = load(&control->clock_offset_ms);
-    int64_t nanoseconds = time->tv_nsec + offset % 1000 * 1000000;
-    int64_t carry = nanoseconds < 0 ? -1 : nanoseconds >= 1000000000 ? 1 : 0;
-    time->tv_sec += offset / 1000 + carry;
-    time->tv_nsec = nanoseconds - carry * 1000000000;
-  }
+  if (result == 0) *time = shifted(*time, offset_of(clock));
   return result;
+}
+
+// The kernel compares deadlines with the real clock.
+int sem_timedwait(sem_t *restrict semaphore, const struct timespec *restrict deadline) {
+  struct timespec real = shifted(*deadline, -offset_of(CLOCK_REALTIME));
+  return sem_clockwait(semaphore, CLOCK_REALTIME, &real);
+}
+
+int pthread_cond_timedwait(pthread_cond_t *restrict condition, pthread_mutex_t *restrict mutex,
+                           const struct timespec *restrict deadline) {
+  // A condition does not tell which clock it uses, but no machine has been up for decades.
+  const time_t longest_uptime = 20 * 365 * 86400;
+  clockid_t clock = deadline->tv_sec < longest_uptime ? CLOCK_MONOTONIC : CLOCK_REALTIME;
+  struct timespec real = shifted(*deadline, -offset_of(clock));
+  return pthread_cond_clockwait(condition, mutex, clock, &real);
 }
 
 int gettimeofday(struct timeval *restrict time, void *restrict zone) {

@@ -10,6 +10,8 @@ public final class NATLab: Sendable {
     case server(Int)
     case home(Int)
     case router(Int)
+    /// A second machine in a home, after ``addHousemate(in:)``.
+    case housemate(Int)
   }
 
   /// Why there can be no such laboratory here; nil when there can.
@@ -54,7 +56,7 @@ public final class NATLab: Sendable {
   public func address(of host: Host) -> String {
     switch host {
     case .server(let index): "203.0.113.\(1 + index)"
-    case .home(let index), .router(let index): "203.0.113.\(101 + index)"
+    case .home(let index), .router(let index), .housemate(let index): "203.0.113.\(101 + index)"
     }
   }
 
@@ -68,10 +70,16 @@ public final class NATLab: Sendable {
     try Program.run(Self.ipPath, Array(commandLine(on: host, command).dropFirst()))
   }
 
+  /// Sends a signal to every process on a host.
+  public func send(_ signal: Int32, toAllOn host: Host) throws {
+    let listed = try Program.run(Self.ipPath, ["netns", "pids", namespace(of: host)])
+    for case let process? in listed.split(separator: "\n").map({ Int32($0) }) { kill(process, signal) }
+  }
+
   /// Removes everything, also after a failed start.
   public func remove() {
     for program in programs.withLock({ $0 }) { program.send(SIGKILL) }
-    let hosts = (0..<servers).map(Host.server) + (0..<homes).flatMap { [Host.home($0), .router($0)] }
+    let hosts = (0..<servers).map(Host.server) + (0..<homes).flatMap { [Host.home($0), .router($0), .housemate($0)] }
     for name in hosts.map(namespace) + [internet] { _ = try? Program.run(Self.ipPath, ["netns", "delete", name]) }
   }
 
@@ -80,6 +88,20 @@ public final class NATLab: Sendable {
   /// Connections that are open stay open.
   public func setRouter(_ index: Int, to router: LabRouter) throws {
     try run(on: .router(index), "nft", "flush ruleset\n" + router.rules)
+  }
+
+  /// Adds a machine to a home's LAN.
+  public func addHousemate(in index: Int) throws {
+    let machine = namespace(of: .housemate(index))
+    try addNamespace(machine)
+    try ip(
+      namespace(of: .router(index)), "link add switch type bridge", "address flush dev lan",
+      "link set lan master switch",
+      "link add second type veth peer name eth0 netns \(machine)", "link set second master switch up",
+      "address add 192.168.\(index).1/24 dev switch", "link set switch up")
+    try ip(
+      machine, "address add 192.168.\(index).11/24 dev eth0", "link set eth0 up",
+      "route add default via 192.168.\(index).1")
   }
 
   /// Gives every host a global IPv6 address.
@@ -186,6 +208,7 @@ public final class NATLab: Sendable {
     case .server(let index): "\(prefix)s\(index)"
     case .home(let index): "\(prefix)h\(index)"
     case .router(let index): "\(prefix)r\(index)"
+    case .housemate(let index): "\(prefix)m\(index)"
     }
   }
 }

@@ -13,6 +13,7 @@ struct FaultyMachine: Sendable {
     case syncDelay
     case syncs
     case failures
+    case skippedTime
   }
 
   /// The size of a sector in bytes, which a loss of power keeps or loses as a whole.

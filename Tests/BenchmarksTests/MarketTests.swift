@@ -57,4 +57,11 @@ import Testing
     let error = #expect(throws: OptionsError.self) { try Options(arguments: ["--market", list]) }
     #expect(error?.value == list)
   }
+
+  @Test(
+    "every renter gets a working machine, and every member keeps its server", arguments: ["unusable", "race", "server"])
+  func buying(workload: String) async throws {
+    let served = try #require(await rows(of: "market/\(workload)").first)
+    #expect(served.isMet == true, "\(served)")
+  }
 }

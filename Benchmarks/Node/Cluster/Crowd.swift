@@ -2,6 +2,7 @@ import Gossip
 import Market
 import NodeCore
 import NodeCrypto
+import PlayedMembers
 import Wire
 
 /// Many ``LightRenter``s of one provider. They all get the provider's entries, which are read once for all of them.

@@ -4,6 +4,7 @@ import Leases
 import Market
 import NodeCore
 import NodeCrypto
+import PlayedMembers
 import Settlement
 import Wire
 
@@ -149,8 +150,4 @@ actor LightRenter {
     case .write, .lease, .sold, .publish, .wakeWallet, .callWallet, .limits: break
     }
   }
-}
-
-extension Timestamp {
-  static var present: Timestamp { Timestamp(milliseconds: Int64(Date().timeIntervalSince1970 * 1000)) }
 }

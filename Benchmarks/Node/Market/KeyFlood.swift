@@ -1,5 +1,6 @@
 import Gossip
 import Market
+import PlayedMembers
 
 /// A peer that has the market's feeds and makes up new keys, each with one expensive offer.
 ///

@@ -1,5 +1,6 @@
 import Gossip
 import Market
+import PlayedMembers
 import Store
 
 /// Members who have left and their trades.

@@ -1,4 +1,4 @@
-/// What a large, old market costs a node. The benchmark plays all other members.
+/// What a large market costs a node, and how well buying works in it. The benchmark plays most members.
 struct MarketSection: Section {
   let name = "market"
   private let options: Options
@@ -10,10 +10,16 @@ struct MarketSection: Section {
     let timing = Laboratory.Timing(tickMilliseconds: Int(FeedStyle.tickMilliseconds))
     var ticking = timing
     ticking.format = .v2
+    var buying = timing
+    buying.slotSeconds = 10
+    let server = ServerWorkload(count: options.market.serverMembers, seconds: 2 * options.market.idleSeconds)
     let workloads: [LaboratoryWorkload] = [
       ("reference", timing, { try await ReferenceWorkload(options.market, runs: options.runs).measure(in: $0) }),
       ("released", ticking, { try await ReleasedWorkload(options.market).measure(in: $0) }),
       ("traffic", timing, { try TrafficWorkload(options.market, in: $0).measure() }),
+      ("unusable", buying, { try await UnusableWorkload(count: options.market.unusableOffers).measure(in: $0) }),
+      ("race", buying, { try await RaceWorkload(count: options.market.racingRenters).measure(in: $0) }),
+      ("server", timing, { try await server.measure(in: $0) }),
     ]
     let start = ContinuousClock.now
     return try await measure(workloads, with: options) { workload, step in

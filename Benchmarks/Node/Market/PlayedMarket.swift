@@ -2,6 +2,7 @@ import Gossip
 import Market
 import NodeAPI
 import NodeCrypto
+import PlayedMembers
 
 /// A market with one real node, which is aged by writing to its store. Other real nodes reach it through a slow line.
 final class PlayedMarket {

@@ -1,6 +1,7 @@
 import Gossip
 import Market
 import NodeCrypto
+import PlayedMembers
 
 /// Keeps the providers alive, and passes their entries and heartbeats on through one peer.
 actor ProviderPeer {

@@ -32,6 +32,8 @@ struct p2pfaults_control {
   int64_t syncs;
   /// The number of calls that failed because of this structure.
   int64_t failures;
+  /// Added to the machine's clock and to its time since the boot, in milliseconds. To the process, this time has passed.
+  int64_t skipped_ms;
 };
 
 #endif

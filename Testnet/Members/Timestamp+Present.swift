@@ -1,0 +1,7 @@
+import Foundation
+import Market
+
+extension Timestamp {
+  /// What this machine's clock shows.
+  package static var present: Timestamp { Timestamp(milliseconds: Int64(Date().timeIntervalSince1970 * 1000)) }
+}

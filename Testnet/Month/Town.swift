@@ -1,0 +1,70 @@
+import Foundation
+import Market
+import NodeAPI
+import NodeProcesses
+
+/// One server, and homes behind routers that allow no direct path.
+struct Town: Sendable {
+  let folder: String = NSTemporaryDirectory() + "month-\(getpid())"
+  let clock: TownClock
+  let server: Computer
+  /// A provider that is always on.
+  let garage: Computer
+  /// A cheaper provider that is often off.
+  let gamer: Computer
+  /// A renter that is always on.
+  let office: Computer
+  /// Renters that sleep.
+  let laptop: Computer
+  let investor: Computer
+  private let lab: NATLab
+  private let image: String
+  private let realStart: ContinuousClock.Instant = .now
+
+  /// - Parameter earlier: the program of the gamer and the office, if it is another one.
+  init(program: String, earlier: String?) async throws {
+    image = try await WorkerProcess.makeImage()
+    let folder = folder
+    let clock = try TownClock(in: folder)
+    let lab = try NATLab(servers: 1, homes: 5, router: .randomising)
+    func computer(_ name: String, on host: NATLab.Host, running other: String? = nil) throws -> Computer {
+      try Computer(name, on: host, of: lab, program: other ?? program, clock: clock, in: folder)
+    }
+    self.clock = clock
+    self.lab = lab
+    server = try computer("server", on: .server(0))
+    garage = try computer("garage", on: .home(0))
+    gamer = try computer("gamer", on: .home(1), running: earlier)
+    office = try computer("office", on: .home(2), running: earlier)
+    laptop = try computer("laptop", on: .home(3))
+    investor = try computer("investor", on: .home(4))
+  }
+
+  var homes: [Computer] { [garage, gamer, office, laptop, investor] }
+  var serverHost: String { lab.address(of: .server(0)) }
+
+  func found() async throws {
+    try await server.type("network create town --at \(serverHost) --format 3")
+    try await server.switchOn()
+    for home in homes {
+      try await home.type("join", "\(server.data)/network.json")
+      try home.configure(
+        """
+        pay: {other: cash}
+        invoice: {name: \(home.name), address: "Hafenstraße 1, 20457 Hamburg", country: DE, tax_id: DE000000000, tax_percent: 19}
+        """)
+    }
+    try garage.provide(gpus: 4, at: "0.12", image: image)
+    try gamer.provide(gpus: 1, at: "0.10", image: image)
+  }
+
+  func tell(_ news: String) {
+    print("\((ContinuousClock.now - realStart).components.seconds) s, day \(clock.day): \(news)")
+    fflush(nil)
+  }
+
+  func close() async {
+    for computer in homes + [server] { await computer.remove() }
+    lab.remove()
+  }
+}
