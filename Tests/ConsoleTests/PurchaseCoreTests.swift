@@ -5,7 +5,7 @@ import Testing
 @Suite("A purchase whose provider is replacing its offer")
 struct PurchaseCoreTests {
   private enum Answer {
-    case accepts, declines, hasClosedOffer
+    case accepts, declines, hasClosedOffer, hasSoldIt
     /// Declines until its next review of its offers.
     case acceptsAfterPause
   }
@@ -33,7 +33,9 @@ struct PurchaseCoreTests {
     bid.undecided = 0
     bid.gpusTraded = 0
     if answer == .accepts { return BidStatus(bid, leases: [FakeNode.lease(.ready) { _ in }]) }
-    return BidStatus(bid, leases: [], rejections: [answer == .hasClosedOffer ? .orderClosed : .noCapacity])
+    return BidStatus(
+      bid, leases: [],
+      rejections: [answer == .hasClosedOffer ? .orderClosed : answer == .hasSoldIt ? .noCapacity : .noHold])
   }
 
   /// Buys from an offer that is in the book from `offeredMs` on.
@@ -94,5 +96,11 @@ struct PurchaseCoreTests {
     #expect(try buy(answers: [.hasClosedOffer, .accepts]).state == .bought)
     #expect(try buy(answers: [.hasClosedOffer, .hasClosedOffer, .accepts]).state == .failed)
     #expect(try buy(answers: [.declines, .accepts]).reason == "provider aa has declined")
+  }
+
+  @Test("a lost race is told apart from a refusal")
+  func race() throws {
+    #expect(try buy(answers: [.hasSoldIt]).lostRace == true)
+    #expect(try buy(answers: [.declines]).lostRace == nil)
   }
 }

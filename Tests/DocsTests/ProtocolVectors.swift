@@ -147,6 +147,7 @@ struct ProtocolVectors {
     vectors["rotate_payload"] = Hex.encode(codec.encode(.rotate(handover.signed(by: successor, network: network))))
     vectors["fraud_proof"] = phantomAccept.map { Hex.encode($0.encoded()) }
     vectors.merge(LeaseVectors(self).hexByName) { _, new in new }
+    vectors.merge(thirdFormat) { _, new in new }
     return vectors.merging(PurchaseVectors(self).hexByName) { _, new in new }
   }
 

@@ -40,7 +40,7 @@ struct MarketDataTextTests {
       text.candles([candle], gpuClass: "h100-sxm-80g", range: range) == """
         FROM          OPEN  HIGH   LOW  CLOSE  GPUH  TRADES
         Mon 12:00:00  2.00  2.50  1.90   2.10  1.50       3
-        USD per GPU-hour. Each row covers 1h; intervals without trades are omitted.
+        USD per GPU-hour. Each row covers 1h; intervals without known trades are omitted.
         """)
     #expect(
       text.candles([], gpuClass: "h100-sxm-80g", range: range)

@@ -97,7 +97,7 @@ struct BookPropertyTests {
     #expect(fills > 200)
   }
 
-  @Test("an order is matched with the best priced, then earliest of those that it could trade with alone")
+  @Test("an order is matched with the best priced, then soonest, then oldest of those that it could trade with alone")
   func priceAndTime() {
     var passedOver = 0
     for seed in UInt64(200)...220 {
@@ -111,7 +111,11 @@ struct BookPropertyTests {
           for better in others where isBetter(better, than: maker) {
             var alone = book
             for other in others + [maker] where other.id != better.id { alone.cancel(other.id) }
-            #expect(alone.match(match.taker, context: context) == nil, "\(better.id) was passed over")
+            let other = alone.match(match.taker, context: context)
+            let startsLater = other.map {
+              maker.side == .offer && $0.price == match.price && $0.slots.start > match.slots.start
+            }
+            #expect(startsLater != false, "\(better.id) was passed over")
             passedOver += 1
           }
         }

@@ -41,9 +41,9 @@ struct ImmediateOrderTests {
       .offer(1, time: 10, gpus: 2), .offer(2, time: 11, gpus: 2),
       .bid(3, time: 20, gpus: 5, minimumGPUs: 1, expiry: 100, force: .immediateOrCancel))
     #expect(book.fill(3)?.gpus == 2)
-    // The same offer again, in later slots, before the next one.
-    #expect(book.fill(3)?.slots == slots(4, 8))
+    // The next offer, before later slots of the first.
     #expect(book.fill(3)?.offer == orderID(2))
+    #expect(book.fill(3)?.slots == slots(4, 8))
     #expect(book.state(of: orderID(3))?.isOpen == false)
     book.putBack(orderID(3), gpus: 1, slots: slots(0, 4))
     #expect(book.state(of: orderID(3))?.isOpen == true && book.numbers(.bid).isEmpty)

@@ -143,7 +143,7 @@ extension NodeProcessTests {
         try open.configure("")
         open.send(SIGHUP)
         try await eventually("the provider publishes its relay") {
-          try await buyer.command("quote", "2 h100-sxm-80g for 1h").output.contains("only learn after buying")
+          try await buyer.command("quote", "2 h100-sxm-80g for 1h").output.contains("sets up access manually")
         }
         let pings: [PingDocument] = try await buyer.document("ping", hidden.id())
         #expect(try pings.map(\.path) == [.relayed] && pings.map(\.relay) == [open.id()])

@@ -51,7 +51,7 @@ struct HistoryTests {
       try store.append(authors.map { entry($0, 1) }, history: authors.map { archive($0, worth: Int($0) - 10) })
       func archived() throws -> [NodeID] { try store.archivedAuthors(from: node(0), limit: 10) }
       #expect(try store.trimArchive(to: 10_000, maximum: 10) == 0)
-      #expect(try store.trimArchive(to: 500, maximum: 10) == 2 && archived() == [node(12), node(13)])
+      #expect(try store.trimArchive(to: 300, maximum: 10) == 2 && archived() == [node(12), node(13)])
       #expect(try store.trimArchive(to: 0, maximum: 10) == 1 && archived() == [node(13)])
     }
   }

@@ -90,10 +90,10 @@ struct RecordTests {
     #expect(records() == (sold, bought))
   }
 
-  @Test("a reject counts against the maker unless the terms were wrong, and is not made up for by an accept")
+  @Test("a reject counts against the maker only if it was stopping, and is not made up for by an accept")
   mutating func rejected() {
     let reasons: [(RejectReason, failed: Int)] = [
-      (.noCapacity, 1), (.orderClosed, 1), (.stopping, 1), (.badTerms, 0), (.noHold, 0),
+      (.noCapacity, 0), (.orderClosed, 0), (.stopping, 1), (.badTerms, 0), (.noHold, 0),
     ]
     for (reason, failed) in reasons {
       var feed = maker

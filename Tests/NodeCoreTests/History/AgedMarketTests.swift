@@ -176,7 +176,7 @@ struct AgedMarketTests {
     #expect(restored.core?.feeds.head(of: member.nodeID) == end)
   }
 
-  @Test("a complaint stays in a record after its author has been archived, and counts once when the author is back")
+  @Test("a complaint counts on old and new nodes alike, while its author's feed is live")
   func complaints() throws {
     let renter = network.addNode()
     try network.waitUntilCaughtUp([renter])
@@ -194,15 +194,46 @@ struct AgedMarketTests {
 
     try network.skip(29 * day)
     #expect(witness.core?.feeds.feed(of: renter.nodeID)?.isDormant == false)
-    for _ in 0..<2 {
-      try network.skip(2 * day)
-      #expect(witness.core?.feeds.feed(of: renter.nodeID) == nil)
-      #expect(witness.core?.record(of: provider.nodeID).expiries == 1)
+    func expiries() throws -> Set<Int> {
+      try network.waitUntilCaughtUp([network.addNode()])
+      return Set(network.nodes.compactMap { $0.core?.record(of: provider.nodeID).expiries })
     }
+    #expect(try expiries() == [1])
+    try network.skip(2 * day)
+    #expect(try expiries() == [0])
     renter.start()
+    try network.waitUntilCaughtUp([renter])
+    try network.place(network.bidNow(at: 1), on: renter)
     network.run(for: 10_000)
-    #expect(witness.core?.feeds.feed(of: renter.nodeID) != nil)
-    #expect(witness.core?.record(of: provider.nodeID).expiries == 1)
+    #expect(try expiries() == [1])
+  }
+
+  @Test("a server that has missed a member's last purchase fetches it, although that feed has ended")
+  func restoreAfterOutage() throws {
+    let member = network.addNode()
+    try network.trade(witness, member)
+    witness.crash(commitSurvives: true)
+    try network.trade(provider, member)
+    let end = try member.running().feeds.head(of: member.nodeID)
+    member.crash(commitSurvives: true)
+    provider.crash(commitSurvives: true)
+    network.run(for: 26 * 60 * minute)
+    for node in [witness, provider] { node.start() }
+    #expect(network.run(for: minute) { witness.core?.feeds.head(of: member.nodeID) == end })
+  }
+
+  @Test("a node knows which periods it has missed, also after a restart")
+  func unknownPeriods() throws {
+    try network.trade(provider, witness)
+    let joined = try provider.running().unknownPeriods
+    #expect(joined.map(\.lowerBound) == [.zero])
+    let left = network.time
+    try network.skip(4 * day)
+    try network.trade(provider, witness)
+    try network.skip(minute)
+    let periods = try provider.running().unknownPeriods
+    #expect(periods.count == 2 && periods.first == joined.first)
+    #expect(periods.last?.contains(left + 2 * day) == true && periods.last?.contains(left + 3 * day) == false)
   }
 
   @Test("a fraud that has been archived is still frozen when it writes again")

@@ -110,7 +110,7 @@ struct DemandTests {
             deals.accept(signed, in: HandwrittenFeed(identity: provider, genesis: genesis), at: at(0)), at: makers,
             into: &changes)
         } else {
-          exchange.apply(.reject(Blake2b.hash(signed.bytes), .noCapacity, gpusLeft: 0), at: makers, into: &changes)
+          exchange.apply(.reject(Blake2b.hash(signed.bytes), .stopping, gpusLeft: 0), at: makers, into: &changes)
         }
       }
     }

@@ -47,7 +47,8 @@ extension VirtualNetwork {
     run(for: span)
     for node in running { node.start() }
     try waitUntilCaughtUp(running)
-    run(for: 15_000)
+    // They ask each other for the feeds that have ended meanwhile, which loads those for a minute.
+    run(for: 90_000)
   }
 
   /// A member who rents once, stays until its feed is closed, and leaves.

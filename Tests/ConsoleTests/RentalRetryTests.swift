@@ -1,0 +1,36 @@
+import NodeAPI
+import Purchasing
+import Testing
+
+@Suite("A rental that does not work out")
+struct RentalRetryTests {
+  @Test("lost races never rule a provider out, but three refusals do")
+  func attempts() {
+    var attempts = RentalAttempts(PurchaseRequest(machines: [], durationMs: 1))
+    var lost = PurchaseOutcome(.failed)
+    lost.lostRace = true
+    let pauses = (0..<60).map { _ in attempts.noteFailure(lost, at: "aa", elapsedMs: 100).upperBound }
+    #expect(pauses[0] < pauses[1] && pauses.last == 10_000)
+    for _ in 0..<3 {
+      #expect(attempts.request.avoidedProviders == nil)
+      _ = attempts.noteFailure(PurchaseOutcome(.failed), at: "aa", elapsedMs: 100)
+    }
+    #expect(attempts.request.avoidedProviders == ["aa"])
+  }
+
+  @Test("a lease is given up two minutes after it was due, not counting delays that are the renter's")
+  func overdue() {
+    let preparing = FakeNode.lease(.preparing) { lease in
+      lease.readyMs = nil
+      lease.devices = []
+    }
+    var unpaid = preparing
+    unpaid.coverDeadlineMs = .max
+    var watch = DeliveryWatch(startMs: 60_000, waitMs: 30_000)
+    let steps: [(LeaseDocument, Int64)] = [
+      (preparing, 209_000), (unpaid, 500_000), (preparing, 619_000), (preparing, 620_000),
+    ]
+    let verdicts = steps.map { watch.hasFailed($0, now: $1) }
+    #expect(verdicts == [false, false, false, true])
+  }
+}
