@@ -51,7 +51,13 @@ struct Town: Sendable {
       try home.configure(
         """
         pay: {other: cash}
-        invoice: {name: \(home.name), address: "Hafenstraße 1, 20457 Hamburg", country: DE, tax_id: DE000000000, tax_percent: 19}
+        invoice:
+          name: \(home.name)
+          address: Hafenstraße 1, 20457 Hamburg
+          country: DE
+          tax_id: DE000000000
+          tax_percent: 19
+          exchange_rates: ["\(Month(of: clock.start)) 0.9 EUR from the rehearsal"]
         """)
     }
     try garage.provide(gpus: 4, at: "0.12", image: image)

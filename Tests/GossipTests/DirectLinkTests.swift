@@ -48,6 +48,14 @@ struct DirectLinkTests {
     #expect(driver.kind(9) == .random && driver.membership.degree == 1)
   }
 
+  @Test("a node that returns to its only relay asks for a link of the overlay at once")
+  mutating func onlyRelay() {
+    driver.membership.book.reached(MembershipDriver.address(9), node: node(9), now: driver.now)
+    driver.membership.keep(relays: [node(9)], now: driver.now, into: &driver.actions)
+    driver.connect(9, .outbound)
+    #expect(driver.take().sent(to: 9).first == .neighbour(.random, isUrgent: true, roundTripMilliseconds: 0))
+  }
+
   @Test("a node with links of the overlay does not ask for one over a direct link")
   mutating func notTheOnlyOne() {
     driver.link(2)

@@ -64,7 +64,9 @@ extension ContainerTests {
       try await Homes.with(NATLab(servers: 1, homes: 2, router: .randomising)) { homes in
         try homes.limitServer(usedMegabytes: 745)
         try await homes.startAndOffer()
-        #expect(try await homes.plan(showing: .relayed).quote.path?.transferBytes == 5_000_000)
+        // The two homes have already greeted each other through the relay.
+        let leftBytes = try #require(await homes.plan(showing: .relayed).quote.path?.transferBytes)
+        #expect((4_950_000...5_000_000).contains(leftBytes))
         let lease = try await homes.rentWorkspace()
         let checksum = try await homes.write(20_000_000, in: lease)
         let save = try await homes.renter.command("workspace", "work", "save")

@@ -9,7 +9,7 @@ struct JobStory: Story {
     let name = "day\(day)"
     _ = try await town.withCrowd {
       try await town.laptop.type(
-        "launch --yes --name \(name) --gpus H100 --", "mkdir outputs && \(challenge.command) > outputs/answer")
+        "launch --yes --name \(name) --gpus H100 --", "mkdir -p outputs && \(challenge.command) > outputs/answer")
     }
     let job = try await town.laptop.ask([JobDocument].self, "jobs").first { $0.name == name }
     try challenge.check(file: "\(job?.results ?? name)/outputs/answer")
