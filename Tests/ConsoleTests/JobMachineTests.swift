@@ -66,6 +66,13 @@ struct JobMachineTests {
     #expect(try candidates(task("disk_size: 256"), offers).map(\.warnings.count) == [0, 2])
   }
 
+  @Test("a provider that has failed comes after the free machines, but before a booking")
+  func failedProvider() throws {
+    let failed = offer("failed", at: 100, disk: nil) { $0.ownerFailure = .neverReady }
+    let busy = offer("busy", at: 200, disk: nil) { $0.startMs = 5 * hour }
+    #expect(try owners(task(""), [failed, busy, offer("free", at: 300, disk: nil)]) == ["free", "failed", "busy"])
+  }
+
   @Test("a task that no machine is large enough for is told why")
   func shortfall() throws {
     let known = Array(offers.dropFirst())

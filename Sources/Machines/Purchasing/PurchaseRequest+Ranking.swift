@@ -51,11 +51,16 @@ extension PurchaseRequest {
   }
 
   /// By the request's ranks, and within a rank the best first. Then come the last resorts, and then the providers
-  /// that have just failed this renter.
+  /// that have just failed this renter, unless the others would make it wait.
   private func sorted(_ candidates: [Candidate]) -> [Candidate] {
     let byCost = placement.ranking(candidates.map(\.machine)).map { candidates[$0] }
     let ranked = byCost.sorted { $0.kind.rank ?? 0 < $1.kind.rank ?? 0 }
     let suitableFirst = ranked.filter { !$0.isLastResort } + ranked.filter(\.isLastResort)
-    return suitableFirst.filter { $0.offer.ownerFailure == nil } + suitableFirst.filter { $0.offer.ownerFailure != nil }
+    let failed = suitableFirst.filter { $0.offer.ownerFailure != nil }
+    guard let shortestWaitMs = failed.map(\.machine.waitMs).min() else { return suitableFirst }
+    func isPreferred(_ candidate: Candidate) -> Bool {
+      candidate.offer.ownerFailure == nil && candidate.machine.waitMs <= shortestWaitMs + LeaseDocument.readyTimeoutMs
+    }
+    return suitableFirst.filter(isPreferred) + suitableFirst.filter { !isPreferred($0) }
   }
 }

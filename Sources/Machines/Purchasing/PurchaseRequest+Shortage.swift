@@ -44,7 +44,7 @@ extension PurchaseRequest {
     let wanted = machines?.first?.gpus ?? 1
     guard let most = ofClass.map(\.gpus).max() else {
       guard ofAnyTier.isEmpty else { return "such GPUs are on offer only as interruptible ones (--interruptible)" }
-      return provider == nil ? "nobody offers such GPUs" : "that provider offers no such GPUs"
+      return provider == nil ? "nobody offers such GPUs" : "that provider is offline, or offers no such GPUs"
     }
     guard wanted <= most else { return "no machine on offer has \(wanted) such GPUs; the largest has \(most)" }
     let fewest = ofClass.map(\.minimumGpus).filter { $0 > wanted }.min() ?? most

@@ -24,7 +24,8 @@ struct RentCommand: ReportingCommand {
   private static let discoveryTime = Duration.seconds(20)
 
   @OptionGroup var options: RentalOptions
-  @Flag(name: .shortAndLong, help: "Do not ask before buying.") var yes = false
+  @Flag(name: .shortAndLong, help: "Buy the best plan without asking, also a replacement. See --max-price.") var yes =
+    false
   @Flag(help: "Only show the machines.") var dryRun = false
   @Flag(name: .shortAndLong, help: "Print the lease's name instead of opening a shell.") var detach = false
   @Flag(help: "Print the lease, or the plans of a dry run, as one JSON document. Open no shell.") var json = false

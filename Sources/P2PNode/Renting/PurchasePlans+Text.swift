@@ -7,7 +7,9 @@ extension PurchasePlans {
   /// Why nothing can be bought, with what to do.
   var failure: String {
     let why = reason ?? "nothing is available"
-    return skipped.isEmpty ? "\(why). To see what is on offer: p2pnode book" : why
+    let advice = "To see what is on offer: p2pnode book"
+    guard !skipped.isEmpty else { return "\(why). \(advice)" }
+    return why.hasSuffix(".") ? "\(why) No other machine fits your request. \(advice)" : why
   }
 
   static func showProgress(checked count: Int) {

@@ -66,6 +66,14 @@ struct PresenceTests {
     #expect(try seller() == cheap.nodeID)
   }
 
+  @Test("a provider that has failed is still better than a later start")
+  func failureOrWait() throws {
+    renter.post(.delivered(DeliveryOutcome(provider: cheap.nodeID, time: renter.time, failure: .neverReady)))
+    try network.place(network.genesis.offer(8, at: 1.5, from: network.seconds + 300, until: 86_400), on: working)
+    network.run(for: 1000)
+    #expect(try seller(upTo: 1.5) == cheap.nodeID)
+  }
+
   @Test("at equal prices, a bid takes the earlier start before the older offer")
   func earlierStart() throws {
     try network.place(network.genesis.offer(8, at: 0.5, from: network.seconds + 300, until: 86_400), on: cheap)

@@ -151,7 +151,10 @@ extension NodeCore {
     guard !lastResorts.isEmpty else { return context }
     var preferred = context
     preferred.staleOwners.formUnion(lastResorts)
-    if exchange.match(id, context: preferred) != nil { return preferred }
+    if let alternative = exchange.match(id, context: preferred) {
+      let best = exchange.match(id, context: context)
+      return deservesAnotherTry(best, before: alternative) ? context : preferred
+    }
     return exchange.book.purchase(id, context: preferred).isEmpty ? context : preferred
   }
 
@@ -194,7 +197,8 @@ extension NodeCore {
     guard !lastResorts.isDisjoint(with: providers) else { return anywhere }
     let preferred = quote(bid, isApart: isApart, without: stale.union(lastResorts), now: now)
     func gpus(in quote: Quote) -> Int32 { quote.cheapest.reduce(0) { $0 + $1.gpus } }
-    return gpus(in: preferred) < gpus(in: anywhere) ? anywhere : preferred
+    let isSooner = deservesAnotherTry(anywhere.cheapest.first, before: preferred.cheapest.first)
+    return isSooner || gpus(in: preferred) < gpus(in: anywhere) ? anywhere : preferred
   }
 
   private func quote(_ bid: Bid, isApart: Bool, without stale: Set<NodeID>, now: Timestamp) -> Quote {

@@ -41,6 +41,12 @@ extension NodeCore {
     order.side == .bid ? nodes(.unreachable).union(deliveries.failedProviders(now: now)) : []
   }
 
+  /// Another failure would cost nothing, so a provider that has failed is better than waiting for someone else.
+  func deservesAnotherTry(_ match: Match?, before alternative: Match?) -> Bool {
+    guard let match, let alternative, let provider = book.order(match.maker)?.owner else { return false }
+    return presence(of: provider) != .unreachable && match.slots.start + 1 < alternative.slots.start
+  }
+
   /// The owners that an order passes over because they have not answered.
   func absentOwners(for order: OrderBody) -> Set<NodeID> { order.namesItsProvider ? [] : nodes(.absent) }
 
