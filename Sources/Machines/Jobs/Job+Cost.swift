@@ -35,7 +35,7 @@ extension Job.Machine {
   private func cost(of lease: LeaseDocument) -> Int64 {
     guard !lease.isOver else { return lease.microsIfEnded }
     guard let leftMs, leftMs < lease.endMs else { return lease.totalMicros }
-    return lease.isCheaperToEndAtItsStart(now: leftMs) ? 0 : lease.microsIfEnded
+    return lease.microsIfEnded
   }
 
   // MARK: The files of earlier versions
@@ -60,9 +60,6 @@ extension Job.Machine {
 }
 
 extension LeaseDocument {
-  /// What it costs if it ends now. A node of an earlier version states only the whole price.
-  package var microsIfEnded: Int64 { costMicros ?? totalMicros }
-
   /// Whether the account with its provider covers less than the minute that a paused lease needs to continue.
   package func isOutOfFunds(in account: AccountDocument) -> Bool {
     account.credit != nil && account.unusedCoverMicros < minuteMicros
@@ -77,9 +74,4 @@ extension LeaseDocument {
 
   private var minuteMicros: Int64 { Billing.micros(hourly: priceMicros * gpus, for: 60_000) }
 
-  /// A provider that bills by use charges in full for a booking that is cancelled, and almost nothing for one that is
-  /// ended as soon as it starts.
-  package func isCheaperToEndAtItsStart(now: Int64) -> Bool {
-    isBilledByUse && !isOver && now < startMs && costMicros ?? 0 > 0
-  }
 }

@@ -94,11 +94,6 @@ extension Job {
     return leases.filter { now < $0.endMs && !$0.isOver }
   }
 
-  /// Whether to end one of them now. Only a job that is over has the time to wait for a cheaper moment.
-  package func mayEnd(_ lease: LeaseDocument, now: Int64) -> Bool {
-    !state.isOver || !lease.isCheaperToEndAtItsStart(now: now)
-  }
-
   /// Takes the present costs of its leases from the ledger. A reading that arrives late can still change them.
   ///
   /// - Parameter wasTakenOver: whether another job pays for the last machine from when this one left it.

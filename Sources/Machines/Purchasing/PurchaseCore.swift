@@ -5,8 +5,8 @@ import NodeAPI
 /// Each attempt places its bid under a key of its own, which the store keeps with the bid. So a repeated request finds
 /// the attempts that were made, even after a crash, and continues from there.
 ///
-/// A provider replaces its offer whenever a lease ends early, and its interruptible offer after each firm sale. A purchase
-/// that falls between the old offer and the new one, such as that of a workspace that is resumed at once, waits.
+/// A provider replaces its offers after an early end or a firm sale. A purchase that falls between the old
+/// offer and the new one plans again.
 package struct PurchaseCore: Sendable {
   package enum Event: Sendable {
     case requested
@@ -39,8 +39,6 @@ package struct PurchaseCore: Sendable {
   private let order: PurchaseOrder
   private let isWithdrawn: Bool
   private let slotMs: Int64
-  /// How long a provider may take to replace its offer.
-  private let relistingMs: Int64
   private var attempt = 0
   private var pauseCount = 0
   private var hasLostRace: Bool = false
@@ -52,11 +50,10 @@ package struct PurchaseCore: Sendable {
   private var requests: ArraySlice<PurchaseRequest> = []
   private var shortage: String?
 
-  package init(_ order: PurchaseOrder, isWithdrawn: Bool, slotMs: Int64, relistingMs: Int64) {
+  package init(_ order: PurchaseOrder, isWithdrawn: Bool, slotMs: Int64) {
     self.order = order
     self.isWithdrawn = isWithdrawn
     self.slotMs = slotMs
-    self.relistingMs = relistingMs
   }
 
   package mutating func handle(_ event: Event, now: Int64) -> Effect {
@@ -66,7 +63,7 @@ package struct PurchaseCore: Sendable {
     case .noBid, .paused:
       guard !isWithdrawn else { return reply(PurchaseOutcome(.failed, reason: "the purchase was withdrawn")) }
       guard refusals.count < Self.mostRefusals else { return reply(PurchaseOutcome(.failed, reason: nil)) }
-      if exchange(&mustPause, with: false) { return .pause(milliseconds: relistingMs) }
+      if exchange(&mustPause, with: false) { return .pause(milliseconds: Self.pauseMs) }
       requests = freshRequests[...]
       shortage = nil
       return planNext()
@@ -119,7 +116,7 @@ package struct PurchaseCore: Sendable {
     if status.hasLostRace { hasLostRace = true }
     // From a firm sale until the replacement, the provider declines bids for its interruptible offer.
     let mayBeOutdated = order.terms.interruptionNoticeMs != nil && status.wasRejected && !status.isBarred
-    let mayAskAgain = attempt == 0 && (status.hasMissedOffer || mayBeOutdated)
+    let mayAskAgain = mayBeOutdated ? attempt < Self.mostPauses : attempt == 0 && status.hasMissedOffer
     mustPause = mayAskAgain && mayBeOutdated
     if !mayAskAgain { refusals.append((provider, "\(name) \(status.refusal)")) }
     attempt += 1

@@ -7,8 +7,10 @@ extension PurchasePlan {
   /// - Parameters:
   ///   - quote: its total and its deposit are for all machines.
   ///   - isUnattended: whether the renter lets the lease run while its node is off.
+  ///   - isBooking: whether a new lease starts later than the next free hours would.
   package init(
-    _ quote: QuoteDocument.Piece, choice: Int, for request: PurchaseRequest, isUnattended: Bool, currency: String
+    _ quote: QuoteDocument.Piece, choice: Int, for request: PurchaseRequest, isUnattended: Bool,
+    isBooking: Bool = false, currency: String
   ) {
     let creditMicros = quote.account?.credit == nil ? quote.terms?.creditMicros : quote.account?.spareCoverMicros
     // Lightning covers only what it has paid ahead, which is what counts while the node is off.
@@ -25,8 +27,9 @@ extension PurchasePlan {
       terms.unattendedMs = lackingMicros == 0 ? terms.durationMs : coveredMs
     }
     notes = quote.interruptionNotes(currency: currency)
-    let endingNote = endingNote(isUnattendedExtension: isUnattended && request.extends != nil)
+    let endingNote = endingNote(isBooking: isBooking)
     notes += [lockNote(currency), endingNote, absenceNote(isUnattended: isUnattended)].compactMap(\.self)
+    if let limitMs = request.stopIdleMs { notes.append(idleNote(limitMs: limitMs)) }
     if let limits = quote.machine?.limits?.summary { notes.append("The lease's limits: \(limits).") }
     warnings = [quote].deliveryWarnings + coverWarnings(currency) + Self.loginWarnings(for: request)
     let isCovered = lackingMicros == 0 || quote.isPaidByLightning
@@ -49,8 +52,15 @@ extension PurchasePlan {
     quote.account?.credit?.admission ?? (quote.terms?.requiresCover == true ? .covered : .credit)
   }
 
-  private func endingNote(isUnattendedExtension: Bool) -> String {
-    let isFreeToCancel = isUnattendedExtension || terms.interruptionNoticeMs != nil
+  private func idleNote(limitMs: Int64) -> String {
+    let limit = DurationText.format(milliseconds: limitMs)
+    let rule = "The lease ends after \(limit) without a login, a tunnel or GPU load, but only while your node is on."
+    let savesMoney = terms.earlyEnd == .used && limitMs < terms.durationMs
+    return savesMoney ? rule : "\(rule) That saves nothing on these hours."
+  }
+
+  private func endingNote(isBooking: Bool) -> String {
+    let isFreeToCancel = !isBooking || terms.interruptionNoticeMs != nil
     guard terms.earlyEnd == .used, !isFreeToCancel else { return terms.earlyEnd.text }
     return "\(terms.earlyEnd.text) Cancelling these hours before they start costs their whole price."
   }

@@ -23,13 +23,14 @@ extension PurchaseRequest {
       throw PurchaseRequestError("\(name) is \(value); allowed: \(allowed.lowerBound) to \(allowed.upperBound)")
     }
     guard (machines == nil) != (extends == nil) else { throw PurchaseRequestError("set either machines or extends") }
-    let hasSetup = command != nil || environment != nil || group != nil || workspace != nil
+    let hasSetup = command != nil || environment != nil || group != nil || workspace != nil || stopIdleMs != nil
     guard extends == nil || !hasSetup else {
-      throw PurchaseRequestError("an extension keeps its lease's command, environment, group and workspace")
+      throw PurchaseRequestError("an extension keeps its lease's command, environment, group, idle limit and workspace")
     }
     guard workspace == nil || machineCount == 1 else { throw PurchaseRequestError("a workspace is for one machine") }
     try require("duration_ms", durationMs, in: 1...Self.longestWorkMs)
     try require("work_ms", workMs, in: 1...Self.longestWorkMs)
+    try require("stop_idle_ms", stopIdleMs, in: IdleWatch.limitsMs)
     try require("count", count, in: 1...OrderRequest.maximumMachines)
     try require("the number of machines", machines.map { Int64($0.count) }, in: 1...Int64(Self.mostKindsOfMachine))
     for (index, machine) in (machines ?? []).enumerated() {
@@ -61,6 +62,7 @@ extension PurchaseRequest {
     request.priceMicros = nil
     request.environment = nil
     request.partialMarket = nil
+    request.startsNow = nil
     for index in (machines ?? []).indices { request.machines?[index].interruptible = nil }
     return request
   }

@@ -25,6 +25,8 @@ public struct WorkerStream: Codable, Hashable, Sendable {
   public var lease: String
   /// The service.
   public var service: Service
+  /// `true` tells the renter's own node that this stream does not count as using the machine.
+  public var isBackground: Bool?
 
   /// A service of a lease.
   public init(lease: String, service: Service) {

@@ -20,9 +20,10 @@ public enum LeaseStream {
   ///   - input: the descriptor from which the service's input is read.
   ///   - output: the descriptor to which its output is written.
   public static func run(
-    lease: String, dataDirectory: String, service: WorkerStream.Service, input: Int32, output: Int32
+    lease: String, dataDirectory: String, service: WorkerStream.Service, isBackground: Bool = false, input: Int32,
+    output: Int32
   ) throws(NodeClientError) {
-    let socket = try open(lease: lease, dataDirectory: dataDirectory, service: service)
+    let socket = try open(lease: lease, dataDirectory: dataDirectory, service: service, isBackground: isBackground)
     let sender = DispatchQueue(label: "input of a lease", qos: .userInitiated)
     sender.async { send(input, to: socket) }
     receive(from: socket, to: output)
@@ -36,11 +37,13 @@ public enum LeaseStream {
   ///
   /// - Returns: the descriptor of a socket that carries the service's bytes and nothing else. The caller closes it.
   public static func open(
-    lease: String, dataDirectory: String, service: WorkerStream.Service
+    lease: String, dataDirectory: String, service: WorkerStream.Service, isBackground: Bool = false
   ) throws(NodeClientError) -> Int32 {
     let socket = try connect(dataDirectory)
     do {
-      let question = try NodeJSON.encode(WorkerStream(lease: lease, service: service))
+      var stream = WorkerStream(lease: lease, service: service)
+      stream.isBackground = isBackground ? true : nil
+      let question = try NodeJSON.encode(stream)
       guard sendAll(question + [UInt8(ascii: "\n")], to: socket) else { throw lost("it closed the connection") }
       let answer: WorkerAnswer = try NodeJSON.decode(from: try line(from: socket))
       if let reason = answer.error { throw NodeClientError.noStream(lease: lease, reason: reason) }

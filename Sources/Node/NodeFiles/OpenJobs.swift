@@ -58,17 +58,8 @@ package struct OpenJobs: Sendable {
     return finished.map(\.job).sorted { $0.id < $1.id }
   }
 
-  /// The running job that has bought a lease's extensions, if it is cheaper to leave their end to that job.
-  package static func job(
-    endingAtNoCost extensions: [LeaseDocument], in directory: DataDirectory, nowMs: Int64
-  ) -> String? {
-    let open = extensions.filter { !$0.isOver }
-    guard open.contains(where: { $0.isCheaperToEndAtItsStart(now: nowMs) }) else { return nil }
-    let holder = OpenJobs(in: directory).unfinished.first { job in
-      Set(open.map(\.id)).isSubset(of: JobDocument(job).leases) && JobFolder(job.id, in: directory).runner.isRunning
-    }
-    return holder?.id
-  }
+  /// The id of the unfinished job that has a lease.
+  package func job(on lease: String) -> String? { unfinished.first { JobDocument($0).leases.contains(lease) }?.id }
 
   /// Starts the runners of the jobs at the front of the queue.
   package func advanceQueue() throws {

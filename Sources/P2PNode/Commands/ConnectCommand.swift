@@ -87,7 +87,8 @@ struct ConnectCommand: AsyncParsableCommand {
     let result: Result<Void, NodeClientError> = await withCheckedContinuation { continuation in
       Thread.detachNewThread {
         let result = Result { () throws(NodeClientError) in
-          try LeaseStream.run(lease: id, dataDirectory: directory, service: .ssh, input: 0, output: 1)
+          try LeaseStream.run(
+            lease: id, dataDirectory: directory, service: .ssh, isBackground: asKeeper, input: 0, output: 1)
         }
         continuation.resume(returning: result)
       }

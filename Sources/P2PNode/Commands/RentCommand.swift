@@ -26,6 +26,7 @@ struct RentCommand: ReportingCommand {
   @OptionGroup var options: RentalOptions
   @Flag(name: .shortAndLong, help: "Buy the best plan without asking, also a replacement. See --max-price.") var yes =
     false
+  @Flag(help: "With --yes, also accept a machine that is free only later.") var later: Bool = false
   @Flag(help: "Only show the machines.") var dryRun = false
   @Flag(name: .shortAndLong, help: "Print the lease's name instead of opening a shell.") var detach = false
   @Flag(help: "Print the lease, or the plans of a dry run, as one JSON document. Open no shell.") var json = false
@@ -39,7 +40,8 @@ struct RentCommand: ReportingCommand {
     let hosts = try SSHHosts(data.directory)
     let client = hosts.client
     let network = try await client.call(API.network)
-    let request = try options.request(classes: network.gpuClasses, resuming: workspace?.document.request)
+    var request = try options.request(classes: network.gpuClasses, resuming: workspace?.document.request)
+    if yes, !later { request.startsNow = true }
 
     var dialog = RentalDialog(request: request, client: client, network: network, isConfirmed: yes)
     let plans = try await dialog.plans(patience: hasStarted ? Self.discoveryTime : .zero)

@@ -117,57 +117,6 @@ extension CommandInterpreter {
     TerminalText.clean("The lease was not extended: \(reason ?? "nothing is available")")
   }
 
-  /// Ends a lease. A person is asked first, since nothing brings it back.
-  func end(_ id: String, note: String?, _ text: DocumentText) async throws -> CommandResult {
-    let lease = try await client.call(API.lease, id)
-    let resale = await resale(insteadOfEnding: lease)
-    let cost = try await CostOfEnding(lease, client: client, nowMs: now.milliseconds)
-    var warnings = question == nil ? cost.warnings : []
-    if let question, !lease.isOver {
-      let stopping = lease.state == .scheduled ? "The booking will be cancelled" : "Everything on the machine will stop"
-      let loss =
-        "\(text.lease(lease, login: login(lease)))\n\(stopping), and the remaining time will be lost.\(cost.text)"
-      guard await question("\(loss) End it?") else { return .declined("The lease was not ended.") }
-      let proposal =
-        "Hours stay on sale only as far as your credit and payments cover them.\n"
-        + "You owe these hours anyway. Put them on sale?"
-      if let resale, await question("\(text.facts(of: resale.preview))\n\(proposal)") {
-        let claim = try await client.call(API.grantClaim, body: resale.request)
-        guard claim.state == .active else {
-          return .declined("The provider has not answered, so the lease was not ended.")
-        }
-        warnings += ["Covered hours stay on sale. To change their price: resell \(lease.name) at PRICE"]
-      }
-    } else if resale != nil {
-      warnings += ["Next time, run `resell LEASE at PRICE` first to keep the remaining hours on sale."]
-    }
-    warnings += try await stopWorkspace(on: lease)
-    let current = try await client.call(API.lease, lease.id)
-    let isEndedByKeeper = current.isOver && !lease.isOver
-    let ended = isEndedByKeeper ? current : try await client.call(API.endLease, lease.id, body: LeaseNote(note: note))
-    return show(ended, text).with(labelled(warnings))
-  }
-
-  /// Has the lease's workspace saved, after which its keeper ends the lease.
-  ///
-  /// - Returns: a warning if that has failed.
-  private func stopWorkspace(on lease: LeaseDocument) async throws -> [String] {
-    // A node of an earlier version has no workspaces.
-    let all = (try? await client.call(API.workspaces)) ?? []
-    guard !lease.isOver, lease.role == .renter else { return [] }
-    guard let name = all.first(where: { $0.lease == lease.id })?.name else {
-      let damaged = all.filter { $0.state == .unknown }
-      return damaged.map { "If workspace \($0.name) is on this lease, it has not been saved: \($0.problem ?? "")" }
-    }
-    _ = try await client.call(API.stopWorkspace, name)
-    let workspace = try await WorkspaceProgress.follow(until: { $0.state != .stopping }) {
-      let latest = try await client.call(API.workspaces).first { $0.name == name }
-      guard let latest else { throw JobError("workspace \(name) has been removed") }
-      return latest
-    }
-    return workspace.problem.map { ["Workspace \(workspace.name) may lack its latest changes: \($0)"] } ?? []
-  }
-
   /// The end of what the start command has written, which a program of the renter's or of its image wrote.
   func log(ofLease id: String) async throws -> CommandResult {
     show(try await client.text(API.leaseLog, id)) { log in

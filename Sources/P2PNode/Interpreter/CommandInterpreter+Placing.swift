@@ -97,8 +97,8 @@ extension CommandInterpreter {
       guard case .problem(var problem) = error, problem.status == 404,
         let lease = try? await client.call(API.lease, id), !lease.isOver
       else { throw error }
-      let cost = try await CostOfEnding(lease, client: client, nowMs: now.milliseconds)
-      problem.detail = "\(lease.name) is a lease, which `end \(lease.name)` ends.\(cost.text)"
+      let plan = try await client.endingPlan(for: lease)
+      problem.detail = "\(lease.name) is a lease, which `end \(lease.name)` ends. \(plan.text)"
       throw .problem(problem)
     }
   }

@@ -99,8 +99,6 @@ extension CommandInterpreter {
 
   /// The resale of a lease's free hours that would make up for what ending it costs; nil if there can be none.
   func resale(insteadOfEnding lease: LeaseDocument) async -> (request: ClaimRequest, preview: ClaimDocument)? {
-    guard lease.role == .renter, !lease.isOver, lease.problem == nil else { return nil }
-    guard lease.isBilledToItsEnd(now: now.milliseconds) else { return nil }
     var request = ClaimRequest(.resale)
     request.lease = lease.id
     request.askMicros = lease.priceMicros

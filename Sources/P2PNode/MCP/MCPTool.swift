@@ -23,7 +23,7 @@ enum MCPTool: String, CaseIterable {
     case .logs: "Shows the end of a job's log."
     case .results: "Lists a job's downloaded outputs, or returns the first 64 KiB of one as text."
     case .stop:
-      "Sends SIGTERM to the task, downloads its outputs and ends the job. Time already bought must still be paid for."
+      "Sends SIGTERM to the task, downloads its outputs and ends the job. The answer has its cost."
     }
   }
 

@@ -16,4 +16,23 @@ extension NodeAPIClient {
     while let next = (following.last ?? lease).extendedBy { following.append(try await call(API.lease, next)) }
     return following
   }
+
+  func endingPlan(for lease: LeaseDocument) async throws(NodeClientError) -> EndingPlan {
+    if let plan = try await ifSupported(API.planEnding, lease.id) { return plan }
+    var plan = EndingPlan(costMicros: lease.totalMicros, reason: .unknown)
+    plan.warnings = ["Your node runs an earlier version, so this may cost the full price. Restart it to get a plan."]
+    return plan
+  }
+
+  /// Nil if the node is of an earlier version that lacks the route.
+  func ifSupported<Answer: Decodable>(_ route: APIRoute<NoBody, Answer>, _ id: String? = nil)
+    async throws(NodeClientError) -> Answer?
+  {
+    do {
+      return try await call(route, id)
+    } catch {
+      guard case .problem(let problem) = error, [404, 405].contains(problem.status) else { throw error }
+      return nil
+    }
+  }
 }

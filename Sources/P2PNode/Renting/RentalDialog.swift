@@ -37,9 +37,17 @@ struct RentalDialog {
         try await client.plans(for: attempts.request, tell: PurchasePlans.showProgress)
       }
       if !found.plans.isEmpty { return found }
-      guard ContinuousClock.now < deadline, found.skipped.isEmpty else { throw JobError(found.failure) }
+      guard ContinuousClock.now < deadline, found.skipped.isEmpty else { throw JobError(try await explain(found)) }
       try await Task.sleep(for: .milliseconds(500))
     }
+  }
+
+  private func explain(_ shortage: PurchasePlans) async throws -> String {
+    var anyTime = attempts.request
+    guard anyTime.startsNow.take() == true, let booking = try await client.plans(for: anyTime).plans.first else {
+      return shortage.failure
+    }
+    return "no such machine is free now. To book one \(booking.summary(words)), add --later."
   }
 
   /// The machines, and what to know about the first one.

@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import Jobs
 import NodeAPI
+import Purchasing
 
 /// The options of `rent` that say what to rent.
 struct RentalOptions: ParsableArguments {
@@ -29,6 +30,8 @@ struct RentalOptions: ParsableArguments {
   @Option(help: ArgumentHelp("The minimum disk space, such as 256g.", valueName: "size")) var disk: String?
   @Option(help: ArgumentHelp("Prefer machines in or near it, such as EU or FR.", valueName: "region")) var near: String?
   @Option(help: ArgumentHelp("Rent only from this provider.", valueName: "id")) var provider: String?
+  @Option(help: ArgumentHelp("End the lease after this long without a login, a tunnel or GPU load.", valueName: "span"))
+  var stopIdle: String?
   @Flag(help: "Pause the lease while your node is off, so that you pay only for time that it has checked.")
   var attended = false
   @Flag(help: .interruptible) var interruptible = false
@@ -50,6 +53,7 @@ struct RentalOptions: ParsableArguments {
     request.command = template == nil && image == nil ? former?.command : template?.command()
     request.environment = variables.isEmpty ? nil : variables
     request.workspace = workspace
+    request.stopIdleMs = try LaunchOptions.span(stopIdle, "--stop-idle", atLeast: IdleWatch.limitsMs.lowerBound / 1000)
     request.partialMarket = partialMarket ? true : nil
     return request
   }

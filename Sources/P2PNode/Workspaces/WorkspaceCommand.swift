@@ -91,18 +91,21 @@ struct WorkspaceCommand: ReportingCommand {
 
   private func stop(_ folder: WorkspaceFolder) async throws {
     guard let lease = try await runningLease(of: folder) else { return try folder.dismissTrouble() }
-    let cost = try await CostOfEnding(lease, client: data.client, nowMs: CommandInterpreter.systemClock().milliseconds)
-    if Terminal.isInteractive, !yes, !json, !lease.isOver {
-      let question = "Your programs will stop.\(cost.text) Stop workspace \(name)?"
-      guard await TerminalQuestion.ask(question) else { throw JobError("the workspace was not stopped") }
-    } else {
-      for warning in cost.warnings { Terminal.write("warning: \(TerminalText.clean(warning))", to: .error) }
-    }
+    if !lease.isOver { try await confirm(data.client.endingPlan(for: lease)) }
     try folder.ask(to: .stop)
     let workspace = try await WorkspaceProgress.follow(folder) { $0.state != .stopping }
     guard let problem = workspace.problem else { return }
     let advice = " The lease is still running. To end it anyway: " + data.directory.typed("end \(lease.name)")
     throw JobError("workspace \(name): \(problem).\(workspace.state == .stopped ? "" : advice)")
+  }
+
+  private func confirm(_ plan: EndingPlan) async throws {
+    guard Terminal.isInteractive, !yes, !json else {
+      for warning in plan.warnings { Terminal.write("warning: \(TerminalText.clean(warning))", to: .error) }
+      return
+    }
+    let question = "Your programs will stop. \(plan.text) Stop workspace \(name)?"
+    guard await TerminalQuestion.ask(question) else { throw JobError("the workspace was not stopped") }
   }
 
   private func delete(_ folder: WorkspaceFolder) async throws {

@@ -35,8 +35,6 @@ package struct SupplyCore: Sendable {
   /// How often all offers are reviewed while the inputs stay the same. A review after each sale would let a burst of
   /// sales use up a standing offer's changes for the hour.
   package static let planningMilliseconds: Int64 = 5000
-  /// How long a buyer should allow for offers to follow a sale or an early end: the next review, and the way there and back.
-  package static let relistingMilliseconds: Int64 = planningMilliseconds + 3000
   /// The market waits while steps are taken.
   private static let maximumStepsAtOnce = 16
 
@@ -49,6 +47,7 @@ package struct SupplyCore: Sendable {
   private var agenda: [SupplyStep] = []
   private var previousInputs: SupplyInputs?
   private var plannedAt = Timestamp.zero
+  private var seenReleaseCount: Int = 0
   private var savedPlacementRevision: Int
 
   package init(_ files: SupplyFiles) {
@@ -141,7 +140,10 @@ package struct SupplyCore: Sendable {
     let hasChanged = previousInputs.map(inputs.differs) ?? true
     if hasChanged || inputs.isUrgent { standing.forgetChanges() }
     previousInputs = inputs
-    let isDue = inputs.isUrgent || hasChanged || abs(context.time - plannedAt) >= Self.planningMilliseconds
+    let releaseCount = context.market.machine.releaseCount
+    let hasNewHours = exchange(&seenReleaseCount, with: releaseCount) != releaseCount
+    let isDue =
+      inputs.isUrgent || hasChanged || hasNewHours || abs(context.time - plannedAt) >= Self.planningMilliseconds
 
     var steps: [SupplyStep] = []
     let policy = inputs.effectivePolicy

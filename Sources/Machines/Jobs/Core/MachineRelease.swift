@@ -19,13 +19,14 @@ struct MachineRelease: Sendable {
       nextPollMs = 0
     }
     guard context.activeMs >= nextPollMs else { return }
-    guard let startMs = try endLeases(&context).map(\.startMs).min() else {
+    // Only a job that is over has the time to see a pending end through.
+    guard let startMs = try endLeases(&context).map(\.startMs).min(), context.job.state.isOver else {
       // A purchase that is under way may add another lease.
       context.machine.isReleased = !context.job.isBuying
       nextPollMs = context.activeMs + JobContext.busyPollMs
       return
     }
-    nextPollMs = context.activeMs + min(startMs - context.timeMs, JobContext.quietPollMs)
+    nextPollMs = context.activeMs + min(max(startMs - context.timeMs, JobContext.busyPollMs), JobContext.quietPollMs)
   }
 
   private mutating func isKept(until endMs: Int64, _ context: JobContext) throws -> Bool {
@@ -37,18 +38,18 @@ struct MachineRelease: Sendable {
     return try context.calls.knownLease(lease.id)?.isOver == false
   }
 
-  /// - Returns: the leases that are cheaper to end at their start.
+  /// - Returns: the leases whose ends wait for their starts.
   private func endLeases(_ context: inout JobContext) throws -> [LeaseDocument] {
     var postponed: [LeaseDocument] = []
     for held in context.job.leasesToEnd(now: context.timeMs) {
       guard let lease = try context.calls.knownLease(held.id) else { continue }
       context.machine.update(lease)
       guard !lease.isOver else { continue }
-      guard context.job.mayEnd(lease, now: context.timeMs) else {
-        postponed.append(lease)
-        continue
-      }
-      do { context.machine.update(try end(lease, context)) } catch let failure as CallFailure where failure.isRefusal {
+      do {
+        let ended = lease.isEnding == true ? lease : try end(lease, context)
+        context.machine.update(ended)
+        if !ended.isOver { postponed.append(ended) }
+      } catch let failure as CallFailure where failure.isRefusal {
         context.log("could not end lease \(lease.name): \(failure)")
       }
     }

@@ -22,7 +22,7 @@ public struct SavedLease: Hashable, Sendable {
 
 extension SavedLease: WireCoded {
   /// A whole message, and the notes.
-  public static let maximumBytes = LeaseMessage.maximumBytes + 512
+  public static let maximumBytes = LeaseMessage.maximumBytes + 1024
 
   /// The lease as a message.
   public var wire: WireLease {
@@ -64,6 +64,10 @@ public struct LeaseNotes: Hashable, Sendable {
   var stop: EarlyStop?
   /// Of a provider: whether it has made the final reading.
   var isClosed = false
+  /// Of a renter: the note of an end that waits for the lease's start.
+  var pendingEnd: String?
+  /// Of a renter: after how long without use its node ends the lease.
+  var idleLimitMilliseconds: Int64?
 
   /// Notes that say nothing.
   public init() {}
@@ -87,6 +91,8 @@ extension LeaseNotes: WireCoded {
       wire.endCause = UInt32(stop.cause.rawValue)
     }
     wire.isClosed = isClosed
+    if let pendingEnd { wire.pendingEnd = pendingEnd }
+    wire.idleLimitMs = UInt64(idleLimitMilliseconds ?? 0)
     return wire
   }
 
@@ -106,5 +112,7 @@ extension LeaseNotes: WireCoded {
         cause: try Field.choice(wire.endCause, "end_cause"))
     }
     isClosed = wire.isClosed
+    if wire.hasPendingEnd { pendingEnd = wire.pendingEnd }
+    if wire.idleLimitMs > 0 { idleLimitMilliseconds = Int64(clamping: wire.idleLimitMs) }
   }
 }

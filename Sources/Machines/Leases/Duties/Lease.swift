@@ -72,6 +72,8 @@ struct Lease: Hashable, Sendable {
 
   /// Of a renter: what it has seen of the machine.
   var watch = Watch()
+  /// Of a renter: whether the provider has said that it no longer has the files.
+  var areFilesGone: Bool = false
 
   /// What the user has been told, in the order in which it can happen.
   private enum Told: Int { case nothing, ready, endsSoon, failed, ended }
@@ -210,6 +212,7 @@ struct Lease: Hashable, Sendable {
   private mutating func actAsRenter(
     _ signer: LeaseSigner, _ rules: LeaseRules, context: Context, now: Timestamp, into effects: inout [LeaseEffect]
   ) {
+    concludePendingEnd(signer, rules, now: now)
     if !record.hasEnd, sale.useTimes.contains(now) { decideAsRenter(signer, now: now) }
     probe(now: now, into: &effects)
     countersign(signer, rules, isOneOfMany: context.isOneOfMany, now: now, into: &effects)
@@ -277,7 +280,7 @@ struct Lease: Hashable, Sendable {
       end + rules.memoryMilliseconds, nextTry, replica.nextQuestion, patienceEnd(rules, now: now),
       record.reading?.pause?.deadline, watch.waiting.map { min($0.reading.time, stopTime) },
       notes.lockouts.isOngoing ? watch.nextProbe : nil, prefetchTime(rules), freeDownloadEnd(rules),
-      sale.stage(at: now).end, record.noticePeriod?.until,
+      sale.stage(at: now).end, record.noticePeriod?.until, notes.pendingEnd == nil ? nil : pendingEndTime(rules),
     ]
     return (times + coverWakes(rules, now: now)).compactMap { $0 }.filter { $0 > now }.min()
   }

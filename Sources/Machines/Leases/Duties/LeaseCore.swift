@@ -130,7 +130,10 @@ public struct LeaseCore: Sendable {
       held[setup.trade]?.setUp(setup, signer, now: now)
       return [setup.trade]
     case .givenUp(let trade, let note):
-      held[trade]?.giveUp(note, signer, now: now)
+      held[trade]?.requestEnd(note, signer, rules, now: now)
+      return [trade]
+    case .limitedIdleTime(let trade, let milliseconds):
+      held[trade]?.notes.idleLimitMilliseconds = milliseconds
       return [trade]
     case .renterReplacedKey(let trade, let record, let isComplete):
       held[trade]?.merge(record, isComplete: isComplete, rules, now: now)
@@ -253,6 +256,9 @@ public struct LeaseCore: Sendable {
       extendsInterruptedLease: extended(by: lease)?.record.isInterrupted == true,
       extendsEndedLease: extended(by: lease)?.record.hasEnd == true,
       isOneOfMany: hasManyLeases(with: lease.counterparty))
+    if let inherited = extended(by: lease)?.notes.idleLimitMilliseconds {
+      lease.notes.idleLimitMilliseconds = inherited
+    }
     lease.proceed(signer, rules, context: context, now: now, into: &effects)
     held[trade] = lease
     index.update(lease, rules, now: now)

@@ -29,6 +29,8 @@ public enum LeaseEvent: Sendable {
   case setUp(Setup)
   /// The owner of this node ends the lease; the note says why.
   case givenUp(TradeID, note: String)
+  /// The owner of this node wants a rented lease and its extensions to end after so long without use.
+  case limitedIdleTime(TradeID, milliseconds: Int64)
   /// The renter has replaced its key and sends no more messages about the lease. The account has these documents of it,
   /// and after a restore it may not be complete yet.
   case renterReplacedKey(TradeID, LeaseRecord, isComplete: Bool)
@@ -98,6 +100,8 @@ public enum EntryOutcome: Sendable {
   case succeeded
   /// The provider's node answered, and did not let it through.
   case refused
+  /// The same, because its worker has nothing of the lease.
+  case filesGone
   /// The provider's node did not answer, and this node may be the one that is offline.
   case unreachable
   /// No stream to the provider's node could be opened, although other nodes answer.

@@ -28,6 +28,7 @@ public struct LeaseView: Sendable {
   /// What the machine is held to besides its GPUs.
   public let promise: Promise
   private let lease: Lease
+  private let rules: LeaseRules
 
   init(_ lease: Lease, promise: Promise, _ rules: LeaseRules) {
     self.promise = promise
@@ -43,6 +44,7 @@ public struct LeaseView: Sendable {
     isUnderReview = lease.isUnderReview
     progress = lease.watch.progress
     self.lease = lease
+    self.rules = rules
   }
 
   /// Whether the lease is over and nothing is left to sign for it. The other node gets as long for its last signature as
@@ -74,12 +76,27 @@ public struct LeaseView: Sendable {
   }
 
   /// Whether its renter has to pay for the rest of the window if it leaves a working machine at a moment.
-  public func owesRest(ifEndedAt time: Timestamp) -> Bool { lease.owesRest(leavingAt: time) }
+  public func owesRest(ifEndedAt time: Timestamp) -> Bool {
+    lease.owesRest(leavingAt: time) && !lease.endWaitsForStart(rules, now: time)
+  }
+
+  /// By when an end takes effect that has to wait for the start; nil if it would take effect at once.
+  public func pendingEndTime(ifEndedAt time: Timestamp) -> Timestamp? {
+    lease.endWaitsForStart(rules, now: time) ? lease.pendingEndTime(rules) : nil
+  }
+
+  /// Whether its renter has ended it, and that end waits for the start.
+  public var hasPendingEnd: Bool { lease.notes.pendingEnd != nil }
+
+  /// Of a renter: after how long without use its node ends it.
+  public var idleLimitMilliseconds: Int64? { lease.notes.idleLimitMilliseconds }
+
+  /// Of a renter: whether the provider has said that it no longer has the files.
+  public var areFilesGone: Bool { lease.areFilesGone }
 
   /// What a lease that is not over costs in all if its renter ends it at a moment.
   public func micros(ifEndedAt time: Timestamp) -> Int64 {
-    let rest = sale.gpuSeconds(from: max(time, sale.terms.start), to: sale.terms.end)
-    return sale.micros(gpuSeconds: lease.ceiling(at: time) + (lease.owesRest(leavingAt: time) ? rest : 0))
+    sale.micros(gpuSeconds: lease.gpuSeconds(ifEndedAt: time, rules))
   }
 
   /// Of a renter: the most that it can cost without the owner's consent; nil once no more readings are expected.

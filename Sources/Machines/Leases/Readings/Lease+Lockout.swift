@@ -30,6 +30,7 @@ extension Lease {
   mutating func triedToEnter(_ outcome: EntryOutcome, _ rules: LeaseRules, now: Timestamp) {
     guard own == .renter else { return }
     watch.isProbing = false
+    areFilesGone = outcome == .filesGone && LeaseState(of: sale, record: record, now: now).isOver
     let isFailure = isLockout(outcome, rules, now: now)
     if outcome == .succeeded { watch.downloadClock = nil }
     if isFailure { extendLockout(rules, now: now) } else { endLockout(at: now) }
@@ -51,7 +52,7 @@ extension Lease {
     case .noPath: return true
     // A renter that has said that it may go offline pays for its own outages.
     case .unreachable: return !record.isUnattended
-    case .refused:
+    case .refused, .filesGone:
       // A container that restarts with the renter's new image is not the provider's fault, and its time counts.
       let hasNewSetup = watch.setupChanged.map { now < $0 + rules.unseenMilliseconds } ?? false
       let mayBeRestarting = hasNewSetup || (isDownloading && !isDownloadOverdue(at: now))

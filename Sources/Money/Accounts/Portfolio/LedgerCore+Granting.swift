@@ -121,7 +121,7 @@ extension LedgerCore {
     guard let lease = leases.lease(trade), lease.own == .renter else {
       throw ClaimRefusal("you can only resell or pledge a lease that you rented and that runs on a worker")
     }
-    guard !lease.state(now: now).isOver else { throw ClaimRefusal("the lease is over") }
+    guard !lease.state(now: now).isOver, !lease.hasPendingEnd else { throw ClaimRefusal("the lease is over") }
     let timetable = try select(selection, of: lease, after: max(time, now), isPledge: beneficiary != own)
     let hours = Claim.LeaseHours(
       lease: trade, timetable: timetable, ask: ask ?? lease.sale.terms.price, gpuClass: lease.sale.terms.gpuClass)

@@ -340,6 +340,22 @@ public nonisolated struct WireLeaseNotes: @unchecked Sendable {
     set {_uniqueStorage()._earlierLockouts = newValue}
   }
 
+  /// the note of an end that waits for the lease's start
+  public var pendingEnd: String {
+    get {_storage._pendingEnd ?? String()}
+    set {_uniqueStorage()._pendingEnd = newValue}
+  }
+  /// Returns true if `pendingEnd` has been explicitly set.
+  public var hasPendingEnd: Bool {_storage._pendingEnd != nil}
+  /// Clears the value of `pendingEnd`. Subsequent reads from it will return its default value.
+  public mutating func clearPendingEnd() {_uniqueStorage()._pendingEnd = nil}
+
+  /// the renter ends it after so long without use; 0: never
+  public var idleLimitMs: UInt64 {
+    get {_storage._idleLimitMs}
+    set {_uniqueStorage()._idleLimitMs = newValue}
+  }
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -839,7 +855,7 @@ nonisolated extension WirePeriod: SwiftProtobuf.Message, SwiftProtobuf._MessageI
 
 nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".LeaseNotes"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}memory_mib\0\u{3}early_end\0\u{3}may_lapse\0\u{1}uncovered\0\u{3}entered_ms\0\u{1}downtime\0\u{3}excused_gpu_seconds\0\u{1}lockout\0\u{3}is_locked_out\0\u{3}end_seen_ms\0\u{3}stopped_ms\0\u{3}end_cause\0\u{3}is_closed\0\u{3}earlier_lockouts\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}memory_mib\0\u{3}early_end\0\u{3}may_lapse\0\u{1}uncovered\0\u{3}entered_ms\0\u{1}downtime\0\u{3}excused_gpu_seconds\0\u{1}lockout\0\u{3}is_locked_out\0\u{3}end_seen_ms\0\u{3}stopped_ms\0\u{3}end_cause\0\u{3}is_closed\0\u{3}earlier_lockouts\0\u{3}pending_end\0\u{3}idle_limit_ms\0")
 
   fileprivate class _StorageClass {
     var _memoryMib: UInt32 = 0
@@ -856,6 +872,8 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
     var _endCause: UInt32 = 0
     var _isClosed: Bool = false
     var _earlierLockouts: [WirePeriod] = []
+    var _pendingEnd: String? = nil
+    var _idleLimitMs: UInt64 = 0
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -880,6 +898,8 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
       _endCause = source._endCause
       _isClosed = source._isClosed
       _earlierLockouts = source._earlierLockouts
+      _pendingEnd = source._pendingEnd
+      _idleLimitMs = source._idleLimitMs
     }
   }
 
@@ -912,6 +932,8 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
         case 12: try { try decoder.decodeSingularUInt32Field(value: &_storage._endCause) }()
         case 13: try { try decoder.decodeSingularBoolField(value: &_storage._isClosed) }()
         case 14: try { try decoder.decodeRepeatedMessageField(value: &_storage._earlierLockouts) }()
+        case 15: try { try decoder.decodeSingularStringField(value: &_storage._pendingEnd) }()
+        case 16: try { try decoder.decodeSingularUInt64Field(value: &_storage._idleLimitMs) }()
         default: break
         }
       }
@@ -966,6 +988,12 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
       if !_storage._earlierLockouts.isEmpty {
         try visitor.visitRepeatedMessageField(value: _storage._earlierLockouts, fieldNumber: 14)
       }
+      try { if let v = _storage._pendingEnd {
+        try visitor.visitSingularStringField(value: v, fieldNumber: 15)
+      } }()
+      if _storage._idleLimitMs != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._idleLimitMs, fieldNumber: 16)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -989,6 +1017,8 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
         if _storage._endCause != rhs_storage._endCause {return false}
         if _storage._isClosed != rhs_storage._isClosed {return false}
         if _storage._earlierLockouts != rhs_storage._earlierLockouts {return false}
+        if _storage._pendingEnd != rhs_storage._pendingEnd {return false}
+        if _storage._idleLimitMs != rhs_storage._idleLimitMs {return false}
         return true
       }
       if !storagesAreEqual {return false}

@@ -37,13 +37,17 @@ extension LeaseDocument {
     reading = ReadingDocument(lease, claimedMicros: ledger.claim(for: lease), isOver: isOver)
     setup = lease.record.setup.map { LeaseSetupDocument($0.setup) }
     if state == .ended, now < lease.fetchEnd, extendedBy == nil || lease.record.hasEnd {
-      fetchEndMs = lease.fetchEnd.milliseconds
+      if lease.areFilesGone { areFilesGone = true } else { fetchEndMs = lease.fetchEnd.milliseconds }
     }
     guard role == .renter else { return }
     let cost = ledger.cost(of: lease, now: now)
     costMicros = cost.micros
     isCostFinal = cost.isFinal ? true : nil
-    if !isOver { owesRest = lease.owesRest(ifEndedAt: now) }
+    guard !isOver else { return }
+    owesRest = lease.owesRest(ifEndedAt: now)
+    endWaitsUntilMs = lease.pendingEndTime(ifEndedAt: now)?.milliseconds
+    isEnding = lease.hasPendingEnd ? true : nil
+    stopIdleMs = lease.idleLimitMilliseconds
   }
 }
 

@@ -123,6 +123,16 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var isCostFinal: Bool?
   /// Of a renter, until the lease is over: whether that cost includes the remaining time.
   public var owesRest: Bool?
+  /// Of a renter: until when an end waits at most, because it is free once the lease has started.
+  public var endWaitsUntilMs: Int64?
+  /// `true` from a request to end it until the node has finished that.
+  public var isEnding: Bool?
+  /// Of a renter: after how long without use its node ends it.
+  public var stopIdleMs: Int64?
+  /// When that will happen unless it is used; nil until that is near.
+  public var idleEndMs: Int64?
+  /// `true` if the provider has removed `/workspace` before the time for fetching it was over.
+  public var areFilesGone: Bool?
   /// When the booking lapses unless the renter covers it; nil when it is covered or paid as it goes.
   public var coverDeadlineMs: Int64?
   /// Of a renter: the download that the container waits for; nil when the provider reports none.
@@ -169,6 +179,9 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
 
   /// Whether the lease is over.
   public var isOver: Bool { state == .ended || state == .failed }
+
+  /// What it costs if it ends now. A node of an earlier version states only the whole price.
+  package var microsIfEnded: Int64 { costMicros ?? totalMicros }
 
   /// When its machine stops, unless more time is bought; nil if it continues in an extension.
   public var stopMs: Int64? { extendedBy == nil ? min(endMs, interruptionMs ?? .max) : interruptionMs }
@@ -259,6 +272,8 @@ extension API {
   /// Changes what a rented lease runs.
   public static let setUpLease = APIRoute<LeaseSetupDocument, LeaseDocument>(
     .put, "leases/:id/setup", access: .token, repetition: .restartable)
+  /// What ending a lease now would cost and affect.
+  public static let planEnding = APIRoute<NoBody, EndingPlan>(.get, "leases/:id/end", access: .token)
   /// Ends a lease early.
   public static let endLease = APIRoute<LeaseNote, LeaseDocument>(
     .post, "leases/:id/end", access: .token, repetition: .restartable)

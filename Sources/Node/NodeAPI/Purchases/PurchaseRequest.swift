@@ -37,6 +37,8 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   public var group: String?
   /// The name of the workspace to restore on the machine and to save from it.
   public var workspace: String?
+  /// After how long without a login, a tunnel or GPU load the node ends the lease.
+  public var stopIdleMs: Int64?
   /// `true` chooses among the offers that have arrived while the node is catching up, instead of waiting for all.
   public var partialMarket: Bool?
 

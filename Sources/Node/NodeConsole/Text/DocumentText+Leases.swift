@@ -18,7 +18,7 @@ extension DocumentText {
       table.append([
         .init(lease.name, .cyan), .init(lease.stateText, stateStyle(of: lease)), .init(Self.verb(lease)),
         .init(lease.gpuClass), .init(lease.gpus), .init(time.short(milliseconds: lease.startMs)),
-        .init(time.short(milliseconds: lease.endMs)),
+        .init(time.short(milliseconds: lease.shownEndMs)),
       ])
     }
     let notes = leases.flatMap { lease in
@@ -42,13 +42,16 @@ extension DocumentText {
     let other = "\(lease.role == .provider ? "rented to" : "rented from") \(Self.short(lease.counterparty))"
     var rows: [(String, String)] = [
       ("from", time.short(milliseconds: lease.startMs)),
-      ("to", "\(time.short(milliseconds: lease.endMs))\(left(lease))"),
+      ("to", "\(time.short(milliseconds: lease.shownEndMs))\(left(lease))"),
     ]
     if let noticeMs = lease.interruptionNoticeMs {
       rows.append(("interruptible", "with \(DurationText.format(milliseconds: noticeMs)) of notice"))
     }
     if let stopMs = lease.interruptionMs { rows.append(("notice until", time.short(milliseconds: stopMs))) }
     if let ending = lease.ending { rows.append(("ended early", time.short(milliseconds: ending.timeMs))) }
+    if let limitMs = lease.stopIdleMs {
+      rows.append(("ends if idle", "for \(DurationText.format(milliseconds: limitMs))"))
+    }
     if let next = lease.extendedBy { rows.append(("extended", "by lease \(Self.short(next))")) }
     if let stages = lease.stages { rows += stages.isEmpty ? [("kept", "nothing")] : stages.map { ("kept", block($0)) } }
     rows += lease.devices.map { ("GPU", Self.words($0)) }
@@ -59,6 +62,7 @@ extension DocumentText {
     if let milliseconds = lease.checkMs { rows.append(("check", "passed in \(milliseconds) ms")) }
     if let path = lease.path { rows.append(("path", path.relayText ?? path.kind.rawValue)) }
     if let reading = lease.reading { rows += meter(reading) }
+    if lease.isOver, lease.reading == nil, let micros = lease.costMicros { rows.append(("cost", cost(micros))) }
     if let setup = lease.setup { rows += Self.rows(setup) }
     if lease.setup?.unattended == true { rows.append(("unattended", "runs while the renter's node is off")) }
     var table = TextTable(["", ""])
@@ -116,6 +120,7 @@ extension DocumentText {
 
   private func fetching(_ lease: LeaseDocument) -> String? {
     guard lease.role != .provider else { return nil }
+    guard lease.areFilesGone != true else { return "The provider has removed /workspace." }
     return lease.fetchEndMs.map { "You can download /workspace until \(time.short(milliseconds: $0))." }
   }
 
@@ -136,7 +141,8 @@ extension DocumentText {
   /// Why a lease is over or what it waits for, and whether the other party says the same.
   private func reason(_ lease: LeaseDocument) -> String? {
     let reason = lease.reason.map { lease.isAgreed == false ? "\($0) (not signed by both sides)" : $0 }
-    let all = [reason, pause(lease)].compactMap { $0 }
+    let idleness = lease.idleEndMs.map { "it is idle, and ends \(time.short(milliseconds: $0)) unless you use it" }
+    let all = [reason, pause(lease), idleness].compactMap { $0 }
     return all.isEmpty ? nil : all.joined(separator: "; ")
   }
 
@@ -176,5 +182,6 @@ extension DocumentText {
 }
 
 extension LeaseDocument {
+  fileprivate var shownEndMs: Int64 { isOver ? endMs : min(endMs, interruptionMs ?? .max) }
   fileprivate var stateText: String { isCancelled == true ? "cancelled" : state.rawValue }
 }

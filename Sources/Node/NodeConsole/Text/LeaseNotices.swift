@@ -22,7 +22,7 @@ public struct LeaseNotices: Sendable {
       lease.isOver ? .over : lease.endsSoon == true ? .endsSoon : lease.state == .ready ? .ready : .nothing
     let isReported = lease.role == .provider && lease.problem != nil && problems[lease.id] != lease.problem
     problems[lease.id] = lease.problem
-    let deadline = lease.coverDeadlineMs ?? lease.reading?.deadlineMs
+    let deadline = lease.coverDeadlineMs ?? lease.reading?.deadlineMs ?? lease.idleEndMs
     let hasNewDeadline = !lease.isOver && deadlines[lease.id] != deadline
     deadlines[lease.id] = deadline
     if isReported { return true }

@@ -11,6 +11,7 @@ struct DeliveryAudit {
       world.require(
         papers.cost(of: deal) <= deal.terms.total.micros, .total, "\(deal) costs \(money(papers.cost(of: deal)))")
       checkReading(of: deal, papers)
+      checkEnding(of: deal, papers)
       checkClaimedHours(of: deal, papers)
       checkCollateral(of: deal, papers)
     }
@@ -36,6 +37,16 @@ struct DeliveryAudit {
     let provided = deal.payable.union(deal.delivered).union(keptReady)
     let billed = min(record.reading?.gpuSeconds ?? 0, provided.gpuSeconds)
     return deal.micros(gpuSeconds: max(0, billed - papers.signedGPUSeconds(of: deal)))
+  }
+
+  /// A crash or a restore can undo an ending, and the renter's own signature can add to it.
+  private func checkEnding(of deal: Deal, _ papers: Papers) {
+    guard let plan = deal.endingPlan, let time = deal.givenBackAt, !deal.isSignedByHand,
+      deal.renter.isUndisturbed(since: time), deal.renter.restoredAt ?? .zero < deal.soldAt
+    else { return }
+    let micros = deal.micros(gpuSeconds: papers.signedGPUSeconds(of: deal))
+    world.require(
+      micros <= plan.costMicros, .plannedEnding, "\(deal) costs \(money(micros)), not \(money(plan.costMicros))")
   }
 
   private func checkReading(of deal: Deal, _ papers: Papers) {

@@ -56,6 +56,7 @@ public enum Rule: String, CaseIterable, Sendable {
   case unpricedCollateral = "5: a lender is warned of collateral without a price"
 
   case plannedCost = "6: no purchase costs more than its confirmed plan"
+  case plannedEnding = "6: no ending costs more than its plan"
   case plannedLock = "6: no purchase locks more than its confirmed plan"
   case dailyLimit = "6: no node pays more by Lightning than its daily limit"
   case jobBudget = "6: no job spends more than its budget"

@@ -6,6 +6,7 @@ import NodeAPI
 import NodeCore
 import NodeCrypto
 import Profiles
+import Purchasing
 import WorkerProtocol
 
 /// The commands that several moves use. Each does nothing while the node is down.
@@ -51,7 +52,11 @@ extension Owner {
     world.did(.ending, by: self, on: deal, "ends")
     // A restored renter may end a lease again, although its provider has the first end.
     let isRepeated = deal.givenBackAt != nil && deal.provider.papers.endTime(of: deal) != nil
-    if self === deal.renter, !isRepeated { deal.givenBackAt = world.time }
+    if self === deal.renter, !isRepeated {
+      deal.givenBackAt = world.time
+      let document = LeaseDocument(deal.sale, role: .renter, host: "", in: node.ledger, now: world.time)
+      deal.endingPlan = EndingPlan(for: document, extensions: [])
+    }
     node.post(.lease(.givenUp(deal.trade, note: "")))
   }
 

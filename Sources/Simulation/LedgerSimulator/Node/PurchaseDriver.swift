@@ -8,7 +8,6 @@ import NodeAPI
 import NodeCore
 import NodeCrypto
 import Purchasing
-import Supplying
 import WorkerProtocol
 
 /// What a node does for a renter's programs: it shows leases, gathers plans, and carries out a ``PurchaseCore``'s effects.
@@ -136,7 +135,7 @@ final class PurchaseDriver {
     var order = asked
     let isWithdrawn = order.isWithdrawn.take() == true
     let core = PurchaseCore(
-      order, isWithdrawn: isWithdrawn, slotMs: .slot, relistingMs: SupplyCore.relistingMilliseconds)
+      order, isWithdrawn: isWithdrawn, slotMs: .slot)
     replies.append(reply)
     handle(.requested, of: Request(number: replies.count - 1, order: order, key: key, useLease: useLease, core: core))
   }

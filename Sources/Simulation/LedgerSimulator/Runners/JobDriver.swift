@@ -122,8 +122,11 @@ final class JobDriver {
       return .done
     case .end(let lease):
       owner.end(try openDeal(lease))
-      guard try document(of: lease).isOver else { throw CallFailure(.refused(status: 409), "its hours are pledged") }
-      return .lease(try document(of: lease))
+      let ended = try document(of: lease)
+      guard ended.isOver || ended.isEnding == true else {
+        throw CallFailure(.refused(status: 409), "its hours are pledged")
+      }
+      return .lease(ended)
     case .purchase, .formerBid: preconditionFailure("purchases are answered later, and no job has a former bid")
     }
   }

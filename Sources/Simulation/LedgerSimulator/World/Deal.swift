@@ -1,5 +1,6 @@
 import Leases
 import Market
+import NodeAPI
 import NodeCrypto
 import Settlement
 
@@ -16,6 +17,8 @@ final class Deal: CustomStringConvertible {
   var computed = Timetable()
   /// When its renter ended it.
   var givenBackAt: Timestamp?
+  /// What its renter was told at that time.
+  var endingPlan: EndingPlan?
   /// When its provider replaced the key that had sold it, before the end of its window.
   var abandonedAt: Timestamp?
   /// Whether its renter has signed a reading that its node would not.

@@ -44,6 +44,8 @@ public struct MachineCapacity: Sendable {
   var cluster: [MachineName: MachineStock]?
   /// Whether a machine has changed, so that open offers may promise what it cannot deliver.
   public internal(set) var needsReview = false
+  /// How often hours have been released, which tells the supply core that it has some to offer again.
+  public private(set) var releaseCount: Int = 0
   var resales = ResaleBookings()
   /// Which machine each offer sells, and the leases that run elsewhere.
   public internal(set) var placements = Placements()
@@ -164,6 +166,7 @@ public struct MachineCapacity: Sendable {
     let first = max(slot, booking.sold.slots.start)
     guard first < booking.slots.end else { return }
     bookings[trade]?.releasedFrom = first
+    releaseCount += 1
   }
 
   /// The parts of a sale that its lease has released by ending early, apart from what claims hold. Resold hours go back

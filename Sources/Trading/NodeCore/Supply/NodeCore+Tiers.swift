@@ -21,6 +21,14 @@ extension NodeCore {
     }
     guard genesis.format.isExtensible, unused.min() ?? 0 < match.gpus else { return 0 }
 
+    // Early ends split the hours among several offers. Firm ones still count what interruptible leases use.
+    let firm = offers(of: provider, in: match.gpuClass).filter {
+      $0.offer.tier == .firm && $0.offer.window.contains(match.firstSlot)
+    }
+    let firmFree = firm.map { $0.state.calendar?.minimumFree(in: match.firstSlot) ?? 0 }
+    let inUse = firmFree.reduce(0, +) - unused.reduce(0, +)
+    let matchedFree = exchange.book.state(of: match.offer)?.calendar?.minimumFree(in: match.firstSlot) ?? 0
+    guard inUse < 0 || matchedFree - inUse < match.gpus else { return 0 }
     // A lease outlives its offer and keeps its notice. The offers stand in for trades that this node has missed.
     let start = genesis.start(of: match.slots.start)
     let gpuClass = genesis.gpuClass(at: match.gpuClass).id

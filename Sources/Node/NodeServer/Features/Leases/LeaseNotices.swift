@@ -55,7 +55,7 @@ final class LeaseNotices: NoticeSource {
 
     let accounts = ledger.core.accounts
     let latestPayment = ledger.settings.confirmCommand == nil ? nil : now - Self.confirmationMilliseconds
-    findings.problems = machine.problems
+    findings.problems = machine.problems + leases.idleStopper.warnings
     findings.problems += sold.compactMap { $0.conflictNotice(with: maintenance(of: $0.trade), now: now) }
     if let specification = machine.specification {
       findings.problems += sold.compactMap { $0.shortfallNotice(on: specification) }

@@ -5,6 +5,7 @@ import NIOPosix
 import NodeAPI
 import NodeCrypto
 import NodeFiles
+import Purchasing
 import WorkerProtocol
 
 /// What this node rents and rents out.
@@ -26,9 +27,9 @@ struct LeaseRoutes: Sendable {
     routes.add(API.endLease) { request in
       let lease = try await identifier(request)
       let body = try await checkedBody(of: request)
-      let keepsExtensions = body.keepsExtensions == true ? true : try await doesJobEndExtensions(of: lease)
-      return try await desk.end(lease, note: body.note ?? "", keepsExtensions: keepsExtensions)
+      return try await desk.end(lease, note: body.note ?? "", keepsExtensions: body.keepsExtensions == true)
     }
+    routes.add(API.planEnding) { try await planEnding(of: lease($0), id: identifier($0)) }
     routes.add(API.reportLease) { request in
       let lease = try await identifier(request)
       let note = try await checkedBody(of: request).note ?? ""
@@ -44,12 +45,23 @@ struct LeaseRoutes: Sendable {
     routes.addResponse(API.leaseLog) { try await .log(desk.log(of: identifier($0), limit: $0.logBytes())) }
   }
 
-  private func doesJobEndExtensions(of lease: TradeID) async throws -> Bool {
-    var chain = await desk.leases(matching: lease.hex)
+  private func planEnding(of lease: LeaseDocument, id: TradeID) async throws -> EndingPlan {
+    guard !lease.isOver else { throw LeaseRefusal.over(id) }
+    var chain = [lease]
     while let id = chain.last?.extendedBy, let next = await desk.leases(matching: id).first { chain.append(next) }
-    let extensions = Array(chain.dropFirst())
+    let priced = EndingPlan(for: lease, extensions: chain.dropFirst().filter { !$0.isOver })
+    guard lease.role == .renter else { return priced }
+    let seesWorkspaces = Caller.token == nil
     return try await NIOThreadPool.singleton.runIfActive {
-      OpenJobs.job(endingAtNoCost: extensions, in: directory, nowMs: clock.now.milliseconds) != nil
+      var plan = priced
+      var workspaces: [WorkspaceDocument] = []
+      do {
+        if seesWorkspaces { workspaces = try WorkspaceFolder.all(in: directory).map(\.document) }
+      } catch {
+        plan.warnings.append("If a workspace is on this lease, it has not been saved: \(error)")
+      }
+      plan.addWork(on: lease.id, workspaces: workspaces, job: OpenJobs(in: directory).job(on: lease.id))
+      return plan
     }
   }
 

@@ -59,28 +59,24 @@ extension LeaseRuntime: LeaseDesk {
   }
 
   func end(_ lease: TradeID, note: String, keepsExtensions: Bool) async throws(LeaseRefusal) -> LeaseDocument {
-    let extensions = keepsExtensions ? [] : rentedExtensions(of: lease)
-    for trade in [lease] + extensions {
-      guard let pledge = core.lease(trade).flatMap(ledger.core.pledge(blockingEndOf:))?.id else { continue }
-      throw .notNow(
-        "lease \(trade.short()) cannot be ended because some of its hours are pledged; see `claim \(pledge.short())`")
-    }
-    _ = try change(lease, by: nil) {
-      // The last one first, so that none of them takes over the container in between.
-      for trade in extensions.reversed() + [lease] { handle(.givenUp(trade, note: note)) }
-    }
-    // The final bill comes with the other party's signature, which takes a moment if its node is online.
-    await ledger.changes.waitUntil(atMost: .seconds(2)) { @Sendable in await !self.awaitsAgreement(lease) }
+    try checkEnd(of: lease, keepsExtensions: keepsExtensions)
+    await ender.end(lease, note: note, keepsExtensions: keepsExtensions)
     return try document(of: lease)
   }
 
-  private func rentedExtensions(of trade: TradeID) -> [TradeID] {
-    guard let lease = core.lease(trade), lease.own == .renter else { return [] }
-    return sequence(first: lease) { self.core.successor(of: $0.sale) }.dropFirst().map(\.sale.trade)
-  }
-
-  private func awaitsAgreement(_ trade: TradeID) -> Bool {
-    sales[trade].map { document($0, now: clock.now).isAgreed == false } ?? false
+  /// - Returns: the leases to end. The last comes first, so that none takes over the container in between.
+  @discardableResult
+  func checkEnd(of trade: TradeID, keepsExtensions: Bool) throws(LeaseRefusal) -> [TradeID] {
+    let lease = try openLease(trade, of: nil)
+    let endsAlone = keepsExtensions || lease.own == .provider
+    let chain = endsAlone ? [lease] : Array(sequence(first: lease) { self.core.successor(of: $0.sale) })
+    for link in chain {
+      guard let pledge = ledger.core.pledge(blockingEndOf: link)?.id else { continue }
+      throw .notNow(
+        "lease \(link.sale.trade.short()) cannot be ended because some of its hours are pledged; see `claim \(pledge.short())`"
+      )
+    }
+    return chain.reversed().map(\.sale.trade)
   }
 
   func sign(_ trade: TradeID, upTo micros: Int64) async throws(LeaseRefusal) -> LeaseDocument {
@@ -110,8 +106,14 @@ extension LeaseRuntime: LeaseDesk {
 
   /// Changes a lease that is not over, and gives its new document.
   private func change(
-    _ lease: TradeID, by party: Party?, _ body: () -> Void
+    _ lease: TradeID, by party: Party, _ body: () -> Void
   ) throws(LeaseRefusal) -> LeaseDocument {
+    _ = try openLease(lease, of: party)
+    body()
+    return try document(of: lease)
+  }
+
+  private func openLease(_ lease: TradeID, of party: Party?) throws(LeaseRefusal) -> LeaseView {
     guard let sale = sales[lease] else { throw .unknown(lease) }
     if let party, sale.node(party) != own { throw .rentersOnly(lease) }
     guard clock.now < sale.terms.end else { throw .over(lease) }
@@ -121,8 +123,7 @@ extension LeaseRuntime: LeaseDesk {
           + "directly")
     }
     guard !known.state(now: clock.now).isOver else { throw .over(lease) }
-    body()
-    return try document(of: lease)
+    return known
   }
 
   private func document(of lease: TradeID) throws(LeaseRefusal) -> LeaseDocument {
@@ -166,6 +167,8 @@ extension LeaseRuntime: LeaseDesk {
       document.isGivenBack = true
     }
     document.markIfCancelled()
+    if ender.isEnding(sale.trade) { document.isEnding = true }
+    if !state.isOver { document.idleEndMs = idleStopper.warnedEndMs(of: sale.trade) }
     let lightning = ledger.core.accounts.lightningStatus
     document.reading?.explainPause(of: lease, by: lightning, now: now)
     document.coverDeadlineMs = state.isOver ? nil : lease.manualCoverDeadline(lightning, now: now)?.milliseconds
@@ -185,6 +188,7 @@ extension LeaseRuntime: LeaseDesk {
   /// What a lease waits for, for people.
   private func waiting(_ lease: LeaseView, _ state: LeaseState) -> String? {
     if lease.record.isInterrupted { return "the provider \(state.isOver ? "interrupted" : "is interrupting") it" }
+    if lease.hasPendingEnd { return "you have ended it, which takes effect as soon as it starts" }
     if state == .withheld { return "its GPUs are currently resold or pledged" }
     guard state == .preparing || state == .scheduled else { return nil }
     if lease.own == .provider, worker?.isConnected == false { return "the worker is not connected" }

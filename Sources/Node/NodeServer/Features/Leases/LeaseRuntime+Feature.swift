@@ -1,6 +1,7 @@
 import Coordination
 import NodeAPI
 import NodeMetrics
+import Purchasing
 import ServiceLifecycle
 
 nonisolated extension LeaseRuntime: NodeFeature {
@@ -58,8 +59,13 @@ nonisolated extension LeaseRuntime: NodeFeature {
   func run() async throws {
     async let worker: Void = followWorker()
     async let progress: Void = cancelWhenGracefulShutdown { await self.followProgress() }
+    async let idling: Void = Periodic.run(every: .milliseconds(IdleWatch.intervalMs)) {
+      await self.idleStopper.observeAll()
+    }
     let path = try NodeSocket.streamPath(inDataDirectory: context.directory.path)
-    try await StreamSocket(path: path, opener: opener, logger: logger).run()
-    _ = await (worker, progress)
+    var socket = await StreamSocket(path: path, opener: opener, logger: logger)
+    socket.noteLogin = { await self.idleStopper.noteConnection($0, to: $1) }
+    try await socket.run()
+    _ = await (worker, progress, idling)
   }
 }

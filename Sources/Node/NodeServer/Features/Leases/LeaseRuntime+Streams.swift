@@ -117,7 +117,7 @@ extension LeaseRuntime: LeaseLocator {
   }
 
   /// The lease itself or, once it is over, the extension that has taken over its machine.
-  private func current(_ sale: Sale) -> Sale {
+  func current(_ sale: Sale) -> Sale {
     guard clock.now >= sale.terms.end,
       let next = core.successor(of: sale)
     else { return sale }

@@ -42,6 +42,9 @@ final class LeaseRuntime {
     gate: self, workerSocket: worker?.path, tickets: tickets,
     networkFile: NetworkFileServer(file: node.genesis.file, clock: clock), logger: logger)
 
+  private(set) lazy var ender = LeaseEnder(leases: self)
+  private(set) lazy var idleStopper = IdleStopper(leases: self)
+
   var core: LeaseCore { ledger.core.leases }
   var sales: RecentSales { ledger.core.sales }
   /// The GPUs of this machine, as its worker knows them.

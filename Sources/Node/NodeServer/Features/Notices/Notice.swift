@@ -20,6 +20,7 @@ struct Notice: Equatable, Sendable {
     case machineShrank = "machine_shrank"
     case leasesFailing = "leases_failing"
     case leasePaused = "lease_paused"
+    case leaseIdle = "lease_idle"
     case path
     case debt
     case paymentWaiting = "payment_waiting"

@@ -21,6 +21,7 @@ final class PlannedSetups {
     let setup: LeaseSetupDocument
     /// The request that resumes its workspace; nil without one.
     let workspaceRequest: PurchaseRequest?
+    let stopIdleMs: Int64?
     let expiryMs: Int64
   }
 
@@ -66,7 +67,7 @@ final class PlannedSetups {
     if request.allowsUnattended(on: plan.quote), plan.quote.terms?.unattendedKeepMs != nil { setup.unattended = true }
     let entry = Entry(
       key: key.digest.hex, setup: setup, workspaceRequest: request.workspace == nil ? nil : request.forResuming,
-      expiryMs: terms.startMs + terms.durationMs + Self.marginMs)
+      stopIdleMs: request.stopIdleMs, expiryMs: terms.startMs + terms.durationMs + Self.marginMs)
     do {
       try save(entries.filter { $0.key != entry.key } + [entry])
     } catch {
@@ -110,6 +111,7 @@ final class PlannedSetups {
         try WorkspaceFolder(name, in: leases.context.directory).attach(to: trade.hex, boughtWith: request)
       }
     }
+    if let limitMs = entry?.stopIdleMs { leases.handle(.limitedIdleTime(trade, milliseconds: limitMs)) }
     leases.handle(.setUp(Setup(trade, setup, problem: "")))
   }
 

@@ -21,7 +21,6 @@ struct PurchasePlanner: Sendable {
     -> PurchasePlans
   {
     let workspace = try await unusedWorkspace(of: asked)
-    if let lastLease = workspace?.lease { await leases.waitForReturnedHours(of: lastLease) }
     let isExtension = asked.extends != nil
     if !isExtension { try await quotes.gate.waitForWholeBook(unless: asked.partialMarket) }
     let gaps = await gapsInBook()
@@ -99,7 +98,10 @@ struct PurchasePlanner: Sendable {
       all.totalMicros = Int64(clamping: Int128(each) * Int128(request.machineCount))
       all.deposit = await quotes.payments.deposits(for: [all]).first?.value
     }
-    var plan = PurchasePlan(all, choice: choice, for: request, isUnattended: isUnattended, currency: genesis.currency)
+    let immediateMs = await LedgerActor.run { leases.core.rules.immediateMilliseconds }
+    let isBooking = request.extends == nil && piece.startMs - nowMs > immediateMs
+    var plan = PurchasePlan(
+      all, choice: choice, for: request, isUnattended: isUnattended, isBooking: isBooking, currency: genesis.currency)
     if let obstacle = await spending.obstacle(toSpending: all.totalMicros) { plan.obstacle = obstacle }
     return plan
   }
@@ -151,8 +153,9 @@ struct PurchasePlanner: Sendable {
       throw Problem.badRequest("extends is \"\(id.excerpt)\"; allowed: the id of a lease that this node rents")
     }
     var answer = PurchasePlans()
-    guard !lease.isOver, lease.extendedBy == nil else {
-      answer.reason = "lease \(lease.name) \(lease.isOver ? "has ended" : "has an extension already")"
+    let hasEnded = lease.isOver || lease.isEnding == true
+    guard !hasEnded, lease.extendedBy == nil else {
+      answer.reason = "lease \(lease.name) \(hasEnded ? "has ended" : "has an extension already")"
       return answer
     }
     guard lease.interruptionMs == nil else {

@@ -4,7 +4,6 @@ import NodeAPI
 import NodeCore
 import NodeCrypto
 import Purchasing
-import Supplying
 
 /// Carries out the effects of a ``PurchaseCore`` for one request.
 struct PurchaseRun: Sendable {
@@ -24,8 +23,7 @@ struct PurchaseRun: Sendable {
 
   func advance() async throws -> PurchaseOutcome {
     var core = PurchaseCore(
-      order, isWithdrawn: isWithdrawn, slotMs: node.genesis.slotMilliseconds,
-      relistingMs: SupplyCore.relistingMilliseconds)
+      order, isWithdrawn: isWithdrawn, slotMs: node.genesis.slotMilliseconds)
     var event = PurchaseCore.Event.requested
     while true {
       switch core.handle(event, now: node.clock.now.milliseconds) {

@@ -76,6 +76,9 @@ export function leaseNote(lease, now) {
   return [
     interruptionNote(lease, now),
     pauseNote(lease, now),
+    lease.is_ending && !isOver(lease) && "Ending",
+    lease.idle_end_ms && "It is idle, and ends within minutes unless you use it",
+    lease.are_files_gone && "The provider has removed /workspace",
     lease.path?.problem?.replace(/\.$/, ""),
     lease.download && downloadNote(lease.download),
     lease.image_problem && `Your image is not running: ${lease.image_problem}`,

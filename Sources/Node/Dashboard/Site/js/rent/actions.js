@@ -6,8 +6,6 @@ import { now } from "../core/state.js";
 import { refresh } from "../core/sync.js";
 import { hasFreeHours } from "../lib/claims.js";
 import { whatEnds } from "../lib/leases.js";
-import { centsText, micros } from "../lib/money.js";
-import { span } from "../lib/time.js";
 import { resell } from "../portfolio/granting.js";
 import { ask, explainQuestion, facts } from "../ticket/dialog.js";
 import { field, word } from "../ticket/fields.js";
@@ -46,37 +44,30 @@ export function reportProblem(lease) {
 }
 
 /**
- * @param {object} lease
- * @returns {string}
+ * @param {string} leaseID
+ * @returns {Promise<HTMLElement[]>} The node's plan for ending the lease, or why there is none.
  */
-function costOfLease(lease) {
-  if (lease.problem) return "You reported a problem, so your node does not sign for the remaining time.";
-  if (lease.owes_rest === false) return "You pay only for the time used.";
-  return `You still pay the full ${centsText(lease.total_micros)} ${lease.currency}.`;
-}
-
-/**
- * @param {import("../lib/extensions.js").Rental} rental
- * @returns {string} What it costs to end the lease, which ends its extensions too.
- */
-export function costOfEnding({ lease, extensions }) {
-  if (extensions.length === 0) return costOfLease(lease);
-  const owedMicros = extensions.reduce((total, one) => total + micros(one.cost_micros ?? one.total_micros), 0n);
-  const cost = owedMicros === 0n ? "at no cost" : `and you still owe ${centsText(owedMicros)} ${lease.currency} for it`;
-  return `${costOfLease(lease)} The extension (${span(lease.end_ms, extensions.at(-1).end_ms, now())}) ends too, ${cost}.`;
+export async function endingPlan(leaseID) {
+  try {
+    const { warnings, notes } = await get(`leases/${leaseID}/end`);
+    return [...warnings.map((text) => h("p", { class: "warning", text })), ...notes.map((text) => h("p", { text }))];
+  } catch (error) {
+    return [h("p", { class: "problem", text: `The cost is not known. ${explainQuestion(error)}` })];
+  }
 }
 
 /**
  * @param {import("../lib/extensions.js").Rental} rental
  * @returns {Promise<?object>}
  */
-export function endLease(rental) {
-  const { lease } = rental;
+export async function endLease({ lease }) {
+  const plan = await endingPlan(lease.id);
   const note = word({ maxlength: NOTE_LENGTH });
   return ask({
     title: `End ${lease.host}?`, action: "End lease", kind: "danger", startsOnBack: true,
     body: [
-      facts([["You give up", whatEnds(lease, now())], ["Cost", costOfEnding(rental), "strong"]]),
+      facts([["You give up", whatEnds(lease, now())]]),
+      ...plan,
       h("p", { text: "Your programs stop and the container is deleted. You can download /workspace for another hour." }),
       field("Message to the provider (optional)", note),
     ],

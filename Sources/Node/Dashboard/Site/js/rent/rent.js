@@ -6,7 +6,7 @@ import { now, state } from "../core/state.js";
 import { refresh } from "../core/sync.js";
 import { gpuName } from "../lib/listings.js";
 import { isInterruptible } from "../lib/terms.js";
-import { HOUR, duration, moment } from "../lib/time.js";
+import { HOUR, MINUTE, duration, moment } from "../lib/time.js";
 import { field, select, word } from "../ticket/fields.js";
 import { checkout, durationField } from "./checkout.js";
 import { setupFields, templateOf } from "./setup.js";
@@ -21,6 +21,17 @@ function gpuCountMenu({ offer, gpus, maximumGPUs }) {
   const menu = select(counts.map((count) => [count, String(count)]));
   menu.value = counts.find((count) => count >= gpus) ?? counts.at(-1);
   return menu;
+}
+
+/**
+ * @param {number} [initialMs]
+ * @returns {{element: HTMLElement, read: function(): (number|undefined)}}
+ */
+function idleField(initialMs = 0) {
+  const limits = [...new Set([0, 30 * MINUTE, HOUR, 4 * HOUR, initialMs])];
+  const menu = select(limits.map((limitMs) => [limitMs, limitMs ? `After ${duration(limitMs)}` : "Never"]));
+  menu.value = String(initialMs);
+  return { element: field("Stop when idle", menu), read: () => Number(menu.value) || undefined };
 }
 
 /**
@@ -56,6 +67,7 @@ export async function rent(listing, wantedMs) {
   const length = durationField("Duration", Math.max(shortestMs, Math.min(wantedMs || HOUR, listing.endMs - listing.startMs)));
   const setup = setupFields(gpuClass.id);
   const workspace = word({ maxlength: 64 });
+  const idle = idleField();
 
   const question = () => {
     const lengthMs = length.read();
@@ -69,6 +81,7 @@ export async function rent(listing, wantedMs) {
       price_micros: offer.price_micros,
       region: offer.attributes?.region,
       workspace: name,
+      stop_idle_ms: idle.read(),
       // A workspace is copied over ssh.
       by_hand: name === undefined,
     };
@@ -80,6 +93,7 @@ export async function rent(listing, wantedMs) {
       h("div", { class: "form-grid" }, field("GPUs", gpus), length.element),
       setup.element,
       field("Workspace (optional)", workspace, "A name under which your node saves the files, so that you can resume on any machine."),
+      idle.element,
     ],
     question,
     warnings: startWarnings,
@@ -97,11 +111,12 @@ export async function resume({ name, request }) {
   const [machine] = request.machines;
   const length = durationField("Duration", request.duration_ms);
   const setup = setupFields(machine.gpu_classes[0], { image: machine.image, command: request.command });
+  const idle = idleField(request.stop_idle_ms);
   await checkout({
     title: `Resume ${name}`,
     action: "Rent",
-    fields: [length.element, setup.element],
-    question: () => ({ ...request, ...running(machine, setup.read()), duration_ms: length.read() }),
+    fields: [length.element, setup.element, idle.element],
+    question: () => ({ ...request, ...running(machine, setup.read()), duration_ms: length.read(), stop_idle_ms: idle.read() }),
     warnings: startWarnings,
   });
   await refresh("workspaces");

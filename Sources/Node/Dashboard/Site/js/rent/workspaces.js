@@ -4,25 +4,24 @@ import { post } from "../core/api.js";
 import { h, setAttribute } from "../core/dom.js";
 import { now, state } from "../core/state.js";
 import { refresh } from "../core/sync.js";
-import { rentalsOf } from "../lib/extensions.js";
 import { bytes } from "../lib/text.js";
 import { moment } from "../lib/time.js";
 import { button, list, onView, panel } from "../panels/ui.js";
-import { ask, facts } from "../ticket/dialog.js";
-import { costOfEnding } from "./actions.js";
+import { ask } from "../ticket/dialog.js";
+import { endingPlan } from "./actions.js";
 import { resume } from "./rent.js";
 
 /**
  * @param {object} workspace
  * @returns {Promise<void>}
  */
-function stop({ name, lease: leaseID }) {
-  const rental = rentalsOf([...state.leases.values()]).find(({ lease }) => lease.id === leaseID);
+async function stop({ name, lease }) {
+  const plan = await endingPlan(lease);
   return ask({
     title: `Stop ${name}?`, action: "Save and stop", kind: "danger", startsOnBack: true,
     body: [
-      h("p", { text: "Your node saves the files and then ends the lease. Your programs stop." }),
-      rental ? facts([["Cost", costOfEnding(rental), "strong"]]) : null,
+      h("p", { text: "The lease ends, and your programs stop." }),
+      ...plan,
     ],
     run: async () => {
       await post(`workspaces/${name}/stop`, {});

@@ -1,0 +1,74 @@
+import Market
+import NodeAPI
+
+/// The only place that explains what ending costs. The amounts are the ledger's.
+extension EndingPlan {
+  /// - Parameter extensions: those that are not over.
+  package init(for lease: LeaseDocument, extensions: [LeaseDocument]) {
+    guard lease.role == .renter else {
+      self.init(costMicros: 0, reason: .sold)
+      notes = ["The renter pays only for the time used."]
+      return
+    }
+    self.init(costMicros: lease.microsIfEnded, reason: Reason(lease))
+    let cost = Self.money(costMicros, lease.currency)
+    switch reason {
+    case .wholeWindow:
+      warnings = ["You still owe the full price of \(cost), unless the machine has failed and you report that first."]
+      alternatives = [.resell]
+    case .booking:
+      warnings = ["Cancelling it before it starts costs \(cost)."]
+      notes = ["If you wait until it is ready, you pay only for the time used."]
+      alternatives = [.waitForStart, .resell]
+    case .reported:
+      warnings = ["If the provider finds that the machine works, it will charge the rest, for \(cost) in all."]
+    case .timeUsed, .sold, .unknown:
+      notes = ["You pay only for the time used: \(cost)."]
+    }
+    if lease.terms?.resaleFeeBasisPoints == nil { alternatives.removeAll { $0 == .resell } }
+    if alternatives.contains(.resell) { notes.append("You can resell the hours that you owe.") }
+    if lease.endWaitsUntilMs != nil { notes.append("It has not started yet, and ends as soon as it does.") }
+    add(extensions)
+  }
+
+  private mutating func add(_ following: [LeaseDocument]) {
+    guard let currency = following.first?.currency else { return }
+    let micros = following.map(\.microsIfEnded).reduce(0, +)
+    extensions = following.map(\.id)
+    costMicros += micros
+    if following.contains(where: { $0.owesRest == true }) {
+      warnings.append("The hours that extend it end too, and you still owe \(Self.money(micros, currency)) for them.")
+    } else if micros > 0 {
+      notes.append("The hours that extend it end as soon as they start, for at most \(Self.money(micros, currency)).")
+    } else {
+      notes.append("The hours that extend it end too, at no cost.")
+    }
+  }
+
+  /// Adds the work that is on the lease.
+  package mutating func addWork(on lease: String, workspaces: [WorkspaceDocument], job: String?) {
+    workspace = workspaces.first { $0.lease == lease && $0.state != .stopped }?.name
+    self.job = job
+    if let job { notes.append("Job \(job) loses its machine. Stopping the job instead lets its task save its work.") }
+    if let workspace { return notes.append("Workspace \(workspace) is saved first.") }
+    warnings += workspaces.filter { $0.state == .unknown }.map {
+      "If workspace \($0.name) is on this lease, it has not been saved: \($0.problem ?? "")"
+    }
+  }
+
+  private static func money(_ micros: Int64, _ currency: String) -> String {
+    "\(CostText.format(micros: micros)) \(currency)"
+  }
+}
+
+extension EndingPlan.Reason {
+  fileprivate init(_ lease: LeaseDocument) {
+    if lease.owesRest == false {
+      self = .timeUsed
+    } else if lease.problem != nil {
+      self = .reported
+    } else {
+      self = lease.earlyEnd == .used ? .booking : .wholeWindow
+    }
+  }
+}

@@ -1,0 +1,47 @@
+/// What ending a lease and its extensions now would cost and affect: the answer of `GET /v1/leases/{id}/end`.
+public struct EndingPlan: Codable, Hashable, Sendable {
+  /// The rule that sets the cost.
+  public enum Reason: String, OpenEnum {
+    case timeUsed = "time_used"
+    case wholeWindow = "whole_window"
+    /// The provider bills by use, but the lease is booked for later.
+    case booking
+    /// The rest is owed only if the reported machine turns out to work.
+    case reported
+    /// This node is the provider.
+    case sold
+    case unknown
+  }
+
+  /// How a renter can pay less.
+  public enum Alternative: String, OpenEnum {
+    case waitForStart = "wait_for_start"
+    case resell, unknown
+  }
+
+  /// The most that the lease and its extensions cost in all, in micro-units.
+  public var costMicros: Int64
+  /// Why.
+  public var reason: Reason
+  /// The cheaper ways, the best first.
+  public var alternatives: [Alternative] = []
+  /// The ids of the extensions that end too.
+  public var extensions: [String] = []
+  /// The workspace that is saved first.
+  public var workspace: String?
+  /// The job that loses its machine.
+  public var job: String?
+  /// What happens, in sentences.
+  public var notes: [String] = []
+  /// What is owed for unused time, or may be lost, in sentences.
+  public var warnings: [String] = []
+
+  /// A plan that affects nothing else.
+  public init(costMicros: Int64, reason: Reason) {
+    self.costMicros = costMicros
+    self.reason = reason
+  }
+
+  /// All of its sentences, safe to print.
+  public var text: String { TerminalText.clean((warnings + notes).joined(separator: " ")) }
+}
