@@ -90,6 +90,9 @@ extension Job {
       }
     }
 
+    /// Whether its provider has removed the files of an ended lease.
+    var areFilesGone: Bool { members.flatMap(\.leases).contains { $0.areFilesGone == true } }
+
     /// Whether the present attempt has been started.
     package var hasTask: Bool { hasStarted ?? hasRun }
 

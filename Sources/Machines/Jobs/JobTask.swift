@@ -129,6 +129,9 @@ package struct JobTask: Codable, Hashable, Sendable {
   /// The time between SIGTERM and SIGKILL.
   package var graceMs: Int64 { statedGraceMs ?? min(Self.usualGraceMs, longestGraceMs) / 1000 * 1000 }
 
+  /// The same at an interruption. The rest of the notice is for passing it on, and for recording the task's end.
+  package func graceMs(inNotice noticeMs: Int64) -> Int64 { min(statedGraceMs ?? .max, noticeMs * 5 / 6 / 1000 * 1000) }
+
   /// The local folder that becomes the working directory.
   package var workdirSource: String? { mounts.first { $0.target == Self.workdir }?.source }
 }

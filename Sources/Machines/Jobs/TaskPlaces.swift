@@ -39,6 +39,7 @@ package struct TaskPlaces: Sendable {
   package var workdir: String { "\(workspace)/\(JobTask.workdir)" }
   /// The file that is created when `setup` is finished.
   var runMarker: String { "\(control)/run-started" }
+  var keepList: String { "\(workspace)/\(WorkerStream.keepList)" }
   var doneMarker: String { "\(workspace)/\(WorkerStream.doneMarker)" }
 
   /// Where the files that a job has written outside of its outputs are kept from the next job.

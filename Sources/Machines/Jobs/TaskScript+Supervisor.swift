@@ -40,8 +40,8 @@ extension TaskScript {
   }
 
   /// SIGTERM goes to the task's shells and to the programs that they have started. A program's own children get it only
-  /// once it has exited: PyTorch, for one, aborts a checkpoint when a worker of its data loader dies. `tee` gets none,
-  /// since the program before it still writes.
+  /// once it has exited: PyTorch, for one, aborts a checkpoint when a worker of its data loader dies. The later stages
+  /// of a pipeline wait in the same way, since the program before them still writes.
   private var watcher: String {
     """
     processes() { grep -ls \(TaskPlaces.tagVariable)=\(places.attempt) /proc/[0-9]*/environ | cut -d / -f 3 | tr '\\n' ' '; }
@@ -50,6 +50,17 @@ extension TaskScript {
       parent=$(sed -n 's/^PPid:.//p' "/proc/$1/status")
       case " $running" in *" $parent "*) ;; *) return 1 ;; esac
       case $(program "$parent") in sh | bash | dash | zsh | busybox) return 1 ;; esac
+    }
+    reads_from_task() {
+      input=$(readlink "/proc/$1/fd/0")
+      case $input in pipe:*) ;; *) return 1 ;; esac
+      for writer in $running; do
+        case "$(readlink "/proc/$writer/fd/1") $(readlink "/proc/$writer/fd/2")" in *"$input"*) return 0 ;; esac
+      done
+      return 1
+    }
+    grace() {
+      if [ -e \(NoticeFile.interrupted.path) ]; then echo \(noticeGraceMs / 1000); else echo \(task.graceMs / 1000); fi
     }
     watch_deadline() {
       deadline= cause=0
@@ -61,22 +72,27 @@ extension TaskScript {
         ! read -r written < \(memory)/deadline || deadline=$written
       done
       trap '' TERM
-      end=$(($(date +%s) + \(task.graceMs / 1000)))
+      signalled=$(date +%s)
       waiting=$(processes)
-      while running=$(processes); [ -n "$running" ] && [ "$(date +%s)" -le $end ]; do
+      while running=$(processes); [ -n "$running" ] && [ "$(date +%s)" -le $((signalled + $(grace))) ]; do
         due= later=
         for pid in $waiting; do
-          if has_program_as_parent $pid || [ "$(cat /proc/$pid/comm)" = tee ]; then later="$later $pid"; else due="$due $pid"; fi
+          if has_program_as_parent $pid || reads_from_task $pid; then later="$later $pid"; else due="$due $pid"; fi
         done
         waiting=$later
         [ -z "$due" ] || kill -TERM $due
         sleep 0.5
       done
-      [ -z "$running" ] || kill -KILL $running
+      if [ -n "$running" ]; then
+        kill -KILL $running
+        echo "[the task was killed $(grace)s after SIGTERM, so its last checkpoint may be incomplete; see --grace]"
+      fi
       return $cause
     }
     """
   }
+
+  private var noticeGraceMs: Int64 { noticeMs.map(task.graceMs(inNotice:)) ?? task.graceMs }
 
   /// A task that cleans up its home directory would lock the renter out of its outputs.
   private var keyRestoration: String {

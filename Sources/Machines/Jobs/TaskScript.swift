@@ -34,6 +34,8 @@ package struct TaskScript {
   /// Nil on a single machine.
   let group: GroupScript?
   let stopsAtNotice: Bool
+  /// The notice of an interruptible lease.
+  package var noticeMs: Int64?
   private let idleMs: Int64
   private let variables: [[String]]
 
@@ -77,11 +79,19 @@ package struct TaskScript {
     let idleSeconds = min(idleMs / 1000, Int64(Int32.max))
     let markDone = "sleep \(idleSeconds); touch \(places.doneMarker.shellWord)"
     return """
+      printf '%s\\n' \(essentialPaths.map(\.shellWord).joined(separator: " ")) > \(places.keepList.shellWord)
       \(supervisorInTerminal)
       mkdir -p \(control)
       [ -f \(control)/log ] || cat /proc/self/fd/3 3>&1 > \(control)/log
       grep -qs interrupted \(memory)/status || \(TaskPlaces.tagVariable)=idle sh -c \(markDone.shellWord) &
       """
+  }
+
+  /// What the job downloads, relative to the workspace.
+  private var essentialPaths: [String] {
+    let buckets = (task.buckets ?? []).filter { $0.isWritable && !$0.isDirect }.map(places.folder)
+    let paths = [places.control] + task.outputs.map { "\(places.workdir)/\($0)" } + buckets
+    return paths.map { String($0.dropFirst(places.workspace.count + 1)) }
   }
 
   /// Most programs show colors and progress bars only on a terminal. The lines of several machines are mixed, and a

@@ -24,6 +24,8 @@ package struct KeeperCore: RunnerCore {
   private static let overduePauses: Int64 = 4
   /// How long before the end of a lease the files are saved once more, in case they cannot be fetched afterwards.
   private static let lastSaveLeadMs: Int64 = 120_000
+  /// The same for what the owner writes after the notice of an interruption, whose cause may need the disk.
+  private static let noticeSaveLeadMs: Int64 = 25_000
   /// A keeper that is running begins its restore within this time after the lease is ready.
   private static let promptRestoreMs: Int64 = 30_000
   /// How long a newer rental waits for the former machine. A node that has just started has yet to reach its provider.
@@ -37,8 +39,8 @@ package struct KeeperCore: RunnerCore {
   private var replacedMs: Int64?
   private var lookPause = Pause()
   private var transferPause = Pause()
-  /// The end of the lease before which the files have been saved.
-  private var savedBeforeEndMs: Int64?
+  /// When the latest of those saves was due.
+  private var lastSaveDueMs: Int64?
   private var hasRefilled = false
   private var isNodeStopped = false
 
@@ -115,11 +117,14 @@ package struct KeeperCore: RunnerCore {
       status.problem = lease.path?.reason ?? "lease \(lease.name) is \(lease.state.rawValue)"
       return forget([.save], into: &effects)
     }
-    let isEnding = lease.stopMs.map { now >= $0 - Self.lastSaveLeadMs } ?? false
-    let needsLastSave = isEnding && savedBeforeEndMs != lease.stopMs
+    let dueTimes = [
+      lease.stopMs.map { $0 - Self.lastSaveLeadMs }, lease.interruptionMs.map { $0 - Self.noticeSaveLeadMs },
+    ]
+    let dueMs = dueTimes.compactMap(\.self).last { $0 <= now }
+    let needsLastSave = dueMs != nil && dueMs != lastSaveDueMs
     let needsCheck = status.isRestored && status.state == .waiting
     guard requests.contains(.save) || needsLastSave || needsCheck || transferPause.isOver(now: now) else { return }
-    if isEnding { savedBeforeEndMs = lease.stopMs }
+    lastSaveDueMs = dueMs
     begin(status.isRestored ? .save : .restore, with: lease, into: &effects)
   }
 

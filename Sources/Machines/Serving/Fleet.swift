@@ -136,7 +136,7 @@ package struct Fleet: Codable, Hashable, Sendable {
     case .ready where !seen.passesProbe:
       replicas[index].enter(.unresponsive, now: now)
     case .ready:
-      if now >= seen.drainMs { retire(index, now: now) }
+      if now >= seen.drainMs, !seen.isPaused { retire(index, now: now) }
       guard !replica.isStable, now - (replica.readyMs ?? now) >= Self.stableMs else { return }
       replicas[index].isStable = true
       if replica.version == triedVersion { forgetFailures() }

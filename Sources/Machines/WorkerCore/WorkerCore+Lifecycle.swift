@@ -37,7 +37,9 @@ extension WorkerCore {
       machine.health.requestTrial()
       return end(held.id, as: .unrunnable(reason: reason), now: now, into: &effects)
     case .noRoom:
-      if makeRoom(into: &effects) { return startLater(held.id, exits: 0, now: now) }
+      if makeRoom(for: nil, into: &effects) { return startLater(held.id, exits: 0, now: now) }
+    case .noDiskSpace(let shortage):
+      if makeRoom(for: shortage, into: &effects) { return startLater(held.id, exits: 0, now: now) }
     case .engineUnavailable where entry.hasRun:
       // The container may still run, so the lease waits for the engine for as long as it lasts.
       machine.health.requestTrial()
@@ -64,13 +66,24 @@ extension WorkerCore {
     return .unrunnable(reason: failure.description)
   }
 
-  /// A new lease's disk takes priority over files kept from ended leases. The oldest files go first.
+  /// A new lease's disk takes priority over files kept from ended leases.
   ///
   /// - Returns: whether more room is being made.
-  private mutating func makeRoom(into effects: inout [WorkerEffect]) -> Bool {
-    let over = sortedLeases.filter(\.isOver)
-    guard let oldest = over.min(by: { ($0.held.fetchEndMs ?? 0) < ($1.held.fetchEndMs ?? 0) }) else { return false }
-    if over.allSatisfy({ $0.phase == .closed }) { discard(oldest.held.id, into: &effects) }
+  private mutating func makeRoom(for shortage: DiskShortage?, into effects: inout [WorkerEffect]) -> Bool {
+    let over = sortedLeases.filter(\.isOver).sorted { ($0.held.fetchEndMs ?? 0) < ($1.held.fetchEndMs ?? 0) }
+    guard let oldest = over.first else { return false }
+    guard over.allSatisfy({ $0.phase == .closed }) else { return true }
+    guard let shortage else {
+      discard(oldest.held.id, into: &effects)
+      return true
+    }
+    guard let victim = shortage.victim(amongOldestFirst: over.map(\.held.id)) else { return false }
+    if victim.contents == .reducible {
+      leases[victim.id]?.phase = .wiping(.stopped(reason: "its /workspace is reduced to the listed files"))
+      effects.append(.reduce(victim.id))
+    } else {
+      discard(victim.id, into: &effects)
+    }
     return true
   }
 

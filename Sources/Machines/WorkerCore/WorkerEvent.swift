@@ -38,8 +38,9 @@ package enum WorkerEvent: Sendable {
 
 /// Why a lease's container has not started.
 package enum StartFailure: Error, Equatable, Sendable, CustomStringConvertible {
-  /// The machine has no room for the lease's disk.
+  /// The machine has no room for another lease, however small.
   case noRoom
+  case noDiskSpace(DiskShortage)
   /// Another program uses one of the GPUs that were chosen for a new container.
   case gpuInUse(id: String, use: String)
   /// The engine does not say whether the container exists.
@@ -50,7 +51,7 @@ package enum StartFailure: Error, Equatable, Sendable, CustomStringConvertible {
 
   package var description: String {
     switch self {
-    case .noRoom: "the machine has no room for the lease's disk"
+    case .noRoom, .noDiskSpace: "the machine has no room for the lease's disk"
     case .gpuInUse: "another program uses its GPU"
     case .engineUnavailable(let reason), .badImage(let reason), .other(let reason): reason
     }
@@ -103,6 +104,8 @@ package enum WorkerEffect: Equatable, Sendable {
   case wipe(String)
   /// The same, but `/workspace` stays.
   case close(String)
+  /// The same, but of `/workspace` only the files stay that the renter has listed.
+  case reduce(String)
   /// Check the machine. Comes back as ``WorkerEvent/checked(_:)``.
   case check(CheckScope)
   /// Give these findings to the owners who have asked for a trial.

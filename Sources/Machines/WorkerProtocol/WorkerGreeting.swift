@@ -72,6 +72,9 @@ public enum OwnerRequest: String, Codable, Hashable, Sendable {
 
 /// The worker's answer to a greeting.
 public struct WorkerAnswer: Codable, Hashable, Sendable {
+  /// The refusal for a lease of which the worker has nothing. Renters recognise it, so it is part of the protocol.
+  public static let filesGone: String = "the lease does not run, and its files are gone"
+
   /// Why the worker refuses; nil when it accepts.
   public var error: String?
 

@@ -18,6 +18,8 @@ public struct WorkerStream: Codable, Hashable, Sendable {
 
   /// The name of the file in `/workspace` by which a renter says that its work is done.
   public static let doneMarker = ".p2pnode-done"
+  /// The file in `/workspace` that lists the paths to spare when a new lease needs the space, one on each line.
+  public static let keepList: String = ".p2pnode-keep"
   /// The port of a lease's ssh server, on its container's loopback address.
   public static let sshPort: UInt16 = 2222
 

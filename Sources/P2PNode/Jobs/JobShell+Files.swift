@@ -93,9 +93,10 @@ extension JobShell {
   }
 
   private func sendScripts(peers: [MachineGroup.Peer]) async throws {
-    let script = TaskScript(
+    var script = TaskScript(
       job.task, places: places, group: try group(of: peers), idleMs: resources.idleMs, stopsAtNotice: job.stopsAtNotice,
       variables: try variables(addresses: isInGroup ? peers.map(\.address) : ["127.0.0.1"]))
+    script.noticeMs = job.machines.last?.leases.last?.interruptionNoticeMs
     try Folder.create(folder.file("private/sent/bin/first"))
     for (name, text) in script.files { try WholeFile.replace(folder.file("private/sent/" + name), with: text) }
     try await send(["--recursive", "--chmod=F700", folder.file("private/sent/")], to: places.control + "/")

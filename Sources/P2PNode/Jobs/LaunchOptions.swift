@@ -28,7 +28,7 @@ struct LaunchOptions: ParsableArguments {
   @Option(
     name: .customLong("for"), help: ArgumentHelp("How long you expect it to take (default: 1h).", valueName: "span"))
   var work: String?
-  @Option(help: ArgumentHelp("The job's budget (default: twice the expected cost).", valueName: "amount"))
+  @Option(help: ArgumentHelp("The job's budget (default: twice the expected cost of firm hours).", valueName: "amount"))
   var atMost: String?
   @Option(help: ArgumentHelp("How much time to buy at once (default: 30m).", valueName: "span")) var step: String?
   @Option(
@@ -36,7 +36,9 @@ struct LaunchOptions: ParsableArguments {
       "How long the job must keep running while your node is off; 0 turns this off (default: --for, or one step).",
       valueName: "span"))
   var unattended: String?
-  @Option(help: ArgumentHelp("The time between SIGTERM and SIGKILL (default: 1m).", valueName: "span"))
+  @Option(
+    help: ArgumentHelp(
+      "The time between SIGTERM and SIGKILL (default: 1m, or most of an interruption's notice).", valueName: "span"))
   var grace: String?
   @Option(help: ArgumentHelp("Start with the outputs of an earlier job.", valueName: "job")) var resume: String?
   @Flag(help: "Rent a new machine instead of reusing one that an earlier job has paid for.") var newMachine = false

@@ -105,14 +105,16 @@ struct LaunchPlan {
     let kept = obstacle == nil ? job.bestInheritedMachine(from: openJobs.keepingMachines, now: now) : nil
     if let machine = kept, let earlier = machine.inheritance?.job {
       job.predecessor = earlier
-      let workMs = max(job.task.workMs, job.task.unattendedMs ?? 0).roundedUp(to: machine.stepMs)
-      if atMost == nil { job.budgetMicros = min(limit, Billing.micros(hourly: machine.hourlyMicros, for: 2 * workMs)) }
       var reusing = job
       reusing.machines = [machine]
       var nextStep: PurchasePlan?
       if let request = reusing.extending(by: machine.stepMs) {
         nextStep = try await client.plans(for: request).plans.first
       }
+      let workMs = max(job.task.workMs, job.task.unattendedMs ?? 0).roundedUp(to: machine.stepMs)
+      let usualMicros = Billing.micros(hourly: machine.hourlyMicros, for: 2 * workMs)
+      if atMost == nil { job.budgetMicros = min(limit, nextStep?.quote.atFirmPrice(usualMicros) ?? usualMicros) }
+      reusing.budgetMicros = job.budgetMicros
       isPaidByDeposit = nextStep?.quote.isPaidByDeposit == true
       document = Document(reusing: machine, of: earlier, for: reusing, nextStep: nextStep, now: now)
       let missingMs = now + document.unattendedMs - machine.endMs
@@ -130,7 +132,7 @@ struct LaunchPlan {
       }
       let best = try Self.bestPlan(among: found, limit: limit, isUsersLimit: limit == atMost, network.currency)
       let plannedMicros = Billing.micros(hourly: best.hourlyMicros, for: job.plannedMs(on: best))
-      let usualMicros = max(plannedMicros, Int64(clamping: 2 * Int128(best.expectedMicros)))
+      let usualMicros = max(plannedMicros, Int64(clamping: 2 * Int128(best.quote.atFirmPrice(best.expectedMicros))))
       if atMost == nil { job.budgetMicros = min(limit, usualMicros) }
       job.firstProvider = best.terms.provider
       isPaidByDeposit = best.quote.isPaidByDeposit
@@ -199,10 +201,13 @@ extension LaunchPlan.Document {
     guard let interruptible else {
       return job.task.acceptsInterruptions ? ["This machine is firm. No interruptible one is a better deal now."] : []
     }
-    let exitTime = DurationText.format(milliseconds: min(job.task.graceMs, interruptible.noticeMs))
+    let exitTime = DurationText.format(milliseconds: job.task.graceMs(inNotice: interruptible.noticeMs))
+    let firmMicros = interruptible.atFirmPrice(expectedMicros, insteadOf: priceMicros)
+    let fallback =
+      firmMicros <= job.budgetMicros ? "which may be a firm one" : "which is too small to finish on a firm one"
     return [
       "At the notice, the task gets SIGTERM and \(exitTime) to save its outputs. It continues from them on the best "
-        + "machine within its budget, which may be a firm one."
+        + "machine within its budget, \(fallback)."
     ]
   }
 

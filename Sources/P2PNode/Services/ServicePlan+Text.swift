@@ -54,6 +54,9 @@ extension ServicePlan {
   private var warnings: [String] {
     var warnings = ["The providers can read your files and all requests, and can falsify answers."]
     if let addressWarning { warnings.append(addressWarning) }
+    if machines.map(\.plan).contains(where: lacksFirmFallback) {
+      warnings.append("No firm machine is within the price limit, so an interruption can take the service down.")
+    }
     if waitsForMachine {
       warnings.append("No machine is free now. The update waits for one, and the old version keeps serving.")
     }
@@ -67,6 +70,12 @@ extension ServicePlan {
     return (warnings + draft.warnings + machines.map(\.plan).flatMap(paymentWarnings)).filter {
       seen.insert($0).inserted
     }
+  }
+
+  private func lacksFirmFallback(_ plan: PurchasePlan) -> Bool {
+    guard let interruptible = plan.quote.interruptible else { return false }
+    let limit = version.limitedTask.resources[plan.terms.choice].hourlyMicros ?? .max
+    return interruptible.firmPriceMicros.map { $0 * plan.terms.gpus > limit } ?? true
   }
 
   private var budgetWarnings: [String] {

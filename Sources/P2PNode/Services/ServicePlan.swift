@@ -146,7 +146,7 @@ struct ServicePlan {
     }
     machines = best.map { ($0, roundTrips[$0.terms.provider] ?? 0) }
     version.hourlyMicros = best.map(\.hourlyMicros).reduce(0, +) / Int64(best.count)
-    version.confirmedPriceMicros = best.map { $0.terms.priceMicros * $0.terms.gpus }.max()
+    version.confirmedPriceMicros = best.map { $0.quote.atFirmPrice($0.terms.priceMicros * $0.terms.gpus) }.max()
     let firstStepsMicros = Billing.micros(hourly: hourlyMicros, for: best[0].terms.durationMs)
     guard firstStepsMicros <= service.budget.micros else {
       throw JobError("the replicas' first steps cost \(money(firstStepsMicros)), which exceeds the budget")

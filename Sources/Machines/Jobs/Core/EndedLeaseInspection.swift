@@ -27,8 +27,11 @@ struct EndedLeaseInspection: Sendable {
     case .failure?: break
     }
     // While the node is off, no machine can answer.
-    try context.calls.make(.status)
-    guard context.timeMs < wait.untilMs else {
+    if let present = try context.calls.knownLease(lease.id) { context.machine.update(present) }
+    if context.machine.areFilesGone {
+      context.log("the provider has removed the task's files, so what it wrote since the last download is lost")
+    }
+    guard context.timeMs < wait.untilMs, !context.machine.areFilesGone else {
       let loss = "the provider no longer keeps the task's files, so its result is unknown. \(context.resumeAdvice)"
       let mayHaveFinished = wait.isUnseen && lease.interruptionMs == nil
       return .outcome(mayHaveFinished ? .failed(loss) : MachineOutcome(unfinishedIn: lease))

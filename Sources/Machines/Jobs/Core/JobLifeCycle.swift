@@ -27,7 +27,13 @@ extension Job {
     return ReplicaLifeCycle(replica)
   }
 
-  package var lookTimeoutMs: Int64 { lifeCycle.lookTimeoutMs }
+  /// A replica's short timeouts are for a machine that has stopped serving. A new one gets as long as with any job.
+  private var isNewReplica: Bool { replica != nil && machines.last?.hasRun != true }
+
+  package var lookTimeoutMs: Int64 { isNewReplica ? TaskLifeCycle.lookTimeoutMs : lifeCycle.lookTimeoutMs }
+
+  /// For how long its machine may fail to answer.
+  var silenceTimeoutMs: Int64 { isNewReplica ? JobTask().patienceMs : task.patienceMs }
 
   /// Whether the notice of an interruption stops the task at once. A replica keeps serving until it is replaced.
   package var stopsAtNotice: Bool { lifeCycle.changesMachines }
@@ -39,13 +45,15 @@ extension Job {
 }
 
 private struct TaskLifeCycle: JobLifeCycle {
+  static let lookTimeoutMs: Int64 = 60_000
+
   let id: String
   let graceMs: Int64
 
   var changesMachines: Bool { true }
   var longestLeadMs: Int64 { 240_000 + graceMs }
   var lookPauseMs: Int64 { JobCore.tickMs }
-  var lookTimeoutMs: Int64 { 60_000 }
+  var lookTimeoutMs: Int64 { Self.lookTimeoutMs }
   var containerVariables: [String: String] { [:] }
   var subject: String { "job \(id)" }
 

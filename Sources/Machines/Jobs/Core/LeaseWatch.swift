@@ -24,6 +24,8 @@ struct LeaseWatch: Sendable {
   private var downloadInterval: Int64?
   private var pathProblem: String?
 
+  var isPaused: Bool { known.values.contains { $0.state == .paused } }
+
   var isAuthorizedToRunUnattended: Bool { known[0]?.setup?.unattended == true }
 
   /// In how many seconds the task gets SIGTERM.

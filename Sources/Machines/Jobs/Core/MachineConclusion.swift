@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import Purchasing
 
 /// Records how a job's time on a machine has ended, and tells the user.
 struct MachineConclusion: Sendable {
@@ -55,9 +56,19 @@ struct MachineConclusion: Sendable {
     switch outcome {
     case .ended(0, _), .left, .failed, .stopped: nil
     case .ended(FailureAdvice.noImageStatus, _) where !context.machine.hasRun: "Check the image's name."
-    case .ended(let status, let rank): try failureAdvice(on: rank, context).advice(forStatus: status)
+    case .ended(let status, let rank):
+      try failureAdvice(on: rank, context).advice(forStatus: status) ?? checkpointAdvice(context)
     case .lost(let loss, let rank): try failureAdvice(on: rank, context).advice(for: loss)
     }
+  }
+
+  private func checkpointAdvice(_ context: JobContext) -> String? {
+    let hasMoved = context.job.machines.dropLast().contains(where: \.hasRun)
+    guard hasMoved, let startedMs = context.machine.startedMs, context.timeMs - startedMs < Placement.lostMs else {
+      return nil
+    }
+    return "It failed soon after a move. If its newest checkpoint is incomplete, delete that from the outputs. "
+      + "\(context.resumeAdvice)."
   }
 
   private func failureAdvice(on rank: Int, _ context: JobContext) throws -> FailureAdvice {

@@ -28,7 +28,7 @@ struct MachineDeparture: Sendable {
   init(_ outcome: MachineOutcome, _ context: JobContext) {
     conclusion = MachineConclusion(outcome: outcome)
     let hasExited = if case .ended = outcome { context.machine.members.count == 1 } else { false }
-    if context.machine.hasTask, !isMachineBroken, !hasExited {
+    if context.machine.hasTask, !isMachineBroken, !hasExited, !context.machine.areFilesGone {
       stage = .terminating(deadlineMs: context.activeMs + context.job.task.graceMs + Self.terminationMarginMs)
     } else {
       beginFetch(context)
@@ -85,7 +85,8 @@ struct MachineDeparture: Sendable {
   }
 
   private mutating func beginFetch(_ context: JobContext) {
-    let retryMs = isMachineBroken || conclusion.outcome == .stopped ? 0 : context.job.task.patienceMs
+    let triesOnce = isMachineBroken || context.machine.areFilesGone || conclusion.outcome == .stopped
+    let retryMs = triesOnce ? 0 : context.job.task.patienceMs
     stage = context.machine.hasRun ? .fetching(deadlineMs: context.activeMs + retryMs) : .concluding
   }
 

@@ -90,7 +90,7 @@ struct MachineUse: Sendable {
   private func outcomeOfSilence(_ context: JobContext) throws -> MachineOutcome? {
     let machine = context.machine
     let hasImage = machine.hasRun || machine.resources.image == nil
-    let timeoutMs = hasImage ? context.job.task.patienceMs : Self.imageTimeoutMs
+    let timeoutMs = hasImage ? context.job.silenceTimeoutMs : Self.imageTimeoutMs
     guard let trouble = contact.trouble, !task.isStarting, context.activeMs - trouble.sinceMs > timeoutMs else {
       return nil
     }

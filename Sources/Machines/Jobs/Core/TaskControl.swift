@@ -60,7 +60,8 @@ struct TaskControl: Sendable {
     }
     contact.excuseSilence()
     if isCertain { contact.pauseLooking(for: context.job.lifeCycle.lookPauseMs, context) }
-    if verdict == .running, context.job.state != .running { noteRunning(&context) }
+    // A look can still get through after the lease has been paused.
+    if verdict == .running, context.job.state != .running, !leases.isPaused { noteRunning(&context) }
     return verdict == .interrupted && isCertain ? continueAfterInterruption(leases, &context) : nil
   }
 

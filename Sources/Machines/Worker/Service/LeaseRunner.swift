@@ -184,6 +184,20 @@ final class LeaseRunner: Sendable {
     }
   }
 
+  /// Removes the files of a closed lease that its renter has not listed. The next wipe returns their space.
+  func reduce() {
+    queue.async {
+      do {
+        self.state.withLock { $0.live = nil }
+        try self.engine.remove(self.name)
+        try LeaseDisk(folder: self.folder).detachRoot()
+        try KeptFiles(folder: self.folder).reduce()
+      } catch {
+        self.surroundings.log("the files of lease \(self.lease.prefix(8)) were not reduced: \(error)")
+      }
+    }
+  }
+
   /// One attempt to wipe the lease, on the calling thread.
   func wipeNow(keepsWorkspace: Bool, containerRemoved: () -> Void = {}) throws {
     try engine.remove(name)

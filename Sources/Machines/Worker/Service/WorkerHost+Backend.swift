@@ -36,6 +36,12 @@ extension WorkerHost: WorkerBackend {
       if entry.isStarting { refusal = Self.waitingText(runner.progress.download) }
       poll(nil, 0, 20)
     }
+    if state.withLock({ $0.core.entry(of: stream.lease) == nil }),
+      !LeaseFolder(of: stream.lease, in: settings.storage).exists,
+      stream.service == .ssh
+    {
+      refusal = WorkerAnswer.filesGone
+    }
     connection.put(WorkerAnswer(error: refusal))
   }
 

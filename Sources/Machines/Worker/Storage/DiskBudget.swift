@@ -64,11 +64,7 @@ struct DiskBudget: Equatable {
 extension DiskBudget {
   /// The budget of a worker's storage as it is now.
   init(_ settings: WorkerSettings) throws {
-    var capacity = try DiskSpace(at: settings.storage).freeBytes
-    for folder in try LeaseFolder.all(in: settings.storage) {
-      var status = stat()
-      if stat(folder.diskImage, &status) == 0 { capacity += Int64(status.st_blocks) * 512 }
-    }
-    self.init(capacity: capacity, settings: settings)
+    let heldBytes = try LeaseFolder.all(in: settings.storage).map(\.allocatedBytes).reduce(0, +)
+    self.init(capacity: try DiskSpace(at: settings.storage).freeBytes + heldBytes, settings: settings)
   }
 }

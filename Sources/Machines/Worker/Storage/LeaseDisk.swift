@@ -39,7 +39,7 @@ struct LeaseDisk: Sendable {
     close(file)
     guard problem == 0 else {
       unlink(unfinished)
-      if problem == ENOSPC { throw StartFailure.noRoom }
+      if problem == ENOSPC { throw StartFailure.noDiskSpace(try DiskShortage(of: bytes, in: folder.storage)) }
       throw StorageError("the lease's disk of \(bytes >> 20) MiB: \(String(cString: strerror(problem)))")
     }
     try Program.run(

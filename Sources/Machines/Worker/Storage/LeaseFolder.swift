@@ -15,6 +15,7 @@ struct LeaseFolder: Sendable {
   /// The folder's name, which is the id of the first lease that used it.
   let id: String
   let path: String
+  let storage: String
 
   /// What the node asked for, and the GPUs.
   var record: StateFile<HeldLease> { StateFile(path + "/lease.json", version: 1, onDamage: .refuse()) }
@@ -44,7 +45,14 @@ struct LeaseFolder: Sendable {
 
   init(of id: String, in storage: String) {
     self.id = id
+    self.storage = storage
     path = "\(storage)/leases/\(id)"
+  }
+
+  /// What its disk takes of the machine's.
+  var allocatedBytes: Int64 {
+    var status = stat()
+    return stat(diskImage, &status) == 0 ? Int64(status.st_blocks) * 512 : 0
   }
 
   var exists: Bool { access(path, F_OK) == 0 }

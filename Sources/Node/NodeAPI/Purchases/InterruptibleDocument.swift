@@ -21,6 +21,12 @@ public struct InterruptibleDocument: Codable, Hashable, Sendable {
     return [terms, saving(priceMicros: priceMicros, currency: currency), history].compactMap(\.self)
   }
 
+  /// What an amount at the interruptible price comes to at the firm one, if that is known.
+  package func atFirmPrice(_ micros: Int64, insteadOf priceMicros: Int64) -> Int64 {
+    guard let firmPriceMicros, firmPriceMicros > priceMicros, priceMicros > 0 else { return micros }
+    return Int64(clamping: Int128(micros) * Int128(firmPriceMicros) / Int128(priceMicros))
+  }
+
   private func saving(priceMicros: Int64, currency: String) -> String? {
     guard let firmPriceMicros, firmPriceMicros > priceMicros else { return nil }
     let percent = Int((100 - 100 * Double(priceMicros) / Double(firmPriceMicros)).rounded())
@@ -36,6 +42,11 @@ public struct InterruptibleDocument: Codable, Hashable, Sendable {
 }
 
 extension QuoteDocument.Piece {
+  /// What an amount at this piece's price comes to after a move to firm hours.
+  package func atFirmPrice(_ micros: Int64) -> Int64 {
+    interruptible?.atFirmPrice(micros, insteadOf: priceMicros) ?? micros
+  }
+
   /// What interruptible hours mean for this piece: its own, or those that have to make way for it.
   public func interruptionNotes(currency: String) -> [String] {
     if let interruptible { return interruptible.sentences(priceMicros: priceMicros, currency: currency) }

@@ -153,7 +153,7 @@ final class Machine {
       records[id] = nil
       contents[id] = nil
       removeContainer(id)
-    case .close(let id): removeContainer(id)
+    case .close(let id), .reduce(let id): removeContainer(id)
     case .check(let scope): after(500) { self.check(scope) }
     case .announce(.interrupted, let id): contents[id]?.warn(at: world.time.milliseconds)
     case .announce(.draining, _), .answerOwner: break

@@ -46,6 +46,7 @@ struct StreamOpener: Sendable {
       let answer = try StreamAnswer(
         decoding: await stream.message(maximum: StreamAnswer.maximumBytes, within: Self.answerSeconds))
       outcome = answer.refusal == nil ? .succeeded : .refused
+      if answer.refusal == WorkerAnswer.filesGone { outcome = .filesGone }
       if let reason = answer.refusal { throw StreamError.refused(reason) }
       return stream
     } catch {
