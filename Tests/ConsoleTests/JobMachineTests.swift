@@ -157,14 +157,14 @@ struct JobMachineTests {
       finished.holders(of: [FakeNode.lease(.ended).id]).map(\.id) == ["ab"] && finished.holders(of: ["0"]).isEmpty)
 
     var catalog = JobCatalog(in: directory)
-    #expect(catalog.list().jobs.map(\.state) == [.starting, .starting])
+    #expect(try catalog.list().jobs.map(\.state) == [.starting, .starting])
     var job = try folders[0].job()
     job.state = .stopped
     try folders[0].record.publish(job)
     // A folder in the way makes the write fail, as a full disk does.
     try FileManager.default.createDirectory(atPath: folders[1].file("job.json.new"), withIntermediateDirectories: true)
     #expect(throws: (any Error).self) { try folders[1].record.publish(folders[1].job()) }
-    #expect(Set(catalog.list().jobs.map(\.state)) == [.stopped, .unknown])
+    #expect(try Set(catalog.list().jobs.map(\.state)) == [.stopped, .unknown])
     #expect(OpenJobs(in: directory).troubles.map(\.job.id) == ["cd"])
 
     let role = ReplicaRole(service: "chat", version: 1, port: 80)

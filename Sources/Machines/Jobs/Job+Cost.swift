@@ -8,6 +8,12 @@ extension Job.Machine {
   /// What the job is charged for it. Jobs that have had the same lease one after the other split its bill.
   var costMicros: Int64 { (formerLeasesMicros ?? 0) + listedLeasesMicros }
 
+  /// The part of that which leaving it now would save.
+  var reservedMicros: Int64 {
+    let open = allLeases.filter { !$0.isOver && $0.owesRest == false }
+    return min(costMicros, open.map { max(0, $0.totalMicros - $0.microsIfEnded) }.reduce(0, +))
+  }
+
   /// Replaces a lease that is over with its cost. The first one stays, since it has the machine's name and terms.
   package mutating func forget(_ lease: LeaseDocument) {
     update(lease)

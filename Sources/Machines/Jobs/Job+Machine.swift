@@ -43,6 +43,8 @@ extension Job {
     package var download: DownloadProgress?
     /// How much time the job should hold on it in advance; nil if the job needs its node.
     package var plannedMs: Int64?
+    /// Until when the task is known to run on it without the node.
+    var unattendedUntilMs: Int64?
     /// Whether the provider's profile stated a disk that is large enough. The ready check holds it to that.
     package var hasStatedDisk: Bool?
     /// When the job learned that the provider is draining it.
@@ -142,6 +144,7 @@ extension Job {
         members[rank].leases[index].earlyEnd = lease.earlyEnd
         members[rank].leases[index].ending = lease.ending
         members[rank].leases[index].state = lease.state
+        members[rank].leases[index].owesRest = lease.owesRest
         members[rank].leases[index].isEnding = lease.isEnding
         members[rank].leases[index].areFilesGone = lease.areFilesGone
         members[rank].leases[index].costMicros = lease.costMicros

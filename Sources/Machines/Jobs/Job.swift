@@ -50,6 +50,8 @@ package struct Job: Codable, Hashable, Sendable {
   package var awaitsConsent: Bool?
   /// The last thing that happened, for people.
   package var note = ""
+  /// The same for programs, if it waits or has failed.
+  package var reason: JobDocument.Reason?
   /// The task's exit status.
   package var status: Int32?
   package var machines: [Machine] = []

@@ -14,6 +14,12 @@ extension JobDocument {
     host = job.machines.last?.leases.first?.host
     status = job.status
     spentMicros = job.spentMicros
+    reason = job.awaitsConsent == true && !job.state.isOver ? .needsConsent : job.reason
+    service = job.replica?.service
+    if let machine = job.machines.last, machine.leftMs == nil, !job.state.isOver {
+      reservedMicros = machine.reservedMicros
+      unattendedUntilMs = machine.unattendedUntilMs
+    }
     budgetMicros = job.budgetMicros
     providers = job.machines.compactMap(\.leases.first?.counterparty)
     leases = job.machines.flatMap(\.members).flatMap(\.leases).map(\.id)

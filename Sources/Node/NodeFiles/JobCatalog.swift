@@ -10,9 +10,9 @@ package struct JobCatalog: Sendable {
   package init(in directory: DataDirectory) { self.directory = directory }
 
   /// A job that cannot be read does not hide the others.
-  package mutating func list() -> JobsDocument {
+  package mutating func list() throws(FileError) -> JobsDocument {
     var listing = JobsDocument(jobs: [])
-    for id in JobFolder.names(in: directory) {
+    for id in try JobFolder.names(in: directory) {
       do {
         if let document = try document(of: id) { listing.jobs.append(document) }
       } catch {
@@ -35,8 +35,8 @@ package struct JobCatalog: Sendable {
 }
 
 extension JobsDocument {
-  package init(in directory: DataDirectory) {
+  package init(in directory: DataDirectory) throws(FileError) {
     var catalog = JobCatalog(in: directory)
-    self = catalog.list()
+    self = try catalog.list()
   }
 }

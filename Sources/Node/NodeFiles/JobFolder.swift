@@ -35,13 +35,15 @@ package struct JobFolder: Sendable {
 
   /// The jobs whose ids begin with `digits`. The digits are compared with the folders' names and never become part of
   /// a path.
-  package static func all(in directory: DataDirectory, beginningWith digits: String = "") -> [JobFolder] {
-    names(in: directory).filter { $0.hasPrefix(digits.lowercased()) }.map { JobFolder($0, in: directory) }.filter(
+  package static func all(in directory: DataDirectory, beginningWith digits: String = "") throws(FileError)
+    -> [JobFolder]
+  {
+    try names(in: directory).filter { $0.hasPrefix(digits.lowercased()) }.map { JobFolder($0, in: directory) }.filter(
       \.exists)
   }
 
-  static func names(in directory: DataDirectory) -> [String] {
-    (try? FileManager.default.contentsOfDirectory(atPath: directory.resolve(parent))) ?? []
+  static func names(in directory: DataDirectory) throws(FileError) -> [String] {
+    try Folder.names(in: directory.resolve(parent))
   }
 
   package func file(_ name: String) -> String { "\(directory.path)/\(Self.parent)/\(id)/\(name)" }

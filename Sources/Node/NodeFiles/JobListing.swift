@@ -32,7 +32,8 @@ package struct JobListing: Sendable {
   private mutating func listIfChanged() {
     let version = FileVersion(of: directory.resolve(JobFolder.parent))
     guard version == nil || version != listedVersion else { return }
-    let names = Set(JobFolder.names(in: directory))
+    // The jobs that are known stay so. Listing or stopping them reports the error.
+    guard let names = try? Set(JobFolder.names(in: directory)) else { return }
     finished.formIntersection(names)
     others = names.subtracting(finished)
     let isSettled = version.map { Int64(time(nil)) - $0.modifiedMs / 1000 > Self.settlingSeconds } ?? false

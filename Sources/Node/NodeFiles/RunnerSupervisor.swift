@@ -15,18 +15,20 @@ package struct RunnerSupervisor: Sendable {
 
   /// - Returns: why each of the others cannot continue.
   package mutating func resumeAll(_ kind: Kind) -> [String] {
+    do { return try resumeListed(kind) } catch { return ["\(error)"] }
+  }
+
+  private mutating func resumeListed(_ kind: Kind) throws -> [String] {
     switch kind {
     case .job: return resumeJobs()
     case .service:
-      return Self.problems(with: ServiceFolder.all(in: directory).filter { !$0.isDone }) { folder in
+      return Self.problems(with: try ServiceFolder.all(in: directory).filter { !$0.isDone }) { folder in
         _ = try folder.service()
         _ = try folder.state()
         try folder.resume()
       }
     case .workspace:
-      do { return Self.problems(with: try WorkspaceFolder.all(in: directory)) { try $0.resume() } } catch {
-        return ["\(error)"]
-      }
+      return Self.problems(with: try WorkspaceFolder.all(in: directory)) { try $0.resume() }
     }
   }
 

@@ -17,9 +17,8 @@ package struct ServiceFolder: Sendable {
     self.directory = DataDirectory(path: URL(fileURLWithPath: directory.path).path)
   }
 
-  package static func all(in directory: DataDirectory) -> [ServiceFolder] {
-    let names = (try? Folder.names(in: directory.resolve(parent))) ?? []
-    return names.sorted().compactMap { ServiceFolder($0, in: directory) }.filter(\.exists)
+  package static func all(in directory: DataDirectory) throws(FileError) -> [ServiceFolder] {
+    try Folder.names(in: directory.resolve(parent)).compactMap { ServiceFolder($0, in: directory) }.filter(\.exists)
   }
 
   package func file(_ entry: String) -> String { "\(directory.path)/\(Self.parent)/\(name)/\(entry)" }

@@ -7,9 +7,9 @@ extension ServicesDocument {
   /// The services of a node. One that cannot be read does not hide the others.
   ///
   /// - Parameter countsSpending: false leaves out what they have spent, for which all their jobs have to be read.
-  package init(in directory: DataDirectory, countsSpending: Bool = true, now: Int64) {
+  package init(in directory: DataDirectory, countsSpending: Bool = true, now: Int64) throws(FileError) {
     self.init(services: [])
-    for folder in ServiceFolder.all(in: directory) {
+    for folder in try ServiceFolder.all(in: directory) {
       do {
         services.append(try ServiceDocument(folder, countsSpending: countsSpending, now: now))
       } catch {
@@ -36,7 +36,7 @@ extension ServiceDocument {
     budgetPeriodMs = service.budget.periodMs
     let isCurrent = folder.isCurrent(known, now: now)
     warnings = known.problems(isCurrent: isCurrent)
-    if countsSpending { countSpending(of: known.jobs, under: service.token, in: folder.directory) }
+    if countsSpending { try countSpending(of: known.jobs, under: service.token, in: folder.directory) }
 
     if !isCurrent {
       state = .unknown
@@ -52,8 +52,11 @@ extension ServiceDocument {
   }
 
   /// - Parameter ids: nil if its jobs have to be found among all.
-  private mutating func countSpending(of ids: [String]?, under token: String, in directory: DataDirectory) {
-    for folder in ids?.map({ JobFolder($0, in: directory) }) ?? JobFolder.all(in: directory) {
+  private mutating func countSpending(of ids: [String]?, under token: String, in directory: DataDirectory)
+    throws(FileError)
+  {
+    let folders = if let ids { ids.map { JobFolder($0, in: directory) } } else { try JobFolder.all(in: directory) }
+    for folder in folders {
       do {
         if let job = try folder.record.load(), job.token == token { spentMicros += job.spentMicros }
       } catch {

@@ -15,7 +15,8 @@ public enum YAMLErrorText {
   public static func hint(for yaml: String) -> String? {
     let lines = yaml.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
     let index = lines.firstIndex { $0.contains(/(^|[:,-]) *[\u{A0}\u{2007}\u{202F}]/) }
-    return index.map { "Line \($0 + 1) has a non-breaking space; replace it with an ordinary one." }
+    if let index { return "Line \(index + 1) has a non-breaking space; replace it with an ordinary one." }
+    return lines.firstIndex { $0.first == "\t" }.map { "Line \($0 + 1) is indented with a tab; use spaces." }
   }
 
   private static func explanation(of error: any Error) -> String {

@@ -32,7 +32,7 @@ struct JobsCommand: ReportingCommand {
     if action == .stop { try await stopAll(in: catalog.list()) }
     var supervisor = RunnerSupervisor(in: data.directory)
     let notResumed = supervisor.resumeAll(.job)
-    let listing = catalog.list()
+    let listing = try catalog.list()
     for problem in Set(notResumed).union(listing.unreadable ?? []).sorted() {
       Terminal.write("warning: \(TerminalText.clean(problem))", to: .error)
     }
@@ -40,7 +40,7 @@ struct JobsCommand: ReportingCommand {
       Terminal.write("warning: job \(job.id): \(reason)", to: .error)
     }
     var jobs = try selected(listing)
-    if jobs.contains(where: \.isUnfinished) { await warnIfNodeIsOff() }
+    if jobs.contains(where: \.isUnfinished) { await checkNode() }
     while follow, jobs.contains(where: \.isUnfinished) {
       if !json, Terminal.width != nil { Terminal.write("\u{1B}[H\u{1B}[J" + liveText(of: jobs), to: .output) }
       try await Task.sleep(for: Self.refreshPause)
@@ -51,7 +51,9 @@ struct JobsCommand: ReportingCommand {
     if follow, sweep != nil, jobs.contains(where: { $0.state != .succeeded }) { throw ExitCode.failure }
   }
 
-  private func warnIfNodeIsOff() async {
+  /// A script that only polls must not undo a `stop`.
+  private func checkNode() async {
+    if Terminal.isInteractive, !json { return await BackgroundNode(directory: data.directory).startIfPossible() }
     do {
       _ = try await data.client.call(API.network)
     } catch {
@@ -109,7 +111,7 @@ struct JobsCommand: ReportingCommand {
   }
 
   private static func summary(of jobs: [JobDocument]) -> String {
-    let spent = CostText.format(micros: jobs.map(\.spentMicros).reduce(0, +))
+    let spent = CostText.format(micros: jobs.map(\.usedMicros).reduce(0, +))
     return "\(counts(of: jobs)); \(spent) \(jobs[0].currency) in all"
   }
 
@@ -121,10 +123,15 @@ struct JobsCommand: ReportingCommand {
   static func table(_ jobs: [JobDocument]) -> String {
     let hasSweeps = jobs.contains { $0.sweep != nil }
     var table = TextTable(
-      ["JOB", "STATE", .init("SPENT", .decimal), .init("AT MOST", .decimal), "MACHINE", "TOKEN"]
+      [
+        "JOB", "STATE", .init("SPENT", .decimal), .init("RESERVED", .decimal), .init("AT MOST", .decimal), "MACHINE",
+        "TOKEN",
+      ]
         + (hasSweeps ? ["SWEEP", "NAME"] : ["NAME"]), spare: ["MACHINE"])
     for job in jobs {
-      let amounts = [job.spentMicros, job.budgetMicros].map(CostText.format)
+      // A replica has only its service's budget.
+      let budget = job.service == nil ? CostText.format(micros: job.budgetMicros) : ""
+      let amounts = [job.usedMicros, job.reservedMicros ?? 0].map(CostText.format) + [budget]
       let names = (hasSweeps ? [job.sweep ?? ""] : []) + [String(job.name.prefix(24))]
       let cells = [job.id, job.stateText] + amounts + [job.host ?? "", job.token ?? ""] + names
       table.append(cells.map { .init($0) })
@@ -135,5 +142,6 @@ struct JobsCommand: ReportingCommand {
 
 extension JobDocument {
   fileprivate var isUnfinished: Bool { ![.succeeded, .failed, .stopped].contains(state) }
+  fileprivate var usedMicros: Int64 { spentMicros - (reservedMicros ?? 0) }
   fileprivate var stateText: String { isQueued == true ? "queued" : state.rawValue }
 }

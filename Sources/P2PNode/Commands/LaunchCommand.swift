@@ -25,6 +25,7 @@ struct LaunchCommand: ReportingCommand {
   @OptionGroup var options: LaunchOptions
   @Flag(name: .shortAndLong, help: "Do not ask before buying.") var yes = false
   @Flag(help: "Only show what it would buy.") var dryRun = false
+  @Flag(help: "Show the whole plan, with the provider's terms and limits.") var verbose: Bool = false
   @Flag(name: .shortAndLong, help: "Do not wait for the job.") var detach = false
   @Flag(help: "Print one JSON document: the plan of a dry run, or the job.") var json = false
   @Argument(help: "The task's YAML file.") var task: String?
@@ -32,11 +33,12 @@ struct LaunchCommand: ReportingCommand {
 
   func perform() async throws {
     let yaml = try task.map { try WholeFile.read($0, limit: TaskFile.maximumBytes) }
-    if Terminal.isInteractive, !json { try await BackgroundNode(directory: data.directory).ensureRunning() }
+    try await BackgroundNode(directory: data.directory).ensureReadyToBuy()
     let plan = try await LaunchPlan(
       yaml: yaml, command: command.shellLine, options, data.tokenClient(), for: .user(isDryRun: dryRun))
-    guard !dryRun else { return try show(plan.document, asJSON: json, plan.text) }
-    Terminal.write(plan.text, to: .error)
+    let text = verbose ? plan.text : plan.briefText
+    guard !dryRun else { return try show(plan.document, asJSON: json, text) }
+    Terminal.write(text, to: .error)
     if !yes {
       guard Terminal.isInteractive, await TerminalQuestion.ask("Launch it?") else {
         throw JobError("nothing was bought; use --yes to launch without being asked")
@@ -98,6 +100,9 @@ struct JobCommand: ReportingCommand {
     guard (value != nil) == [.budget, .unattended].contains(action) else {
       throw JobError(value == nil ? "\(action) needs a value; see: p2pnode job --help" : "\(action) takes no value")
     }
+    if [.budget, .unattended, .resume].contains(action) {
+      await BackgroundNode(directory: data.directory).startIfPossible()
+    }
     switch action {
     case .run: return try await JobRunner.run(folder)
     case .logs where json:
@@ -130,7 +135,7 @@ struct JobCommand: ReportingCommand {
     }
     let now = try await data.tokenClient().call(API.status).timeMs
     try await folder.wish { $0.resumedMs = now }
-    try await folder.wait(seconds: 20) { $0.awaitsConsent != true }
+    try await folder.require("resumed") { $0.awaitsConsent != true }
   }
 
   private func changeBudget(of folder: JobFolder) async throws {
@@ -151,10 +156,12 @@ struct JobCommand: ReportingCommand {
       throw JobError("this job's provider does not support unattended leases, so keep your node running")
     }
     let spanMs = try LaunchOptions.span(value, "the span") ?? 0
-    let untilMs = try await data.tokenClient().call(API.status).timeMs + spanMs + job.task.graceMs
-    try await folder.wish { $0.unattendedUntilMs = untilMs }
-    guard job.isQueued != true else { return }
-    try await folder.wait(seconds: 20) { $0.state.isOver || $0.note.hasPrefix(JobCore.unattendedNote) }
+    let neededMs = try await data.tokenClient().call(API.status).timeMs + spanMs
+    // The task gets its signal that much before the end of its time.
+    try await folder.wish { $0.unattendedUntilMs = neededMs - job.signalMs(forEndAt: 0) }
+    try await folder.require("secured that time", within: job.isQueued == true ? 0 : 30) {
+      $0.state.isOver || JobDocument($0).unattendedUntilMs ?? 0 >= neededMs
+    }
   }
 
   private func runningJob(in folder: JobFolder) throws -> Job {

@@ -40,12 +40,7 @@ extension NodeCommand {
   }
 
   func run() async throws {
-    // A renter who comes back after a reboot begins with this command.
-    if Self.declaration.name == "leases", Terminal.isInteractive, !line.output.isJSON {
-      do { try await BackgroundNode(directory: line.data.directory).ensureRunning() } catch {
-        throw Terminal.report("\(error)")
-      }
-    }
+    do { try await startNodeIfNeeded() } catch { throw Terminal.report("\(error)") }
     let interpreter = CommandInterpreter(
       client: line.data.client, format: line.format, screen: Terminal.isInteractive ? TerminalScreen() : nil,
       readsStandardInput: true, patience: Self.patience,
@@ -53,6 +48,16 @@ extension NodeCommand {
       login: SSHHosts.login(by: line.data.directory), width: { Terminal.width })
     let result = await interpreter.run([Self.declaration.name] + beginning + words)
     try result.finish()
+  }
+
+  private func startNodeIfNeeded() async throws {
+    let node = BackgroundNode(directory: line.data.directory)
+    switch Self.declaration.name {
+    case "bid", "extend": try await node.ensureReadyToBuy()
+    // A renter who comes back after a reboot begins with this command.
+    case "leases" where Terminal.isInteractive && !line.output.isJSON: try await node.ensureRunning()
+    default: break
+    }
   }
 
   /// The words after the command's name.

@@ -99,7 +99,8 @@ enum NodeCreation {
       throw .notDirectory(path: directory.path)
     }
     guard access(directory.identityFile, F_OK) != 0 else { throw .holdsNode(path: directory.path) }
-    let content = (try? FileManager.default.contentsOfDirectory(atPath: directory.path)) ?? []
+    let content: [String]
+    do { content = try Folder.names(in: directory.path) } catch { throw .unreadable(error) }
     guard let first = content.min() else { return false }
     throw .notEmpty(path: directory.path, holds: first)
   }
@@ -125,6 +126,7 @@ enum NodeCreationError: Error, Equatable, CustomStringConvertible {
   case notEmpty(path: String, holds: String)
   /// The path is not a directory.
   case notDirectory(path: String)
+  case unreadable(FileError)
   /// There is no passphrase.
   case passphrase(PassphraseError)
   /// The identity was not written.
@@ -144,6 +146,7 @@ enum NodeCreationError: Error, Equatable, CustomStringConvertible {
     case .notEmpty(let path, let holds):
       "\(path) is not empty: it contains \(holds). Choose a new or empty directory"
     case .notDirectory(let path): "\(path) is not a directory. Choose a new or empty directory"
+    case .unreadable(let error): error.description
     case .passphrase(let error): error.description
     case .identity(let error): error.description
     case .addresses(let why): why

@@ -20,9 +20,6 @@ struct RentCommand: ReportingCommand {
       Example: p2pnode rent H100:8 --for 30m --template jupyter
       """)
 
-  /// How long a node that has just started gets to learn what is on offer.
-  private static let discoveryTime = Duration.seconds(20)
-
   @OptionGroup var options: RentalOptions
   @Flag(name: .shortAndLong, help: "Buy the best plan without asking, also a replacement. See --max-price.") var yes =
     false
@@ -44,7 +41,7 @@ struct RentCommand: ReportingCommand {
     if yes, !later { request.startsNow = true }
 
     var dialog = RentalDialog(request: request, client: client, network: network, isConfirmed: yes)
-    let plans = try await dialog.plans(patience: hasStarted ? Self.discoveryTime : .zero)
+    let plans = try await dialog.plans(patience: hasStarted ? BackgroundNode.discoveryTime : .zero)
     guard !dryRun else { return try show(plans, asJSON: json, dialog.text(of: plans)) }
     let lease = try await rent(from: plans, &dialog)
     if let workspace { try await waitUntilRestored(workspace, on: lease) }

@@ -29,7 +29,7 @@ struct ServeCommand: ReportingCommand {
 
   func perform() async throws {
     let yaml = try task.map { try WholeFile.read($0, limit: TaskFile.maximumBytes) }
-    if Terminal.isInteractive { try await BackgroundNode(directory: data.directory).ensureRunning() }
+    try await BackgroundNode(directory: data.directory).ensureReadyToBuy()
     var plan = try await ServicePlan(
       yaml: yaml, command: command.shellLine, options, data.tokenClient(), isDryRun: dryRun)
     Terminal.write(plan.text, to: dryRun ? .output : .error)

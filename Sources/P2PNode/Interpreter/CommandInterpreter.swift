@@ -148,9 +148,13 @@ struct CommandInterpreter: Sendable {
 
   private func verify(_ path: String) async throws -> CommandResult {
     var verdicts = try ReceiptFile.check(path, readsStandardInput: readsStandardInput)
+    let skipped = try ReceiptFile.skippedNames(in: path)
+    let warnings = labelled(skipped.isEmpty ? [] : ["Skipped, so verify them one by one: \(skipped.excerpt)"])
+    guard !verdicts.isEmpty else { return CommandResult.declined("There are no receipts to verify.").with(warnings) }
     await noteHandovers(&verdicts)
     let areValid = verdicts.allSatisfy(\.valid)
-    return show(verdicts, isSuccess: areValid) { DocumentText.verdicts($0, time: offlineTime, colours: colours) }
+    return show(verdicts, isSuccess: areValid) { DocumentText.verdicts($0, time: offlineTime, colours: colours) }.with(
+      warnings)
   }
 
   /// Shows a list of receipts.
@@ -162,11 +166,18 @@ struct CommandInterpreter: Sendable {
 
   /// Asks the node to stop, and returns when it no longer answers.
   private func stop() async throws -> CommandResult {
-    let leases = (try? await client.leases()) ?? []
-    let orders = (try? await client.call(API.orders)) ?? []
-    let workspaces = (try? await client.call(API.workspaces)) ?? []
-    let services = (try? await client.call(API.services).services) ?? []
-    let dependent = DocumentText.leftBehind(orders: [], leases: leases, workspaces: workspaces, services: services)
+    var orders: [OrderDocument] = []
+    var dependent: [String]
+    do {
+      orders = try await client.call(API.orders)
+      let leases = try await client.leases()
+      let workspaces = try await client.ifSupported(API.workspaces) ?? []
+      let services = try await client.ifSupported(API.services)?.services ?? []
+      dependent = DocumentText.leftBehind(orders: [], leases: leases, workspaces: workspaces, services: services)
+    } catch {
+      if case .noNode = error { throw error }
+      dependent = [TerminalText.clean("Leases, workspaces or services may depend on the node: \(error)")]
+    }
     // The question already mentions what depends on the node.
     let left = DocumentText.leftBehind(orders: orders, leases: []) + (question == nil ? dependent : [])
     if let question, !dependent.isEmpty, await !question(dependent.joined(separator: "\n") + " Stop the node anyway?") {

@@ -23,13 +23,18 @@ enum ReceiptFile {
     return ReceiptChecks.verdicts(of: [(nil, try documents(in: bytes, of: path))])
   }
 
+  /// What a check of a directory leaves out.
+  static func skippedNames(in path: String) throws -> [String] {
+    path != "-" && isDirectory(path) ? try Folder.names(in: path).filter { !$0.hasSuffix(".json") } : []
+  }
+
   private static func isDirectory(_ path: String) -> Bool {
     var isDirectory: ObjCBool = false
     return FileManager.default.fileExists(atPath: path, isDirectory: &isDirectory) && isDirectory.boolValue
   }
 
   private static func checkDirectory(_ path: String) throws -> [ReceiptVerdict] {
-    let names = ((try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []).sorted()
+    let names = try Folder.names(in: path)
     var files: [(name: String?, documents: [ArraySlice<UInt8>])] = []
     var (byteCount, documentCount) = (0, 0)
     for name in names where name.hasSuffix(".json") {

@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Jobs
+import NodeAPI
 import NodeCrypto
 import NodeFiles
 import Programs
@@ -26,7 +27,7 @@ extension JobFolder {
 
   /// The job whose id begins with some digits.
   init(named digits: String, in directory: DataDirectory) throws {
-    let found = Self.all(in: directory, beginningWith: digits)
+    let found = try Self.all(in: directory, beginningWith: digits)
     guard found.count == 1, !digits.isEmpty else {
       throw JobError("the job", is: digits, allowed: "the first digits of one that `p2pnode jobs` lists")
     }
@@ -65,12 +66,18 @@ extension JobFolder {
     try requestStop()
     let job = try job()
     guard job.state.isOver else { return try await waitUntilStopped() }
-    try await wait(seconds: Self.stopSeconds) { $0.machines.last?.isReleased != false }
+    try await require("released its machine") { job in
+      guard let machine = job.machines.last, !machine.isReleased else { return true }
+      let open = job.leasesToEnd(now: CommandInterpreter.systemClock().milliseconds)
+      return !open.isEmpty && open.allSatisfy { $0.isEnding == true }
+    }
   }
 
   /// Waits a while for a job that has been told to stop.
   func waitUntilStopped() async throws {
-    try await wait(seconds: Self.stopSeconds + Int(job().task.graceMs / 1000)) { $0.state.isOver || record.isOutdated }
+    try await require("stopped", within: Self.stopSeconds + Int(job().task.graceMs / 1000)) {
+      $0.state.isOver || record.isOutdated
+    }
   }
 
   func wishes() throws -> Wishes { try wishesFile.load() ?? Wishes() }
@@ -82,10 +89,18 @@ extension JobFolder {
     try wishesFile.save(wishes)
     // A job that is behind others has no runner yet, and only a runner writes the job.
     try runner.start()
-    try await wait(seconds: Self.stopSeconds) { job in
+    try await require("taken the change") { job in
       let hasBudget = wishes.budgetMicros ?? job.budgetMicros == job.budgetMicros
       return job.state.isOver || (hasBudget && wishes.unattendedUntilMs == job.unattendedUntilMs)
     }
+  }
+
+  /// Waits until the job has done something, and throws if it does not in time.
+  func require(_ deed: String, within seconds: Int = stopSeconds, _ isDone: (Job) -> Bool) async throws {
+    try await wait(seconds: seconds, until: isDone)
+    guard try !isDone(job()) else { return }
+    throw JobError(
+      TerminalText.clean("job \(id) has not \(deed) yet, and keeps trying. It says: \(try document().note)"))
   }
 
   /// Waits until the job is over or something else holds, but no longer than the given time.

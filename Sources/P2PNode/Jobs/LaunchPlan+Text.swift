@@ -8,8 +8,17 @@ import Purchasing
 extension LaunchPlan {
   private typealias Row = (label: String, text: String)
 
-  var text: String {
-    let rows = purchaseRows + absenceRows + fileRows
+  var text: String { text(of: purchaseRows + absenceRows + fileRows) }
+
+  /// Without the rows that are the same for most launches.
+  var briefText: String {
+    let details: Set<String> = ["terms", "steps", "stops", "keeps", "limits", "fetches"]
+    // A wallet's advance is a risk that the cost does not show.
+    let hidden = isPaidByDeposit ? details : details.union(["risks"])
+    return text(of: (purchaseRows + absenceRows + fileRows).filter { !hidden.contains($0.label) })
+  }
+
+  private func text(of rows: [Row]) -> String {
     let lines = rows.map { $0.label + String(repeating: " ", count: 9 - $0.label.count) + $0.text }
     return (lines + document.warnings).map(TerminalText.clean).joined(separator: "\n")
   }
@@ -26,7 +35,9 @@ extension LaunchPlan {
       "\(machines)\(plan.gpus) x \(plan.gpuClass) from \(IdentifierPrefix.short(plan.provider)) "
       + "at \(words.money(plan.priceMicros)) per GPU-hour"
     let stepMicros = Billing.micros(hourly: plan.priceMicros * plan.gpus * Int64(plan.nodes), for: plan.stepMs)
-    let billing = plan.terms?.earlyEnd == .timeUsed ? "you pay only for the time used" : "you pay for each step in full"
+    let billing =
+      plan.terms?.earlyEnd == .timeUsed
+      ? "you pay only for the time used" : "you pay for each step of \(span(plan.stepMs)) in full"
     let start = words.time.short(milliseconds: plan.startMs)
     let queued = "when its turn comes and a machine is free; until then it costs nothing, and your node has to run"
     return [
@@ -35,8 +46,8 @@ extension LaunchPlan {
       ("image", image),
       ("terms", plan.terms.map { words.terms($0) } ?? "unknown"),
       ("starts", plan.isQueued ? queued : "by \(start), and should end \(words.time.short(milliseconds: plan.endMs))"),
-      ("costs", "about \(words.cost(plan.expectedMicros)), at most \(words.cost(plan.budgetMicros))"),
-      ("steps", "of \(span(plan.stepMs)) for \(words.cost(stepMicros)); \(billing)"),
+      ("costs", "about \(words.cost(plan.expectedMicros)), at most \(words.cost(plan.budgetMicros)); \(billing)"),
+      ("steps", "of \(span(plan.stepMs)) for \(words.cost(stepMicros))"),
     ] + lockRows + limitRows
   }
 

@@ -15,7 +15,8 @@ protocol SnapshotFolder {
 }
 
 extension JobFolder: SnapshotFolder {
-  var siblings: [JobFolder] { Self.all(in: directory).filter { $0.id != id } }
+  /// Without them, a snapshot only takes more space.
+  var siblings: [JobFolder] { ((try? Self.all(in: directory)) ?? []).filter { $0.id != id } }
 }
 
 extension SnapshotFolder {

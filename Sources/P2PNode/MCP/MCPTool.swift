@@ -119,7 +119,7 @@ enum MCPTool: String, CaseIterable {
     }
     let token = try await client.call(API.tokens)[0]
     let directory = DataDirectory(path: client.dataDirectory)
-    let listing = JobsDocument(in: directory)
+    let listing = try JobsDocument(in: directory)
     let own = listing.jobs.filter { $0.token == token.name }
     if self == .status, arguments["job"] == nil {
       return try NodeJSON.text(Overview(token: token, jobs: own, unreadableJobs: listing.unreadable?.count))

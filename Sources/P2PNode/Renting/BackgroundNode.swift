@@ -8,6 +8,8 @@ import Programs
 struct BackgroundNode {
   /// A node answers the proposals that wait for it before it ends.
   private static let longestStop = Duration.seconds(120)
+  /// How long a node that has just started gets to learn what is on offer.
+  static let discoveryTime: Duration = .seconds(20)
 
   let directory: DataDirectory
   /// The user that the node runs as; nil for this process's own.
@@ -39,6 +41,25 @@ struct BackgroundNode {
     }
     Terminal.write("Your node now runs \(manner), and logs to \(log). To stop it: p2pnode stop", to: .error)
     return true
+  }
+
+  /// Also gives a node that has just started the time to find the market.
+  func ensureReadyToBuy() async throws {
+    guard try await ensureRunning() else { return }
+    let deadline = ContinuousClock.now + Self.discoveryTime
+    while ContinuousClock.now < deadline, let status = try await client.statusIfRunning(),
+      status.peers == 0 || status.catchUp != nil
+    {
+      try await Task.sleep(for: .milliseconds(200))
+    }
+  }
+
+  /// For a command that is of some use without the node.
+  func startIfPossible() async {
+    do { try await ensureRunning() } catch {
+      Terminal.write(
+        "warning: your node is not running, so states and amounts may be out of date: \(error)", to: .error)
+    }
   }
 
   /// Starts the node as a plain process, and waits until it can trade.

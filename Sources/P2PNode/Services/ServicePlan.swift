@@ -35,7 +35,7 @@ struct ServicePlan {
     proxyOptions = try options.proxyOptions()
     draft = try await options.draft(yaml: yaml, command: command, client, isDryRun: isDryRun)
     let directory = DataDirectory(path: client.dataDirectory)
-    let knownNames = ServiceFolder.all(in: directory).map(\.name)
+    let knownNames = try ServiceFolder.all(in: directory).map(\.name)
     let name = options.name ?? Self.serviceName(forTask: draft.task.name, among: knownNames)
     guard let folder = ServiceFolder(name, in: directory) else {
       throw JobError(

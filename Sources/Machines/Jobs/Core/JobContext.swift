@@ -73,10 +73,11 @@ struct JobContext: Sendable {
   // MARK: Telling the user
 
   /// Sets the job's note, and adds it to the log if it is news.
-  mutating func tell(_ note: String, _ state: Job.State? = nil) {
+  mutating func tell(_ note: String, _ state: Job.State? = nil, because reason: JobDocument.Reason? = nil) {
     if note != job.note { log(note) }
     job.note = note
     job.state = state ?? job.state
+    job.reason = reason ?? (job.state == .failed ? .cannotContinue : nil)
   }
 
   mutating func log(_ note: String) { unwrittenLog.append(.note(note)) }

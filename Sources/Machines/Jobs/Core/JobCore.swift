@@ -12,9 +12,6 @@ import WorkerProtocol
 /// disk.
 package struct JobCore: RunnerCore {
   package static let tickMs: Int64 = 250
-  /// What the line begins with that tells the user that it is safe to leave.
-  package static let unattendedNote = "the job can run without your node until"
-  private static let outageNote = "waiting for the node:"
   private static let retryMs: Int64 = 1000
   /// How much of the log is kept in memory while it cannot be written. An entry has at most a few MiB.
   private static let maximumUnwrittenEntries = 256
@@ -24,15 +21,15 @@ package struct JobCore: RunnerCore {
   private var stages = JobStages()
   private var nodePause = Pause()
   private var diskPause = Pause()
-  /// The job's note before the node stopped answering; nil while it answers.
-  private var noteBeforeOutage: String?
+  /// What the job said before the node stopped answering; nil while it answers.
+  private var beforeOutage: (note: String, reason: JobDocument.Reason?)?
 
   package init(_ job: Job, registryLogin: RegistryLogin? = nil, calendar: LocalCalendar) {
     context = JobContext(job, registryLogin: registryLogin, calendar: calendar)
   }
 
   package mutating func handle(_ event: JobEvent, now: Int64, into effects: inout [JobEffect]) {
-    context.clock.advance(to: now, isNodeAway: noteBeforeOutage != nil)
+    context.clock.advance(to: now, isNodeAway: beforeOutage != nil)
     switch event {
     case .tick:
       beginStep(now: now, into: &effects)
@@ -75,21 +72,24 @@ package struct JobCore: RunnerCore {
   private mutating func step(now: Int64, into effects: inout [JobEffect]) {
     var nextContext = context
     var nextStages = stages
-    if let noteBeforeOutage, context.job.note.hasPrefix(Self.outageNote) { nextContext.job.note = noteBeforeOutage }
+    if let beforeOutage, context.job.reason == .nodeUnavailable {
+      nextContext.job.note = beforeOutage.note
+      nextContext.job.reason = beforeOutage.reason
+    }
     do {
       try nextStages.advance(&nextContext)
       context = nextContext
       stages = nextStages
-      noteBeforeOutage = nil
+      beforeOutage = nil
     } catch let unanswered as CallResults.Unanswered {
       return effects.append(.call(unanswered.call))
     } catch let failure as CallFailure where failure.isRefusal && !context.job.state.isOver {
       context.tell("\(failure)", .failed)
     } catch {
-      noteBeforeOutage = noteBeforeOutage ?? context.job.note
+      beforeOutage = beforeOutage ?? (context.job.note, context.job.reason)
       nodePause = Pause(from: now, for: Self.retryMs)
       stages.excuseSilence()
-      if !context.job.state.isOver { context.tell("\(Self.outageNote) \(error)") }
+      if !context.job.state.isOver { context.tell("waiting for the node: \(error)", because: .nodeUnavailable) }
     }
     if diskPause.isOver(now: now) { write(into: &effects) }
     effects += context.work.takeEffects()

@@ -132,7 +132,9 @@ struct LeaseWatch: Sendable {
     let lacksCredit = isFrozen || lease.reading?.pauseReason == .credit
     if isPaused || lacksCredit {
       let needsPayment = lacksCredit && lease.reading?.paymentProblem == nil
-      context.tell(lease.pauseNote(hasBegun: isPaused, needsPayment: needsPayment), isPaused ? .paused : nil)
+      context.tell(
+        lease.pauseNote(hasBegun: isPaused, needsPayment: needsPayment), isPaused ? .paused : nil,
+        because: needsPayment ? .needsPayment : nil)
     }
     return isPaused
   }

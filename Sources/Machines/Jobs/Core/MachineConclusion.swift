@@ -21,6 +21,15 @@ struct MachineConclusion: Sendable {
     }
   }
 
+  private var reason: JobDocument.Reason? {
+    switch outcome {
+    case .ended(0, _), .stopped: fetchFailure == nil ? nil : .outputsMissing
+    case .ended: .taskFailed
+    case .lost: .taskLost
+    case .left, .failed: nil
+    }
+  }
+
   func record(_ context: inout JobContext) throws {
     // This makes the node refresh a lease, so it comes before the leases are read.
     let advice = try advice(context)
@@ -114,7 +123,7 @@ struct MachineConclusion: Sendable {
     let cost = "\(state == .stopped ? "after" : "for") \(context.money(context.job.spentMicros))"
     let summary = "\(what) \(cost)" + (hasResults ? "; outputs: \(context.job.results)" : "")
     let note = sentences.isEmpty ? summary : "\(summary). \(sentences.joined(separator: " "))"
-    context.tell(note, fetchFailure != nil && state == .succeeded ? .failed : state)
+    context.tell(note, fetchFailure != nil && state == .succeeded ? .failed : state, because: reason)
   }
 
   private func keepMachine(after state: Job.State, _ context: inout JobContext) throws {

@@ -29,7 +29,7 @@ struct MachineSearch: Sendable {
     if let damage = context.inbox.damage { return context.tell(damage, .failed) }
     guard !context.job.hasTooManyFalseStarts else {
       let reason = "the task failed to start on \(Job.mostFalseStarts) machines; see the log for details"
-      return context.tell(reason, .failed)
+      return context.tell(reason, .failed, because: .notStarted)
     }
     guard context.job.machines.isEmpty || context.job.lifeCycle.changesMachines else { return try giveUp(&context) }
     guard context.mayBuy else { return context.tell(context.job.consentNote) }
@@ -57,7 +57,7 @@ struct MachineSearch: Sendable {
     guard context.activeMs >= nextSearchMs else { return }
     nextSearchMs = context.activeMs + JobContext.quietPollMs
     if try context.calls.isOutOfFunds(for: lease) {
-      context.tell(lease.pauseNote(hasBegun: true, needsPayment: true))
+      context.tell(lease.pauseNote(hasBegun: true, needsPayment: true), because: .needsPayment)
     } else {
       context.tell("its lease ended while it was paused", .failed)
     }
@@ -82,7 +82,7 @@ struct MachineSearch: Sendable {
     let found = try context.calls.plans(for: request)
     guard !found.plans.contains(where: { $0.expectedMicros <= context.job.budgetMicros }) else { return }
     let reason = found.reason ?? "those on offer exceed the budget"
-    context.tell("no suitable machine became available within an hour: \(reason)", .failed)
+    context.tell("no suitable machine became available within an hour: \(reason)", .failed, because: .noMachine)
   }
 
   // MARK: Another job's machine
@@ -120,7 +120,7 @@ struct MachineSearch: Sendable {
       let found = try context.calls.plans(for: job.machineRequest)
       let candidates = job.candidates(among: found.plans, in: queue, now: context.timeMs)
       if try buy(among: job.lifeCycle.ranking(candidates, in: queue, context), &context) { return true }
-      if attempts.isEmpty { context.tell(shortageNote(found, context), .buying) }
+      if attempts.isEmpty { context.tell(shortageNote(found, context), .buying, because: .noMachine) }
     } catch let failure as CallFailure where failure.kind == .catchingUp {
       context.tell("waiting for the node to catch up with the market, which costs nothing", .buying)
     }
@@ -151,7 +151,9 @@ struct MachineSearch: Sendable {
     }
     guard !steps.isEmpty, attempts.isEmpty else { return false }
     let budget = context.money(job.budgetMicros)
-    context.tell("the budget of \(budget) is used up; outputs: \(job.results). \(context.resumeAdvice)", .failed)
+    context.tell(
+      "the budget of \(budget) is used up; outputs: \(job.results). \(context.resumeAdvice)", .failed,
+      because: .budgetUsedUp)
     return true
   }
 

@@ -64,6 +64,8 @@ struct PendingPurchase: Sendable {
     let provider = IdentifierPrefix.short(lease.counterparty)
     let note = "bought \(span)\(tier) from \(provider) for \(cost): \(context.hosts)"
     context.log(note)
-    if !keepsNote { context.job.note = note }
+    guard !keepsNote else { return }
+    context.job.note = note
+    context.job.reason = nil
   }
 }

@@ -28,11 +28,12 @@ struct UnattendedNotice: Sendable {
     let untilMs = min(coveredEndMs, job.signalMs(forEndAt: machine.endMs))
     guard coveredEndMs > newsFromMs, untilMs > context.timeMs else { return }
     retryMs = JobContext.busyPollMs
+    context.machine.unattendedUntilMs = untilMs
     let isFirst = exchange(&announcedEndMs, with: coveredEndMs) == nil
     // A job that lives from step to step says so only once.
     guard isFirst || untilMs - context.timeMs > 2 * machine.stepMs else { return }
     let isShort = job.missingMs(now: context.timeMs) > 0 || coveredEndMs < machine.endMs
     let reason = isShort ? "; more time is not available, or would exceed your budget or credit" : ""
-    context.tell("\(JobCore.unattendedNote) \(context.time(untilMs))\(reason)")
+    context.tell("the job can run without your node until \(context.time(untilMs))\(reason)")
   }
 }

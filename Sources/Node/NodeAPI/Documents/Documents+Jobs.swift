@@ -16,6 +16,22 @@ public struct JobDocument: Codable, Hashable, Sendable {
     case buying, starting, running, paused, succeeded, failed, stopped, unknown
   }
 
+  /// Why a job waits, or has failed.
+  public enum Reason: String, OpenEnum {
+    case nodeUnavailable = "node_unavailable"
+    case needsConsent = "needs_consent"
+    case needsPayment = "needs_payment"
+    case noMachine = "no_machine"
+    case budgetUsedUp = "budget_used_up"
+    case taskFailed = "task_failed"
+    case taskLost = "task_lost"
+    case outputsMissing = "outputs_missing"
+    case notStarted = "not_started"
+    /// Any other failure.
+    case cannotContinue = "cannot_continue"
+    case unknown
+  }
+
   /// The job's id.
   public var id: String
   /// The task's name, or its last command if it has none.
@@ -28,6 +44,8 @@ public struct JobDocument: Codable, Hashable, Sendable {
   public var sweep: String?
   /// The last thing that happened, in words.
   public var note = ""
+  /// Why it waits or has failed; nil if neither applies.
+  public var reason: Reason?
   /// The currency of the amounts.
   public var currency = ""
   /// The local folder that receives the outputs.
@@ -42,6 +60,8 @@ public struct JobDocument: Codable, Hashable, Sendable {
   public var createdMs: Int64
   /// What its leases have cost. A machine that it still has counts with all the time that is bought.
   public var spentMicros: Int64 = 0
+  /// The part of that which stopping now would save.
+  public var reservedMicros: Int64?
   /// The most that it may spend.
   public var budgetMicros: Int64 = 0
   /// The providers of its machines, in order of use.
@@ -50,6 +70,10 @@ public struct JobDocument: Codable, Hashable, Sendable {
   public var leases: [String] = []
   /// Until when its machine is rented; nil without one.
   public var boughtUntilMs: Int64?
+  /// Until when it runs while the node is off; nil while it needs the node.
+  public var unattendedUntilMs: Int64?
+  /// The service of which it is a replica.
+  public var service: String?
 
   /// A job that has rented nothing yet.
   public init(id: String, name: String, state: State, createdMs: Int64) {

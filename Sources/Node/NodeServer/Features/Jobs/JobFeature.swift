@@ -40,7 +40,11 @@ final class JobFeature: NodeFeature, NoticeSource {
 
   func addRoutes(to routes: inout Routes) {
     routes.add(API.jobs) { _ in
-      try await NIOThreadPool.singleton.runIfActive { self.catalog.withLock { $0.list() } }
+      try await NIOThreadPool.singleton.runIfActive {
+        do { return try self.catalog.withLock { try $0.list() } } catch {
+          throw Problem.notNow("The jobs cannot be read", "\(error)")
+        }
+      }
     }
     routes.add(API.stopJob) { request in
       let digits = try IdentifierQuery("job", request.parameter("id")).text
@@ -66,7 +70,7 @@ final class JobFeature: NodeFeature, NoticeSource {
   }
 
   private static func job(beginningWith digits: String, in directory: DataDirectory) throws -> JobFolder {
-    let found = JobFolder.all(in: directory, beginningWith: digits)
+    let found = try JobFolder.all(in: directory, beginningWith: digits)
     guard let folder = found.first else { throw Problem.notFound("No job's id begins with \(digits).") }
     guard found.count == 1 else {
       throw Problem.badRequest("The ids of \(found.count) jobs begin with \(digits). Give more digits.")

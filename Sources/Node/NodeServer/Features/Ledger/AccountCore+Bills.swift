@@ -2,6 +2,7 @@ import Accounts
 import Market
 import NodeAPI
 import NodeCrypto
+import Purchasing
 import Records
 
 /// The payer's side: from a request to a payment, and to the bill that shows how to make it.
@@ -13,6 +14,11 @@ extension AccountCore {
     completed.amountMicros = try request.amountMicros ?? amountOwed(to: payee, now: now)
     completed.way = request.way ?? preferredMethod(among: offered, lastUsed: used.last).map { "\($0.kind)" }
 
+    // Cash has no fractions of a cent either. What goes by bank or token is rounded in its own currency.
+    let isByHand = completed.way == nil || completed.way == "\(PaymentMethod.Kind.other)"
+    if isByHand, request.amountMicros == nil {
+      completed.amountMicros = completed.amountMicros?.roundedUp(to: Decimal.microsPerUnit / 100)
+    }
     let payment = try payment(with: payee, completed, now: now)
     completed.amountMicros = payment.micros
     completed.reference = payment.reference

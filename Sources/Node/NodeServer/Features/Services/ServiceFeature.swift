@@ -37,12 +37,14 @@ struct ServiceFeature: NodeFeature, NoticeSource {
 
   private func document(countsSpending: Bool = true) async throws -> ServicesDocument {
     try await NIOThreadPool.singleton.runIfActive {
-      ServicesDocument(in: directory, countsSpending: countsSpending, now: runnersTimeMs)
+      do { return try ServicesDocument(in: directory, countsSpending: countsSpending, now: runnersTimeMs) } catch {
+        throw Problem.notNow("The services cannot be read", "\(error)")
+      }
     }
   }
 
   func samples() async -> [MetricSample] {
-    // This fails only while the node is stopping.
+    // A notice reports a folder that cannot be read.
     let services = ((try? await document(countsSpending: false))?.services ?? []).filter {
       $0.state != .stopped && $0.state != .failed
     }
@@ -60,7 +62,9 @@ struct ServiceFeature: NodeFeature, NoticeSource {
 
   func findings(unknownTo board: NoticeBoard, now: Timestamp) async -> Findings? {
     try? await NIOThreadPool.singleton.runIfActive {
-      Findings(problems: ServiceFolder.all(in: directory).compactMap(notice))
+      do { return Findings(problems: try ServiceFolder.all(in: directory).compactMap(notice)) } catch {
+        return Findings(problems: [Notice(.service, "The services cannot be read: \(error)")])
+      }
     }
   }
 

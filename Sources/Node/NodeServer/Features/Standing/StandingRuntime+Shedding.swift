@@ -68,7 +68,7 @@ extension StandingRuntime {
 
   /// The latest first.
   func reports() throws -> [ShedReportDocument] {
-    let names = ((try? FileManager.default.contentsOfDirectory(atPath: directory.shedFolder)) ?? []).filter {
+    let names = try Folder.names(in: directory.shedFolder).filter {
       $0.hasSuffix(".json")
     }
     let past = names.sorted(by: >).prefix(Self.mostReports).compactMap { name in

@@ -23,7 +23,9 @@ package enum ConfigurationError: Error, Equatable, CustomStringConvertible {
     case .notYAML(let path, let why): return "\(path) is not a valid configuration file: \(why)"
     case .aliases(let path, let count, let limit):
       return "\(path) has \(count) YAML aliases (*name); allowed: at most \(limit)"
-    case .unknownKey(_, _, _, let known): return "\(brief) Allowed: \(known.joined(separator: ", "))"
+    case .unknownKey(_, _, let near, let known):
+      let sections = Set(known.map { $0.prefix { $0 != "." } }).sorted()
+      return near.isEmpty ? "\(brief) Allowed: \(sections.joined(separator: ", "))" : brief
     case .shape(let key, let location, let expected): return "\(prefix(location))\(key) must be \(expected)"
     case .value(let name, let location, let value, let allowed):
       return "\(prefix(location))\(name) is \"\(value.excerpt)\"; allowed: \(allowed)"

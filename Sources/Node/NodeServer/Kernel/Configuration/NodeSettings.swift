@@ -120,7 +120,7 @@ extension ConfigurationLayers {
   func isSet(_ key: ConfigurationKey) -> Bool { self[key]?.layer != nil }
 
   func flag(_ key: ConfigurationKey) throws(ConfigurationError) -> Bool? {
-    try value(key) { ["true": true, "false": false][$0] }
+    try value(key) { ["true": true, "false": false][$0.lowercased()] }
   }
 
   func number(_ key: ConfigurationKey) throws(ConfigurationError) -> Int64? {
