@@ -25,7 +25,7 @@ struct Rehearsal {
     var generator = SplitMix64(seed: seed)
     var stories: [any Story] = [
       ShareStory(), LongRentalStory(), BookingStory(), WorkspaceStory(), JobStory(), BidStory(), ServiceStory(),
-      BillingStory(),
+      EndingStory(), BillingStory(),
     ]
     let busyDays = Set(stories.flatMap(\.days))
     try await town.found()

@@ -140,15 +140,12 @@ extension JobTests {
     #expect(second.spentMicros == 2_100_000)
   }
 
-  @Test("a booking that is stopped before its start costs its window, unless it is billed by use")
-  func stoppedBooking() {
-    let costs = [EarlyEndDocument.window, .used].map { earlyEnd in
-      var job = running(earlyEnd: earlyEnd)
-      job.machines[0].leases[0].costMicros = 8_400_000
-      job.machines[0].leftMs = start - 1
-      return [job.spentMicros, job.machines[0].leases[0].isCheaperToEndAtItsStart(now: start - 1) ? 1 : 0]
-    }
-    #expect(costs == [[8_400_000, 0], [0, 1]])
+  @Test("a step that is stopped before its start costs what the node says", arguments: [0, 8_400_000])
+  func stoppedBooking(costMicros: Int64) {
+    var job = running(earlyEnd: .used)
+    job.machines[0].leases[0].costMicros = costMicros
+    job.machines[0].leftMs = start - 1
+    #expect(job.spentMicros == costMicros)
   }
 
   @Test("a job waits for the files of a task that may have finished, however recently it has seen it")

@@ -73,17 +73,12 @@ struct LeaseCommandTests {
     let warning = "Cancelling it before it starts costs 4.20 USD."
     lease.owesRest = false
     give(lease)
-    #expect(await interpreter { $0.contains("You pay only for the time used.") }.run(line: "end abab").isSuccess)
+    #expect(await interpreter { $0.contains("You pay only for the time used") }.run(line: "end abab").isSuccess)
 
-    // A node of an earlier version does not say whether the rest is owed.
-    lease.startMs = noon.milliseconds + 60_000
-    for owesRest in [nil, true] {
-      lease.owesRest = owesRest
-      give(lease)
-      #expect(await interpreter { !$0.contains(warning) }.run(line: "end abab").failure == "The lease was not ended.")
-    }
-
-    #expect(await interpreter().run(line: "end abab").warnings.first?.hasSuffix("full price of 4.20 USD.") == true)
+    lease.owesRest = true
+    give(lease)
+    #expect(await interpreter { !$0.contains(warning) }.run(line: "end abab").failure == "The lease was not ended.")
+    #expect(await interpreter().run(line: "end abab").warnings.first?.hasSuffix(warning) == true)
 
     lease.problem = "it has no GPU"
     give(lease)

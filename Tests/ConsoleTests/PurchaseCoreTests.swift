@@ -41,7 +41,7 @@ struct PurchaseCoreTests {
   /// Buys from an offer that is in the book from `offeredMs` on.
   private func buy(offeredMs: Int64 = 0, earlierBids: [Answer] = [], answers: [Answer]) throws -> PurchaseOutcome {
     var core = PurchaseCore(
-      PurchaseOrder(request: request, terms: plan.terms), isWithdrawn: false, slotMs: 60_000, relistingMs: 8000)
+      PurchaseOrder(request: request, terms: plan.terms), isWithdrawn: false, slotMs: 60_000)
     var event = PurchaseCore.Event.requested
     var now: Int64 = 0
     while true {
@@ -57,7 +57,7 @@ struct PurchaseCoreTests {
         event = .paused
       case .placeBid(_, _, let attempt):
         let answer = try #require(answers.dropFirst(attempt).first)
-        event = .bid(status(after: answer == .acceptsAfterPause && now > 6000 ? .accepts : answer))
+        event = .bid(status(after: answer == .acceptsAfterPause && now >= 4000 ? .accepts : answer))
       case .reply(let outcome):
         return outcome
       }
@@ -84,11 +84,11 @@ struct PurchaseCoreTests {
     #expect(try buy(answers: [.declines, .declines, .declines, .accepts]).state == .failed)
   }
 
-  @Test("after a refusal of interruptible hours, it pauses and asks once more")
+  @Test("after a refusal of interruptible hours, it asks again for a few seconds")
   mutating func outdatedOffer() throws {
     noticeMs = 30_000
-    #expect(try buy(answers: [.declines, .acceptsAfterPause]).state == .bought)
-    #expect(try buy(answers: [.declines, .declines, .accepts]).state == .failed)
+    #expect(try buy(answers: Array(repeating: .acceptsAfterPause, count: 5)).state == .bought)
+    #expect(try buy(answers: Array(repeating: .declines, count: 5) + [.accepts]).state == .failed)
   }
 
   @Test("it asks once more after a bid for the old offer, but not after a refusal")

@@ -67,7 +67,7 @@ struct TaskScriptTests {
   func deadline(columns: Int?) throws {
     let machine = try LocalMachine()
     var task = JobTask()
-    task.run = "python3 -c \(Self.training.shellWord) | tee copy; echo continued"
+    task.run = "python3 -c \(Self.training.shellWord) | grep --line-buffered -v DEBUG | tee copy; echo continued"
     task.terminalColumns = columns
     try machine.start(task)
     _ = try machine.follow(until: "training")
@@ -84,7 +84,9 @@ struct TaskScriptTests {
     task.statedGraceMs = 1000
     try machine.start(task)
     _ = try machine.follow(until: "waiting")
-    #expect(try machine.follow(signalInSeconds: 0).phase == .interrupted)
+    let result = try machine.follow(signalInSeconds: 0)
+    #expect(result.phase == .interrupted)
+    #expect(result.log.contains("killed 1s after SIGTERM"))
   }
 
   @Test("a task that deletes its own records keeps its status and its log")

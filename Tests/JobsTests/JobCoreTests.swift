@@ -21,6 +21,7 @@ struct JobCoreTests {
     #expect(rig.leases.map(\.totalMicros) == [500_000, 500_000, 250_000])
     #expect(rig.log.count { $0.hasPrefix("bought") } == 3 && rig.log.contains { $0.contains("is running out") })
     #expect(rig.phases == [0: .interrupted] && rig.stored.note.contains("is used up") && rig.core.isFinished)
+    #expect(JobDocument(rig.stored).reason == .budgetUsedUp)
   }
 
   @Test("the log says that hours are firm only if the task accepts cheaper ones", arguments: [true, false])
@@ -28,6 +29,49 @@ struct JobCoreTests {
     let rig = JobRig.running { $0.task.resources[0].interruptible = acceptsInterruptions }
     let purchase = try #require(rig.log.first { $0.hasPrefix("bought") })
     #expect(purchase.contains("of firm time") == acceptsInterruptions)
+  }
+
+  @Test("a job whose files are gone says so, and moves on at once")
+  func filesGone() {
+    var rig = JobRig.running()
+    rig.leases[0].state = .ended
+    rig.leases[0].interruptionMs = rig.time
+    rig.leases[0].areFilesGone = true
+    rig.silentProviders = ["aaaa"]
+    rig.prices["aaaa"] = nil
+    rig.run(seconds: 30)
+    #expect(rig.log.contains { $0.contains("has removed the task's files") })
+    #expect(rig.stored.provider == "bbbb")
+  }
+
+  @Test("what is spent is told apart from what is reserved")
+  func reserved() {
+    var rig = JobRig.running()
+    rig.leases[0].owesRest = false
+    rig.leases[0].costMicros = 80_000
+    rig.run(seconds: 11)
+    #expect(JobDocument(rig.stored).reservedMicros == 420_000)
+  }
+
+  @Test("a paused replica is not taken for running because a look gets through")
+  func pausedLook() {
+    var rig = replica()
+    rig.leases[0].state = .paused
+    rig.run(seconds: 30)
+    #expect(rig.log.count { $0.hasPrefix("running") } == 1)
+  }
+
+  @Test("a new replica's machine gets two minutes for its first answer")
+  func slowStart() {
+    var rig = JobRig { job in
+      job.replica = ReplicaRole(service: "chat", version: 1, port: 80)
+      job.task.patienceMs = 30_000
+    }
+    rig.silentProviders = ["aaaa"]
+    rig.run(seconds: 90)
+    #expect(rig.reports == [])
+    rig.run(seconds: 60)
+    #expect(rig.reports == ["aaaa"])
   }
 
   @Test("a bill that grows after the job has left its machine counts against the budget")

@@ -34,6 +34,17 @@ struct KeeperCoreTests {
     #expect(keeper.transfers == [.restore, .restore, .save] && keeper.savedEpoch == 1001)
   }
 
+  @Test("it saves at the start of an interruption's notice, and again near its end")
+  func notice() {
+    var keeper = running()
+    keeper.lease.interruptionMs = keeper.time + 120_000
+    keeper.run(seconds: 80)
+    keeper.machineEpoch = 1001
+    keeper.run(seconds: 30)
+    #expect(keeper.transfers == [.restore, .save, .save])
+    #expect(keeper.savedEpoch == 1001)
+  }
+
   @Test("logins wait for as long as the restore fails")
   func failingRestore() {
     var keeper = SimulatedKeeper()

@@ -83,6 +83,13 @@ struct RepositoryStyleTests {
     expectNone(where: { !$0.hasPrefix("Tests/") }) { source, _ in StyleRules.suspendedTuples(in: source) }
   }
 
+  @Test("no step of a job swallows the error with which it waits for an answer")
+  func swallowedCalls() {
+    expectNone(where: { $0.hasPrefix("Sources/Machines/Jobs/Core/") }) { source, _ in
+      SwiftCode(source).text.split(separator: "\n").filter { $0.contains("try?") }.map(String.init)
+    }
+  }
+
   @Test("nothing is left to do")
   func notes() {
     expectNone { source, _ in StyleRules.notes(in: source) }

@@ -138,6 +138,17 @@ struct WorkerCoreTests {
     #expect(machine(.timer, after: WorkerCore.firstWait) == [.start(held)])
   }
 
+  @Test("a lease that lists its important files keeps them, and they can still be fetched")
+  func reducing() throws {
+    var machine = try Self.closed()
+    let held = Self.held(Self.lease("bbbbbbbb"), 1)
+    let shortage = DiskShortage(missingBytes: 5, holdings: ["aaaaaaaa": .init(bytes: 6, contents: .reducible)])
+    _ = machine(.command(.prepare(held.lease)))
+    #expect(machine(.startFailed(held, .noDiskSpace(shortage))) == [.reduce("aaaaaaaa")])
+    _ = machine(.wiped("aaaaaaaa"))
+    #expect(machine.core.entry(of: "aaaaaaaa")?.phase == .closed)
+  }
+
   @Test("an extension takes over the container at the end, or the files if it comes late, and never an early end")
   func extending() throws {
     var next = Self.lease("bbbbbbbb")

@@ -56,6 +56,27 @@ struct BidStory: Story {
   }
 }
 
+/// A rental that is ended at once costs only its seconds, and one that is forgotten saves its files and stops.
+struct EndingStory: Story {
+  let days: [Int] = [11]
+
+  func play(day: Int, in town: Town) async throws {
+    let laptop = town.laptop
+    let mistake = try await laptop.type("rent H100:4 --for 4h --yes --detach")
+    try await laptop.type("end \(mistake)")
+    let forgotten = try await laptop.type("rent H100:4 --for 4h --stop-idle 1m --workspace notes --yes --detach")
+    let challenge = Challenge()
+    try await challenge.solve(in: forgotten, from: laptop)
+    try await patiently {
+      for name in [mistake, forgotten] {
+        let lease = try await laptop.ask(LeaseDocument.self, "lease \(name)")
+        try require(lease.isOver && lease.costMicros ?? .max < 50_000, "lease \(name) has not ended cheaply")
+      }
+    }
+    try challenge.check(file: "\(laptop.data)/workspaces/notes/files/answer")
+  }
+}
+
 /// Files follow their owner from one rental to the next, weeks apart.
 struct WorkspaceStory: Story {
   let days: [Int] = [1, 16, 34]

@@ -88,6 +88,8 @@ def leases(stage) -> None:
             ended.append((request.url.rsplit("/v1/", 1)[1], request.post_data_json))
             lease.update(state="ended", reason="given up by the renter", is_agreed=True)
             route.fulfill(json=lease)
+        elif request.url.endswith("/end"):
+            route.fulfill(json={"warnings": ["You still pay the full 8.40 USD."], "notes": []})
         elif request.url.endswith("/load"):
             route.fulfill(json=[{"id": "GPU-1", "load_percent": 87}, {"id": "GPU-2", "load_percent": 0}])
         elif request.url.endswith("/log"):

@@ -56,7 +56,8 @@ struct RouteTests {
     let expected = [
       "GET network", "GET book", "GET depth", "GET index", "GET candles", "POST quote", "GET tokens", "POST orders",
       "GET orders/:id", "GET leases", "GET leases/:id", "GET leases/:id/log", "PUT leases/:id/setup",
-      "POST leases/:id/report", "POST leases/:id/end", "GET profiles/:node", "POST ping", "POST purchases/plan",
+      "POST leases/:id/report", "POST leases/:id/end", "GET leases/:id/end", "GET profiles/:node", "POST ping",
+      "POST purchases/plan",
       "POST purchases",
     ]
     #expect(open.sorted() == expected.sorted())
