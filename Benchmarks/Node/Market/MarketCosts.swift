@@ -39,12 +39,13 @@ struct MarketCosts {
     try await Task.sleep(for: .seconds(market.scale.idleSeconds))
     idleShare = (try ProcessUse(node.subject.identifier).processorSeconds - before) / Double(market.scale.idleSeconds)
 
+    // A plan calls some played providers, which cannot answer and are then left out.
+    try await Self.checkOffers(in: market)
     market.laboratory.tell("planning")
     let calls = market.answering.call(node.address)
     defer { calls.cancel() }
     guard try await PlanSearch(asking: client, for: market.cheapest, limitSeconds: market.scale.limitSeconds).isFound
     else { throw NodeBenchmarkError.wrong(what: "the aged node does not plan the cheapest machine") }
-    try await Self.checkOffers(in: market)
     planSeconds = try await Self.leastSeconds { _ = try await client.call(API.planPurchase, body: PlanSearch.request) }
     bookSeconds = try await Self.leastSeconds {
       _ = try await client.call(API.bookSummaries)
