@@ -40,14 +40,14 @@ struct PurchaseTests {
   @Test("a plan says what cancelling costs, unless that is free")
   func cancelling() {
     func warns(_ plan: PurchasePlan) -> Bool { plan.details.contains("before they start costs their whole price") }
-    #expect(warns(plan()))
-    #expect(!warns(plan { $0.interruptible = InterruptibleDocument(noticeMs: 30_000) }))
-
-    let request = PurchaseRequest(extending: "abab", durationMs: hour)
-    for isUnattended in [true, false] {
-      let longer = PurchasePlan(plan().quote, choice: 0, for: request, isUnattended: isUnattended, currency: "USD")
-      #expect(warns(longer) == !isUnattended)
+    func booking(_ plan: PurchasePlan) -> PurchasePlan {
+      let request = PurchaseRequest(
+        machines: [MachineRequest(gpuClasses: [plan.quote.gpuClass], gpus: 1)], durationMs: hour)
+      return PurchasePlan(plan.quote, choice: 0, for: request, isUnattended: true, isBooking: true, currency: "USD")
     }
+    #expect(!warns(plan()))
+    #expect(warns(booking(plan())))
+    #expect(!warns(booking(plan { $0.interruptible = InterruptibleDocument(noticeMs: 30_000) })))
   }
 
   @Test("a lease runs unattended for as long as it is covered")

@@ -213,19 +213,17 @@ struct JobCoreTests {
     #expect(rig.stored.state == .stopped && rig.leases.map(\.isOver) == [true])
   }
 
-  @Test("a lease that is ended by hand stops the job, which ends its next step at that step's start")
+  @Test("a lease that is ended by hand stops the job, which asks the node to end its next step")
   func endedByHand() {
     var rig = replica()
     rig.run(seconds: 20 * 60)
-    rig.leases[1].earlyEnd = .used
-    rig.leases[1].costMicros = rig.leases[1].totalMicros
+    rig.leases[1].endWaitsUntilMs = rig.leases[1].startMs
     rig.leases[0].state = .ended
     rig.leases[0].ending = .init(timeMs: rig.time, by: .renter, fault: .renter, reason: .givenUp)
     rig.phases[0] = .early
     rig.run(seconds: (rig.leases[1].startMs - rig.time) / 1000 - 1)
     #expect(rig.stored.state == .stopped && !rig.leases[1].isOver)
-    rig.run(seconds: 1)
-    #expect(rig.leases[1].isOver)
+    #expect(rig.leases[1].isEnding == true)
   }
 
   @Test("revoking its token ends a job and its lease, after the task has saved its work")

@@ -133,7 +133,8 @@ struct JobRig {
       reports.append(leases[Int(id)!].counterparty)
       return .done
     case .end(let id):
-      leases[Int(id)!].state = .ended
+      let isHeldBack = leases[Int(id)!].endWaitsUntilMs != nil
+      if isHeldBack { leases[Int(id)!].isEnding = true } else { leases[Int(id)!].state = .ended }
       return .lease(leases[Int(id)!])
     default: return nil
     }

@@ -155,7 +155,8 @@ struct UnattendedTests {
     let setup = Setup(trade: next.trade, revision: 1, keys: [], continues: sale.trade, isUnattended: true)
     _ = desk.post(.settled(sale, kept: LeaseRecord(), notes: notes), .settled(next, kept: LeaseRecord(), notes: notes))
     _ = desk.post(.setUp(setup))
-    #expect(desk.core.lease(next.trade)?.micros(ifEndedAt: desk.now) == next.terms.total.micros)
+    // Until then, its end would be held back until ten seconds after its start.
+    #expect(desk.core.lease(next.trade)?.micros(ifEndedAt: desk.now) == 11_112)
 
     let accepted = LeaseMessage(trade: sale.trade, record: LeaseRecord(sale.countersigned()))
     _ = desk.post(.received(accepted, from: provider.nodeID))

@@ -163,7 +163,7 @@ def extend_and_stop(page: Page, node: Node, home: Path) -> None:
     page.keyboard.press("Escape")
 
     page.get_by_role("button", name="Stop thesis").click()
-    expect(dialog).to_contain_text("ends too")
+    expect(dialog).to_contain_text("The hours that extend it end too")
     dialog.get_by_role("button", name="Save and stop").click()
     page.get_by_role("button", name="Resume thesis").click()
     assert all("ending" in lease for lease in node.get("leases")), "the extension has not ended"

@@ -180,7 +180,8 @@ struct ConfigurationTests {
 
   /// A file, and the error about it after the file's path.
   static let badFiles: [(text: String, error: String)] = [
-    ("lisen: 127.0.0.1:1", ", line 1: \"lisen\" is not a setting; did you mean listen? Allowed: listen, advertise, "),
+    ("lisen: 127.0.0.1:1", ", line 1: \"lisen\" is not a setting; did you mean listen?"),
+    ("zzzzzz: 1", ", line 1: \"zzzzzz\" is not a setting. Allowed: "),
     (
       "listen: 127.0.0.1:1\n\noffers:\n  atributes:\n    region: EU\n",
       ", line 4: \"offers.atributes\" is not a setting"
@@ -188,7 +189,7 @@ struct ConfigurationTests {
     (
       "offers:\n  minimum_price:\n    h100-sxm-80: 2.10",
       ", line 3: \"offers.minimum_price.h100-sxm-80\" is not a setting; did you mean "
-        + "offers.minimum_price.h100-sxm-80g? Allowed: "
+        + "offers.minimum_price.h100-sxm-80g?"
     ),
     (
       "log_level: loud",
@@ -233,9 +234,9 @@ struct ConfigurationTests {
 
   @Test("the brief error about an unknown setting does not list all settings")
   func briefError() throws {
-    let directory = try SettingsDirectory("lisen: 127.0.0.1:1")
+    let directory = try SettingsDirectory("zzzzzz: 1")
     let thrown = #expect(throws: ConfigurationError.self) { try directory.settings() }
-    #expect(thrown?.brief == "\(directory.file), line 1: \"lisen\" is not a setting; did you mean listen?")
+    #expect(thrown?.brief == "\(directory.file), line 1: \"zzzzzz\" is not a setting.")
   }
 
   @Test("an error in a flag or a variable names it as it was typed")
@@ -250,9 +251,7 @@ struct ConfigurationTests {
     #expect(error([:], ["P2PNODE_KEEP_HISTORY": "1"]) == "P2PNODE_KEEP_HISTORY is \"1\"; allowed: true or false")
     #expect(error([:], ["P2PNODE_PEERS": "a:1,b"]) == "P2PNODE_PEERS is \"b\"; allowed: a list of HOST:PORT")
     let unknown = error([:], ["P2PNODE_LOG_LEVL": "info"]) ?? ""
-    #expect(
-      unknown.hasPrefix("the environment: \"P2PNODE_LOG_LEVL\" is not a setting; did you mean P2PNODE_LOG_LEVEL? "),
-      "\(unknown)")
+    #expect(unknown == "the environment: \"P2PNODE_LOG_LEVL\" is not a setting; did you mean P2PNODE_LOG_LEVEL?")
   }
 
   @Test("variables of other programs are ignored")

@@ -33,7 +33,7 @@ package enum ConfigurationError: Error, Equatable, CustomStringConvertible {
     }
   }
 
-  /// The description without the list of all settings, which is too long for `status`.
+  /// The description without the list of sections, which is too long for `status`.
   var brief: String {
     guard case .unknownKey(let key, let location, let near, _) = self else { return description }
     let ending = near.isEmpty ? "." : "; did you mean \(near.joined(separator: " or "))?"
