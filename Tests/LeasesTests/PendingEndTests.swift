@@ -45,4 +45,28 @@ struct PendingEndTests {
     #expect(ended(minutesAhead: 120).disk.hasEnd)
     #expect(ended(minutesAhead: 1, .wholeWindow).disk.hasEnd)
   }
+
+  @Test("an attended extension ends at once and for nothing, where it could run unattended")
+  func attendedExtension() {
+    let next = makeSale(from: 60 * minute, number: 1)
+    var notes = LeaseNotes()
+    notes.earlyEnd = .timeUsed
+    var promise = Promise()
+    promise.keptMilliseconds = day
+    var desks = [Desk(.provider, at: start + minute), Desk(.renter, at: start + minute)]
+    for side in 0...1 {
+      _ = desks[side].post(
+        .settled(sale, kept: LeaseRecord(sale.countersigned()), notes: notes), .settled(next, notes: notes))
+    }
+    _ = desks[1].post(
+      .promised(next.trade, promise), .setUp(Setup(trade: next.trade, revision: 1, continues: sale.trade)))
+    #expect(desks[1].core.lease(next.trade)?.micros(ifEndedAt: desks[1].now) == 0)
+
+    _ = desks[1].post(.givenUp(next.trade, note: ""))
+    let message = LeaseMessage(trade: next.trade, record: desks[1].disk)
+    _ = desks[0].post(.workerConnected(running: [:]), .received(message, from: renter.nodeID))
+    let record = desks[0].core.lease(next.trade)?.record
+    #expect(record?.agreedEnd != nil)
+    #expect(record?.reading == nil)
+  }
 }

@@ -85,7 +85,6 @@ struct ReceiptVerdictTests {
   @Test("an empty list is valid")
   func empty() throws {
     #expect(try ReceiptVerdict.check(file: "[]".utf8) == [])
-    #expect(shown([]) == "The file contains no receipts or proofs.")
   }
 
   @Test("a trade whose receipt is there twice counts once")

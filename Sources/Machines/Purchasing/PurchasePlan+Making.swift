@@ -54,7 +54,9 @@ extension PurchasePlan {
 
   private func idleNote(limitMs: Int64) -> String {
     let limit = DurationText.format(milliseconds: limitMs)
-    let rule = "The lease ends after \(limit) without a login, a tunnel or GPU load, but only while your node is on."
+    let rule =
+      "The lease ends after \(limit) without a login, a tunnel or GPU load, but only while your node is on "
+      + "and the provider reports that load."
     let savesMoney = terms.earlyEnd == .used && limitMs < terms.durationMs
     return savesMoney ? rule : "\(rule) That saves nothing on these hours."
   }
@@ -62,7 +64,8 @@ extension PurchasePlan {
   private func endingNote(isBooking: Bool) -> String {
     let isFreeToCancel = !isBooking || terms.interruptionNoticeMs != nil
     guard terms.earlyEnd == .used, !isFreeToCancel else { return terms.earlyEnd.text }
-    return "\(terms.earlyEnd.text) Cancelling these hours before they start costs their whole price."
+    return
+      "Cancelling these hours before they start costs their whole price. After that, you pay only for the time used."
   }
 
   private func obstacle(for request: PurchaseRequest, isCovered: Bool) -> String? {

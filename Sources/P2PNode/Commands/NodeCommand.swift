@@ -53,7 +53,7 @@ extension NodeCommand {
   private func startNodeIfNeeded() async throws {
     let node = BackgroundNode(directory: line.data.directory)
     switch Self.declaration.name {
-    case "bid", "extend": try await node.ensureReadyToBuy()
+    case "bid", "extend", "end": try await node.ensureReadyToBuy()
     // A renter who comes back after a reboot begins with this command.
     case "leases" where Terminal.isInteractive && !line.output.isJSON: try await node.ensureRunning()
     default: break

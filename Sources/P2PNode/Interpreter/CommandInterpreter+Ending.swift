@@ -28,6 +28,9 @@ extension CommandInterpreter {
     } else if resale != nil {
       warnings += ["Next time, run `resell LEASE at PRICE` first to keep the remaining hours on sale."]
     }
+    if lease.endWaitsUntilMs != nil, question != nil {
+      Terminal.write("Waiting for its start, so that ending it costs nothing.", to: .error)
+    }
     var ended = try await client.call(API.endLease, lease.id, body: LeaseNote(note: note))
     if let name = plan.workspace, isUnderWay(ended) || ended.isOver { warnings += try await followLastSave(of: name) }
     while isUnderWay(ended) {

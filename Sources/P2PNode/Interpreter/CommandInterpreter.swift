@@ -150,7 +150,10 @@ struct CommandInterpreter: Sendable {
     var verdicts = try ReceiptFile.check(path, readsStandardInput: readsStandardInput)
     let skipped = try ReceiptFile.skippedNames(in: path)
     let warnings = labelled(skipped.isEmpty ? [] : ["Skipped, so verify them one by one: \(skipped.excerpt)"])
-    guard !verdicts.isEmpty else { return CommandResult.declined("There are no receipts to verify.").with(warnings) }
+    guard !verdicts.isEmpty else {
+      let detail = "\(path) has no receipts or proofs to verify"
+      return failure(kind: "failed", title: "Nothing was verified", status: 400, detail: detail).with(warnings)
+    }
     await noteHandovers(&verdicts)
     let areValid = verdicts.allSatisfy(\.valid)
     return show(verdicts, isSuccess: areValid) { DocumentText.verdicts($0, time: offlineTime, colours: colours) }.with(

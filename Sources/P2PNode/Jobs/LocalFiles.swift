@@ -78,8 +78,8 @@ struct LocalFiles {
       return entries.filter { $0 != ".git" && $0 != JobFolder.results }.compactMap { entry -> String? in
         let path = "\(source)/\(folder)\(entry)"
         guard Self.status(path)?.isFolder == true else { return sent.contains(folder + entry) ? nil : folder + entry }
-        let isEmpty = (try? FileManager.default.contentsOfDirectory(atPath: path).isEmpty) ?? false
-        return isEmpty || sentFolders.contains("\(folder)\(entry)/") ? nil : "\(folder)\(entry)/"
+        guard let inside = try? Folder.names(in: path) else { return "\(folder)\(entry)/ (it cannot be read)" }
+        return inside.isEmpty || sentFolders.contains("\(folder)\(entry)/") ? nil : "\(folder)\(entry)/"
       }
     }
   }

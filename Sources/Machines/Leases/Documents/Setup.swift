@@ -48,7 +48,7 @@ public struct Setup: CosignedStatement {
   /// The name of the group of leases that it belongs to; empty for none.
   public let group: String
   /// Whether the lease may run while the renter's node is off and signs no readings.
-  public let isUnattended: Bool
+  public internal(set) var isUnattended: Bool
 
   /// A setup with the variables in any order.
   public init(

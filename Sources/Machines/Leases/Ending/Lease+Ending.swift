@@ -33,7 +33,7 @@ extension Lease {
   func owesRest(leavingAt time: Timestamp) -> Bool {
     guard sale.terms.tier == .firm else { return false }
     // The hours that were bought ahead for an absence are one purchase with the lease that they extend.
-    let isPartOfStartedLease = record.isUnattendedExtension && extendsAcceptedLease
+    let isPartOfStartedLease = (record.isUnattendedExtension && extendsAcceptedLease) || canCancelAsUnattended
     let hasStarted = record.isAccepted || isPartOfStartedLease || time >= sale.terms.start
     return !(notes.earlyEnd == .timeUsed && hasStarted)
   }
@@ -63,6 +63,10 @@ extension Lease {
 
   /// Ends the lease for its owner. A renter that has reported a problem blames the provider.
   mutating func giveUp(_ note: String, _ signer: LeaseSigner, now: Timestamp) {
+    if canCancelAsUnattended, var setup = record.setup?.setup {
+      setup.isUnattended = true
+      setUp(setup, signer, now: now)
+    }
     if own == .renter, let problem = record.setup?.setup.problem, !problem.isEmpty {
       end(.notAsSold, fault: .provider, note: note.isEmpty ? problem : note, signer, now: now)
     } else {

@@ -16,6 +16,12 @@ extension Lease {
     return savesPrice && (isForNow || isExtension) && !isEncumbered
   }
 
+  /// An unattended extension is free to cancel. Making it one frees its hours at once, which waiting would not.
+  var canCancelAsUnattended: Bool {
+    let isOffered = promise.keptMilliseconds > 0 && notes.earlyEnd == .timeUsed
+    return own == .renter && isOffered && extendsAcceptedLease && record.ready == nil && !record.hasEnd
+  }
+
   mutating func requestEnd(_ note: String, _ signer: LeaseSigner, _ rules: LeaseRules, now: Timestamp) {
     guard endWaitsForStart(rules, now: now) else { return giveUp(note, signer, now: now) }
     notes.pendingEnd = note

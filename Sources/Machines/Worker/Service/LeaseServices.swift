@@ -74,7 +74,9 @@ struct LeaseServices {
     let machine = runner.surroundings.machine.gpus
     connection.put(
       held.gpus.map { gpu in
-        GPULoadDocument(id: gpu.id, loadPercent: machine.first { $0.document.id == gpu.id }?.sample?.loadPercent)
+        let found = machine.first { $0.document.id == gpu.id }
+        // A stand-in computes nothing.
+        return GPULoadDocument(id: gpu.id, loadPercent: found?.access == .standIn ? 0 : found?.sample?.loadPercent)
       })
   }
 

@@ -75,7 +75,7 @@ extension EarlyEndDocument {
   public var text: String {
     switch self {
     case .window: "If you end a lease early, you still pay for all of it."
-    case .used: "If you end a lease early after it has started, you pay only for the time used."
+    case .used: "A rental for now costs only the time used, whenever you end it."
     }
   }
 }

@@ -33,7 +33,6 @@ extension DocumentText {
 
   /// A line for each receipt of some files, and the sum where there is more than one.
   public static func verdicts(_ verdicts: [ReceiptVerdict], time: TimeText, colours: Bool) -> String {
-    guard !verdicts.isEmpty else { return "The file contains no receipts or proofs." }
     var lines = verdicts.map { verdict($0, time: time, colours: colours) }
     if verdicts.count > 1 { lines.append(sum(ReceiptSum(verdicts))) }
     return lines.joined(separator: "\n")

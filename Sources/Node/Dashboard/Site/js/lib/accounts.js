@@ -36,7 +36,7 @@ export function taskText(account) {
 
 const earlyEnds = {
   window: "If you end the lease early, you still pay for all of it.",
-  used: "If you end the lease after it has started, you pay only for the time used.",
+  used: "A rental for now costs only the time used, whenever you end it.",
 };
 
 /** What ending a lease early costs; "" when the provider has not said. */
