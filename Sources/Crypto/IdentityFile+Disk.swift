@@ -7,7 +7,7 @@ extension IdentityFile {
   public static func waitingName(of node: NodeID) -> String { "identity.\(node.hex).next" }
   /// The name of the file of an identity from which another one took over.
   public static func retiredName(of node: NodeID) -> String { "identity.\(node.hex).old" }
-  /// The name of a note beside the file of a new identity: which file it is. A copy of the directory is known by it.
+  /// The name of a note beside the file of a new identity: which file it is, and whose key it holds.
   static let newName = "identity.new"
   /// The only rights that the file may have.
   public static let fileMode: UInt32 = 0o600
@@ -42,16 +42,21 @@ extension IdentityFile {
     if linkat(folder.number, temporaryName, folder.number, name, 0) != 0 {
       throw errno == EEXIST ? .alreadyExists(path: path) : .system(call: "link", path: path, errno: errno)
     }
-    if name == fileName { noteNew(at: path, in: folder, directory: directory) }
+    if name == fileName { noteNew(identity.nodeID, at: path, in: folder, directory: directory) }
     guard fsync(folder.number) == 0 else { throw .system(call: "fsync", path: directory, errno: errno) }
   }
 
   /// Notes that an identity has just been made. Without the note the node asks others for its feed before it writes,
   /// so a failure does no harm.
-  private static func noteNew(at path: String, in folder: borrowing FileDescriptor, directory: String) {
+  private static func noteNew(_ node: NodeID, at path: String, in folder: borrowing FileDescriptor, directory: String) {
     guard let birth = FileBirth(path: path) else { return }
     unlinkat(folder.number, newName, 0)
-    try? write(Array("\(birth.inode) \(birth.nanoseconds)\n".utf8), to: newName, in: folder, directory: directory)
+    try? write(note(of: birth, naming: node), to: newName, in: folder, directory: directory)
+  }
+
+  private static func note(of birth: FileBirth, naming node: NodeID?) -> [UInt8] {
+    let words = ["\(birth.inode)", "\(birth.nanoseconds)", node?.hex].compactMap(\.self)
+    return Array("\(words.joined(separator: " "))\n".utf8)
   }
 
   /// Whether the identity was made in `directory` and ``noteUsed(inDirectory:)`` has not been called since. In a copy of
@@ -61,10 +66,24 @@ extension IdentityFile {
     let number = open(path(inDirectory: directory, name: newName), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)
     guard number >= 0 else { return false }
     let file = FileDescriptor(number: number)
-    var bytes = [UInt8](repeating: 0, count: 64)
-    let count = bytes.withMutableBytes { Glibc.read(file.number, $0.octets, 64) }
-    guard count > 0 else { return false }
-    return bytes.prefix(count).elementsEqual("\(birth.inode) \(birth.nanoseconds)\n".utf8)
+    var bytes = [UInt8](repeating: 0, count: 128)
+    let count = bytes.withMutableBytes { Glibc.read(file.number, $0.octets, $0.count) }
+    guard count > 0, let node = try? nodeID(inDirectory: directory) else { return false }
+    // `cp` replaces a file's contents, and leaves its inode and its birth as they are.
+    let found = Array(bytes.prefix(count))
+    if found == note(of: birth, naming: node) { return true }
+    return found == note(of: birth, naming: nil) && isUnchanged(since: birth, inDirectory: directory)
+  }
+
+  /// Earlier versions did not name the node, so only the time of the last write tells their key from a copied one.
+  private static func isUnchanged(since birth: FileBirth, inDirectory directory: String) -> Bool {
+    func writeTime(of name: String) -> Int64? {
+      var status = stat()
+      guard stat(path(inDirectory: directory, name: name), &status) == 0 else { return nil }
+      return Int64(clamping: Int128(status.st_mtim.tv_sec) * 1_000_000_000 + Int128(status.st_mtim.tv_nsec))
+    }
+    guard let keyTime = writeTime(of: fileName), let noteTime = writeTime(of: newName) else { return false }
+    return birth.nanoseconds <= keyTime && keyTime <= noteTime
   }
 
   /// Notes that something has been signed with the identity: it is not new any more.

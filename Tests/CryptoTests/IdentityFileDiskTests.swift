@@ -21,6 +21,26 @@ import Testing
     }
   }
 
+  @Test("a key that is copied over a new one is not new, whichever version has made that", arguments: [false, true])
+  func copiedOver(isEarlierNote: Bool) throws {
+    try inTemporaryDirectory { directory in
+      try create(directory)
+      let path = IdentityFile.path(inDirectory: directory)
+      let birth = try #require(FileBirth(path: path))
+      if isEarlierNote {
+        unlink(directory + "/identity.new")
+        write(Array("\(birth.inode) \(birth.nanoseconds)\n".utf8), to: directory + "/identity.new", mode: 0o600)
+      }
+      #expect(IdentityFile.isNew(inDirectory: directory))
+
+      let saved = Identity(seed: [UInt8](repeating: 7, count: 32))
+      write(try IdentityFile.encode(saved, passphrase: passphrase, cost: .minimal), to: path, mode: 0o600)
+      utimes(path, [timeval(), timeval()])
+      #expect(FileBirth(path: path) == birth)
+      #expect(!IdentityFile.isNew(inDirectory: directory))
+    }
+  }
+
   @Test("an existing file is never overwritten, not even a damaged one or a link")
   func overwriting() throws {
     try inTemporaryDirectory { directory in
@@ -150,7 +170,7 @@ import Testing
   }
 
   private func write(_ bytes: [UInt8], to path: String, mode: mode_t) {
-    let number = open(path, O_WRONLY | O_CREAT | O_EXCL, mode)
+    let number = open(path, O_WRONLY | O_CREAT | O_TRUNC, mode)
     #expect(Glibc.write(number, bytes, bytes.count) == bytes.count)
     close(number)
   }

@@ -27,7 +27,10 @@ extension NodeClient {
       let status = try await statusIfRunning()
       if status?.state == .running { return }
       if let status, status.isWaitingForPeer {
-        return Terminal.write("Your node has started. It can trade as soon as another node connects.", to: .error)
+        let outlook =
+          status.peers == 0
+          ? "It can trade as soon as another node connects." : "`status` says why it cannot trade yet."
+        return Terminal.write("Your node has started. \(outlook)", to: .error)
       }
       if let reason = failure() { throw JobError("the node did not start: \(reason)") }
       guard ContinuousClock.now < deadline else {
@@ -41,9 +44,15 @@ extension NodeClient {
 extension StatusDocument {
   /// How long a node gets to reach the peers that it knows.
   private static let dialingMilliseconds: Int64 = 15_000
+  /// How long those get to return its feed. They have none of a key that has never placed an order.
+  private static let fetchingMilliseconds: Int64 = 60_000
 
   /// After a reboot, a node needs a peer to confirm where its feed ends. A market's server may have none for hours.
-  var isWaitingForPeer: Bool { waitsFor == "feed-end" && peers == 0 && uptimeMs >= Self.dialingMilliseconds }
+  var isWaitingForPeer: Bool {
+    guard waitsFor == "feed-end" else { return false }
+    if peers == 0 { return uptimeMs >= Self.dialingMilliseconds }
+    return ownSequence == 0 && uptimeMs >= Self.fetchingMilliseconds
+  }
 }
 
 extension NodeAPIClient {

@@ -103,6 +103,10 @@ extension WriteObstacle: CustomStringConvertible {
   /// What the node waits for, and what its owner can do.
   public var description: String {
     switch self {
+    case .feedEnd(last: 0):
+      "the node is waiting for a peer to confirm where its feed ends, because its database is missing, copied or "
+        + "restored. If this key has ever placed an order, the wait ends by itself once a peer has that order. If you "
+        + "are sure that it never has, on any machine, no peer can answer, so run: p2pnode key resume"
     case .feedEnd(let last):
       "the node is waiting for a peer to confirm where its feed ends. This happens when the database is missing, "
         + "copied or restored from a backup, or when the machine has rebooted and no peer is reachable. The wait ends "
