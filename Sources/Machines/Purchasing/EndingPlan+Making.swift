@@ -25,6 +25,11 @@ extension EndingPlan {
     case .timeUsed, .sold, .unknown:
       notes = ["You pay only for the time used: \(cost)."]
     }
+    if lease.isEarlyEndAssumed == true, reason == .timeUsed {
+      let total = Self.money(lease.totalMicros, lease.currency)
+      warnings.append(
+        "A restore has lost its terms. If it was sold as a whole window, the provider will claim \(total).")
+    }
     if lease.terms?.resaleFeeBasisPoints == nil { alternatives.removeAll { $0 == .resell } }
     if alternatives.contains(.resell) { notes.append("You can resell the hours that you owe.") }
     if lease.endWaitsUntilMs != nil { notes.append("It has not started yet, and ends as soon as it does.") }

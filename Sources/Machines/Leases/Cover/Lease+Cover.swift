@@ -44,7 +44,7 @@ extension Lease {
   /// - Parameter isExtension: whether the lease continues one that is running, which makes the two one purchase.
   mutating func enforceCover(_ signer: LeaseSigner, _ rules: LeaseRules, isExtension: Bool, now: Timestamp) {
     coverDeadline = nil
-    guard let cover, !record.hasEnd, now < sale.terms.end, !awaitsComparison else { return }
+    guard let cover, !record.hasEnd, now < sale.terms.end else { return }
     let isJustSold = origin == .new
     origin = .stored
     let isUncovered = notes.mayLapse && !record.isAccepted && cover.extent != .full

@@ -68,6 +68,10 @@ public struct LeaseNotes: Hashable, Sendable {
   var pendingEnd: String?
   /// Of a renter: after how long without use its node ends the lease.
   var idleLimitMilliseconds: Int64?
+  /// When the other node first showed its record after a restore.
+  public internal(set) var comparedAt: Timestamp?
+  /// Whether a restore has lost the term of the sale, so that ``earlyEnd`` is the cheaper one.
+  public var isEarlyEndAssumed: Bool = false
 
   /// Notes that say nothing.
   public init() {}
@@ -91,6 +95,8 @@ extension LeaseNotes: WireCoded {
       wire.endCause = UInt32(stop.cause.rawValue)
     }
     wire.isClosed = isClosed
+    wire.comparedMs = comparedAt?.wire ?? 0
+    wire.isEarlyEndAssumed = isEarlyEndAssumed
     if let pendingEnd { wire.pendingEnd = pendingEnd }
     wire.idleLimitMs = UInt64(idleLimitMilliseconds ?? 0)
     return wire
@@ -112,6 +118,8 @@ extension LeaseNotes: WireCoded {
         cause: try Field.choice(wire.endCause, "end_cause"))
     }
     isClosed = wire.isClosed
+    comparedAt = try Field.optionalTime(wire.comparedMs, "compared_ms")
+    isEarlyEndAssumed = wire.isEarlyEndAssumed
     if wire.hasPendingEnd { pendingEnd = wire.pendingEnd }
     if wire.idleLimitMs > 0 { idleLimitMilliseconds = Int64(clamping: wire.idleLimitMs) }
   }

@@ -86,17 +86,19 @@ extension Lease {
       givenStage = nil
     case .failed(let reason):
       work = .nothing
-      end(.notPrepared, fault: .provider, note: reason, signer, now: now)
+      end(.notPrepared, fault: .provider, note: reason, on: .worker, signer, now: now)
     case .unrunnable(let reason):
       work = .nothing
       // This stays a claim and costs the renter nothing more. Signing its own fault would let renters smear a provider.
-      end(.givenUp, fault: .renter, note: "the renter's container does not start: \(reason)", signer, now: now)
+      end(
+        .givenUp, fault: .renter, note: "the renter's container does not start: \(reason)", on: .worker, signer,
+        now: now)
     }
   }
 
   /// Until when the renter has to come; nil unless the provider waits for it.
   func patienceEnd(_ rules: LeaseRules, now: Timestamp) -> Timestamp? {
-    guard own == .provider, hasWorker, !record.isAccepted, !record.hasEnd, !awaitsComparison else { return nil }
+    guard own == .provider, hasWorker, !record.isAccepted, !record.hasEnd, maySign(on: .record) else { return nil }
     let stage = sale.stage(at: now)
     guard stage.gpus > 0 else { return nil }
     if record.setup != nil {
@@ -124,7 +126,7 @@ extension Lease {
     if let shortfall = sale.shortfall(of: gpus, at: now) {
       return end(.notPrepared, fault: .provider, note: shortfall, signer, now: now)
     }
-    add(SignedReady(ready, by: signer.identity, network: signer.network))
+    add(SignedReady(ready, by: signer.identity, network: signer.network), on: groundOfReady)
   }
 
   /// Signs what the renter has found, unless that is less than the ready says.
@@ -171,11 +173,14 @@ extension Lease {
     switch work {
     case .stopping: return
     case .running(let running):
-      guard hasChanged else { return }
+      // The setup in a backup may be outdated, and would restart the container.
+      let isUrgent = givenPause != isPaused || givenNotice != record.noticePeriod
+      guard hasChanged, isUrgent || maySign(on: .record) else { return }
       gpus = running
       former = nil
     case .asked, .nothing:
       guard work == .nothing || hasChanged, now < sale.terms.end else { return }
+      guard record.isAccepted || maySign(on: groundOfReady) else { return }
       // The worker hears of an extension at once, so that it needs no node at the moment of the change.
       guard former != nil || entryTime(rules) <= now else { return }
       guard work == .asked || isAdmitted(rules, now: now) else { return }

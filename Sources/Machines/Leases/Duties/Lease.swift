@@ -94,8 +94,6 @@ struct Lease: Hashable, Sendable {
   var isKept: Bool { replica.isDurable }
   /// Whether it was ended before it could be used.
   var hasFailed: Bool { record.hasEnd && !record.isAccepted }
-  /// Whether a restored node has yet to hear what it has lost. Until then it blames the renter for nothing.
-  var awaitsComparison: Bool { origin == .restored || mayLackClaims }
 
   /// Whether the other node may not know something that decides what is owed.
   var hasUrgentNews: Bool {
@@ -129,12 +127,18 @@ struct Lease: Hashable, Sendable {
     let hadEnd = record.hasEnd
     changeRecord { $0.merge(other) }
     if !hadEnd, record.hasEnd { noteReceivedEnd(rules, now: now) }
-    if isComplete, origin == .restored { origin = .stored }
+    if isComplete { noteComparison(now: now) }
+  }
+
+  /// The running node has found that its store is not the latest.
+  mutating func noteRestore() {
+    origin = .restored
+    replica.compareAgain()
   }
 
   /// Signs what the renter wants to run, unless that is known.
   mutating func setUp(_ wanted: Setup, _ signer: LeaseSigner, now: Timestamp) {
-    guard own == .renter else { return }
+    guard own == .renter, maySign(on: .record) else { return }
     let known = record.setup?.setup
     let setup = Setup(
       trade: sale.trade, revision: (known?.revision ?? 0) + 1, image: wanted.image, command: wanted.command,
@@ -149,10 +153,14 @@ struct Lease: Hashable, Sendable {
     changeRecord { $0.insert(signed) }
   }
 
-  mutating func add(_ ready: SignedReady) { changeRecord { $0.insert(ready) } }
-  mutating func add(_ reading: SignedReading) { changeRecord { $0.insert(reading) } }
-  mutating func add(_ notice: SignedInterruption) { changeRecord { $0.insert(notice) } }
-  mutating func add(_ end: SignedEnd) { changeRecord { $0.insert(end) } }
+  mutating func add(_ ready: SignedReady, on ground: Ground = .record) { sign(on: ground) { $0.insert(ready) } }
+  mutating func add(_ reading: SignedReading, on ground: Ground = .record) { sign(on: ground) { $0.insert(reading) } }
+  mutating func add(_ notice: SignedInterruption) { sign(on: .interruption) { $0.insert(notice) } }
+  mutating func add(_ end: SignedEnd, on ground: Ground = .record) { sign(on: ground) { $0.insert(end) } }
+
+  private mutating func sign(on ground: Ground, _ insert: (inout LeaseRecord) -> Void) {
+    if maySign(on: ground) { changeRecord(insert) }
+  }
 
   private mutating func changeRecord(_ change: (inout LeaseRecord) -> Void) {
     replica.change { record in
@@ -199,7 +207,7 @@ struct Lease: Hashable, Sendable {
   ) {
     acknowledge(signer)
     concludeInterruption(signer, context: context, now: now)
-    enforceCover(signer, rules, isExtension: context.isExtension, now: now)
+    if maySign(on: .record) { enforceCover(signer, rules, isExtension: context.isExtension, now: now) }
     if !record.hasEnd, sale.useTimes.contains(now) { decideAsProvider(signer, rules, now: now) }
     review(now: now, into: &effects)
     // While the disk takes nothing, readings would pile up unsent and count against the renter.
@@ -215,6 +223,7 @@ struct Lease: Hashable, Sendable {
     concludePendingEnd(signer, rules, now: now)
     if !record.hasEnd, sale.useTimes.contains(now) { decideAsRenter(signer, now: now) }
     probe(now: now, into: &effects)
+    guard maySign(on: .record) else { return }
     countersign(signer, rules, isOneOfMany: context.isOneOfMany, now: now, into: &effects)
     if isKept { check(now: now, into: &effects) }
   }

@@ -118,7 +118,7 @@ public struct LeaseCore: Sendable {
       }
       return [ready.trade]
     case .promised(let trade, let promise):
-      held[trade]?.promise = promise
+      held[trade]?.adopt(promise)
       // How long its files are kept decides when it has to be looked at again.
       return held[trade]?.record.isUnattended == true ? [trade] : []
     case .allocated(let trade, let resources):
@@ -183,6 +183,10 @@ public struct LeaseCore: Sendable {
       let trades = inOrder(
         index.byCounterparty[provider].filter { held[$0]?.own == .renter && held[$0]?.notes.earlyEnd == nil })
       for trade in trades { held[trade]?.notes.earlyEnd = term }
+      return trades
+    case .restored:
+      let trades = inOrder(held.keys)
+      for trade in trades { held[trade]?.noteRestore() }
       return trades
     case .timer:
       return inOrder(index.wakes.takeDue(now: now))

@@ -58,6 +58,8 @@ public enum LeaseEvent: Sendable {
   case encumbered(TradeID, Encumbrance)
   /// A provider has stated what ending early costs. It applies to the leases for which that was not known.
   case termStated(EarlyEndTerm, by: NodeID)
+  /// The running node has found that its store is a backup or a copy.
+  case restored
   /// ``LeaseCore/nextWake`` has come.
   case timer
 }

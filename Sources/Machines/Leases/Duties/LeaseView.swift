@@ -110,6 +110,9 @@ public struct LeaseView: Sendable {
   /// Whether this node was restored, and has not heard from the other since.
   public var isRestored: Bool { lease.origin == .restored }
 
+  /// Whether a restore has lost what ending early costs.
+  public var isEarlyEndAssumed: Bool { lease.notes.isEarlyEndAssumed }
+
   /// How it has ended early; nil if it has not, or while its provider is checking why.
   public var earlyEnding: EarlyEnding? { lease.earlyEnding }
 

@@ -47,10 +47,13 @@ extension Lease {
   // MARK: This node's ends
 
   /// Claims that the lease has ended, unless it has.
-  mutating func end(_ reason: EndReason, fault: Party, note: String = "", _ signer: LeaseSigner, now: Timestamp) {
-    guard !record.hasEnd, now < sale.terms.end else { return }
+  mutating func end(
+    _ reason: EndReason, fault: Party, note: String = "", on ground: Ground = .record, _ signer: LeaseSigner,
+    now: Timestamp
+  ) {
+    guard !record.hasEnd, now < sale.terms.end, maySign(on: ground) else { return }
     let end = End(trade: sale.trade, time: now, reason: reason, fault: fault, note: note)
-    add(SignedEnd(end, by: signer.identity, as: own, network: signer.network))
+    add(SignedEnd(end, by: signer.identity, as: own, network: signer.network), on: ground)
     let rentersCause: EarlyStop.Cause = fault == .renter ? .renterLeft : .failure
     notes.stop = EarlyStop(seen: now, time: now, cause: own == .provider ? .provider : rentersCause)
   }
@@ -68,15 +71,16 @@ extension Lease {
       setUp(setup, signer, now: now)
     }
     if own == .renter, let problem = record.setup?.setup.problem, !problem.isEmpty {
-      end(.notAsSold, fault: .provider, note: note.isEmpty ? problem : note, signer, now: now)
+      end(.notAsSold, fault: .provider, note: note.isEmpty ? problem : note, on: .request, signer, now: now)
     } else {
-      end(.givenUp, fault: own, note: note, signer, now: now)
+      end(.givenUp, fault: own, note: note, on: .request, signer, now: now)
     }
   }
 
   mutating func void(_ reason: VoidReason, _ signer: LeaseSigner, now: Timestamp) {
     switch reason {
-    case .providerReplacedKey: end(.notPrepared, fault: .provider, note: "it replaced its key", signer, now: now)
+    case .providerReplacedKey:
+      end(.notPrepared, fault: .provider, note: "it replaced its key", on: .abandonment, signer, now: now)
     case .lateAnswer:
       let note = "the buyer's node answered after the provider had offered these hours again"
       end(.unpaid, fault: .renter, note: note, signer, now: now)
@@ -142,7 +146,7 @@ extension Lease {
     }
     notes.stop?.cause = .failure
     let end = End(trade: sale.trade, time: stop.time, reason: .notAsSold, fault: .provider, note: shortfall)
-    add(SignedEnd(end, by: signer.identity, as: .provider, network: signer.network))
+    add(SignedEnd(end, by: signer.identity, as: .provider, network: signer.network), on: .worker)
   }
 
   mutating func reviewed(

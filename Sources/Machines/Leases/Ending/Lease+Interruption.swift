@@ -26,7 +26,7 @@ extension Lease {
   /// - Parameter period: nil ends the lease at once, because the renter has nothing on it and never will.
   mutating func interrupt(after period: Period?, _ signer: LeaseSigner, now: Timestamp) {
     guard isInterruptible(now: now) else { return }
-    guard let period else { return end(.interrupted, fault: .provider, signer, now: now) }
+    guard let period else { return end(.interrupted, fault: .provider, on: .interruption, signer, now: now) }
     let notice = Interruption(trade: sale.trade, period: period)
     add(SignedInterruption(notice, by: signer.identity, as: .provider, network: signer.network))
   }
@@ -37,10 +37,10 @@ extension Lease {
       // Its notice was for a container that is gone, and a new one would only hold up the GPUs.
       let hasNothingToContinue = context.extendsEndedLease && record.ready == nil
       // A restored provider gives notice before it knows whether a lease has started. A start now would cut that short.
-      let hasNeverStarted = !awaitsComparison && !record.isAccepted && record.setup?.setup.continues == nil
+      let hasNeverStarted = maySign(on: .record) && !record.isAccepted && record.setup?.setup.continues == nil
       guard stop <= now || hasNothingToContinue || hasNeverStarted else { return }
       // The worker has stopped it on time, even if this node was off.
-      end(.interrupted, fault: .provider, signer, now: min(stop, now))
+      end(.interrupted, fault: .provider, on: .interruption, signer, now: min(stop, now))
     } else if context.extendsInterruptedLease, record.reading == nil {
       interrupt(after: nil, signer, now: now)
     }

@@ -18,6 +18,7 @@ extension Lease {
 
   /// An unattended extension is free to cancel. Making it one frees its hours at once, which waiting would not.
   var canCancelAsUnattended: Bool {
+    guard maySign(on: .record) else { return false }
     let isOffered = promise.keptMilliseconds > 0 && notes.earlyEnd == .timeUsed
     return own == .renter && isOffered && extendsAcceptedLease && record.ready == nil && !record.hasEnd
   }

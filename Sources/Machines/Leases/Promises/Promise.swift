@@ -7,6 +7,8 @@ public struct Promise: Hashable, Sendable {
   public var superseded: [LeaseResources]
   /// For how many milliseconds after its end the files of an unattended lease are kept.
   public var keptMilliseconds: Int64 = 0
+  /// What ending early costs.
+  public var earlyEnd: EarlyEndTerm?
 
   /// A promise.
   public init(_ resources: LeaseResources = LeaseResources(), superseded: [LeaseResources] = []) {

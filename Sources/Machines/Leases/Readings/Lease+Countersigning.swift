@@ -108,6 +108,6 @@ extension Lease {
   mutating func accept(_ reading: Reading, _ signer: LeaseSigner) {
     guard own == .renter, let claim = record.claimedReading, claim.reading == reading else { return }
     watch.unseen = 0
-    add(claim.countersigned(by: signer.identity, as: .renter, network: signer.network))
+    add(claim.countersigned(by: signer.identity, as: .renter, network: signer.network), on: .request)
   }
 }

@@ -53,7 +53,7 @@ extension Lease {
       return
     }
     notePause(from: last, to: next, now: now)
-    add(SignedReading(next, by: signer.identity, as: .provider, network: signer.network))
+    add(SignedReading(next, by: signer.identity, as: .provider, network: signer.network), on: .worker)
   }
 
   private mutating func notePause(from last: Reading, to next: Reading, now: Timestamp) {
@@ -72,7 +72,7 @@ extension Lease {
     var next = metered(after: last)
     next.pause = pause(after: last, rules, now: now)
     // A node that was away gives the renter a moment to reach it.
-    if let pause = next.pause, pause.hasBegun, !awaitsComparison,
+    if let pause = next.pause, pause.hasBegun, maySign(on: .record),
       now >= max(pause.deadline, runsSince + rules.readingMilliseconds)
     {
       switch pause.reason {
@@ -93,7 +93,7 @@ extension Lease {
   /// The reading of a lease that is over, with what the way in which it ended costs; nil when it adds nothing.
   private mutating func finalReading(after last: Reading) -> Reading? {
     // The worker's last report comes before it says that the lease has stopped.
-    guard work == .nothing, !isUnderReview, !awaitsComparison else { return nil }
+    guard work == .nothing, !isUnderReview, maySign(on: .record) else { return nil }
     // Whether hours that were on sale are billed here or by their claim is about to be decided.
     guard !record.hasEnd || consigned.isEmpty else { return nil }
     notes.isClosed = true

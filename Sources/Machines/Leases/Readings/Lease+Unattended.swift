@@ -39,6 +39,6 @@ extension Lease {
   /// Of a provider: ends the lease on behalf of its absent renter, who owes nothing for the rest.
   mutating func endBecauseDone(_ signer: LeaseSigner, now: Timestamp) {
     guard own == .provider, record.isUnattended else { return }
-    end(.givenUp, fault: .renter, note: "the renter's work is done", signer, now: now)
+    end(.givenUp, fault: .renter, note: "the renter's work is done", on: .request, signer, now: now)
   }
 }

@@ -35,7 +35,8 @@ extension LedgerCore {
     if isNew, hasLapsed { post(.voided(sale.trade, .lateAnswer), now: now, into: &effects) }
   }
 
-  private func predatesRestore(_ sale: Sale) -> Bool {
+  /// Whether a trade was made before the node's last restore.
+  public func predatesRestore(_ sale: Sale) -> Bool {
     // A proposal's deadline is at most the time for an answer after the trade.
     let soldAt = sale.terms.deadline - rules.saleLeadMilliseconds
     return accounts.restore.map { soldAt <= $0.time } ?? false
@@ -99,17 +100,9 @@ extension LedgerCore {
 
   private mutating func begin(_ sale: Sale, now: Timestamp, into effects: inout [LedgerEffect]) {
     let saved = savedLeases.removeValue(forKey: sale.trade)
-    let isProvider = sale.terms.provider == own
-    let wasRestored = predatesRestore(sale)
-    let origin: LeaseOrigin = wasRestored ? .restored : saved == nil ? .new : .stored
-    var notes = saved?.notes ?? LeaseNotes()
-    if saved == nil {
-      notes.memoryMiB = sale.memoryMiB
-      notes.earlyEnd =
-        isProvider ? accounts.policy.earlyEnd : accounts.conditions(of: sale.terms.provider)?.terms?.earlyEnd
-      if sale.terms.tier == .interruptible { notes.earlyEnd = .timeUsed }
-      notes.mayLapse = isProvider && !wasRestored
-    }
+    let notes = saved.map { $0.notes ?? LeaseNotes() } ?? firstNotes(of: sale)
+    let isUncompared = predatesRestore(sale) && notes.comparedAt ?? .zero < accounts.restoreTime ?? .zero
+    let origin: LeaseOrigin = isUncompared ? .restored : saved == nil ? .new : .stored
     let promised = notes.memoryMiB > 0 ? Sale(sale.terms, memoryMiB: notes.memoryMiB) : sale
     let record = saved?.record ?? LeaseRecord()
     let encumbrance = claimOutlook.encumbrance(of: sale, now: now)
@@ -117,7 +110,38 @@ extension LedgerCore {
       .settled(promised, kept: record, notes: notes, origin: origin, cover: nil, encumbrance: encumbrance), now: now,
       into: &effects)
     statePromise(for: sale, now: now, into: &effects)
-    guard !isProvider, record.setup == nil, now < sale.terms.end else { return }
+    ensureSetup(of: sale, now: now, into: &effects)
+  }
+
+  /// Today's settings and conditions are the terms only of a sale that has just been made.
+  private func firstNotes(of sale: Sale) -> LeaseNotes {
+    var notes = LeaseNotes()
+    notes.memoryMiB = sale.memoryMiB
+    if predatesRestore(sale) {
+      notes.earlyEnd = .timeUsed
+      notes.isEarlyEndAssumed = sale.terms.tier == .firm
+      return notes
+    }
+    let isProvider = sale.terms.provider == own
+    let stated = isProvider ? accounts.policy.earlyEnd : accounts.conditions(of: sale.terms.provider)?.terms?.earlyEnd
+    notes.earlyEnd = sale.terms.tier == .firm ? stated : .timeUsed
+    notes.mayLapse = isProvider
+    return notes
+  }
+
+  /// Takes the other party's record. After a restore, only that shows whether a lease still needs a setup.
+  mutating func receive(_ message: LeaseMessage, from node: NodeID, now: Timestamp, into effects: inout [LedgerEffect])
+  {
+    let wasUncompared = accounts.restore != nil && leases.lease(message.trade)?.isRestored == true
+    post(.received(message, from: node), now: now, into: &effects)
+    guard wasUncompared, let sale = sales[message.trade] else { return }
+    for next in [sale] + liveSales.filter(sale.canGoOn) { ensureSetup(of: next, now: now, into: &effects) }
+  }
+
+  private mutating func ensureSetup(of sale: Sale, now: Timestamp, into effects: inout [LedgerEffect]) {
+    guard sale.terms.buyer == own, now < sale.terms.end, let lease = leases.lease(sale.trade), lease.record.setup == nil
+    else { return }
+    guard !lease.isRestored, extendedLease(by: sale)?.isRestored != true else { return }
     if let setup = continuedSetup(for: sale) {
       post(.setUp(setup), now: now, into: &effects)
     } else {

@@ -147,6 +147,7 @@ public struct LedgerCore: Sendable {
       let restore = Restore(time: now, backupTime: backupTime)
       accounts.noteRestore(restore)
       effects.append(.write([StoredRow(restore)], nil))
+      post(LeaseEvent.restored, now: now, into: &effects)
     case .timer:
       post(LeaseEvent.timer, now: now, into: &effects)
     case .tick(let connected):
@@ -187,7 +188,7 @@ public struct LedgerCore: Sendable {
   ) {
     do throws(DocumentError) {
       switch message {
-      case .lease(let bytes): post(.received(try LeaseMessage(decoding: bytes), from: node), now: now, into: &effects)
+      case .lease(let bytes): receive(try LeaseMessage(decoding: bytes), from: node, now: now, into: &effects)
       case .account(let bytes):
         post(.received(try AccountMessage.received(bytes), from: node), now: now, into: &effects)
       case .streamRequest, .relay: break

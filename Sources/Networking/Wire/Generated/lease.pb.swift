@@ -356,6 +356,18 @@ public nonisolated struct WireLeaseNotes: @unchecked Sendable {
     set {_uniqueStorage()._idleLimitMs = newValue}
   }
 
+  /// when the other node first showed its record after a restore
+  public var comparedMs: UInt64 {
+    get {_storage._comparedMs}
+    set {_uniqueStorage()._comparedMs = newValue}
+  }
+
+  /// a restore has lost `early_end`, which is now the cheaper term
+  public var isEarlyEndAssumed: Bool {
+    get {_storage._isEarlyEndAssumed}
+    set {_uniqueStorage()._isEarlyEndAssumed = newValue}
+  }
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -855,7 +867,7 @@ nonisolated extension WirePeriod: SwiftProtobuf.Message, SwiftProtobuf._MessageI
 
 nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".LeaseNotes"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}memory_mib\0\u{3}early_end\0\u{3}may_lapse\0\u{1}uncovered\0\u{3}entered_ms\0\u{1}downtime\0\u{3}excused_gpu_seconds\0\u{1}lockout\0\u{3}is_locked_out\0\u{3}end_seen_ms\0\u{3}stopped_ms\0\u{3}end_cause\0\u{3}is_closed\0\u{3}earlier_lockouts\0\u{3}pending_end\0\u{3}idle_limit_ms\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}memory_mib\0\u{3}early_end\0\u{3}may_lapse\0\u{1}uncovered\0\u{3}entered_ms\0\u{1}downtime\0\u{3}excused_gpu_seconds\0\u{1}lockout\0\u{3}is_locked_out\0\u{3}end_seen_ms\0\u{3}stopped_ms\0\u{3}end_cause\0\u{3}is_closed\0\u{3}earlier_lockouts\0\u{3}pending_end\0\u{3}idle_limit_ms\0\u{3}compared_ms\0\u{3}is_early_end_assumed\0")
 
   fileprivate class _StorageClass {
     var _memoryMib: UInt32 = 0
@@ -874,6 +886,8 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
     var _earlierLockouts: [WirePeriod] = []
     var _pendingEnd: String? = nil
     var _idleLimitMs: UInt64 = 0
+    var _comparedMs: UInt64 = 0
+    var _isEarlyEndAssumed: Bool = false
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -900,6 +914,8 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
       _earlierLockouts = source._earlierLockouts
       _pendingEnd = source._pendingEnd
       _idleLimitMs = source._idleLimitMs
+      _comparedMs = source._comparedMs
+      _isEarlyEndAssumed = source._isEarlyEndAssumed
     }
   }
 
@@ -934,6 +950,8 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
         case 14: try { try decoder.decodeRepeatedMessageField(value: &_storage._earlierLockouts) }()
         case 15: try { try decoder.decodeSingularStringField(value: &_storage._pendingEnd) }()
         case 16: try { try decoder.decodeSingularUInt64Field(value: &_storage._idleLimitMs) }()
+        case 17: try { try decoder.decodeSingularUInt64Field(value: &_storage._comparedMs) }()
+        case 18: try { try decoder.decodeSingularBoolField(value: &_storage._isEarlyEndAssumed) }()
         default: break
         }
       }
@@ -994,6 +1012,12 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
       if _storage._idleLimitMs != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._idleLimitMs, fieldNumber: 16)
       }
+      if _storage._comparedMs != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._comparedMs, fieldNumber: 17)
+      }
+      if _storage._isEarlyEndAssumed != false {
+        try visitor.visitSingularBoolField(value: _storage._isEarlyEndAssumed, fieldNumber: 18)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -1019,6 +1043,8 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
         if _storage._earlierLockouts != rhs_storage._earlierLockouts {return false}
         if _storage._pendingEnd != rhs_storage._pendingEnd {return false}
         if _storage._idleLimitMs != rhs_storage._idleLimitMs {return false}
+        if _storage._comparedMs != rhs_storage._comparedMs {return false}
+        if _storage._isEarlyEndAssumed != rhs_storage._isEarlyEndAssumed {return false}
         return true
       }
       if !storagesAreEqual {return false}

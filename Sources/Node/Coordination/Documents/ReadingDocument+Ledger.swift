@@ -9,7 +9,7 @@ extension ReadingDocument {
       agreedMicros: lease.sale.micros(for: agreed), claimedMicros: claimedMicros, gpuSeconds: agreed?.gpuSeconds ?? 0)
     objection =
       switch claimedMicros > 0 ? lease.objection : nil {
-      case .tooMuch: "the provider is billing time when the machine was not usable"
+      case .tooMuch: "the provider is billing time when the machine was not usable, or after the lease had ended"
       case .unseen: "the provider is billing more time than this node signs for without checking the machine"
       case .noAnswer: "the machine is not responding"
       case .lockedOut: "the provider is billing time when you tried to connect and could not"

@@ -33,6 +33,7 @@ extension LeaseDocument {
     ending = Ending(lease)
     if lease.record.isInterrupted { interruptionMs = (lease.record.noticePeriod?.until ?? lease.endTime)?.milliseconds }
     earlyEnd = lease.earlyEnd.map(EarlyEndDocument.init)
+    isEarlyEndAssumed = lease.isEarlyEndAssumed ? true : nil
     extendedBy = ledger.leases.successor(of: lease.sale)?.sale.trade.hex
     reading = ReadingDocument(lease, claimedMicros: ledger.claim(for: lease), isOver: isOver)
     setup = lease.record.setup.map { LeaseSetupDocument($0.setup) }

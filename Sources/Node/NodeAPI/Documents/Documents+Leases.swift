@@ -133,6 +133,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var idleEndMs: Int64?
   /// `true` if the provider has removed `/workspace` before the time for fetching it was over.
   public var areFilesGone: Bool?
+  /// `true` if a restore has lost what ending early costs, so that the node assumes the cheaper term.
+  public var isEarlyEndAssumed: Bool?
   /// When the booking lapses unless the renter covers it; nil when it is covered or paid as it goes.
   public var coverDeadlineMs: Int64?
   /// Of a renter: the download that the container waits for; nil when the provider reports none.

@@ -33,10 +33,12 @@ extension LeaseRuntime: LeaseDesk {
     try Self.checkSize(of: setup)
     // A provider of an earlier version would take a setup with a field that it does not know for a forgery.
     let terms = ledger.core.profile(of: lease)?.profile.terms
-    guard setup.unattended != true || terms?.unattendedKeepMilliseconds != nil else {
+    // A restore can lose the profile, but the provider has taken the present setup.
+    let present = core.lease(lease)?.record.setup?.setup
+    guard setup.unattended != true || present?.isUnattended == true || terms?.unattendedKeepMilliseconds != nil else {
       throw .notNow("the provider of lease \(lease.short()) does not run leases unattended, so keep your node running")
     }
-    guard setup.group == nil || terms?.traits.contains(.connectsLeases) == true else {
+    guard setup.group == nil || setup.group == present?.group || terms?.traits.contains(.connectsLeases) == true else {
       throw .notNow(
         "the provider of lease \(lease.short()) does not support networking between leases, so the setup cannot have "
           + "a group")
@@ -108,7 +110,9 @@ extension LeaseRuntime: LeaseDesk {
   private func change(
     _ lease: TradeID, by party: Party, _ body: () -> Void
   ) throws(LeaseRefusal) -> LeaseDocument {
-    _ = try openLease(lease, of: party)
+    guard try !openLease(lease, of: party).isRestored else {
+      throw .notNow("your node was restored, and the provider of lease \(lease.short()) has not returned its setup yet")
+    }
     body()
     return try document(of: lease)
   }

@@ -1,0 +1,73 @@
+import Market
+import Settlement
+import Testing
+
+@testable import Accounts
+@testable import Leases
+
+@Suite("A lease after a restore")
+struct RestoredLeaseTests {
+  private let sale = makeSale()
+
+  /// A ledger that knows only the trade, and whose settings bill whole windows.
+  private func restored(_ party: Party, rows: [StoredRow]? = nil) -> (LedgerCore, [LedgerEffect]) {
+    var policy = MoneyPolicy()
+    policy.hasWorker = true
+    var ledger = LedgerCore(
+      identity: party == .provider ? provider : renter, network: networkID, currency: "USD", policy: policy,
+      rows: rows ?? [], trades: [(sale, Charge.lease(sale, agreed: 0).receipt)], now: start)
+    var effects: [LedgerEffect] = []
+    if rows == nil { ledger.handle(.restored, now: start, into: &effects) }
+    for event in [LedgerEvent.start, .greeted(sale.node(party.other), .worker, .current)] {
+      ledger.handle(event, now: start, into: &effects)
+    }
+    return (ledger, effects)
+  }
+
+  private func needsSetup(_ effects: [LedgerEffect]) -> Bool {
+    effects.contains { if case .needsSetup = $0 { true } else { false } }
+  }
+
+  @Test("a renter signs a setup only once the provider has shown that it has none", arguments: [true, false])
+  func setup(providerHasOne: Bool) {
+    var (ledger, effects) = restored(.renter)
+    ledger.handle(.lease(.setUp(Setup(trade: sale.trade, revision: 1))), now: start, into: &effects)
+    #expect(!needsSetup(effects))
+    #expect(ledger.leases.lease(sale.trade)?.record == LeaseRecord())
+
+    var record = LeaseRecord()
+    if providerHasOne { record.insert(sale.setup()) }
+    let answer = LeaseMessage(trade: sale.trade, record: record).encoded()
+    ledger.handle(.received(.lease(answer), from: provider.nodeID), now: start, into: &effects)
+    #expect(needsSetup(effects) == !providerHasOne)
+
+    let rows = effects.flatMap { if case .write(let rows, _) = $0 { rows } else { [StoredRow]() } }
+    #expect(restored(.renter, rows: rows).0.leases.lease(sale.trade)?.isRestored == false)
+  }
+
+  @Test("a lost term is the cheaper one, whatever the settings say", arguments: [Party.provider, .renter])
+  func lostTerm(party: Party) {
+    let lease = restored(party).0.leases.lease(sale.trade)
+    #expect(lease?.earlyEnd == .timeUsed)
+    #expect(lease?.isEarlyEndAssumed == true)
+  }
+
+  @Test("the owner can end a lease before it is compared", arguments: [Party.provider, .renter])
+  func ownersEnd(party: Party) {
+    var desk = Desk(party, at: start + minute)
+    _ = desk.post(.settled(sale, origin: .restored), .givenUp(sale.trade, note: ""))
+    #expect(desk.disk.hasEnd)
+  }
+
+  @Test("a provider meters a sleeping renter's container, and does not give it the setup in the backup")
+  func sleepingRenter() {
+    var record = LeaseRecord(sale.countersigned(checked: start))
+    record.insert(sale.setup())
+    var desk = Desk(.provider, at: start + 2 * minute)
+    let effects = desk.post(
+      .settled(sale, kept: record, origin: .restored), .workerConnected(running: [sale.trade: makeGPUs(2)]),
+      .metered(sale.trade, Usage(since: start, until: desk.now)))
+    #expect(!effects.contains { if case .prepare = $0 { true } else { false } })
+    #expect(desk.disk.reading?.gpuSeconds == 240)
+  }
+}
