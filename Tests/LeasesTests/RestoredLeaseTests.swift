@@ -1,4 +1,7 @@
+import Gossip
 import Market
+import NodeCrypto
+import Records
 import Settlement
 import Testing
 
@@ -69,5 +72,28 @@ struct RestoredLeaseTests {
       .metered(sale.trade, Usage(since: start, until: desk.now)))
     #expect(!effects.contains { if case .prepare = $0 { true } else { false } })
     #expect(desk.disk.reading?.gpuSeconds == 240)
+  }
+
+  @Test("a renter whose files are lost is told, and leaves a whole window for the time used")
+  func lostFiles() throws {
+    var pair = try Pair(earlyEnd: .wholeWindow)
+    pair.run(to: 10)
+    var usage = Usage(since: start, until: pair.now)
+    usage.filesLostAt = pair.now
+    pair.post(.metered(pair.sale.trade, usage), to: 0)
+    #expect(pair.desks[1].notes.filesLostAt == pair.now)
+
+    pair.post(.givenUp(pair.sale.trade, note: ""), to: 1)
+    pair.run(to: 61)
+    #expect(pair.billedMinutes == 10)
+    #expect(pair.agreedMinutes == [10, 10])
+  }
+
+  @Test("a released node is not sent the loss, which it would refuse")
+  func releasedRenter() {
+    var message = LeaseMessage(trade: sale.trade, record: LeaseRecord())
+    message.filesLostAt = start
+    #expect(message.limited(to: .hashedInvoices).filesLostAt == nil)
+    #expect(message.limited(to: .current) == message)
   }
 }

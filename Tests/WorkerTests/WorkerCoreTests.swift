@@ -207,6 +207,16 @@ struct WorkerCoreTests {
     #expect(machine.core.delivered.isEmpty, "its meter stands still")
   }
 
+  @Test("a lease's meter says that its files are lost only if it had some", arguments: [true, false])
+  func lostFiles(hadFiles: Bool) throws {
+    var lease = Self.lease()
+    lease.hasFiles = hadFiles
+    let machine = try Machine.running(lease)
+    var meters = LeaseMeters()
+    let changed = meters.advance(machine.core.delivered, samples: [:], now: 0).changed
+    #expect(changed.values.map { $0.filesLostMs != nil } == [hadFiles])
+  }
+
   @Test("the meter stops at the notice of an interruption")
   func notice() throws {
     var machine = try Machine.running()

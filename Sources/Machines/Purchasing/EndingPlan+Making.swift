@@ -25,7 +25,7 @@ extension EndingPlan {
     case .timeUsed, .sold, .unknown:
       notes = ["You pay only for the time used: \(cost)."]
     }
-    if lease.isEarlyEndAssumed == true, reason == .timeUsed {
+    if lease.isEarlyEndAssumed == true, lease.filesLostMs == nil, reason == .timeUsed {
       let total = Self.money(lease.totalMicros, lease.currency)
       warnings.append(
         "A restore has lost its terms. If it was sold as a whole window, the provider will claim \(total).")

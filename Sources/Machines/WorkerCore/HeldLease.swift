@@ -13,6 +13,8 @@ package struct HeldLease: Codable, Hashable, Sendable {
   package var next: WorkerLease?
   /// For a lease that is over: until when its `/workspace` can be fetched.
   package var fetchEndMs: Int64?
+  /// When it started again without its files; nil if it never has.
+  package var filesLostMs: Int64?
 
   /// The name of its folder and its container.
   package var id: String { folder ?? lease.lease }

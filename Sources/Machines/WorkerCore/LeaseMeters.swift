@@ -48,6 +48,7 @@ package struct LeaseMeters: Codable, Equatable, Sendable {
     // A container that starts again counts, or a renter could stop the meter from inside.
     for entry in leases where entry.phase == .running || before[entry.lease] != nil {
       var meter = meters[entry.lease] ?? LeaseMeter(atMs: now)
+      meter.filesLostMs = entry.held.filesLostMs
       if before[entry.lease] == nil {
         // An extension follows without a gap.
         meter.sinceMs = min(now, entry.held.lease.after.flatMap { before[$0] } ?? now)

@@ -169,7 +169,7 @@ package struct WorkerCore: Sendable {
     if let drainRefusal { return drainRefusal }
     let known = entry(of: lease.lease) ?? lease.after.flatMap(entry)
     guard let known, known.phase != .closed else {
-      return place(lease, inFolder: known?.held.id, into: &effects)
+      return place(lease, inFolder: known?.held.id, now: now, into: &effects)
     }
     if known.isOver { return .busy(reason: "what ran before is being wiped") }
     if known.lease == lease.lease {
@@ -183,7 +183,7 @@ package struct WorkerCore: Sendable {
 
   /// Chooses GPUs for a lease that has none, and starts it.
   private mutating func place(
-    _ lease: WorkerLease, inFolder folder: String?, into effects: inout [WorkerEffect]
+    _ lease: WorkerLease, inFolder folder: String?, now: Int64, into effects: inout [WorkerEffect]
   ) -> LeaseOutcome? {
     guard let gpus = machine.gpus else { return .busy(reason: "the worker is still looking for the machine's GPUs") }
     let suitable = gpus.filter { lease.among.contains($0.id) }
@@ -201,6 +201,7 @@ package struct WorkerCore: Sendable {
     // The node has just supplied what the unreadable record said.
     let wasUnreadable = machine.unreadable.contains { $0.id == id }
     machine.unreadable.removeAll { $0.id == id }
+    if lease.hasFiles == true, folder == nil, !wasUnreadable { held.filesLostMs = now }
     leases[id] = Entry(held: held, phase: .starting(notBefore: nil), hasRun: wasUnreadable)
     effects += [.keep(held), .start(held)]
     return nil

@@ -14,6 +14,8 @@ public struct LeaseMeter: Codable, Hashable, Sendable {
   public var samples: Int64 = 0
   /// The most memory that was in use on one GPU.
   public var memoryMib: Int64 = 0
+  /// When the machine started again without its files; nil if it never has.
+  public var filesLostMs: Int64?
 
   /// A meter that starts at a moment.
   public init(atMs now: Int64) { (sinceMs, untilMs) = (now, now) }

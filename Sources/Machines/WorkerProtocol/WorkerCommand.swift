@@ -91,6 +91,8 @@ public struct WorkerLease: Codable, Hashable, Sendable {
   public var isPaused: Bool?
   /// `true` once the provider has given notice. `endMs` is then no later than the end of the notice.
   public var isInterrupted: Bool?
+  /// `true` if the renter has used the machine, so that the worker should have its files.
+  public var hasFiles: Bool?
   /// The disk that the renter was promised. A new disk has at least this size, even if the lease's share is now smaller.
   public var minimumDiskBytes: Int64?
 

@@ -14,9 +14,11 @@ public enum LedgerVersion: UInt32, Comparable, CaseIterable, Sendable {
   case lightning = 5
   /// An invoice's description can travel beside it, and a prepayment counts whatever else the account holds.
   case hashedInvoices = 6
+  /// A lease's messages can also say that its machine has lost its files.
+  case lostFiles = 7
 
   /// The version of this software.
-  public static let current = LedgerVersion.hashedInvoices
+  public static let current = LedgerVersion.lostFiles
 
   /// The version to use with a node that has announced this number.
   public init(announced number: UInt32) { self = LedgerVersion(rawValue: number) ?? .current }

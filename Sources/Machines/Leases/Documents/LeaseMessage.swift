@@ -15,6 +15,8 @@ public struct LeaseMessage: Hashable, Sendable {
   public var lockout: Period?
   /// From the provider: when the booking lapses unless it is covered.
   public var coverDeadline: Timestamp?
+  /// From the provider: when the machine started again without its files.
+  public var filesLostAt: Timestamp?
 
   /// A message about the lease of a trade.
   public init(trade: TradeID, asks: Bool = false, record: LeaseRecord) {
@@ -25,7 +27,10 @@ public struct LeaseMessage: Hashable, Sendable {
 
   /// The message without the fields that a reader of this version would refuse.
   public func limited(to version: LedgerVersion) -> LeaseMessage {
-    version >= .wholeAccounts ? self : LeaseMessage(trade: trade, asks: asks, record: record)
+    guard version >= .wholeAccounts else { return LeaseMessage(trade: trade, asks: asks, record: record) }
+    var message = self
+    if version < .lostFiles { message.filesLostAt = nil }
+    return message
   }
 }
 
@@ -42,6 +47,7 @@ extension LeaseMessage: WireCoded {
     if let interruption = record.interruption { wire.interruption = interruption.wire }
     if let lockout { wire.lockout = lockout.wire }
     wire.coverDeadlineMs = coverDeadline?.wire ?? 0
+    wire.filesLostMs = filesLostAt?.wire ?? 0
     return wire
   }
 
@@ -53,6 +59,7 @@ extension LeaseMessage: WireCoded {
     asks = wire.asks
     lockout = wire.hasLockout ? try Period(wire: wire.lockout) : nil
     coverDeadline = try Field.optionalTime(wire.coverDeadlineMs, "cover_deadline_ms")
+    filesLostAt = try Field.optionalTime(wire.filesLostMs, "files_lost_ms")
     record = LeaseRecord()
     if wire.hasSetup { record.insert(try SignedSetup(wire: wire.setup)) }
     if wire.hasReady { record.insert(try SignedReady(wire: wire.ready)) }

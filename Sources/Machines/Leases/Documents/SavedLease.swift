@@ -72,6 +72,8 @@ public struct LeaseNotes: Hashable, Sendable {
   public internal(set) var comparedAt: Timestamp?
   /// Whether a restore has lost the term of the sale, so that ``earlyEnd`` is the cheaper one.
   public var isEarlyEndAssumed: Bool = false
+  /// When the machine started again without its files, as its provider says.
+  var filesLostAt: Timestamp?
 
   /// Notes that say nothing.
   public init() {}
@@ -95,6 +97,7 @@ extension LeaseNotes: WireCoded {
       wire.endCause = UInt32(stop.cause.rawValue)
     }
     wire.isClosed = isClosed
+    wire.filesLostMs = filesLostAt?.wire ?? 0
     wire.comparedMs = comparedAt?.wire ?? 0
     wire.isEarlyEndAssumed = isEarlyEndAssumed
     if let pendingEnd { wire.pendingEnd = pendingEnd }
@@ -118,6 +121,7 @@ extension LeaseNotes: WireCoded {
         cause: try Field.choice(wire.endCause, "end_cause"))
     }
     isClosed = wire.isClosed
+    filesLostAt = try Field.optionalTime(wire.filesLostMs, "files_lost_ms")
     comparedAt = try Field.optionalTime(wire.comparedMs, "compared_ms")
     isEarlyEndAssumed = wire.isEarlyEndAssumed
     if wire.hasPendingEnd { pendingEnd = wire.pendingEnd }

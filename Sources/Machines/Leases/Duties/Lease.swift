@@ -117,7 +117,17 @@ struct Lease: Hashable, Sendable {
     merge(message.record, isComplete: true, rules, now: now)
     replica.heard(isSame: message.record == record, asks: message.asks)
     if let lockout = message.lockout { consider(lockout, rules, now: now) }
-    if own == .renter { coverDeadline = message.coverDeadline }
+    guard own == .renter else { return }
+    coverDeadline = message.coverDeadline
+    notes.filesLostAt = message.filesLostAt ?? notes.filesLostAt
+  }
+
+  /// A loss counts for the hours that the renter had bought by then, including extensions.
+  mutating func noteLostFiles(at time: Timestamp?, _ rules: LeaseRules) {
+    guard let time, time > notes.filesLostAt ?? sale.terms.deadline - rules.saleLeadMilliseconds else { return }
+    guard own == .provider, !record.hasEnd, maySign(on: .record) else { return }
+    notes.filesLostAt = time
+    replica.compareAgain()
   }
 
   /// Adds verified documents from the other node.
@@ -205,6 +215,7 @@ struct Lease: Hashable, Sendable {
   private mutating func actAsProvider(
     _ signer: LeaseSigner, _ rules: LeaseRules, context: Context, now: Timestamp, into effects: inout [LeaseEffect]
   ) {
+    noteLostFiles(at: meter.usage?.filesLostAt, rules)
     acknowledge(signer)
     concludeInterruption(signer, context: context, now: now)
     if maySign(on: .record) { enforceCover(signer, rules, isExtension: context.isExtension, now: now) }
@@ -248,6 +259,7 @@ struct Lease: Hashable, Sendable {
   private mutating func compare(_ rules: LeaseRules, now: Timestamp, into effects: inout [LeaseEffect]) {
     var message = LeaseMessage(trade: sale.trade, record: record)
     message.lockout = reportedLockout
+    message.filesLostAt = own == .provider ? notes.filesLostAt : nil
     message.coverDeadline = own == .provider ? coverDeadline : nil
     let hasNewLockout = message.lockout != nil && message.lockout != sentLockout
     if hasNewLockout || message.coverDeadline != sentCoverDeadline { replica.compareAgain() }

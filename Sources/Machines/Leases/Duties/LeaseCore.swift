@@ -47,18 +47,19 @@ public struct LeaseCore: Sendable {
   public mutating func handle(_ event: LeaseEvent, now: Timestamp, into effects: inout [LeaseEffect]) -> [TradeID] {
     let trades = apply(event, now: now, into: &effects)
     for trade in trades { proceed(trade, now: now, into: &effects) }
-    let extensions = trades.flatMap(extensionsUnawareOfAcceptance)
+    let extensions = trades.flatMap(outdatedExtensions)
     for trade in extensions { proceed(trade, now: now, into: &effects) }
     if haveImagesChanged, isWorkerKnown { prefetch(into: &effects) }
     return trades + extensions
   }
 
-  /// The extensions that were bought before a lease was accepted, which changes what it costs to give them up.
-  private func extensionsUnawareOfAcceptance(of trade: TradeID) -> [TradeID] {
+  /// The extensions that were bought before a lease was accepted or lost its files, which changes what it costs to give them up.
+  private func outdatedExtensions(of trade: TradeID) -> [TradeID] {
     index.byFormer[trade].sorted().flatMap { next -> [TradeID] in
       guard let lease = held[next] else { return [] }
       let isUnaware = !lease.extendsAcceptedLease && extendsAcceptedLease(lease)
-      return isUnaware ? chainBackwards(from: next) : []
+      if isUnaware { return chainBackwards(from: next) }
+      return lease.notes.filesLostAt == held[trade]?.notes.filesLostAt ? [] : chainBackwards(from: next).reversed()
     }
   }
 
@@ -263,6 +264,7 @@ public struct LeaseCore: Sendable {
     if let inherited = extended(by: lease)?.notes.idleLimitMilliseconds {
       lease.notes.idleLimitMilliseconds = inherited
     }
+    lease.noteLostFiles(at: extended(by: lease)?.notes.filesLostAt, rules)
     lease.proceed(signer, rules, context: context, now: now, into: &effects)
     held[trade] = lease
     index.update(lease, rules, now: now)

@@ -115,6 +115,8 @@ public struct Usage: Hashable, Sendable {
   let since: Timestamp
   let until: Timestamp
   let evidence: Evidence?
+  /// When the machine started again without its files.
+  public var filesLostAt: Timestamp?
 
   /// What the worker says.
   public init(since: Timestamp, until: Timestamp, evidence: Evidence? = nil) {

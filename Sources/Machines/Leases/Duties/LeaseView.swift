@@ -94,6 +94,9 @@ public struct LeaseView: Sendable {
   /// Of a renter: whether the provider has said that it no longer has the files.
   public var areFilesGone: Bool { lease.areFilesGone }
 
+  /// When the machine started again without its files; nil if it never has.
+  public var filesLostAt: Timestamp? { lease.notes.filesLostAt }
+
   /// What a lease that is not over costs in all if its renter ends it at a moment.
   public func micros(ifEndedAt time: Timestamp) -> Int64 {
     sale.micros(gpuSeconds: lease.gpuSeconds(ifEndedAt: time, rules))

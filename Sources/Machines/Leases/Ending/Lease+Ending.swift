@@ -31,7 +31,7 @@ extension Lease {
 
   /// Whether a renter that leaves a working machine at a moment has to pay for the rest of the window.
   func owesRest(leavingAt time: Timestamp) -> Bool {
-    guard sale.terms.tier == .firm else { return false }
+    guard sale.terms.tier == .firm, notes.filesLostAt == nil else { return false }
     // The hours that were bought ahead for an absence are one purchase with the lease that they extend.
     let isPartOfStartedLease = (record.isUnattendedExtension && extendsAcceptedLease) || canCancelAsUnattended
     let hasStarted = record.isAccepted || isPartOfStartedLease || time >= sale.terms.start

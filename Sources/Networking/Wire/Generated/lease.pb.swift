@@ -207,6 +207,12 @@ public nonisolated struct WireLease: @unchecked Sendable {
   /// Clears the value of `interruption`. Subsequent reads from it will return its default value.
   public mutating func clearInterruption() {_uniqueStorage()._interruption = nil}
 
+  /// from the provider, ledger version 7: when the machine started without its files
+  public var filesLostMs: UInt64 {
+    get {_storage._filesLostMs}
+    set {_uniqueStorage()._filesLostMs = newValue}
+  }
+
   /// on disk only
   public var notes: WireLeaseNotes {
     get {_storage._notes ?? WireLeaseNotes()}
@@ -366,6 +372,12 @@ public nonisolated struct WireLeaseNotes: @unchecked Sendable {
   public var isEarlyEndAssumed: Bool {
     get {_storage._isEarlyEndAssumed}
     set {_uniqueStorage()._isEarlyEndAssumed = newValue}
+  }
+
+  /// as in Lease
+  public var filesLostMs: UInt64 {
+    get {_storage._filesLostMs}
+    set {_uniqueStorage()._filesLostMs = newValue}
   }
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -699,7 +711,7 @@ nonisolated extension WireParty: SwiftProtobuf._ProtoNameProviding {
 
 nonisolated extension WireLease: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Lease"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}trade\0\u{1}asks\0\u{1}ready\0\u{1}ends\0\u{1}setup\0\u{1}readings\0\u{1}lockout\0\u{3}cover_deadline_ms\0\u{1}interruption\0\u{2}\u{6}notes\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}trade\0\u{1}asks\0\u{1}ready\0\u{1}ends\0\u{1}setup\0\u{1}readings\0\u{1}lockout\0\u{3}cover_deadline_ms\0\u{1}interruption\0\u{3}files_lost_ms\0\u{2}\u{5}notes\0")
 
   fileprivate class _StorageClass {
     var _trade: Data = Data()
@@ -711,6 +723,7 @@ nonisolated extension WireLease: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     var _lockout: WirePeriod? = nil
     var _coverDeadlineMs: UInt64 = 0
     var _interruption: WireCosigned? = nil
+    var _filesLostMs: UInt64 = 0
     var _notes: WireLeaseNotes? = nil
 
       // This property is used as the initial default value for new instances of the type.
@@ -731,6 +744,7 @@ nonisolated extension WireLease: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
       _lockout = source._lockout
       _coverDeadlineMs = source._coverDeadlineMs
       _interruption = source._interruption
+      _filesLostMs = source._filesLostMs
       _notes = source._notes
     }
   }
@@ -759,6 +773,7 @@ nonisolated extension WireLease: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
         case 7: try { try decoder.decodeSingularMessageField(value: &_storage._lockout) }()
         case 8: try { try decoder.decodeSingularUInt64Field(value: &_storage._coverDeadlineMs) }()
         case 9: try { try decoder.decodeSingularMessageField(value: &_storage._interruption) }()
+        case 10: try { try decoder.decodeSingularUInt64Field(value: &_storage._filesLostMs) }()
         case 15: try { try decoder.decodeSingularMessageField(value: &_storage._notes) }()
         default: break
         }
@@ -799,6 +814,9 @@ nonisolated extension WireLease: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
       try { if let v = _storage._interruption {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
       } }()
+      if _storage._filesLostMs != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._filesLostMs, fieldNumber: 10)
+      }
       try { if let v = _storage._notes {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 15)
       } }()
@@ -820,6 +838,7 @@ nonisolated extension WireLease: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
         if _storage._lockout != rhs_storage._lockout {return false}
         if _storage._coverDeadlineMs != rhs_storage._coverDeadlineMs {return false}
         if _storage._interruption != rhs_storage._interruption {return false}
+        if _storage._filesLostMs != rhs_storage._filesLostMs {return false}
         if _storage._notes != rhs_storage._notes {return false}
         return true
       }
@@ -867,7 +886,7 @@ nonisolated extension WirePeriod: SwiftProtobuf.Message, SwiftProtobuf._MessageI
 
 nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".LeaseNotes"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}memory_mib\0\u{3}early_end\0\u{3}may_lapse\0\u{1}uncovered\0\u{3}entered_ms\0\u{1}downtime\0\u{3}excused_gpu_seconds\0\u{1}lockout\0\u{3}is_locked_out\0\u{3}end_seen_ms\0\u{3}stopped_ms\0\u{3}end_cause\0\u{3}is_closed\0\u{3}earlier_lockouts\0\u{3}pending_end\0\u{3}idle_limit_ms\0\u{3}compared_ms\0\u{3}is_early_end_assumed\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}memory_mib\0\u{3}early_end\0\u{3}may_lapse\0\u{1}uncovered\0\u{3}entered_ms\0\u{1}downtime\0\u{3}excused_gpu_seconds\0\u{1}lockout\0\u{3}is_locked_out\0\u{3}end_seen_ms\0\u{3}stopped_ms\0\u{3}end_cause\0\u{3}is_closed\0\u{3}earlier_lockouts\0\u{3}pending_end\0\u{3}idle_limit_ms\0\u{3}compared_ms\0\u{3}is_early_end_assumed\0\u{3}files_lost_ms\0")
 
   fileprivate class _StorageClass {
     var _memoryMib: UInt32 = 0
@@ -888,6 +907,7 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
     var _idleLimitMs: UInt64 = 0
     var _comparedMs: UInt64 = 0
     var _isEarlyEndAssumed: Bool = false
+    var _filesLostMs: UInt64 = 0
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -916,6 +936,7 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
       _idleLimitMs = source._idleLimitMs
       _comparedMs = source._comparedMs
       _isEarlyEndAssumed = source._isEarlyEndAssumed
+      _filesLostMs = source._filesLostMs
     }
   }
 
@@ -952,6 +973,7 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
         case 16: try { try decoder.decodeSingularUInt64Field(value: &_storage._idleLimitMs) }()
         case 17: try { try decoder.decodeSingularUInt64Field(value: &_storage._comparedMs) }()
         case 18: try { try decoder.decodeSingularBoolField(value: &_storage._isEarlyEndAssumed) }()
+        case 19: try { try decoder.decodeSingularUInt64Field(value: &_storage._filesLostMs) }()
         default: break
         }
       }
@@ -1018,6 +1040,9 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
       if _storage._isEarlyEndAssumed != false {
         try visitor.visitSingularBoolField(value: _storage._isEarlyEndAssumed, fieldNumber: 18)
       }
+      if _storage._filesLostMs != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._filesLostMs, fieldNumber: 19)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -1045,6 +1070,7 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
         if _storage._idleLimitMs != rhs_storage._idleLimitMs {return false}
         if _storage._comparedMs != rhs_storage._comparedMs {return false}
         if _storage._isEarlyEndAssumed != rhs_storage._isEarlyEndAssumed {return false}
+        if _storage._filesLostMs != rhs_storage._filesLostMs {return false}
         return true
       }
       if !storagesAreEqual {return false}

@@ -31,6 +31,7 @@ extension LeaseDocument {
     state = State(name: lease.state(now: now).name)
     readyMs = lease.record.ready?.check?.time.milliseconds
     ending = Ending(lease)
+    filesLostMs = lease.filesLostAt?.milliseconds
     if lease.record.isInterrupted { interruptionMs = (lease.record.noticePeriod?.until ?? lease.endTime)?.milliseconds }
     earlyEnd = lease.earlyEnd.map(EarlyEndDocument.init)
     isEarlyEndAssumed = lease.isEarlyEndAssumed ? true : nil

@@ -73,6 +73,7 @@ extension Usage {
         memoryMiB: meter.memoryMib)
     }
     self.init(since: .zero + meter.sinceMs, until: .zero + meter.untilMs, evidence: evidence)
+    filesLostAt = meter.filesLostMs.map { .zero + $0 }
   }
 }
 
@@ -113,6 +114,8 @@ extension LeaseCore {
       lease.isInterrupted = true
       lease.endMs = min(lease.endMs, notice.until.milliseconds)
     }
+    let hasRun = [view, former.flatMap(self.lease)].contains { $0?.record.isAccepted == true }
+    lease.hasFiles = hasRun ? true : nil
     lease.minimumDiskBytes = view?.promise.diskBytes
     return lease
   }

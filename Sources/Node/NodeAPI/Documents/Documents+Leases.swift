@@ -133,6 +133,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var idleEndMs: Int64?
   /// `true` if the provider has removed `/workspace` before the time for fetching it was over.
   public var areFilesGone: Bool?
+  /// When the machine started again without its files. Ending the lease then costs only the time used.
+  public var filesLostMs: Int64?
   /// `true` if a restore has lost what ending early costs, so that the node assumes the cheaper term.
   public var isEarlyEndAssumed: Bool?
   /// When the booking lapses unless the renter covers it; nil when it is covered or paid as it goes.

@@ -142,7 +142,8 @@ extension DocumentText {
   private func reason(_ lease: LeaseDocument) -> String? {
     let reason = lease.reason.map { lease.isAgreed == false ? "\($0) (not signed by both sides)" : $0 }
     let idleness = lease.idleEndMs.map { "it is idle, and ends \(time.short(milliseconds: $0)) unless you use it" }
-    let all = [reason, pause(lease), idleness].compactMap { $0 }
+    let loss = lease.filesLostMs.map { "its files were lost, and it started empty \(time.short(milliseconds: $0))" }
+    let all = [reason, pause(lease), idleness, loss].compactMap { $0 }
     return all.isEmpty ? nil : all.joined(separator: "; ")
   }
 

@@ -56,6 +56,7 @@ final class LeaseNotices: NoticeSource {
     let accounts = ledger.core.accounts
     let latestPayment = ledger.settings.confirmCommand == nil ? nil : now - Self.confirmationMilliseconds
     findings.problems = machine.problems + leases.idleStopper.warnings
+    findings.problems += core.activeRentals(now: now).compactMap(\.lostFilesNotice)
     findings.problems += sold.compactMap { $0.conflictNotice(with: maintenance(of: $0.trade), now: now) }
     if let specification = machine.specification {
       findings.problems += sold.compactMap { $0.shortfallNotice(on: specification) }
@@ -108,6 +109,15 @@ final class LeaseNotices: NoticeSource {
 }
 
 extension LeaseView {
+  fileprivate var lostFilesNotice: Notice? {
+    guard filesLostAt != nil else { return nil }
+    let name = sale.trade.short()
+    let message =
+      "The provider of lease \(name) has lost its files, and the machine has started empty. You can keep it, or "
+      + "leave with `p2pnode end \(name)` and owe nothing for the rest."
+    return Notice(.filesLost, subject: sale.trade.hex, message, lease: sale.trade, counterparty: sale.terms.provider)
+  }
+
   fileprivate var abandonmentNotice: Notice {
     let provider = sale.terms.provider
     let message =

@@ -21,6 +21,7 @@ struct Notice: Equatable, Sendable {
     case leasesFailing = "leases_failing"
     case leasePaused = "lease_paused"
     case leaseIdle = "lease_idle"
+    case filesLost = "files_lost"
     case path
     case debt
     case paymentWaiting = "payment_waiting"

@@ -78,6 +78,7 @@ export function leaseNote(lease, now) {
     pauseNote(lease, now),
     lease.is_ending && !isOver(lease) && "Ending",
     lease.idle_end_ms && "It is idle, and ends within minutes unless you use it",
+    lease.files_lost_ms && "Its files were lost, and it has started empty",
     lease.are_files_gone && "The provider has removed /workspace",
     lease.path?.problem?.replace(/\.$/, ""),
     lease.download && downloadNote(lease.download),
