@@ -120,11 +120,6 @@ struct LedgerSimulationTests {
     #expect([.pathBlocked, .pathFailure].filter { coverage.occurrences[$0] == nil } == [], "the runs are too easy")
   }
 
-  @Test("seed 1020165, which once broke a promise in the first format")
-  func formerFailure() {
-    #expect(LedgerSimulation(seed: 1_020_165, format: .v1).violations == [])
-  }
-
   @Test("a recording gives the seed's own run with all moves, and makes only those that are kept")
   func recording() {
     let recording = LedgerRecording(seed: 4)

@@ -59,6 +59,8 @@ struct CreditCore: Sendable {
     return (Int64(jsonClamping: credit), Int64(jsonClamping: renter.funds.deposit))
   }
 
+  func funds(of node: NodeID) -> Funds? { renters[node]?.funds }
+
   /// The cover of a sold lease, as it was last decided.
   func cover(of trade: TradeID) -> Cover? { owners[trade].flatMap { renters[$0]?.commitments.items[trade]?.cover } }
 

@@ -27,15 +27,14 @@ struct Funds: Sendable {
   init(keys: Set<NodeID>) { self.keys = keys }
 
   init(_ journal: Journal, keys: Set<NodeID>, depositMicros: Int64, mayBuy: Bool) {
-    let agreed = journal.agreed
     self.keys = keys
     self.mayBuy = mayBuy
     deposit = Int128(depositMicros)
     hasChannel = !journal.channels.channels.isEmpty
     isPaused = journal.creditPauses.sold > 0
     debt = Int128(journal.creditGiven)
-    paid = Int128(max(0, agreed.received - agreed.paid))
-    paidForLeases = min(paid, Int128(agreed.sold))
+    paid = Int128(max(0, journal.theirs.sent - journal.ours.sent))
+    paidForLeases = min(paid, Int128(journal.agreed.sold))
   }
 
   /// Counts a refund as soon as it may have left the wallet, or a renter could keep its cover by not signing for it.

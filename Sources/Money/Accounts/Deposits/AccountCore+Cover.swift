@@ -79,6 +79,18 @@ extension AccountCore {
   /// The part of a renter's deposits that counted as cover when its credit was last reviewed, in micro-units.
   public func coverMicros(of renter: NodeID) -> Int64 { accounts[presentKey(of: renter)]?.coverMicros ?? 0 }
 
+  /// This node's advances and deposits with a provider, less its debt, in micro-units.
+  public func fundsMicros(at provider: NodeID) -> Int64 {
+    guard let account = accounts[presentKey(of: provider)] else { return 0 }
+    return dues(in: account).fundsMicros(
+      depositMicros: depositMicros(with: provider), pendingClaimMicros: pendingClaimMicros(with: account.node).outgoing)
+  }
+
+  /// The same for a renter of this node, as its credit was last reviewed.
+  public func fundsMicros(of renter: NodeID) -> Int64 {
+    credit.funds(of: presentKey(of: renter)).map { Int64(jsonClamping: $0.deposit - $0.debt) } ?? 0
+  }
+
   /// Works out how much of a renter's deposits counts now.
   mutating func updateCover(of node: NodeID, now: Timestamp) {
     guard let journal = accounts[node]?.journal, !journal.channels.channels.isEmpty else { return }

@@ -18,23 +18,19 @@ struct Advances {
 
   /// The advances that this node has received.
   static func received(in journal: Journal) -> Advances {
-    let agreed = journal.agreed
     let onItsWay = journal.claimed.paid
     // Purchases and proceeds are paid out. They do not undo what the other node has paid.
-    // A refund only returns this node's own money.
-    let ownDebt = max(0, agreed.bought + agreed.payable + journal.refunds.received - agreed.paid - onItsWay)
+    let ownDebt = max(0, journal.ours.debt - onItsWay)
     let surplus = -journal.creditGiven - onItsWay - ownDebt
-    return Advances(min(surplus, agreed.received), in: journal.channels, isIncoming: true)
+    return Advances(min(surplus, journal.theirs.sent), in: journal.channels, isIncoming: true)
   }
 
   /// The advances that this node has paid.
   ///
   /// - Parameter unknownMicros: what the other node may have earned beyond what the journal shows.
   static func paid(in journal: Journal, unknownMicros: Int64) -> Advances {
-    let agreed = journal.agreed
-    let theirDebt = max(0, agreed.sold + agreed.receivable + journal.refunds.paid - agreed.received)
-    let surplus = -journal.creditTaken - unknownMicros - theirDebt
-    return Advances(min(surplus, agreed.paid), in: journal.channels, isIncoming: false)
+    let surplus = -journal.creditTaken - unknownMicros - journal.theirs.debt
+    return Advances(min(surplus, journal.ours.sent), in: journal.channels, isIncoming: false)
   }
 
   private init(_ micros: Int64, in book: ChannelBook, isIncoming: Bool) {

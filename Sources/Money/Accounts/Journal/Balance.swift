@@ -17,6 +17,13 @@ public struct Balance: Hashable, Sendable {
 
   /// What the other node owes this one; negative when it is the other way round.
   public var net: Int64 { sold - bought - received + paid + corrected + receivable - payable }
+
+  /// The same sums as the other node sees them.
+  var mirrored: Balance {
+    Balance(
+      sold: bought, bought: sold, received: paid, paid: received, corrected: -corrected, receivable: payable,
+      payable: receivable)
+  }
 }
 
 /// What one document adds to an account.

@@ -86,8 +86,13 @@ public struct Journal: Sendable {
   public var agreed: Balance { agreedTotals.balance(addingReceived: channels.received, paid: channels.paid) }
   /// The payments by hand that this node has confirmed, in micro-units.
   var receivedByHand: Int64 { agreedTotals.balance().received - lightning.receivedMicros }
-  /// The refunds among the agreed payments.
-  var refunds: Balance { refundTotals.balance() }
+  /// This node's agreed balances by purpose.
+  var ours: Position { Position(agreed, refunds: refundTotals.balance(), lightningMicros: lightning.paidMicros) }
+
+  /// The other node's.
+  var theirs: Position {
+    Position(agreed.mirrored, refunds: refundTotals.balance().mirrored, lightningMicros: lightning.receivedMicros)
+  }
   /// What only one has signed, without the claims that are settled or waived.
   public var claimed: Balance { claimedTotals.balance() }
   /// What this node's open leases with the other node will still cost it.

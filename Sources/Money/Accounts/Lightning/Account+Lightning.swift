@@ -19,9 +19,7 @@ extension Account {
 
   /// What this node has paid by Lightning for its own leases, and they have not used, in micro-units.
   var ownPrepaymentMicros: Int64 {
-    let unconfirmed = unconfirmedMicros(for: .payment)
-    let sent = journal.lightning.rentPaidMicros + unconfirmed
-    return sent > 0 ? max(0, min(sent, unconfirmed - journal.unpaidRentMicros)) : 0
+    journal.ours.unusedPrepayment(of: journal.lightning.rentPaidMicros, unconfirmed: unconfirmedMicros(for: .payment))
   }
 
   /// The other node's payments that wait for this one's wallet to report them.

@@ -35,7 +35,7 @@ struct LightningDues {
   }
 
   /// Whether a payment that has begun is still needed. ``payment`` cannot tell, because it counts that one as made.
-  var hasRentToPay: Bool { payments.isRenting(in: account) || journal.unpaidRentMicros > 0 }
+  var hasRentToPay: Bool { payments.isRenting(in: account) || journal.ours.rent.due > 0 }
 
   func prepayment(adding planned: [UnbilledTime]) -> Prepayment {
     let rules = context.policy.rules
@@ -68,7 +68,7 @@ struct LightningDues {
 
   /// Two nodes that rent from each other would send the rounding of each payment back and forth.
   private func withoutRounding(_ debtMicros: Int64) -> Int64 {
-    let isMutual = journal.lightning.receivedMicros > journal.refunds.received
+    let isMutual = journal.lightning.receivedMicros > journal.ours.refundsReceived
     let roundingMicros = wallet?.rate?.worth(ofSatoshis: 2) ?? 0
     return isMutual && debtMicros <= roundingMicros ? min(0, debtMicros) : debtMicros
   }

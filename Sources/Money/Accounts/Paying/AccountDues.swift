@@ -31,20 +31,21 @@ struct AccountDues {
   private func payableMicros(adding advanceMicros: Int64) -> Int64 {
     guard doubt != .notCompared else { return 0 }
     let agreed = journal.agreed
+    let ours = journal.ours
+    let theirs = journal.theirs
     // An uncollected advance goes back through its own channel.
     let held = Advances.received(in: journal).inChannelsMicros
     // Readings that the other node has yet to sign have used up part of what it has paid ahead.
-    let used = min(journal.claimed.sold, max(0, agreed.received - agreed.sold - agreed.receivable))
+    let used = min(journal.claimed.sold, max(0, theirs.surplus))
     let onItsWay = onItsWayMicros
     let owed = advanceMicros - agreed.net - onItsWay - held - used
     guard account.hasClaims, agreed.payable > 0 || agreed.sold > 0 else { return max(0, owed) }
     // Claimed hours are charged ahead, so the wallet may have collected for some that were later lost and credited.
     let collected = journal.channels.receivedMicros - held
-    let billed = agreed.sold + agreed.receivable + max(0, agreed.corrected) + journal.claimed.sold
-    let overcollected = max(0, collected - billed)
+    let overcollected = max(0, collected - theirs.charged - journal.claimed.sold)
     // What the other node has paid ahead stays with this one, and so do proceeds that its open leases will use.
     let needed = max(0, journal.soldAheadMicros - account.coverMicros - held)
-    let incurred = agreed.bought + agreed.payable + max(0, -agreed.corrected) - agreed.paid - onItsWay
+    let incurred = ours.charged - ours.sent - onItsWay
     return max(0, min(owed - needed, incurred + overcollected + advanceMicros))
   }
 
@@ -52,7 +53,7 @@ struct AccountDues {
   /// has paid ahead is not a debt, and the owner decides how claims and discounts are paid out.
   var rentMicros: Int64 {
     let paidAhead = journal.agreed.net + onItsWayMicros - paidAdvances.inClosingChannelsMicros
-    return min(paidAhead > 0 ? -paidAhead : payableMicros, journal.unpaidRentMicros - onItsWayMicros)
+    return min(paidAhead > 0 ? -paidAhead : payableMicros, journal.ours.rent.due - onItsWayMicros)
   }
 
   /// What the unattended leases will still cost beyond the provider's credit. A deposit counts as cover only while
@@ -82,6 +83,15 @@ struct AccountDues {
     guard let hash = account.lightning.heard?.pending, journal.lightning.entries[hash] == nil else { return 0 }
     let invoice = account.lightning.payee.invoices.first { $0.hash == hash && $0.memo.purpose == .refund }
     return invoice?.memo.micros ?? 0
+  }
+
+  /// What covers this node's leases besides the provider's credit; negative if it is in debt. It mirrors ``Funds``.
+  ///
+  /// - Parameter pendingClaimMicros: the charges that take effect only once they are paid.
+  func fundsMicros(depositMicros: Int64, pendingClaimMicros: Int64) -> Int64 {
+    let theirPrepayment = journal.theirs.unusedPrepayment(of: journal.lightning.rentReceivedMicros)
+    let debt = journal.creditTaken - pendingClaimMicros - theirPrepayment
+    return depositMicros - debt - refundUnderWayMicros - paidAdvances.inClosingChannelsMicros
   }
 
   // MARK: After a restore
@@ -129,20 +139,5 @@ struct AccountDues {
     let postings = journal.claimPostings.values.map(\.statement).filter { !journal.isIncoming($0) && $0.time > since }
     let recentMicros = rent + creditedHours + postings.sum(\.micros)
     return recentMicros - channels.sum(\.spentMicros) - journal.lightning.netPaidMicros(since: restore.time)
-  }
-}
-
-extension Journal {
-  /// What this node's leases have cost beyond the payments for them that both have signed.
-  var unpaidRentMicros: Int64 {
-    let agreed = agreed
-    let refunds = refunds
-    let admitted = max(0, -agreed.corrected)
-    // A renter admits what hours without a meter have cost, whereas a provider grants a discount.
-    let admittedRent = agreed.sold == 0 ? admitted : 0
-    let otherDebts = agreed.payable + admitted - admittedRent + refunds.paid
-    let paidForOthers = max(refunds.paid, min(otherDebts, agreed.paid - lightning.paidMicros))
-    let paidForRent = agreed.paid - paidForOthers - refunds.received
-    return agreed.bought + admittedRent - paidForRent
   }
 }

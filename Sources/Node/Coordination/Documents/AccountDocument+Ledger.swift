@@ -13,6 +13,7 @@ extension AccountCore {
       buys: status.buys, leasesKept: journal.conduct.kept, leasesBroken: journal.conduct.broken,
       leasesAccused: journal.conduct.accused)
     document.bookedMicros = journal.bookedMicros
+    document.fundsMicros = fundsMicros(at: node)
     if !journal.channels.channels.isEmpty {
       document.depositMicros = depositMicros(with: node) + coverMicros(of: node)
       document.voucherMicros = journal.channels.voucherMicros

@@ -65,8 +65,9 @@ extension AccountDocument {
   public var unusedCoverMicros: Int64 { coverBalanceMicros + (bookedMicros ?? 0) }
 
   private var coverBalanceMicros: Int64 {
-    let committed = claimed.boughtMicros + (bookedMicros ?? 0) + (returningMicros ?? 0)
-    return (credit?.limitMicros ?? 0) + (depositMicros ?? 0) + agreed.netMicros - committed
+    // A node of an earlier version reports only its totals.
+    let estimate = (depositMicros ?? 0) + agreed.netMicros - claimed.boughtMicros - (returningMicros ?? 0)
+    return (credit?.limitMicros ?? 0) + (fundsMicros ?? estimate) - (bookedMicros ?? 0)
   }
 }
 

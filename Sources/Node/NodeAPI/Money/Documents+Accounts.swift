@@ -40,6 +40,8 @@ public struct AccountDocument: Codable, Hashable, Sendable {
   public var sendingMicros: Int64?
   /// The part of this node's advance that the other node is sending back, and that covers no lease; nil without any.
   public var returningMicros: Int64?
+  /// What covers this node's leases besides its credit: advances and deposits, less its debt.
+  public var fundsMicros: Int64?
   /// Why the balance may be incomplete after a restore, for people; nil when it is complete.
   public var doubt: String?
   /// How many invoices and credit notes the two nodes have issued to each other.

@@ -16,6 +16,7 @@ struct Audit {
       DeliveryAudit(world: world).checkLenders()
       DeliveryAudit(world: world).checkAdvances()
       PriceAudit(world: world).check()
+      PaymentAudit(world: world).checkCover()
       watch()
     }
   }

@@ -38,6 +38,30 @@ struct PaymentAudit {
     }
   }
 
+  /// Compares the two views of each renter's funds twice, because the wallets read the chain at different times.
+  func checkCover() {
+    for (renter, provider) in world.honestAccounts {
+      guard let first = differingFunds(of: renter, at: provider) else { continue }
+      world.after(2 * .slot) {
+        let persists = differingFunds(of: renter, at: provider) == first
+        world.require(!persists, .cover, "\(renter) and \(provider) count \(first.map(money))")
+      }
+    }
+  }
+
+  /// Nil if the two agree, or something is under way.
+  private func differingFunds(of renter: Owner, at provider: Owner) -> [Int64]? {
+    guard let own = renter.node?.accounts, let theirs = provider.node?.accounts else { return nil }
+    let isQuiet = [(renter, own, provider), (provider, theirs, renter)].allSatisfy { owner, accounts, other in
+      let isPaying =
+        !accounts.lightningStatus.pendingInvoices.isEmpty || accounts.journal(of: other.key).claimed.paid > 0
+      let isInformed = owner.isUndisturbed(since: world.time - .slot) && owner.serverFault == nil
+      return isInformed && !isPaying && accounts.isShared(with: other.key)
+    }
+    let funds = [own.fundsMicros(at: provider.key), theirs.fundsMicros(of: renter.key)]
+    return isQuiet && funds[0] != funds[1] ? funds : nil
+  }
+
   /// A cheat returns nothing after a restore, so its balance is right or in doubt.
   private func checkAccount(of stranger: Owner, with provider: Owner) {
     guard let accounts = provider.node?.accounts, !world.deals(from: provider, to: stranger).isEmpty else { return }

@@ -31,6 +31,7 @@ public enum Rule: String, CaseIterable, Sendable {
 
   case balance = "4: every balance equals its recomputation"
   case unsigned = "4: both sides agree on what only one has signed"
+  case cover = "4: both sides agree on a renter's cover when nothing is under way"
   case compared = "4: connected nodes finish comparing their account"
   case validMessages = "4: no valid message is refused"
   case readable = "4: what a node has stored can be read"
