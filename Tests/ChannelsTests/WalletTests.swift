@@ -57,6 +57,20 @@ struct WalletTests {
     #expect(WalletKey(sealed: box, for: successor) == nil)
   }
 
+  @Test("without a plan the wallet locks nothing, and pays the exact debt after the lease")
+  func unplanned() throws {
+    var rental = Rental(provider: provider, keys: [provider])
+    rental.terms = terms()
+    rental.isConnected = true
+    rental.isUnplanned = true
+    rental.owedMicros = dollar
+    var demand = WalletDemand(node: identity.nodeID)
+    demand.rentals = [rental]
+    #expect(try wallet().dueDeposits(demand, now: now).map(\.micros) == [dollar])
+    demand.rentals[0].bookedMicros = dollar
+    #expect(try wallet().dueDeposits(demand, now: now).isEmpty)
+  }
+
   @Test("the other form of a signature, which the contract refuses, is refused")
   func malleability() throws {
     let digest = Word(hashing: [1])

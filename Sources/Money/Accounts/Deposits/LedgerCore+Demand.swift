@@ -22,7 +22,10 @@ extension LedgerCore {
     demand.awaitsHandover = accounts.wallets.reports.values.contains(where: \.isHandingOver)
     demand.budgetStart = now - MoneyPolicy.strangerMemoryMilliseconds
     for (node, account) in accounts.accounts.sorted(by: { $0.key < $1.key }) {
-      if let rental = accounts.rental(in: account) { demand.rentals.append(rental) }
+      if var rental = accounts.rental(in: account) {
+        rental.isUnplanned = rental.requiredMicros > 0 && tookNoDeposits(atLastPurchaseIn: account)
+        demand.rentals.append(rental)
+      }
       guard !account.journal.channels.channels.isEmpty else { continue }
       let received = Advances.received(in: account.journal)
       let dues = accounts.dues(in: account)
@@ -50,6 +53,13 @@ extension LedgerCore {
     let limit = Self.maximumIncomingChannels + renters.count
     for id in leastImportantChannels(in: demand, beyond: limit) { demand.channels[id] = nil }
     return demand
+  }
+
+  private func tookNoDeposits(atLastPurchaseIn account: Account) -> Bool {
+    let open = account.journal.openPurchases
+    let trades = open.isEmpty ? leases.trades(with: account.node) : open
+    let known = trades.compactMap { profiles[$0] }.filter { $0.signer == account.node }.map(\.profile)
+    return known.max { $0.time < $1.time }.map { $0.terms?.deposits == nil } ?? false
   }
 
   /// The nodes that need a connection now or later: those with an unfinished lease, or with files to fetch.

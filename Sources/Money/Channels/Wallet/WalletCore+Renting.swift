@@ -112,7 +112,7 @@ extension WalletCore {
     // The provider also counts the free time before a window against the cover.
     let reserve = (rental.bookedMicros + rental.purchaseMicros) / 10
     // A channel that is spent to the last unit is redeemed at once, and nothing has to be taken back.
-    let least = purpose == .rent ? policy.minDepositMicros : 0
+    let least = purpose == .rent && !rental.isUnplanned ? policy.minDepositMicros : 0
     return max(shortfall + reserve, least)
   }
 
@@ -183,6 +183,8 @@ extension WalletCore {
   }
 
   private func depositMicros(for rental: Rental, _ demand: WalletDemand, now: Timestamp) -> Int64? {
+    // Without a plan it locks nothing, and pays the exact debt once the leases are over.
+    guard !rental.isUnplanned || !rental.hasHoursAhead || rental.purpose == .price else { return nil }
     var attempt = rental
     if case .refused = plan(for: rental, demand, now: now) {
       // A purchase that is too large must not starve the leases that are running.

@@ -61,6 +61,7 @@ public struct WalletDemand: Sendable {
     }
     for index in rentals.indices where rentals[index].provider == purchase.provider {
       rentals[index].terms = purchase.terms
+      rentals[index].isUnplanned = false
       rentals[index].providerPaysGas = purchase.providerPaysGas
       if purchase.requiresCover {
         rentals[index].purchaseMicros += purchase.micros
@@ -115,6 +116,8 @@ public struct Rental: Sendable {
   public var terms: ChannelTerms?
   /// What its debt is for.
   public var purpose = Purpose.rent
+  /// Whether the latest purchase was made while the provider took no deposits, so that its plan showed none.
+  public var isUnplanned: Bool = false
   /// Whether the provider is connected.
   public var isConnected = false
   /// Whether it would submit a deposit.

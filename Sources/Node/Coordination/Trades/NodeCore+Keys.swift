@@ -11,15 +11,22 @@ extension NodeCore {
     let isPartial = ownKeys.contains { (feeds.feed(of: $0)?.base ?? 0) > 0 }
     let formerKeys = predecessors(of: own)
     let replacedAt = formerKeys.reduce(into: [NodeID: Timestamp]()) { $0[$1] = successor(of: $1)?.time }
-    var events = [LedgerEvent.history(formerKeys: formerKeys, replacedAt: replacedAt, isFeedPartial: isPartial)]
-    for key in keys {
-      // A restored node may know only an owner's latest key, and would refuse what the earlier ones have signed.
-      let succession = predecessors(of: key).reversed() + succession(from: key)
-      // Straight to the latest key. An account that has just taken over another cannot be handed on until it is stored,
-      // and the balance would be split meanwhile.
-      events += succession.dropLast().map { LedgerEvent.handedOver(from: $0, to: succession.last ?? key) }
-    }
-    return events
+    return [.history(formerKeys: formerKeys, replacedAt: replacedAt, isFeedPartial: isPartial)]
+      + keys.flatMap(handovers)
+  }
+
+  /// What the ledger is told of a message. It must not pay a new key before it knows what it has paid the old one.
+  package func ledgerEvents(for message: CounterpartyMessage, from peer: NodeID) -> [LedgerEvent] {
+    guard case .account = message else { return [.received(message, from: peer)] }
+    return handovers(of: peer) + [.received(message, from: peer)]
+  }
+
+  private func handovers(of key: NodeID) -> [LedgerEvent] {
+    // A restored node may know only an owner's latest key, and would refuse what the earlier ones have signed.
+    let succession = predecessors(of: key).reversed() + succession(from: key)
+    // Straight to the latest key. An account that has just taken over another cannot be handed on until it is stored,
+    // and the balance would be split meanwhile.
+    return succession.dropLast().map { .handedOver(from: $0, to: succession.last ?? key) }
   }
 
   /// After a restore, the former keys' trades arrive before anything says whose they are, so they are reported again.

@@ -32,12 +32,10 @@ public enum Allowance: CaseIterable, Sendable {
   case unattributedPayment
   case waitingRepayment
   case loweredCharge
-  case newKey
   case unknownTaxRate
   case uncertainJobCost
   // Promise 6
   case forgottenPayments
-  case resumedDeposits
   case disputedCharge
   case admittedCharge
   case forgottenPurchase

@@ -9,8 +9,6 @@ struct LightningAudit {
   private static let roundingMicros: Int64 = 1100
   /// How long ago a node may have decided on a payment that its wallet begins now.
   private static let delayMilliseconds: Int64 = 5 * .minute
-  /// A node looks for new keys at each tick. A simulated one may wait a minute for that.
-  private static let linkingMilliseconds: Int64 = 2 * .minute
 
   let network: ModelLightning
 
@@ -35,18 +33,10 @@ struct LightningAudit {
     // A charge may have been lowered since the node decided to pay it.
     let lowered = payer.reductionMicros(by: payee, since: world.time - Self.delayMilliseconds)
     let due = payer.papers.debits(of: payer, with: payee) + aheadMicros(of: payer, at: payee)
-    let overlooked = overlookedMicros(invoice, by: payer)
     world.require(
       paid, atMost: due,
-      allowing: [(.rounding, Self.roundingMicros), (.loweredCharge, lowered), (.newKey, overlooked)],
+      allowing: [(.rounding, Self.roundingMicros), (.loweredCharge, lowered)],
       .paidOnce, "\(payer) has paid \(payee) \(money(paid)) for \(money(due))")
-  }
-
-  /// The part of a payment that may repeat one to the payee's former key, which the payer has yet to link to the new one.
-  private func overlookedMicros(_ invoice: ModelLightning.Invoice, by payer: Owner) -> Int64 {
-    guard world.time < invoice.payee.rotationTime + Self.linkingMilliseconds else { return 0 }
-    let former = network.payments(from: payer, to: invoice.payee).filter { $0.memo.payee != invoice.memo.payee }
-    return min(invoice.memo.micros, former.sum(\.memo.micros))
   }
 
   /// Whether a restored node learns of a payment only from its payee, because its wallet's history does not describe it.

@@ -28,6 +28,7 @@ struct SupplyAudit {
   func check() {
     guard let machine = provider.machine, isSettled(since: time - .minute) else { return }
     checkDoubleSales(on: machine)
+    guard hasHeardFromRenters else { return world.allow(.unheardRenter) }
     let free = Tier.allCases.map { (tier: $0, hours: freeHours(on: machine, in: $0)) }
     let unoffered = free.filter { unrentablePart(of: $0.hours, in: $0.tier) != nil }
     let unlisted = unlistedResales(on: machine)
@@ -40,6 +41,7 @@ struct SupplyAudit {
       guard later.isSettled(since: time), machine.changedAt < time, provider.settings.standing == standing else {
         return
       }
+      guard later.hasHeardFromRenters else { return world.allow(.unheardRenter) }
       for id in later.unlistedResales(on: machine) {
         world.require(!unlisted.contains(id), .resaleListed, "claim \(id.short())")
       }
@@ -62,19 +64,19 @@ struct SupplyAudit {
 
   /// Whether the provider has been able to act, and the witness has its feed.
   private func isSettled(since start: Timestamp) -> Bool {
-    guard provider.isUndisturbed(since: start), provider.market.ask({ $0.state == .running }) else { return false }
-    // A restored provider has to hear from its renters what has become of their leases.
-    if let restoredAt = provider.restoredAt {
-      let earlier = sales.filter { $0.soldAt < restoredAt && time < $0.terms.end }
-      let hasHeard = earlier.allSatisfy { $0.renter.isUndisturbed(since: restoredAt) && hasReached($0.renter) }
+    provider.isUndisturbed(since: start) && provider.market.ask { $0.state == .running } && provider.hasPublishedItsFeed
+  }
+
+  /// A restored provider has to hear from its renters what has become of their leases.
+  private var hasHeardFromRenters: Bool {
+    guard let restoredAt = provider.restoredAt else { return true }
+    return sales.filter { $0.soldAt < restoredAt && time < $0.terms.end }.allSatisfy { deal in
+      let isCompared = provider.node?.ledger.leases.lease(deal.trade)?.isRestored == false
+      let hasHeard = (isCompared || deal.renter.isUndisturbed(since: restoredAt)) && hasReached(deal.renter)
       // An end that never reached its renter was lost with the disk.
-      let hasLostEnd = earlier.contains { papers.endTime(of: $0) != nil && $0.renter.papers.endTime(of: $0) == nil }
-      guard hasHeard, !hasLostEnd else {
-        world.allow(.unheardRenter)
-        return false
-      }
+      let hasLostEnd = papers.endTime(of: deal) != nil && deal.renter.papers.endTime(of: deal) == nil
+      return hasHeard && !hasLostEnd
     }
-    return provider.hasPublishedItsFeed
   }
 
   /// Finding a node by its key can take minutes with the simulation's sparse gossip.

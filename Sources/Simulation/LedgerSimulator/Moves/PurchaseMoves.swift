@@ -46,7 +46,6 @@ struct PurchaseMoves {
     let hadOtherBids = hasOpenBids(renter)
     let mayRepeatDeposit = world.time < world.miner.reorganisedAt + Self.repeatMilliseconds
     let dealsBefore = world.deals(from: provider, to: renter).count
-    let tookDeposits = renter.market.ask { $0.profile(of: provider.key)?.profile.terms?.deposits != nil }
     // The bid itself counts as one.
     let actionCount = world.actionCount + 1
     desk.buy(order, key: key) { deal in
@@ -56,18 +55,11 @@ struct PurchaseMoves {
         let isOnlyDeal = world.deals(from: provider, to: renter).count == dealsBefore + 1
         guard isOnlyDeal, !hadOtherBids, !hasOpenBids(renter), world.actionCount == actionCount else { return }
         let locked = world.miner.depositedMicros(by: renter, with: provider) - depositedBefore
-        let unplanned = tookDeposits ? 0 : largestDepositMicros(by: renter, with: provider)
         world.require(
-          locked, atMost: order.terms.lockedMicros, allowing: [(.resumedDeposits, unplanned)], .plannedLock,
+          locked <= order.terms.lockedMicros, .plannedLock,
           "\(deal) has locked \(money(locked))")
       }
     }
-  }
-
-  /// The wallet's minimum, or what the leases that are not over cost with a tenth in reserve.
-  private func largestDepositMicros(by renter: Owner, with provider: Owner) -> Int64 {
-    let booked = world.deals(from: provider, to: renter).filter { $0.terms.end > world.time }.sum(\.terms.total.micros)
-    return max(booked + booked / 10, renter.settings.wallet?.minDepositMicros ?? 0)
   }
 
   private func hasOpenBids(_ renter: Owner) -> Bool { renter.market.ask { !$0.restingBids(now: world.time).isEmpty } }

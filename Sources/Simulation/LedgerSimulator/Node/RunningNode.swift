@@ -118,7 +118,9 @@ final class RunningNode {
     case .heard(let message, let peer):
       let isFaulty = world.isFaulty && world.happens(oneIn: 30)
       for _ in 0..<(isFaulty ? world.draw(0...2) : 1) {
-        after(isFaulty ? world.draw(1...20_000) : 0) { self.post(.received(message, from: peer)) }
+        after(isFaulty ? world.draw(1...20_000) : 0) { [self] in
+          for event in market.ask({ $0.ledgerEvents(for: message, from: peer) }) { post(event) }
+        }
       }
     case .keepBulletin(let bulletin):
       if let profile = bulletin.signedProfile { after(0) { self.post(.profile(profile)) } }

@@ -105,7 +105,8 @@ final class LedgerRuntime {
       node.handle(.creditLimits(limits))
     case .greeted(let peer, let delivery, let version): post(.greeted(peer, delivery, version))
     case .heard(.relay, _), .heard(.streamRequest, _), .disconnected, .offered: break
-    case .heard(let message, let peer): post(.received(message, from: peer))
+    case .heard(let message, let peer):
+      for event in node.core.ledgerEvents(for: message, from: peer) { post(event) }
     case .profile(let profile): post(.profile(profile))
     case .settled(let trades): LedgerActor.post { self.settled(trades) }
     case .foundOwnEntry: LedgerActor.post { self.noteRestore() }
