@@ -1,6 +1,7 @@
 import ArgumentParser
 import Files
 import Foundation
+import Market
 import NodeAPI
 import NodeCrypto
 import NodeFiles
@@ -12,8 +13,9 @@ struct BackupCommand: ReportingCommand {
     commandName: "backup", abstract: "Save a copy of your node, even while it runs.",
     discussion: """
       The archive contains your encrypted key and your ssh key, so keep it private. \
-      To restore it, stop the node and unpack the archive into an empty directory:
-        mkdir DIR && tar -xf FILE -C DIR
+      To restore it: p2pnode restore FILE
+
+      For daily backups, set backup_folder in config.yaml.
       """)
 
   @Argument(help: "The tar archive to create. It must not exist yet.", completion: .file()) var file: String
@@ -27,7 +29,11 @@ struct BackupCommand: ReportingCommand {
     // Refuses another user's directory, since SQLite creates files beside a store that it reads.
     let node = try IdentityFile.nodeID(inDirectory: directory.path)
     let archive = try destination(outside: directory)
-    try await write(directory, to: archive)
+    let backup = BackupDocument(timeMs: CommandInterpreter.systemClock().milliseconds, path: archive)
+    try await write(directory, to: archive, describedAs: backup)
+    do { try directory.backupFile.save(backup) } catch {
+      Terminal.write("warning: status will not show this backup: \(error)", to: .error)
+    }
     try Terminal.say("Saved node \(node.short()) to \(TerminalText.clean(archive)). A restore needs its passphrase.")
     let leftOut = workspaces ? [] : try WorkspaceFolder.all(in: directory).map(\.name)
     guard !leftOut.isEmpty else { return }
@@ -51,8 +57,8 @@ struct BackupCommand: ReportingCommand {
   }
 
   /// Works beside the archive, which gets its name only when it is complete and on disk.
-  private func write(_ directory: DataDirectory, to archive: String) async throws {
-    let scratch = archive + ".unfinished"
+  private func write(_ directory: DataDirectory, to archive: String, describedAs backup: BackupDocument) async throws {
+    let scratch = archive + BackupFolder.unfinishedSuffix
     guard mkdir(scratch, 0o700) == 0 else {
       guard errno == EEXIST else { throw FileError.unwritable(path: archive, errno: errno) }
       throw JobError("another backup is running or was interrupted; if none is running, remove \(scratch)")
@@ -60,6 +66,7 @@ struct BackupCommand: ReportingCommand {
     defer { try? FileManager.default.removeItem(atPath: scratch) }
     let copy = DataDirectory(path: scratch + "/node")
     try await NodeCopy(source: directory, destination: copy).write()
+    try copy.backupFile.save(backup)
 
     let packed = scratch + "/node.tar"
     // A removable disk may not keep the modes, and a node refuses a key that others can read.

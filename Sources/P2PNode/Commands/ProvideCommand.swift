@@ -105,6 +105,7 @@ struct ProvideCommand: ReportingCommand {
     let sale = MachineSale(node: node, dialog: dialog)
     try await sale.start(prices: typedPrices, interruptible, region: region, smallest: minGpus)
     try await PortQuestion(node: node, dialog: dialog).run()
+    try await BackupQuestion(node: node, dialog: dialog).run()
     try await ProviderSummary(node: node, services: services).show()
   }
 

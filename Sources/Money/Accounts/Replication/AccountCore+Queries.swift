@@ -50,6 +50,9 @@ extension AccountCore {
   /// When the node was last restored; nil if it never was.
   public var restoreTime: Timestamp? { restore?.time }
 
+  /// Whether the node has a wallet or an open account.
+  public var hasAnythingToLose: Bool { !wallets.reports.isEmpty || accounts.values.contains(where: \.isOpen) }
+
   /// Whether a node has the same record, by an answer since it was last asked.
   public func isShared(with node: NodeID) -> Bool { accounts[node]?.replica.isShared == true }
 

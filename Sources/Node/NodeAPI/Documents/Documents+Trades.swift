@@ -220,6 +220,8 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var troubles: [String]?
   /// Those of the troubles that only wait for the owner, such as a payment to confirm; nil without any.
   public var reminders: [String]?
+  /// Its latest backup; nil while it has neither one nor anything to lose.
+  public var backup: BackupDocument?
   /// In the answer to a reload: the changed settings that apply only after a restart; nil without any.
   public var needsRestart: [String]?
   /// What concerns all of its accounts together.

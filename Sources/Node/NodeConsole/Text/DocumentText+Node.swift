@@ -17,6 +17,9 @@ extension DocumentText {
       let isReminder = status.reminders?.contains(trouble) == true
       table.append(isReminder ? "to do" : "trouble", trouble, isReminder ? .yellow : .red)
     }
+    if let backup = status.backup {
+      table.append("backup", age(of: backup, nowMs: status.timeMs), backup.timeMs == nil ? .yellow : .plain)
+    }
     table.append("listens on", status.listen ?? "nothing: peers cannot connect to this node")
     for (name, text, style) in reachabilityLines(status) { table.append(name, text, style) }
     table.append("peers", String(status.peers), status.peers == 0 ? .yellow : .plain)
@@ -35,6 +38,11 @@ extension DocumentText {
     let undecided = status.undecided == 0 ? "" : ", \(status.undecided) undecided"
     table.append("trades", "\(status.trades) settled, \(status.ownTrades) of them yours\(undecided)")
     return render(table)
+  }
+
+  private func age(of backup: BackupDocument, nowMs: Int64) -> String {
+    guard let timeMs = backup.timeMs else { return "none; run `p2pnode backup FILE`, or set backup_folder" }
+    return "\(DurationText.brief(milliseconds: max(1000, nowMs - timeMs))) ago, in \(backup.path ?? "")"
   }
 
   private func entries(_ count: Int64) -> String { count == 1 ? "1 entry" : "\(count) entries" }

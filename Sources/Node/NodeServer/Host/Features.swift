@@ -10,7 +10,7 @@ struct Features {
     PortMappingFeature.self, SpendingLimit.self, TokenBook.self,
     Portfolio.self, MarketFeature.self, OrderFeature.self,
     PurchaseFeature.self, EvidenceFeature.self, KeyFeature.self, JobFeature.self, WorkspaceFeature.self,
-    ServiceFeature.self, RunnerFeature.self, JoiningFeature.self,
+    ServiceFeature.self, RunnerFeature.self, JoiningFeature.self, BackupFeature.self,
   ]
   static let settingsSections = types.flatMap { $0.settingsSections }
   static let metrics = NodeMetricsCatalog.kernel + types.flatMap { $0.metrics }
@@ -39,8 +39,9 @@ struct Features {
     let services = ServiceFeature(directory: context.directory)
     let workspaces = WorkspaceFeature(directory: context.directory)
     let claimNotices = await ClaimNotices(portfolio: portfolio)
+    let backups = BackupFeature(context, ledger: ledger)
     await notices.follow([
-      LeaseNotices(leases: leases), wallet, lightning, claimNotices, jobs, services, workspaces, market,
+      LeaseNotices(leases: leases), wallet, lightning, claimNotices, jobs, services, workspaces, market, backups,
     ])
     all = [
       leases, ledger, wallet, lightning, payments, relays, standing.supply, standing, notices, tokens, portfolio,
@@ -52,6 +53,7 @@ struct Features {
       jobs,
       workspaces,
       services,
+      backups,
       RunnerFeature(directory: context.directory, logger: context.logger),
       JoiningFeature(node: context.node, directory: context.directory),
     ]

@@ -36,6 +36,7 @@ struct Notice: Equatable, Sendable {
     case workspace
     case job
     case newKeys = "new_keys"
+    case backup
 
     /// Whether it is a problem that lasts, and so is trouble in `status`.
     var isTrouble: Bool { ![.sale, .leaseFailed, .claim, .advance, .test].contains(self) }

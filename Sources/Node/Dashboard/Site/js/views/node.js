@@ -7,6 +7,9 @@ import { bytes, count, plural, words } from "../lib/text.js";
 import { clockWithSeconds, duration, utc } from "../lib/time.js";
 import { onView, panel } from "../panels/ui.js";
 
+const backupAge = ({ backup, time_ms: now }) =>
+  backup.time_ms ? `${duration(Math.max(1000, now - backup.time_ms))} ago` : "none; set backup_folder in config.yaml";
+
 /** The used part of a limit, from 0 to 1; null without a limit. */
 export const load = ({ length, bound }) => (bound ? Math.min(1, length / bound) : null);
 
@@ -33,6 +36,7 @@ function factsOf(status) {
       ["State", status.state],
       ["Version", status.version],
       ["Uptime", duration(status.uptime_ms)],
+      ...(status.backup ? [["Last backup", backupAge(status), status.backup.path]] : []),
       ["Listens on", status.listen ?? "nothing (outgoing connections only)"],
       ["Peers", count(status.peers)],
       ["Node ID", status.node.slice(0, 24).replace(/(.{4})(?=.)/g, "$1 "), status.node],

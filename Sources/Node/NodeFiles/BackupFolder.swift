@@ -1,0 +1,53 @@
+import Files
+import Foundation
+import Market
+import NodeAPI
+import NodeCrypto
+import Programs
+
+/// A folder with daily backups. Several nodes can share one, and other files in it are left alone.
+package struct BackupFolder: Sendable {
+  package struct Archive: Sendable {
+    /// The beginning of its node's id.
+    package let node: String
+    package let path: String
+  }
+
+  /// Ends the name of the folder in which an archive is being made.
+  package static let unfinishedSuffix: String = ".unfinished"
+  private static let keptCount: Int = 7
+
+  package let path: String
+
+  package init(path: String) { self.path = path }
+
+  package func archivePath(of node: NodeID, on date: CalendarDate) -> String {
+    "\(path)/p2pnode-\(node.short())-\(date).tar"
+  }
+
+  /// By node, and the oldest first.
+  package func archives(withSuffix suffix: String = "") throws(FileError) -> [Archive] {
+    try Folder.names(in: path).compactMap { name in
+      guard let match = name.wholeMatch(of: /p2pnode-([0-9a-f]+)-\d{4}-\d\d-\d\d\.tar(.*)/), match.2 == suffix else {
+        return nil
+      }
+      return Archive(node: String(match.1), path: "\(path)/\(name)")
+    }
+  }
+
+  /// Removes a node's oldest backups, and what interrupted ones have left.
+  package func prune(for node: NodeID, sparing latest: String) throws {
+    let earlier = try archives().filter { $0.node == node.short() && $0.path != latest }
+    let hasLatest = access(latest, F_OK) == 0
+    let expired = hasLatest ? earlier.dropLast(Self.keptCount - 1) : []
+    let unfinished = try archives(withSuffix: Self.unfinishedSuffix).filter { $0.node == node.short() }
+    for archive in expired + unfinished { try Program.remove(archive.path) }
+  }
+}
+
+extension DataDirectory {
+  /// Names the latest backup. Inside an archive, it describes that archive.
+  package var backupFile: StateFile<BackupDocument> {
+    StateFile(resolve("backup.json"), version: 1, onDamage: .setAside { _ in })
+  }
+}
