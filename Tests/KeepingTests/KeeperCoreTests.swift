@@ -45,6 +45,18 @@ struct KeeperCoreTests {
     #expect(keeper.savedEpoch == 1001)
   }
 
+  @Test("a machine that is in use is saved before anything is restored, even after its end", arguments: [false, true])
+  func adoption(hasEnded: Bool) {
+    var keeper = SimulatedKeeper()
+    keeper.machineEpoch = 1001
+    keeper.adopt()
+    if hasEnded { keeper.endLease() }
+    keeper.run(seconds: 2)
+    #expect(keeper.transfers == (hasEnded ? [.save, .rescue] : [.rescue, .refill, .save]))
+    #expect(keeper.savedEpoch == 1001)
+    #expect(keeper.machineEpoch == 1001)
+  }
+
   @Test("logins wait for as long as the restore fails")
   func failingRestore() {
     var keeper = SimulatedKeeper()

@@ -38,6 +38,12 @@ struct SimulatedKeeper {
   /// The folder then says that nothing has happened yet.
   mutating func loseStatus() { stored = WorkspaceStatus(rental: "first") }
 
+  /// The workspace is attached to a machine that is in use.
+  mutating func adopt() {
+    stored = WorkspaceStatus(rental: "first", isAdopted: true, stored: nil)
+    core = KeeperCore(stored)
+  }
+
   mutating func endLease() {
     lease.state = .ended
     lease.fetchEndMs = time + 60 * Self.minute

@@ -18,6 +18,7 @@ struct LedgerSimulationTests {
       "worker forgetNode",
     ],
     "reaches the cores only by ending leases": ["POST jobs/{id}/stop", "POST workspaces/{name}/stop"],
+    "is what the audit of workspaces does after a restore": ["POST workspaces/{name}/attach"],
     "applies settings, which the moves change directly": [
       "POST settings/reload", "PUT wallet", "PUT wallet/lightning", "POST wallet/lightning/disconnect",
       "PUT invoice-settings",

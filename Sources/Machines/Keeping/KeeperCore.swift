@@ -125,7 +125,8 @@ package struct KeeperCore: RunnerCore {
     let needsCheck = status.isRestored && status.state == .waiting
     guard requests.contains(.save) || needsLastSave || needsCheck || transferPause.isOver(now: now) else { return }
     lastSaveDueMs = dueMs
-    begin(status.isRestored ? .save : .restore, with: lease, into: &effects)
+    let first: WorkspaceTransfer = status.isAdopted == true ? .rescue : .restore
+    begin(status.isRestored ? .save : first, with: lease, into: &effects)
   }
 
   // MARK: After the lease
@@ -163,6 +164,7 @@ package struct KeeperCore: RunnerCore {
     switch transfer {
     case .restore, .refill: status.state = .restoring
     case .save where status.state == .waiting && !hasLeft(lease): status.state = .restoring
+    case .rescue where !hasLeft(lease): status.state = .restoring
     case .save, .rescue: status.state = hasLeft(lease) ? .stopping : .saving
     }
     storeStatus(into: &effects)
@@ -175,11 +177,13 @@ package struct KeeperCore: RunnerCore {
   ) {
     switch (transfer, outcome) {
     case (.save, .unmarked) where hasLeft(lease):
-      guard status.isRestored else { return stop(problem: nil, into: &effects) }
+      guard status.mayHaveHadWork else { return stop(problem: nil, into: &effects) }
       return begin(.rescue, with: lease, into: &effects)
     case (.save, .unmarked) where !hasRefilled:
       hasRefilled = true
       status.noteRefill()
+      return begin(.refill, with: lease, into: &effects)
+    case (.rescue, .done) where !hasLeft(lease):
       return begin(.refill, with: lease, into: &effects)
     case (.refill, .done):
       return begin(.save, with: lease, into: &effects)

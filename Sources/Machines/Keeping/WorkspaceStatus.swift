@@ -11,6 +11,8 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
   package var lease: String
   package var state = WorkspaceDocument.State.waiting
   package var isRestored = false
+  /// `true` if the machine was in use before it got the workspace, so that it is saved before anything is restored.
+  package var isAdopted: Bool?
   package var problem: String?
   /// Why changes from an earlier rental or machine may be missing.
   package var warning: String?
@@ -25,8 +27,9 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
   }
 
   /// The status of the latest rental. What is stored may still be about the one before.
-  package init(rental: String, stored: WorkspaceStatus?) {
+  package init(rental: String, isAdopted: Bool? = nil, stored: WorkspaceStatus?) {
     self.init(rental: rental)
+    self.isAdopted = isAdopted
     guard let stored else { return }
     if stored.rental == rental {
       self = stored
@@ -37,7 +40,7 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
 
   /// Whether a problem puts changes at risk. A keeper stops with a problem only if it does, even when a damaged status
   /// has forgotten the restore.
-  package var mayHaveHadWork: Bool { isRestored || state == .stopped }
+  package var mayHaveHadWork: Bool { isRestored || isAdopted == true || state == .stopped }
 
   /// The rental to work on. An earlier one that has not had its last save comes before this one.
   package func unfinished(after stored: WorkspaceStatus?) -> WorkspaceStatus? {

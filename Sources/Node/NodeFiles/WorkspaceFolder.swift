@@ -15,6 +15,8 @@ package struct WorkspaceFolder: Sendable {
     /// The id of its first lease.
     package let lease: String
     let request: PurchaseRequest
+    /// `true` if its machine was in use before.
+    var isAdopted: Bool?
   }
 
   package static let parent = "workspaces"
@@ -62,15 +64,19 @@ package struct WorkspaceFolder: Sendable {
 
   /// The status of the latest rental; nil if there was none.
   package func status() throws -> WorkspaceStatus? {
-    try latestRental().map { WorkspaceStatus(rental: $0, stored: try statusFile.load()) }
+    try rentalFile.load().map {
+      WorkspaceStatus(rental: $0.lease, isAdopted: $0.isAdopted, stored: try statusFile.load())
+    }
   }
 
   package func unfinishedStatus() throws -> WorkspaceStatus? { try status()?.unfinished(after: statusFile.load()) }
 
-  package func attach(to lease: String, boughtWith request: PurchaseRequest) throws {
+  package func attach(to lease: String, boughtWith request: PurchaseRequest, isInUse: Bool = false) throws {
     try Folder.create(path)
     for stale in KeeperRequest.allCases { try forget(stale) }
-    try rentalFile.save(Rental(lease: lease, request: request))
+    try rentalFile.save(Rental(lease: lease, request: request, isAdopted: isInUse ? true : nil))
+    // A keeper gives up on a lease that a restored node does not know yet.
+    if isInUse, try status()?.state == .stopped { try statusFile.remove() }
     try resume()
   }
 

@@ -2,6 +2,7 @@ import ArgumentParser
 import Keeping
 import Market
 import NodeAPI
+import NodeClient
 import NodeConsole
 import NodeFiles
 
@@ -40,17 +41,18 @@ struct WorkspacesCommand: ReportingCommand {
 /// `p2pnode workspace NAME`.
 struct WorkspaceCommand: ReportingCommand {
   static let configuration = CommandConfiguration(
-    commandName: "workspace", abstract: "Show a workspace, save it now, stop it or delete it.",
+    commandName: "workspace", abstract: "Show a workspace, save it now, attach it to a lease, stop it or delete it.",
     discussion: """
       stop saves the workspace and then ends its lease. To resume it on any machine, run p2pnode rent --workspace NAME.
 
+      attach LEASE saves a machine that you have already rented to this workspace, now and from then on.
       delete removes a stopped workspace's files and their history from this computer.
 
       Example: p2pnode workspace thesis stop
       """)
 
   enum Action: String, CaseIterable, ExpressibleByArgument {
-    case show, save, stop, delete
+    case show, save, attach, stop, delete
     /// Runs the background process. Only p2pnode itself uses this, so help leaves it out.
     case keep
 
@@ -60,17 +62,25 @@ struct WorkspaceCommand: ReportingCommand {
   @OptionGroup var data: DataOption
   @Argument(help: "The workspace's name.") var name: String
   @Argument(help: "What to do.") var action = Action.show
+  @Argument(help: "With attach, the lease.") var lease: String?
   @Flag(name: .shortAndLong, help: "Do not ask before stopping or deleting.") var yes = false
   @Flag(help: "Print the workspace as one JSON document.") var json = false
 
+  func validate() throws {
+    guard (action == .attach) == (lease != nil) else {
+      throw ValidationError("Name a lease with attach, and only with attach.")
+    }
+  }
+
   func perform() async throws {
+    if let lease { try await attach(to: lease) }
     guard let folder = try WorkspaceFolder.all(in: data.directory).first(where: { $0.name == name }) else {
       throw JobError("the workspace", is: name, allowed: "one that `p2pnode workspaces` lists")
     }
     switch action {
     case .keep: return try await WorkspaceKeeper.run(folder)
     case .show: break
-    case .save: try await save(folder)
+    case .save, .attach: try await save(folder)
     case .stop: try await stop(folder)
     case .delete: return try await delete(folder)
     }
@@ -80,6 +90,14 @@ struct WorkspaceCommand: ReportingCommand {
       places.append("To resume it: " + data.directory.typed("rent --workspace \(name)"))
     }
     try show(workspace, asJSON: json, ([WorkspacesCommand.table([workspace])] + places).joined(separator: "\n"))
+  }
+
+  private func attach(to typed: String) async throws {
+    guard WorkspaceFolder.isName(name) else {
+      throw JobError("the workspace", is: name, allowed: WorkspaceFolder.allowedNames)
+    }
+    let lease = try await data.client.call(API.lease, String(typed.trimmingPrefix(LeaseDocument.hostPrefix)))
+    _ = try await data.client.call(API.attachWorkspace, name, body: AttachRequest(lease: lease.id))
   }
 
   private func save(_ folder: WorkspaceFolder) async throws {

@@ -41,7 +41,19 @@ public struct WorkspaceDocument: Codable, Hashable, Sendable {
   }
 }
 
+/// The body of `POST /v1/workspaces/{name}/attach`.
+public struct AttachRequest: Codable, Hashable, Sendable {
+  /// The id of a rented lease.
+  public var lease: String
+
+  /// A request for a lease.
+  public init(lease: String) { self.lease = lease }
+}
+
 extension API {
+  /// Starts to save a machine that is already rented to a new or stopped workspace.
+  public static let attachWorkspace = APIRoute<AttachRequest, WorkspaceDocument>(
+    .post, "workspaces/:name/attach", repetition: .restartable)
   /// The node's workspaces, by name.
   public static let workspaces = APIRoute<NoBody, [WorkspaceDocument]>(.get, "workspaces")
   /// Starts to save a workspace and then end its lease.

@@ -37,7 +37,7 @@ struct Features {
       standing: standing, payments: payments, tokens: tokens, spending: spending, gate: market.gate)
     let jobs = JobFeature(directory: context.directory, bills: await JobBills(leases: leases))
     let services = ServiceFeature(directory: context.directory)
-    let workspaces = WorkspaceFeature(directory: context.directory)
+    let workspaces = WorkspaceFeature(directory: context.directory, leases: leases)
     let claimNotices = await ClaimNotices(portfolio: portfolio)
     let backups = BackupFeature(context, ledger: ledger)
     await notices.follow([

@@ -4,13 +4,22 @@ import NIOPosix
 import NodeAPI
 import NodeFiles
 
-/// Lists and stops workspaces, and reports those whose files are at risk.
+/// Lists, attaches and stops workspaces, and reports those whose files are at risk.
 struct WorkspaceFeature: NodeFeature, NoticeSource {
   let directory: DataDirectory
+  let leases: LeaseRuntime
 
   func addRoutes(to routes: inout Routes) {
     routes.add(API.workspaces) { _ in
       try await NIOThreadPool.singleton.runIfActive { try WorkspaceFolder.all(in: directory).map(\.document) }
+    }
+    routes.add(API.attachWorkspace) { request in
+      let name = try request.parameter("name")
+      guard WorkspaceFolder.isName(name) else {
+        throw Problem.badRequest("the name is \"\(name.excerpt)\"; allowed: \(WorkspaceFolder.allowedNames)")
+      }
+      let adoption = try await WorkspaceAdoption(of: request.body().lease, among: leases.leases(matching: ""))
+      return try await NIOThreadPool.singleton.runIfActive { try adoption.attach(WorkspaceFolder(name, in: directory)) }
     }
     routes.add(API.stopWorkspace) { request in
       let name = try request.parameter("name")
