@@ -201,6 +201,34 @@ extension ContainerTests {
       }
     }
 
+    @Test("a renter that has only its key finds its machine unchanged, and attaches it to a workspace")
+    func restoreFromKey() async throws {
+      try await Rental.with { rental in
+        let renter = rental.renter
+        let lease = try await rental.rent("h100", "--for", "10m", "--env", "EPOCHS=30")
+        _ = try await rental.shell(lease, "echo work > /workspace/result; touch /installed")
+        try await renter.kill()
+        let key = rental.market.directory.file("saved.key")
+        try FileManager.default.moveItem(atPath: renter.file("identity.key"), toPath: key)
+        try FileManager.default.removeItem(atPath: renter.directory)
+        #expect(try await renter.restore(key).error.contains("add --market"))
+        #expect(try await renter.restore(key, "--market", rental.market.networkFile).isSuccess)
+
+        try renter.configure("backup_folder: \(rental.market.directory.file(""))\n")
+        try await renter.start(peers: [try await rental.provider.address()])
+        #expect(try await rental.shell(lease, "ls /installed; echo $EPOCHS") == "/installed\n30\n")
+        #expect(try await renter.client.call(API.status).restore?.toDo.first?.contains("attach") == true)
+        #expect(try await renter.client.call(API.planEnding, lease.id).text.contains("not saved"))
+
+        let workspace: WorkspaceDocument = try await renter.document("workspace", "thesis", "attach", lease.name)
+        #expect(try String(contentsOfFile: workspace.path + "/result", encoding: .utf8) == "work\n")
+        try await eventually("nothing is open, and there is a daily backup") {
+          let status = try await renter.client.call(API.status)
+          return status.restore == nil && status.backup?.timeMs != nil
+        }
+      }
+    }
+
     @Test("a bid without a time gets the soonest hours, and one with a window the cheapest")
     func soonest() async throws {
       try await TestMarket.with { market in

@@ -47,6 +47,9 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
     [stored, self].compactMap(\.self).first { $0.state != .stopped }
   }
 
+  /// Whether the files on its lease are being saved, or have been.
+  package var looksAfterLease: Bool { state != .stopped || problem == nil }
+
   /// Whether the machine still waits for the saved files.
   package var isAwaitingFiles: Bool { state == .waiting || state == .restoring }
 

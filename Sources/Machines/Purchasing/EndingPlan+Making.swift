@@ -61,6 +61,14 @@ extension EndingPlan {
     }
   }
 
+  /// A backup does not know the workspace or job that a later lease had.
+  package mutating func addUnsavedWork(on lease: LeaseDocument) {
+    guard lease.predatesRestore == true, lease.state != .scheduled, workspace == nil, job == nil else { return }
+    warnings.append(
+      "It is from before your node's restore, and its files are not saved. To save them: p2pnode workspace NAME attach \(lease.name)"
+    )
+  }
+
   private static func money(_ micros: Int64, _ currency: String) -> String {
     "\(CostText.format(micros: micros)) \(currency)"
   }

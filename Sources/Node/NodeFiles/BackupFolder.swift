@@ -6,7 +6,7 @@ import NodeCrypto
 import Programs
 
 /// A folder with daily backups. Several nodes can share one, and other files in it are left alone.
-package struct BackupFolder: Sendable {
+package struct BackupFolder: Hashable, Sendable {
   package struct Archive: Sendable {
     /// The beginning of its node's id.
     package let node: String
@@ -46,6 +46,11 @@ package struct BackupFolder: Sendable {
 }
 
 extension DataDirectory {
+  /// The leases about which the owner wants no more reminders after a restore.
+  package var dismissedLeasesFile: StateFile<[String]> {
+    StateFile(resolve("dismissed.json"), version: 1, onDamage: .setAside { _ in })
+  }
+
   /// Names the latest backup. Inside an archive, it describes that archive.
   package var backupFile: StateFile<BackupDocument> {
     StateFile(resolve("backup.json"), version: 1, onDamage: .setAside { _ in })

@@ -95,6 +95,7 @@ struct NodeCopy {
   private static func isLeftOut(_ name: String) -> Bool {
     let belongsToThisRun = ["lock", AccessFile.name, "dashboard.html", "node.log"].contains(name)
     let isUnfinished = name.hasSuffix(".new")
+    guard !name.hasPrefix(NodeReplacement.asidePrefix) else { return true }
     let isStore = name.hasPrefix("store.sqlite")
     // Workspaces can be far larger than the node, so they are archived without a copy.
     guard name != WorkspaceFolder.parent, name != TunnelFolder.parent else { return true }

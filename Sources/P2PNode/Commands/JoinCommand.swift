@@ -10,12 +10,6 @@ import NodeServer
 
 /// `p2pnode join`: creates a node in a market, or gives an existing node a new address of its market.
 struct JoinCommand: AsyncParsableCommand {
-  /// What names the market.
-  private enum Source {
-    case invitation(Invitation)
-    case file(Genesis)
-  }
-
   static let configuration = CommandConfiguration(
     commandName: "join", abstract: "Join a market with an invitation or a network file.",
     discussion: """
@@ -40,7 +34,7 @@ struct JoinCommand: AsyncParsableCommand {
   func run() async throws {
     try await setup.reportingFailure(title: "Could not join the market") {
       let own = try address.map { try Invitation.address($0) }
-      let source = try source()
+      let source = try MarketSource(market)
       let directory = setup.data.directory
       let holdsNode = access(directory.identityFile, F_OK) == 0 && access(directory.networkFile, F_OK) == 0
       if holdsNode {
@@ -51,29 +45,15 @@ struct JoinCommand: AsyncParsableCommand {
     }
   }
 
-  private func source() throws -> Source {
-    do throws(JoinError) {
-      return .invitation(try Invitation(market))
-    } catch {
-      guard market.hasSuffix(".json") || access(market, F_OK) == 0 else { throw error }
-    }
-    return .file(try NodeCreation.genesis(inFile: market))
-  }
-
-  private func createNode(from source: Source, own: PeerAddress?) async throws {
+  private func createNode(from source: MarketSource, own: PeerAddress?) async throws {
     var addresses = MarketAddresses()
     addresses.own = own
-    switch source {
-    case .file(let genesis):
-      try setup.createNode(in: genesis, from: market, addresses: addresses)
-    case .invitation(let invitation):
-      let genesis = try await InvitationClient(invitation).fetchNetwork()
-      addresses.add([invitation.address])
-      try setup.createNode(in: genesis, from: "the network file of \(invitation.address)", addresses: addresses)
-    }
+    let (genesis, address) = try await source.fetch()
+    if let address { addresses.add([address]) }
+    try setup.createNode(in: genesis, from: address.map { "the network file of \($0)" } ?? market, addresses: addresses)
   }
 
-  private func updateNode(in directory: DataDirectory, from source: Source, own: PeerAddress?) async throws {
+  private func updateNode(in directory: DataDirectory, from source: MarketSource, own: PeerAddress?) async throws {
     let genesis = try directory.genesis()
     // This refuses another user's directory before anything is written to it.
     let node = try IdentityFile.nodeID(inDirectory: directory.path)

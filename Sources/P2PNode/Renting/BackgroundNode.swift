@@ -29,7 +29,12 @@ struct BackgroundNode {
     guard access(directory.identityFile, F_OK) == 0 else {
       throw JobError("there is no node in \(directory.path). Join a market first: p2pnode join INVITATION")
     }
-    let secret = try passphrase.readVerified(opening: directory)
+    try await start(passphrase: passphrase.readVerified(opening: directory))
+    return true
+  }
+
+  /// Starts the node as a user service where there are any, and waits until it can trade.
+  func start(passphrase secret: SecretBytes) async throws {
     let manner: String
     if let service = UserService(forNodeIn: path) {
       try service.start(log: log, passphrase: secret, arguments: arguments(passphraseFile:))
@@ -40,7 +45,6 @@ struct BackgroundNode {
       manner = "in the background"
     }
     Terminal.write("Your node now runs \(manner), and logs to \(log). To stop it: p2pnode stop", to: .error)
-    return true
   }
 
   /// Also gives a node that has just started the time to find the market.

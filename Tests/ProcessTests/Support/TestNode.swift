@@ -68,6 +68,11 @@ final class TestNode: Sendable {
   /// Adds variables to the environment of its later starts.
   func setEnvironment(_ added: [String: String]) { variables.withLock { $0 = added } }
 
+  /// Runs `restore`, and leaves the start to the test.
+  func restore(_ words: String...) async throws -> FinishedCommand {
+    try await NodeBinary.run(["restore", "--no-start", "--data", directory] + words, environment: Self.environment)
+  }
+
   /// Starts the node and waits until it runs.
   ///
   /// - Returns: its first status.

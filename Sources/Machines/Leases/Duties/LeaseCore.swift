@@ -367,6 +367,9 @@ extension LeaseCore {
     return lease?.givenStage ?? (lease?.sale ?? sale).stage(at: now)
   }
 
+  /// The leases that can be used or fetched from, in the order of their starts.
+  public var leasesInUse: [LeaseView] { inOrder(index.inUse.keys.flatMap { index.inUse[$0] }).compactMap(lease) }
+
   /// One of the leases with a node that can be used or fetched from.
   public func leaseInUse(with node: NodeID) -> LeaseView? { index.inUse[node].min().flatMap(lease) }
 

@@ -18,6 +18,7 @@ extension LeaseDocument {
       endMs: terms.end.milliseconds, priceMicros: terms.price.micros, totalMicros: terms.total.micros,
       currency: terms.currency)
     bid = terms.bid.hex
+    predatesRestore = ledger.predatesRestore(sale) ? true : nil
     interruptionNoticeMs = terms.notice?.milliseconds
     let profile = ledger.profile(of: sale.trade)?.profile
     machine = profile?.machine(of: terms.gpuClass).map { MachineDocument($0, gpus: terms.gpus) }

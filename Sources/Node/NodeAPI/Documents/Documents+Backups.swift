@@ -11,3 +11,14 @@ public struct BackupDocument: Codable, Hashable, Sendable {
     self.path = path
   }
 }
+
+/// What is still open after a restore, in sentences.
+public struct RestoreDocument: Codable, Hashable, Sendable {
+  /// What other nodes have yet to return.
+  public var awaited: [String] = []
+  /// What the owner has to do.
+  public var toDo: [String] = []
+
+  /// A restore that is complete.
+  public init() {}
+}

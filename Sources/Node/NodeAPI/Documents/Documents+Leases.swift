@@ -137,6 +137,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var filesLostMs: Int64?
   /// `true` if a restore has lost what ending early costs, so that the node assumes the cheaper term.
   public var isEarlyEndAssumed: Bool?
+  /// `true` if the trade was made before this node's last restore.
+  public var predatesRestore: Bool?
   /// When the booking lapses unless the renter covers it; nil when it is covered or paid as it goes.
   public var coverDeadlineMs: Int64?
   /// Of a renter: the download that the container waits for; nil when the provider reports none.

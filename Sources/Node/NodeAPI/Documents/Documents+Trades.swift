@@ -222,6 +222,8 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var reminders: [String]?
   /// Its latest backup; nil while it has neither one nor anything to lose.
   public var backup: BackupDocument?
+  /// What is still open after a restore; nil if nothing is.
+  public var restore: RestoreDocument?
   /// In the answer to a reload: the changed settings that apply only after a restart; nil without any.
   public var needsRestart: [String]?
   /// What concerns all of its accounts together.

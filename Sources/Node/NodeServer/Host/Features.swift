@@ -10,7 +10,7 @@ struct Features {
     PortMappingFeature.self, SpendingLimit.self, TokenBook.self,
     Portfolio.self, MarketFeature.self, OrderFeature.self,
     PurchaseFeature.self, EvidenceFeature.self, KeyFeature.self, JobFeature.self, WorkspaceFeature.self,
-    ServiceFeature.self, RunnerFeature.self, JoiningFeature.self, BackupFeature.self,
+    ServiceFeature.self, RunnerFeature.self, JoiningFeature.self, BackupFeature.self, RestoreFeature.self,
   ]
   static let settingsSections = types.flatMap { $0.settingsSections }
   static let metrics = NodeMetricsCatalog.kernel + types.flatMap { $0.metrics }
@@ -40,8 +40,10 @@ struct Features {
     let workspaces = WorkspaceFeature(directory: context.directory, leases: leases)
     let claimNotices = await ClaimNotices(portfolio: portfolio)
     let backups = BackupFeature(context, ledger: ledger)
+    let restores = RestoreFeature(leases: leases, context: context)
     await notices.follow([
       LeaseNotices(leases: leases), wallet, lightning, claimNotices, jobs, services, workspaces, market, backups,
+      restores,
     ])
     all = [
       leases, ledger, wallet, lightning, payments, relays, standing.supply, standing, notices, tokens, portfolio,
@@ -54,6 +56,7 @@ struct Features {
       workspaces,
       services,
       backups,
+      restores,
       RunnerFeature(directory: context.directory, logger: context.logger),
       JoiningFeature(node: context.node, directory: context.directory),
     ]

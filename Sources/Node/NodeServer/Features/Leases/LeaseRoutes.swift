@@ -61,6 +61,7 @@ struct LeaseRoutes: Sendable {
         plan.warnings.append("If a workspace is on this lease, it has not been saved: \(error)")
       }
       plan.addWork(on: lease.id, workspaces: workspaces, job: OpenJobs(in: directory).job(on: lease.id))
+      plan.addUnsavedWork(on: lease)
       return plan
     }
   }

@@ -37,6 +37,7 @@ struct Notice: Equatable, Sendable {
     case job
     case newKeys = "new_keys"
     case backup
+    case restore
 
     /// Whether it is a problem that lasts, and so is trouble in `status`.
     var isTrouble: Bool { ![.sale, .leaseFailed, .claim, .advance, .test].contains(self) }
