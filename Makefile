@@ -2,7 +2,7 @@
 
 .DEFAULT_GOAL := help
 .PHONY: help setup build build-tests build-regressions deb image test test-module test-all test-long test-package test-release \
-  check-software test-docker test-lightning test-soak test-month test-optimized test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
+  check-software test-docker test-lightning test-soak test-month test-seeds test-optimized test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
 
 help:
 	@echo 'make testnet       Start a local market of five nodes, and open its console.'
@@ -22,6 +22,7 @@ help:
 	@echo 'make test-lightning  Rent with real Electrum wallets on regtest. Needs root.'
 	@echo 'make test-soak     Serve a real model for half an hour while providers fail. Needs root.'
 	@echo 'make test-month    Rehearse 35 days of a market behind routers. Needs root.'
+	@echo 'make test-seeds    Audit the ledger with the 2,000 seeds of this commit.'
 	@echo
 	@echo 'make simulate      Run simulated networks of real nodes.'
 	@echo 'make explore       Check every reachable state of small markets.'
@@ -122,6 +123,12 @@ test-soak:
 
 test-month: setup
 	@folder=$$(scripts/build product p2pnode faults month) && "$$folder/month" $(ARGS)
+
+# The commit chooses the seeds, so that nobody can repeat a batch until one passes.
+test-seeds: setup
+	@folder=$$(scripts/build core simulate) || exit; first=$$((0x$$(git rev-parse HEAD | cut -c 1-8))); \
+	"$$folder/simulate" ledger --start $$first --seeds 400 --scenario restores; status=$$?; \
+	"$$folder/simulate" ledger --start $$((first + 400)) --seeds 1600 && exit $$status
 
 # The optimizer has faults of its own, which the debug build of the other tests cannot show.
 test-optimized: build-tests

@@ -121,6 +121,17 @@ struct LedgerSimulationTests {
     #expect([.pathBlocked, .pathFailure].filter { coverage.occurrences[$0] == nil } == [], "the runs are too easy")
   }
 
+  @Test("a dead disk loses no money and changes no machine, whichever side has it")
+  func restores() {
+    var coverage = Coverage()
+    for seed: UInt64 in [1, 2, 3] {
+      let run = LedgerSimulation(seed: seed, scenario: .restores)
+      #expect(run.violations == [], "simulate ledger --scenario restores --trace \(seed)")
+      coverage.add(run.coverage)
+    }
+    #expect(coverage.occurrences[.workspaceAttached] != nil, "the runs are too easy")
+  }
+
   @Test("a recording gives the seed's own run with all moves, and makes only those that are kept")
   func recording() {
     let recording = LedgerRecording(seed: 4)

@@ -10,7 +10,7 @@ public enum Occurrence: CaseIterable, Sendable {
   case killedInRound, replacement, reorganisation, pausedToken, depositFound, refund, withdrawalAfterNotice
   case sponsoredDeposit, pathBlocked, pathFailure, interruption
   case lightningPayment, lightningRefund, lateSettlement, killedWhilePaying, resolvedByOwner
-  case jobSucceeded, jobTookOver, jobCostChecked, jobResumed, replicaReady, workspaceResumed
+  case jobSucceeded, jobTookOver, jobCostChecked, jobResumed, replicaReady, workspaceResumed, workspaceAttached
   case runnerKilled, runnerDiskFull, runnerFileDamaged
 }
 

@@ -22,6 +22,8 @@ public struct LedgerSimulation: Sendable {
     case paths
     /// The market has the third format, and hours are sold both ways. The seed draws all other features.
     case interruptions
+    /// One party always loses its disk during a lease, with its newer settings and its worker's files.
+    case restores
   }
 
   /// The first violation of each rule that the run has broken.

@@ -27,8 +27,9 @@ struct LedgerReport {
     let lines = Rule.allCases.compactMap { rule -> String? in
       let seeds = broken.filter { $0.rules.contains(rule) }.map { "\($0.seed)" }
       guard !seeds.isEmpty else { return nil }
+      let kind = rule.isSafety ? "safety" : "other"
       return
-        "\(seeds.count) x promise \(rule.rawValue) (seeds \(seeds.prefix(Self.namedSeeds).joined(separator: ", ")))"
+        "\(seeds.count) x promise \(rule.rawValue) (\(kind); seeds \(seeds.prefix(Self.namedSeeds).joined(separator: ", ")))"
     }
     return (lines + ["\(count) seeds, \(broken.count) broken"]).joined(separator: "\n")
   }

@@ -12,6 +12,7 @@ struct DeliveryAudit {
         papers.cost(of: deal) <= deal.terms.total.micros, .total, "\(deal) costs \(money(papers.cost(of: deal)))")
       checkReading(of: deal, papers)
       checkEnding(of: deal, papers)
+      checkTerm(of: deal, papers)
       checkClaimedHours(of: deal, papers)
       checkCollateral(of: deal, papers)
     }
@@ -47,6 +48,17 @@ struct DeliveryAudit {
     let micros = deal.micros(gpuSeconds: papers.signedGPUSeconds(of: deal))
     world.require(
       micros <= plan.costMicros, .plannedEnding, "\(deal) costs \(money(micros)), not \(money(plan.costMicros))")
+  }
+
+  /// A bill for the rest counts even if the renter does not sign it.
+  private func checkTerm(of deal: Deal, _ papers: Papers) {
+    guard deal.earlyEnd == .timeUsed, let end = papers.endTime(of: deal), end >= deal.terms.start,
+      let reading = papers.leases[deal.trade]?.reading, reading.time == deal.terms.end
+    else { return }
+    let used = deal.delivered.union(deal.sale.hours.part(to: end))
+    world.require(
+      reading.gpuSeconds, atMost: used.gpuSeconds, allowing: [(.rounding, 3 * Int64(deal.terms.gpus))], .saleTerms,
+      "\(deal): \(reading.gpuSeconds) GPU-seconds for \(world.text(used))")
   }
 
   private func checkReading(of deal: Deal, _ papers: Papers) {

@@ -24,6 +24,7 @@ public enum Rule: String, CaseIterable, Sendable {
   case lenderFirst = "3: the credit for undelivered collateral goes to the lender first"
   case lenderWarned = "3: a lender is told when its collateral cannot be delivered"
   case total = "3: no lease costs more than its total"
+  case saleTerms = "3: a lease that was sold by use is billed by use"
   case advance = "3: a provider collects only what it has earned"
   case advanceReturned = "3: what a wallet has paid too much comes back by itself"
   case prepaymentReturned = "3: an unused Lightning prepayment comes back by itself"
@@ -68,12 +69,24 @@ public enum Rule: String, CaseIterable, Sendable {
 
   case restoredFirst = "7: nothing runs in a workspace before its files are back"
   case workKept = "7: no saved file is lost"
+  case setupKept = "7: a restore changes nothing that runs on a rented machine"
   case lossReported = "7: the owner hears of files that are not saved"
 
   case stopStops = "8: nothing is bought after a stop"
   case stopEnds = "8: what is stopped ends, and gives back its machines"
   case trueStatus = "8: what a status shows is true"
   case pauseBlamed = "8: no provider is reported for a lack of credit"
+
+  /// Whether a break can lose money, a key or saved work, or sell an hour twice. The others delay or misinform.
+  public var isSafety: Bool {
+    switch self {
+    case .freeHours, .manualOffer, .resaleListed, .madeWay, .pathBlamed, .shellsKept, .lenderWarned, .cover, .compared,
+      .validMessages, .refundedRevenue, .loanIsNoSale, .accusation, .suggestion, .unpricedCollateral, .jobLimit,
+      .jobCost, .trueStatus, .pauseBlamed:
+      false
+    default: true
+    }
+  }
 }
 
 /// A rule that a run has broken.

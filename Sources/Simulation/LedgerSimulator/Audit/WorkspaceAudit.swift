@@ -1,5 +1,8 @@
+import Accounts
 import Keeping
+import Leases
 import Market
+import NodeCrypto
 
 /// Writes files in an owner's workspace, by its start command and by logins, and checks promise 7 for them.
 final class WorkspaceAudit {
@@ -11,6 +14,10 @@ final class WorkspaceAudit {
   /// The files that are not saved, and about which the owner has not been warned.
   private var unsaved: [(file: Int, time: Timestamp)] = []
   private var saved: Set<Int> = []
+  /// The lease in which the owner last worked.
+  private var workplace: Deal?
+  /// The same at a restore, until the node has got it back.
+  private var stranded: Deal?
   private var readRefillWarnings: Set<String> = []
 
   init(host: RunnerHost) { self.host = host }
@@ -18,10 +25,39 @@ final class WorkspaceAudit {
   private var world: World { host.world }
   private var folder: RunnerFiles.WorkspaceFolder { host.files.workspace }
 
-  /// The workspace returns to the time of the backup, as its next plan says.
+  /// The workspace returns to the time of the backup. What is newer is now only on the machine.
   func noteRestore() {
     unsaved = []
     saved = folder.files
+    stranded = workplace
+  }
+
+  /// The node has to save that machine again, or to name it. The owner then attaches it.
+  private func recoverStrandedWork() {
+    guard let deal = stranded, let ledger = host.owner.node?.ledger, let lease = host.owner.openLease(deal),
+      !lease.isRestored, lease.record.isAccepted, let container = deal.provider.machine?.container(of: deal.trade)
+    else { return }
+    stranded = nil
+    let status = folder.latestStatus
+    let keptLease = status.flatMap {
+      $0.looksAfterLease ? host.owner.node?.purchases.leaseWithMachine(of: $0.lease) : nil
+    }
+    if keptLease?.id != deal.trade.hex {
+      let isNamed = ledger.orphanedRentals(besides: [], now: world.time).contains { $0.sale.trade == deal.trade }
+      world.require(isNamed, .lossReported, "nothing tells \(host.owner) of its work in \(deal)")
+      guard keptLease?.isOver != false else { return }
+      attach(deal)
+    }
+    unsaved += container.files.subtracting(saved).sorted().map { ($0, world.time) }
+  }
+
+  private func attach(_ deal: Deal) {
+    world.log("\(host.owner) attaches its workspace to \(deal)")
+    world.count(.workspaceAttached)
+    host.files.workspace.rental = deal.trade.hex
+    host.files.workspace.isAdopted = true
+    host.files.workspace.requests = []
+    if folder.latestStatus?.state == .stopped { host.files.workspace.status = nil }
   }
 
   func readWarnings() {
@@ -35,6 +71,7 @@ final class WorkspaceAudit {
   }
 
   func watch() {
+    recoverStrandedWork()
     guard let status = folder.latestStatus else { return }
     let files = folder.files
     world.require(files.isSuperset(of: saved), .workKept, "the workspace of \(host.owner) has lost saved files")
@@ -57,6 +94,7 @@ final class WorkspaceAudit {
     let runsCommand = container.command.map { hasMarker || RestoreMarker.ungated($0) == $0 } ?? false
     let logsIn = !status.isAwaitingFiles && host.owner.openLease(deal)?.state(now: world.time) == .ready
     guard runsCommand || logsIn else { return }
+    workplace = deal
     world.require(container.files.isSuperset(of: saved), .restoredFirst, "\(host.owner) works in \(deal)")
     guard world.happens(oneIn: 6) else { return }
     fileCount += 1

@@ -12,11 +12,13 @@ struct RunnerMoves {
     [
       move("launch a sweep", weight: 5, launch), move("stop a sweep", stopSweep),
       move("serve", weight: 3, serve), move("stop a service", stopService),
-      move("rent with a workspace", weight: 6, rentWithWorkspace), move("stop a workspace", stopWorkspace),
+      workspaceRental, move("stop a workspace", stopWorkspace),
       move("resume after a restore", weight: 3, resume), move("damage a runner's file", weight: 2, damage),
       move("reboot a renter's computer", reboot),
     ]
   }
+
+  var workspaceRental: Move { move("rent with a workspace", weight: 6, rentWithWorkspace) }
 
   private var nowMs: Int64 { world.time.milliseconds }
 

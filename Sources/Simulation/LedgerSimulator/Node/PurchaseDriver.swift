@@ -76,6 +76,7 @@ final class PurchaseDriver {
     if order.request.workspace != nil {
       setup.command = setup.command.map(RestoreMarker(rental: trade.hex).gated)
       owner.disk.runners.workspace.rental = trade.hex
+      owner.disk.runners.workspace.isAdopted = nil
       owner.disk.runners.workspace.requests = []
     }
     return Setup(trade, setup, problem: "")

@@ -53,7 +53,7 @@ struct RandomPlay {
   /// Sets the market up, and returns the moves to draw from, each as often as its weight says.
   private func begin() -> [Move] {
     let features = drawFeatures()
-    let focus = scenario == .interruptions ? nil : scenario
+    let focus = scenario == .interruptions || scenario == .restores ? nil : scenario
     let hasJobs = focus.map { $0 == .jobs } ?? world.happens(oneIn: 2)
     let hasLightning = focus.map { $0 == .lightning } ?? world.happens(oneIn: 2)
     let mayInterrupt = scenario == nil && world.genesis.format.isExtensible
@@ -71,6 +71,7 @@ struct RandomPlay {
     world.isFaulty = world.happens(oneIn: 2)
     world.killsRunners = hasJobs && !world.happens(oneIn: 4)
     Audit(world: world).watch()
+    if scenario == .restores { DeadDisk(world: world).schedule() }
     return moves.flatMap { repeatElement($0, count: $0.weight) }
   }
 
@@ -100,6 +101,7 @@ struct RandomPlay {
     case .jobs: features.formUnion([.crash, .restore])
     case .paths: features.insert(.unattended)
     case .interruptions: features.insert(.offers)
+    case .restores: features = features.subtracting([.restore]).union([.ending, .unattended])
     case nil: break
     }
     return features

@@ -27,12 +27,15 @@ struct RunnerFiles {
 
   struct WorkspaceFolder {
     var rental: String?
+    var isAdopted: Bool?
     var status: WorkspaceStatus?
     var requests: Set<KeeperRequest> = []
     /// Each file has a number of its own, and never changes.
     var files: Set<Int> = []
 
-    var latestStatus: WorkspaceStatus? { rental.map { WorkspaceStatus(rental: $0, stored: status) } }
+    var latestStatus: WorkspaceStatus? {
+      rental.map { WorkspaceStatus(rental: $0, isAdopted: isAdopted, stored: status) }
+    }
   }
 
   var jobs: [String: JobFolder] = [:]

@@ -109,6 +109,15 @@ final class Machine {
     owner.node?.leases.loseWorker()
   }
 
+  func loseDisk() {
+    stop(losingPower: true)
+    account()
+    containers = [:]
+    records = [:]
+    contents = [:]
+    meters = LeaseMeters()
+  }
+
   /// A real worker ticks every second. Leases begin and end on whole minutes, so those are the ticks that matter.
   private func tick() {
     after(.minute - world.time.milliseconds % .minute) { [self] in

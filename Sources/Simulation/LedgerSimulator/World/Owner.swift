@@ -56,6 +56,7 @@ final class Owner: CustomStringConvertible {
   private(set) var costsAtRestore: [TradeID: Int64] = [:]
   private var readPapers = Papers()
   private var unread = Disk()
+  private var setupAudit: SetupAudit = SetupAudit()
 
   init(_ role: Role, _ settings: Settings, gpus: Int, in world: World) {
     self.world = world
@@ -120,6 +121,7 @@ final class Owner: CustomStringConvertible {
 
   func store(_ rows: [StoredRow]) {
     disk.write(rows)
+    setupAudit.check(rows, in: world)
     unread.write(rows.filter { $0.bytes != nil })
     // The trace and the audit of Lightning payments need to know when a document has arrived.
     if world.isTracing || lightning != nil { _ = papers }
@@ -127,6 +129,7 @@ final class Owner: CustomStringConvertible {
 
   /// Replaces the disk of a stopped node with the backup, or with an empty one.
   func restore() {
+    setupAudit.noteRestore(of: self)
     let known = papers
     for deal in world.deals where deal.provider === self { costsAtRestore[deal.trade] = known.cost(of: deal) }
     disk = backup?.disk ?? Disk()
