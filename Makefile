@@ -122,6 +122,7 @@ test-soak:
 	  env PYTHONPATH=Tests/Support .build-soak/python/bin/python3 Tests/Soak/soak.py "$$folder/p2pnode" .build-soak/task $(ARGS)
 
 test-month: setup
+	@scripts/setup --chain
 	@folder=$$(scripts/build product p2pnode faults month) && "$$folder/month" $(ARGS)
 
 # The commit chooses the seeds, so that nobody can repeat a batch until one passes.

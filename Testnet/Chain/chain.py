@@ -26,6 +26,7 @@ def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--chain-id", type=int, default=31337, help="the chain's id (31337)")
     parser.add_argument("--block-seconds", type=float, default=1, help="the time between empty blocks; 0: none (1)")
+    parser.add_argument("--host", default="127.0.0.1", help="the address to listen on (127.0.0.1)")
     parser.add_argument("--port", type=int, default=0, help="the port to listen on; 0: any free one (0)")
     parser.add_argument(
         "--private",
@@ -55,15 +56,16 @@ def main() -> None:
     methods = EthMethods(chain, mempool, faults).by_name() | ControlMethods(chain, mempool, faults).by_name()
     if not options.private:
         del methods["eth_getLogs"]
+    requests_per_second = 0 if options.private else PUBLIC_REQUESTS_PER_SECOND
     try:
-        server = RPCServer(options.port, methods, faults, 0 if options.private else PUBLIC_REQUESTS_PER_SECOND)
+        server = RPCServer(options.host, options.port, methods, faults, requests_per_second)
     except OSError as error:
         sys.exit(f"chain.py: cannot listen on port {options.port}: {error.strerror}")
 
     threading.Thread(target=server.serve_forever, daemon=True).start()
     if options.block_seconds > 0:
         threading.Thread(target=mine_periodically, args=(chain, server, options.block_seconds), daemon=True).start()
-    url = f"http://127.0.0.1:{server.server_port}"
+    url = f"http://{options.host}:{server.server_port}"
     print(json.dumps({"url": url, "chain_id": chain.chain_id, "token": to_hex(TOKEN)}), flush=True)
     # The pipe closes however the parent ends, so the chain never outlives it.
     sys.stdin.buffer.read()

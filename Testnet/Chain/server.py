@@ -21,9 +21,9 @@ class RPCServer(ThreadingHTTPServer):
     request_queue_size = 256
 
     def __init__(
-        self, port: int, methods: dict[str, Callable[..., object]], faults: Faults, requests_per_second: int
+        self, host: str, port: int, methods: dict[str, Callable[..., object]], faults: Faults, requests_per_second: int
     ) -> None:
-        super().__init__(("127.0.0.1", port), RequestHandler)
+        super().__init__((host, port), RequestHandler)
         # Held by whatever reads or changes the chain.
         self.lock = threading.Lock()
         self._methods = methods

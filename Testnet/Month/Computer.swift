@@ -12,7 +12,7 @@ final class Computer: Sendable {
   let home: String
   private let host: NATLab.Host
   private let lab: NATLab
-  private let program: String
+  private let installed: Mutex<String>
   private let environment: [String: String]
   private let node = Mutex<ChildProcess?>(nil)
   private let worker = Mutex<WorkerProcess?>(nil)
@@ -23,7 +23,7 @@ final class Computer: Sendable {
     self.name = name
     self.host = host
     self.lab = lab
-    self.program = program
+    installed = Mutex(program)
     home = "\(folder)/\(name)"
     let own = [
       "HOME": home, "P2PNODE_DATA": "\(home)/node", "P2PNODE_PASSPHRASE": "rehearsal",
@@ -33,6 +33,7 @@ final class Computer: Sendable {
     try FileManager.default.createDirectory(atPath: project, withIntermediateDirectories: true)
   }
 
+  var program: String { installed.withLock { $0 } }
   var data: String { "\(home)/node" }
   /// The folder in which commands are typed.
   var project: String { "\(home)/project" }
@@ -84,16 +85,29 @@ final class Computer: Sendable {
 
   /// Adds a worker, and the settings that `provide` would write.
   func provide(gpus: Int, at price: String, image: String) throws {
-    let process = try WorkerProcess(
-      executable: program, directory: home, image: image, gpus: WorkerProcess.standIns(gpus),
-      options: ["--network", "none"])
-    worker.withLock { $0 = process }
+    let process = try installWorker(gpus: WorkerProcess.standIns(gpus), image: image)
     try configure(
       """
       worker: \(process.socket)
       credit: {early_end: used}
       standing: [{gpus: all, price: \(price), ahead: 28d}]
       """)
+  }
+
+  @discardableResult
+  private func installWorker(gpus: [LeasedGPUDocument], image: String) throws -> WorkerProcess {
+    let process = try WorkerProcess(
+      executable: program, directory: home, image: image, gpus: gpus, options: ["--network", "none"])
+    worker.withLock { $0 = process }
+    return process
+  }
+
+  func replaceDisk(installing program: String, image: String) async throws {
+    try await pullPlug()
+    await remove()
+    try FileManager.default.removeItem(atPath: data)
+    installed.withLock { $0 = program }
+    if worker.withLock({ $0 != nil }) { try installWorker(gpus: WorkerProcess.keptGPUs(in: home), image: image) }
   }
 
   // MARK: Power

@@ -18,6 +18,9 @@ struct MonthCommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp("An earlier p2pnode, for one provider and one renter.", valueName: "file"))
   var earlier: String?
 
+  @Option(help: ArgumentHelp("Play only this story, such as RestoreStory.", valueName: "name"))
+  var story: String?
+
   static let executable: URL = URL(fileURLWithPath: "/proc/self/exe").resolvingSymlinksInPath()
 
   static func sibling(_ name: String) -> String { executable.deletingLastPathComponent().appending(path: name).path }
@@ -26,7 +29,7 @@ struct MonthCommand: AsyncParsableCommand {
     if let obstacle = NATLab.obstacle { throw MonthError(obstacle) }
     let current = try Self.checked(program ?? Self.sibling("p2pnode"))
     let town = try await Town(program: current, earlier: earlier.map(Self.checked))
-    let outcome = await Task { try await Rehearsal(in: town, seed: seed).play() }.result
+    let outcome = await Task { try await Rehearsal(in: town, seed: seed).play(only: story) }.result
     await town.close()
     if case .failure(let error) = outcome {
       throw MonthError("seed \(seed), day \(town.clock.day): \(error)\nThe logs and data are in \(town.folder)")

@@ -21,18 +21,21 @@ struct Rehearsal {
     self.seed = seed
   }
 
-  func play() async throws {
+  /// - Parameter only: the name of the one story to play, without the days in between.
+  func play(only: String?) async throws {
     var generator = SplitMix64(seed: seed)
     var stories: [any Story] = [
       ShareStory(), LongRentalStory(), BookingStory(), WorkspaceStory(), JobStory(), BidStory(), ServiceStory(),
-      EndingStory(), BillingStory(),
+      EndingStory(), BillingStory(), RestoreStory(),
     ]
+    if let only { stories.removeAll { "\(type(of: $0))" != only } }
+    try require(!stories.isEmpty, "there is no such story")
     let busyDays = Set(stories.flatMap(\.days))
     try await town.found()
     for day in 1...Self.lastDay {
       try town.clock.skip(to: town.clock.morning(of: day))
       // On other days, whatever is off stays off half of the time.
-      guard busyDays.contains(day) || Bool.random(using: &generator) else { continue }
+      guard busyDays.contains(day) || (only == nil && Bool.random(using: &generator)) else { continue }
       for computer in [town.server] + town.homes { try await computer.switchOn() }
       for home in town.homes { try await home.waitUntilOnline() }
       // Nodes take a skipped night for a sleep, and notice it at their next timer.

@@ -64,6 +64,34 @@ struct Town: Sendable {
     try gamer.provide(gpus: 1, at: "0.10", image: image)
   }
 
+  /// Starts a chain on the server, and gives computers wallets with money on it.
+  func openWallets(on computers: [Computer]) async throws -> LocalChain {
+    let launcher = lab.commandLine(on: .server(0), ["env"] + clock.environment.map { "\($0)=\($1)" })
+    let chain = try await LocalChain(isPublic: false, host: serverHost, launcher: launcher, log: "\(folder)/chain.log")
+    for computer in computers {
+      try computer.configure(chain.settings("payout: '0x9999999999999999999999999999999999990001'"))
+      try await computer.shutDown()
+      try await computer.switchOn()
+      try await computer.waitUntilOnline()
+      let address = try await computer.ask(WalletDocument.self, "wallet").address ?? ""
+      let request = #"{"id": 1, "method": "test_fund", "params": ["\#(address)", 50000000, "1000000000000000000"]}"#
+      _ = try await server.run(["curl", "--fail", "--json", request, chain.url])
+    }
+    return chain
+  }
+
+  /// Throws a computer's disk away, and restores its node with the current program.
+  func replaceDisk(of computer: Computer, from backup: String) async throws -> String {
+    try await computer.replaceDisk(installing: server.program, image: image)
+    let report = try await computer.type("restore \(backup)")
+    // From here on the rehearsal runs the node and the worker, as their services would.
+    try await computer.type("stop")
+    try await computer.pullPlug()
+    try await computer.switchOn()
+    try await computer.waitUntilOnline()
+    return report
+  }
+
   func tell(_ news: String) {
     print("\((ContinuousClock.now - realStart).components.seconds) s, day \(clock.day): \(news)")
     fflush(nil)

@@ -33,14 +33,20 @@ public final class LocalChain: Sendable {
   ///
   /// - Parameters:
   ///   - isPublic: whether its server allows only five requests a second and refuses logs, as Base's public one does.
+  ///   - host: the address that it listens on.
+  ///   - launcher: the words before its command, the first of which is a path.
   ///   - log: the file for its errors.
-  public init(id: Int64 = LocalChain.standardID, isPublic: Bool = true, log: String) async throws {
+  public init(
+    id: Int64 = LocalChain.standardID, isPublic: Bool = true, host: String = "127.0.0.1", launcher: [String] = [],
+    log: String
+  ) async throws {
     let errors = ProcessLog(path: log)
     let output = ProcessLog(path: log + ".ready")
     unlink(output.path)
+    let command = launcher + [Self.root + "/.build-python/bin/python3", Self.root + "/Testnet/Chain/chain.py"]
     let process = try ChildProcess(
-      executable: Self.root + "/.build-python/bin/python3",
-      arguments: [Self.root + "/Testnet/Chain/chain.py", "--chain-id", "\(id)"] + (isPublic ? [] : ["--private"]),
+      executable: command[0],
+      arguments: command.dropFirst() + ["--chain-id", "\(id)", "--host", host] + (isPublic ? [] : ["--private"]),
       environment: ProcessInfo.processInfo.environment, output: try output.open(), error: try errors.open())
     let deadline = ContinuousClock.now + Self.patience
     var greeting: Greeting?

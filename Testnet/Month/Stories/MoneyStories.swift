@@ -47,7 +47,7 @@ struct BillingStory: Story {
   }
 
   private func settle(_ renter: Computer, with provider: Computer, for month: Month) async throws {
-    let owedMicros = try await agreedDebt(of: renter, to: provider)
+    let owedMicros = try await renter.agreedDebt(to: provider)
     try await provider.type("invoices issue \(renter.id) \(month)")
     guard let invoice = try await provider.ask([SalesInvoiceDocument].self, "invoices \(renter.id)").first else {
       throw MonthError("the \(provider.name) lists no invoice")
@@ -56,23 +56,24 @@ struct BillingStory: Story {
     let received = try await patiently { try await renter.type("invoices xml \(invoice.id)") }
     try require(received == issued, "the \(renter.name) has another invoice than the \(provider.name) has issued")
     try await renter.pay(owedMicros, to: provider)
-    let remainder = try await agreedDebt(of: renter, to: provider)
+    let remainder = try await renter.agreedDebt(to: provider)
     try require(remainder == 0, "the \(renter.name) has paid, and still owes \(remainder) micro-units")
-  }
-
-  private func agreedDebt(of renter: Computer, to provider: Computer) async throws -> Int64 {
-    try await patiently {
-      let bought = try await renter.history(with: provider).account
-      let sold = try await provider.history(with: renter).account
-      let isAgreed = sold.agreed.netMicros == -bought.agreed.netMicros && sold.claimed.soldMicros == 0
-      try require(isAgreed, "the bills differ. The \(provider.name) has \(sold), and the \(renter.name) \(bought)")
-      return sold.agreed.netMicros
-    }
   }
 
 }
 
 extension Computer {
+  /// What it owes a provider, once both show the same.
+  func agreedDebt(to provider: Computer) async throws -> Int64 {
+    try await patiently {
+      let bought = try await history(with: provider).account
+      let sold = try await provider.history(with: self).account
+      let isAgreed = sold.agreed.netMicros == -bought.agreed.netMicros && sold.claimed.soldMicros == 0
+      try require(isAgreed, "the bills differ. The \(provider.name) has \(sold), and the \(name) \(bought)")
+      return sold.agreed.netMicros
+    }
+  }
+
   /// Records a payment in cash, which the other side confirms.
   func pay(_ micros: Int64, to payee: Computer) async throws {
     let details = try await "\(payee.id) \(Decimal.format(micros: micros)) by other"
