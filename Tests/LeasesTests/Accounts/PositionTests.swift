@@ -1,3 +1,6 @@
+import Leases
+import Market
+import NodeCrypto
 import Testing
 
 @testable import Accounts
@@ -31,6 +34,12 @@ struct PositionTests {
       #expect(example.position.rent.due == example.rent, "\(example.name)")
       #expect(example.position.claims.due == example.claims, "\(example.name)")
     }
+  }
+
+  @Test("admitted rent is a debt, whereas a discount leaves an advance")
+  func corrections() {
+    #expect(position(bought: 4, admitted: 3, paid: 10, gotBack: 6).debt == 3)
+    #expect(position(sold: 9, admitted: 3).debt == 0)
   }
 
   @Test("a renter in debt does not take an earlier refund for the provider's advance")

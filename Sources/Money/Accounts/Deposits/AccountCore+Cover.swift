@@ -95,7 +95,10 @@ extension AccountCore {
   mutating func updateCover(of node: NodeID, now: Timestamp) {
     guard let journal = accounts[node]?.journal, !journal.channels.channels.isEmpty else { return }
     let agreed = journal.agreed
-    let owed = agreed.net + journal.claimsOfRunningSales - pendingClaimMicros(with: node).incoming
+    // What this node has paid ahead comes back the way that it went, so no voucher is due for it.
+    let ownAdvance =
+      Advances.paid(in: journal, unknownMicros: 0).inChannelsMicros + (accounts[node]?.ownPrepaymentMicros ?? 0)
+    let owed = agreed.net + journal.claimsOfRunningSales - ownAdvance - pendingClaimMicros(with: node).incoming
     accounts[node]?.arrears.note(
       paidMicros: agreed.received, owedMicros: owed, isPaused: journal.creditPauses.sold > 0, now: now)
     let cover = presentCover(of: node, now: now)

@@ -18,17 +18,18 @@ struct Position: Hashable {
   let claims: Item
   let refundsGiven: Int64
   let refundsReceived: Int64
-  /// The part of its charges that it has admitted by corrections.
-  private let admitted: Int64
+  /// The part of ``claims`` that it has granted by corrections.
+  private let discounts: Int64
 
   /// - Parameter agreed: the account as this party sees it, including `refunds` and `lightningMicros`.
   init(_ agreed: Balance, refunds: Balance, lightningMicros: Int64) {
     refundsGiven = refunds.paid
     refundsReceived = refunds.received
-    admitted = max(0, -agreed.corrected)
+    let admitted = max(0, -agreed.corrected)
     // A renter admits what hours without a meter have cost, whereas a provider grants a discount.
     let admittedRent = agreed.sold == 0 ? admitted : 0
-    let claimed = agreed.payable + admitted - admittedRent
+    discounts = admitted - admittedRent
+    let claimed = agreed.payable + discounts
     let payments = agreed.paid - refundsGiven
     claims = Item(charged: claimed, paid: max(0, min(claimed, payments - lightningMicros)))
     rent = Item(charged: agreed.bought + admittedRent, paid: payments - claims.paid - refundsReceived)
@@ -40,8 +41,9 @@ struct Position: Hashable {
   /// All money that it has sent, even if that has come back.
   var sent: Int64 { rent.paid + claims.paid + refundsGiven + refundsReceived }
 
-  /// By how much that money exceeds what readings and claims have charged; negative if it falls short.
-  var surplus: Int64 { sent - (charged - admitted) }
+  /// By how much that money exceeds its rent and claims; negative if it falls short. A discount is left out, because
+  /// it turns what the other party has paid into an advance.
+  var surplus: Int64 { sent - (charged - discounts) }
 
   /// What it has yet to send for those. A refund has only returned its own money.
   var debt: Int64 { max(0, refundsReceived - surplus) }

@@ -45,7 +45,7 @@ struct AccountDues {
     let overcollected = max(0, collected - theirs.charged - journal.claimed.sold)
     // What the other node has paid ahead stays with this one, and so do proceeds that its open leases will use.
     let needed = max(0, journal.soldAheadMicros - account.coverMicros - held)
-    let incurred = ours.charged - ours.sent - onItsWay
+    let incurred = ours.charged + ours.refundsReceived - ours.sent - onItsWay
     return max(0, min(owed - needed, incurred + overcollected + advanceMicros))
   }
 

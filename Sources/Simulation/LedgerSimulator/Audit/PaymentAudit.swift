@@ -1,4 +1,5 @@
 import Accounts
+import Channels
 import Invoicing
 import Market
 
@@ -58,8 +59,13 @@ struct PaymentAudit {
       let isInformed = owner.isUndisturbed(since: world.time - .slot) && owner.serverFault == nil
       return isInformed && !isPaying && accounts.isShared(with: other.key)
     }
+    // A renter that has retired a channel is about to give notice.
+    let known = theirs.journal(of: renter.key).channels.channels
+    let isClosing = own.journal(of: provider.key).channels.channels.contains { id, ledger in
+      ledger.status?.state.isEmpty == false && ledger.status?.isRetired != known[id]?.status?.isRetired
+    }
     let funds = [own.fundsMicros(at: provider.key), theirs.fundsMicros(of: renter.key)]
-    return isQuiet && funds[0] != funds[1] ? funds : nil
+    return isQuiet && !isClosing && funds[0] != funds[1] ? funds : nil
   }
 
   /// A cheat returns nothing after a restore, so its balance is right or in doubt.
