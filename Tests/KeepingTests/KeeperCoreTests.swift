@@ -83,6 +83,17 @@ struct KeeperCoreTests {
     #expect(keeper.stored.state == .running && keeper.machineEpoch == 1000)
   }
 
+  @Test("a machine that has lost its files gets them back without waiting for the next save")
+  func lostFiles() {
+    var keeper = running()
+    keeper.hasMarker = false
+    keeper.machineEpoch = 0
+    keeper.lease.filesLostMs = keeper.time
+    keeper.run(seconds: 30)
+    #expect(keeper.transfers == [.restore, .save, .refill, .save])
+    #expect(keeper.machineEpoch == 1000)
+  }
+
   @Test("a stop ends the lease only after a save")
   func stop() {
     var keeper = running()

@@ -42,6 +42,8 @@ package struct KeeperCore: RunnerCore {
   /// When the latest of those saves was due.
   private var lastSaveDueMs: Int64?
   private var hasRefilled = false
+  /// The latest loss of the machine's files that it has acted on.
+  private var filesLostMs: Int64?
   private var isNodeStopped = false
 
   package init(_ status: WorkspaceStatus) {
@@ -95,6 +97,7 @@ package struct KeeperCore: RunnerCore {
 
   private mutating func tend(_ lease: LeaseDocument, now: Int64, into effects: inout [KeeperEffect]) {
     let isUsable = lease.state == .ready && lease.download == nil
+    if exchange(&filesLostMs, with: lease.filesLostMs) != lease.filesLostMs { status.state = .waiting }
     if requests.contains(.stop) {
       // Without a path, the files could not be fetched after the end either.
       if !isUsable, status.isRestored, let path = lease.path, !path.carriesShells {

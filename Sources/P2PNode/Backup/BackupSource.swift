@@ -39,7 +39,11 @@ enum BackupSource {
 
   private static func latestArchive(in folder: String) throws -> String {
     let archives = try BackupFolder(path: folder).archives()
-    guard let latest = archives.last else { throw JobError("\(folder) has no daily backups; name an archive or a key") }
+    guard let latest = archives.last else {
+      throw JobError(
+        "\(folder) has no daily backups; name an archive or a key. To make an archive of a node's directory, "
+          + "use `p2pnode backup FILE --data DIR`")
+    }
     guard archives.allSatisfy({ $0.node == latest.node }) else {
       throw JobError("\(folder) has backups of several keys; name the archive that you want")
     }

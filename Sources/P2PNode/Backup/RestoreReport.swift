@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import Jobs
 import Market
 import NodeAPI
 import NodeClient
@@ -24,7 +25,11 @@ struct RestoreReport {
   func show() async throws {
     let status = try await settledStatus()
     let open = status.restore ?? RestoreDocument()
-    let others = (status.troubles ?? []).filter { !open.toDo.contains($0) }
+    let troubles = (status.troubles ?? []).filter { !open.toDo.contains($0) }
+    // A job asks for consent only at its next purchase.
+    let consents = Set(OpenJobs(in: directory).unfinished.map(\.consentNote)).sorted()
+    let unasked = consents.filter { note in !troubles.contains { $0.contains(note) } }
+    let others = troubles + unasked.map { "Unfinished work: \($0)" }
     try say("Came back", [await recovered(status)])
     try say("Still awaited", open.awaited)
     try say("To do", open.toDo + others)
@@ -65,6 +70,10 @@ struct RestoreReport {
     let ageMs = try directory.backupFile.load()?.timeMs.map { CommandInterpreter.systemClock().milliseconds - $0 }
     let age = ageMs.map { ", made \(DurationText.brief(milliseconds: max(1000, $0))) ago" } ?? ""
     var lines = ["Prices, ways to pay and the block list are those of \(path)\(age)."]
+    if try WorkspaceFolder.all(in: directory).isEmpty {
+      lines.append(
+        "It has no workspaces. If you had some, copy their folder to \(directory.resolve(WorkspaceFolder.parent)).")
+    }
     if access(directory.resolve("tokens.json"), F_OK) == 0 {
       lines.append("API tokens that you have revoked since then work again. See: \(directory.typed("token list"))")
     }

@@ -35,6 +35,10 @@ extension LeaseDocument {
     filesLostMs = lease.filesLostAt?.milliseconds
     if lease.record.isInterrupted { interruptionMs = (lease.record.noticePeriod?.until ?? lease.endTime)?.milliseconds }
     earlyEnd = lease.earlyEnd.map(EarlyEndDocument.init)
+    if filesLostMs != nil {
+      earlyEnd = .used
+      terms?.earlyEnd = .timeUsed
+    }
     isEarlyEndAssumed = lease.isEarlyEndAssumed ? true : nil
     extendedBy = ledger.leases.successor(of: lease.sale)?.sale.trade.hex
     reading = ReadingDocument(lease, claimedMicros: ledger.claim(for: lease), isOver: isOver)

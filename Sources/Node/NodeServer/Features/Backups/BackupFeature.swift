@@ -41,7 +41,10 @@ actor BackupFeature: NodeFeature, NoticeSource {
   }
 
   func findings(unknownTo board: NoticeBoard, now: Timestamp) -> Findings? {
-    Findings(problems: failure.map { [Notice(.backup, "The daily backup has failed: \($0)")] } ?? [])
+    Findings(
+      problems: failure.map {
+        [Notice(.backup, "The daily backup has failed, and is tried again every ten minutes: \($0)")]
+      } ?? [])
   }
 
   private func backUpIfDue() async {

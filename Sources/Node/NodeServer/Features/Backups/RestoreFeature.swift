@@ -77,7 +77,8 @@ struct RestoreFeature: NodeFeature, NoticeSource {
     guard ledger.isRecovering(now: now) else { return notices }
     if await lacksWorker(since: restoreTime, now: now) {
       let message =
-        "Your node was restored, and no worker runs its leases. Run `sudo p2pnode provide` with the options that you used before."
+        "Your node was restored, and no worker runs its leases. Run `sudo p2pnode provide` with the options that you "
+        + "used before, such as a choice of GPUs. Until then, renters cannot log in, and ended leases may show as open."
       notices.append(Notice(.restore, subject: "worker", message))
     }
     if ledger.wasRestoredFromKey, ledger.lacksWallet {
@@ -116,9 +117,12 @@ struct RestoreFeature: NodeFeature, NoticeSource {
     let tended = (try? await NIOThreadPool.singleton.runIfActive { try tendedLeases() }) ?? []
     return ledger.orphanedRentals(besides: tended, now: now).map { lease in
       let name = lease.sale.trade.short()
-      let ending = lease.state(now: now).isOver ? "" : " end it with `p2pnode end \(name)`,"
+      let isOver = lease.state(now: now).isOver
+      let timeLeft = DurationText.brief(milliseconds: lease.fetchEnd - now)
+      let deadline = isOver ? " It has ended, and its provider deletes them in \(timeLeft)." : ""
+      let ending = isOver ? "" : " end it with `p2pnode end \(name)`,"
       let message =
-        "Lease \(name) is from before the restore, and no workspace or job saves its files. Save them with "
+        "Lease \(name) is from before the restore, and no workspace or job saves its files.\(deadline) Save them with "
         + "`p2pnode workspace NAME attach \(name)`,\(ending) or leave it with `p2pnode restore --dismiss \(name)`."
       return Notice(.restore, subject: lease.sale.trade.hex, message, lease: lease.sale.trade)
     }

@@ -113,8 +113,8 @@ extension LeaseView {
     guard filesLostAt != nil else { return nil }
     let name = sale.trade.short()
     let message =
-      "The provider of lease \(name) has lost its files, and the machine has started empty. You can keep it, or "
-      + "leave with `p2pnode end \(name)` and owe nothing for the rest."
+      "The provider of lease \(name) has lost its files, and the machine has started empty. A workspace returns to "
+      + "its last save. You can keep the lease, or leave with `p2pnode end \(name)` and owe nothing for the rest."
     return Notice(.filesLost, subject: sale.trade.hex, message, lease: sale.trade, counterparty: sale.terms.provider)
   }
 
