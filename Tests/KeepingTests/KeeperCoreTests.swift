@@ -89,9 +89,22 @@ struct KeeperCoreTests {
     keeper.hasMarker = false
     keeper.machineEpoch = 0
     keeper.lease.filesLostMs = keeper.time
+    #expect(keeper.stored.overlooksLoss(on: keeper.lease))
     keeper.run(seconds: 30)
+    #expect(!keeper.stored.overlooksLoss(on: keeper.lease))
     #expect(keeper.transfers == [.restore, .save, .refill, .save])
     #expect(keeper.machineEpoch == 1000)
+  }
+
+  @Test("a loss just before the end leaves a warning")
+  func lossBeforeEnd() {
+    var keeper = running()
+    keeper.hasMarker = false
+    keeper.lease.filesLostMs = keeper.time
+    keeper.endLease()
+    keeper.run(seconds: 30)
+    #expect(keeper.stored.state == .stopped)
+    #expect(keeper.stored.warning?.hasSuffix("may be missing") == true)
   }
 
   @Test("a stop ends the lease only after a save")

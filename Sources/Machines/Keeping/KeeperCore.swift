@@ -42,8 +42,6 @@ package struct KeeperCore: RunnerCore {
   /// When the latest of those saves was due.
   private var lastSaveDueMs: Int64?
   private var hasRefilled = false
-  /// The latest loss of the machine's files that it has acted on.
-  private var filesLostMs: Int64?
   private var isNodeStopped = false
 
   package init(_ status: WorkspaceStatus) {
@@ -66,6 +64,7 @@ package struct KeeperCore: RunnerCore {
       if isLookDue(now: now) { effects.append(.readLease(status.lease)) }
     case .lease(let lease?):
       status.lease = lease.id
+      status.noteLoss(on: lease)
       lookPause = Pause(from: now, for: Self.quietPauseMs)
       if hasLeft(lease) { finish(lease, now: now, into: &effects) } else { tend(lease, now: now, into: &effects) }
       storeStatus(into: &effects)
@@ -97,7 +96,6 @@ package struct KeeperCore: RunnerCore {
 
   private mutating func tend(_ lease: LeaseDocument, now: Int64, into effects: inout [KeeperEffect]) {
     let isUsable = lease.state == .ready && lease.download == nil
-    if exchange(&filesLostMs, with: lease.filesLostMs) != lease.filesLostMs { status.state = .waiting }
     if requests.contains(.stop) {
       // Without a path, the files could not be fetched after the end either.
       if !isUsable, status.isRestored, let path = lease.path, !path.carriesShells {

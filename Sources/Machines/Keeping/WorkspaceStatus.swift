@@ -20,6 +20,8 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
   package var failures: Int?
   /// When saving has fallen behind, unless a save has finished by then.
   package var overdueMs: Int64?
+  /// The latest loss of the machine's files that the keeper has seen.
+  private var filesLostMs: Int64?
 
   package init(rental: String) {
     self.rental = rental
@@ -52,6 +54,18 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
 
   /// Whether the machine still waits for the saved files.
   package var isAwaitingFiles: Bool { state == .waiting || state == .restoring }
+
+  /// Whether the machine has lost its files, and the keeper has yet to see that. Logins wait meanwhile.
+  package func overlooksLoss(on lease: LeaseDocument) -> Bool {
+    state != .stopped && lease.filesLostMs ?? 0 > filesLostMs ?? 0
+  }
+
+  mutating func noteLoss(on lease: LeaseDocument) {
+    guard overlooksLoss(on: lease) else { return }
+    filesLostMs = lease.filesLostMs
+    state = .waiting
+    if isRestored { noteRefill() }
+  }
 
   /// The warning for a lease whose machine has to get the files again.
   package var refillWarning: String {

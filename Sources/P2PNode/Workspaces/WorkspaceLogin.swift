@@ -1,4 +1,5 @@
 import Foundation
+import Keeping
 import NodeAPI
 import NodeClient
 import NodeFiles
@@ -30,6 +31,11 @@ struct WorkspaceLogin: Sendable {
 
   /// - Throws: if the files cannot be restored now. A later restore would overwrite what the login writes.
   func waitForFiles() async throws {
+    let known = try await client.call(API.lease, leaseID)
+    try await WorkspaceProgress.follow(folder) { workspace in
+      // A folder that cannot be written or read must not keep its owner from rescuing the work.
+      workspace.state == .unknown || (try? folder.status())?.overlooksLoss(on: known) != true
+    }
     guard try folder.status()?.isAwaitingFiles == true else { return }
     let lease = try await LeaseEntry.wait(for: leaseID, client)
     guard !lease.isOver else { return }

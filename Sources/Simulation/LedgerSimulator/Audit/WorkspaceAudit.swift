@@ -2,6 +2,7 @@ import Accounts
 import Keeping
 import Leases
 import Market
+import NodeAPI
 import NodeCrypto
 
 /// Writes files in an owner's workspace, by its start command and by logins, and checks promise 7 for them.
@@ -92,7 +93,8 @@ final class WorkspaceAudit {
     else { return }
     let hasMarker = container.restoredRental == status.rental
     let runsCommand = container.command.map { hasMarker || RestoreMarker.ungated($0) == $0 } ?? false
-    let logsIn = !status.isAwaitingFiles && host.owner.openLease(deal)?.state(now: world.time) == .ready
+    let lease = host.owner.node?.purchases.lease(status.lease)
+    let logsIn = lease.map { $0.state == .ready && !status.isAwaitingFiles && !status.overlooksLoss(on: $0) } ?? false
     guard runsCommand || logsIn else { return }
     workplace = deal
     world.require(container.files.isSuperset(of: saved), .restoredFirst, "\(host.owner) works in \(deal)")
