@@ -73,7 +73,7 @@ struct LedgerSimulationTests {
     var coverage = Coverage()
     // The last two once broke a promise.
     let runs: [(UInt64, GenesisFormat)] = [
-      (1, .v3), (2, .v3), (93, .v3), (103, .v3), (5, .v1), (18, .v1), (900_263, .v1), (910_108, .v1),
+      (1, .v3), (2, .v3), (6, .v3), (93, .v3), (103, .v3), (5, .v1), (18, .v1), (900_263, .v1), (910_108, .v1),
     ]
     for (seed, format) in runs {
       let run = LedgerSimulation(seed: seed, scenario: .jobs, format: format)
