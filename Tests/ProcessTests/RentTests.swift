@@ -220,8 +220,8 @@ extension ContainerTests {
         #expect(try await renter.client.call(API.status).restore?.toDo.first?.contains("attach") == true)
         #expect(try await renter.client.call(API.planEnding, lease.id).text.contains("not saved"))
 
-        let workspace: WorkspaceDocument = try await renter.document("workspace", "thesis", "attach", lease.name)
-        #expect(try String(contentsOfFile: workspace.path + "/result", encoding: .utf8) == "work\n")
+        #expect(try await renter.command("workspace", "thesis", "attach", lease.name).exit == .status(0))
+        #expect(try String(contentsOfFile: renter.file("workspaces/thesis/files/result"), encoding: .utf8) == "work\n")
         try await eventually("nothing is open, and there is a daily backup") {
           let status = try await renter.client.call(API.status)
           return status.restore == nil && status.backup?.timeMs != nil
