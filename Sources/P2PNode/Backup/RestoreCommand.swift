@@ -12,7 +12,7 @@ struct RestoreCommand: ReportingCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "restore", abstract: "Bring your node back from a backup or its key.",
     discussion: """
-      Starts the node, and says what has come back, what is still awaited and what you have to do.
+      Starts the node, and says what was restored, what is still awaited and what you have to do.
 
       Example: p2pnode restore /mnt/backup
       Example: p2pnode restore identity.key --market INVITATION
@@ -98,7 +98,7 @@ struct RestoreCommand: ReportingCommand {
   }
 
   private func dismissReminder(about typed: String) async throws {
-    let lease = try await data.client.call(API.lease, String(typed.trimmingPrefix(LeaseDocument.hostPrefix)))
+    let lease = try await data.client.call(API.lease, LeaseDocument.digits(of: typed))
     let file = data.directory.dismissedLeasesFile
     try file.save((file.load() ?? []) + [lease.id])
     try Terminal.say("Lease \(lease.name) stays as it is, and you get no more reminders about its files.")

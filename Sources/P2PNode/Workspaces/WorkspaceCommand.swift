@@ -96,7 +96,7 @@ struct WorkspaceCommand: ReportingCommand {
     guard WorkspaceFolder.isName(name) else {
       throw JobError("the workspace", is: name, allowed: WorkspaceFolder.allowedNames)
     }
-    let lease = try await data.client.call(API.lease, String(typed.trimmingPrefix(LeaseDocument.hostPrefix)))
+    let lease = try await data.client.call(API.lease, LeaseDocument.digits(of: typed))
     _ = try await data.client.call(API.attachWorkspace, name, body: AttachRequest(lease: lease.id))
   }
 

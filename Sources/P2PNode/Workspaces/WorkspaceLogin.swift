@@ -10,7 +10,8 @@ struct WorkspaceLogin: Sendable {
 
   private let folder: WorkspaceFolder
   private let client: NodeClient
-  private let leaseID: String
+  /// The lease as it was when the login began.
+  private let known: LeaseDocument
 
   /// Nil if the lease has no workspace.
   ///
@@ -22,22 +23,23 @@ struct WorkspaceLogin: Sendable {
     }
     guard !active.isEmpty else { return nil }
     let client = NodeClient(dataDirectory: directory.path)
-    let id = try await client.leaseWithMachine(of: LeaseDocument.digits(of: name)).id
+    known = try await client.leaseWithMachine(of: LeaseDocument.digits(of: name))
+    let id = known.id
     guard let found = active.first(where: { [$0.status.lease, $0.status.rental].contains(id) }) else { return nil }
     self.client = client
     folder = found.folder
-    leaseID = id
   }
+
+  private var isLossUnseen: Bool { (try? folder.status())?.overlooksLoss(on: known) == true }
 
   /// - Throws: if the files cannot be restored now. A later restore would overwrite what the login writes.
   func waitForFiles() async throws {
-    let known = try await client.call(API.lease, leaseID)
-    try await WorkspaceProgress.follow(folder) { workspace in
+    if isLossUnseen {
       // A folder that cannot be written or read must not keep its owner from rescuing the work.
-      workspace.state == .unknown || (try? folder.status())?.overlooksLoss(on: known) != true
+      try await WorkspaceProgress.follow(folder) { $0.state == .unknown || !isLossUnseen }
     }
     guard try folder.status()?.isAwaitingFiles == true else { return }
-    let lease = try await LeaseEntry.wait(for: leaseID, client)
+    let lease = try await LeaseEntry.wait(for: known.id, client)
     guard !lease.isOver else { return }
     guard lease.state == .ready else {
       throw JobError("workspace \(folder.name) is not restored yet, and lease \(lease.name) is \(lease.state.rawValue)")

@@ -124,10 +124,15 @@ struct Lease: Hashable, Sendable {
 
   /// A loss counts for the hours that the renter had bought by then, including extensions.
   mutating func noteLostFiles(at time: Timestamp?, _ rules: LeaseRules) {
-    guard let time, time > notes.filesLostAt ?? sale.terms.deadline - rules.saleLeadMilliseconds else { return }
-    guard own == .provider, !record.hasEnd, maySign(on: .record) else { return }
+    guard isNewLoss(at: time, rules), maySign(on: .record) else { return }
     notes.filesLostAt = time
     replica.compareAgain()
+  }
+
+  /// Whether this node provides the lease, and has yet to record a loss of files that happened after the sale.
+  func isNewLoss(at time: Timestamp?, _ rules: LeaseRules) -> Bool {
+    guard let time, own == .provider, !record.hasEnd else { return false }
+    return time > notes.filesLostAt ?? sale.terms.deadline - rules.saleLeadMilliseconds
   }
 
   /// Adds verified documents from the other node.

@@ -59,7 +59,7 @@ public struct LeaseCore: Sendable {
       guard let lease = held[next] else { return [] }
       let isUnaware = !lease.extendsAcceptedLease && extendsAcceptedLease(lease)
       if isUnaware { return chainBackwards(from: next) }
-      return lease.notes.filesLostAt == held[trade]?.notes.filesLostAt ? [] : chainBackwards(from: next).reversed()
+      return lease.isNewLoss(at: held[trade]?.notes.filesLostAt, rules) ? chainBackwards(from: next).reversed() : []
     }
   }
 
@@ -279,6 +279,12 @@ public struct LeaseCore: Sendable {
   private func extended(by lease: Lease) -> Lease? {
     guard let trade = lease.record.setup?.setup.continues, let former = held[trade] else { return nil }
     return former.sale.canGoOn(in: lease.sale) ? former : nil
+  }
+
+  /// The sale of a lease, followed by those that it extends, from the latest to the first.
+  public func salesOfMachine(upTo trade: TradeID) -> [Sale] {
+    guard let lease = held[trade] else { return [] }
+    return sequence(first: lease, next: extended).map(\.sale)
   }
 
   private func extendsAcceptedLease(_ lease: Lease) -> Bool {

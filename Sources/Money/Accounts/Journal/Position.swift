@@ -38,7 +38,7 @@ struct Position: Hashable {
   /// Its charges for all purposes.
   var charged: Int64 { rent.charged + claims.charged }
 
-  /// All money that it has sent, even if that has come back.
+  /// All money that it has sent, including what was refunded.
   var sent: Int64 { rent.paid + claims.paid + refundsGiven + refundsReceived }
 
   /// By how much that money exceeds its rent and claims; negative if it falls short. A discount is left out, because

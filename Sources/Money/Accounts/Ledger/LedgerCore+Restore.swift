@@ -5,7 +5,7 @@ import Settlement
 
 /// What a restore has left open.
 extension LedgerCore {
-  /// Whether the last restore had no backup to go on.
+  /// Whether the last restore brought no accounts. A backup from before the first trade is no more than a key.
   public var wasRestoredFromKey: Bool { accounts.restore?.backupTime == .zero }
 
   /// Whether the last restore is recent enough to explain what is missing.
@@ -31,7 +31,7 @@ extension LedgerCore {
   public func orphanedRentals(besides tended: Set<TradeID>, now: Timestamp) -> [LeaseView] {
     leases.leasesInUse.filter { lease in
       guard lease.own == .renter, lease.record.isAccepted, hasFiles(lease, now: now) else { return false }
-      let chain = sequence(first: lease) { $0.record.setup?.setup.continues.flatMap(leases.lease) }.map(\.sale)
+      let chain = leases.salesOfMachine(upTo: lease.sale.trade)
       return chain.contains(where: predatesRestore) && !chain.contains { tended.contains($0.trade) }
     }
   }
