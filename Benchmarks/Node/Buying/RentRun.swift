@@ -1,3 +1,4 @@
+import Foundation
 import Market
 import NodeAPI
 import NodeClient
@@ -20,8 +21,12 @@ struct RentRun: Sendable {
 
   /// - Returns: the lease's name; nil if the command has failed.
   func buy() async -> String? {
-    let output = try? await ChildProcess.run(words, within: .seconds(600))
-    return output?.split(separator: "\n").last.map(String.init)
+    do {
+      return try await ChildProcess.run(words, within: .seconds(600)).split(separator: "\n").last.map(String.init)
+    } catch {
+      FileHandle.standardError.write(Data("a purchase has failed: \("\(error)".suffix(300))\n".utf8))
+      return nil
+    }
   }
 
   /// Whether a lease is for now, and passes its ready check.
