@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import Hardware
 import Programs
 import Worker
 
@@ -16,6 +17,9 @@ struct InsideCommand: AsyncParsableCommand {
 
   @Flag(help: "Print what the drivers report instead.")
   var devices = false
+
+  @Flag(help: "Start CUDA instead.")
+  var cuda: Bool = false
 
   @Option(help: "Look this name up instead.")
   var resolve: String?
@@ -40,6 +44,7 @@ struct InsideCommand: AsyncParsableCommand {
     if let connect { return print(try InsideNetwork.probe(connect, port: port).rawValue) }
     if listen { return try InsideNetwork.listen(on: port) }
     if load { return try FileHandle.standardOutput.write(contentsOf: try await InsideView.load()) }
+    if cuda { return try CUDADriver.start() }
     if ssh { return try InsideRelay.run() }
     if let resolve { return try InsideView.resolve(resolve) }
     let answer = devices ? try await InsideView.devices() : try await InsideView.check(seed: seed)

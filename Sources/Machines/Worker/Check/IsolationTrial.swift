@@ -25,7 +25,7 @@ struct IsolationTrial {
         guard let failure = mapped.firstFailure else { return mapped + [record(Self.mapped, isProven: true)] }
         isolation = Self.unmapped(
           because: "the trial fails in a user namespace (\(failure.detail))",
-          fix: "update podman, its runtime and NVIDIA's container toolkit, or try --runtime crun")
+          fix: "update podman and its runtime, or try --runtime \(otherRuntime)")
       }
       let hasPassed = !unmapped.isEmpty && unmapped.firstFailure == nil
       if !hasPassed { unmapped = TrialLease(surroundings, isMapped: false).run(on: gpus) }
@@ -33,6 +33,8 @@ struct IsolationTrial {
     guard unmapped.firstFailure == nil, let isolation else { return unmapped }
     return unmapped + [record(isolation, isProven: false)]
   }
+
+  private var otherRuntime: String { surroundings.settings.runtimeInUse.hasSuffix("crun") ? "runc" : "crun" }
 
   /// The isolation of a machine on which there is no point in trying a user namespace.
   private var findingWithoutTrial: CheckFinding? {

@@ -24,7 +24,7 @@ struct KnownEscape {
 
   /// The warnings about the programs that start this machine's containers.
   static func warnings(for settings: WorkerSettings) -> [CheckFinding] {
-    let runtime = settings.runtime ?? settings.containers.defaultRuntime
+    let runtime = settings.runtimeInUse
     let runtimes = [runc, crun].filter { runtime.hasSuffix($0.program) }
     let inUse = runtimes.map { ($0, runtime) } + [(toolkit, toolkit.program)]
     return inUse.compactMap { escape, path in

@@ -15,11 +15,8 @@ enum TrialAdvice {
       ),
       (["read-only file system"], "repair the disk that holds \(settings.storage); sudo dmesg shows what went wrong"),
       (["version_mismatch", "version mismatch"], "sudo reboot"),
-      (
-        ["unresolvable cdi"],
-        "\(generate), with --feature-flag no-additional-gids-for-device-nodes for toolkit 1.19 or later"
-      ),
-      (["nvidia-cdi-hook", "nvidia-ctk", "libnvidia", "libcuda"], generate),
+      (["unresolvable cdi", "libnvidia", "libcuda"], generate),
+      (["cuinit"], "sudo nvidia-modprobe -u -c=0; \(generate). If that does not help, sudo reboot"),
       (
         ["could not select device driver"], "install NVIDIA's container toolkit, then run sudo systemctl restart docker"
       ),

@@ -9,6 +9,8 @@ enum ContainerFiles {
   static let folder = "/run/p2pnode/lease"
   /// The name of the constraints file for pip and uv in that folder.
   static let constraints = "constraints.txt"
+  /// The name of the script from ``DriverSetup`` in that folder.
+  static let driverScript: String = "driver"
   /// Where it sees a description of each stand-in GPU.
   static let standIns = "/run/p2pnode/gpus"
   /// The port of the ssh server, on the container's loopback address.
@@ -26,6 +28,13 @@ enum ContainerFiles {
   static func tool(_ name: String, alsoSearching folders: [String] = []) -> [String] {
     let libraryPath = (["\(tools)/lib"] + folders).joined(separator: ":")
     return ["\(tools)/ld.so", "--library-path", libraryPath, "\(tools)/\(name)"]
+  }
+
+  /// The shell command that succeeds if CUDA starts.
+  ///
+  /// - Parameter folders: where to look for its library first, as the shell expands it.
+  static func startCUDA(searching folders: String) -> String {
+    (tool("p2pnode", alsoSearching: ["\"\(folders)\""]) + ["inside", "--cuda"]).joined(separator: " ")
   }
 
   /// The library that gives the ssh server a user database of its own.
@@ -69,6 +78,7 @@ enum ContainerFiles {
     chmod 755 /workspace
     chmod 700 /workspace/.ssh
     chmod 1777 /tmp
+    [ ! -f \(folder)/\(driverScript) ] || (. \(folder)/\(driverScript)) > /dev/null 2>&1
     \(letKeysIn)
     [ ! -f \(folder)/notice ] || cat \(folder)/notice
     if [ -f \(folder)/command ]; then

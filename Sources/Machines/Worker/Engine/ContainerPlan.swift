@@ -1,10 +1,12 @@
 /// Everything that the container engine is told of a lease's container.
 struct ContainerPlan: Equatable {
   /// A file or folder of the machine that the container sees.
-  struct Mount: Equatable {
+  struct Mount: Hashable {
     var source: String
     var target: String
     var isReadOnly = true
+
+    var options: [String] { ["--volume", "\(source):\(target)\(isReadOnly ? ":ro" : "")"] }
   }
 
   /// A second file for a device of the machine.
@@ -72,10 +74,8 @@ struct ContainerPlan: Equatable {
       ] + processLimits
     if let cpus = share.cpus { arguments += ["--cpuset-cpus", CPUList.text(of: cpus)] }
     arguments += Self.capabilities.flatMap { ["--cap-add", $0] }
-    for mount in [Mount(source: tools, target: ContainerFiles.tools)] + mounts {
-      arguments += ["--volume", "\(mount.source):\(mount.target)\(mount.isReadOnly ? ":ro" : "")"]
-    }
-    return arguments + Self.options(for: gpus, copies: deviceCopies)
+    arguments += ([Mount(source: tools, target: ContainerFiles.tools)] + mounts).flatMap(\.options)
+    return arguments + Self.options(for: gpus.map(\.withoutHooks), copies: deviceCopies)
   }
 
   /// The options that give a container these GPUs and no others.

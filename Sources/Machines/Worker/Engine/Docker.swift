@@ -86,7 +86,10 @@ struct Docker: ContainerEngine {
     let own =
       ["--read-only", "--network", "container:\(holder)", "--log-driver", "json-file"] + ContainerPlan.noNewPrivileges
     let covered = Set(plan.mounts.map(\.target))
-    let mounts = folders.filter { !covered.contains("/" + $0) }.flatMap { ["--volume", "\(plan.root)/\($0):/\($0)"] }
+    var mounts = folders.filter { !covered.contains("/" + $0) }.flatMap { ["--volume", "\(plan.root)/\($0):/\($0)"] }
+    // Docker mounts the files of a CDI device first, so the folders above would hide them.
+    let driverFiles = Set(plan.gpus.flatMap { $0.driverSetup?.mounts ?? [] })
+    mounts += driverFiles.sorted { $0.target < $1.target }.flatMap(\.options)
     let runtime = runtime.map { ["--runtime", $0] } ?? []
     try run(["run", "--detach"] + own + runtime + mounts + plan.options + [plan.name] + ContainerPlan.firstProcess)
   }

@@ -40,7 +40,10 @@ struct CDIDevices {
     }
   }
 
-  static func generateCommand(output: String = "/etc/cdi/nvidia.yaml") -> String {
+  /// The file that engines follow. A new one in an earlier folder would change nothing.
+  var fileInUse: String { files.last?.path ?? "/etc/cdi/nvidia.yaml" }
+
+  static func generateCommand(output: String = CDIDevices().fileInUse) -> String {
     "sudo nvidia-ctk cdi generate --output=\(output)"
   }
 
@@ -83,7 +86,7 @@ struct CDIDevices {
   }
 }
 
-/// Copies of newer CDI files in a version that an older engine reads.
+/// Copies of CDI files in a version that every engine reads, with or without their hooks.
 ///
 /// NVIDIA's toolkit 1.19 and later writes version 0.7.0, and rewrites its file after each driver update. All that the copy
 /// lacks are the devices' groups, which root in a container does not need.
@@ -100,9 +103,10 @@ struct CDICopies {
   /// Writes the copy of a description unless it is up to date.
   ///
   /// - Returns: the device's name for the engine.
-  func copy(_ description: CDIDevices.Description) throws -> String {
-    let suffix = Fingerprint.of([description.file])
+  func copy(_ description: CDIDevices.Description, keepsHooks: Bool) throws -> String {
+    let suffix = Fingerprint.of([description.file]) + (keepsHooks ? "" : "-lease")
     var copy = description.specification
+    if !keepsHooks { copy.removeHooks() }
     copy.cdiVersion = CDISpecification.version
     copy.kind = "p2pnode.local/\(name)-\(suffix)"
     let encoder = JSONEncoder()

@@ -61,7 +61,7 @@ struct CDISpecification: Codable, Equatable {
 
   var isNewer: Bool { ProgramVersion(in: cdiVersion).map { $0 > ProgramVersion(0, 5, 0) } ?? true }
 
-  private func edits(for device: Device) -> [Edits] { [device.containerEdits, containerEdits].compactMap { $0 } }
+  func edits(for device: Device) -> [Edits] { [device.containerEdits, containerEdits].compactMap { $0 } }
 
   /// The device files of the machine that a container gets with this device.
   func nodes(of device: Device) -> [String] {
@@ -75,6 +75,11 @@ struct CDISpecification: Codable, Equatable {
     // The engine looks at a device file only for what the description leaves out.
     let nodes = edits(for: device).flatMap { $0.deviceNodes ?? [] }.filter { $0.major == nil || $0.type == nil }
     return mounts + hooks + nodes.map { $0.hostPath ?? $0.path }
+  }
+
+  mutating func removeHooks() {
+    containerEdits?.hooks = nil
+    for index in devices.indices { devices[index].containerEdits.hooks = nil }
   }
 
   /// Reads a file in YAML or JSON.

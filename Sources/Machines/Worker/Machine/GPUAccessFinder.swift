@@ -7,6 +7,12 @@ import WorkerProtocol
 
 /// Finds out how a container can get each GPU that a driver reports.
 struct GPUAccessFinder {
+  private struct Passage {
+    let access: MachineGPU.Access
+    var files: [String] = []
+    var driverSetup: DriverSetup?
+  }
+
   var support = CDISupport.current
   var described: CDIDevices
   var copies: CDICopies
@@ -19,9 +25,10 @@ struct GPUAccessFinder {
     observed.use = Self.use(of: device)
     observed.drivesDisplay = device.drivesDisplay
     observed.memoryNode = memoryNode(of: device)
-    let (access, files) = access(to: device)
+    let passage = passage(for: device)
     return MachineGPU(
-      observed: observed, access: access, index: device.index, vendor: device.vendor, files: files,
+      observed: observed, access: passage.access, index: device.index, vendor: device.vendor, files: passage.files,
+      driverSetup: passage.driverSetup,
       sample: GPUSample(device))
   }
 
@@ -34,35 +41,39 @@ struct GPUAccessFinder {
     return "\(used) of \(device.memoryMiB) MiB"
   }
 
-  private func access(to device: GPUDevice) -> (MachineGPU.Access, files: [String]) {
+  private func passage(for device: GPUDevice) -> Passage {
     guard !device.isPartitioned else {
       let fix =
         device.source == .nvml
         ? "sudo nvidia-smi -i \(device.index) -mig 0" : "sudo amd-smi set --compute-partition SPX"
-      return (.unavailable(reason: "it is partitioned, and only whole GPUs can be rented out", fix: fix), [])
+      return Passage(access: .unavailable(reason: "it is partitioned, and only whole GPUs can be rented out", fix: fix))
     }
     guard let id = device.uuid else {
-      return (.unavailable(reason: "its driver does not report a permanent id for it", fix: "update the driver"), [])
+      return Passage(
+        access: .unavailable(reason: "its driver does not report a permanent id for it", fix: "update the driver"))
     }
-    guard device.source != .nvml else { return accessToNVIDIA(id, index: device.index) }
+    guard device.source != .nvml else { return passageForNVIDIA(id, index: device.index) }
     // AMD's GPUs need only their device files, so it does not matter which CDI files the engine reads.
     guard let render = amd.first(where: { $0.id == id }) else {
-      return (.unavailable(reason: "it has no render node in /dev/dri", fix: "sudo modprobe amdgpu"), [])
+      return Passage(access: .unavailable(reason: "it has no render node in /dev/dri", fix: "sudo modprobe amdgpu"))
     }
     let files = ["/dev/kfd", render.path]
-    return (.devices(files), files)
+    return Passage(access: .devices(files), files: files)
   }
 
   /// CDI comes first: what docker's own option adds can vanish from a running container when systemd reloads.
-  private func accessToNVIDIA(_ id: String, index: Int) -> (MachineGPU.Access, files: [String]) {
+  private func passageForNVIDIA(_ id: String, index: Int) -> Passage {
     var reason = "no CDI file describes it, so containers cannot use it"
-    var fix = "install NVIDIA's container toolkit, then run " + CDIDevices.generateCommand()
+    var fix = "install NVIDIA's container toolkit, then run " + CDIDevices.generateCommand(output: described.fileInUse)
     do {
       if support != .none, let description = try described.description(ofGPU: id, index: index) {
         let specification = description.specification
         let needsCopy = support == .onlyVersion5 && specification.isNewer
-        let name = needsCopy ? try copies.copy(description) : "\(specification.kind)=\(description.device.name)"
-        return (.devices([name]), [description.file] + specification.nodes(of: description.device))
+        let original = "\(specification.kind)=\(description.device.name)"
+        return Passage(
+          access: .devices([needsCopy ? try copies.copy(description, keepsHooks: true) : original]),
+          files: [description.file] + specification.nodes(of: description.device),
+          driverSetup: DriverSetup(description, device: try copies.copy(description, keepsHooks: false)))
       }
       if support == .none {
         reason = "docker cannot pass it to a container"
@@ -72,10 +83,11 @@ struct GPUAccessFinder {
       reason = problem.detail
       fix = problem.fix
     } catch {
-      reason = "its CDI file is too new for podman, and a copy cannot be written: \(error)"
-      fix = CDIDevices.generateCommand() + " --feature-flag no-additional-gids-for-device-nodes"
+      reason = "a copy of its CDI file cannot be written: \(error)"
+      fix = "free some space in /run"
     }
-    return (hasDockerOption ? .dockerOption : .unavailable(reason: reason, fix: fix), [])
+    guard hasDockerOption else { return Passage(access: .unavailable(reason: reason, fix: fix)) }
+    return Passage(access: .dockerOption, driverSetup: DriverSetup())
   }
 
   private func memoryNode(of device: GPUDevice) -> Int? {

@@ -1,6 +1,7 @@
 import Foundation
 import GPUChecks
 import Hardware
+import Programs
 import WorkerProtocol
 
 /// The GPUs and other resources that a program in a lease's container has.
@@ -14,6 +15,9 @@ public enum InsideView {
     var resources = InsideLimits.read()
     var found = standIns.isEmpty ? await realGPUs(notingDriverIn: &resources) : GPUCheckDocument(gpus: standIns)
     found.resources = resources
+    if seed != nil, found.problem == nil, standIns.isEmpty, AMDRenderDevice.all().isEmpty {
+      found.problem = cudaProblem()
+    }
     var products: [[UInt8]] = []
     if let seed, found.problem == nil {
       let checks = found.gpus.indices.map { CapacityCheck(seed: seed, gpu: $0) }
@@ -63,6 +67,17 @@ public enum InsideView {
       if case .failed(let reason) = source.outcome { [reason] } else { source.problems }
     }
     return GPUCheckDocument(gpus: gpus, problem: problems.isEmpty ? nil : problems.joined(separator: "; "))
+  }
+
+  /// Starts CUDA with the search path of the renter's programs.
+  private static func cudaProblem() -> String? {
+    let path = "$(. \(ContainerFiles.folder)/environment; echo \"$LD_LIBRARY_PATH\")"
+    do {
+      try Program.run("/bin/sh", ["-c", ContainerFiles.startCUDA(searching: path)])
+      return nil
+    } catch {
+      return "CUDA does not start: \(error.errorOutput.split(separator: "\n").last ?? "it has crashed")"
+    }
   }
 
   private static func compute(_ checks: [CapacityCheck]) throws -> [[UInt8]] {

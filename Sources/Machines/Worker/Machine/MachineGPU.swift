@@ -26,11 +26,20 @@ struct MachineGPU: Hashable, Sendable {
   var isChosen = true
   /// The device files and the CDI file behind ``access``.
   var files: [String] = []
+  /// Nil unless it is one of NVIDIA's.
+  var driverSetup: DriverSetup?
   /// What it did when it was found; nil for a stand-in.
   var sample: GPUSample?
 
   var document: LeasedGPUDocument { observed.document }
   var id: String { observed.id }
+
+  /// The GPU as a lease gets it. The owner's idle work runs an unchanged image, which needs the hooks.
+  var withoutHooks: MachineGPU {
+    var gpu = self
+    if let device = driverSetup?.device { gpu.access = .devices([device]) }
+    return gpu
+  }
 }
 
 /// GPUs that only exist in a file, for a test network on machines without any.

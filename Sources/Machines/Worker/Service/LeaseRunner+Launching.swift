@@ -64,6 +64,7 @@ extension LeaseRunner {
     try writeScripts(
       for: container, image: image, share: share, constraints: fit?.constraints(in: wanted.image),
       logsConnections: purpose == .trial)
+    try folder.put(DriverSetup.script(for: gpus.compactMap(\.driverSetup)), as: ContainerFiles.driverScript)
     let plan = ContainerPlan(
       lease: lease, storage: settings.storage, root: folder.root, tools: try surroundings.tools.path(), share: share,
       mounts: try workspaceMounts(home: container.home, isReadOnly: purpose == .fetching)
@@ -125,7 +126,8 @@ extension LeaseRunner {
   private func waitForServer(_ cancellation: Program.Cancellation) throws -> Live {
     var hasEnded: StorageError { StorageError("the container has ended at its start\(engine.lastWords(of: name))") }
     guard let live = Live(try engine.process(of: name)) else { throw hasEnded }
-    let deadline = ContinuousClock.now + .seconds(20)
+    // The driver's setup comes first, and may have to wake several GPUs.
+    let deadline = ContinuousClock.now + .seconds(60)
     while !answers(live.network) {
       guard live.network.has(live.process) else { throw hasEnded }
       guard ContinuousClock.now < deadline else {

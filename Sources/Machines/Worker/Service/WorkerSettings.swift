@@ -66,6 +66,8 @@ public struct WorkerSettings: Sendable {
 
   var containers: any ContainerEngine { engine.engine(runtime: runtime, storage: storage) }
 
+  var runtimeInUse: String { runtime ?? containers.defaultRuntime }
+
   /// Whether containers may have a kernel of their own, as with gVisor and Kata.
   var isSandbox: Bool {
     !["runc", "crun", "nvidia"].contains(URL(fileURLWithPath: runtime ?? "runc").lastPathComponent)

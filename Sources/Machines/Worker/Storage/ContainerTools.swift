@@ -85,6 +85,8 @@ final class ContainerTools: Sendable {
       files["lib/" + URL(fileURLWithPath: library).lastPathComponent] = library
       files.merge(try Self.libraries(of: library)) { known, _ in known }
     }
+    // It is linked statically. Ubuntu has a script under the usual name.
+    files["ldconfig"] = Program.find("ldconfig.real") ?? Program.find("ldconfig")
     let stamps = files.map { "\($0.key) \(Fingerprint.stamp(ofFile: $0.value))" }
     let path = "\(storage)/tools-\(Fingerprint.of(stamps.sorted()))"
     guard !FileManager.default.fileExists(atPath: path) else { return path }
@@ -96,9 +98,9 @@ final class ContainerTools: Sendable {
     }
     for (name, file) in files {
       try Program.run("cp", ["--dereference", "--reflink=auto", file, "\(unfinished)/\(name)"])
-      // The loader alone can be executed. The ssh server would execute itself again for each connection, with the image's
+      // Other programs run through the loader. The ssh server would execute itself again for each connection, with the image's
       // loader; it skips that when it cannot.
-      chmod("\(unfinished)/\(name)", name == "ld.so" ? 0o755 : 0o644)
+      chmod("\(unfinished)/\(name)", ["ld.so", "ldconfig"].contains(name) ? 0o755 : 0o644)
     }
     for driver in [Self.nvidiaOpenCL, Self.amdOpenCL] {
       try (driver + "\n").write(toFile: "\(unfinished)/vendors/\(driver).icd", atomically: false, encoding: .utf8)
