@@ -19,6 +19,7 @@ struct ModelTests {
     let machines = llama.machines(like: kind, mayAddGPUs: true, among: classes)
     #expect(machines.map { "\($0.gpus) x \($0.gpuClasses.joined())" } == ["1 x 4090", "2 x 4080"])
     #expect(llama.machines(like: kind, mayAddGPUs: false, among: classes) == [machines[0]])
+    #expect(ModelSize(ofModel: "a/Qwen2.5-7B")?.machines(like: kind, mayAddGPUs: true, among: classes) == machines)
   }
 
   @Test("vLLM fits the context to the GPU, unless the renter states its length")

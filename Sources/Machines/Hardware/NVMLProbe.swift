@@ -77,6 +77,11 @@ struct NVMLProbe {
     }
     var memory = p2pnvml_memory()
     let status = library.memory(handle, &memory)
+    if mode == 0, NVMLStatus(rawValue: status) == .notSupported || (status == 0 && memory.total == 0) {
+      problems.append(
+        "GPU \(index): \(name) reports no memory of its own, and GPUs that share the machine's cannot be sold")
+      return nil
+    }
     guard mode != 0 || note("nvmlDeviceGetMemoryInfo", of: index, status) else { return nil }
 
     var device = GPUDevice(

@@ -34,7 +34,8 @@ struct ProviderWorker {
 
   var socket: String { command.socket }
   /// Where a worker that is no service writes its log.
-  var log: String { (command.location.storage ?? WorkerLocation.defaultStorage) + "/worker.log" }
+  var log: String { storage + "/worker.log" }
+  private var storage: String { command.location.storage ?? WorkerLocation.defaultStorage }
 
   /// Saves the options for the service and for the owner's commands, such as `worker --drain`.
   func saveOptions() throws {
@@ -92,7 +93,9 @@ struct ProviderWorker {
 
   private func missingPackages() throws -> [String] {
     var settings = try command.options.settings(socket: socket, storage: "/")
-    if command.options.engine == nil { settings.engine = .installable }
+    // A machine that already sells with docker may depend on images that only docker has.
+    let keepsDocker = settings.engine == .docker && FileManager.default.fileExists(atPath: storage)
+    if command.options.engine == nil, !keepsDocker { settings.engine = .installable }
     return MachineCheck.missingPackages(settings)
   }
 

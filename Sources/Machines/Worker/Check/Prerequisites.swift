@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import Hardware
 import Programs
@@ -86,6 +87,8 @@ struct Prerequisites {
     var packages = Set(needs.filter { $0.path == nil }.map(\.package) + missingRecommendations.map(\.package))
     let needsOpenCL = settings.standIns == nil && ContainerTools.installed([OpenCLDevice.libraryName]).isEmpty
     if needsOpenCL { packages.insert(Self.openCLPackage) }
+    // On Debian 13, the daemon only recommends its command.
+    if packages.contains("docker.io"), ProgramVersion(ofPackage: "docker-cli") != nil { packages.insert("docker-cli") }
     return packages.sorted()
   }
 
@@ -187,6 +190,12 @@ struct Prerequisites {
   // MARK: GPUs
 
   private func gpus(_ inventory: MachineGPUs.Inventory) -> [CheckFinding] {
+    if settings.standIns == nil, WholeFile.kernelText("/proc/sys/kernel/osrelease")?.contains(/[Mm]icrosoft/) == true {
+      let detail = "this is WSL, where NVIDIA has no OpenCL for renters' checks and containers cannot get single GPUs"
+      return [
+        CheckFinding("GPUs", .failed, detail, fix: "install Linux on the machine itself; renting works under WSL")
+      ]
+    }
     if let failure = inventory.failure {
       let fix =
         settings.standIns.map { "repair \($0)" }
@@ -194,6 +203,9 @@ struct Prerequisites {
       return [CheckFinding("GPUs", .failed, failure, fix: inventory.needsReboot ? "sudo reboot" : fix)]
     }
     let listed = inventory.gpus.map { "\($0.index) (\($0.id))" }.joined(separator: ", ")
+    if inventory.gpus.isEmpty, let problem = inventory.problems.first {
+      return [CheckFinding("GPUs", .failed, problem, fix: "use another GPU; p2pnode devices shows details")]
+    }
     guard !inventory.gpus.isEmpty else {
       let fix = "install the GPU driver; p2pnode devices shows what each driver reports"
       return [CheckFinding("GPUs", .failed, "no driver reports a GPU", fix: fix)]

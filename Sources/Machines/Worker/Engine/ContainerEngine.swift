@@ -10,13 +10,11 @@ public enum EngineKind: String, CaseIterable, Codable, Sendable {
   /// Podman, unless it is missing or too old and docker is installed.
   public static var installed: EngineKind { !hasUsablePodman && Program.find("docker") != nil ? .docker : .podman }
 
-  /// The engine to set up: the installed one, or else podman, unless apt offers only an old one, as on Ubuntu 22.04.
+  /// The engine to set up: podman for its user namespaces, unless apt offers only an old one, as on Ubuntu 22.04.
   public static var installable: EngineKind {
     if hasUsablePodman { return .podman }
-    let record = try? Program.run("apt-cache", ["show", "--no-all-versions", "podman"])
-    let versionLine = record?.split(separator: "\n").first { $0.hasPrefix("Version:") }
-    guard let versionLine, let offered = ProgramVersion(in: String(versionLine)) else { return installed }
-    return offered < Podman.minimumVersion ? .docker : installed
+    guard let offered = ProgramVersion(ofPackage: "podman") else { return installed }
+    return offered < Podman.minimumVersion ? .docker : .podman
   }
 
   private static var hasUsablePodman: Bool { ProgramVersion(of: "podman").map { $0 >= Podman.minimumVersion } ?? false }

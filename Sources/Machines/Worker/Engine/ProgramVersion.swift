@@ -18,6 +18,13 @@ struct ProgramVersion: Comparable, Sendable, CustomStringConvertible {
     self.init(in: text)
   }
 
+  /// What apt would install; nil if it has no such package.
+  init?(ofPackage name: String) {
+    let record = try? Program.run("apt-cache", ["show", "--no-all-versions", name])
+    guard let line = record?.split(separator: "\n").first(where: { $0.hasPrefix("Version:") }) else { return nil }
+    self.init(in: String(line))
+  }
+
   var description: String { numbers.map(String.init).joined(separator: ".") }
 
   static func < (left: Self, right: Self) -> Bool { left.numbers.lexicographicallyPrecedes(right.numbers) }

@@ -18,15 +18,16 @@ public struct SoftwareTable: Codable, Hashable, Sendable {
   public var jupyter = CUDAImage("quay.io/jupyter/pytorch-notebook:cuda12-2025-08-18", .cuda12, notOn: pascal)
 
   /// The generations of PyTorch on PyPI, the newest first. The constraints name CUDA's packages instead of PyTorch, so
-  /// that a newer PyTorch for an older CUDA can still come from another index. torchaudio 2.11.0 needs CUDA 13 without
-  /// saying so.
+  /// that a newer PyTorch for an older CUDA can still come from another index. torchaudio 2.11.0 and torchcodec 0.11
+  /// need CUDA 13 without saying so.
   public var torchBuilds = [
     TorchBuild(since: [2, 11], cuda: [13], driver: 580, notOn: beforeTuring, constraints: []),
     TorchBuild(
-      since: [2, 8], cuda: [12, 8], driver: 525, notOn: pascal, constraints: ["cuda-toolkit<13", "torchaudio!=2.11.0"]),
+      since: [2, 8], cuda: [12, 8], driver: 525, notOn: pascal,
+      constraints: ["cuda-toolkit<13", "torchaudio!=2.11.0", "torchcodec<0.11"]),
     TorchBuild(
       since: [2, 7], cuda: [12, 6], driver: 525, notOn: [],
-      constraints: ["cuda-toolkit<12.8", "nvidia-cuda-runtime-cu12<12.8", "torchaudio!=2.11.0"]),
+      constraints: ["cuda-toolkit<12.8", "nvidia-cuda-runtime-cu12<12.8", "torchaudio!=2.11.0", "torchcodec<0.11"]),
   ]
 
   private static let pascal = ["P4", "P40", "P100", "1060", "1070", "1080"]

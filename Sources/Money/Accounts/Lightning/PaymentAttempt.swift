@@ -23,6 +23,8 @@ struct PaymentAttempt: Sendable {
   /// How long after an invoice's deadline a wallet with a slow clock may still begin to pay it.
   private static let skewMilliseconds: Int64 = 60_000
   private static let repeatPauseMilliseconds: Int64 = 10_000
+  /// How long a wallet may look for a route.
+  private static let routingMilliseconds: Int64 = 60_000
 
   /// The payer stores it whenever its stage changes.
   private(set) var open: OpenInvoice
@@ -136,7 +138,9 @@ struct PaymentAttempt: Sendable {
     if !hasLapsed(at: time) {
       // An invoice can be paid only once, but a wallet may count a repeated request against its budget.
       guard record != .unknown || !isInDoubt else { return }
-      if open.stage != .adopted { question = .pay }
+      // An attempt that outlasts the invoice can end as expired instead of failed, which only the owner can decide.
+      let isTooLate = record == .failed && now + Self.repeatPauseMilliseconds + Self.routingMilliseconds > open.deadline
+      if open.stage != .adopted, !isTooLate { question = .pay }
       retry = WalletRetry(at: now + Self.repeatPauseMilliseconds)
     } else if record == .failed || !isInDoubt {
       open.stage = .abandoned
