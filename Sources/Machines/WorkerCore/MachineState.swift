@@ -5,6 +5,7 @@ package struct MachineState: Sendable {
   /// Nil until the drivers have been asked.
   package private(set) var gpus: [ObservedGPU]?
   private var driver: String?
+  private var internetWarning: String?
   private var specification: MachineSpecification?
   package var health = MachineHealth()
   package var wishes = OwnerWishes()
@@ -36,6 +37,12 @@ package struct MachineState: Sendable {
   /// A check that could not measure the machine leaves the last specification in place.
   mutating func noteMeasured(_ measured: MachineSpecification?) {
     if let measured { specification = measured.steadied(after: specification) }
+  }
+
+  /// A trial decides whether the machine keeps selling.
+  mutating func noteInternet(warning: String?) {
+    if warning != nil, internetWarning == nil { health.requestTrial() }
+    internetWarning = warning
   }
 
   mutating func noteOtherUse(_ use: String, of id: String) { otherUses[id] = otherUses[id] ?? use }
@@ -85,7 +92,7 @@ package struct MachineState: Sendable {
     status.maintenance = wishes.maintenance.filter { $0.endMs > now }
     status.driver = driver
     status.specification = specification
-    status.warnings = health.warnings
+    status.warnings = health.warnings + [internetWarning].compactMap(\.self)
     for lease in unreadable {
       status.warnings.append(
         "lease \(lease.id.prefix(8)) is left untouched: \(lease.problem). To fix it: restore the file, or wipe the "

@@ -76,6 +76,7 @@ package struct WorkerCore: Sendable {
     case .gpusUnknown: machine.assumePresent(sortedLeases.flatMap(\.held.gpus))
     case .owner(let wishes): follow(wishes, now: now, into: &effects)
     case .trialRequested: machine.health.requestTrial()
+    case .internetProbed(let warning): machine.noteInternet(warning: warning)
     case .checked(let result):
       machine.noteMeasured(result.specification)
       if machine.health.finish(result, now: now) { effects.append(.answerOwner(result.findings)) }

@@ -14,6 +14,8 @@ package enum WorkerEvent: Sendable {
   case owner(OwnerWishes)
   /// The owner wants a trial now.
   case trialRequested
+  /// The running leases were probed. The warning names those without internet.
+  case internetProbed(warning: String?)
   /// The check that ``WorkerEffect/check(_:)`` started has ended.
   case checked(MachineCheckResult)
   /// The node's control connection has begun. An older node does not understand a ``MachineStatus``.

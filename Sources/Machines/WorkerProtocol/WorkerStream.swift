@@ -71,6 +71,8 @@ public struct LeaseProgress: Codable, Hashable, Sendable {
   public var outOfMemoryKills: Int64
   /// Why the container has the provider's image instead of the renter's; nil if it has the right one.
   public var imageProblem: String?
+  /// `true` while the container has lost the internet.
+  public var isOffline: Bool?
   /// The container's memory limit; nil while no container runs.
   public var memoryLimitBytes: Int64?
   /// What the worker gave the container. Unlike the result of a check, nothing in the container can influence it. Nil

@@ -21,9 +21,6 @@ struct InsideCommand: AsyncParsableCommand {
   @Flag(help: "Start CUDA instead.")
   var cuda: Bool = false
 
-  @Option(help: "Look this name up instead.")
-  var resolve: String?
-
   @Flag(help: "Print what the GPUs are doing instead.")
   var load = false
 
@@ -46,7 +43,7 @@ struct InsideCommand: AsyncParsableCommand {
     if load { return try FileHandle.standardOutput.write(contentsOf: try await InsideView.load()) }
     if cuda { return try CUDADriver.start() }
     if ssh { return try InsideRelay.run() }
-    if let resolve { return try InsideView.resolve(resolve) }
+
     let answer = devices ? try await InsideView.devices() : try await InsideView.check(seed: seed)
     try FileHandle.standardOutput.write(contentsOf: answer)
   }

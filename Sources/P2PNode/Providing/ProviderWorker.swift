@@ -72,6 +72,7 @@ struct ProviderWorker {
       "- They cannot see your files or reach your local network.",
       isOnline ? "- They use the internet from your address, so complaints about them come to you." : nil,
       "- They share your kernel and GPU driver, and a flaw in those can let them out. Keep nothing valuable here.",
+      "- The machine stays awake during leases. Turn automatic suspend off, or it will miss bookings.",
       "- Isolation: \(isolation.detail).",
       "- Guards: \(guards.detail).",
     ]

@@ -28,11 +28,15 @@ public struct ContainerProgress: Hashable, Sendable {
   public let memoryLimitBytes: Int64?
   /// Why the container has the provider's image instead of the renter's; nil if it has the right one.
   public let imageProblem: String?
+  /// Whether the container has lost the internet.
+  public let isOffline: Bool
 
   /// A report with the figures brought into their ranges.
   public init(
-    download: Download? = nil, outOfMemoryKills: Int64 = 0, memoryLimitBytes: Int64? = nil, imageProblem: String? = nil
+    download: Download? = nil, outOfMemoryKills: Int64 = 0, memoryLimitBytes: Int64? = nil, imageProblem: String? = nil,
+    isOffline: Bool = false
   ) {
+    self.isOffline = isOffline
     self.imageProblem = imageProblem.map { Field.ascii($0, maximumBytes: 1024) }
     self.download = download
     self.outOfMemoryKills = Self.clamped(outOfMemoryKills)

@@ -19,10 +19,15 @@ struct IsolationTrial {
     let untried = findingWithoutTrial
     var isolation = untried
     var unmapped: [CheckFinding] = []
-    for _ in 0..<Self.attempts {
+    for attempt in 1...Self.attempts {
       if untried == nil {
         let mapped = TrialLease(surroundings, isMapped: true).run(on: gpus)
         guard let failure = mapped.firstFailure else { return mapped + [record(Self.mapped, isProven: true)] }
+        // A line that is down for a moment must not cost the machine its user namespaces.
+        if failure.name == TrialLease.Step.internet.name {
+          if attempt == Self.attempts { return mapped }
+          continue
+        }
         isolation = Self.unmapped(
           because: "the trial fails in a user namespace (\(failure.detail))",
           fix: "update podman and its runtime, or try --runtime \(otherRuntime)")

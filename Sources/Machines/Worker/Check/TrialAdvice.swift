@@ -1,3 +1,5 @@
+import Files
+
 /// Turns the error of a trial's step into what the owner should do.
 enum TrialAdvice {
   static func fix(for cause: String, at step: TrialLease.Step, settings: WorkerSettings) -> String {
@@ -34,6 +36,14 @@ enum TrialAdvice {
     ]
   }
 
+  /// How to let the leases' packets through the machine's firewall. Docker's rules and ufw's drop those of podman 5.
+  static func forwarding(_ settings: WorkerSettings) -> String {
+    if settings.engine == .docker { return "sudo systemctl restart docker" }
+    if HostFirewall.isUFWEnabled { return "sudo ufw route allow in on podman0" }
+    return "allow forwarding now and at each boot: sudo iptables -I FORWARD -i podman0 -j ACCEPT; sudo iptables -I "
+      + "FORWARD -o podman0 -j ACCEPT; in nftables, accept both in each forward chain"
+  }
+
   private static func pull(_ settings: WorkerSettings) -> String {
     "sudo \(settings.engine) pull \(settings.images[0])"
   }
@@ -48,6 +58,9 @@ enum TrialAdvice {
       "\(CDIDevices.generateCommand()) for NVIDIA, or sudo apt install --reinstall rocm-opencl-runtime for AMD"
     case .ssh: "sudo apt install --reinstall dropbear-bin openssh-client"
     case .rsync: "sudo apt install --reinstall rsync"
+    case .internet:
+      "\(forwarding(settings)). If that is not the cause, check the machine's connection, name another server with "
+        + "--dns, or sell without internet by --network none"
     }
   }
 }

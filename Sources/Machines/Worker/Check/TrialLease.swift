@@ -10,7 +10,7 @@ import WorkerProtocol
 struct TrialLease {
   /// The parts of a trial, in their order.
   enum Step: String {
-    case image, container, gpus = "GPUs", ssh, rsync
+    case image, container, gpus = "GPUs", ssh, rsync, internet
     case cleanup
 
     var name: String { CheckFinding.trialPrefix + rawValue }
@@ -38,10 +38,11 @@ struct TrialLease {
   /// Runs the steps up to the first that fails, and wipes the lease. The caller releases the ``TrialClaim``.
   func run(on ids: [String]) -> [CheckFinding] {
     let gpus = surroundings.machine.gpus.filter { $0.observed.isForRent && ids.contains($0.id) }
-    let steps: [(Step, () throws -> String)] = [
+    var steps: [(Step, () throws -> String)] = [
       (.image, fetchImage), (.container, { try start(on: gpus) }), (.gpus, { try check(gpus) }), (.ssh, logIn),
       (.rsync, copyFiles),
     ]
+    if InternetProbe(settings) != nil || registry != nil { steps.append((.internet, reachInternet)) }
     var findings: [CheckFinding] = []
     for (step, action) in steps where findings.last?.verdict != .failed {
       do { findings.append(CheckFinding(step.name, .ok, try action())) } catch { findings.append(failure(step, error)) }
@@ -157,6 +158,31 @@ struct TrialLease {
     return "a file can be uploaded and downloaded"
   }
 
+  /// A host that this machine contacts anyway; nil if leases are not meant to reach it.
+  private var registry: (host: String, port: UInt16)? {
+    let image = settings.images[0]
+    guard settings.standIns == nil, settings.currentLimits.internet == .open, ImageName.isPublic(image) else {
+      return nil
+    }
+    let port = ImageName.registry(of: image).split(separator: ":").dropFirst().first.flatMap { UInt16($0) }
+    return (ImageName.registryHost(of: image), port ?? 443)
+  }
+
+  private func reachInternet() throws -> String {
+    if let probe = InternetProbe(settings), runner.live?.network.passes(probe.isAnswered) != true {
+      throw StorageError("leases get no answer from the DNS server \(probe.servers.joined(separator: " or "))")
+    }
+    // A registry that is down says nothing about leases.
+    guard let (host, port) = registry, (try? InsideNetwork.probe(host, port: port)) == .open else {
+      return "no obstacle was found"
+    }
+    let answer = try? runner.engine.run(runner.inside("--connect", host, "--port", "\(port)"))
+    guard answer == InsideNetwork.Probe.open.rawValue else {
+      throw StorageError("this machine can connect to \(host), and its leases cannot")
+    }
+    return "leases can connect to \(host)"
+  }
+
   // MARK: What does not stop sales
 
   private func warnings(tried gpus: [MachineGPU]) -> [CheckFinding] {
@@ -168,7 +194,7 @@ struct TrialLease {
       let fix = "put --image \(SoftwareTable().defaultImage) first"
       warnings.append(warning(Step.image.rawValue, detail, fix: fix))
     }
-    warnings += networkWarnings() + KnownEscape.warnings(for: settings)
+    warnings += KnownEscape.warnings(for: settings)
     if gpus.contains(where: { $0.access == .dockerOption }) {
       let detail = "with docker's --gpus, a reload of systemd can take the GPUs away from running leases"
       let fix = "use docker 28.2 or later, and run " + CDIDevices.generateCommand()
@@ -186,18 +212,4 @@ struct TrialLease {
     return unknown.map { warning("DNS", "\($0) has no IPv4 address", fix: "check the names after --only-to") }
   }
 
-  private func networkWarnings() -> [CheckFinding] {
-    // The registry is a host that this machine contacts anyway.
-    guard settings.currentLimits.internet == .open, ImageName.isPublic(settings.images[0]) else { return [] }
-    let registry = ImageName.registryHost(of: settings.images[0])
-    let forwarding = "allow forwarding for containers in the machine's firewall"
-    do { try runner.engine.run(runner.inside("--resolve", registry)) } catch {
-      let detail = "containers cannot resolve host names through \(settings.currentNameServers.joined(separator: ", "))"
-      return [warning("DNS", detail, fix: "set a working DNS server with --dns, or \(forwarding)")]
-    }
-    let port = ImageName.registry(of: settings.images[0]).split(separator: ":").dropFirst().first ?? "443"
-    let answer = try? runner.engine.run(runner.inside("--connect", registry, "--port", String(port)))
-    guard answer != InsideNetwork.Probe.open.rawValue else { return [] }
-    return [warning("internet", "containers cannot connect to \(registry)", fix: forwarding)]
-  }
 }

@@ -75,6 +75,9 @@ protocol ContainerEngine: Sendable {
   /// - Parameter secure: gets a process in the container's network before anything of the image runs.
   func start(_ plan: ContainerPlan, secure: (pid_t) throws -> Void) throws
 
+  /// Puts the machine's firewall rules for a running container back in place.
+  func restoreNetwork(of name: String) throws
+
   /// Kills all that runs in a container, and removes it if it is there.
   func remove(_ name: String) throws
 }

@@ -124,7 +124,9 @@ enum ContainerFiles {
     cd /workspace
     case $words in
       */sftp-server) exec \(tool("sftp-server").joined(separator: " ")) ;;
-      'scp '*-[tf]' '* | *'rsync --server '*) exec /bin/sh -c "$words" ;;
+      'scp '*-[tf]' '*) exec /bin/sh -c "$words" ;;
+      # As root, rsync restores the files' owners, and fails for one whose id is outside of the user namespace.
+      *'rsync --server '*) exec /bin/sh -c "${words%%--server *}--server --no-super ${words#*--server }" ;;
     esac
     . \(folder)/directory
     if [ -z "$words" ]; then

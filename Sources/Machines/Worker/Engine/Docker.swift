@@ -94,6 +94,10 @@ struct Docker: ContainerEngine {
     try run(["run", "--detach"] + own + runtime + mounts + plan.options + [plan.name] + ContainerPlan.firstProcess)
   }
 
+  func restoreNetwork(of name: String) throws {
+    throw StorageError("docker restores its rules only when it restarts, which restarts its containers")
+  }
+
   func remove(_ name: String) throws {
     try run(["rm", "--force", "--volumes", name, Self.networkHolder(of: name)])
     _ = removeImage(name)

@@ -63,6 +63,8 @@ struct Podman: ContainerEngine {
     try run(["start", plan.name])
   }
 
+  func restoreNetwork(of name: String) throws { try run(["network", "reload", name]) }
+
   func remove(_ name: String) throws {
     try run(["rm", "--force", "--time", "0", "--volumes", "--ignore", name])
     try MountStage(of: name).remove()

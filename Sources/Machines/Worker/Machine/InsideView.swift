@@ -42,14 +42,6 @@ public enum InsideView {
     try ContainerTools(in: folder, program: program).path()
   }
 
-  /// Looks a name up as a program in the container would.
-  public static func resolve(_ name: String) throws {
-    var addresses: UnsafeMutablePointer<addrinfo>?
-    let status = getaddrinfo(name, nil, nil, &addresses)
-    guard status == 0 else { throw StorageError("\(name): \(String(cString: gai_strerror(status)))") }
-    freeaddrinfo(addresses)
-  }
-
   private static func realGPUs(notingDriverIn resources: inout ResourcesDocument) async -> GPUCheckDocument {
     // The kernel knows no names of boards, so they come from the worker.
     let named = descriptions(in: ContainerFiles.folder)

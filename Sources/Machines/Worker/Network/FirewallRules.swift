@@ -20,6 +20,8 @@ struct FirewallRules: Equatable {
   private static let mailPorts = "25, 465, 587"
   /// A lease may open the connections of so many seconds at once.
   private static let burstSeconds: UInt32 = 10
+  /// A dropped query fails at once instead of waiting, so lookups come before the other limits.
+  private static let lookupAllowance: String = "meta length < 400 limit rate 2000/second burst 20000 packets"
 
   /// Servers of names that may be asked although they are in a closed network.
   var nameServers: [String] = []
@@ -85,14 +87,15 @@ struct FirewallRules: Equatable {
 
   private func leaving(verdict: String, newConnections: String) -> String {
     var rules = ["icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert, nd-router-solicit } accept"]
+    rules.append("meta mark \(InternetProbe.mark) accept")
+    let servers = nameServers.map { "\($0.contains(":") ? "ip6" : "ip") daddr \($0)" }
+    rules += servers.map { "\($0) udp dport 53 \(Self.lookupAllowance) accept" }
     if let rate = limits.connectionsPerSecond {
       // TCP repeats a dropped attempt, so a program that is too fast only has to wait.
       rules.append("\(newConnections) limit rate over \(rate)/second burst \(rate * Self.burstSeconds) packets drop")
     }
     rules.append(limitingBandwidth(.upload))
-    rules += nameServers.map {
-      "\($0.contains(":") ? "ip6" : "ip") daddr \($0) meta l4proto { tcp, udp } th dport 53 accept"
-    }
+    rules += servers.map { "\($0) meta l4proto { tcp, udp } th dport 53 accept" }
     rules += ["ip daddr @closed4", "ip6 daddr @closed6", "ip daddr @router"].map { "\($0) \(verdict)" }
     if limits.blocksMail { rules.append("tcp dport { \(Self.mailPorts) } \(verdict)") }
     if limits.internet == .listed {

@@ -29,17 +29,17 @@ public enum InsideNetwork {
     }
   }
 
-  private static func withSocket<Value>(
-    for address: String, port: UInt16, _ body: (Int32, addrinfo) throws -> Value
+  static func withSocket<Value>(
+    for address: String, port: UInt16, type: __socket_type = SOCK_STREAM, _ body: (Int32, addrinfo) throws -> Value
   ) throws -> Value {
     var hints = addrinfo()
-    hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
+    hints.ai_socktype = Int32(type.rawValue)
     var found: UnsafeMutablePointer<addrinfo>?
     guard getaddrinfo(address, "\(port)", &hints, &found) == 0, let target = found?.pointee else {
       throw StorageError("\(address) cannot be resolved")
     }
     defer { freeaddrinfo(found) }
-    let descriptor = socket(target.ai_family, target.ai_socktype, 0)
+    let descriptor = socket(target.ai_family, target.ai_socktype | Int32(SOCK_CLOEXEC.rawValue), 0)
     guard descriptor >= 0 else { throw StorageError(errno: errno, address) }
     defer { close(descriptor) }
     return try body(descriptor, target)

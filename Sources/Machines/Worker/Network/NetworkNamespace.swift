@@ -1,6 +1,7 @@
 import CLinux
 import Foundation
 import Programs
+import Synchronization
 
 /// The network that a container's processes see.
 final class NetworkNamespace: Sendable {
@@ -27,6 +28,18 @@ final class NetworkNamespace: Sendable {
 
   /// Whether a process is in it.
   func has(_ process: pid_t) -> Bool { Self.identity("/proc/\(process)/ns/net") == identity }
+
+  /// Whether a test holds in this network. It runs on a thread of its own, which cannot move back.
+  func passes(_ test: @escaping @Sendable () -> Bool) -> Bool {
+    let hasPassed = Mutex(false)
+    let done = DispatchSemaphore(value: 0)
+    Thread.detachNewThread {
+      if linux_join_network(self.descriptor) == 0, test() { hasPassed.withLock { $0 = true } }
+      done.signal()
+    }
+    done.wait()
+    return hasPassed.withLock { $0 }
+  }
 
   /// A TCP connection to a port of its loopback address; nil when nobody listens. The calling thread moves into the
   /// network and has to end with the connection.

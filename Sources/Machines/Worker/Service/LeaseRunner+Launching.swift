@@ -1,7 +1,6 @@
 import Files
 import Foundation
 import Programs
-import Synchronization
 import WorkerProtocol
 
 /// Building a container from an image, a disk and a share of the machine, and starting it.
@@ -141,18 +140,11 @@ extension LeaseRunner {
 
   func answers(_ network: NetworkNamespace) -> Bool {
     if surroundings.settings.isSandbox { return (try? engine.run(inside("--ssh"))) != nil }
-    let isAnswered = Mutex(false)
-    let done = DispatchSemaphore(value: 0)
-    // The thread moves into the container's network.
-    Thread.detachNewThread {
-      if let connection = network.connect(to: ContainerFiles.port) {
-        close(connection)
-        isAnswered.withLock { $0 = true }
-      }
-      done.signal()
+    return network.passes {
+      guard let connection = NetworkNamespace.connectHere(to: ContainerFiles.port) else { return false }
+      close(connection)
+      return true
     }
-    done.wait()
-    return isAnswered.withLock { $0 }
   }
 
   // MARK: Files

@@ -23,6 +23,7 @@ final class LeaseRunner: Sendable {
     var awaitedImage: (name: String, since: ContinuousClock.Instant, bytes: Int64)?
     var memory: ContainerMemory?
     var isAnnouncing = false
+    var isOffline: Bool = false
   }
 
   let lease: String
@@ -61,10 +62,13 @@ final class LeaseRunner: Sendable {
     state.withLock { $0.awaitedImage = image.map { ($0, .now, 0) } }
   }
 
+  func noteOffline(_ isOffline: Bool) { state.withLock { $0.isOffline = isOffline } }
+
   var progress: LeaseProgress {
     state.withLock { state in
       var progress = LeaseProgress(
         outOfMemoryKills: state.memory?.outOfMemoryKills ?? 0, memoryLimitBytes: state.memory?.limitBytes)
+      progress.isOffline = state.isOffline ? true : nil
       guard let awaited = state.awaitedImage else { return progress }
       let seconds = (ContinuousClock.now - awaited.since).components.seconds
       if let download = surroundings.images.download(of: awaited.name) {

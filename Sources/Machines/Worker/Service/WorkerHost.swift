@@ -22,6 +22,7 @@ public final class WorkerHost: Sendable {
   let state: Mutex<State>
   private let gateway: NodeGateway
   let firewalls: FirewallRefresher
+  private let sleepInhibitor: SleepInhibitor = SleepInhibitor()
 
   var queue: DispatchQueue { gateway.queue }
   var runners: [LeaseRunner] { state.withLock { Array($0.runners.values) } }
@@ -53,6 +54,10 @@ public final class WorkerHost: Sendable {
     gateway.serve(socket, with: self)
     queue.async { self.tick() }
     firewalls.refreshEveryMinute { self.runners }
+    let internet = InternetWatch(
+      surroundings: surroundings, runners: { self.runners },
+      report: { warning in self.queue.async { self.handle(.internetProbed(warning: warning)) } })
+    internet.start()
     _ = hasTried.wait(timeout: .now() + 30)
   }
 
@@ -112,6 +117,7 @@ public final class WorkerHost: Sendable {
     let idle = core.idleGPUs(now: now).subtracting(surroundings.trialClaim.gpus)
     surroundings.idle.keep(on: surroundings.machine.gpus.filter { idle.contains($0.id) })
     surroundings.images.want(now: core.currentImages, later: core.prefetchImages)
+    sleepInhibitor.setActive(!core.taken.isEmpty, log: log)
     meter(after: event)
     logChanges(of: core.status)
     for effect in effects {

@@ -145,6 +145,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var download: DownloadDocument?
   /// Of a renter: why the container has the provider's image instead of the one in the setup; nil when it has that one.
   public var imageProblem: String?
+  /// `true` while the container has lost the internet.
+  public var isOffline: Bool?
   /// Of a renter: the container's memory limit; nil when the provider does not report it.
   public var memoryLimitBytes: Int64?
   /// Of a renter: how many programs were killed for lack of memory since the container started; nil for none.

@@ -71,6 +71,7 @@ extension DocumentText {
     var lines = ["\(heading(lease)), \(TerminalText.clean(other)), \(total)"]
     let notes = [
       reason(lease), lease.path?.problem, lease.download?.text, lease.imageProblem, lease.outOfMemoryText,
+      lease.isOffline == true ? "The machine has lost its internet access." : nil,
       problem(lease),
     ]
     lines += notes.compactMap { $0 }.map(TerminalText.clean)

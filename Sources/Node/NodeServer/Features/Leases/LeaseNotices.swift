@@ -56,7 +56,9 @@ final class LeaseNotices: NoticeSource {
     let accounts = ledger.core.accounts
     let latestPayment = ledger.settings.confirmCommand == nil ? nil : now - Self.confirmationMilliseconds
     findings.problems = machine.problems + leases.idleStopper.warnings
-    findings.problems += core.activeRentals(now: now).compactMap(\.lostFilesNotice)
+    findings.problems += core.activeRentals(now: now).flatMap {
+      [$0.lostFilesNotice, $0.offlineNotice].compactMap(\.self)
+    }
     findings.problems += sold.compactMap { $0.conflictNotice(with: maintenance(of: $0.trade), now: now) }
     if let specification = machine.specification {
       findings.problems += sold.compactMap { $0.shortfallNotice(on: specification) }
@@ -116,6 +118,15 @@ extension LeaseView {
       "The provider of lease \(name) has lost its files, and the machine has started empty. A workspace returns to "
       + "its last save. You can keep the lease, or leave with `p2pnode end \(name)` and owe nothing for the rest."
     return Notice(.filesLost, subject: sale.trade.hex, message, lease: sale.trade, counterparty: sale.terms.provider)
+  }
+
+  fileprivate var offlineNotice: Notice? {
+    guard progress?.isOffline == true else { return nil }
+    let name = sale.trade.short()
+    let message =
+      "Lease \(name) has lost its internet access, and its provider has been told. It keeps running and is billed. "
+      + "To leave, run `p2pnode end \(name)`."
+    return Notice(.path, subject: sale.trade.hex, message, lease: sale.trade, counterparty: sale.terms.provider)
   }
 
   fileprivate var abandonmentNotice: Notice {

@@ -65,7 +65,7 @@ extension LeaseRuntime {
     }
     return ContainerProgress(
       download: download, outOfMemoryKills: report.outOfMemoryKills, memoryLimitBytes: report.memoryLimitBytes,
-      imageProblem: report.imageProblem)
+      imageProblem: report.imageProblem, isOffline: report.isOffline == true)
   }
 }
 
@@ -76,6 +76,7 @@ extension LeaseDocument {
     memoryLimitBytes = progress.memoryLimitBytes
     outOfMemoryKills = progress.outOfMemoryKills > 0 ? progress.outOfMemoryKills : nil
     imageProblem = isOver ? nil : progress.imageProblem
+    isOffline = progress.isOffline && !isOver ? true : nil
     guard let running = progress.download, !isOver else { return }
     download = DownloadDocument(
       image: running.image, receivedBytes: running.receivedBytes, elapsedMs: running.seconds * 1000,
