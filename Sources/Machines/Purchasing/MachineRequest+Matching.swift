@@ -27,9 +27,14 @@ extension MachineRequest {
   package func accepts(_ machine: MachineDocument) -> Bool {
     let demand = demand
     guard machine.fitsOneMachine else { return false }
+    guard suitsProcessors(of: machine) else { return false }
     if demand.isMeasuredOnly { return demand.isMet(by: machine) }
     let isTooSmall = demand.figures.contains { demand.verdict(on: $0, of: machine) == .tooLow }
     return !isTooSmall && strictDemand.isMet(by: machine)
+  }
+
+  private func suitsProcessors(of machine: MachineDocument) -> Bool {
+    architecture == nil || machine.architecture == nil || machine.architecture == architecture
   }
 
   /// The preferred sizes that a machine does not state.
@@ -48,6 +53,9 @@ extension MachineRequest {
 
   /// Why offers with the right GPUs are too small.
   func shortfall(among offers: [OrderDocument]) -> String {
+    if let architecture, !offers.contains(where: { suitsProcessors(of: $0.leasedMachine(gpus: gpus)) }) {
+      return "no machine on offer is suitable: the image runs only on \(architecture.rawValue) processors"
+    }
     let needs = ["\(gpus) GPU\(gpus == 1 ? "" : "s") in one machine"] + demand.phrases
     let best = demand.shortfall(among: offers.map { $0.leasedMachine(gpus: gpus) })
     return "no machine on offer is suitable: you need \(needs.joined(separator: ", ")), but \(best)"

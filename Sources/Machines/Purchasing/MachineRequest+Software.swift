@@ -9,7 +9,17 @@ extension MachineRequest {
 
   package func softwareWarnings(on machine: MachineDocument, gpuClass: String) -> [String] {
     let imageWarning = templateImage?.warning(aboutDriver: machine.driver)
-    return [imageWarning, torchWarning(on: machine, gpuClass: gpuClass)].compactMap(\.self)
+    return [imageWarning, processorWarning(on: machine), torchWarning(on: machine, gpuClass: gpuClass)].compactMap(
+      \.self)
+  }
+
+  /// The only processors on which the image is known to run.
+  var architecture: ProcessorArchitecture? { software.image(named: image)?.architecture }
+
+  private func processorWarning(on machine: MachineDocument) -> String? {
+    guard let found = machine.architecture, found != .amd64 else { return nil }
+    let processors = found == .arm64 ? "has ARM processors" : "may not have x86 processors"
+    return "This machine \(processors). Images and programs that are built only for x86 do not run on those."
   }
 
   private func torchWarning(on machine: MachineDocument, gpuClass: String) -> String? {

@@ -39,6 +39,8 @@ public struct MachineSpecification: Codable, Hashable, Sendable {
   public var limits: LeaseLimits?
   /// `true` if pip and uv install the PyTorch that the machine can run.
   public var fitsPackages: Bool?
+  /// The processors' instruction set.
+  public var architecture: ProcessorArchitecture?
 
   /// A specification.
   public init(perGpu: ResourcesDocument, maximumDiskBytes: Int64, images: [String] = []) {

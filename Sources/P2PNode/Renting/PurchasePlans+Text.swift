@@ -53,7 +53,7 @@ extension PurchasePlan {
       "\(terms.gpus) x \(terms.gpuClass)\(tier)", machine?.text(of: .cores).map { String($0.prefix { $0 != " " }) },
       machine?.memoryMib.map(MachineDocument.size), machine?.diskMib.map(MachineDocument.size), region,
       words.time.short(milliseconds: terms.startMs), Decimal.format(micros: hourlyMicros),
-      CostText.format(micros: terms.totalMicros), IdentifierPrefix.short(terms.provider),
+      CostText.format(micros: terms.totalMicros), IdentifierPrefix.short(terms.provider, named: quote.providerName),
     ]
     return texts.map { $0 ?? "" }
   }

@@ -42,6 +42,8 @@ public struct MachineProfile: Hashable, Sendable {
   public var limits: LeaseLimits?
   /// Whether pip and uv install the PyTorch that the machine can run.
   public var fitsPackages = false
+  /// The processors' instruction set.
+  public var architecture: ProcessorArchitecture?
 
   /// A profile of a class that states nothing yet.
   public init(gpuClass: String) { self.gpuClass = gpuClass }
@@ -72,6 +74,7 @@ extension MachineProfile {
     wire.measured = measured.bits
     if let limits { wire.limits = limits.wire }
     wire.fitsPackages = fitsPackages
+    wire.architecture = architecture.flatMap(ProcessorArchitecture.allCases.firstIndex).map { UInt32($0 + 1) } ?? 0
     return wire
   }
 
@@ -95,6 +98,9 @@ extension MachineProfile {
     measured = Set(bits: wire.measured)
     limits = wire.hasLimits ? LeaseLimits(wire: wire.limits) : nil
     fitsPackages = wire.fitsPackages
+    architecture = Self.stated(wire.architecture).map {
+      ProcessorArchitecture.allCases.dropFirst(Int($0) - 1).first ?? .other
+    }
   }
 
   static func stated(_ value: UInt32) -> UInt32? { value == 0 ? nil : value }

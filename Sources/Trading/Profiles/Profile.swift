@@ -45,8 +45,17 @@ public struct Profile: Signable {
   /// How often the node has interrupted, by its own account.
   public var interruptions = InterruptionHistory()
 
+  /// What the node calls itself. Anybody can take any name, so it is never shown without the id.
+  public var name: String?
+
   /// A profile that says nothing.
   public init() {}
+
+  /// Whether a text can be a name. It has no characters that could pass for other letters, or enclose a false id.
+  public static func isName(_ text: String) -> Bool {
+    let isPlain = text.allSatisfy { $0.isLetterOrDigit || " .-_'&".contains($0) }
+    return isPlain && text.utf8.count <= 32 && text.first?.isLetterOrDigit == true
+  }
 
   /// What comes with the GPUs of a class; nil if the profile does not say.
   public func machine(of gpuClass: String) -> MachineProfile? { machines.first { $0.gpuClass == gpuClass } }
@@ -73,6 +82,7 @@ public struct Profile: Signable {
   public func encoded() -> [UInt8] {
     var wire = WireProfile()
     wire.timeMs = time.wire
+    wire.name = .init((name ?? "").utf8)
     wire.machines = machines.map(\.wire)
     if let terms { wire.terms = terms.wire }
     wire.addresses = reach.addresses.map { Self.wire($0, node: nil) }
@@ -105,6 +115,8 @@ public struct Profile: Signable {
     // No value may make the profile invalid, since earlier versions pass it on unread.
     let rentedSeconds = Int64(min(wire.interruptibleSeconds, 1 << 40))
     interruptions = InterruptionHistory(count: Int64(wire.interruptions), rentedSeconds: rentedSeconds)
+    let statedName = String(decoding: wire.name, as: UTF8.self)
+    name = Self.isName(statedName) ? statedName : nil
     reach.addresses = try wire.addresses.map(Self.address)
     for relay in wire.relays {
       reach.relays.append(NodeAddress(node: try Field.identifier(relay.node, "node"), address: try Self.address(relay)))

@@ -1,3 +1,4 @@
+import Market
 import WorkerProtocol
 
 /// What the machine promises for each GPU. Figures are rounded down and kept steady, because the node sends every change
@@ -26,6 +27,7 @@ extension MachineSpecification {
     self.init(gpus: inventory.mostForRent, of: .read(), disk: disk, settings: settings)
     images = surroundings.images.readyImages()
     limits = settings.currentLimits
+    architecture = .current
     // The inventory has the first GPU's driver, which says nothing about GPUs of another maker.
     let firstVendor = inventory.gpus.first?.vendor
     guard inventory.gpus.allSatisfy({ !$0.observed.isForRent || $0.vendor == firstVendor }) else { return }

@@ -26,7 +26,11 @@ public struct CUDAImage: Codable, Hashable, Sendable {
   /// What it needs of a machine.
   public var needs: CUDANeeds
 
-  init(_ name: String, _ needs: CUDANeeds, notOn gpus: [String]) {
+  /// The only processors that it is built for; nil if it is built for the usual ones.
+  public var architecture: ProcessorArchitecture?
+
+  init(_ name: String, _ needs: CUDANeeds, notOn gpus: [String], onlyFor architecture: ProcessorArchitecture? = nil) {
+    self.architecture = architecture
     self.name = name
     self.needs = needs
     self.needs.unsupportedGpus = gpus

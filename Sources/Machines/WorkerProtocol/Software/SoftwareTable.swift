@@ -7,7 +7,8 @@ public struct SoftwareTable: Codable, Hashable, Sendable {
   public var defaultImage = "docker.io/library/python:3.12-bookworm"
   /// `torch.compile` needs the compilers that only the `devel` image has. NCCL 2.27, in PyTorch 2.8, works in containers
   /// that may not set a memory policy.
-  public var pytorch = CUDAImage("docker.io/pytorch/pytorch:2.8.0-cuda12.8-cudnn9-devel", .cuda12, notOn: pascal)
+  public var pytorch = CUDAImage(
+    "docker.io/pytorch/pytorch:2.8.0-cuda12.8-cudnn9-devel", .cuda12, notOn: pascal, onlyFor: .amd64)
   /// The CUDA toolkit. Most projects that compile kernels pin a PyTorch of this generation.
   public var cuda = CUDAImage("docker.io/nvidia/cuda:12.8.1-devel-ubuntu24.04", .cuda12, notOn: [])
   /// The toolkit for a task that asks for the first of ``torchBuilds``.
@@ -15,7 +16,8 @@ public struct SoftwareTable: Codable, Hashable, Sendable {
   /// vLLM's server.
   public var vllm = CUDAImage("docker.io/vllm/vllm-openai:v0.34.0", .cuda13, notOn: beforeTuring)
   /// JupyterLab with PyTorch.
-  public var jupyter = CUDAImage("quay.io/jupyter/pytorch-notebook:cuda12-2025-08-18", .cuda12, notOn: pascal)
+  public var jupyter = CUDAImage(
+    "quay.io/jupyter/pytorch-notebook:cuda12-2025-08-18", .cuda12, notOn: pascal, onlyFor: .amd64)
 
   /// The generations of PyTorch on PyPI, the newest first. The constraints name CUDA's packages instead of PyTorch, so
   /// that a newer PyTorch for an older CUDA can still come from another index. torchaudio 2.11.0 and torchcodec 0.11

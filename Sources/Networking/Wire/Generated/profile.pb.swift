@@ -181,6 +181,12 @@ public nonisolated struct WireProfile: @unchecked Sendable {
     set {_uniqueStorage()._interruptibleSeconds = newValue}
   }
 
+  /// what the author calls itself; readers skip an invalid one
+  public var name: Data {
+    get {_storage._name}
+    set {_uniqueStorage()._name = newValue}
+  }
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -264,6 +270,12 @@ public nonisolated struct WireMachineProfile: @unchecked Sendable {
   public var fitsPackages: Bool {
     get {_storage._fitsPackages}
     set {_uniqueStorage()._fitsPackages = newValue}
+  }
+
+  /// 1: another or several, 2: amd64, 3: arm64
+  public var architecture: UInt32 {
+    get {_storage._architecture}
+    set {_uniqueStorage()._architecture = newValue}
   }
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -578,7 +590,7 @@ nonisolated extension WireBulletinExtension: SwiftProtobuf.Message, SwiftProtobu
 
 nonisolated extension WireProfile: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Profile"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_ms\0\u{1}machines\0\u{1}terms\0\u{1}addresses\0\u{1}relays\0\u{1}claims\0\u{1}interruptions\0\u{3}interruptible_seconds\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_ms\0\u{1}machines\0\u{1}terms\0\u{1}addresses\0\u{1}relays\0\u{1}claims\0\u{1}interruptions\0\u{3}interruptible_seconds\0\u{1}name\0")
 
   fileprivate class _StorageClass {
     var _timeMs: UInt64 = 0
@@ -589,6 +601,7 @@ nonisolated extension WireProfile: SwiftProtobuf.Message, SwiftProtobuf._Message
     var _claims: WireClaimSummary? = nil
     var _interruptions: UInt32 = 0
     var _interruptibleSeconds: UInt64 = 0
+    var _name: Data = Data()
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -607,6 +620,7 @@ nonisolated extension WireProfile: SwiftProtobuf.Message, SwiftProtobuf._Message
       _claims = source._claims
       _interruptions = source._interruptions
       _interruptibleSeconds = source._interruptibleSeconds
+      _name = source._name
     }
   }
 
@@ -633,6 +647,7 @@ nonisolated extension WireProfile: SwiftProtobuf.Message, SwiftProtobuf._Message
         case 6: try { try decoder.decodeSingularMessageField(value: &_storage._claims) }()
         case 7: try { try decoder.decodeSingularUInt32Field(value: &_storage._interruptions) }()
         case 8: try { try decoder.decodeSingularUInt64Field(value: &_storage._interruptibleSeconds) }()
+        case 9: try { try decoder.decodeSingularBytesField(value: &_storage._name) }()
         default: break
         }
       }
@@ -669,6 +684,9 @@ nonisolated extension WireProfile: SwiftProtobuf.Message, SwiftProtobuf._Message
       if _storage._interruptibleSeconds != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._interruptibleSeconds, fieldNumber: 8)
       }
+      if !_storage._name.isEmpty {
+        try visitor.visitSingularBytesField(value: _storage._name, fieldNumber: 9)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -686,6 +704,7 @@ nonisolated extension WireProfile: SwiftProtobuf.Message, SwiftProtobuf._Message
         if _storage._claims != rhs_storage._claims {return false}
         if _storage._interruptions != rhs_storage._interruptions {return false}
         if _storage._interruptibleSeconds != rhs_storage._interruptibleSeconds {return false}
+        if _storage._name != rhs_storage._name {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -697,7 +716,7 @@ nonisolated extension WireProfile: SwiftProtobuf.Message, SwiftProtobuf._Message
 
 nonisolated extension WireMachineProfile: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".MachineProfile"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}gpu_class\0\u{3}largest_machine_gpus\0\u{3}millicores_per_gpu\0\u{3}memory_mib_per_gpu\0\u{3}disk_mib_per_gpu\0\u{3}download_mbps\0\u{3}upload_mbps\0\u{1}driver\0\u{1}cuda\0\u{1}images\0\u{1}measured\0\u{1}limits\0\u{3}fits_packages\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}gpu_class\0\u{3}largest_machine_gpus\0\u{3}millicores_per_gpu\0\u{3}memory_mib_per_gpu\0\u{3}disk_mib_per_gpu\0\u{3}download_mbps\0\u{3}upload_mbps\0\u{1}driver\0\u{1}cuda\0\u{1}images\0\u{1}measured\0\u{1}limits\0\u{3}fits_packages\0\u{1}architecture\0")
 
   fileprivate class _StorageClass {
     var _gpuClass: String = String()
@@ -713,6 +732,7 @@ nonisolated extension WireMachineProfile: SwiftProtobuf.Message, SwiftProtobuf._
     var _measured: UInt32 = 0
     var _limits: WireLeaseLimits? = nil
     var _fitsPackages: Bool = false
+    var _architecture: UInt32 = 0
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -736,6 +756,7 @@ nonisolated extension WireMachineProfile: SwiftProtobuf.Message, SwiftProtobuf._
       _measured = source._measured
       _limits = source._limits
       _fitsPackages = source._fitsPackages
+      _architecture = source._architecture
     }
   }
 
@@ -767,6 +788,7 @@ nonisolated extension WireMachineProfile: SwiftProtobuf.Message, SwiftProtobuf._
         case 11: try { try decoder.decodeSingularUInt32Field(value: &_storage._measured) }()
         case 12: try { try decoder.decodeSingularMessageField(value: &_storage._limits) }()
         case 13: try { try decoder.decodeSingularBoolField(value: &_storage._fitsPackages) }()
+        case 14: try { try decoder.decodeSingularUInt32Field(value: &_storage._architecture) }()
         default: break
         }
       }
@@ -818,6 +840,9 @@ nonisolated extension WireMachineProfile: SwiftProtobuf.Message, SwiftProtobuf._
       if _storage._fitsPackages != false {
         try visitor.visitSingularBoolField(value: _storage._fitsPackages, fieldNumber: 13)
       }
+      if _storage._architecture != 0 {
+        try visitor.visitSingularUInt32Field(value: _storage._architecture, fieldNumber: 14)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -840,6 +865,7 @@ nonisolated extension WireMachineProfile: SwiftProtobuf.Message, SwiftProtobuf._
         if _storage._measured != rhs_storage._measured {return false}
         if _storage._limits != rhs_storage._limits {return false}
         if _storage._fitsPackages != rhs_storage._fitsPackages {return false}
+        if _storage._architecture != rhs_storage._architecture {return false}
         return true
       }
       if !storagesAreEqual {return false}

@@ -41,6 +41,7 @@ extension DocumentBuilder {
       document.attributes = attributes(offer.attributes)
       document.machine = machine(of: order.owner, gpuClass: offer.gpuClass, gpus: 1)
       document.terms = terms(of: order.owner)
+      document.providerName = profile(of: order.owner)?.name
       document.calendar = held?.calendar.map(runs)
       document.gpusLeftThroughout = min(document.gpusLeft, Int64(held.map(leftThroughout) ?? 0))
     case .bid(let bid):

@@ -30,6 +30,7 @@ extension DocumentBuilder {
     document.signedMs = profile.time.milliseconds
     document.machines = profile.machines.map { .init(gpuClass: $0.gpuClass, machine: MachineDocument($0, gpus: 1)) }
     document.terms = terms(of: node)
+    document.name = profile.name
     document.claims = profile.claims?.count
     document.promisedBasisPoints = profile.claims?.promisedBasisPoints
     if profile.interruptions != .init() { document.interruptions = profile.interruptions.count }

@@ -32,6 +32,7 @@ extension DocumentBuilder {
         priceMicros: match.price.micros, totalMicros: total.micros)
       piece.machine = machine(of: provider, gpuClass: match.gpuClass, gpus: match.gpus)
       piece.terms = terms(of: provider)
+      piece.providerName = profile(of: provider)?.name
       piece.providerFailure = recentFailure(of: provider)
       piece.interruptible = interruptible(match, of: provider)
       if piece.interruptible == nil {

@@ -21,6 +21,7 @@ extension MachineDocument {
     cuda = machine.cuda
     images = machine.images
     limits = machine.limits
+    architecture = machine.architecture
     fitsPackages = machine.fitsPackages ? true : nil
     let measuredNames = machine.measured.map(\.rawValue)
     measured = Figure.allCases.filter { measuredNames.contains($0.rawValue) }

@@ -74,6 +74,8 @@ extension MachineSpecification {
       images: images.filter(other.images.contains))
     // They are settings of the whole cluster.
     both.limits = limits
+    both.architecture = architecture == other.architecture ? architecture : .other
+    both.fitsPackages = fitsPackages == true && other.fitsPackages == true
     return both
   }
 }

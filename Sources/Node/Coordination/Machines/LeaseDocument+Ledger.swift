@@ -22,6 +22,7 @@ extension LeaseDocument {
     interruptionNoticeMs = terms.notice?.milliseconds
     let profile = ledger.profile(of: sale.trade)?.profile
     machine = profile?.machine(of: terms.gpuClass).map { MachineDocument($0, gpus: terms.gpus) }
+    if role == .renter { providerName = profile?.name }
     self.terms = profile?.terms.map(ProviderTermsDocument.init)
     if terms.tier == .interruptible { self.terms?.restrictToInterruptibleHours() }
     if let lease = ledger.leases.lease(sale.trade) { addStatus(of: lease, in: ledger, now: now) }

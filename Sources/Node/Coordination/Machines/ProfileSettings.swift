@@ -7,6 +7,8 @@ package struct ProfileSettings: Equatable, Sendable {
   /// The declared figures, without a class.
   package var figures = MachineProfile(gpuClass: "")
 
+  package var name: String?
+
   package init() {}
 
   /// The declared figures for a class.

@@ -15,8 +15,10 @@ package struct ProviderListing: Sendable {
     package var traits: Set<ProfileTerms.Trait>?
     /// Whether the node is known to sell. One that only rents publishes no terms.
     var isProvider: Bool
+    var name: String?
 
     package func apply(to profile: inout Profile) {
+      profile.name = name
       if let machines { profile.machines = machines }
       guard isProvider || profile.terms != nil else { return }
       let formerTraits = profile.terms?.traits ?? []
@@ -47,6 +49,7 @@ package struct ProviderListing: Sendable {
     terms.resale = policy.hasWorker ? policy.resale : nil
     terms.unattendedKeepMilliseconds = policy.hasWorker ? policy.keepFilesMilliseconds : nil
     var change = Change(machines: machines, terms: terms, isProvider: hasOffered || machines?.isEmpty == false)
+    change.name = declared.name
     if machine.isKnown || !policy.hasWorker {
       change.traits = machine.cluster == nil ? [] : [.pauseRestarts, .connectsLeases]
     }
@@ -91,6 +94,7 @@ extension MachineProfile {
     measure(.cuda, \.cuda, version(perGPU.cuda))
     images = specification.images
     limits = specification.limits
+    architecture = specification.architecture
     fitsPackages = specification.fitsPackages == true
   }
 

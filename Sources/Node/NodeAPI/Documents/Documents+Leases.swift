@@ -105,6 +105,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var machine: MachineDocument?
   /// The provider's terms for strangers, by the same profile; nil when it stated none.
   public var terms: ProviderTermsDocument?
+  /// The name in the provider's profile, which proves nothing.
+  public var providerName: String?
   /// What runs, or will run; nil when this node does not know it.
   public var setup: LeaseSetupDocument?
   /// Micro-units per GPU-hour.

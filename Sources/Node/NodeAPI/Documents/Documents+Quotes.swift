@@ -51,6 +51,8 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
     public var machine: MachineDocument?
     /// The terms in the provider's profile; nil if they are unknown.
     public var terms: ProviderTermsDocument?
+    /// The name in the provider's profile, which proves nothing.
+    public var providerName: String?
     /// How the buyer would get at the machine.
     public var delivery: DeliveryOutlook?
     /// How shells and files would travel; nil if that is not known.

@@ -278,6 +278,8 @@ public struct OrderDocument: Codable, Hashable, Sendable {
   public var machine: MachineDocument?
   /// The terms in the profile of an offer's owner; nil if they are unknown, and for a bid.
   public var terms: ProviderTermsDocument?
+  /// The name in the provider's profile, which proves nothing.
+  public var providerName: String?
   /// A bid's demands; nil for an offer.
   public var requirements: RequirementsDocument?
   /// When the entry that gave the order its place in time was signed: the one that placed it, or an amend that did more

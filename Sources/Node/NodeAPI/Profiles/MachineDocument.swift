@@ -33,6 +33,8 @@ public struct MachineDocument: Codable, Hashable, Sendable {
   public var limits: LeaseLimits?
   /// `true` if pip and uv install the PyTorch that the machine can run.
   public var fitsPackages: Bool?
+  /// The processors' instruction set.
+  public var architecture: ProcessorArchitecture?
 
   /// A document without figures.
   public init(gpus: Int64) { self.gpus = gpus }

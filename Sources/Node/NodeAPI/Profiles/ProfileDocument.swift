@@ -18,6 +18,8 @@ public struct ProfileDocument: Codable, Hashable, Sendable {
   public var node: String
   /// Whether it is this node.
   public var own: Bool
+  /// What it calls itself.
+  public var name: String?
   /// When the node signed the profile; nil if no profile is known, and then the lists are empty.
   public var signedMs: Int64?
   /// What comes with the GPUs of each class that it sells.

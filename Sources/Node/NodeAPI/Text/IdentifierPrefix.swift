@@ -8,6 +8,9 @@ public struct IdentifierPrefix: Hashable, Sendable {
   /// The first digits of an id, as a table or a sentence shows them.
   public static func short(_ id: String) -> String { String(id.prefix(10)) }
 
+  /// The same with a node's name. The id comes first, so that a narrow column never leaves only the name.
+  public static func short(_ id: String, named name: String?) -> String { short(id) + (name.map { " (\($0))" } ?? "") }
+
   private let digits: [UInt8]
 
   /// The digits, in upper or lower case; nil when they are too few, too many or not hexadecimal.

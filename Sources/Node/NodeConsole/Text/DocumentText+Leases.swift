@@ -39,7 +39,8 @@ extension DocumentText {
   ///
   /// - Parameter login: the command that opens a shell in it.
   public func lease(_ lease: LeaseDocument, login: String) -> String {
-    let other = "\(lease.role == .provider ? "rented to" : "rented from") \(Self.short(lease.counterparty))"
+    let other =
+      "\(lease.role == .provider ? "rented to" : "rented from") \(IdentifierPrefix.short(lease.counterparty, named: lease.providerName))"
     var rows: [(String, String)] = [
       ("from", time.short(milliseconds: lease.startMs)),
       ("to", "\(time.short(milliseconds: lease.shownEndMs))\(left(lease))"),

@@ -56,7 +56,11 @@ extension DocumentText {
     for order in book.offers.reversed() { table.append(rung(order)) }
     table.appendRule(spread(book))
     for order in book.bids { table.append(rung(order)) }
-    let offers = book.offers.map { OfferFacts(provider: ownerName($0), machine: $0.machine, terms: $0.terms) }
+    let offers = book.offers.map {
+      OfferFacts(
+        provider: $0.own ? ownerName($0) : IdentifierPrefix.short($0.owner, named: $0.providerName),
+        machine: $0.machine, terms: $0.terms)
+    }
     let facts = offers.isEmpty ? [] : [""] + offerFacts(offers, scope: "per GPU")
     return ([render(table)] + facts).joined(separator: "\n")
   }

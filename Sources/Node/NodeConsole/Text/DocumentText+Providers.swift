@@ -53,6 +53,7 @@ extension DocumentText {
     }
     var table = TextTable(["", ""])
     table.append("node", profile.node + (profile.own ? " (own)" : ""))
+    if let name = profile.name { table.append("name", name) }
     table.append("signed", time.short(milliseconds: signed))
     table.append("terms", profile.terms.map(terms) ?? "not stated")
     for limits in Self.distinct(profile.machines.compactMap { $0.machine.limits?.summary }) {
@@ -62,6 +63,9 @@ extension DocumentText {
     for address in profile.addresses { table.append("address", address) }
     for relay in profile.relays { table.append("relay", Self.short(relay)) }
     for entry in profile.machines {
+      if let architecture = entry.machine.architecture {
+        table.append("processor", "\(architecture) with \(entry.gpuClass)")
+      }
       for image in entry.machine.images { table.append("image ready", "\(image) on \(entry.gpuClass)") }
     }
     let rows = profile.machines.map { MachineRow(name: $0.gpuClass, machine: $0.machine) }

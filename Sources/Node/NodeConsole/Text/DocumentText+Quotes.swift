@@ -32,7 +32,8 @@ extension DocumentText {
     if !isOnePlan { append(quote.soonest, "soonest", to: &table) }
     lines.append(render(table))
     let offers = (quote.cheapest.pieces + quote.soonest.pieces).map {
-      OfferFacts(provider: Self.short($0.provider), machine: $0.machine, terms: $0.terms)
+      OfferFacts(
+        provider: IdentifierPrefix.short($0.provider, named: $0.providerName), machine: $0.machine, terms: $0.terms)
     }
     lines += offerFacts(offers, scope: "per lease")
     lines.append(saving(quote, isOnePlan: isOnePlan))

@@ -15,6 +15,7 @@ extension ProfileSettings: SettingsSection {
     func version(_ key: ConfigurationKey) throws(ConfigurationError) -> String? {
       try layers.value(key) { MachineProfile.isVersion($0) ? $0 : nil }
     }
+    name = try layers.value(Self.nameKey) { Profile.isName($0) ? $0 : nil }
     figures.downloadMbps = try count(Self.download)
     figures.uploadMbps = try count(Self.upload)
     figures.largestMachineGPUs = try count(Self.gpus)
@@ -53,7 +54,11 @@ extension ProfileSettings: SettingsSection {
   private static let cuda = ConfigurationKey.live(
     "profile.cuda", allowed: "a version such as 12.8", "The newest supported CUDA version, unless a worker detects it")
 
-  static let keys = [download, upload, classList, gpus, cores, memory, disk, driver, cuda]
+  private static let nameKey: ConfigurationKey = .live(
+    "profile.name", allowed: "up to 32 ASCII letters, digits, spaces and .-_'&",
+    "The name that renters see beside your id")
+
+  static let keys = [nameKey, download, upload, classList, gpus, cores, memory, disk, driver, cuda]
 
   private static func number(_ name: String, upTo maximum: Int64, _ summary: String) -> ConfigurationKey {
     ConfigurationKey.live("profile.\(name)", kind: .number(1...maximum), allowed: "1 to \(maximum)", summary)
