@@ -22,7 +22,9 @@ struct ProvideCommand: ReportingCommand {
       valueName: "amount"))
   var price: [String] = []
   @OptionGroup var interruptible: InterruptibleOptions
-  @Option(help: ArgumentHelp("Where the machine is, such as EU-FR.", valueName: "region")) var region: String?
+  @OptionGroup var sale: SaleOptions
+
+  @Option(help: "The name that renters see beside your id.") var name: String?
   @OptionGroup(title: "Getting paid") var payment: PaymentOptions
   @Option(
     help: ArgumentHelp(
@@ -31,26 +33,28 @@ struct ProvideCommand: ReportingCommand {
   var credit: String?
   @Option(help: "What a renter pays after ending a lease early: the time used, or the whole window (default: used).")
   var billing: EarlyEndDocument?
-  @Option(help: ArgumentHelp("The fewest GPUs that you rent out in one lease (default: 1).", valueName: "count"))
-  var minGpus: Int?
+
   @Flag(inversion: .prefixedNo, help: "Ask your router to open the node's port, by UPnP or NAT-PMP (default: ask you).")
   var openPort: Bool?
   @Flag(name: .shortAndLong, help: "Ask nothing, and accept each suggestion, including packages and the price.")
   var yes = false
+  @Flag(help: "Add the worker options after -- to the saved ones.") var add: Bool = false
+
   @Flag(help: "Stop selling, and stop the services once no lease needs them.") var undo = false
   @OptionGroup var data: DataOption
   @OptionGroup var passphrase: PassphraseOption
   @Argument(
     parsing: .postTerminator,
-    help: ArgumentHelp("After --: options of p2pnode worker, which replace the saved ones.", valueName: "worker option")
+    help: ArgumentHelp(
+      "After --: options of p2pnode worker, which replace the saved ones without --add.", valueName: "worker option")
   )
   var workerOptions: [String] = []
 
   func validate() throws {
-    let hasOffer = !price.isEmpty || interruptible.isGiven || region != nil || minGpus != nil
+    let hasOffer = !price.isEmpty || interruptible.isGiven || sale.isGiven || name != nil
     let hasTerms = credit != nil || billing != nil || payment.isGiven
     let hasSettings = hasOffer || hasTerms || openPort != nil || !workerOptions.isEmpty
-    if let minGpus, minGpus < 1 { throw ValidationError("--min-gpus must be at least 1.") }
+    if add, workerOptions.isEmpty { throw ValidationError("--add needs worker options after --.") }
     if undo, hasSettings { throw ValidationError("--undo cannot be combined with options that set the machine up.") }
   }
 
@@ -61,7 +65,7 @@ struct ProvideCommand: ReportingCommand {
     }
     let dialog = SetupDialog(acceptsDefaults: yes)
     let node = try ProviderNode.find(named: data.named)
-    let worker = try ProviderWorker(options: workerOptions)
+    let worker = try ProviderWorker(options: workerOptions, isAddition: add)
     let services = try node.services(worker: worker)
     if undo {
       try await ProviderRemoval(node: node, services: services, dialog: dialog).run(passphrase: passphrase.source)
@@ -76,6 +80,7 @@ struct ProvideCommand: ReportingCommand {
     // The flags are checked first, since the machine's check can take minutes.
     let typedPrices = try TypedPrices(price, currency: node.genesis.currency)
     try interruptible.check(in: node.genesis)
+    try sale.check(in: node.genesis)
     let stated = try node.statedSettings()
     let question = PaymentQuestion(node: node, dialog: dialog)
     var settings = try await question.completing(payment).settings(besides: stated, in: node.genesis.currency)
@@ -85,7 +90,9 @@ struct ProvideCommand: ReportingCommand {
     settings.merge(StrangerCredit.settings(credit, besides: stated)) { $1 }
     settings[ConfigurationKey.worker.name] = worker.socket
     settings[PortMappingSettings.name] = openPort.map { "\($0)" }
+    settings["profile.name"] = name
     try node.check(settings)
+    try await worker.confirmDroppedOptions(dialog)
     var connection = payment.lightning ? try ConnectionPrompt.read() : nil
 
     try await worker.prepareMachine(dialog)
@@ -102,8 +109,7 @@ struct ProvideCommand: ReportingCommand {
         "You have no payment method yet. Renters will use your GPUs on credit, and cannot pay until you add one.")
     }
 
-    let sale = MachineSale(node: node, dialog: dialog)
-    try await sale.start(prices: typedPrices, interruptible, region: region, smallest: minGpus)
+    try await MachineSale(node: node, dialog: dialog).start(prices: typedPrices, interruptible, sale)
     try await PortQuestion(node: node, dialog: dialog).run()
     try await BackupQuestion(node: node, dialog: dialog).run()
     try await ProviderSummary(node: node, services: services).show()

@@ -14,21 +14,23 @@ struct MachineSale {
 
   private var currency: String { node.genesis.currency }
 
-  func start(prices: TypedPrices, _ interruptible: InterruptibleOptions, region: String?, smallest: Int?) async throws {
+  func start(prices: TypedPrices, _ interruptible: InterruptibleOptions, _ typed: SaleOptions) async throws {
     let standing = try await waitForGPUs()
     try prices.check(against: standing.classes.map(\.gpuClass))
-    let hasChanges = !prices.isEmpty || interruptible.isGiven || region != nil || smallest != nil
-    guard standing.offers.allSatisfy({ $0.isPlain(for: standing.classes) }) else {
+    let hasChanges = !prices.isEmpty || interruptible.isGiven || typed.isGiven
+    let hasSeveralForOneClass = standing.classes.contains { standing.offers.count(where: $0.isSold) > 1 }
+    guard !hasSeveralForOneClass, standing.offers.allSatisfy({ $0.isPlain(for: standing.classes) }) else {
       let advice = "Change them with: \(node.command("standing"))"
       guard !hasChanges else { throw JobError("your standing offers have rules that would be lost. \(advice)") }
       return dialog.say("Your standing offers stay as they are. \(advice)")
     }
 
     func currentOffer(of gpus: ClassWeekDocument) -> StandingOfferDocument? {
-      standing.offers.first { $0.gpus == gpus.gpuClass || $0.gpus == "all" }
+      standing.offers.first(where: gpus.isSold)
     }
     let lacksPrice = standing.classes.contains { prices.micros(for: $0.gpuClass) == nil && currentOffer(of: $0) == nil }
     let suggestions = try await suggestedPrices(areNeeded: lacksPrice && !prices.isNone)
+    let options = standing.offers.isEmpty ? try await typed.askingForHours(dialog, in: node.genesis) : typed
     var offers: [StandingOfferDocument] = []
     for gpus in standing.classes {
       let current = currentOffer(of: gpus)
@@ -43,11 +45,12 @@ struct MachineSale {
       } else if offer.interruptible == nil {
         throw JobError("that would sell nothing. Name a price with --price or --interruptible.")
       }
-      offer.region = region ?? current?.region
-      if let smallest, smallest > gpus.gpus {
+      // A new kind of GPU is in the same machine, so the owner's hours hold for it too.
+      options.apply(to: &offer, replacing: current)
+      if current == nil, options.hours == nil { offer.hours = standing.offers.first?.hours }
+      if let smallest = options.minGpus, smallest > gpus.gpus {
         throw JobError("--min-gpus", is: "\(smallest)", allowed: "at most your \(gpus.gpus) x \(gpus.gpuClass)")
       }
-      offer.smallest = smallest.map { "\($0)" } ?? current?.smallest
       offers.append(offer)
     }
 
@@ -60,6 +63,9 @@ struct MachineSale {
       dialog.say(
         "Interruptible hours sell at \(price), with \(notice) of notice. To take them back: \(node.command("shed now"))"
       )
+    }
+    if let hours = offers.first?.hours {
+      dialog.say("Only these hours are on sale: \(hours). Earlier bookings are kept.")
     }
     var request = StandingRequest()
     request.offers = offers
@@ -147,6 +153,7 @@ extension StandingOfferDocument {
   fileprivate func isPlain(for classes: [ClassWeekDocument]) -> Bool {
     var plain = StandingOfferDocument(gpus: gpus, price: price)
     plain.region = region
+    plain.hours = hours
     plain.smallest = smallest
     plain.interruptible = interruptible
     plain.notice = notice
@@ -163,4 +170,8 @@ extension SuggestedPriceDocument.Basis {
     case .reference: "based on public listings, since this market has no comparable price for it"
     }
   }
+}
+
+extension ClassWeekDocument {
+  fileprivate func isSold(by offer: StandingOfferDocument) -> Bool { offer.gpus == gpuClass || offer.gpus == "all" }
 }

@@ -13,10 +13,23 @@ struct ProviderWorker {
   let hasNewOptions: Bool
   private let command: WorkerCommand
 
-  /// - Parameter typed: options that replace the saved ones; empty to keep those.
-  init(options typed: [String]) throws {
+  /// The saved options that it no longer has.
+  private let dropped: [WorkerOptionList.Option]
+  private let isAddition: Bool
+
+  /// - Parameters:
+  ///   - typed: empty to keep the saved options.
+  ///   - isAddition: whether they join the saved ones, instead of replacing them.
+  init(options typed: [String], isAddition: Bool = false) throws {
+    self.isAddition = isAddition
     let saved = try ServiceOptions.read()
-    options = typed.isEmpty ? saved : typed
+    let former = WorkerOptionList(saved)
+    if typed.isEmpty {
+      options = saved
+    } else {
+      options = isAddition ? former.words(adding: WorkerOptionList(typed)) : typed
+    }
+    dropped = former.options(missingFrom: WorkerOptionList(options))
     hasNewOptions = options != saved
     let origin = typed.isEmpty ? ServiceOptions.path : "the worker's options"
     do { command = try WorkerCommand.parse(options) } catch {
@@ -40,6 +53,15 @@ struct ProviderWorker {
   /// Saves the options for the service and for the owner's commands, such as `worker --drain`.
   func saveOptions() throws {
     if hasNewOptions { try ServiceOptions.write(options) }
+  }
+
+  /// Names the options that would be lost, since one of them may keep a GPU private or a guard in place.
+  func confirmDroppedOptions(_ dialog: SetupDialog) async throws {
+    guard !dropped.isEmpty else { return }
+    dialog.say("This drops your earlier worker options: \(dropped.map(\.text).joined(separator: " "))")
+    guard !isAddition else { return }
+    dialog.say("To keep earlier options, put --add before the two hyphens.")
+    guard await dialog.confirm("Drop them?") else { throw JobError("nothing was changed") }
   }
 
   /// Installs what is missing, and runs a trial lease.

@@ -10,7 +10,7 @@ struct Newcomer {
       (/[Pp]assphrase[^:]*:$/, TestNode.passphrase), (/\[y\/N\]$/, "y"), (/^Your choice:$/, "2"),
       (/^Your IBAN.*:$/, "DE89 3704 0044 0532 0130 00"), (/\[EUR\]:$/, ""), (/^What 1 EUR.*:$/, "1.08"),
       (/^Account holder:$/, "Example Ltd"), (/\[[\d.]+\]:$/, ""), (/\[Y\/n\]$/, ""),
-      (/lease-\w+.*#$/, "nvidia-smi -L; exit"), (/\[none\]:$/, ""),
+      (/lease-\w+.*#$/, "nvidia-smi -L; exit"), (/\[(?:none|always)\]:$/, ""),
     ]
   }
 
