@@ -14,19 +14,21 @@ enum {
   DISCOVERY_MILLISECONDS = 2000,
   DISCOVERY_HOPS = 2,
   CONNECTED_GATEWAY = 1,
+  CONFLICT_IN_MAPPING_ENTRY = 718,
   ONLY_PERMANENT_LEASES_SUPPORTED = 725,
+  MOST_NEIGHBOURS = 32,
 };
 
 static const char no_answer[] = "no answer";
 
-const char *map_port_by_natpmp(uint32_t gateway, uint16_t port, uint32_t seconds) {
+const char *map_port_by_natpmp(uint32_t gateway, uint16_t port, uint16_t *external, uint32_t seconds) {
   natpmp_t client;
   if (initnatpmp(&client, 1, gateway) < 0) {
     closenatpmp(&client);
     return no_answer;
   }
   natpmpresp_t response;
-  int result = sendnewportmappingrequest(&client, NATPMP_PROTOCOL_TCP, port, seconds == 0 ? 0 : port, seconds);
+  int result = sendnewportmappingrequest(&client, NATPMP_PROTOCOL_TCP, port, seconds == 0 ? 0 : *external, seconds);
   if (result >= 0) result = NATPMP_TRYAGAIN;
   for (int turn = 0; turn < NATPMP_POLLS && result == NATPMP_TRYAGAIN; turn++) {
     struct pollfd readable = {.fd = client.s, .events = POLLIN};
@@ -37,31 +39,35 @@ const char *map_port_by_natpmp(uint32_t gateway, uint16_t port, uint32_t seconds
 
   if (result == NATPMP_TRYAGAIN || result == NATPMP_ERR_NOGATEWAYSUPPORT) return no_answer;
   if (result < 0) return "refused";
-  if (seconds == 0 || response.pnu.newportmapping.mappedpublicport == port) return NULL;
-  /* Peers dial the port on which the node listens, so another one is of no use. */
-  map_port_by_natpmp(gateway, port, 0);
-  return "another machine has the port";
+  *external = response.pnu.newportmapping.mappedpublicport;
+  return NULL;
 }
 
-static int add_mapping(const char *url, const char *service, const char *port, const char *host, uint32_t seconds) {
-  char lifetime[16];
+static int request_mapping(
+    const char *url, const char *service, uint16_t port, uint16_t external, const char *host, uint32_t seconds) {
+  char inside[8], outside[8], lifetime[16];
+  snprintf(inside, sizeof inside, "%u", port);
+  snprintf(outside, sizeof outside, "%u", external);
   snprintf(lifetime, sizeof lifetime, "%u", seconds);
-  return UPNP_AddPortMapping(url, service, port, port, host, "p2pnode", "TCP", NULL, lifetime);
+  if (seconds == 0) return UPNP_DeletePortMapping(url, service, outside, "TCP", NULL);
+  int result = UPNP_AddPortMapping(url, service, outside, inside, host, "p2pnode", "TCP", NULL, lifetime);
+  if (result != ONLY_PERMANENT_LEASES_SUPPORTED) return result;
+  return UPNP_AddPortMapping(url, service, outside, inside, host, "p2pnode", "TCP", NULL, "0");
 }
 
 static const char *change_mapping(
-    const char *url, const char *service, uint16_t number, const char *host, uint32_t seconds) {
-  char port[8];
-  snprintf(port, sizeof port, "%u", number);
-  int result = seconds == 0 ? UPNP_DeletePortMapping(url, service, port, "TCP", NULL)
-                            : add_mapping(url, service, port, host, seconds);
-  if (seconds > 0 && result == ONLY_PERMANENT_LEASES_SUPPORTED) result = add_mapping(url, service, port, host, 0);
+    const char *url, const char *service, uint16_t port, uint16_t *external, const char *host, uint32_t seconds) {
+  int result = request_mapping(url, service, port, *external, host, seconds);
+  for (int turn = 0; turn < MOST_NEIGHBOURS && result == CONFLICT_IN_MAPPING_ENTRY && *external < UINT16_MAX; turn++) {
+    *external += 1;
+    result = request_mapping(url, service, port, *external, host, seconds);
+  }
   if (result == UPNPCOMMAND_SUCCESS) return NULL;
   const char *reason = strupnperror(result);
   return reason == NULL ? "refused" : reason;
 }
 
-const char *map_port_by_upnp(uint16_t port, uint32_t seconds) {
+const char *map_port_by_upnp(uint16_t port, uint16_t *external, uint32_t seconds) {
   struct UPNPDev *devices = upnpDiscover(DISCOVERY_MILLISECONDS, NULL, NULL, UPNP_LOCAL_PORT_ANY, 0, DISCOVERY_HOPS, NULL);
   struct UPNPUrls urls = {0};
   struct IGDdatas gateway;
@@ -75,7 +81,7 @@ const char *map_port_by_upnp(uint16_t port, uint32_t seconds) {
   if (found <= 0) return no_answer;
 
   const char *problem = found == CONNECTED_GATEWAY
-                            ? change_mapping(urls.controlURL, gateway.first.servicetype, port, host, seconds)
+                            ? change_mapping(urls.controlURL, gateway.first.servicetype, port, external, host, seconds)
                             : "no router with a public address";
   FreeUPNPUrls(&urls);
   return problem;

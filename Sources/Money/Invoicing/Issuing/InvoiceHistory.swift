@@ -72,9 +72,11 @@ public struct InvoiceHistory: Sendable {
     return Int64(clamping: carry)
   }
 
-  /// The number after the last one; nil before the first invoice.
+  /// The number after the last one; nil if a new series has to begin.
   var nextNumber: InvoiceNumber? {
-    guard let series = invoices.first?.number.series else { return nil }
+    // Earlier versions named a series after the customer alone, so a seller's other nodes may have the same one.
+    let customerDigits = invoices.first?.customer.node.hex.uppercased() ?? ""
+    guard let series = invoices.map(\.number.series).first(where: { !customerDigits.hasPrefix($0) }) else { return nil }
     let sequences = invoices.map(\.number).filter { $0.series == series }.map(\.sequence)
     return InvoiceNumber(series: series, sequence: (sequences.max() ?? 0) + 1)
   }

@@ -50,7 +50,8 @@ public struct InvoiceIssuer: Sendable {
     // Anyone can make two keys that start with the same 12 digits.
     let digits = customer.node.hex.uppercased()
     let candidates = InvoiceNumber.seriesLengths.map { String(digits.prefix($0)) }
-    firstNumber = InvoiceNumber(series: candidates.first { !otherSeries.contains($0) } ?? digits, sequence: 1)
+    let unused = candidates.first { candidate in !otherSeries.contains { $0.hasPrefix(candidate) } }
+    firstNumber = InvoiceNumber(firstFor: history.invoices.first?.number.series ?? unused ?? digits, from: seller)
   }
 
   /// The new documents for a month: invoices for what is not yet billed, then credit notes for reductions.

@@ -43,6 +43,7 @@ struct ReachabilityCheck: Sendable {
   static let recheckMilliseconds: Int64 = 900_000
 
   private let port: UInt16
+  private var publicPort: UInt16?
   private let advertisedHost: String?
   private var witnesses: [NodeID: Witness] = [:]
   /// The last conclusion. It stays while there is no evidence, such as between two connections.
@@ -58,7 +59,16 @@ struct ReachabilityCheck: Sendable {
   mutating func disconnected(_ node: NodeID) { witnesses[node] = nil }
 
   /// Asks all witnesses again, including those whose dial-backs are under way.
-  mutating func restart() { witnesses = witnesses.mapValues { Witness(peer: $0.peer) } }
+  mutating func restart(publicPort: UInt16?) {
+    self.publicPort = publicPort
+    witnesses = witnesses.mapValues { Witness(peer: $0.peer) }
+  }
+
+  /// Only peers beyond the LAN come through the router.
+  private func address(at host: String) -> PeerAddress {
+    let own = PeerAddress(host: host, port: port)
+    return own.scope == .global ? PeerAddress(host: host, port: publicPort ?? port) : own
+  }
 
   /// A dial-back to `host` has arrived.
   mutating func reached(by node: NodeID, at host: String, now: Timestamp) {
@@ -103,7 +113,7 @@ struct ReachabilityCheck: Sendable {
         asked.append(witness.peer.scope)
       }
       witnesses[node]?.deadline = now + Self.answerMilliseconds
-      actions.append(.send(.check(port: port), to: node))
+      actions.append(.send(.check(port: witness.peer.scope == .global ? publicPort ?? port : port), to: node))
     }
     conclude()
   }
@@ -121,11 +131,11 @@ struct ReachabilityCheck: Sendable {
 
   /// The advertised address, or else the one that most peers have dialled. A tie keeps the current one.
   private func address(among hosts: [String]) -> PeerAddress? {
-    if let advertisedHost { return PeerAddress(host: advertisedHost, port: port) }
+    if let advertisedHost { return address(at: advertisedHost) }
     var current: PeerAddress?
     if case .reachable(let address) = result { current = address }
     func rank(_ host: String) -> Int { 2 * hosts.count { $0 == host } + (host == current?.host ? 1 : 0) }
     let best = hosts.sorted().max { rank($0) < rank($1) }
-    return best.map { PeerAddress(host: $0, port: port) } ?? current
+    return best.map(address(at:)) ?? current
   }
 }

@@ -130,7 +130,7 @@ public struct RelayCore: Sendable {
     case .relayFailed(let relay): dialer.noteFailure(of: relay, now: now)
     case .limits(let limits): service.limits = limits
     case .listeningOnIPv6(let address): service.ipv6 = address
-    case .portMappingChanged: check.restart()
+    case .portMappingChanged(let publicPort): check.restart(publicPort: publicPort)
     case .timer: break
     }
     plan(now: now, into: &actions)

@@ -106,7 +106,9 @@ public enum RelayEvent: Sendable {
   /// The node now also takes requests at this IPv6 address.
   case listeningOnIPv6(PeerAddress)
   /// The router has opened or closed the port, so earlier dial-backs say nothing.
-  case portMappingChanged
+  ///
+  /// - Parameter publicPort: the router's port, if that differs from the node's.
+  case portMappingChanged(publicPort: UInt16?)
   /// Time has passed. It is due about once a second.
   case timer
 }

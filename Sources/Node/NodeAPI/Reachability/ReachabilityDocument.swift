@@ -44,7 +44,7 @@ public struct ReachabilityDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// The outcome of the latest request to the router. Both fields are nil until the first one has ended.
+/// The outcome of the latest request to the router. All fields are nil until the first one has ended.
 public struct PortMappingDocument: Codable, Hashable, Sendable {
   public enum Method: String, OpenEnum {
     case natPMP = "nat_pmp"
@@ -53,6 +53,8 @@ public struct PortMappingDocument: Codable, Hashable, Sendable {
 
   /// How the port was opened.
   public var method: Method?
+  /// The router's port, if another machine has the one on which the node listens.
+  public var port: UInt16?
   /// Why it was not.
   public var problem: String?
 
@@ -64,7 +66,8 @@ public struct PortMappingDocument: Codable, Hashable, Sendable {
   public var text: String {
     if let problem { return "your router has not opened the port: \(problem)" }
     guard let method else { return "asking your router to open the port" }
-    return "your router has opened the port by \(method == .natPMP ? "NAT-PMP" : "UPnP")"
+    let opened = port.map { "port \($0)" } ?? "the port"
+    return "your router has opened \(opened) by \(method == .natPMP ? "NAT-PMP" : "UPnP")"
   }
 }
 

@@ -10,19 +10,33 @@ struct HomeRouter: Sendable {
   let port: UInt16
 
   /// Opens the port, or renews its mapping.
-  func open() -> PortMappingDocument {
-    guard let natPMPProblem = request(by: .natPMP, seconds: Self.lifetimeSeconds) else { return .init(method: .natPMP) }
-    guard let upnpProblem = request(by: .upnp, seconds: Self.lifetimeSeconds) else { return .init(method: .upnp) }
-    return PortMappingDocument(problem: "\(natPMPProblem) (NAT-PMP), \(upnpProblem) (UPnP)")
+  func open(renewing former: PortMappingDocument?) -> PortMappingDocument {
+    let external = former?.port ?? port
+    let byNATPMP = request(by: .natPMP, external: external, seconds: Self.lifetimeSeconds)
+    guard let natPMPProblem = byNATPMP.problem else { return byNATPMP }
+    let byUPnP = request(by: .upnp, external: external, seconds: Self.lifetimeSeconds)
+    guard let upnpProblem = byUPnP.problem else { return byUPnP }
+    let firewall = "; ufw drops UPnP's answers and peers, unless you allow your router's address and \(port)/tcp in it"
+    return PortMappingDocument(
+      problem: "\(natPMPProblem) (NAT-PMP), \(upnpProblem) (UPnP)" + (HostFirewall.isUFWEnabled ? firewall : ""))
   }
 
   /// - Returns: why that has failed.
-  func close(openedBy method: PortMappingDocument.Method) -> String? { request(by: method, seconds: 0) }
+  func close(_ mapping: PortMappingDocument) -> String? {
+    mapping.method.flatMap { request(by: $0, external: mapping.port ?? port, seconds: 0).problem }
+  }
 
-  private func request(by method: PortMappingDocument.Method, seconds: UInt32) -> String? {
-    guard let gateway = Self.defaultGateway else { return "no default route" }
-    let problem = method == .natPMP ? map_port_by_natpmp(gateway, port, seconds) : map_port_by_upnp(port, seconds)
-    return problem.map { String(cString: $0) }
+  private func request(by method: PortMappingDocument.Method, external: UInt16, seconds: UInt32) -> PortMappingDocument
+  {
+    guard let gateway = Self.defaultGateway else { return PortMappingDocument(problem: "no default route") }
+    var granted = external
+    let problem =
+      method == .natPMP
+      ? map_port_by_natpmp(gateway, port, &granted, seconds) : map_port_by_upnp(port, &granted, seconds)
+    if let problem { return PortMappingDocument(problem: String(cString: problem)) }
+    var mapping = PortMappingDocument(method: method)
+    mapping.port = granted == port ? nil : granted
+    return mapping
   }
 
   /// In network byte order. libnatpmp would look in `/proc/net`, which the systemd service hides.

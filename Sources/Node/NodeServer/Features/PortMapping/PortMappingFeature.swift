@@ -57,43 +57,48 @@ final class PortMappingFeature: NodeFeature {
   }
 
   func run() async throws {
-    let method = await cancelWhenGracefulShutdown { await self.keepMapping() }
-    if let method { await close(openedBy: method) }
+    let mapping = await cancelWhenGracefulShutdown { await self.keepMapping() }
+    if let mapping { await close(mapping) }
   }
 
   /// - Returns: how the port was last opened, unless it has been closed since.
-  private func keepMapping() async -> PortMappingDocument.Method? {
-    var method: PortMappingDocument.Method?
+  private func keepMapping() async -> PortMappingDocument? {
+    var mapping: PortMappingDocument?
     while !Task.isCancelled {
       state.withLock { $0.isDue = false }
       if state.withLock({ $0.isEnabled }) {
-        method = await open() ?? method
-      } else if let opened = method.take() {
-        await close(openedBy: opened)
+        mapping = await open(renewing: mapping) ?? mapping
+      } else if let opened = mapping.take() {
+        await close(opened)
         dropIncomingPeers()
       }
       await changes.waitUntil(atMost: Self.renewalPause) { state.withLock { $0.isDue } }
     }
-    return method
+    return mapping
   }
 
-  private func open() async -> PortMappingDocument.Method? {
+  private func open(renewing former: PortMappingDocument?) async -> PortMappingDocument? {
     var outcome = PortMappingDocument(problem: "the node listens only on \(relays.listening.host)")
     if !relays.listening.isLoopback {
       // The pool refuses work only while the node stops.
-      guard let answer = try? await NIOThreadPool.singleton.runIfActive({ self.router.open() }) else { return nil }
+      guard let answer = try? await NIOThreadPool.singleton.runIfActive({ self.router.open(renewing: former) }) else {
+        return nil
+      }
       outcome = answer
     }
     let isNews = state.withLock { [outcome] in exchange(&$0.outcome, with: outcome) != outcome }
     if isNews { relays.logger.notice("asked the router to open the port", metadata: ["outcome": "\(outcome.text)"]) }
+    let mapping = outcome.method == nil ? nil : outcome
     let isUnreachable = relays.core.withLock { $0.reachability == .unreachable }
-    if isNews || (outcome.method != nil && isUnreachable) { relays.post(.portMappingChanged) }
-    return outcome.method
+    if isNews || (mapping != nil && isUnreachable) {
+      relays.post(.portMappingChanged(publicPort: (mapping ?? former)?.port))
+    }
+    return mapping
   }
 
-  private func close(openedBy method: PortMappingDocument.Method) async {
+  private func close(_ mapping: PortMappingDocument) async {
     // In a task of its own, so that a node that stops just now still closes the port.
-    let closing = Task { try await NIOThreadPool.singleton.runIfActive { self.router.close(openedBy: method) } }
+    let closing = Task { try await NIOThreadPool.singleton.runIfActive { self.router.close(mapping) } }
     if let problem = try? await closing.value {
       relays.logger.warning("the router has not closed the port", metadata: ["why": "\(problem)"])
     }
@@ -104,6 +109,6 @@ final class PortMappingFeature: NodeFeature {
     for connection in relays.transport.connections where connection.direction == .inbound && connection.relay == nil {
       connection.close("the router's port is closed")
     }
-    relays.post(.portMappingChanged)
+    relays.post(.portMappingChanged(publicPort: nil))
   }
 }
