@@ -38,6 +38,8 @@ public struct GPUUseDocument: Codable, Hashable, Sendable {
 
   /// Its id.
   public var id: String
+  /// Its number among its driver's GPUs; nil in a cluster.
+  public var index: Int?
   /// Who has it.
   public var use: Use
   /// Whether the worker has idle work for it.
@@ -50,6 +52,9 @@ public struct GPUUseDocument: Codable, Hashable, Sendable {
   public var source: String?
   /// Why its idle work has ended by itself.
   public var problem: String?
+
+  /// What the owner calls it: its number, or else its id.
+  public var label: String { index.map { "\($0)" } ?? id }
 
   /// One with the fields that are always there.
   public init(id: String, use: Use, hasIdleWork: Bool) {

@@ -47,7 +47,10 @@ package struct Interruptions {
     let byMachine = Dictionary(grouping: leases) { context.market.machine.machine(running: $0.trade) }
     var due = byMachine.flatMap { name, leases in leases.filter { isNeededByOwner($0, on: name) }.map(\.trade) }
     for (situation, names) in inputs.situation.machineGroups {
-      for name in names { due += displaced(among: byMachine[name] ?? [], on: name, situation) }
+      for name in names {
+        let rivals = (byMachine[name] ?? []).filter { !inputs.leasesOnOwnersGPUs.contains($0.trade) }
+        due += displaced(among: rivals, on: name, situation)
+      }
     }
     return Set(due).sorted()
   }
@@ -55,6 +58,7 @@ package struct Interruptions {
   private func stock(of name: MachineName) -> MachineStock? { inputs.cluster?[name] ?? inputs.machine }
 
   private func isNeededByOwner(_ lease: Lease, on name: MachineName) -> Bool {
+    if inputs.leasesOnOwnersGPUs.contains(lease.trade) { return true }
     let slots = lease.sold.slots
     if let event = inputs.powerEvent, event.machines?.contains(name) ?? true {
       let start = genesis.start(of: slots.start)
@@ -76,7 +80,8 @@ package struct Interruptions {
       let running = leases.filter { $0.sold.holds(slot) && !displaced.contains($0.trade) }
       for (gpuClass, rivals) in Dictionary(grouping: running, by: \.sold.gpuClass) {
         let firm = firmSales.filter { $0.gpuClass == gpuClass && $0.holds(slot) }
-        let room = room(of: gpuClass, besides: firm, at: start, situation)
+        let room =
+          room(of: gpuClass, besides: firm, at: start, situation) + inputs.ownersGPUsInUse[gpuClass, default: 0]
         let victims = Preemption.victims(among: rivals, room: room, gpus: \.sold.gpus)
         displaced += victims.filter { start <= $0.horizon }.map(\.trade)
       }

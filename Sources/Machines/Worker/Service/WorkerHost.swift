@@ -228,6 +228,7 @@ public final class WorkerHost: Sendable {
     return surroundings.machine.gpus.map { gpu in
       let user: GPUUseDocument.Use = idle.runs(on: gpu.id) ? .idle : taken.contains(gpu.id) ? .lease : .off
       var use = GPUUseDocument(id: gpu.id, use: user, hasIdleWork: idle.isMeant(for: gpu.id))
+      use.index = gpu.index
       use.watts = gpu.sample?.watts
       use.loadPercent = gpu.sample?.loadPercent
       use.source = gpu.sample?.source

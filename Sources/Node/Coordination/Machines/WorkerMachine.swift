@@ -38,6 +38,8 @@ package struct WorkerMachine: Sendable {
   package private(set) var specification: MachineSpecification?
   /// Whether the worker is too old to report a specification.
   private(set) var isUnmeasured = false
+  /// The ids of the single GPUs that the owner has taken back.
+  package private(set) var takenBack: Set<String> = []
   /// Nil without a worker.
   package var health: MachineHealth?
   /// What each GPU did at the last report.
@@ -130,7 +132,12 @@ package struct WorkerMachine: Sendable {
     return availability
   }
 
-  package func isWithheld(_ id: String) -> Bool { withheldIDs.contains(id) }
+  package func isWithheld(_ id: String) -> Bool { withheldIDs.contains(id) || takenBack.contains(id) }
+
+  package mutating func takeBack(_ ids: Set<String>) {
+    takenBack = ids
+    if isKnown { reported = stocks() }
+  }
 
   /// The slots that a window touches; nil if it is empty.
   private func slots(of window: MaintenanceWindow) -> SlotRange? {

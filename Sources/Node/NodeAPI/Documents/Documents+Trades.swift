@@ -224,6 +224,8 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var backup: BackupDocument?
   /// What is still open after a restore; nil if nothing is.
   public var restore: RestoreDocument?
+  /// The power event that is in force.
+  public var shed: ShedOutlookDocument?
   /// In the answer to a reload: the changed settings that apply only after a restart; nil without any.
   public var needsRestart: [String]?
   /// What concerns all of its accounts together.

@@ -4,6 +4,8 @@ public struct ShedRequest: Codable, Hashable, Sendable {
   public var durationMs: Int64?
   /// The machines of a cluster that it concerns; nil for all.
   public var machines: [String]?
+  /// The numbers or ids of the GPUs that it concerns, besides those already taken back; nil for all.
+  public var gpus: [String]?
   /// Who has asked for it, for the report.
   public var note: String?
 
@@ -25,6 +27,10 @@ public struct ShedReportDocument: Codable, Hashable, Sendable, SignedJSON {
   public var note: String?
   /// The machines of a cluster that it concerns; nil for all.
   public var machines: [String]?
+  /// The ids of the only GPUs that it concerns; nil for all.
+  public var onlyGpus: [String]?
+  /// When the owner gets the GPUs; nil once the event has ended.
+  public var outlook: ShedOutlookDocument?
   /// When it began.
   public var startMs: Int64
   /// When it is to end.
@@ -59,6 +65,22 @@ public struct ShedReportDocument: Codable, Hashable, Sendable, SignedJSON {
     self.watts = watts
     self.joules = joules
   }
+}
+
+/// What a power event that is in force means for the owner.
+public struct ShedOutlookDocument: Codable, Hashable, Sendable {
+  /// What it concerns, such as `GPU 1`; nil for all GPUs.
+  public var scope: String?
+  /// When the event ends by itself.
+  public var untilMs: Int64?
+  /// When the last lease leaves; nil if the GPUs are free.
+  public var freeMs: Int64?
+  /// `true` if a renter can still delay that by extending its lease.
+  public var mayBeExtended: Bool?
+  /// When a firm booking needs the GPUs again.
+  public var nextLeaseMs: Int64?
+
+  public init() {}
 }
 
 /// A GPU in a power event.

@@ -137,11 +137,14 @@ extension DocumentText {
       report.endMs.map { "ended \(moment($0))" }
       ?? "continues until "
       + "\(report.untilMs.map(moment) ?? (report.cause == "file" ? "its file is removed" : "shed off"))"
-    let place = report.machines.map { " on " + $0.joined(separator: ", ") } ?? ""
+    let scope = report.outlook?.scope ?? (report.machines ?? report.onlyGpus)?.joined(separator: ", ")
+    let place = scope.map { " on " + $0 } ?? ""
     var lines = [
-      "Power event\(place) from \(moment(report.startMs)), \(end)\(report.note.map { ": \($0)" } ?? "")",
-      "  \(hundredths(Int128(report.withdrawnGpuSeconds) * 2500 / 9)) unsold GPU-hours withdrawn",
+      "Power event\(place) from \(moment(report.startMs)), \(end)\(report.note.map { ": \($0)" } ?? "")"
     ]
+    if report.onlyGpus == nil {
+      lines.append("  \(hundredths(Int128(report.withdrawnGpuSeconds) * 2500 / 9)) unsold GPU-hours withdrawn")
+    }
     let interrupted = report.gpus.count { $0.interrupted == true }
     if interrupted > 0 { lines.append("  interruptible leases on \(counted(interrupted, "GPU")) were given notice") }
     if report.gpus.count > interrupted {
@@ -158,6 +161,24 @@ extension DocumentText {
         "  \(report.watts) W and \(hundredths(Int128(report.joules) * 5 / 18)) kWh shed, \(ways.joined(separator: " and "))"
       )
     }
+    if let outlook = report.outlook { lines += freeTimes(outlook, moment: moment) }
     return lines.map(TerminalText.clean).joined(separator: "\n")
+  }
+
+  /// The lines of `status` about a power event.
+  func statusLines(_ outlook: ShedOutlookDocument) -> [String] {
+    let end = outlook.untilMs.map { time.short(milliseconds: $0) } ?? "you run `p2pnode shed off`"
+    return ["\(outlook.scope ?? "all GPUs") taken back until \(end)"]
+      + Self.freeTimes(outlook) { time.short(milliseconds: $0) }
+  }
+
+  private static func freeTimes(_ outlook: ShedOutlookDocument, moment: (Int64) -> String) -> [String] {
+    let when = outlook.freeMs.map { "from \(moment($0))" } ?? "now"
+    var lines = ["You can use \(outlook.scope ?? "your GPUs") \(when)."]
+    if outlook.mayBeExtended == true {
+      lines.append("A renter can still extend its lease, unless you take back all GPUs.")
+    }
+    if let next = outlook.nextLeaseMs { lines.append("Stop by \(moment(next)), when a firm booking starts.") }
+    return lines
   }
 }

@@ -108,27 +108,31 @@ struct StandingDeclaration: CommandDeclaration {
 
 struct ShedDeclaration: CommandDeclaration {
   let name = "shed"
-  let usage = "shed [on MACHINES] [now [NOTE] | for DURATION [NOTE] | off]"
-  let summary = "Take back all GPUs that have no firm lease."
+  let usage = "shed [gpu N | on MACHINES] [now [NOTE] | for DURATION [NOTE] | off]"
+  let summary = "Take back your GPUs, and see when they are free."
   let details = """
     Interruptible leases end after their notice, and firm leases keep running.
     Standing offers return when the power event ends, but offers that you placed
-    manually lose those hours. In a cluster, on gpu1,gpu2 limits the event to
-    those machines.
+    manually lose those hours. To take back only one GPU, name it as nvidia-smi
+    does: shed gpu 0. In a cluster, name machines: shed on rig1,rig2 now.
     Without arguments, it lists the signed reports of power events. Save them with
     --json, and check them with `verify`.
 
     Example: shed for 2h asked by the grid
     """
-  let firstWords = ["now", "for", "on", "off"]
+  let firstWords = ["now", "for", "gpu", "on", "off"]
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     guard !reader.isAtEnd else { return .call(API.shedReports) { $0.shed(reports: $1) } }
-    let machines = reader.accept("on") ? try reader.next("the machines").split(separator: ",").map(String.init) : nil
-    let word = try machines == nil ? reader.expect("now", "for", "off") : reader.expect("now", "for")
-    if word == "off" { return .call(API.endShed) { $0.shed($1) } }
     var request = ShedRequest()
-    request.machines = machines
+    if reader.accept("gpu") {
+      request.gpus = try reader.next("the GPU's number").split(separator: ",").map(String.init)
+      if reader.isAtEnd { return .call(API.shed, body: request) { $0.shed($1) } }
+    } else if reader.accept("on") {
+      request.machines = try reader.next("the machines").split(separator: ",").map(String.init)
+    }
+    let word = try request == ShedRequest() ? reader.expect("now", "for", "off") : reader.expect("now", "for")
+    if word == "off" { return .call(API.endShed) { $0.shed($1) } }
     if word == "for" || reader.accept("for") { request.durationMs = try reader.duration() }
     request.note = reader.rest()
     return .call(API.shed, body: request) { $0.shed($1) }

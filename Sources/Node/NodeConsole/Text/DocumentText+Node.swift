@@ -17,6 +17,10 @@ extension DocumentText {
       let isReminder = status.reminders?.contains(trouble) == true
       table.append(isReminder ? "to do" : "trouble", trouble, isReminder ? .yellow : .red)
     }
+    let shedLines = status.shed.map(statusLines) ?? []
+    for (index, line) in shedLines.enumerated() {
+      table.append(index == 0 ? "shed" : "", line, .yellow)
+    }
     for item in status.restore?.awaited ?? [] { table.append("awaited", item, .yellow) }
     if let backup = status.backup {
       table.append("backup", age(of: backup, nowMs: status.timeMs), backup.timeMs == nil ? .yellow : .plain)

@@ -102,16 +102,17 @@ extension ShedReportDocument {
   ///
   /// - Parameter interruptible: the ids of those leases' GPUs.
   package init(
-    cause: String, machines: [String]? = nil, _ devices: [GPUClassIndex: [GPUUseDocument]],
+    cause: String, machines: [String]? = nil, onlyGPUs: [String]? = nil, _ devices: [GPUClassIndex: [GPUUseDocument]],
     interruptible: Set<String> = [], genesis: Genesis, at time: Timestamp
   ) {
     self.init(
       format: ShedReportDocument.formatName, network: "", node: "", cause: cause, startMs: time.milliseconds,
       withdrawnGpuSeconds: 0, gpus: [], watts: 0, joules: 0)
     self.machines = machines
+    onlyGpus = onlyGPUs
     gpus = devices.sorted { $0.key < $1.key }.flatMap { gpuClass, gpus in
       let leased = gpus.filter {
-        $0.use == .lease && interruptible.contains($0.id) && concerns(MachineName(ofGPU: $0.id))
+        $0.use == .lease && interruptible.contains($0.id) && concerns(gpu: $0.id)
       }
       return (gpus.filter(isShedding) + leased).map { gpu in
         var shed = ShedGPUDocument(
@@ -123,12 +124,14 @@ extension ShedReportDocument {
     }
   }
 
-  /// Whether the event concerns a machine.
-  package func concerns(_ name: MachineName) -> Bool { machines?.contains(name.description) ?? true }
+  /// Whether the event concerns a whole machine.
+  package func concerns(_ name: MachineName) -> Bool { onlyGpus == nil && machines?.contains(name.description) ?? true }
+
+  package func concerns(gpu id: String) -> Bool { onlyGpus?.contains(id) ?? concerns(MachineName(ofGPU: id)) }
 
   /// Whether a GPU does idle work that the event ends.
   fileprivate func isShedding(_ gpu: GPUUseDocument) -> Bool {
-    gpu.use == .idle && concerns(MachineName(ofGPU: gpu.id))
+    gpu.use == .idle && concerns(gpu: gpu.id)
   }
 
   fileprivate mutating func observe(at index: Int, watts draw: Int64, for span: Int64, until time: Timestamp) {

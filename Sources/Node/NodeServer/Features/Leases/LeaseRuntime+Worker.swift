@@ -17,12 +17,22 @@ extension LeaseRuntime {
     var lease = core.workerLease(for: sale, on: ids, setup, after: former, isPaused: isPaused, now: clock.now)
     lease.renter = sale.terms.buyer.hex
     guard machine.cluster != nil else {
-      if ids.isEmpty { lease.among = machine.ids(of: sale.terms.gpuClass) }
+      if ids.isEmpty { lease.among = candidateGPUs(for: sale) }
       worker?.send(.prepare(lease))
       return
     }
     let formerMachine = former.flatMap(core.lease).flatMap(Self.machine(of:))
     prepareInCluster(lease, of: sale, after: formerMachine)
+  }
+
+  private func candidateGPUs(for sale: Sale) -> [String] {
+    guard !machine.takenBack.isEmpty else { return machine.ids(of: sale.terms.gpuClass) }
+    return schedule(freeing: machine.takenBack).candidates(for: sale.trade, of: sale.terms.gpuClass)
+  }
+
+  /// - Parameter ids: the GPUs that the owner wants; nil for all.
+  func schedule(freeing ids: Set<String>?) -> GPUSchedule {
+    GPUSchedule(ledger.core, own: own, machine: machine, wanted: ids, now: clock.now)
   }
 
   /// Only the node's core knows which machine has room, so the command goes by way of its queue.

@@ -71,7 +71,7 @@ extension StandingRuntime {
     document.machines = machine.machineDocuments
     // A cluster has too many GPUs to list, and its machines say the same.
     for index in document.classes.indices where document.machines != nil { document.classes[index].devices = [] }
-    document.shed = try journal.meter.event.map(signed)
+    document.shed = try await currentReport()
     return document
   }
 }

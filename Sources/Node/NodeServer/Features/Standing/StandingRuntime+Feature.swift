@@ -16,6 +16,8 @@ extension StandingRuntime: NodeFeature {
 
   func apply(_ settings: NodeSettings) async { await go(by: settings.section(), settings.section(OfferPolicy.self)) }
 
+  func addStatus(to status: inout StatusDocument) async { status.shed = await outlook() }
+
   func run() async throws {
     // Apart, so that a slow command of the owner's does not hold up a power event.
     async let polling: Void = Periodic.run(every: .seconds(1)) { await self.poll() }

@@ -1,8 +1,11 @@
+import Coordination
 import Files
 import Foundation
 import Market
 import NodeAPI
 import Standing
+import Supplying
+import WorkerProtocol
 
 /// Power events and their reports.
 extension StandingRuntime {
@@ -10,6 +13,9 @@ extension StandingRuntime {
 
   private var shedFile: String { directory.resolve(settings.shedFile) }
   private var hasShedFile: Bool { access(shedFile, F_OK) == 0 }
+
+  /// The ids of the GPUs of an event that does not concern whole machines.
+  var takenBack: Set<String> { Set(journal.meter.event?.onlyGpus ?? []) }
 
   /// Begins an event or changes its end, and returns when the unsold hours are withdrawn.
   func shed(_ request: ShedRequest) async throws -> ShedReportDocument {
@@ -26,7 +32,10 @@ extension StandingRuntime {
     if let current = journal.meter.event, current.machines != machines {
       throw Problem.notNow("A power event is already active for other machines", "end it first with `shed off`")
     }
-    var event = journal.meter.event ?? begin(cause: "request", machines: machines, now: now)
+    let gpus = try request.gpus.flatMap(takenGPUs)
+    // A report has one baseline, so taking back more GPUs begins a new one.
+    if let current = journal.meter.event, current.onlyGpus != gpus { _ = try end(current, at: now) }
+    var event = journal.meter.event ?? begin(cause: "request", machines: machines, gpus: gpus, now: now)
     (event.cause, event.untilMs, event.note) = (
       "request", request.durationMs.map { now.milliseconds + $0 }, request.note ?? event.note
     )
@@ -41,7 +50,57 @@ extension StandingRuntime {
           + "will retry"
       )
     }
-    return try signed(journal.meter.event ?? event)
+    return try await currentReport() ?? signed(event)
+  }
+
+  /// The ids of the named GPUs and of those already taken back; nil if those are all that there are.
+  private func takenGPUs(adding names: [String]) throws -> [String]? {
+    guard machine.cluster == nil else {
+      throw Problem.badRequest("a cluster chooses its GPUs itself; take back a machine with `shed on NAME now`")
+    }
+    guard journal.meter.event == nil || !takenBack.isEmpty else {
+      throw Problem.notNow("All GPUs are taken back already", "end that first with `shed off`")
+    }
+    let all = devices.values.joined().sorted { $0.label < $1.label }
+    guard !all.isEmpty else { throw Problem.notNow("No worker reports GPUs", "`shed now` works without one") }
+    let allowed = all.map(\.label).joined(separator: ", ")
+    guard !names.isEmpty else { throw Problem.badRequest("no GPU is named; allowed: \(allowed)") }
+    var ids = takenBack
+    for name in names {
+      let named = all.filter { $0.id == name || $0.label == name }
+      guard !named.isEmpty else { throw Problem.badRequest("the GPU is \"\(name.excerpt)\"; allowed: \(allowed)") }
+      ids.formUnion(named.map(\.id))
+    }
+    return ids.isSuperset(of: all.map(\.id)) ? nil : ids.sorted()
+  }
+
+  func addLeasesOnOwnersGPUs(to inputs: inout SupplyInputs) async {
+    guard !takenBack.isEmpty else { return }
+    let schedule = await leases.schedule(freeing: takenBack)
+    inputs.leasesOnOwnersGPUs = schedule.holders
+    for gpuClass in machine.idsByClassIndex.keys {
+      let name = genesis.gpuClass(at: gpuClass).id
+      inputs.ownersGPUsInUse[gpuClass] = Int64(schedule.firmlyHeldGPUs(of: name, at: clock.now))
+    }
+  }
+
+  /// Nil without an event.
+  func outlook() async -> ShedOutlookDocument? {
+    guard let event = journal.meter.event else { return nil }
+    let labels = event.onlyGpus?.map { id in "GPU " + (machine.uses.first { $0.id == id }?.label ?? id) }
+    let scope = labels ?? event.machines
+    let wanted = scope.map { _ in Set(machine.idsByClass.values.joined().filter(event.concerns(gpu:))) }
+    var outlook = await leases.schedule(freeing: wanted).outlook(now: clock.now)
+    outlook.scope = scope?.joined(separator: ", ")
+    outlook.untilMs = event.untilMs
+    return outlook
+  }
+
+  /// The report of the event that is in force.
+  func currentReport() async throws -> ShedReportDocument? {
+    guard var report = journal.meter.event else { return nil }
+    report.outlook = await outlook()
+    return try signed(report)
   }
 
   /// The names, each once and ascending.
@@ -67,7 +126,7 @@ extension StandingRuntime {
   }
 
   /// The latest first.
-  func reports() throws -> [ShedReportDocument] {
+  func reports() async throws -> [ShedReportDocument] {
     let names = try Folder.names(in: directory.shedFolder).filter {
       $0.hasSuffix(".json")
     }
@@ -75,7 +134,7 @@ extension StandingRuntime {
       try? NodeJSON.decode(
         ShedReportDocument.self, from: WholeFile.read("\(directory.shedFolder)/\(name)", limit: 4 << 20))
     }
-    return try (journal.meter.event.map { [try signed($0)] } ?? []) + past
+    return try await [currentReport()].compactMap(\.self) + past
   }
 
   /// Begins and ends events as the file and the clock say.
@@ -84,18 +143,23 @@ extension StandingRuntime {
       if until <= now || event.cause == "file" && !hasShedFile { _ = try end(event, at: min(until, now)) }
     }
     // The file concerns all machines, so it replaces an event for some of them.
-    if let event = journal.meter.event, event.machines != nil, hasShedFile { _ = try end(event, at: now) }
+    if let event = journal.meter.event, event.machines != nil || event.onlyGpus != nil, hasShedFile {
+      _ = try end(event, at: now)
+    }
     if journal.meter.event == nil, hasShedFile { journal.meter.event = begin(cause: "file", now: now) }
   }
 
-  func signed(_ report: ShedReportDocument) throws -> ShedReportDocument {
+  private func signed(_ report: ShedReportDocument) throws -> ShedReportDocument {
     try report.signed(by: leases.ledger.identity, network: genesis.networkID)
   }
 
-  private func begin(cause: String, machines: [String]? = nil, now: Timestamp) -> ShedReportDocument {
+  private func begin(cause: String, machines: [String]? = nil, gpus: [String]? = nil, now: Timestamp)
+    -> ShedReportDocument
+  {
     leases.logger.notice("a power event started", metadata: ["cause": "\(cause)"])
     return ShedReportDocument(
-      cause: cause, machines: machines, devices, interruptible: interruptibleGPUs, genesis: genesis, at: now)
+      cause: cause, machines: machines, onlyGPUs: gpus, devices, interruptible: interruptibleGPUs, genesis: genesis,
+      at: now)
   }
 
   private func end(_ event: ShedReportDocument, at time: Timestamp) throws -> ShedReportDocument {

@@ -64,6 +64,7 @@ actor StandingRuntime {
     saved = (journal, clock.now)
     supply = try await SupplyDriver(context, ledger: leases.ledger, standing: journal.record)
     await node.handle(.supply(.policy(inputs.effectivePolicy)))
+    await withholdTakenGPUs()
   }
 
   var node: NodeRuntime { leases.node }
@@ -115,7 +116,9 @@ actor StandingRuntime {
     if leases.worker != nil { inputs.machine = MachineStock(gpus: sellable.gpus, availability: sellable.availability) }
     inputs.cluster = sellable.cluster
     let shedMachines = journal.meter.event?.machines?.map { MachineName($0) }
-    inputs.powerEvent = shedUntil.map { PowerEvent(until: $0, machines: shedMachines.map(Set.init)) }
+    if takenBack.isEmpty {
+      inputs.powerEvent = shedUntil.map { PowerEvent(until: $0, machines: shedMachines.map(Set.init)) }
+    }
     return inputs
   }
 
@@ -166,6 +169,7 @@ actor StandingRuntime {
     if leases.worker != nil { journal.meter.note(devices, in: situation, at: now) }
     // A report that cannot be written must not keep offers from being withdrawn.
     let eventUpdate = Result { try followEvent(now: now) }
+    if machine.takenBack != takenBack { await withholdTakenGPUs() }
     let isInformed = curve.source == settings.curve && earnings.source == settings.earningsSource
     if isInformed || journal.meter.event != nil { allowIdleWork(now: now) }
     let hadRecentPrices = hasRecentPrices
@@ -186,6 +190,7 @@ actor StandingRuntime {
     inputs.ledger = await LedgerActor.run { [leases] in
       leases.isRestored ? LedgerSupply(leases.ledger.core, now: leases.clock.now) : nil
     }
+    await addLeasesOnOwnersGPUs(to: &inputs)
     let outcome = await carryOut(.reconcile(inputs))
     journal.meter.event?.withdrawnGpuSeconds += outcome.withdrawnGPUSeconds
     try eventUpdate.get()
@@ -194,6 +199,13 @@ actor StandingRuntime {
     let hasNewPrices = journal.followed != saved.journal.followed || journal.idleEarnings != saved.journal.idleEarnings
     if hasNewPrices || abs(now - saved.time) >= Self.savingMilliseconds { try save() }
     trouble = nil
+  }
+
+  private func withholdTakenGPUs() async {
+    machine = await LedgerActor.run { [leases, takenBack] in
+      if leases.machine.takenBack != takenBack { leases.changeMachine { $0.takeBack(takenBack) } }
+      return leases.machine
+    }
   }
 
   private func allowIdleWork(now: Timestamp) {
