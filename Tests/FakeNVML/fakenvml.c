@@ -180,6 +180,12 @@ nvmlReturn_t nvmlDeviceGetUtilizationRates(nvmlDevice_t device, unsigned int *pe
   return outcome("nvmlDeviceGetUtilizationRates", device);
 }
 
+nvmlReturn_t nvmlDeviceGetTemperature(nvmlDevice_t device, int sensor, unsigned int *celsius) {
+  if (sensor != 0) return invalid_argument;
+  *celsius = 64;
+  return outcome("nvmlDeviceGetTemperature", device);
+}
+
 nvmlReturn_t nvmlDeviceGetPowerUsage(nvmlDevice_t device, unsigned int *milliwatts) {
   *milliwatts = 61600;
   return outcome("nvmlDeviceGetPowerUsage", device);

@@ -12,6 +12,8 @@ public struct AMDRenderDevice: Hashable, Sendable {
   public let loadPercent: Int64?
   /// The power that it draws now.
   public let drawWatts: Int64?
+  /// Its temperature.
+  public let celsius: Int64?
   /// The memory that is in use.
   public let usedMiB: Int64?
 
@@ -35,6 +37,7 @@ public struct AMDRenderDevice: Hashable, Sendable {
         path: "/dev/dri/\(name)", id: "0x" + String(id, radix: 16), memoryMiB: Int64(bytes >> 20),
         loadPercent: number("gpu_busy_percent").map { Int64(min($0, 100)) },
         drawWatts: microwatts.map { Int64($0 / 1_000_000) },
+        celsius: sensors.first.flatMap { number("hwmon/\($0)/temp1_input") }.map { Int64($0 / 1000) },
         usedMiB: number("mem_info_vram_used").map { Int64($0 >> 20) })
     }
   }

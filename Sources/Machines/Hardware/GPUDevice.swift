@@ -22,6 +22,8 @@ public struct GPUDevice: Codable, Hashable, Sendable {
   public var loadPercent: Int64?
   /// The power that it draws now; nil when the driver does not report it.
   public var drawWatts: Int64?
+  /// Its temperature; nil when the driver does not report it.
+  public var celsius: Int64?
   /// The memory that is in use; nil when the driver does not report it.
   public var usedMiB: Int64?
   /// `nvlink` when a link is up, otherwise `pcie`; nil when the driver does not report it.

@@ -99,6 +99,8 @@ struct NVMLProbe {
     device.usedMiB = Int64(memory.used >> 20)
     var percentages: [UInt32] = [0, 0]
     if library.load?(handle, &percentages) == 0 { device.loadPercent = Int64(min(percentages[0], 100)) }
+    var celsius: UInt32 = 0
+    if library.temperature?(handle, 0, &celsius) == 0 { device.celsius = Int64(celsius) }
     device.isPartitioned = mode != 0
     device.interconnect = interconnect(handle, at: index)
     readPlacement(of: handle, into: &device)

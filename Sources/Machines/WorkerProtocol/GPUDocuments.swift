@@ -48,6 +48,8 @@ public struct GPUUseDocument: Codable, Hashable, Sendable {
   public var watts: Int64?
   /// How busy it is.
   public var loadPercent: Int64?
+  /// Its temperature.
+  public var celsius: Int64?
   /// The driver that has measured it.
   public var source: String?
   /// Why its idle work has ended by itself.

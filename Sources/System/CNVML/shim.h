@@ -45,6 +45,8 @@ typedef int (*p2pnvml_device_load)(p2pnvml_device device, unsigned int *percenta
 typedef int (*p2pnvml_device_mig)(p2pnvml_device device, unsigned int *current, unsigned int *pending);
 /// `nvmlDeviceGetNvLinkState`: 0 is inactive, 1 is active.
 typedef int (*p2pnvml_device_link)(p2pnvml_device device, unsigned int link, unsigned int *state);
+/// `nvmlDeviceGetTemperature`: sensor 0 is the chip's.
+typedef int (*p2pnvml_device_sensor)(p2pnvml_device device, unsigned int sensor, unsigned int *celsius);
 /// `nvmlDeviceGetPciInfo_v3`.
 typedef int (*p2pnvml_device_pci)(p2pnvml_device device, p2pnvml_pci *pci);
 /// `nvmlDeviceGetNvLinkRemotePciInfo_v2`.

@@ -29,7 +29,7 @@ struct GPUAccessFinder {
     return MachineGPU(
       observed: observed, access: passage.access, index: device.index, vendor: device.vendor, files: passage.files,
       driverSetup: passage.driverSetup,
-      sample: GPUSample(device))
+      sample: GPUSample(device), celsius: device.celsius)
   }
 
   /// How a program uses the GPU; nil if none does. Drivers and small desktops take some memory, and servers such as vLLM

@@ -30,6 +30,7 @@ struct MachineGPU: Hashable, Sendable {
   var driverSetup: DriverSetup?
   /// What it did when it was found; nil for a stand-in.
   var sample: GPUSample?
+  var celsius: Int64?
 
   var document: LeasedGPUDocument { observed.document }
   var id: String { observed.id }

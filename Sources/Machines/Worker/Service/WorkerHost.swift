@@ -229,6 +229,7 @@ public final class WorkerHost: Sendable {
       let user: GPUUseDocument.Use = idle.runs(on: gpu.id) ? .idle : taken.contains(gpu.id) ? .lease : .off
       var use = GPUUseDocument(id: gpu.id, use: user, hasIdleWork: idle.isMeant(for: gpu.id))
       use.index = gpu.index
+      use.celsius = gpu.celsius
       use.watts = gpu.sample?.watts
       use.loadPercent = gpu.sample?.loadPercent
       use.source = gpu.sample?.source

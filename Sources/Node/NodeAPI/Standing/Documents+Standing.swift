@@ -68,6 +68,8 @@ public struct StandingDocument: Codable, Hashable, Sendable {
   public var classes: [ClassWeekDocument]
   /// Since local midnight, by use.
   public var today: [DaySumDocument]
+  /// The last 30 days by the node's clock, ending with today.
+  public var days: [EarnedDayDocument]?
   /// What keeps the node from doing as it was told.
   public var troubles: [String]
   /// The power event that goes on.
@@ -157,6 +159,19 @@ public struct DaySumDocument: Codable, Hashable, Sendable {
     self.gpuSeconds = gpuSeconds
     self.joules = joules
     self.costMicros = costMicros
+    self.earnedMicros = earnedMicros
+  }
+}
+
+/// What a node has earned on one day.
+public struct EarnedDayDocument: Codable, Hashable, Sendable {
+  /// The day's local midnight.
+  public var startMs: Int64
+  /// What both sides have signed, without tax.
+  public var earnedMicros: Int64
+
+  public init(startMs: Int64, earnedMicros: Int64) {
+    self.startMs = startMs
     self.earnedMicros = earnedMicros
   }
 }

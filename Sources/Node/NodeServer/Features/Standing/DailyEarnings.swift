@@ -1,8 +1,9 @@
 import Accounts
 import Channels
 import Market
+import NodeAPI
 
-/// What the node has earned today. The page asks every few seconds, so all sales are added up only after a change.
+/// What the node has earned on each of the last days. The page asks every few seconds, so all sales are added up only after a change.
 struct DailyEarnings {
   private struct Inputs: Equatable {
     let midnight: Timestamp
@@ -15,16 +16,25 @@ struct DailyEarnings {
 
   private static let dayMilliseconds: Int64 = 86_400_000
 
-  private var inputs: Inputs?
-  private var total: Int64 = 0
+  private static let dayCount: Int = 30
 
-  mutating func micros(in accounts: AccountCore, since midnight: Timestamp) -> Int64 {
+  private var inputs: Inputs?
+  private var days: [EarnedDayDocument] = []
+
+  /// Today comes last.
+  mutating func days(in accounts: AccountCore, calendar: LocalCalendar, now: Timestamp) -> [EarnedDayDocument] {
+    let midnight = calendar.midnight(before: now)
     let present = Inputs(
       midnight: midnight, journalVersion: accounts.journalVersion, policy: accounts.policy,
       conditions: accounts.counterparties.map(accounts.conditions(of:)), gasCosts: accounts.gasCosts,
       feeCount: accounts.lightningStatus.feeCount)
-    if present != inputs { total = Income(of: accounts).netMicros(in: midnight..<midnight + Self.dayMilliseconds) }
+    guard present != inputs else { return days }
     inputs = present
-    return total
+    let income = Income(of: accounts)
+    let starts = Array(sequence(first: midnight) { calendar.midnight(before: $0 - 1) }.prefix(Self.dayCount).reversed())
+    days = zip(starts, starts.dropFirst() + [midnight + Self.dayMilliseconds]).map { start, end in
+      EarnedDayDocument(startMs: start.milliseconds, earnedMicros: income.netMicros(in: start..<end))
+    }
+    return days
   }
 }

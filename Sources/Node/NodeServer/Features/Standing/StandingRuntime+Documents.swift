@@ -55,19 +55,19 @@ extension StandingRuntime {
     async throws
     -> StandingDocument
   {
-    let midnight = calendar.midnight(before: clock.now)
     let accounts = await leases.ledger.snapshot
-    let earned = dailyEarnings.micros(in: accounts, since: midnight)
+    let days = dailyEarnings.days(in: accounts, calendar: calendar, now: clock.now)
     let now = clock.now
     var document = StandingDocument(
       offers: settings.offers.map(\.document),
       classes: situation.week(of: Array(supplies.values), devices: devices, at: now),
-      today: journal.meter.today(leaseMicros: earned),
+      today: journal.meter.today(leaseMicros: days.last?.earnedMicros ?? 0),
       troubles: machineTroubles + (isWorkerAway ? [] : situation.troubles(at: now)))
     document.troubles += Set(devices.values.joined().compactMap(\.problem)).sorted().map {
       "Idle work \($0); the worker's log has its output."
     }
     (document.powerPrice, document.idleEarns) = (settings.priceText, settings.earnsText)
+    document.days = days
     document.machines = machine.machineDocuments
     // A cluster has too many GPUs to list, and its machines say the same.
     for index in document.classes.indices where document.machines != nil { document.classes[index].devices = [] }
