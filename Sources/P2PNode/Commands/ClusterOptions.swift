@@ -62,7 +62,7 @@ extension WorkerOptions {
     let local = [
       "--gpu": !gpu.isEmpty, "--image-space": imageSpace != nil, "--stand-in": standIn != nil,
       "--idle-gpu": !idleGpu.isEmpty,
-    ].merging(guards.given) { $1 }
+    ].merging(guards.givenForOneMachine) { $1 }
     if let name = local.filter(\.value).keys.min() {
       throw ValidationError("\(name) only applies to a single machine, and cannot be used with --engine kubernetes")
     }
@@ -88,7 +88,10 @@ extension WorkerOptions {
     settings.group = group
     settings.kubeconfig = cluster.kubeconfig
     settings.namespace = cluster.namespace ?? settings.namespace
-    settings.images = image.isEmpty ? [try SoftwareTable.load().defaultImage] : image
+    settings.software = try .load()
+    settings.images = image.isEmpty ? [settings.software.defaultImage] : image
+    settings.allowsMail = guards.allow.contains(.mail)
+    settings.allowsRouter = guards.allow.contains(.router)
     settings.runtimeClass = runtime
     settings.storageClass = cluster.storageClass
     settings.hasInternet = network == nil

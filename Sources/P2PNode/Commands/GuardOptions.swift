@@ -26,10 +26,11 @@ struct GuardOptions: ParsableArguments {
       "Let leases reach only this host name, IPv4 address or network. You can repeat this.", valueName: "destination"))
   var onlyTo: [String] = []
 
-  /// For each option, whether it is given.
-  var given: [String: Bool] {
+  /// For each option that a cluster does not have, whether it is given.
+  var givenForOneMachine: [String: Bool] {
     [
-      "--allow": !allow.isEmpty, "--max-connections": maxConnections != nil, "--max-download": maxDownload != nil,
+      "--allow namespaces": allow.contains(.namespaces), "--max-connections": maxConnections != nil,
+      "--max-download": maxDownload != nil,
       "--max-upload": maxUpload != nil, "--only-to": !onlyTo.isEmpty,
     ]
   }

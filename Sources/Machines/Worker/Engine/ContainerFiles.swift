@@ -189,6 +189,21 @@ enum ContainerFiles {
       + "/dev/shm. Use smaller batches or fewer workers, or rent more GPUs, which come with more RAM]\n"
   }
 
+  /// The variables that a lease has unless its image or its renter sets them.
+  ///
+  /// - Parameter hasDefaultFilter: whether it runs under docker's or containerd's filter of system calls.
+  static func defaultVariables(hasConstraints: Bool, isMapped: Bool, hasDefaultFilter: Bool) -> [String: String] {
+    var variables: [String: String] = [:]
+    // NCCL before 2.26.5 needs a system call for this feature that those filters refuse.
+    if hasDefaultFilter { variables["NCCL_CUMEM_HOST_ENABLE"] = "0" }
+    // As root, tar restores an archive's owners, and fails for one whose id is outside of the namespace.
+    if isMapped { variables["TAR_OPTIONS"] = "--no-same-owner" }
+    for name in ["PIP_CONSTRAINT", "UV_CONSTRAINT"] where hasConstraints {
+      variables[name] = "\(folder)/\(constraints)"
+    }
+    return variables
+  }
+
   static let fetchingNotice = "The lease is over. /workspace is read-only: copy what you need."
   /// The `PATH` of an image that sets none.
   static let usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"

@@ -3,6 +3,9 @@ import WorkerProtocol
 
 /// Which software runs on a GPU with the machine's NVIDIA driver.
 struct DriverFit {
+  /// The variables that ``check(image:variables:)`` reads.
+  static let variableNames: [String] = ["NVIDIA_REQUIRE_CUDA", "NVIDIA_DISABLE_REQUIRE"]
+
   let driver: DriverVersion
   /// The newest CUDA that the driver supports.
   let cuda: DriverVersion

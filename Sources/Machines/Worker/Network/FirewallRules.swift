@@ -17,7 +17,7 @@ struct FirewallRules: Equatable {
   ]
 
   /// SMTP, and mail submission with and without implicit TLS.
-  private static let mailPorts = "25, 465, 587"
+  static let mailPorts: [Int] = [25, 465, 587]
   /// A lease may open the connections of so many seconds at once.
   private static let burstSeconds: UInt32 = 10
   /// A dropped query fails at once instead of waiting, so lookups come before the other limits.
@@ -97,7 +97,7 @@ struct FirewallRules: Equatable {
     rules.append(limitingBandwidth(.upload))
     rules += servers.map { "\($0) meta l4proto { tcp, udp } th dport 53 accept" }
     rules += ["ip daddr @closed4", "ip6 daddr @closed6", "ip daddr @router"].map { "\($0) \(verdict)" }
-    if limits.blocksMail { rules.append("tcp dport { \(Self.mailPorts) } \(verdict)") }
+    if limits.blocksMail { rules += Self.mailPorts.map { "tcp dport \($0) \(verdict)" } }
     if limits.internet == .listed {
       for case .network(let range)? in limits.destinations.map(Destination.init) {
         rules.append("ip daddr >= \(range.lowerBound) ip daddr <= \(range.upperBound) accept")

@@ -154,7 +154,9 @@ extension LeaseRunner {
   ) throws {
     let setup = container.setup
     let variables = setup.environment ?? [:]
-    let imageVariables = defaultVariables(hasConstraints: constraints != nil).merging(image.environment) { $1 }
+    let defaults = ContainerFiles.defaultVariables(
+      hasConstraints: constraints != nil, isMapped: folder.ids != nil, hasDefaultFilter: container.engine == .docker)
+    let imageVariables = defaults.merging(image.environment) { $1 }
     let environment = ContainerFiles.environment(
       image: imageVariables, setup: variables, home: container.home ?? "/workspace")
 
@@ -171,19 +173,6 @@ extension LeaseRunner {
     let key = folder.files + "/host-key"
     if access(key, F_OK) != 0 { try Program.run("dropbearkey", ["-t", "ed25519", "-f", key]) }
     try folder.ids?.own(key)
-  }
-
-  /// The variables that a lease has unless its image or its renter sets them.
-  private func defaultVariables(hasConstraints: Bool) -> [String: String] {
-    var variables: [String: String] = [:]
-    // NCCL before 2.26.5 needs a system call for this feature that docker's filter refuses.
-    if surroundings.settings.engine == .docker { variables["NCCL_CUMEM_HOST_ENABLE"] = "0" }
-    // As root, tar restores an archive's owners, and fails for one whose id is outside of the namespace.
-    if folder.ids != nil { variables["TAR_OPTIONS"] = "--no-same-owner" }
-    for name in ["PIP_CONSTRAINT", "UV_CONSTRAINT"] where hasConstraints {
-      variables[name] = "\(ContainerFiles.folder)/\(ContainerFiles.constraints)"
-    }
-    return variables
   }
 
   /// The home directory shows the same files as `/workspace`, so it lasts as long, and `~/data` and `data` are one file.

@@ -40,6 +40,7 @@ struct MachineObject: KubernetesObject {
     var conditions: [ObjectCondition]?
     var addresses: [Address]?
     var nodeInfo: SystemInfo?
+    var runtimeHandlers: [RuntimeHandler]?
     /// Such as `{"kubeletEndpoint": {"Port": 10250}}`.
     var daemonEndpoints: [String: [String: Int]]?
   }
@@ -49,7 +50,12 @@ struct MachineObject: KubernetesObject {
     var address: String
   }
 
+  struct RuntimeHandler: Decodable, Sendable {
+    var features: [String: Bool]?
+  }
+
   struct SystemInfo: Decodable, Sendable {
+    var architecture: String?
     var bootID: String?
     var kubeletVersion: String?
     var containerRuntimeVersion: String?

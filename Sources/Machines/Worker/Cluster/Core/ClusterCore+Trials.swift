@@ -59,6 +59,7 @@ extension ClusterCore {
     trials.running.remove(name)
     guard let member = members[name] else { return }
     let hasPassed = !findings.contains { $0.verdict == .failed }
+    if hasPassed { members[name]?.hasUserNamespaces = findings.contains(PodTrial.mapped) }
     let passed = member.facts.map { PassedTrial(timeMs: now, fingerprint: fingerprint(of: $0), findings: findings) }
     effects.append(.saveTrial(name, hasPassed ? passed : nil))
     tell(name, .checked(result(for: member, adding: findings, gpus: gpus)), now: now, into: &effects)
@@ -120,10 +121,9 @@ extension ClusterCore {
     // A machine has the owner's first image once a trial has run there.
     let images = settings.images.prefix(1).filter(ImageName.isPublic)
     result.specification = MachineSpecification(perGpu: share, maximumDiskBytes: share.diskBytes ?? 0, images: images)
-    if !settings.hasInternet {
-      result.specification?.limits = LeaseLimits()
-      result.specification?.limits?.internet = .closed
-    }
+    result.specification?.limits = settings.limits
+    result.specification?.architecture = facts.architecture
+    result.specification?.fitsPackages = facts.driverFit(settings) != nil
     return result
   }
 

@@ -95,6 +95,7 @@ struct ClusterCore: Sendable {
   ) {
     var member = ClusterMember(meters: kept.meters, formerTrial: kept.trial)
     member.meters.stop(except: alive)
+    member.hasUserNamespaces = kept.trial?.findings.contains(PodTrial.mapped) == true
     members[name] = member
     for held in kept.leases {
       homes[held.lease.lease] = name

@@ -25,6 +25,8 @@ struct ClusterMember: Sendable {
   var samples: [String: GPUSample] = [:]
   /// The trial from before the worker's start, until it is used.
   var formerTrial: PassedTrial?
+  /// Whether its GPUs have passed a trial in a user namespace.
+  var hasUserNamespaces: Bool = false
   /// What its core has reported last.
   var report: MachineReport?
 

@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import WorkerProtocol
 
 /// What the provider has chosen for the worker of a Kubernetes cluster.
@@ -30,6 +31,12 @@ public struct ClusterSettings: Sendable {
   public var priorityClass: String?
   /// Whether leases reach the internet.
   public var hasInternet = true
+  /// Whether leases may send mail.
+  public var allowsMail: Bool = false
+  /// Whether leases may reach the public address of the owner's router.
+  public var allowsRouter: Bool = false
+  /// The versions that suit each driver.
+  public var software: SoftwareTable = SoftwareTable()
   /// The DNS servers of leases. The cluster's own would tell renters about its services.
   public var nameServers = NameServers.fallback
   /// The disk of a lease for each GPU in GB.
@@ -56,6 +63,14 @@ public struct ClusterSettings: Sendable {
     self.socket = socket
     self.storage = URL(fileURLWithPath: storage).standardizedFileURL.path
     self.toolsImage = toolsImage
+  }
+
+  /// What the profile may claim. A cluster with an unsafe network may not enforce its guards.
+  var limits: LeaseLimits? {
+    var limits = LeaseLimits()
+    limits.internet = hasInternet ? .open : .closed
+    limits.blocksMail = hasInternet && !allowsMail && !acceptsUnsafeNetwork
+    return limits == LeaseLimits() ? nil : limits
   }
 }
 

@@ -26,6 +26,9 @@ struct MachineFacts: Equatable, Sendable {
   var scratchBytes: Int64 = 0
   var driver: String?
   var cuda: String?
+  var architecture: ProcessorArchitecture?
+  /// Whether one of its runtimes says that it can give pods user namespaces.
+  var offersUserNamespaces: Bool = false
   var addresses: [String] = []
   /// Where its kubelet listens, which no lease may reach.
   var kubelet: Endpoint?
@@ -65,6 +68,8 @@ struct MachineFacts: Equatable, Sendable {
       kubelet = Endpoint(address: address, port: port)
     }
     let system = status?.nodeInfo
+    architecture = system?.architecture.map { ProcessorArchitecture(rawValue: $0) ?? .other }
+    offersUserNamespaces = status?.runtimeHandlers?.contains { $0.features?["userNamespaces"] == true } ?? false
     exposesNodePorts = system?.kubeletVersion?.contains("k3s") == true
     let versions = [system?.bootID, system?.kubeletVersion, system?.containerRuntimeVersion, driver, gpuName]
     fingerprint = Fingerprint.of(versions.map { $0 ?? "" })
@@ -123,6 +128,14 @@ struct MachineFacts: Equatable, Sendable {
     return (0..<installedGPUs).map {
       LeasedGPUDocument(id: name.gpuID($0), name: gpuName ?? "unknown", memoryMib: gpuMemoryMiB ?? 0)
     }
+  }
+
+  /// Nil unless the machine's labels state NVIDIA's driver.
+  func driverFit(_ settings: ClusterSettings) -> DriverFit? {
+    guard let gpuName, let driver = driver.flatMap({ DriverVersion($0) }),
+      let cuda = cuda.flatMap({ DriverVersion($0) })
+    else { return nil }
+    return DriverFit(driver: driver, cuda: cuda, gpu: gpuName, software: settings.software)
   }
 
   /// What a lease gets for each of its GPUs.

@@ -67,12 +67,9 @@ extension ClusterWorker {
   }
 
   func runTrial(on name: MachineName, _ facts: MachineFacts, gpus: [LeasedGPUDocument]) async {
-    let trial = PodTrial(on: facts, gpus: gpus, settings, launcher: launcher)
-    state.withLock { $0.trialObjects.formUnion(trial.objectNames) }
-    defer { state.withLock { $0.trialObjects.subtract(trial.objectNames) } }
     do {
       try await applyNetworkPolicy()
-      let findings = await trial.run { self.isLost(name) }
+      let findings = await findBestIsolation(on: name, facts, gpus: gpus)
       post(.tried(name, findings, gpus: gpus.map(\.id)))
     } catch {
       let fix =
@@ -81,9 +78,40 @@ extension ClusterWorker {
     }
   }
 
+  /// Tries a user namespace twice before it does without. Only a trial with GPUs can prove that one works.
+  private func findBestIsolation(on name: MachineName, _ facts: MachineFacts, gpus: [LeasedGPUDocument]) async
+    -> [CheckFinding]
+  {
+    func attempt(isMapped: Bool) async -> [CheckFinding] {
+      let trial = PodTrial(on: facts, gpus: gpus, isMapped: isMapped, settings, launcher: launcher)
+      state.withLock { $0.trialObjects.formUnion(trial.objectNames) }
+      defer { state.withLock { $0.trialObjects.subtract(trial.objectNames) } }
+      return await trial.run { self.isLost(name) }
+    }
+    var reason = facts.offersUserNamespaces ? "no GPU was free for a trial" : "its runtime has no user namespaces"
+    for _ in 0..<2 where facts.offersUserNamespaces && (!gpus.isEmpty || hasUserNamespaces(name)) {
+      let findings = await attempt(isMapped: true)
+      guard let failure = findings.firstFailure else { return findings + [PodTrial.mapped] }
+      reason = "the trial fails in a user namespace (\(failure.detail))"
+    }
+    return await attempt(isMapped: false) + [PodTrial.unmapped(because: reason)]
+  }
+
+  func noteRouter(at addresses: [String]) {
+    do { try router.replace(with: addresses) } catch { log("the router's address cannot be saved: \(error)") }
+    // Until the machines are listed, a new policy would open their addresses.
+    guard state.withLock({ $0.earlyEvents == nil }) else { return }
+    Task {
+      do { try await applyNetworkPolicy() } catch {
+        log("the router stays open until the next lease or trial: \(error)")
+      }
+    }
+  }
+
   func applyNetworkPolicy() async throws {
     let addresses = state.withLock { $0.watch.machines.values.flatMap(\.addresses) }
-    let policy = NetworkPolicies.base(settings, machineAddresses: addresses)
+    let policy = NetworkPolicies.base(
+      settings, machineAddresses: addresses + (settings.allowsRouter ? [] : router.current))
     try await api.apply(.networkPolicies, named: NetworkPolicies.name(for: settings.role), policy)
   }
 

@@ -21,8 +21,13 @@ extension ClusterWorker {
     guard let facts = state.withLock({ $0.core.members[name]?.facts }) else { return nil }
     var plan = PodPlan(held.id, on: facts, for: .lease, setup: held.lease.setup, settings)
     plan.gpus = held.gpus
+    plan.isMapped = hasUserNamespaces(name)
     plan.minimumDiskBytes = held.lease.minimumDiskBytes
     return plan
+  }
+
+  func hasUserNamespaces(_ name: MachineName) -> Bool {
+    state.withLock { $0.core.members[name]?.hasUserNamespaces } ?? false
   }
 
   func isLost(_ name: MachineName) -> Bool { state.withLock { $0.core.members[name]?.isLost } ?? true }
@@ -91,6 +96,7 @@ extension ClusterWorker {
       let keys = LeaseSetupDocument(keys: entry.held.lease.setup.keys)
       var plan = PodPlan(entry.held.id, on: facts, for: .fetching, setup: keys, self.settings)
       plan.notice = ContainerFiles.fetchingNotice
+      plan.isMapped = self.hasUserNamespaces(name)
       let container = self.runners[plan.name]
       guard container.live == nil, container.start == nil else { return }
       self.runners.replaceWork(for: plan.name) { [plan] in await self.serveFiles(plan) }

@@ -34,6 +34,7 @@ public final class ClusterWorker: Sendable {
   let launcher: PodLauncher
   let runners = PodRunners()
   let idle: IdlePods
+  let router: RouterAddresses
   let state: Mutex<State>
   let log: @Sendable (String) -> Void
   /// Files are written here, in order, so that a slow disk holds up no decision.
@@ -54,6 +55,7 @@ public final class ClusterWorker: Sendable {
       throw StorageError(
         "the leases in \(settings.storage) run on this machine; use a different --storage for the cluster")
     }
+    router = try RouterAddresses(in: settings.storage, log: log)
     let proxy = KubectlProxy(socket: settings.storage + "/api.sock", kubeconfig: settings.kubeconfig)
     try proxy.start()
 
@@ -215,7 +217,10 @@ extension ClusterWorker: WorkerBackend {
     reportMachines(now: gateway.nowMs)
   }
 
-  func obey(_ command: WorkerCommand) { handle(.command(command)) }
+  func obey(_ command: WorkerCommand) {
+    if case .router(let addresses) = command { noteRouter(at: addresses) }
+    handle(.command(command))
+  }
 
   func summary() -> WorkerSummary {
     handle(.owner(OwnerFiles(storage: settings.storage).wishes, nil))
