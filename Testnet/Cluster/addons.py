@@ -47,6 +47,8 @@ def add_gpus(api: Api, machine: Machine, count: int) -> None:
     labels = {
         "nvidia.com/gpu.product": "NVIDIA-H100-80GB-HBM3",
         "nvidia.com/gpu.memory": "81559",
+        "nvidia.com/cuda.driver-version.full": "550.54.15",
+        "nvidia.com/cuda.runtime-version.full": "12.4",
         "p2pnode/stand-in": "true",
     }
     api.request("PATCH", path, {"metadata": {"labels": labels}})
@@ -147,12 +149,19 @@ class Firewall:
             match = f"ip {own} {pod['status']['podIP']}"
             for policy in selecting:
                 for rule in policy["spec"].get(direction.lower(), []):
-                    ports = [f"{port['protocol'].lower()} dport {port['port']}" for port in rule.get("ports", [])]
+                    ports = [port_match(port) for port in rule.get("ports", [])]
                     for peer in rule[peers_key]:
                         for addresses in peer_matches(policy, peer, pods, other):
                             yield from (f"{match} {addresses} {port} return" for port in ports or [""])
             if selecting:
                 yield f"{match} reject"
+
+
+def port_match(port: Json) -> str:
+    first = port.get("port", 0)
+    last = port.get("endPort", port.get("port", 65535))
+    protocol = port["protocol"].lower()
+    return f"{protocol} dport >= {first} {protocol} dport <= {last}"
 
 
 def selects(policy: Json, selector: Json, pod: Json) -> bool:

@@ -15,6 +15,7 @@ import argparse
 import json
 import os
 import select
+import socket
 import subprocess
 import sys
 from functools import partial
@@ -26,6 +27,8 @@ from layout import API_ADDRESS, API_PORT, SERVICE_ADDRESS, SERVICE_RANGE, Layout
 
 # Is set only inside the cluster's namespaces, to the path by which the host reaches its network.
 INSIDE = "P2PNODE_CLUSTER_INSIDE"
+# Plays the internet, with a web and a mail server at each address.
+INTERNET = "11.0.0.0/24"
 
 
 class Cluster:
@@ -34,11 +37,13 @@ class Cluster:
         self.machines = [layout.machine(number) for number in range(1, machine_count + 1)]
         self.images = [layout.tools / "pause.tar", *images]
         self.powered: dict[Machine, subprocess.Popen[bytes]] = {}
+        self.servers = [socket.create_server(("", port)) for port in (25, 80)]
 
     def lay_cables(self) -> None:
         run("ip", "link", "set", "lo", "up")
         run("ip", "link", "add", "switch", "up", "type", "bridge")
         run("ip", "address", "add", f"{API_ADDRESS}/24", "dev", "switch")
+        run("ip", "route", "add", "local", INTERNET, "dev", "lo")
         for machine in self.machines:
             run("ip", "netns", "add", machine.name)
             cable = ["type", "veth", "peer", "name", "eth0", "netns", machine.name]
@@ -47,6 +52,7 @@ class Cluster:
             run(*machine.in_network, "ip", "link", "set", "lo", "up")
             run(*machine.in_network, "ip", "link", "set", "eth0", "up")
             run(*machine.in_network, "ip", "address", "add", f"{machine.address}/24", "dev", "eth0")
+            run(*machine.in_network, "ip", "route", "add", INTERNET, "via", API_ADDRESS)
             for other in self.machines:
                 if other != machine:
                     run(*machine.in_network, "ip", "route", "add", other.pod_range, "via", other.address)

@@ -1,5 +1,6 @@
 import Foundation
 import Jobs
+import Market
 import NodeAPI
 import Purchasing
 import Testing
@@ -55,6 +56,17 @@ struct TaskNeedsTests {
     #expect(warning(driver: "550.54", fits: nil).contains("Install 'torch<2.11' instead"))
     #expect(warning(driver: "580.65", fits: nil, gpuClass: "v100-sxm-16g").contains("does not work"))
     #expect(warning(driver: "470.82", fits: true).hasPrefix("A plain"))
+  }
+
+  @Test("an image for x86 is not planned on an ARM machine, where other plans get a warning")
+  func processors() {
+    var machine = MachineDocument(gpus: 1)
+    let pytorch = task("", image: SoftwareTable().pytorch.name).resources[0].request
+    #expect(pytorch.accepts(machine))
+    machine.architecture = .arm64
+    let plain = task("").resources[0].request
+    #expect(!pytorch.accepts(machine) && plain.accepts(machine))
+    #expect(plain.softwareWarnings(on: machine, gpuClass: "h100-sxm-80g").joined().contains("ARM"))
   }
 
   @Test("what no container can do is found, unless the task may skip it")

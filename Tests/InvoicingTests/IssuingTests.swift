@@ -1,7 +1,8 @@
-import Invoicing
 import Market
 import NodeCrypto
 import Testing
+
+@testable import Invoicing
 
 @Suite("Issuing invoices")
 struct IssuingTests {
@@ -13,7 +14,7 @@ struct IssuingTests {
     seller.adjust(by: 11_900_000, description: "Machine handed over by hand")
     let invoice = try seller.issueOne()
 
-    #expect("\(invoice.number)" == "ABABABABABAB-0001")
+    #expect("\(invoice.number)" == "ABABABABABAB11111111-0001")
     #expect("\(invoice.issueDate) \(invoice.dueDate)" == "2026-12-05 2026-12-19")
     #expect(invoice.lines.map(\.gpuSeconds) == [36_000, 0])
     #expect(invoice.lines.map { "\($0.net)" } == ["20.00", "10.00"])
@@ -116,9 +117,25 @@ struct IssuingTests {
     seller.adjust(by: -500_000)
 
     let documents = try seller.issue(TestSeller.december)
-    #expect(documents.map { "\($0.number)" } == ["ABABABABABAB-0002", "ABABABABABAB-0003"])
+    #expect(documents.map { "\($0.number)" } == ["ABABABABABAB11111111-0002", "ABABABABABAB11111111-0003"])
     #expect(documents.allSatisfy { $0.seller.node == TestSeller.key(0x22) && $0.customer.node == TestSeller.key(0xCD) })
     #expect(documents.allSatisfy { $0.customer.name == "Modelle Holding AG" })
+  }
+
+  @Test("two nodes of one seller leave the series that they have shared, and keep its invoices")
+  func twoNodes() throws {
+    for (key, series) in [(UInt8(0x11), "ABABABABABAB11111111"), (0x22, "ABABABABABAB22222222")] {
+      var seller = TestSeller()
+      seller.node = TestSeller.key(key)
+      seller.sell(seconds: 3600, at: 1_000_000)
+      try seller.issue()
+      seller.issued[0].number = try #require(InvoiceNumber("ABABABABABAB-0001"))
+      seller.sell(seconds: 3600, at: 1_000_000, in: TestSeller.december)
+      seller.adjust(by: -500_000)
+      try seller.issue(TestSeller.december)
+      #expect(
+        try seller.history.invoices.map { "\($0.number)" } == ["ABABABABABAB-0001", "\(series)-0001", "\(series)-0002"])
+    }
   }
 
   @Test("customers whose keys start alike get different series")
@@ -126,7 +143,7 @@ struct IssuingTests {
     var seller = TestSeller()
     seller.otherSeries = ["ABABABABABAB"]
     seller.sell(seconds: 3600, at: 1_000_000)
-    #expect(try seller.issueOne().number.series == "ABABABABABABA")
+    #expect(try seller.issueOne().number.series == "ABABABABABABA11111111")
   }
 
   @Test("nothing is issued from a history with a gap, with a clock that is behind, or for a future month")

@@ -31,7 +31,7 @@ struct RenderingTests {
     seller.sell(seconds: 5400, at: 2_380_000)
     let page = try seller.issueOne().html()
     let expected = [
-      "Invoice ABABABABABAB-0001", "2026-12-05", "2026-11-01 to 2026-11-30", "Rechenwerk GmbH", "Hafenstraße 1",
+      "Invoice ABABABABABAB11111111-0001", "2026-12-05", "2026-11-01 to 2026-11-30", "Rechenwerk GmbH", "Hafenstraße 1",
       "VAT number: DE 136 695 976", "Modelle AG", "Ring 2", "VAT number: DE811907980", "GPU time, h100", "1.50 GPU-h",
       "<td>2.00</td>", "<td>19.00%</td>", "3.00 USD", "0.57 USD", "3.57 USD", "0.52 EUR", "HRB 12345",
     ]

@@ -6,6 +6,8 @@ import Testing
 extension ContainerTests {
   @Suite("One node for a cluster", .serialized, .timeLimit(.minutes(25)), .enabled(if: TestCluster.isWanted))
   struct ClusterTests {
+    private static let otherImage = "localhost/p2pnode-testnet:latest"
+
     @Test("one node sells both machines of a real cluster, and a job runs on both")
     func cluster() async throws {
       try await TestCluster.with { cluster in
@@ -13,12 +15,14 @@ extension ContainerTests {
         try await runFromManifest(in: cluster)
         let idleWork = [
           "--idle-image", try await WorkerProcess.makeImage(), "--idle", "sleep 9999", "--idle-machine", "gpu2",
+          "--image", Self.otherImage,
         ]
         try await Rental.with(in: cluster, idle: idleWork) { rental in
           #expect(try await rental.provider.command("standing", "all at 2").isSuccess)
           try await waitForOffers(of: [2, 2], in: rental)
           try await followOwner(in: cluster, rental)
           try await moveLaterLease(in: cluster, rental)
+          try await checkGuards(in: rental)
           try await runGroupJob(in: cluster, rental)
         }
       }
@@ -95,6 +99,27 @@ extension ContainerTests {
       try await waitForOffers(of: [1, 2], in: rental)
       try await cluster.kubectl("delete", "pod", "own")
       try await waitForOffers(of: [2, 2], in: rental)
+    }
+
+    private func checkGuards(in rental: Rental) async throws {
+      let rented = try await eventually("a GPU is rented") {
+        try await rental.rent("H100", "--for", "20m") as LeaseDocument?
+      }
+      let lease = try await rental.lease(at: rental.renter, "ready") { $0.id == rented.id && $0.state == .ready }
+      #expect(lease.machine?.limits?.summary == "no outgoing mail" && lease.machine?.fitsPackages == true)
+      let attempts = """
+        for server in 11.0.0.1/80 11.0.0.1/25 11.0.0.2/80; do
+          timeout 10 bash -c ": < /dev/tcp/$server" 2> /dev/null && echo $server
+        done
+        grep toolkit $PIP_CONSTRAINT
+        """
+      #expect(try await rental.shell(lease, attempts) == "11.0.0.1/80\ncuda-toolkit<13\n")
+
+      let demanding = try await rental.rent(
+        "H100", "--image", Self.otherImage, "--env", "NVIDIA_REQUIRE_CUDA=cuda>=13.0")
+      let refused = try await rental.lease(at: rental.provider, "refused") { $0.id == demanding.id && $0.isOver }
+      #expect(refused.reason?.contains("needs CUDA 13") == true, "\(refused)")
+      _ = try await rental.renter.client.call(API.endLease, lease.id, body: LeaseNote(note: nil))
     }
 
     private func moveLaterLease(in cluster: TestCluster, _ rental: Rental) async throws {

@@ -113,7 +113,8 @@ extension NodeProcessTests {
       try await TestMarket.with { market in
         let pair = try await SellerAndCustomer(in: market)
         let invoice = try #require(try await pair.issue().invoices.first)
-        #expect(invoice.number == pair.customerID.prefix(12).uppercased() + "-0001")
+        let series = "\(pair.customerID.prefix(12))\(try pair.seller.id().prefix(8))".uppercased()
+        #expect(invoice.number == series + "-0001")
         #expect(invoice.amounts.totalCents == 1190 && invoice.amounts.taxCents == 0)
         let files = try await pair.files(at: pair.seller)
         #expect(files.count == 2 && files.allSatisfy { $0.contains("Reverse charge") && $0.contains("&lt;Fils&gt;") })

@@ -34,7 +34,8 @@ extension ContainerTests {
           #expect(try await provide("--yes", "--", "--storage", "disks").error.contains("relative path"))
           #expect(try settings() == original)
 
-          let first = try await provide("--yes", "--price", "2", "--iban", Self.iban, "--holder", "Example: Ltd")
+          let first = try await provide(
+            "--yes", "--price", "2", "--iban", Self.iban, "--name", "Garage", "--holder", "Example: Ltd")
           #expect(first.output.contains("Your GPUs are on sale.") && first.output.contains("bank transfer"), "\(first)")
           #expect(first.output.contains("Strangers will be able") && first.output.contains("Guards: no "))
           #expect(try await prices() == [2_000_000])
@@ -61,12 +62,15 @@ extension ContainerTests {
           let _: OrderDocument = try await renter.document("bid", "1 h100-sxm-80g at 3 from +2h for 1h")
           let lease = try await eventually("the provider has a lease") { try await provider.client.leases().first }
           #expect(try await renter.command("profile", payee).output.contains("no nested containers"))
+          #expect(try await renter.command("book", "h100-sxm-80g").output.contains("\(payee.prefix(10)) (Garage)"))
           let blocked = try await provider.command("block", lease.id)
           #expect(blocked.output.contains("can no longer buy"), "\(blocked)")
           #expect(try settings().contains(lease.counterparty))
           #expect(try await provider.command("block", String(lease.counterparty.prefix(8)), "--undo").isSuccess)
           #expect(try !settings().contains(lease.counterparty))
-          #expect(try await provide("--yes", "--min-gpus", "2").isSuccess)
+          #expect(try await provide("--yes", "--hours", "evenings").error.contains("--hours"))
+          #expect(try await provide("--yes", "--min-gpus", "2", "--hours", "23:00-18:00").isSuccess)
+          #expect(try await provider.client.call(API.standing).offers.map(\.hours) == ["23:00-18:00"])
           try await eventually("the offers have the minimum") {
             let open = try await provider.client.call(API.orders).filter { $0.state == .open }
             return Set(open.map(\.minimumGpus)) == [2]

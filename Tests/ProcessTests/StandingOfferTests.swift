@@ -156,3 +156,38 @@ extension ContainerTests {
     }
   }
 }
+
+extension ContainerTests {
+  @Suite("Taking one GPU back")
+  struct SingleGPUTests {
+    @Test("only the lease on that GPU is interrupted, and the choice outlives a crash")
+    func takeBack() async throws {
+      try await Rental.with(standing: "all at 2 interruptible 1") { rental in
+        let provider = rental.provider
+        #expect(try await provider.command("shed", "gpu", "7").error.contains("allowed: 0, 1"))
+        #expect(try await provider.command("shed", "gpu", "0").output.contains("You can use GPU 0 now."))
+        try await provider.kill()
+        try await provider.start(
+          peers: [try await rental.renter.address()], options: ["--worker", rental.worker.socket])
+        try await eventually("status shows it") {
+          try await provider.command("status").output.contains("GPU 0 taken back")
+        }
+
+        func rent() async throws -> LeaseDocument {
+          let id = try await eventually("a GPU is rented") {
+            try await rental.rent("H100", "--interruptible").id as String?
+          }
+          return try await rental.lease(at: provider, "ready") { $0.id == id && $0.state == .ready }
+        }
+        let staying = try await rent()
+        #expect(staying.devices.map(\.id) == ["stand-in-2"])
+        #expect(try await provider.command("shed", "off").isSuccess)
+        let leaving = try await rent()
+        let report: ShedReportDocument = try await provider.document("shed", "gpu", "0")
+        #expect(try #require(report.outlook?.freeMs) < leaving.endMs)
+        try await rental.lease(at: provider, "interrupted") { $0.id == leaving.id && $0.interruptionMs != nil }
+        #expect(try await provider.client.call(API.lease, staying.id).interruptionMs == nil)
+      }
+    }
+  }
+}

@@ -29,6 +29,15 @@ struct ReachabilityTests {
     #expect(driver.core.publicHosts == [own.host])
   }
 
+  @Test("a node that has got another port from its router is checked and published at that port")
+  func otherPort() {
+    var driver = Driver()
+    driver.connect(1, .outbound)
+    #expect(driver.handle(.portMappingChanged(publicPort: 4001)) == [.send(.check(port: 4001), to: node(1))])
+    driver.request(.dialBack(host: own.host), from: 1)
+    #expect(driver.wait(1000) == [.publish(addresses: [PeerAddress(host: own.host, port: 4001)], relays: [])])
+  }
+
   @Test("a dial-back that was not asked for counts for nothing")
   func unasked() {
     var driver = Driver()

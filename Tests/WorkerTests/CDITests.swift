@@ -42,7 +42,9 @@ struct CDITests {
     for library in ["/bin/sh", "/bin/true"] {
       try describe(.v1_20, in: "run/nvidia.yaml", library: library)
       let access = access(.onlyVersion5)
-      let copies = try Folder.names(in: scratch.path + "/run").filter { $0.hasPrefix("p2pnode-") }
+      let copies = try Folder.names(in: scratch.path + "/run").filter {
+        $0.hasPrefix("p2pnode-") && !$0.contains("lease")
+      }
       try #require(copies.count == 1)
       let text = try String(contentsOfFile: "\(scratch.path)/run/\(copies[0])", encoding: .utf8)
       let copy = try CDISpecification.parse(Array(text.utf8))
@@ -59,7 +61,8 @@ struct CDITests {
     guard case .unavailable(let reason, let fix) = access(.current) else { throw StorageError("it is available") }
     #expect(reason.contains("libcuda.so.1.2.3"))
     #expect(fix == "sudo nvidia-ctk cdi generate --output=\(path)")
-    try describe(.v1_18, in: "run/nvidia.yaml")
+    let newer = try describe(.v1_18, in: "run/nvidia.yaml")
+    #expect(CDIDevices(in: [scratch.path + "/etc", scratch.path + "/run"]).fileInUse == newer)
     #expect(access(.current) == .devices(["nvidia.com/gpu=GPU-a"]))
   }
 

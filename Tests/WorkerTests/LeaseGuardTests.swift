@@ -91,6 +91,32 @@ extension LeaseTests {
       try await worker.remove()
     }
 
+    @Test("a lease gets its internet back after a firewall reload, or else both sides are told and sales stop")
+    func reload() async throws {
+      let internet = try await TestInternet()
+      let worker = try await TestWorker(gpus: 2, internet: internet, options: ["--dns", "11.0.1.53"])
+      let (node, _) = try await connect(to: worker)
+      try await run(worker.lease("aaaaaaaa"), node)
+      func lookups(_ count: Int) -> String {
+        """
+        python3 -c "import socket
+        for _ in range(\(count)):
+          s = socket.socket(type=socket.SOCK_DGRAM); s.settimeout(5); s.sendto(b'?', ('11.0.1.53', 53)); s.recv(9)"
+        """
+      }
+      _ = try await worker.shell("aaaaaaaa", lookups(1500))
+
+      try Program.run("env", internet.launcher + ["nft", "flush ruleset"])
+      _ = try await worker.shell("aaaaaaaa", "until \(lookups(1)); do :; done 2> /dev/null")
+
+      let dropping = "table inet owner { chain forwarded { type filter hook forward priority 0; policy drop; }; }"
+      try Program.run("env", internet.launcher + ["nft", dropping])
+      let report = try await node.report { $0.machine?.status?.condition.sentence.contains("-i podman0") == true }
+      #expect(report.machine?.status?.warnings.joined().contains("no internet: aaaaaaaa") == true)
+      #expect(try await worker.read(.progress, of: "aaaaaaaa").contains(#""is_offline":true"#))
+      try await worker.remove()
+    }
+
     @Test("a machine that has sold without guards is told, and turns them on with one flag")
     func existingProvider() async throws {
       let worker = try await TestWorker(gpus: 2, internet: TestInternet())
@@ -112,11 +138,12 @@ extension LeaseTests {
       try await worker.remove()
     }
 
-    @Test("with hooks that fail in a user namespace the machine still sells, and a lease keeps the ids of its files")
+    @Test(
+      "with a runtime that fails in a user namespace the machine still sells, and a lease keeps the ids of its files")
     func fallback() async throws {
       let worker = try await TestWorker(gpus: 1, device: "nvidia0")
       let (node, _) = try await connect(to: worker)
-      try "".write(toFile: worker.folder + "/old-hooks", atomically: true, encoding: .utf8)
+      try "".write(toFile: worker.folder + "/unmappable", atomically: true, encoding: .utf8)
       let check = try await worker.command("--check", "--report", worker.folder + "/report")
       #expect(check.isSuccess && check.output.contains(/is root on this machine.*permission denied/), "\(check.output)")
       let report = try String(contentsOfFile: worker.folder + "/report", encoding: .utf8)
@@ -128,7 +155,7 @@ extension LeaseTests {
       #expect(try await worker.shell(lease.lease, "umask 77; echo kept > file; \(Self.hostID)") == "0\n")
       try await outcome(of: .stop(lease: lease.lease), lease.lease, node)
 
-      try FileManager.default.removeItem(atPath: worker.folder + "/old-hooks")
+      try FileManager.default.removeItem(atPath: worker.folder + "/unmappable")
       #expect(try await worker.command("--check").output.contains("a user without any rights"))
       #expect(try await worker.shell(lease.lease, "cat file") == "kept\n")
       try await run(worker.lease("bbbbbbbb"), node)

@@ -83,7 +83,7 @@ struct LeaseTests {
     let worker = try await TestWorker(gpus: 1, device: "nvidia0")
     let node = try await worker.connect()
     #expect(try await node.report().gpus == worker.gpus)
-    let lease = try worker.lease("ffffffff")
+    let lease = try worker.lease("ffffffff", environment: ["LD_LIBRARY_PATH": "/usr/local/cuda/compat"])
     #expect(try await node.send(.prepare(lease)).gpus == worker.gpus)
     #expect(try await worker.shell(lease.lease, "ls /dev \(worker.folder) | grep nvidia") == "nvidia0\n")
     let check = try await worker.check(lease.lease)
@@ -91,6 +91,18 @@ struct LeaseTests {
     #expect(check.found.resources?.driver == "550.54.15" && check.found.resources?.cuda == "12.4")
     #expect(check.isRight, "it computes through OpenCL")
     #expect(try await worker.read(.load, of: lease.lease).contains("\"load_percent\":87"))
+
+    let isolation =
+      "test -e \(ToolkitFile.libraries)/libcuda.so && read inside outside count < /proc/self/uid_map && echo $outside"
+    #expect(try await worker.shell(lease.lease, isolation) != "0\n", "the hooks' work is done without them")
+
+    let install = "mkdir -p $LD_LIBRARY_PATH; cp /usr/share/refusing-libcuda $LD_LIBRARY_PATH/libcuda.so.1"
+    _ = try await worker.shell(lease.lease, install)
+    #expect(try await worker.check(lease.lease).found.problem?.contains("error 804") == true)
+    _ = try? await worker.shell(lease.lease, "kill 1")
+    #expect(try await node.report().outcome == .prepared)
+    #expect(
+      try await worker.check(lease.lease).found.problem == nil, "a start removes the library that the GPU refuses")
 
     // The driver is updated, and the CDI file still names its old library.
     try FileManager.default.removeItem(atPath: worker.folder + "/libcuda.so.550.54.15")

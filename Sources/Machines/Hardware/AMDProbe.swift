@@ -53,6 +53,7 @@ enum AMDProbe {
         let found = kernel.first { $0.id == device.uuid }
         device.loadPercent = found?.loadPercent
         device.drawWatts = found?.drawWatts
+        device.celsius = found?.celsius
         device.usedMiB = found?.usedMiB
         return device
       }

@@ -41,7 +41,8 @@ def money(stage):
 def invoice(stage, provider, renter):
     """The provider issues and cancels an invoice for the debt, and the renter downloads it."""
     customer = stage.renter.get("status")["node"]
-    number = f"{customer[:12].upper()}-0001"
+    seller = stage.provider.get("status")["node"]
+    number = f"{customer[:12]}{seller[:8]}-0001".upper()
     month = stage.provider.get("earnings")[0]["month"]
     provider.get_by_role("button", name="Your details").click()
     details = provider.get_by_role("dialog")

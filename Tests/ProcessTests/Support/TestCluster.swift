@@ -131,8 +131,13 @@ final class TestCluster: Sendable {
 
   /// A worker for this cluster with its files in `folder`, not started yet.
   func worker(in folder: String, options: [String] = []) async throws -> WorkerProcess {
-    try WorkerProcess(
+    let worker = try WorkerProcess(
       command: launcher + [NodeBinary.path], directory: folder, options: try await workerOptions() + options)
+    // No peer on loopback can name a public address.
+    try FileManager.default.createDirectory(atPath: worker.storage, withIntermediateDirectories: true)
+    try #"{"version": 1, "addresses": ["11.0.0.2"]}"#.write(
+      toFile: worker.storage + "/router.json", atomically: true, encoding: .utf8)
+    return worker
   }
 
   /// Runs `p2pnode worker --check` with no worker running.

@@ -76,7 +76,8 @@ final class TestWorker: Sendable {
     self.options = options
     self.internet = internet
     kind = engine
-    network = isSandbox ? "none" : "bridge"
+    // With real drivers, a worker asks the machine's DNS servers whether its leases are online.
+    network = isSandbox || device != nil ? "none" : "bridge"
     runtime = isSandbox ? folder + "/gvisor" : engine == .podman ? folder + "/runc" : Containers.runtime
     try Self.writeRuntime(in: folder)
     // Debian's gVisor cannot take over a network on recent kernels. It has a loopback address of its own all the same.
@@ -109,11 +110,11 @@ final class TestWorker: Sendable {
     let library = URL(fileURLWithPath: Self.program).deletingLastPathComponent().path + "/libfakenvml.so"
     try FileManager.default.createSymbolicLink(atPath: folder + "/libnvidia-ml.so.1", withDestinationPath: library)
     try installDriver("550.54.15", cuda: 12040)
-    // While the file `old-hooks` exists, it fails in a user namespace, as some versions of NVIDIA's hooks do.
+    // It fails in a user namespace, as NVIDIA's hooks do under podman 5.
     let hook = """
       #!/bin/sh
       set -- $(/bin/cat /proc/self/uid_map)
-      [ $2 = 0 ] || [ ! -e \(folder)/old-hooks ] || { echo 'config.json: permission denied' >&2; exit 1; }
+      [ $2 = 0 ] || { echo 'config.json: permission denied' >&2; exit 1; }
       """
     try hook.write(toFile: folder + "/hook", atomically: true, encoding: .utf8)
     chmod(folder + "/hook", 0o755)
@@ -131,17 +132,26 @@ final class TestWorker: Sendable {
     if let loader = Containers.nvidiaLoader {
       try FileManager.default.createSymbolicLink(atPath: folder + "/libOpenCL.so.1", withDestinationPath: loader)
     }
-    let driver = folder + "/libcuda.so.550.54.15"
-    try "".write(toFile: driver, atomically: true, encoding: .utf8)
+    let cuda = [
+      (try cudaLibrary("libcuda.so.550.54.15", answering: 0), ToolkitFile.libraries + "/libcuda.so.550.54.15"),
+      (try cudaLibrary("refusing", answering: 804), "/usr/share/refusing-libcuda"),
+    ]
     // In a user namespace, a device has to have the same path on the machine.
     let node = "\(folder)/\(device)"
     try Program.run("mknod", ["--mode", "666", node, "c", "1", "3"])
     let text = ToolkitFile.text(
       version: .v1_20, gpus: gpus.map(\.id), node: (node, node), hook: folder + "/hook",
-      mounts: places + [(driver, "/usr/lib/libcuda.so.550.54.15")])
+      mounts: places + cuda)
     try FileManager.default.createDirectory(atPath: "/etc/cdi", withIntermediateDirectories: true)
     let name = URL(fileURLWithPath: folder).lastPathComponent
     try text.write(toFile: "/etc/cdi/\(name).yaml", atomically: true, encoding: .utf8)
+  }
+
+  private func cudaLibrary(_ name: String, answering status: Int) throws -> String {
+    let path = "\(folder)/\(name)"
+    let options = ["-xc", "-shared", "-fPIC", "-Wl,-soname,libcuda.so.1", "-o", path, "-"]
+    try Program.run("clang", options, input: "int cuInit(unsigned flags) { return \(status); }")
+    return path
   }
 
   /// Sets the versions that the driver reports. Running containers have the file mounted, so it is not replaced.
@@ -189,12 +199,17 @@ final class TestWorker: Sendable {
     guard await child?.waitForExit(atMost: .seconds(20)) != nil else { throw Failure(description: "it does not end") }
   }
 
-  /// A runtime that is the real one, except that it creates no container while the file `broken` exists.
+  /// A runtime that is the real one, except that it creates no container while the file `broken` exists, and none in
+  /// a user namespace while `unmappable` does.
   private static func writeRuntime(in folder: String) throws {
     let script = """
       #!/bin/sh
       for word; do
         [ "$word" = create ] && [ -e \(folder)/broken ] && echo 'libnvidia-ml.so.1 is missing' >&2 && exit 1
+        if [ -e \(folder)/unmappable ] && grep -qs uidMappings "$word/config.json"; then
+          echo 'permission denied' >&2
+          exit 1
+        fi
       done
       exec \(Program.find(Containers.runtime) ?? "") "$@"
       """

@@ -9,6 +9,9 @@ enum ToolkitFile {
     case v1_20
   }
 
+  /// Where Debian has the driver's libraries. No image searches there.
+  static let libraries = "/usr/lib/nvidia/current"
+
   static func text(
     version: Version, gpus: [String], node: (path: String, hostPath: String), hook: String,
     mounts: [(String, String)]
@@ -23,6 +26,11 @@ enum ToolkitFile {
     var edits = ["env:", "- NVIDIA_VISIBLE_DEVICES=void", "hooks:", "- hookName: createContainer", "  path: \(hook)"]
     edits += ["  args:", "  - nvidia-cdi-hook", "  - chmod", "  - --mode", "  - \"755\""]
     if version != .v1_17 { edits += ["  env:", "  - NVIDIA_CTK_DEBUG=false"] }
+    let commands = [
+      "create-symlinks, --link, \"libcuda.so.1::\(libraries)/libcuda.so\"",
+      "enable-cuda-compat, --host-driver-version=550.54.15", "update-ldcache, --folder, \(libraries)",
+    ]
+    edits += commands.map { "- {hookName: createContainer, path: \(hook), args: [nvidia-cdi-hook, \($0)]}" }
     edits.append("mounts:")
     for (host, container) in mounts {
       edits += ["- hostPath: \(host)", "  containerPath: \(container)", "  options: [ro, nosuid, nodev, bind]"]
