@@ -76,6 +76,13 @@ def start_selling(page: Page) -> None:
     dialog.get_by_label("Region").fill("eu-fr")
     dialog.get_by_role("button", name="Start selling").click()
     expect(panel(page, "Your GPUs")).to_contain_text("Selling")
+    expect(panel(page, "What renters see")).to_contain_text("New")
+    for name in ("Take back GPU 0", "Take back now"):
+        page.get_by_role("button", name=name).click()
+    expect(panel(page, "Right now")).to_contain_text("Yours")
+    for name in ("Sell again", "Sell now"):
+        page.get_by_role("button", name=name).click()
+    expect(panel(page, "Right now")).not_to_contain_text("Yours")
 
     expect(panel(page, "Needs attention")).to_contain_text("Renters have no way to pay you.")
     page.get_by_role("button", name="Edit payment methods").click()

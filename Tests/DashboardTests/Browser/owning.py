@@ -28,9 +28,9 @@ def standing(stage):
     press("Save")
     week = panel(page, "Next 7 days")
     expect(week).to_contain_text("at 0.23 USD (cost + 15%: 400 W rated at 0.50 per kWh)")
-    press("Shed load", "Shed now")
+    press("Take back all", "Take back now")
     expect(week).to_contain_text("0 on sale (withdrawn for the power event)")
-    press("End the event", "End now")
+    press("Sell again", "Sell now")
     expect(week).to_contain_text("2 on sale")
     with page.expect_download() as download:
         press("Signed report")

@@ -66,6 +66,7 @@ test("reliability is the node's figure, unless fraud is proven", () => {
   const score = (record) => reliabilityText({ settled: 5, proofs: 0, ...record }).score;
   const records = [{}, { reliability_permille: 1000 }, { reliability_permille: 999 }, { reliability_permille: 1000, proofs: 1 }];
   equal(records.map(score), ["New", "100%", "99.9%", "Proven fraud"]);
+  equal(score({ settled: 1, reliability_permille: 1000 }), "New");
 });
 
 test("amounts to pay are rounded up to cents, and prices keep a third decimal", () => {

@@ -15,6 +15,7 @@ import { Book } from "../lib/book.js";
  * | `jobs` | `jobs`, `services` | the jobs and the services that this node has launched |
  * | `workspaces` | `workspaces` | the renter's saved files; up to date only while the leases are shown |
  * | `provider` | `provider` | `earnings`, `paymentMethods` and `wallet`; null until the overview is opened |
+ * | `competition` | `competition` | the node's own `profile` and `record`, and the `books` of its classes |
  * | `candles`, `series` | `candles` | trades and index of the selected class, by interval |
  * | `orders`, `trades` | `orders`, `trades` | own orders; own trades and recent ones of others |
  * | `leases` | `leases` | what this node rents and lets; null when it knows no leases |
@@ -46,6 +47,7 @@ export const state = {
   services: [],
   workspaces: [],
   provider: null,
+  competition: null,
   interval: 300_000,
   candles: [],
   series: [],

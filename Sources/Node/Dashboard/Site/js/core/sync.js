@@ -16,6 +16,8 @@ const BOOK_LIMIT = 10_000;
 const OTHERS_TRADES = 5000;
 /** How many own trades, leases and receipts are fetched, the latest ones. */
 const OWN_TRADES = 10_000;
+/** How many of the cheapest offers a provider compares its own with. */
+const COMPETING_OFFERS = 200;
 const HISTORY = 240;
 export const CANDLES = 160;
 
@@ -23,10 +25,11 @@ export const CANDLES = 160;
 const PACE = {
   summaries: 2000, book: 2000, index: 3000, candles: 1500, leases: 500, receipts: 1500, peers: 1000, proofs: 1000,
   standing: 3000, wallet: 2000, holdings: 2000, offers: 2000, jobs: 2000, provider: 5000, workspaces: 1000,
+  competition: 30_000,
 };
 /** The topics that change without an event, by the view during which they are fetched. */
 const POLLED_TOPICS = {
-  standing: ["standing"], wallet: ["wallet"], jobs: ["jobs"], overview: ["standing", "provider"], leases: ["workspaces"],
+  standing: ["standing"], wallet: ["wallet"], jobs: ["jobs"], overview: ["standing", "provider", "competition"], leases: ["workspaces"],
 };
 /** The topics that are fetched when a view is opened. */
 export const topicsOf = (view) => (view === "portfolio" ? ["portfolio"] : POLLED_TOPICS[view] ?? []);
@@ -65,6 +68,15 @@ const fetches = {
     areEarningsStale = false;
     const [earnings, paymentMethods, wallet] = await Promise.all([latest, get("payment-methods"), get("wallet")]);
     state.provider = { earnings, paymentMethods, wallet };
+  },
+  competition: async () => {
+    const [profile, { record }] = await Promise.all([get("profiles"), get("records")]);
+    const { classes } = state.standing ?? await get("standing");
+    const books = await Promise.all(classes.map(async ({ gpu_class: gpuClass }) => {
+      const { offers } = await get("book", { gpu_class: gpuClass, limit: COMPETING_OFFERS });
+      return { gpuClass, offers };
+    }));
+    state.competition = { profile, record, books };
   },
   status: async () => takeStatus(await get("status")),
   summaries: async () => {

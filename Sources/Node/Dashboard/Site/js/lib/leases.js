@@ -18,8 +18,14 @@ export const isOver = ({ state }) => state === "ended" || state === "failed";
 /** Whether a lease is of interest now. One that is over stays in sight for a while, so that its reason is seen. */
 export const isCurrent = (lease, now) => !isOver(lease) || lease.end_ms > now - HOUR;
 
+/** Whether the provider of a rented lease that should be usable does not answer. */
+export const isSilent = ({ role, state, path }) => role === "renter" && state === "ready" && path?.kind === "unreachable";
+
 /** The name of a lease's state. One that was called off before it became usable has not failed. */
-export const stateName = (lease) => (lease.is_cancelled ? "cancelled" : states[lease.state] ?? lease.state);
+export function stateName(lease) {
+  if (lease.is_cancelled) return "cancelled";
+  return isSilent(lease) ? "unreachable" : states[lease.state] ?? lease.state;
+}
 
 /** Why a lease is in its state; "" without a reason. A reason that only one side has signed is marked. */
 export function leaseReason({ reason, is_agreed: isAgreed, by_hand: isByHand }) {
@@ -55,9 +61,9 @@ export function inOrder(leases) {
 
 /** How many leases are in which state: "1 ready, 2 preparing"; those that are over do not count. */
 export function summary(leases) {
-  const byState = Map.groupBy(leases, ({ state }) => state);
-  return OPEN.filter((state) => byState.has(state))
-    .map((state) => `${byState.get(state).length} ${states[state]}`).join(", ");
+  const byState = Map.groupBy(leases, stateName);
+  return [...OPEN, "unreachable"].filter((state) => byState.has(state))
+    .map((state) => `${byState.get(state).length} ${state}`).join(", ");
 }
 
 /** What ending a lease stops: "2 GPUs, 1 h 20 min left". */
@@ -80,7 +86,8 @@ export function leaseNote(lease, now) {
     lease.idle_end_ms && "It is idle, and ends within minutes unless you use it",
     lease.files_lost_ms && "Its files were lost, and it has started empty",
     lease.are_files_gone && "The provider has removed /workspace",
-    lease.path?.problem?.replace(/\.$/, ""),
+    lease.is_offline && "The machine has lost its internet access",
+    isSilent(lease) ? "The machine does not answer. Time in which it is off is not billed" : lease.path?.problem?.replace(/\.$/, ""),
     lease.download && downloadNote(lease.download),
     lease.image_problem && `Your image is not running: ${lease.image_problem}`,
     lease.out_of_memory_kills && memoryNote(lease),

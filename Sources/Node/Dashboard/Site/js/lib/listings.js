@@ -156,14 +156,18 @@ export function listingsOf(offers, network, filters, now) {
   });
 }
 
+/** Fewer trades without a failure say nothing yet. */
+const FEWEST_RATED_TRADES = 5;
+
 /**
  * The part of a provider's trades that it answered and delivered.
  *
  * @param {object} record The provider's public record.
- * @returns {?number} In thousandths; null without any trades.
+ * @returns {?number} In thousandths; null with too few trades.
  */
-function reliability({ proofs, reliability_permille: permille = null }) {
-  return proofs > 0 ? 0 : permille;
+function reliability({ proofs, settled, reliability_permille: permille = null }) {
+  if (proofs > 0) return 0;
+  return permille === 1000 && settled < FEWEST_RATED_TRADES ? null : permille;
 }
 
 /**
@@ -173,7 +177,7 @@ function reliability({ proofs, reliability_permille: permille = null }) {
 export function reliabilityText(record) {
   const permille = reliability(record);
   if (record.proofs > 0) return { score: "Proven fraud", basis: "" };
-  if (permille === null) return { score: "New", basis: "no trades yet" };
+  if (permille === null) return { score: "New", basis: record.settled > 0 ? plural(record.settled, "trade") : "no trades yet" };
   return { score: `${permille / 10}%`, basis: plural(record.settled, "trade") };
 }
 

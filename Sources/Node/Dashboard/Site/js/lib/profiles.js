@@ -2,7 +2,7 @@
 
 import { percent } from "./claims.js";
 import { formatMicros, micros } from "./money.js";
-import { plural } from "./text.js";
+import { plural, shortID } from "./text.js";
 import { duration } from "./time.js";
 
 /** An amount of MiB in decimal units. It is rounded down, so that requiring what is shown always finds the machine. */
@@ -79,3 +79,6 @@ export const recordText = ({ settled = 0, broken_leases: broken = 0, expiries = 
 /** What a public record does and does not prove. */
 export const RECORD_CAUTION = "Failed deliveries are signed by both sides and cannot be forged, but a provider can inflate "
   + "its number of trades by trading with itself.";
+
+/** @type {function(string, ?string): string} A provider's id, with its name. Anybody can take any name. */
+export const providerText = (id, name) => shortID(id) + (name ? ` (${name})` : "");

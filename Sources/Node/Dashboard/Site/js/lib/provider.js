@@ -3,7 +3,9 @@
 import { awaitsConfirmation } from "./accounts.js";
 import { isOver } from "./leases.js";
 import { nodeTroubles } from "./reasons.js";
+import { isInterruptible } from "./terms.js";
 import { plural, shortID } from "./text.js";
+import { moment } from "./time.js";
 
 /**
  * @typedef {object} Task
@@ -79,7 +81,7 @@ export function tasksOf({ status, standing, leases, accounts, isPayable }) {
     isCutOff && { text: `Renters cannot connect to your node. ${reachability.advice ?? ""}`.trim() },
     sellsByHand && { text: "No worker is connected, so your node cannot start machines for renters." },
     ...summarized(down, "machine", "down"),
-    standing.shed && { text: "Selling is paused for a power event.", view: "standing" },
+    standing.shed && { text: `You have taken ${standing.shed.outlook?.scope ?? "all GPUs"} off the market.` },
     !isPayable && { text: "Renters have no way to pay you. Add a payment method." },
     ...summarized(leasesWhere((lease) => lease.problem), "lease", "with a problem reported by the renter", "leases"),
     ...summarized(leasesWhere((lease) => lease.state === "paused"), "lease", "paused", "leases"),
@@ -87,4 +89,28 @@ export function tasksOf({ status, standing, leases, accounts, isPayable }) {
     ...summarized(accountsWhere(awaitsConfirmation), "renter",
       "waiting for you to confirm a payment", "money"),
   ].filter(Boolean);
+}
+
+/**
+ * @param {object} outlook That of a power event.
+ * @param {number} now
+ * @returns {string}
+ */
+export function shedText(outlook, now) {
+  return [
+    `You can use ${outlook.scope ?? "your GPUs"} ${outlook.free_ms ? `from ${moment(outlook.free_ms, now)}` : "now"}.`,
+    outlook.may_be_extended && "A renter can still extend its lease, unless you take back all GPUs.",
+    outlook.next_lease_ms && `Stop by ${moment(outlook.next_lease_ms, now)}, when a firm booking starts.`,
+    outlook.until_ms && `Selling resumes at ${moment(outlook.until_ms, now)}.`,
+  ].filter(Boolean).join(" ");
+}
+
+/**
+ * @param {object[]} offers Those of one class.
+ * @returns {number[]} The lowest firm price of each other provider that is online, ascending.
+ */
+export function competingPrices(offers) {
+  const competing = offers.filter((offer) => !offer.own && !offer.stale && !isInterruptible(offer));
+  const byProvider = [...Map.groupBy(competing, (offer) => offer.owner).values()];
+  return byProvider.map((own) => Math.min(...own.map((offer) => Number(offer.price_micros)))).sort((a, b) => a - b);
 }

@@ -54,6 +54,7 @@ const kinds = {
     const [{ record, account, own }, profile] = await Promise.all([get(`records/${id}`), get(`profiles/${id}`)]);
     const machines = profile.machines.map(({ gpu_class: name, machine }) => [`Per ${name}`, machineText(machine)]);
     return [
+      profile.name && ["Calls itself", profile.name],
       [own ? "Your record" : "Record", recordText(record), "strong"], ["", h("small", { text: RECORD_CAUTION })],
       record.since_ms && ["Known since", moment(record.since_ms, now())],
       ["GPU-hours", `${gpuHours(record.sold_gpu_seconds)} sold, ${gpuHours(record.bought_gpu_seconds)} bought`],

@@ -83,6 +83,12 @@ export function setID(cell, id, kind = "node") {
   if (cell.firstChild?.dataset.id !== id) setChildren(cell, idButton(kind, id));
 }
 
+/** Sets a cell to a provider's id, with its name below. */
+export function setProvider(cell, id, name) {
+  setID(cell, id);
+  setText(cell.children[1] ?? cell.appendChild(h("small", { class: "provider-name" })), name);
+}
+
 /** A price with the decimals of this market's tick. */
 export const price = (value) =>
   (value === null || value === undefined ? "–"

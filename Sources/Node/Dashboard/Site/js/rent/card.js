@@ -7,7 +7,7 @@ import { centsText, hourlyText, micros } from "../lib/money.js";
 import { machineText } from "../lib/profiles.js";
 import { span } from "../lib/time.js";
 import { showLog } from "../panels/log.js";
-import { setID } from "../panels/ui.js";
+import { setID, setProvider } from "../panels/ui.js";
 import { endLease, reportProblem, resellLease } from "./actions.js";
 import { connectionPanel } from "./connection.js";
 import { loadWatcher } from "./load.js";
@@ -99,7 +99,7 @@ export function rentalCard() {
     setText(machine.detail, deviceNames(lease.devices));
     setAttribute(machine.detail, "title", lease.devices?.map(({ id }) => id).join("\n") || null);
     showLoad(lease);
-    setID(provider.value, lease.counterparty);
+    setProvider(provider.value, lease.counterparty, lease.provider_name);
     connection.update(lease);
     ACTIONS.forEach(({ applies }, index) => setAttribute(buttons[index], "hidden", !applies(lease)));
   };

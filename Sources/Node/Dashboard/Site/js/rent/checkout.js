@@ -4,8 +4,8 @@ import { post } from "../core/api.js";
 import { h } from "../core/dom.js";
 import { currency, now } from "../core/state.js";
 import { centsText, hourlyText } from "../lib/money.js";
-import { machineText } from "../lib/profiles.js";
-import { sentence, shortID } from "../lib/text.js";
+import { machineText, providerText } from "../lib/profiles.js";
+import { sentence } from "../lib/text.js";
 import { DAY, HOUR, MINUTE, duration, span } from "../lib/time.js";
 import { button } from "../panels/ui.js";
 import { UNITS } from "../ticket/controls.js";
@@ -66,7 +66,7 @@ function summaryOf({ plan, skipped, warnings, problem }) {
   const runs = span(terms.start_ms, terms.start_ms + terms.duration_ms, now());
   return [
     facts([
-      ["GPUs", `${gpusText(terms.gpus, terms.gpu_class)} from ${shortID(terms.provider)}`],
+      ["GPUs", `${gpusText(terms.gpus, terms.gpu_class)} from ${providerText(terms.provider, quote.provider_name)}`],
       quote.machine && ["Machine", machineText(quote.machine)],
       ["Runs", `${runs} (${duration(terms.duration_ms)})`],
       ["Price", `${hourlyText(plan.hourly_micros)} ${currency()} per hour`],

@@ -9,7 +9,13 @@ import { count } from "../lib/text.js";
  * @param {string} classID
  * @returns {string} Such as "2 × H100 SXM 80 GB". A class that this version does not know keeps its id.
  */
-export function gpusText(gpus, classID) {
+export const gpusText = (gpus, classID) => `${count(gpus)} × ${modelName(classID)}`;
+
+/**
+ * @param {string} classID
+ * @returns {string}
+ */
+export function modelName(classID) {
   const gpuClass = state.network?.gpu_classes.find(({ id }) => id === classID);
-  return `${count(gpus)} × ${gpuClass ? gpuName(gpuClass) : classID}`;
+  return gpuClass ? gpuName(gpuClass) : classID;
 }

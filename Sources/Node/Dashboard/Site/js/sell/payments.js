@@ -99,11 +99,12 @@ function editPaymentMethods() {
  * @returns {HTMLElement}
  */
 function summaryOf({ paymentMethods: { bank, transfer, bitcoin, token, other }, depositChain, takesLightning }) {
+  const isSameAccount = bank && transfer?.account.replaceAll(" ", "").includes(bank.iban.replaceAll(" ", ""));
   const rows = [
     depositChain && ["Wallet", `Deposits on ${depositChain}, collected automatically`],
     takesLightning && ["Lightning wallet", "Bitcoin, collected automatically"],
     bank && ["Bank transfer", `${bank.iban}, ${bank.holder}`],
-    transfer && ["Bank account", `${transfer.account}, ${transfer.holder}`],
+    transfer && !isSameAccount && ["Bank account", `${transfer.account}, ${transfer.holder}`],
     bitcoin?.address && ["Bitcoin", bitcoin.address],
     bitcoin?.lightning && ["Lightning", bitcoin.lightning],
     token && ["Token", `${token.address} on chain ${token.chain}`],

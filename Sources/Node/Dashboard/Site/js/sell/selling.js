@@ -118,7 +118,7 @@ export function gpusPanel() {
     ["Status", "state", statusText],
     ["Rented", "number", (week) => count(week.hours[0].sold)],
     ["On sale", "number", (week) => count(week.hours[0].on_sale)],
-    ["Price per GPU-hour", "number", (week) => priceText(week.hours[0])],
+    ["Asking per GPU-hour", "number", (week) => priceText(week.hours[0])],
   ], actionFor);
   onView("overview", ["standing", "network"], () => rows.show(state.standing?.classes ?? []));
   return panel("Your GPUs", {}, rows);

@@ -4,12 +4,13 @@ import { h, keyedRows, setAttribute, setChildren, setText } from "../core/dom.js
 import { mark } from "../core/frames.js";
 import { link } from "../core/router.js";
 import { currency, now, state } from "../core/state.js";
+import { isSilent } from "../lib/leases.js";
 import { NO_FILTERS, SORT_ORDERS, failedLast, failureText, listingsOf, reliabilityText } from "../lib/listings.js";
 import { hourlyText } from "../lib/money.js";
 import { RECORD_CAUTION, recordText, sizeText } from "../lib/profiles.js";
 import { count, plural, shortID } from "../lib/text.js";
 import { duration, MINUTE, moment } from "../lib/time.js";
-import { button, emptyLine, emptyState, onView, panel, setID, table } from "../panels/ui.js";
+import { button, emptyLine, emptyState, onView, panel, setProvider, table } from "../panels/ui.js";
 import { filterForm } from "../rent/filters.js";
 import { gpusText } from "../rent/names.js";
 import { fetchMissingProfiles } from "../rent/profiles.js";
@@ -50,6 +51,7 @@ function gpuDetails({ gpus, maximumGPUs, offer }) {
     noticeMs && `interruptible after ${duration(noticeMs)}`,
     maximumGPUs > gpus && `up to ${maximumGPUs} GPUs`,
     cuda && `CUDA ${cuda}`,
+    offer.machine?.architecture === "arm64" && "ARM",
     downloadMbps && `${count(downloadMbps)} Mbit/s`,
   ].filter(Boolean).join(" · ");
 }
@@ -83,7 +85,7 @@ function listingRow(list, wantedMs) {
     setAttribute(reliability, "title", recordText(offer.owner_record));
     showAvailable(listing.isFreeNow ? "Now" : moment(listing.startMs, now()), `for ${duration(shownFreeMs)}`);
     setAttribute(available, "data-now", listing.isFreeNow);
-    setID(provider, offer.owner);
+    setProvider(provider, offer.owner, offer.provider_name);
     showPrice(`${hourlyText(listing.hourlyMicros)} ${currency()}`,
       listing.gpus > 1 ? `${hourlyText(offer.price_micros)} per GPU` : "");
     setAttribute(rentButton, "aria-label", `Rent ${name} from ${shortID(offer.owner)}`);
@@ -139,7 +141,10 @@ export function machinesView() {
 
   onView("machines", ["offers", "filters", "network", "status"], () => {
     const isLoaded = state.network !== null && state.loaded.has("offers");
-    const find = (wanted) => (isLoaded ? listingsOf(state.offers.values(), state.network, wanted, now()) : []);
+    // A lease notices that its machine is off some minutes before the market does.
+    const silent = new Set([...state.leases?.values() ?? []].filter(isSilent).map((lease) => lease.counterparty));
+    const offers = [...state.offers.values()].filter((offer) => !silent.has(offer.owner));
+    const find = (wanted) => (isLoaded ? listingsOf(offers, state.network, wanted, now()) : []);
     const all = find({ ...NO_FILTERS, interruptible: true });
     const found = find(filters.read())
       .sort((a, b) => failedLast(a, b) || SORT_ORDERS[order.value](a, b) || a.key.localeCompare(b.key));

@@ -46,7 +46,7 @@ function accountsPanel() {
     empty.update(state.accounts.size === 0);
   });
   return panel("Accounts", { tools: statementTools(() => ({})) }, h("p", {
-    class: "note lead-note", text: "A balance includes what both nodes have signed. Amounts that only one has signed are unconfirmed.",
+    class: "note lead-note", text: "A balance includes what both nodes have signed, rounded up to a cent. Amounts that only one has signed are unconfirmed.",
   }), rows, empty);
 }
 
@@ -71,11 +71,14 @@ function lineKey({ id, kind, state: lineState, time_ms: time, claims = [] }) {
   return [id, lineState, month, ...claims.map((claim) => claim.hash + claim.state)].join();
 }
 
+/** A balance is rounded up to a cent, so its entries show their fractions. */
+const entryText = (amount) => roundMicros(amount, micros(amount) % 10_000n === 0n ? 2 : 4);
+
 function historyPanel() {
   const rows = list("History", lineKey, [
     ["When", "", (line) => moment(line.time_ms, now())],
     ["Kind", "", ({ kind }) => ` ${kind}`, ({ kind, id }) => (kind === "lease" ? idButton("trade", id) : shortID(id))],
-    ["Amount", "number", (line) => roundMicros(line.amount_micros)],
+    ["Amount", "number", (line) => entryText(line.amount_micros)],
     ["State", "strong", (line) => (line.state === "claimed" ? "unconfirmed" : line.state)],
     ["Details", "what", ({ text, warnings = [] }) => [text, ...warnings].join(" — ")],
   ], (line) => [answers(line), claimList(line)]);

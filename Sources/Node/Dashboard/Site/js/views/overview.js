@@ -1,5 +1,6 @@
 // A provider's overview: earnings, what needs attention, machines, payment methods, and what is rented out.
 
+import { earningsChart } from "../charts/earnings.js";
 import { h, setAttribute } from "../core/dom.js";
 import { link, viewName } from "../core/router.js";
 import { currency, now, state } from "../core/state.js";
@@ -10,6 +11,8 @@ import { utc } from "../lib/time.js";
 import { copyLine } from "../panels/copy.js";
 import { machinesPanel } from "../panels/machines.js";
 import { emptyLine, emptyState, onView, panel } from "../panels/ui.js";
+import { competitionPanel } from "../sell/competition.js";
+import { devicesPanel } from "../sell/devices.js";
 import { paymentMethodsPanel } from "../sell/payments.js";
 import { gpusPanel } from "../sell/selling.js";
 import { section } from "../wallet/section.js";
@@ -55,14 +58,16 @@ function taskList(tasks) {
 export function overviewView() {
   const tiles = section({ class: "tiles" }, figureTiles);
   const tasks = section({ class: "panel-body" }, taskList);
-  const gpus = gpusPanel();
+  const gpus = h("div", { class: "stack" }, gpusPanel(), devicesPanel());
   const loading = ["standing", "provider"].map((topic) => emptyLine(topic, ""));
   const invitation = panel("Rent out your GPUs", { className: "invitation" }, emptyState("No GPUs are connected to this node",
     "Run this command on the machine that has the GPUs. It checks the machine, suggests a price, and starts selling.",
     copyLine("sudo p2pnode provide")));
   const business = h("div", { class: "stack" }, tiles,
     h("div", { class: "halves" }, panel("Needs attention", {}, tasks), paymentMethodsPanel()),
-    gpus, machinesPanel("overview"), rentedOutPanel("overview"));
+    gpus, machinesPanel("overview"),
+    h("div", { class: "halves" }, panel("Earnings by day", {}, earningsChart()), competitionPanel()),
+    rentedOutPanel("overview"));
 
   onView("overview", ["standing", "provider", "status", "leases", "accounts", "network"], () => {
     const { status, standing, provider } = state;

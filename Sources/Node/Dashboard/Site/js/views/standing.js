@@ -7,11 +7,12 @@ import { currency, now, state } from "../core/state.js";
 import { refresh } from "../core/sync.js";
 import { formatMicros, micros, roundMicros } from "../lib/money.js";
 import { gpuHours, plural } from "../lib/text.js";
-import { HOUR, duration, moment, span } from "../lib/time.js";
+import { moment, span } from "../lib/time.js";
 import { machinesPanel } from "../panels/machines.js";
 import { button, download, emptyLine, list, onView, panel } from "../panels/ui.js";
+import { sellAgain, takeBack } from "../sell/devices.js";
 import { ask, explainQuestion } from "../ticket/dialog.js";
-import { field, select, word } from "../ticket/fields.js";
+import { field, word } from "../ticket/fields.js";
 
 /** The parts of a standing offer: key, label, what holds when it is empty, and a hint. */
 const PARTS = [
@@ -125,30 +126,16 @@ function eventsPanel() {
   ], ({ start_ms: start }) => button("Report", `Signed report of ${moment(start, now())}`,
     () => download(`shed-${start}.json`, state.shedReports.find((report) => report.start_ms === start))));
   const empty = emptyLine("standing", "No power events so far.");
-  const toggle = button("Shed load", null, () => (state.standing?.shed ? endEvent() : beginEvent()));
+  const toggle = button("Take back all", null, () => (state.standing?.shed ? sellAgain() : takeBack()));
   const element = panel("Power events", { className: "low", tools: [toggle] }, rows, empty);
   follow(({ shed }) => {
     rows.show(state.shedReports);
     empty.update(state.shedReports.length === 0);
-    setText(toggle, shed ? "End the event" : "Shed load");
+    setText(toggle, shed ? "Sell again" : "Take back all");
     setAttribute(element, "data-alert", Boolean(shed));
   });
   return element;
 }
-
-function beginEvent() {
-  const length = select([["", "until I end it"], ...[1, 2, 4, 8].map((hours) => [hours * HOUR, duration(hours * HOUR)])]);
-  return ask({
-    title: "Shed load?", action: "Shed now", kind: "danger",
-    body: [h("p", { text: "Unsold hours are taken off the market and idle work stops. Leases keep running." }), field("Duration", length)],
-    run: () => send("shed", length.value ? { duration_ms: Number(length.value) } : {}),
-  });
-}
-
-const endEvent = () => ask({
-  title: "End the power event?", action: "End now", run: () => send("shed/end", {}),
-  body: [h("p", { text: "Standing offers and idle work resume. Offers that you placed manually are not restored." })],
-});
 
 function weekPanel() {
   const charts = h("div");
