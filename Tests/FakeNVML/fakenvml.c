@@ -35,6 +35,7 @@ typedef struct gpu {
   unsigned long long used_mebibytes;
   unsigned processes;
   unsigned display;
+  unsigned number;
   char name[text_size];
 } *nvmlDevice_t;
 
@@ -42,6 +43,9 @@ static struct gpu gpus[maximum_gpus];
 static unsigned gpu_count;
 static char driver[text_size];
 static int cuda;
+// With a prefix, only the GPUs whose device files exist are reported, as in a real container.
+static char node_prefix[text_size];
+static unsigned listed_count;
 static int is_initialized;
 static struct rule {
   char function[64];
@@ -67,10 +71,14 @@ static void read_line(char *line) {
   struct gpu gpu = {.used_mebibytes = 1};
   line[strcspn(line, "\n")] = 0;
   if (sscanf(line, "driver %95s", driver) == 1) return;
+  if (sscanf(line, "nodes %95s", node_prefix) == 1) return;
   if (sscanf(line, "cuda %d", &cuda) == 1) return;
   if (sscanf(line, "gpu %llu %ld %d %d %95[^\n]", &gpu.mebibytes, &gpu.milliwatts, &gpu.mig, &gpu.links, gpu.name) == 5) {
     if (gpu_count == maximum_gpus) abort();
-    gpus[gpu_count++] = gpu;
+    gpu.number = listed_count++;
+    char node[2 * text_size];
+    snprintf(node, sizeof node, "%s%u", node_prefix, gpu.number);
+    if (node_prefix[0] == 0 || access(node, F_OK) == 0) gpus[gpu_count++] = gpu;
   } else if (sscanf(line, "use %d %llu %u %u", &index, &gpu.used_mebibytes, &gpu.processes, &gpu.display) == 4) {
     if (index < 0 || (unsigned)index >= gpu_count) abort();
     gpus[index].used_mebibytes = gpu.used_mebibytes;
@@ -112,7 +120,7 @@ nvmlReturn_t nvmlInit_v2(void) {
   FILE *file = fopen(path, "r");
   if (file == NULL) abort();
   char line[512];
-  gpu_count = rule_count = 0;
+  gpu_count = listed_count = rule_count = 0;
   while (fgets(line, sizeof line, file) != NULL) read_line(line);
   fclose(file);
   is_initialized = 1;
@@ -161,7 +169,7 @@ nvmlReturn_t nvmlDeviceGetUUID(nvmlDevice_t device, char *uuid, unsigned int len
   nvmlReturn_t status = outcome("nvmlDeviceGetUUID", device);
   if (status != success) return status;
   char text[text_size];
-  snprintf(text, sizeof text, "GPU-00000000-0000-4000-8000-%012ld", (long)(device - gpus));
+  snprintf(text, sizeof text, "GPU-00000000-0000-4000-8000-%012ld", (long)device->number);
   return copy(text, uuid, length);
 }
 
