@@ -134,7 +134,7 @@ extension LedgerCore {
   {
     let wasUncompared = accounts.restore != nil && leases.lease(message.trade)?.isRestored == true
     post(.received(message, from: node), now: now, into: &effects)
-    guard wasUncompared, let sale = sales[message.trade] else { return }
+    guard wasUncompared, let sale = sales[message.trade], sale.terms.buyer == own else { return }
     for next in [sale] + liveSales.filter(sale.canGoOn) { ensureSetup(of: next, now: now, into: &effects) }
   }
 

@@ -44,7 +44,7 @@ final class WorkspaceAudit {
       $0.looksAfterLease ? host.owner.node?.purchases.leaseWithMachine(of: $0.lease) : nil
     }
     if keptLease?.id != deal.trade.hex {
-      let isNamed = ledger.orphanedRentals(besides: [], now: world.time).contains { $0.sale.trade == deal.trade }
+      let isNamed = RestoreReview(of: ledger, now: world.time).rentals.contains { $0.lease.sale.trade == deal.trade }
       world.require(isNamed, .lossReported, "nothing tells \(host.owner) of its work in \(deal)")
       guard keptLease?.isOver != false else { return }
       attach(deal)
