@@ -125,7 +125,10 @@ extension ShedReportDocument {
   }
 
   /// Whether the event concerns a whole machine.
-  package func concerns(_ name: MachineName) -> Bool { onlyGpus == nil && machines?.contains(name.description) ?? true }
+  package func concerns(_ name: MachineName) -> Bool {
+    guard onlyGpus == nil else { return false }
+    return machines?.contains(name.description) ?? true
+  }
 
   package func concerns(gpu id: String) -> Bool { onlyGpus?.contains(id) ?? concerns(MachineName(ofGPU: id)) }
 
