@@ -25,7 +25,7 @@ struct GPUClassMatchingTests {
 
   @Test("on the testnet, each commonly rented GPU gets its own class or none")
   func testnetMarket() {
-    #expect(models.count == 69)
+    #expect(models.count == 70)
     #expect(Set(models.compactMap(\.testnetClass)) == Set(testnet.map(\.id)))
     for model in models {
       #expect(match(model.driverName, model.memoryMiB, testnet) == model.testnetClass, "\(model.driverName)")

@@ -82,6 +82,7 @@ public enum GPUCatalogue {
     entry("rtx3060-8g", "NVIDIA", "RTX 3060", "PCIe", mib: 8192, watts: 170),
     entry("rtx2080ti-11g", "NVIDIA", "RTX 2080 Ti", "PCIe", mib: 11_264, watts: 250),
     entry("mi300x-192g", "AMD", "MI300X", "OAM", mib: 196_608, watts: 750),
+    entry("gh200-144g", "NVIDIA", "GH200", "Superchip", mib: 147_456, watts: 900),
   ]
 
   private static func entry(
