@@ -140,7 +140,9 @@ extension Situation {
           offer.machines == nil ? "the worker has no such GPUs" : "none of its machines is selling such GPUs right now"
         }
       let why = own.first.map {
-        obstacle(to: $0.share, in: period) ?? "it covers too few hours, or earlier standing offers use all the GPUs"
+        obstacle(to: $0.share, in: period)
+          ?? "it covers too few hours, or earlier standing offers use all the GPUs. Those keep selling in their own "
+          + "hours until you remove them"
       }
       return "Standing offer \(index + 1) is not selling anything: \(why ?? missing)."
     }
