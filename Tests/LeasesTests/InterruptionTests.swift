@@ -45,6 +45,40 @@ struct InterruptionTests {
     #expect(desk.disk.providerClaim?.end.reason == .interrupted)
   }
 
+  /// An interruptible lease whose provider knows of an extension with a notice of 20 minutes.
+  private func extended() throws -> (pair: Pair, next: Sale) {
+    var pair = try Pair(notice: notice)
+    var terms = makeSale(from: 60 * minute, number: 1).terms
+    terms.notice = InterruptionNotice(milliseconds: 20 * minute)
+    let next = Sale(terms, memoryMiB: 0)
+    let setup = Setup(trade: next.trade, revision: 1, continues: pair.sale.trade)
+    var record = LeaseRecord()
+    record.insert(SignedSetup(setup, by: renter, as: .renter, network: networkID))
+    pair.post(.settled(next, kept: record), to: 0)
+    return (pair, next)
+  }
+
+  @Test("a distant extension ends at once, and its longer notice does not hold the machine")
+  func distantExtension() throws {
+    var (pair, next) = try extended()
+    pair.run(to: 10)
+    pair.post(.reclaimed(pair.sale.trade), to: 0)
+    #expect(pair.desks[0].core.lease(pair.sale.trade)?.record.noticePeriod?.until == start + 12 * minute)
+    #expect(pair.desks[0].core.lease(next.trade)?.record.providerClaim?.end.reason == .interrupted)
+  }
+
+  @Test("an extension gets no new container during its notice, once the lease before it has ended")
+  func nothingToContinue() throws {
+    var (pair, next) = try extended()
+    pair.run(to: 59)
+    pair.post(.reclaimed(pair.sale.trade), to: 0)
+    #expect(pair.desks[0].core.lease(next.trade)?.record.noticePeriod?.until == start + 79 * minute)
+
+    pair.post(.givenUp(pair.sale.trade, note: ""), to: 1)
+    pair.run(to: 61)
+    #expect(pair.desks[0].core.lease(next.trade)?.record.hasEnd == true)
+  }
+
   @Test("a renter does not sign for the notice")
   func billedNotice() throws {
     var pair = try reclaimed(after: 10, notice: notice)

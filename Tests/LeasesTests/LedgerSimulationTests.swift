@@ -71,7 +71,6 @@ struct LedgerSimulationTests {
   @Test("jobs, services and workspaces keep the promises through kills, full disks, damage and restores")
   func jobs() {
     var coverage = Coverage()
-    // The last two once broke a promise.
     let runs: [(UInt64, GenesisFormat)] = [
       (1, .v3), (2, .v3), (6, .v3), (93, .v3), (103, .v3), (5, .v1), (18, .v1), (900_263, .v1), (910_108, .v1),
     ]

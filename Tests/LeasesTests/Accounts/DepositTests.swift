@@ -256,6 +256,51 @@ struct DepositTests {
     #expect(cover == 0 && books.balances == [0, 0])
   }
 
+  @Test("what a provider has paid its renter ahead is no arrears, so the renter's deposit stays cover")
+  mutating func ownAdvance() {
+    let deposit = channel()
+    let returnTerms = ChannelTerms(
+      asset: asset, payout: payout, claimant: EVMAddress(of: keys[1]), noticeSeconds: 86_400)
+    let salt = ChannelSalt(renter: provider.nodeID, provider: renter.nodeID, openedAt: books.now)
+    let returnChannel = Channel(terms: returnTerms, payer: EVMAddress(of: keys[0]), salt: salt)
+    let state = ChannelState(balanceMicros: 10 * dollar)
+    let statuses = [deposit, returnChannel].map {
+      ($0, ChannelStatus(id: $0.id, state: state, isRetired: false, changedAt: books.now))
+    }
+    books.post(.asked(renter.nodeID, opens: true), to: 0)
+    books.settle()
+    books.sides[0].core.accounts.accounts[renter.nodeID]?.unattendedLeases[makeSale().trade] = (start + day, 900 * dollar)
+    for side in [1, 0, 1] {
+      let report = WalletReport(
+        key: keys[side], asset: asset, terms: side == 0 ? terms() : returnTerms, coverValidUntil: start + day,
+        channels: statuses)
+      books.post(.wallet(report), to: side)
+      books.settle()
+    }
+    for _ in 0..<2 { books.heal() }
+    #expect(books.journal(0).agreed.paid == 10 * dollar)
+    #expect(cover == 10 * dollar)
+  }
+
+  @Test("a payment that was refunded does not lower an investor's later vouchers")
+  mutating func refundBeforeClaim() throws {
+    let advance = books.payment(3 * dollar)
+    try books.note(advance)
+    try books.answer(advance)
+    let refund = books.accounts(0).draft(.refund, with: renter.nodeID, micros: 3 * dollar, now: books.now)
+    try books.note(refund, by: 0)
+    try books.perform(.answer(refund, wasReceived: true), by: 1)
+    let channel = funded()
+
+    let year = Claim.Earnings(period: Period(since: start, until: start + 365 * day), gpuClass: "a100")
+    let draft = ClaimDraft.share(year, investor: renter.nodeID, basisPoints: 100, capMicros: nil, priceMicros: 5 * dollar)
+    let id = try books.change(0) { core, now, effects in try core.grant(draft, now: now, into: &effects).id }
+    try books.change(1) { core, now, effects in try core.perform(.accept, on: id, now: now, into: &effects) }
+    books.heal()
+    #expect(books.journal(1).channels.channels[channel.id]?.spentMicros == 5 * dollar)
+    #expect(books.balances == [0, 0])
+  }
+
   @Test("a channel that pays out to the renter's own address is neither watched nor counted")
   mutating func otherPayout() {
     let channel = channel(payout: EVMAddress(of: keys[1]))

@@ -191,6 +191,18 @@ struct RotationTests {
     #expect(targets == [maker.identity.nodeID: heir.identity.nodeID, taker.identity.nodeID: heir.identity.nodeID])
   }
 
+  @Test("the ledger hears of a handover before the new key's first message about its account")
+  mutating func handoverBeforeMessage() {
+    maker.append([], at: epoch)
+    maker.append([rotate(maker, to: heir.identity)], at: epoch)
+    let events = core(maker.entries).ledgerEvents(for: .account([]), from: heir.identity.nodeID)
+    guard case .handedOver(let old, let new) = events.first, case .received = events.last else {
+      Issue.record("\(events)")
+      return
+    }
+    #expect([old, new] == [maker.identity.nodeID, heir.identity.nodeID])
+  }
+
   @Test("keys that hand over in a circle count each once")
   mutating func circle() {
     maker.append([.reject(Blake2b.hash([1]), .stopping, gpusLeft: 0)], at: epoch)
