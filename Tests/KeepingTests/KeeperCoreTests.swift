@@ -96,11 +96,12 @@ struct KeeperCoreTests {
     #expect(keeper.machineEpoch == 1000)
   }
 
-  @Test("a loss just before the end leaves a warning")
-  func lossBeforeEnd() {
+  @Test(
+    "a loss just before the end leaves a warning, even if the provider has not reported it", arguments: [true, false])
+  func lossBeforeEnd(isReported: Bool) {
     var keeper = running()
     keeper.hasMarker = false
-    keeper.lease.filesLostMs = keeper.time
+    if isReported { keeper.lease.filesLostMs = keeper.time }
     keeper.endLease()
     keeper.run(seconds: 30)
     #expect(keeper.stored.state == .stopped)

@@ -179,6 +179,8 @@ package struct KeeperCore: RunnerCore {
     switch (transfer, outcome) {
     case (.save, .unmarked) where hasLeft(lease):
       guard status.mayHaveHadWork else { return stop(problem: nil, into: &effects) }
+      // The lease may have ended before its provider could report the loss.
+      if status.isRestored { status.noteRefill() }
       return begin(.rescue, with: lease, into: &effects)
     case (.save, .unmarked) where !hasRefilled:
       hasRefilled = true
