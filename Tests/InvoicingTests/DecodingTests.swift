@@ -1,9 +1,10 @@
-import Invoicing
 import Market
 import NodeCrypto
 import Records
 import Testing
 import Wire
+
+@testable import Invoicing
 
 @Suite("Decoding invoices")
 struct DecodingTests {
@@ -13,7 +14,10 @@ struct DecodingTests {
     var seller = TestSeller()
     seller.sell(seconds: 3600, at: 2_380_000)
     seller.adjust(by: 1_190_000)
-    invoice = try seller.issueOne()
+    var issued = try seller.issueOne()
+    // Released versions named a series after the customer alone.
+    issued.number = InvoiceNumber(series: "ABABABABABAB", sequence: 1)
+    invoice = issued
   }
 
   @Test("an issued invoice keeps its bytes and its XML from one version to the next")

@@ -45,11 +45,11 @@ struct InterruptionTests {
     #expect(desk.disk.providerClaim?.end.reason == .interrupted)
   }
 
-  /// An interruptible lease whose provider knows of an extension with a notice of 20 minutes.
+  /// An interruptible lease whose provider knows of an extension with a notice of 10 minutes.
   private func extended() throws -> (pair: Pair, next: Sale) {
     var pair = try Pair(notice: notice)
     var terms = makeSale(from: 60 * minute, number: 1).terms
-    terms.notice = InterruptionNotice(milliseconds: 20 * minute)
+    terms.notice = InterruptionNotice(milliseconds: 10 * minute)
     let next = Sale(terms, memoryMiB: 0)
     let setup = Setup(trade: next.trade, revision: 1, continues: pair.sale.trade)
     var record = LeaseRecord()
@@ -72,7 +72,7 @@ struct InterruptionTests {
     var (pair, next) = try extended()
     pair.run(to: 59)
     pair.post(.reclaimed(pair.sale.trade), to: 0)
-    #expect(pair.desks[0].core.lease(next.trade)?.record.noticePeriod?.until == start + 79 * minute)
+    #expect(pair.desks[0].core.lease(next.trade)?.record.noticePeriod?.until == start + 69 * minute)
 
     pair.post(.givenUp(pair.sale.trade, note: ""), to: 1)
     pair.run(to: 61)

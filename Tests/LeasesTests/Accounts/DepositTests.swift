@@ -269,7 +269,9 @@ struct DepositTests {
     }
     books.post(.asked(renter.nodeID, opens: true), to: 0)
     books.settle()
-    books.sides[0].core.accounts.accounts[renter.nodeID]?.unattendedLeases[makeSale().trade] = (start + day, 900 * dollar)
+    books.sides[0].core.accounts.accounts[renter.nodeID]?.unattendedLeases[makeSale().trade] = (
+      start + day, 900 * dollar
+    )
     for side in [1, 0, 1] {
       let report = WalletReport(
         key: keys[side], asset: asset, terms: side == 0 ? terms() : returnTerms, coverValidUntil: start + day,
@@ -293,7 +295,8 @@ struct DepositTests {
     let channel = funded()
 
     let year = Claim.Earnings(period: Period(since: start, until: start + 365 * day), gpuClass: "a100")
-    let draft = ClaimDraft.share(year, investor: renter.nodeID, basisPoints: 100, capMicros: nil, priceMicros: 5 * dollar)
+    let draft = ClaimDraft.share(
+      year, investor: renter.nodeID, basisPoints: 100, capMicros: nil, priceMicros: 5 * dollar)
     let id = try books.change(0) { core, now, effects in try core.grant(draft, now: now, into: &effects).id }
     try books.change(1) { core, now, effects in try core.perform(.accept, on: id, now: now, into: &effects) }
     books.heal()
