@@ -8,12 +8,12 @@ import Settlement
 /// It holds a copy of the ledger, so it must be gone before that changes, or the ledger would copy its history.
 public struct RestoreReview {
   private let ledger: LedgerCore
-  private let now: Timestamp
+  private let time: Timestamp
 
   /// A review of a ledger that may never have been restored.
   public init(of ledger: LedgerCore, now: Timestamp) {
     self.ledger = ledger
-    self.now = now
+    time = now
   }
 
   private var accounts: AccountCore { ledger.accounts }
@@ -23,7 +23,7 @@ public struct RestoreReview {
   public var wasFromKey: Bool { accounts.restore?.backupTime == .zero }
 
   /// Whether the last restore is recent enough to explain what is missing.
-  public var isRecent: Bool { accounts.isRecovering(now: now) }
+  public var isRecent: Bool { accounts.isRecovering(now: time) }
 
   /// Whether counterparties have returned payment channels, and no wallet runs.
   public var lacksWallet: Bool {
@@ -33,7 +33,7 @@ public struct RestoreReview {
   /// The unfinished leases whose other party has not returned them yet.
   public var uncomparedSales: [Sale] {
     ledger.liveSales.filter { sale in
-      guard ledger.predatesRestore(sale), now < sale.terms.end else { return false }
+      guard ledger.predatesRestore(sale), time < sale.terms.end else { return false }
       guard let lease = leases.lease(sale.trade) else { return ledger.ungreeted[sale.terms.provider] != nil }
       return lease.isRestored && !lease.record.hasEnd
     }
@@ -51,9 +51,9 @@ public struct RestoreReview {
 
   /// Whether a lease has its machine's files, and its renter has not given them up.
   private func hasFiles(_ lease: LeaseView) -> Bool {
-    guard lease.state(now: now).isOver else { return true }
+    guard lease.state(now: time).isOver else { return true }
     let wasLeft = lease.record.renterClaim != nil || lease.record.agreedEnd?.end.fault == .renter
-    return !wasLeft && now < lease.fetchEnd && !lease.areFilesGone && leases.successor(of: lease.sale) == nil
+    return !wasLeft && time < lease.fetchEnd && !lease.areFilesGone && leases.successor(of: lease.sale) == nil
   }
 }
 
