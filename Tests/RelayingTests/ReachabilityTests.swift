@@ -38,6 +38,22 @@ struct ReachabilityTests {
     #expect(driver.wait(1000) == [.publish(addresses: [PeerAddress(host: own.host, port: 4001)], relays: [])])
   }
 
+  @Test("a failure from before the router opened the port does not decide the new check", arguments: [true, false])
+  func outdatedFailure(isOpen: Bool) {
+    var driver = Driver()
+    driver.connect(1, .outbound)
+    _ = driver.handle(.portMappingChanged(publicPort: nil))
+    driver.receive(.checkFailed, from: 1)
+    #expect(driver.core.reachability == .unknown)
+    if isOpen {
+      driver.request(.dialBack(host: own.host), from: 1)
+    } else {
+      driver.receive(.checkFailed, from: 1)
+    }
+    driver.wait(1000)
+    #expect(driver.core.reachability == (isOpen ? .reachable(own) : .unreachable))
+  }
+
   @Test("a dial-back that was not asked for counts for nothing")
   func unasked() {
     var driver = Driver()

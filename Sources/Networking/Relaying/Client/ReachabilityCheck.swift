@@ -31,6 +31,8 @@ struct ReachabilityCheck: Sendable {
     /// Until when the answer to a request is awaited.
     var deadline: Timestamp?
     var nextCheck = Timestamp.zero
+    /// Whether it has yet to answer a request from before the router's port changed.
+    var owesOutdatedAnswer: Bool = false
 
     var hasGottenThrough: Bool { peer.direction == .inbound || host != nil }
     var host: String? { if case .reached(let host) = outcome { host } else { nil } }
@@ -61,7 +63,7 @@ struct ReachabilityCheck: Sendable {
   /// Asks all witnesses again, including those whose dial-backs are under way.
   mutating func restart(publicPort: UInt16?) {
     self.publicPort = publicPort
-    witnesses = witnesses.mapValues { Witness(peer: $0.peer) }
+    witnesses = witnesses.mapValues { Witness(peer: $0.peer, owesOutdatedAnswer: $0.deadline != nil) }
   }
 
   /// Only peers beyond the LAN come through the router.
@@ -90,7 +92,11 @@ struct ReachabilityCheck: Sendable {
   /// Every address that a witness has named, so that liars cannot outvote the true one.
   var publicHosts: [String] { Set(witnesses.values.compactMap(\.publicHost)).sorted() }
 
-  mutating func failed(by node: NodeID, now: Timestamp) { record(.failed, from: node, now: now) }
+  mutating func failed(by node: NodeID, now: Timestamp) {
+    let isOutdated = witnesses[node]?.owesOutdatedAnswer == true
+    witnesses[node]?.owesOutdatedAnswer = false
+    if !isOutdated { record(.failed, from: node, now: now) }
+  }
 
   private mutating func record(_ outcome: Outcome, from node: NodeID, now: Timestamp) {
     guard witnesses[node]?.deadline != nil else { return }
