@@ -42,8 +42,8 @@ package struct ModelSize: Equatable, Sendable {
     }
   }
 
-  /// Whether the model fits the nine tenths of the GPUs' memory that vLLM takes. Names round the parameters down by up to a
-  /// tenth, and vLLM needs 3 GiB for itself and the context.
+  /// Whether the model fits the nine tenths of the GPUs' memory that vLLM takes. Names round the parameters down by up
+  /// to a tenth, and vLLM needs 3 GiB for itself and the context.
   private func fits(inMiB memory: Int64) -> Bool {
     let neededBytes = gigabytes * Self.gigabyte / 10 * 11 + (3 << 30)
     return neededBytes <= (memory << 20) / 10 * 9

@@ -43,7 +43,6 @@ struct InsideCommand: AsyncParsableCommand {
     if load { return try FileHandle.standardOutput.write(contentsOf: try await InsideView.load()) }
     if cuda { return try CUDADriver.start() }
     if ssh { return try InsideRelay.run() }
-
     let answer = devices ? try await InsideView.devices() : try await InsideView.check(seed: seed)
     try FileHandle.standardOutput.write(contentsOf: answer)
   }

@@ -2,10 +2,11 @@ import Glibc
 
 /// Finds out whether packets leave the machine and return, by asking the leases' own DNS servers for the root zone.
 struct InternetProbe: Sendable {
-  /// A lease's firewall passes packets with this mark, which the lease itself has no right to set.
-  static let mark: UInt32 = 0x7032
+  /// A lease's firewall passes packets with this mark, which the lease itself has no right to set. It avoids the bits
+  /// by which podman and Kubernetes ask for masquerading.
+  static let mark: UInt32 = 0x32
   private static let attempts: Int = 3
-  private static let patienceMilliseconds: Int32 = 1500
+  private static let timeoutMilliseconds: Int32 = 1500
   /// A header with one question, the empty name, type NS and class IN (RFC 1035).
   private static let query: [UInt8] = [0, 1, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0] + [0] + [0, 2] + [0, 1]
 
@@ -31,7 +32,7 @@ struct InternetProbe: Sendable {
       // The firewall of a container that an earlier version has started may refuse the mark, which proves nothing.
       guard send(socket, Self.query, Self.query.count, 0) > 0 else { return errno == EPERM }
       var answer = pollfd(fd: socket, events: Int16(POLLIN), revents: 0)
-      return poll(&answer, 1, Self.patienceMilliseconds) == 1 && answer.revents == POLLIN
+      return poll(&answer, 1, Self.timeoutMilliseconds) == 1 && answer.revents == POLLIN
     }
     return isAnswered == true
   }

@@ -98,8 +98,8 @@ final class ContainerTools: Sendable {
     }
     for (name, file) in files {
       try Program.run("cp", ["--dereference", "--reflink=auto", file, "\(unfinished)/\(name)"])
-      // Other programs run through the loader. The ssh server would execute itself again for each connection, with the image's
-      // loader; it skips that when it cannot.
+      // Other programs run through the loader. The ssh server would execute itself again for each connection, with
+      // the image's loader; it skips that when it cannot.
       chmod("\(unfinished)/\(name)", ["ld.so", "ldconfig"].contains(name) ? 0o755 : 0o644)
     }
     for driver in [Self.nvidiaOpenCL, Self.amdOpenCL] {

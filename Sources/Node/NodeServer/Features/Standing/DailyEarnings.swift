@@ -3,7 +3,8 @@ import Channels
 import Market
 import NodeAPI
 
-/// What the node has earned on each of the last days. The page asks every few seconds, so all sales are added up only after a change.
+/// What the node has earned on each of the last days. The page asks every few seconds, so all sales are added up only
+/// after a change.
 struct DailyEarnings {
   private struct Inputs: Equatable {
     let midnight: Timestamp
@@ -15,7 +16,6 @@ struct DailyEarnings {
   }
 
   private static let dayMilliseconds: Int64 = 86_400_000
-
   private static let dayCount: Int = 30
 
   private var inputs: Inputs?
