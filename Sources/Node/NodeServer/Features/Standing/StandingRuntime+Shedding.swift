@@ -96,7 +96,7 @@ extension StandingRuntime {
     return outlook
   }
 
-  /// The report of the event that is in force.
+  /// The report of the event that is in force, with its outlook.
   func currentReport() async throws -> ShedReportDocument? {
     guard var report = journal.meter.event else { return nil }
     report.outlook = await outlook()
@@ -125,8 +125,8 @@ extension StandingRuntime {
     return report
   }
 
-  /// The latest first.
-  func reports() async throws -> [ShedReportDocument] {
+  /// The latest first. These are saved and verified, so they carry nothing unsigned.
+  func reports() throws -> [ShedReportDocument] {
     let names = try Folder.names(in: directory.shedFolder).filter {
       $0.hasSuffix(".json")
     }
@@ -134,7 +134,7 @@ extension StandingRuntime {
       try? NodeJSON.decode(
         ShedReportDocument.self, from: WholeFile.read("\(directory.shedFolder)/\(name)", limit: 4 << 20))
     }
-    return try await [currentReport()].compactMap(\.self) + past
+    return try (journal.meter.event.map { [try signed($0)] } ?? []) + past
   }
 
   /// Begins and ends events as the file and the clock say.
