@@ -1,7 +1,7 @@
 # The project's tasks. `make help` lists them; scripts/build explains CONFIG and QUICK.
 
 .DEFAULT_GOAL := help
-.PHONY: help setup build build-tests build-regressions deb image test test-module test-all test-long test-package test-release \
+.PHONY: help setup build build-tests deb image test test-module test-all test-long test-package test-release \
   check-software test-docker test-lightning test-soak test-month test-seeds test-optimized test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
 
 help:
@@ -51,9 +51,6 @@ build:
 
 build-tests: setup
 	@scripts/build tests
-
-build-regressions: setup
-	@scripts/build core regressions > /dev/null
 
 # Prints the path of the file.
 deb image:
