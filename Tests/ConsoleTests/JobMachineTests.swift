@@ -66,6 +66,17 @@ struct JobMachineTests {
     #expect(try candidates(task("disk_size: 256"), offers).map(\.warnings.count) == [0, 2])
   }
 
+  @Test("the loser of a race leaves a machine to each rival ahead of it, but pays at most a quarter more for that")
+  func rivals() throws {
+    let ranked = try candidates(task(""), [100, 110, 125, 126].map { offer("\($0)", at: $0, disk: nil) })
+    let shares = [0, 1, 2, 3, 1000].map { ranked.share(behind: $0).map(\.offer.priceMicros) }
+    #expect(shares == [[], [110, 125], [125], [100, 110, 125], [110, 125]])
+
+    let failed = offer("failed", at: 100, disk: nil) { $0.ownerFailure = .neverReady }
+    let mixed = try candidates(task(""), [failed, offer("good", at: 110, disk: nil)])
+    #expect(mixed.share(behind: 1).map(\.offer.owner) == ["good"])
+  }
+
   @Test("a provider that has failed comes after the free machines, but before a booking")
   func failedProvider() throws {
     let failed = offer("failed", at: 100, disk: nil) { $0.ownerFailure = .neverReady }

@@ -40,6 +40,7 @@ struct OfferSearch {
   private var node: NodeRuntime { planner.leases.node }
   private var slotMs: Int64 { node.genesis.slotMilliseconds }
   private var nowMs: Int64 { node.clock.now.milliseconds }
+  private var classNames: Set<String> { Set((request.machines ?? []).flatMap(\.gpuClasses)) }
   private var usablePlanCount: Int { plans.count { $0.obstacle == nil } }
 
   private var isOver: Bool {
@@ -55,7 +56,10 @@ struct OfferSearch {
     var offers: [OrderDocument]
     while true {
       offers = await self.offers(limit: limit, without: unusableProviders())
-      await search(candidates(among: offers))
+      let ranked = candidates(among: offers)
+      let share = await ranked.share(behind: rivalCount())
+      await search(share)
+      if usablePlanCount == 0 { await search(ranked.filter { !quotedOffers.contains($0.offer.id) }) }
       guard usablePlanCount == 0, !isOver, offers.count >= limit else { break }
       limit *= 4
     }
@@ -111,6 +115,13 @@ struct OfferSearch {
     isOverSpendingLimit = await planner.spending.obstacle(toSpending: cheapest) != nil
   }
 
+  private func rivalCount() async -> Int {
+    guard request.provider == nil else { return 0 }
+    return await node.read { [classNames] core, now in
+      RaceQueue(for: classNames, in: core, now: now).rivals(aheadOf: core.own)
+    }
+  }
+
   private func unusableProviders() async -> Set<NodeID> {
     let acceptsManual = request.byHand == true
     return await node.read { core, _ in
@@ -126,8 +137,7 @@ struct OfferSearch {
   }
 
   private func offers(limit: Int, without skipped: Set<NodeID>) async -> [OrderDocument] {
-    let names = Set((request.machines ?? []).flatMap(\.gpuClasses)).sorted()
-    let classes = names.compactMap(node.genesis.gpuClass(named:))
+    let classes = classNames.sorted().compactMap(node.genesis.gpuClass(named:))
     let ids = await node.read { core, now in
       let owners = core.ownersRuledOut(now: now).union(skipped)
       return classes.flatMap {
