@@ -19,6 +19,19 @@ struct AbandonedLeaseTests {
     #expect(shop.owed(by: renter) == 0)
   }
 
+  @Test("a reading for a renter's former key reaches its new one without another connection")
+  func readingForFormerKey() {
+    var books = Books()
+    let sale = makeSale(minutes: 60)
+    let charge = Charge.lease(sale, agreed: 1)
+    books.restart(0, with: [charge.row], trades: [charge])
+    books.heal()
+    books.rotate(1, to: Identity(seed: [UInt8](repeating: 9, count: 32)))
+    let later = Charge.lease(sale, agreed: 1, billed: 2)
+    books.change(0) { core, now, effects in core.post(AccountEvent.charged(later), now: now, into: &effects) }
+    #expect(books.journal(1).creditTaken == later.billedMicros)
+  }
+
   @Test("an end that only the account brings from a renter's former key ends the lease")
   mutating func endOfFormerKey() {
     let sale = shop.sell(from: 60 * minute, minutes: 60)

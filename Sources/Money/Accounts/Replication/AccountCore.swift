@@ -215,6 +215,8 @@ public struct AccountCore: Sendable {
 
   private mutating func enter(_ charge: Charge, now: Timestamp, into effects: inout [AccountEffect]) {
     guard let node = absorb(charge, now: now), charge.isLease else { return }
+    // The lease's own messages go to the key that has bought it, so only the account reaches a renter with a new one.
+    if successors[charge.sale.terms.buyer] == node { accounts[node]?.compareAgain() }
     reviewCredit(of: node, now: now, into: &effects)
     // Stating the limit again with every reading would double the traffic.
     let isFirst = accounts[node]?.number == 0
