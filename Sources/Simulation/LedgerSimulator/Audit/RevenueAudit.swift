@@ -13,11 +13,12 @@ struct RevenueAudit {
       guard let provider = world.owner(of: recorded.claim.provider) else { continue }
       // A cheat returns none of its documents to a restored provider.
       let predatesRestore = provider.restoredAt.map { recorded.claim.time < $0 } ?? false
-      if predatesRestore, world.owner(of: recorded.claim.grantor)?.cheat != nil {
+      let mayBeLost = predatesRestore && world.owner(of: recorded.claim.grantor)?.cheat != nil
+      checkProceeds(of: recorded, at: provider, mayBeLost: mayBeLost)
+      if mayBeLost {
         world.allow(.lostClaim)
         continue
       }
-      checkProceeds(of: recorded, at: provider)
       checkEscrow(of: recorded, at: provider)
       if recorded.claim.kind == .pledge { checkLoan(recorded) }
       if recorded.claim.kind == .share { checkShare(recorded, of: provider) }
@@ -72,14 +73,15 @@ struct RevenueAudit {
     return (micros - passedOn) * overlap / deal.sale.milliseconds * recorded.claim.basisPoints / Claim.whole
   }
 
-  private func checkProceeds(of recorded: Papers.RecordedClaim, at provider: Owner) {
+  /// - Parameter mayBeLost: whether the claim may get less than its part. It never gets more.
+  private func checkProceeds(of recorded: Papers.RecordedClaim, at provider: Owner, mayBeLost: Bool) {
     let sales = recorded.status.activatedAt == nil ? [] : world.deals.filter { $0.provider === provider }
     let cap = recorded.claim.kind == .share ? recorded.claim.capMicros ?? .max : .max
     let least = min(cap, sales.sum { part(of: paidMicros(for: $0).least, paidFor: $0, for: recorded) })
     let most = min(cap, sales.sum { part(of: paidMicros(for: $0).most, paidFor: $0, for: recorded) })
     let credited = papers.micros(.proceeds, of: recorded.id)
     world.require(
-      least <= credited && credited <= most, .proceeds,
+      (mayBeLost || least <= credited) && credited <= most, .proceeds,
       "\(recorded.claim.kind) \(recorded.id.short()) of \(provider) has \(money(credited)), not \(money(least)) to \(money(most))"
     )
     if least < most, credited != most { world.allow(.unattributedPayment) }
