@@ -101,6 +101,7 @@ struct ReachabilityCheck: Sendable {
   private mutating func record(_ outcome: Outcome, from node: NodeID, now: Timestamp) {
     guard witnesses[node]?.deadline != nil else { return }
     witnesses[node]?.outcome = outcome
+    witnesses[node]?.owesOutdatedAnswer = false
     witnesses[node]?.deadline = nil
     witnesses[node]?.nextCheck = now + Self.recheckMilliseconds
   }
