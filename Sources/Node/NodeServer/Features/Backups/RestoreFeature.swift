@@ -21,7 +21,9 @@ struct RestoreFeature: NodeFeature, NoticeSource {
   let context: NodeContext
 
   @LedgerActor private var ledger: LedgerCore { leases.ledger.core }
-  @LedgerActor private var review: RestoreReview { RestoreReview(of: ledger, now: context.clock.now) }
+
+  /// A review must not be kept across a suspension, during which the ledger changes.
+  @LedgerActor private func review(at now: Timestamp) -> RestoreReview { RestoreReview(of: ledger, now: now) }
 
   func addStatus(to status: inout StatusDocument) async {
     var document = RestoreDocument()
@@ -44,8 +46,9 @@ struct RestoreFeature: NodeFeature, NoticeSource {
 
   /// The former ssh key has died with the disk. Adding one does not restart a container.
   @LedgerActor private func admitNewKey() async throws {
-    guard review.wasFromKey, review.isRecent else { return }
-    for lease in leases.core.activeRentals(now: context.clock.now) where ledger.predatesRestore(lease.sale) {
+    let now = context.clock.now
+    guard review(at: now).wasFromKey, review(at: now).isRecent else { return }
+    for lease in leases.core.activeRentals(now: now) where ledger.predatesRestore(lease.sale) {
       guard let signed = lease.record.setup, let key = try leases.keys.authorized().first,
         !signed.setup.keys.contains(key)
       else { continue }
@@ -60,7 +63,8 @@ struct RestoreFeature: NodeFeature, NoticeSource {
   @LedgerActor private func awaited(now: Timestamp) -> [String] {
     let accounts = ledger.accounts
     guard accounts.restoreTime != nil else { return [] }
-    var lines = review.uncomparedSales.map { "Lease \($0.trade.short()), until its other party is online." }
+    let uncompared = review(at: now).uncomparedSales
+    var lines = uncompared.map { "Lease \($0.trade.short()), until its other party is online." }
     lines += accounts.counterparties.filter { accounts.doubt(about: $0) == .notCompared }.map { node in
       "The account with \(node.short()). If that node is gone for good, run `p2pnode accept \(node.short())`."
     }
@@ -75,14 +79,14 @@ struct RestoreFeature: NodeFeature, NoticeSource {
   @LedgerActor private func tasks(now: Timestamp) async -> [Notice] {
     guard let restoreTime = ledger.accounts.restoreTime else { return [] }
     var notices = await orphanNotices(now: now) + balanceNotices
-    guard review.isRecent else { return notices }
+    guard review(at: now).isRecent else { return notices }
     if await lacksWorker(since: restoreTime, now: now) {
       let message =
         "Your node was restored, and no worker runs its leases. Run `sudo p2pnode provide` with the options that you "
         + "used before, such as a choice of GPUs. Until then, renters cannot log in, and ended leases may show as open."
       notices.append(Notice(.restore, subject: "worker", message))
     }
-    if review.wasFromKey, review.lacksWallet {
+    if review(at: now).wasFromKey, review(at: now).lacksWallet {
       notices.append(
         Notice(
           .restore, subject: "wallet",
@@ -102,7 +106,7 @@ struct RestoreFeature: NodeFeature, NoticeSource {
   /// A backup's settings say whether there was a worker. Without them, earlier offers and sales suggest it.
   @LedgerActor private func lacksWorker(since restoreTime: Timestamp, now: Timestamp) async -> Bool {
     if let worker = leases.worker { return !worker.isConnected && leases.machine.status == nil }
-    guard review.wasFromKey else { return false }
+    guard review(at: now).wasFromKey else { return false }
     let sold = ledger.liveSales.filter { $0.terms.provider == leases.own && now < $0.terms.end }
     if sold.contains(where: ledger.predatesRestore) { return true }
     return await context.node.read { core, _ in
@@ -113,7 +117,7 @@ struct RestoreFeature: NodeFeature, NoticeSource {
   }
 
   @LedgerActor private func orphanNotices(now: Timestamp) async -> [Notice] {
-    let rentals = review.rentals
+    let rentals = review(at: now).rentals
     guard !rentals.isEmpty else { return [] }
     // If the folders cannot be read, nothing is known to save these leases.
     let tended = (try? await NIOThreadPool.singleton.runIfActive { try tendedLeases() }) ?? []
