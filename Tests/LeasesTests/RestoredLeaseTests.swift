@@ -89,6 +89,24 @@ struct RestoredLeaseTests {
     #expect(pair.agreedMinutes == [10, 10])
   }
 
+  @Test("no shell opens on an emptied machine before the renter's node has heard of the loss")
+  func lossComesFirst() throws {
+    var pair = try Pair()
+    pair.run(to: 10)
+    var usage = Usage(since: start, until: pair.now)
+    usage.filesLostAt = pair.now
+    pair.isConnected = false
+    pair.post(.metered(pair.sale.trade, usage), to: 0)
+    let crossing = LeaseMessage(trade: pair.sale.trade, record: pair.desks[0].disk)
+    pair.post(.received(crossing, from: renter.nodeID), to: 0)
+    #expect(pair.desks[0].core.access(to: pair.sale.trade, now: pair.now) == .check)
+
+    pair.isConnected = true
+    pair.post(.met(renter.nodeID), to: 0)
+    #expect(pair.desks[1].notes.filesLostAt == pair.now)
+    #expect(pair.desks[0].core.access(to: pair.sale.trade, now: pair.now) == .shell)
+  }
+
   @Test("a released node is not sent the loss, which it would refuse")
   func releasedRenter() {
     var message = LeaseMessage(trade: sale.trade, record: LeaseRecord())

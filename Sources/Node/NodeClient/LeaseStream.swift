@@ -11,19 +11,14 @@ public enum LeaseStream {
   /// How much one turn of copying moves.
   private static let pieceByteCount = 256 << 10
 
-  /// Connects to a service of a lease, and copies both ways until the service has sent its last byte. The end of
-  /// `input` is passed on, and does not end what comes back.
+  /// Copies both ways until the service has sent its last byte, and closes the socket. The end of `input` is passed on,
+  /// and does not end what comes back.
   ///
   /// - Parameters:
-  ///   - lease: the lease's id, or its first digits.
-  ///   - dataDirectory: the directory of the node.
+  ///   - socket: from ``open(lease:dataDirectory:service:isBackground:)``.
   ///   - input: the descriptor from which the service's input is read.
   ///   - output: the descriptor to which its output is written.
-  public static func run(
-    lease: String, dataDirectory: String, service: WorkerStream.Service, isBackground: Bool = false, input: Int32,
-    output: Int32
-  ) throws(NodeClientError) {
-    let socket = try open(lease: lease, dataDirectory: dataDirectory, service: service, isBackground: isBackground)
+  public static func copy(through socket: Int32, input: Int32, output: Int32) {
     let sender = DispatchQueue(label: "input of a lease", qos: .userInitiated)
     sender.async { send(input, to: socket) }
     receive(from: socket, to: output)

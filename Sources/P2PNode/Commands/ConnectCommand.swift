@@ -21,26 +21,20 @@ struct ConnectCommand: AsyncParsableCommand {
   func run() async throws {
     do {
       try refuseInheritedForwarding()
-      let client = data.client
       let workspace = asKeeper ? nil : try await WorkspaceLogin(to: lease, in: data.directory)
       try await workspace?.waitForFiles()
       let troubleWarnings = workspace?.warnAboutTrouble()
       defer { troubleWarnings?.cancel() }
       let warnings = try warnBeforeEnd()
       defer { warnings?.cancel() }
-      var hasWaited = false
-      while true {
-        do throws(NodeClientError) { return try await connect(client.dataDirectory) } catch {
-          guard case .noStream = error else { throw error }
-          // A lease that has just become ready may still have to download its image.
-          if hasWaited, (try? await client.call(API.lease, LeaseDocument.digits(of: lease)))?.download == nil {
-            throw error
-          }
-        }
-        // It may not be ready yet, which the node's API explains.
-        _ = try await LeaseEntry.wait(for: lease, client)
-        hasWaited = true
+      var socket = try await openStream()
+      // The node may have heard of lost files only through this connection. An ssh server does not wait for a restore.
+      if let emptied = try await workspace?.afterNewLoss() {
+        close(socket)
+        try await emptied.waitForFiles()
+        socket = try await openStream()
       }
+      try await onOwnThread { [socket] in LeaseStream.copy(through: socket, input: 0, output: 1) }
     } catch {
       throw Terminal.report("\(error)")
     }
@@ -81,18 +75,30 @@ struct ConnectCommand: AsyncParsableCommand {
     }
   }
 
-  /// The stream blocks, so it gets a thread of its own.
-  private func connect(_ directory: String) async throws(NodeClientError) {
+  private func openStream() async throws -> Int32 {
+    let client = data.client
     let id = LeaseDocument.digits(of: lease)
-    let result: Result<Void, NodeClientError> = await withCheckedContinuation { continuation in
-      Thread.detachNewThread {
-        let result = Result { () throws(NodeClientError) in
-          try LeaseStream.run(
-            lease: id, dataDirectory: directory, service: .ssh, isBackground: asKeeper, input: 0, output: 1)
+    var hasWaited = false
+    while true {
+      do {
+        return try await onOwnThread {
+          try LeaseStream.open(lease: id, dataDirectory: client.dataDirectory, service: .ssh, isBackground: asKeeper)
         }
-        continuation.resume(returning: result)
+      } catch {
+        guard case NodeClientError.noStream = error else { throw error }
+        // A lease that has just become ready may still have to download its image.
+        if hasWaited, (try? await client.call(API.lease, id))?.download == nil { throw error }
       }
+      // It may not be ready yet, which the node's API explains.
+      _ = try await LeaseEntry.wait(for: lease, client)
+      hasWaited = true
     }
-    try result.get()
+  }
+
+  /// Streams block.
+  private func onOwnThread<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws -> Value {
+    try await withCheckedThrowingContinuation { continuation in
+      Thread.detachNewThread { continuation.resume(with: Result(catching: work)) }
+    }
   }
 }

@@ -11,7 +11,7 @@ struct WorkspaceLogin: Sendable {
   private let folder: WorkspaceFolder
   private let client: NodeClient
   /// The lease as it was when the login began.
-  private let known: LeaseDocument
+  private var known: LeaseDocument
 
   /// Nil if the lease has no workspace.
   ///
@@ -31,6 +31,13 @@ struct WorkspaceLogin: Sendable {
   }
 
   private var isLossUnseen: Bool { (try? folder.status())?.overlooksLoss(on: known) == true }
+
+  /// The login as it would begin now; nil unless the machine has lost its files since it began.
+  func afterNewLoss() async throws -> WorkspaceLogin? {
+    var login = self
+    login.known = try await client.leaseWithMachine(of: known.id)
+    return login.known.filesLostMs == known.filesLostMs ? nil : login
+  }
 
   /// - Throws: if the files cannot be restored now. A later restore would overwrite what the login writes.
   func waitForFiles() async throws {

@@ -130,9 +130,8 @@ struct TwoNodes {
     try Data().write(to: target)
     let (reading, writing) = (try FileHandle(forReadingFrom: source), try FileHandle(forWritingTo: target))
     try await blocking {
-      try LeaseStream.run(
-        lease: lease, dataDirectory: directory, service: service, input: reading.fileDescriptor,
-        output: writing.fileDescriptor)
+      let socket = try LeaseStream.open(lease: lease, dataDirectory: directory, service: service)
+      LeaseStream.copy(through: socket, input: reading.fileDescriptor, output: writing.fileDescriptor)
     }
     return Array(try Data(contentsOf: target))
   }

@@ -15,7 +15,7 @@ public struct LeaseMessage: Hashable, Sendable {
   public var lockout: Period?
   /// From the provider: when the booking lapses unless it is covered.
   public var coverDeadline: Timestamp?
-  /// From the provider: when the machine started again without its files.
+  /// From the provider: when the machine started again without its files. The renter repeats it.
   public var filesLostAt: Timestamp?
 
   /// A message about the lease of a trade.

@@ -67,6 +67,8 @@ struct Lease: Hashable, Sendable {
   var runsSince = Timestamp.zero
   /// Of a provider: how often a reported machine could not be reached.
   var failedReviews = 0
+  /// Of a provider: the loss of files that the renter's last message has repeated.
+  private var acknowledgedLoss: Timestamp?
   var meter = Meter()
   var path = PathWatch()
 
@@ -115,11 +117,18 @@ struct Lease: Hashable, Sendable {
 
   mutating func received(_ message: LeaseMessage, _ rules: LeaseRules, now: Timestamp) {
     merge(message.record, isComplete: true, rules, now: now)
-    replica.heard(isSame: message.record == record, asks: message.asks)
+    if own == .provider { acknowledgedLoss = message.filesLostAt }
+    replica.heard(isSame: message.record == record && !hasUnacknowledgedLoss, asks: message.asks)
     if let lockout = message.lockout { consider(lockout, rules, now: now) }
     guard own == .renter else { return }
     coverDeadline = message.coverDeadline
     notes.filesLostAt = message.filesLostAt ?? notes.filesLostAt
+  }
+
+  /// Whether the renter may still take the machine for the one that had its files.
+  var hasUnacknowledgedLoss: Bool {
+    guard own == .provider, let loss = notes.filesLostAt else { return false }
+    return loss != acknowledgedLoss
   }
 
   /// A loss counts for the hours that the renter had bought by then, including extensions.
@@ -264,7 +273,7 @@ struct Lease: Hashable, Sendable {
   private mutating func compare(_ rules: LeaseRules, now: Timestamp, into effects: inout [LeaseEffect]) {
     var message = LeaseMessage(trade: sale.trade, record: record)
     message.lockout = reportedLockout
-    message.filesLostAt = own == .provider ? notes.filesLostAt : nil
+    message.filesLostAt = notes.filesLostAt
     message.coverDeadline = own == .provider ? coverDeadline : nil
     let hasNewLockout = message.lockout != nil && message.lockout != sentLockout
     if hasNewLockout || message.coverDeadline != sentCoverDeadline { replica.compareAgain() }

@@ -414,11 +414,12 @@ extension LeaseCore {
   /// The nodes that may not know a reading, an end, a deadline or an image, ascending.
   public var uninformed: [NodeID] { index.untold.keys.sorted() }
 
-  /// What the provider lets the renter do now. Without a ready that both have signed there is no shell.
+  /// What the provider lets the renter do now. Without a ready that both have signed there is no shell. Nor is
+  /// there one before the renter knows that its files are lost, because restoring them would overwrite new work.
   public func access(to trade: TradeID, now: Timestamp) -> LeaseAccess {
     guard let lease = held[trade], lease.isKept || lease.isOpened else { return .none }
     switch LeaseState(of: lease.sale, record: lease.record, now: now) {
-    case .ready: return .shell
+    case .ready: return lease.hasUnacknowledgedLoss ? .check : .shell
     case .preparing where lease.record.ready != nil: return .check
     case .withheld where lease.record.isAccepted: return .fetch
     case .ended where now < lease.fetchEnd(rules): return .fetch

@@ -95,7 +95,8 @@ final class WorkspaceAudit {
     let runsCommand = container.command.map { hasMarker || RestoreMarker.ungated($0) == $0 } ?? false
     let lease = host.owner.node?.purchases.lease(status.lease)
     let logsIn = lease.map { $0.state == .ready && !status.isAwaitingFiles && !status.overlooksLoss(on: $0) } ?? false
-    guard runsCommand || logsIn else { return }
+    let isAdmitted = deal.provider.node?.ledger.leases.access(to: deal.trade, now: world.time) != .check
+    guard runsCommand || (logsIn && isAdmitted) else { return }
     workplace = deal
     world.require(container.files.isSuperset(of: saved), .restoredFirst, "\(host.owner) works in \(deal)")
     guard world.happens(oneIn: 6) else { return }

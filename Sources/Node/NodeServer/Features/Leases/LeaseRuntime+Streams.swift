@@ -92,6 +92,8 @@ extension LeaseRuntime: LeaseGate {
     case .shell: return nil
     case .check where service == .check: return nil
     case .fetch where service == .ssh: return nil
+    case .check where known.record.isAccepted:
+      return "lease \(lease.short()) has lost its files, and your node has yet to confirm that; try again in a moment"
     case .check, .fetch, .none:
       let state = known.state(now: clock.now)
       return "lease \(lease.short()) is \(state.name); it can be used when it is ready"
