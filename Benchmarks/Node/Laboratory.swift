@@ -25,6 +25,8 @@ final class Laboratory {
   let tell: (String) -> Void
   /// The path of the nodes' program.
   let binary: String
+  /// The words before that path, for the nodes and commands that are created from now on.
+  var launcher: [String] = []
 
   private let directory: String
   private var subjects: [Subject] = []
@@ -73,7 +75,7 @@ final class Laboratory {
     try IdentityFile.create(
       identity, inDirectory: path, passphrase: SecretBytes(copying: Array(Self.passphrase.utf8)), cost: .minimal)
     try Data(genesis.file).write(to: URL(fileURLWithPath: path + "/network.json"))
-    let subject = Subject(name: name, identity: identity, directory: path, binary: binary)
+    let subject = Subject(name: name, identity: identity, directory: path, binary: binary, launcher: launcher)
     subjects.append(subject)
     return subject
   }
@@ -109,9 +111,11 @@ final class Subject {
   var place: (lab: NATLab, host: NATLab.Host)?
   let directory: String
   private let binary: String
+  private let launcher: [String]
   private var process: NodeProcess?
 
-  fileprivate init(name: String, identity: Identity, directory: String, binary: String) {
+  fileprivate init(name: String, identity: Identity, directory: String, binary: String, launcher: [String]) {
+    self.launcher = launcher
     self.name = name
     self.identity = identity
     self.directory = directory
@@ -144,7 +148,7 @@ final class Subject {
     process = try NodeProcess(
       executable: binary, directory: directory, listen: listen, peers: peers,
       environment: ["P2PNODE_PASSPHRASE": Laboratory.passphrase, "HOME": directory, "PATH": "/usr/bin:/bin"],
-      log: log, launcher: place.map { $0.lab.commandLine(on: $0.host, []) } ?? [])
+      log: log, launcher: place.map { $0.lab.commandLine(on: $0.host, launcher) } ?? launcher)
     // Read from its log: asking for its status would make it compute the digest of the whole book first.
     return try await poll("it accepts peers", every: .milliseconds(2)) {
       let text = FileManager.default.contents(atPath: log).map { String(decoding: $0, as: UTF8.self) } ?? ""

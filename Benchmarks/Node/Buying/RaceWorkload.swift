@@ -11,6 +11,8 @@ struct RaceWorkload {
   let count: Int
 
   func measure(in laboratory: Laboratory) async throws -> [Row] {
+    // This process plays every worker. With one node's share of the processors, they would all seem to have died.
+    laboratory.launcher = ["/usr/bin/chrt", "--idle", "0"]
     let server = try await laboratory.server()
     var providers: [WorkingProvider] = []
     var renters: [Subject] = []

@@ -16,7 +16,7 @@ struct RentRun: Sendable {
   init(on renter: Subject, in laboratory: Laboratory) {
     client = renter.client
     let command = [laboratory.binary, "rent", Laboratory.classes[0], "--for", "1h", "--yes", "--detach"]
-    words = ["HOME=\(renter.directory)"] + command + ["--data", renter.directory]
+    words = ["HOME=\(renter.directory)"] + laboratory.launcher + command + ["--data", renter.directory]
   }
 
   /// - Returns: the lease's name; nil if the command has failed.
