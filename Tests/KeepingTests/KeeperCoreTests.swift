@@ -96,6 +96,31 @@ struct KeeperCoreTests {
     #expect(keeper.machineEpoch == 1000)
   }
 
+  @Test("logins wait for lost files for as long as transfers fail")
+  func lostFilesWithoutPath() {
+    var keeper = running()
+    keeper.hasMarker = false
+    keeper.lease.filesLostMs = keeper.time
+    keeper.transferFailure = "no route"
+    keeper.run(seconds: 30)
+    #expect(keeper.stored.isAwaitingFiles)
+
+    keeper.transferFailure = nil
+    keeper.run(seconds: 30)
+    #expect(keeper.hasMarker && keeper.stored.state == .running)
+  }
+
+  @Test("a keeper that was killed while it looked for the files lets nobody in when it looks again")
+  func killedDuringCheck() {
+    let keeper = running()
+    var status = keeper.stored
+    status.state = .restoring
+    var core = KeeperCore(status)
+    var effects: [KeeperEffect] = []
+    core.handle(.lease(keeper.lease), now: keeper.time, into: &effects)
+    #expect(!effects.isEmpty && core.status.isAwaitingFiles)
+  }
+
   @Test(
     "a loss just before the end leaves a warning, even if the provider has not reported it", arguments: [true, false])
   func lossBeforeEnd(isReported: Bool) {

@@ -8,7 +8,7 @@ import Running
 /// | from | when | to |
 /// |---|---|---|
 /// | waiting | the lease is ready | restoring |
-/// | restoring | the transfer ends | running, or waiting if the first restore has failed |
+/// | restoring | the transfer ends | running, or waiting if the machine still lacks the files |
 /// | running | a save is due or requested | saving |
 /// | running | an extension is waiting for a new container | waiting |
 /// | saving | the transfer ends | running, or restoring if the machine has lost the files |
@@ -164,7 +164,7 @@ package struct KeeperCore: RunnerCore {
   ) {
     switch transfer {
     case .restore, .refill: status.state = .restoring
-    case .save where status.state == .waiting && !hasLeft(lease): status.state = .restoring
+    case .save where status.isAwaitingFiles && !hasLeft(lease): status.state = .restoring
     case .rescue where !hasLeft(lease): status.state = .restoring
     case .save, .rescue: status.state = hasLeft(lease) ? .stopping : .saving
     }
@@ -184,11 +184,14 @@ package struct KeeperCore: RunnerCore {
       return begin(.rescue, with: lease, into: &effects)
     case (.save, .unmarked) where !hasRefilled:
       hasRefilled = true
+      status.isEmptied = true
       status.noteRefill()
       return begin(.refill, with: lease, into: &effects)
     case (.rescue, .done) where !hasLeft(lease):
       return begin(.refill, with: lease, into: &effects)
     case (.refill, .done):
+      status.isEmptied = nil
+      status.state = .running
       return begin(.save, with: lease, into: &effects)
     case (_, .done):
       noteSuccess(durationMs: durationMs, now: now)
@@ -204,7 +207,7 @@ package struct KeeperCore: RunnerCore {
       guard outcome == .done || isLastChance(now: now) else { return storeStatus(into: &effects) }
       return stop(problem: status.problem, into: &effects)
     }
-    status.state = status.isRestored ? .running : .waiting
+    status.state = status.isRestored && status.isEmptied != true ? .running : .waiting
     let endsLease = outcome == .done && requests.contains(.stop)
     forget(KeeperRequest.allCases.filter { requests.contains($0) && !(endsLease && $0 == .stop) }, into: &effects)
     if endsLease { effects.append(.endLease(lease.id)) }
@@ -221,6 +224,7 @@ package struct KeeperCore: RunnerCore {
     let pauseMs = max(Self.savePauseMs, 4 * durationMs)
     transferPause = Pause(from: now, for: pauseMs)
     status.isRestored = true
+    status.isEmptied = nil
     status.problem = nil
     status.failures = nil
     status.overdueMs = now + Self.overduePauses * pauseMs

@@ -22,6 +22,8 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
   package var overdueMs: Int64?
   /// The latest loss of the machine's files that the keeper has seen.
   private var filesLostMs: Int64?
+  /// `true` from a loss of the machine's files until they are known to be back.
+  var isEmptied: Bool?
 
   package init(rental: String) {
     self.rental = rental
@@ -64,6 +66,7 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
     guard overlooksLoss(on: lease) else { return }
     filesLostMs = lease.filesLostMs
     state = .waiting
+    isEmptied = true
     if isRestored { noteRefill() }
   }
 
