@@ -128,6 +128,21 @@ struct RestoreTests {
     #expect(books.accounts(0).doubt(about: renter.nodeID) == .missingReadings(charges.map(\.sale.trade).sorted()))
   }
 
+  @Test("a restored renter's wallet may pay what its owner admits afterwards")
+  func admittedDebt() throws {
+    var books = try traded()
+    books.restart(1, with: [], isRestored: true)
+    books.heal()
+    func allowance() throws -> Int64 {
+      let accounts = books.accounts(1)
+      return accounts.dues(in: try #require(accounts.accounts[provider.nodeID])).allowanceOfNewChannels
+    }
+    let before = try allowance()
+    books.now = books.now + minute
+    try books.note(books.accounts(1).draft(.correction, with: provider.nodeID, micros: dollar, now: books.now))
+    #expect(try allowance() - before == dollar)
+  }
+
   @Test("a group with more payments than fit in a message comes back whole", arguments: LedgerVersion.allCases)
   func largeGroup(version: LedgerVersion) {
     var books = Books(version: version)

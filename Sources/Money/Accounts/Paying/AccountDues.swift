@@ -125,7 +125,8 @@ struct AccountDues {
   /// What the wallets may still pay after a restore; negative if they have paid ahead, and nil without a limit.
   ///
   /// A provider can return a restored node's leases and keep the payments for them. So new money pays only for recent
-  /// leases, including the advances for unattended ones, and an older debt is left to the owner.
+  /// leases, including the advances for unattended ones, and for what the owner has admitted since. An older debt is left
+  /// to the owner.
   ///
   /// - Complexity: O(the account's entries) after a restore.
   var unpaidSinceRestoreMicros: Int64? {
@@ -137,7 +138,8 @@ struct AccountDues {
     let creditedHours = claimed.sum { $0.sale.terms.total.micros - journal.cost(of: $0) }
     let channels = journal.channels.channels.values.filter { !$0.isIncoming && !isFromBeforeRestore($0.channel) }
     let postings = journal.claimPostings.values.map(\.statement).filter { !journal.isIncoming($0) && $0.time > since }
-    let recentMicros = rent + creditedHours + postings.sum(\.micros)
+    let admitted = journal.corrections.values.filter { journal.isIncoming($0) && $0.time > restore.time }
+    let recentMicros = rent + creditedHours + postings.sum(\.micros) + admitted.sum(\.micros)
     return recentMicros - channels.sum(\.spentMicros) - journal.lightning.netPaidMicros(since: restore.time)
   }
 }
