@@ -277,5 +277,8 @@ extension PurchasePlans {
 
 extension PurchasePlan {
   /// What is locked in a channel. A Lightning prepayment has a warning of its own.
-  fileprivate var depositMicros: Int64 { quote.deposit?.lightning == nil ? terms.lockedMicros : 0 }
+  fileprivate var depositMicros: Int64 {
+    guard let prepayment = quote.deposit?.lightning else { return terms.lockedMicros }
+    return prepayment.laterDepositMicros ?? 0
+  }
 }

@@ -35,9 +35,17 @@ package struct PaymentSituation {
 package struct Funding: Sendable {
   package let purchase: PlannedPurchase
   /// The amounts, or why the method cannot pay.
-  package let document: DepositDocument
+  package var document: DepositDocument
   /// Whether money has to reach the provider before the bid does.
   let precedesBid: Bool
+
+  /// The same as the substitute for a method that cannot pay now. That one takes over once it can, so plans state both.
+  func replacing(_ refused: Funding?) -> Funding {
+    guard let micros = refused?.document.maximumMicros, micros > 0 else { return self }
+    var funding = self
+    funding.document.lightning?.laterDepositMicros = micros
+    return funding
+  }
 }
 
 /// Time that the node is about to buy, with the method that pays for it.

@@ -38,7 +38,7 @@ package struct PaymentPlanner {
     var unpaid = wanted.filter { situation.admission(by: $0.key) != .refused }
     for method in methods where !unpaid.isEmpty {
       for (provider, funding) in method.fundings(for: unpaid, in: situation) {
-        fundings[provider] = funding
+        fundings[provider] = funding.replacing(fundings[provider])
         if funding.document.problem == nil { unpaid[provider] = nil }
       }
     }

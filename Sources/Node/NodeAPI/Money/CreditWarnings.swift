@@ -107,8 +107,11 @@ extension DepositDocument {
       ? "The provider's node returns what is not used, while yours is running."
       : "What is not used cannot come back automatically, and stays in your account with the provider."
     let cancelling = lightning.aheadMs == nil ? " Cancelling a booking before it starts costs its whole price." : ""
+    let takeover = lightning.laterDepositMicros.map { micros in
+      " If your USDC wallet becomes able to pay, it may lock up to \(Decimal.format(micros: micros)) \(currency) instead."
+    }
     return "Your Lightning wallet pays provider \(provider) \(span ?? "for the whole booking now")\(rate). There is no "
-      + "escrow, so up to \(trusted) rests on trust. \(rest)\(cancelling)"
+      + "escrow, so up to \(trusted) rests on trust. \(rest)\(cancelling)\(takeover ?? "")"
   }
 
   /// Who pays how much gas, to follow the name of the provider; empty if gas is free.

@@ -35,7 +35,7 @@ public struct PurchaseTerms: Codable, Hashable, Sendable {
     durationMs = quote.endMs - quote.startMs
     priceMicros = quote.priceMicros
     totalMicros = quote.totalMicros
-    lockedMicros = quote.deposit?.maximumMicros ?? 0
+    lockedMicros = max(quote.deposit?.maximumMicros ?? 0, quote.deposit?.lightning?.laterDepositMicros ?? 0)
     interruptionNoticeMs = quote.interruptible?.noticeMs
     let firmTerm = quote.account?.credit?.earlyEnd ?? (quote.terms?.earlyEnd == .timeUsed ? .used : .window)
     earlyEnd = quote.interruptible == nil ? firmTerm : .used

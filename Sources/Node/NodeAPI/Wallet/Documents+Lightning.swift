@@ -109,6 +109,8 @@ public struct LightningPrepaymentDocument: Codable, Hashable, Sendable {
   public var aheadMs: Int64?
   /// What the provider credits for one bitcoin.
   public var rateMicros: Int64?
+  /// What the USDC wallet, which cannot pay now, may lock instead as soon as it can.
+  public var laterDepositMicros: Int64?
 
   /// A prepayment.
   public init(aheadMs: Int64?, rateMicros: Int64?) {

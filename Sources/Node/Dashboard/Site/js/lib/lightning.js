@@ -48,5 +48,7 @@ export function prepaymentNote({ lightning, maximum_micros: trusted, returns_adv
   const rest = isReturned ? "What is not used comes back." : "What is not used stays in your account with it.";
   const cancelling = lightning.ahead_ms ? "" : " Cancelling a booking before it starts costs its whole price.";
   const risk = `Up to ${formatMicros(trusted)} ${currency} rests on trust.`;
-  return `Your Lightning wallet pays ${provider} ${span}. ${risk} ${rest}${cancelling}`;
+  const later = lightning.later_deposit_micros;
+  const takeover = later ? ` If your USDC wallet becomes able to pay, it may lock up to ${formatMicros(later)} ${currency} instead.` : "";
+  return `Your Lightning wallet pays ${provider} ${span}. ${risk} ${rest}${cancelling}${takeover}`;
 }
