@@ -176,7 +176,7 @@ extension DocumentText {
 
   private func stateStyle(of lease: LeaseDocument) -> TextStyle {
     switch lease.state {
-    case .ready: .green
+    case .ready: lease.isSilent ? .red : .green
     case .preparing, .scheduled, .paused, .withheld: .yellow
     case .failed where lease.isCancelled != true: .red
     default: .dim
@@ -186,5 +186,10 @@ extension DocumentText {
 
 extension LeaseDocument {
   fileprivate var shownEndMs: Int64 { isOver ? endMs : min(endMs, interruptionMs ?? .max) }
-  fileprivate var stateText: String { isCancelled == true ? "cancelled" : state.rawValue }
+  fileprivate var isSilent: Bool { role == .renter && state == .ready && path?.kind == .unreachable }
+
+  fileprivate var stateText: String {
+    if isSilent { return "unreachable" }
+    return isCancelled == true ? "cancelled" : state.rawValue
+  }
 }

@@ -82,7 +82,8 @@ final class LeaseNotices: NoticeSource {
       guard let path = leases.paths.document(of: node), let problem = path.problem,
         core.hasOpenLease(with: node, now: now)
       else { return nil }
-      let silence = path.kind == .unreachable ? core.leaseInUse(with: node)?.silenceText : nil
+      let rental = core.activeRentals(now: now).first { $0.sale.terms.provider == node }
+      let silence = path.kind == .unreachable ? rental?.silenceText : nil
       var notice = Notice(.path, subject: node.hex, silence ?? problem, counterparty: node)
       notice.revision = path.kind.rawValue
       return notice
@@ -113,17 +114,19 @@ final class LeaseNotices: NoticeSource {
 
 extension LeaseView {
   fileprivate var lostFilesNotice: Notice? {
-    guard filesLostAt != nil else { return nil }
+    guard let filesLostAt else { return nil }
     let name = sale.trade.short()
     let message =
       "The provider of lease \(name) has lost its files, and the machine has started empty. A workspace returns to "
       + "its last save. You can keep the lease, or leave with `p2pnode end \(name)` and owe nothing for the rest."
-    return Notice(.filesLost, subject: sale.trade.hex, message, lease: sale.trade, counterparty: sale.terms.provider)
+    var notice = Notice(
+      .filesLost, subject: sale.trade.hex, message, lease: sale.trade, counterparty: sale.terms.provider)
+    notice.revision = "\(filesLostAt.milliseconds)"
+    return notice
   }
 
-  /// What a provider that does not answer means for its renter; nil for the provider's own view.
-  fileprivate var silenceText: String? {
-    guard own == .renter else { return nil }
+  /// What a provider that does not answer means for its renter.
+  fileprivate var silenceText: String {
     let name = sale.trade.short()
     return "The machine of lease \(name) does not answer. Time in which it is off is not billed. "
       + "For details, run `p2pnode lease \(name)`."
