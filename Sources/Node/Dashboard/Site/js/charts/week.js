@@ -57,13 +57,13 @@ export function weekChart({ gpu_class: name }) {
     const count = (use) => devices.filter((gpu) => gpu.use === use).length;
     const watts = devices.reduce((sum, gpu) => sum + (gpu.watts ?? 0), 0);
     setText(present, devices.length === 0 ? ""
-      : `now: ${count("lease")} rented, ${count("idle")} on idle work, ${count("off")} off${watts ? `, ${watts} W` : ""}`);
+      : `now: ${count("lease")} rented, ${count("idle")} on idle work, ${count("off")} unused${watts ? `, ${watts} W` : ""}`);
     // GPUs between two of these numbers have the same week.
     const bounds = [...new Set([0, week.gpus, ...hours.flatMap((one) => [one.sold, one.sold + one.on_sale, one.sold + one.idle])])]
       .sort((a, b) => a - b);
     setChildren(rows, h("span"), h("div", { class: "days" }, days(hours[0].start_ms, hours.at(-1).end_ms)),
       bounds.slice(0, -1).map((first, row) => [
-        h("small", { text: `GPU ${first + 1}${bounds[row + 1] > first + 1 ? `–${bounds[row + 1]}` : ""}` }),
+        h("small", { text: `${first + 1}${bounds[row + 1] > first + 1 ? `–${bounds[row + 1]}` : ""} of ${week.gpus}` }),
         h("div", {}, hours.map((one, index) => part(one.start_ms, one.end_ms, { "data-use": useOf(first, one), "data-index": index }))),
       ]));
     choose(chosen);

@@ -97,8 +97,12 @@ export function tasksOf({ status, standing, leases, accounts, isPayable }) {
  * @returns {string}
  */
 export function shedText(outlook, now) {
+  const gpus = outlook.scope ?? "your GPUs";
   return [
-    `You can use ${outlook.scope ?? "your GPUs"} ${outlook.free_ms ? `from ${moment(outlook.free_ms, now)}` : "now"}.`,
+    outlook.until_ms <= outlook.free_ms
+      ? `A lease keeps ${gpus} until ${moment(outlook.free_ms, now)}, which is after this event ends.`
+      : `You can use ${gpus} ${outlook.free_ms ? `from ${moment(outlook.free_ms, now)}` : "now"}.`,
+    outlook.free_meanwhile && `Only ${outlook.free_meanwhile} can be used now.`,
     outlook.may_be_extended && "A renter can still extend its lease, unless you take back all GPUs.",
     outlook.next_lease_ms && `Stop by ${moment(outlook.next_lease_ms, now)}, when a firm booking starts.`,
     outlook.until_ms && `Selling resumes at ${moment(outlook.until_ms, now)}.`,

@@ -42,7 +42,7 @@ export function tradeReason(trade, clock) {
     case "settled": return trade.purchase ? "signed by both sides, and the purchase is confirmed" : "signed by both sides";
     case "disputed": return "the order's owner committed fraud and sold too much; the receipt is still valid";
     case "rejected": return "the other side declined";
-    case "released": return "withdrawn because the other side did not answer in time";
+    case "released": return "withdrawn, after it was declined or not answered in time";
     default: return "";
   }
 }

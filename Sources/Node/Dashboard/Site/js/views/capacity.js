@@ -7,6 +7,7 @@ import { bar } from "../charts/gantt.js";
 import { capacity, claim, sums } from "../lib/capacity.js";
 import { isOpen } from "../lib/reasons.js";
 import { timeTicks } from "../lib/scales.js";
+import { isInterruptible } from "../lib/terms.js";
 import { count, gpuHours, plural, shortID } from "../lib/text.js";
 import { DAY, HOUR, MINUTE, clock, day, isSameDay, moment, span, utc, utcClock, zone } from "../lib/time.js";
 import { emptyLine, onView, panel, price } from "../panels/ui.js";
@@ -61,9 +62,9 @@ export function capacityView() {
       const sum = sums(parts.filter(({ end }) => end > now()).map((part) =>
         ({ ...part, start: Math.max(part.start, now()) })));
       const all = sum.sold + sum.held + sum.free;
-      setText(name, `${count(offer.gpus)} × ${offer.gpu_classes[0]}`);
+      setText(name, `${count(offer.gpus)} × ${offer.gpu_classes[0]}${isInterruptible(offer) ? ", interruptible" : ""}`);
       const share = all > 0 ? Math.round((sum.sold / all) * 100) : 0;
-      setText(about, `${price(offer.price_micros)} · ${share}% sold · ${shortID(id, 6)}`);
+      setText(about, `${price(offer.price_micros)} · ${isOpen(offer) ? `${share}% sold` : offer.state} · ${shortID(id, 6)}`);
       picture.update(parts, offer.gpus, range, now());
       setAttribute(button, "aria-expanded", String(opened === id));
       setAttribute(button, "title", `${utc(offer.start_ms)} – ${utc(offer.end_ms)}`);
@@ -84,19 +85,29 @@ export function capacityView() {
     const range = { start: now() - length * PAST, end: now() + length * (1 - PAST) };
     const items = offers.map((offer) => {
       const trades = byOffer.get(offer.id) ?? [];
-      return { offer, trades, segments: capacity(offer, trades), range };
+      const parts = capacity(offer, trades).map((part) => (isOpen(offer) ? part : { ...part, free: 0 }));
+      return { offer, trades, segments: parts, range };
     });
     rows(find.page(items));
     drawAxis(axis, range);
     empty.update(items.length === 0);
-    const ahead = items.flatMap((item) => item.segments).filter(({ end }) => end > now()).map((part) =>
-      ({ ...part, start: Math.max(part.start, now()) }));
-    const sum = sums(ahead);
-    setText(total, items.length === 0 ? ""
-      : `${plural(items.length, "offer")} with time remaining: ${gpuHours(sum.sold / 1000)} GPU-hours sold, `
-      + `${gpuHours(sum.held / 1000)} held, ${gpuHours(sum.free / 1000)} free.`);
+    // Both tiers sell the same hours, so their sums must not be added up.
+    const tiers = Map.groupBy(items, ({ offer }) => (isInterruptible(offer) ? "interruptible offer" : "offer"));
+    setText(total, [...tiers].map(([noun, members]) => totalText(noun, members)).join(" "));
   });
   return h("div", { class: "stack" }, element);
+}
+
+/**
+ * @param {string} noun
+ * @param {{segments: object[]}[]} items
+ * @returns {string}
+ */
+function totalText(noun, items) {
+  const ahead = items.flatMap((item) => item.segments).filter(({ end }) => end > now());
+  const sum = sums(ahead.map((part) => ({ ...part, start: Math.max(part.start, now()) })));
+  return `${plural(items.length, noun)} with time remaining: ${gpuHours(sum.sold / 1000)} GPU-hours sold, `
+    + `${gpuHours(sum.held / 1000)} held, ${gpuHours(sum.free / 1000)} free.`;
 }
 
 function drawAxis(axis, { start, end }) {

@@ -6,6 +6,7 @@ import { go } from "../core/router.js";
 import { now, state } from "../core/state.js";
 import { roundMicros } from "../lib/money.js";
 import { isCancellable, isOpen, orderStates, tradeReason } from "../lib/reasons.js";
+import { isInterruptible } from "../lib/terms.js";
 import { count, plural } from "../lib/text.js";
 import { clockWithSeconds, duration, moment, span, utc } from "../lib/time.js";
 import { remainder } from "../lib/worth.js";
@@ -66,7 +67,7 @@ function ordersPanel() {
       current = order;
       const canChange = isOpen(order);
       setID(id, order.id, "order");
-      setText(side, order.side === "bid" ? "Buy" : "Sell");
+      setText(side, (order.side === "bid" ? "Buy" : "Sell") + (isInterruptible(order) ? ", interruptible" : ""));
       setAttribute(side, "data-side", order.side);
       setText(grade, order.gpu_classes.length > 3
         ? `${order.gpu_classes[0]} or ${order.gpu_classes.length - 1} others` : order.gpu_classes.join(", "));
@@ -139,7 +140,7 @@ function tradesPanel() {
     const [id, role, grade, gpus, at, sum, delivery, where, other, when] = line.cells;
     line.update = (trade) => {
       setID(id, trade.id, "trade");
-      setText(role, trade.role === "buyer" ? "Bought" : "Sold");
+      setText(role, (trade.role === "buyer" ? "Bought" : "Sold") + (trade.interruption_notice_ms ? ", interruptible" : ""));
       setAttribute(role, "data-side", trade.role === "buyer" ? "bid" : "offer");
       setText(grade, trade.gpu_class);
       setText(gpus, count(trade.gpus));

@@ -121,7 +121,8 @@ function eventsPanel() {
   const rows = list("Power events", (report) => report.start_ms, [
     ["When", "", ({ start_ms: start, end_ms: end, until_ms: until }) =>
       (end ? span(start, end, now()) : `in progress${until ? ` until ${moment(until, now())}` : ""}`)],
-    ["GPU-hours withdrawn", "number", (report) => gpuHours(report.withdrawn_gpu_seconds)],
+    ["GPUs", "", (report) => String(report.only_gpus?.length ?? report.machines?.join(", ") ?? "all")],
+    ["GPU-hours withdrawn", "number", (report) => (report.only_gpus ? "–" : gpuHours(report.withdrawn_gpu_seconds))],
     ["Shed", "number", ({ watts, joules }) => `${watts} W, ${kWh(joules)} kWh`],
   ], ({ start_ms: start }) => button("Report", `Signed report of ${moment(start, now())}`,
     () => download(`shed-${start}.json`, state.shedReports.find((report) => report.start_ms === start))));
