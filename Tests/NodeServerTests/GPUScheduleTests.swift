@@ -23,6 +23,19 @@ struct GPUScheduleTests {
     #expect(outlook.freeMs == 20 && outlook.nextLeaseMs == 50 && outlook.mayBeExtended == nil)
   }
 
+  @Test("an idle GPU is the owner's at once, unless a booking may get it first")
+  func meanwhile() {
+    #expect(schedule(firm(0, 20, on: "a"), firm(50, 60), wanted: nil).unusedGPUs(until: .zero + 20) == ["b"])
+    #expect(schedule(firm(0, 20, on: "a"), firm(10, 15), wanted: nil).unusedGPUs(until: .zero + 20) == [])
+  }
+
+  @Test("the owner's GPU counts for one lease, even if two claim to have inherited it")
+  func inUse() {
+    let first = firm(0, 20, on: "a")
+    let rivals = schedule(first, firm(1, 30, on: "a"), firm(0, 10, on: "b"))
+    #expect(rivals.ownersGPUsInUse(at: .zero + 5) == [first.trade: 1])
+  }
+
   @Test("a booking gets the owner's GPU only if no other can serve it")
   func single() {
     let booking = firm(50, 60)

@@ -160,12 +160,13 @@ extension ContainerTests {
 extension ContainerTests {
   @Suite("Taking one GPU back")
   struct SingleGPUTests {
-    @Test("only the lease on that GPU is interrupted, and the choice outlives a crash")
+    @Test("only the lease on that GPU is interrupted, and the choice outlives a shorter event and a crash")
     func takeBack() async throws {
       try await Rental.with(standing: "all at 2 interruptible 1") { rental in
         let provider = rental.provider
         #expect(try await provider.command("shed", "gpu", "7").error.contains("allowed: 0, 1"))
         #expect(try await provider.command("shed", "gpu", "0").output.contains("You can use GPU 0 now."))
+        #expect(try await provider.command("shed", "gpu", "1", "for", "2s").isSuccess)
         try await provider.kill()
         try await provider.start(
           peers: [try await rental.renter.address()], options: ["--worker", rental.worker.socket])
@@ -187,6 +188,23 @@ extension ContainerTests {
         #expect(try #require(report.outlook?.freeMs) < leaving.endMs)
         try await rental.lease(at: provider, "interrupted") { $0.id == leaving.id && $0.interruptionMs != nil }
         #expect(try await provider.client.call(API.lease, staying.id).interruptionMs == nil)
+      }
+    }
+
+    @Test("the other GPU keeps selling while a firm lease still has the owner's")
+    func takeBackRented() async throws {
+      try await Rental.with(standing: "all at 2") { rental in
+        func rentGPU() async throws -> String {
+          let id = try await eventually("a GPU is rented") { try await rental.rent("H100").id as String? }
+          return try await rental.lease(at: rental.provider, "ready") { $0.id == id && $0.state == .ready }.devices[0]
+            .id
+        }
+        let owners = try await rentGPU()
+        #expect(try await rental.provider.command("shed", "gpu", owners).isSuccess)
+        #expect(try await rentGPU() != owners)
+        try await eventually("nothing else is on sale now") {
+          try await rental.provider.client.call(API.standing).classes[0].hours[0].onSale == 0
+        }
       }
     }
   }

@@ -112,7 +112,10 @@ struct MachineSale {
         try TypedPrices.micros($0, named: "the price", currency: currency)
       }
       let isUnchanged = current.flatMap { Decimal.parse($0.price) } == micros
-      if isUnchanged { return micros }
+      if isUnchanged {
+        dialog.say("Your price for \(name) stays \(Decimal.format(micros: micros)) \(currency) per GPU-hour.")
+        return micros
+      }
       if await isMeant(micros, besides: suggestion) { return micros }
     }
   }

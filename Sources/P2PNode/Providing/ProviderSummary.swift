@@ -29,13 +29,17 @@ struct ProviderSummary {
   private func waitForOffers() async throws -> [String] {
     let deadline = ContinuousClock.now + Self.longestWait
     return try await node.client.wait(on: [.orders]) { () -> [String]? in
+      let standing = try await node.client.call(API.standing)
+      if let shed = standing.shed, shed.onlyGpus == nil, shed.machines == nil {
+        return ["You have taken all GPUs back. To sell again: \(node.command("shed off"))"]
+      }
       let orders = try await node.client.call(API.orders)
-      if orders.contains(where: \.isOpenOffer) { return [] }
+      if orders.contains(where: \.isOpenOffer), standing.awaitsWorker != true { return [] }
       if try await node.client.call(API.status).isWaitingForPeer {
         return ["Selling starts when another node connects."]
       }
       guard ContinuousClock.now < deadline else {
-        return try await node.client.call(API.standing).troubles + ["For details: \(node.command("status"))"]
+        return standing.troubles + ["For details: \(node.command("status"))"]
       }
       return nil
     }

@@ -80,8 +80,7 @@ package struct Interruptions {
       let running = leases.filter { $0.sold.holds(slot) && !displaced.contains($0.trade) }
       for (gpuClass, rivals) in Dictionary(grouping: running, by: \.sold.gpuClass) {
         let firm = firmSales.filter { $0.gpuClass == gpuClass && $0.holds(slot) }
-        let room =
-          room(of: gpuClass, besides: firm, at: start, situation) + inputs.ownersGPUsInUse[gpuClass, default: 0]
+        let room = room(of: gpuClass, besides: firm, at: start, situation)
         let victims = Preemption.victims(among: rivals, room: room, gpus: \.sold.gpus)
         displaced += victims.filter { start <= $0.horizon }.map(\.trade)
       }

@@ -17,8 +17,6 @@ package struct SupplyInputs: Sendable {
   package var powerEvent: PowerEvent?
   /// The leases on single GPUs that the owner has taken back. Those GPUs are missing from ``machine``.
   package var leasesOnOwnersGPUs: Set<TradeID> = []
-  /// How many of those GPUs firm leases still have.
-  package var ownersGPUsInUse: [GPUClassIndex: Int64] = [:]
   /// Nil until the ledger has reported all sales and ends from before the start. Until then only a power event changes
   /// offers: one that relists released hours would look like overselling.
   package var ledger: LedgerSupply?

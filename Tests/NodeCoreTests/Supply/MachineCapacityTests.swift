@@ -57,6 +57,16 @@ struct MachineCapacityTests {
     #expect(refused.reason == "the offer needs \(needed), but the worker has only 4")
   }
 
+  @Test("a lease on a GPU that the owner has taken back holds only its other GPUs")
+  func ownersGPU() {
+    var core = node(3)
+    let closedOffer = OrderID(word0: 7, word1: 0, word2: 0, word3: 0)
+    book(&core, 2, genesis.offer(2, at: 2).window, of: closedOffer)
+    core.machine.whole.availability.ownersGPUsInUse = core.machine.bookings.mapValues { _ in 1 }
+    let answers = answers(&core, to: [.place(genesis.offer(2, at: 2)), .place(genesis.offer(1, at: 2))])
+    #expect(answers.map { $0 == nil } == [true, false])
+  }
+
   @Test("a lease holds its GPUs when its offer is gone, and counts once while the offer is open")
   func owed() throws {
     var core = node(4)

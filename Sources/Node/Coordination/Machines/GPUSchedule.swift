@@ -37,8 +37,15 @@ package struct GPUSchedule: Sendable {
   /// The leases that have one of the owner's GPUs.
   package var holders: Set<TradeID> { Set(bookings.filter { !wanted.isDisjoint(with: $0.ids) }.map(\.trade)) }
 
+  /// How many of the owner's GPUs each firm lease has at a moment. No GPU counts twice, whatever a renter's setups say.
+  package func ownersGPUsInUse(at time: Timestamp) -> [TradeID: Int64] {
+    let running = bookings.filter { $0.isFirm && $0.times.contains(time) }
+    let holders = wanted.compactMap { id in running.first { $0.ids.contains(id) }?.trade }
+    return Dictionary(holders.map { ($0, 1) }, uniquingKeysWith: +)
+  }
+
   /// How many of the owner's GPUs of a class firm leases have at a moment.
-  package func firmlyHeldGPUs(of gpuClass: String, at time: Timestamp) -> Int {
+  private func firmlyHeldGPUs(of gpuClass: String, at time: Timestamp) -> Int {
     firmBookings(of: gpuClass, at: time).flatMap(\.ids).count(where: wanted.contains)
   }
 
@@ -63,6 +70,13 @@ package struct GPUSchedule: Sendable {
     }
     outlook.freeMs = free > now ? free.milliseconds : nil
     return outlook
+  }
+
+  /// Those of the owner's GPUs that no lease can use before a moment, ascending.
+  package func unusedGPUs(until end: Timestamp) -> [String] {
+    let earlier = bookings.filter { $0.times.lowerBound < end && needsOwnersGPU($0) }
+    let needed = earlier.flatMap { $0.ids.isEmpty ? idsByClass[$0.gpuClass] ?? [] : $0.ids }
+    return wanted.subtracting(needed).sorted()
   }
 
   private func needsOwnersGPU(_ booking: Booking) -> Bool {

@@ -2,6 +2,7 @@ import Leases
 import Market
 import NodeAPI
 import NodeCore
+import NodeCrypto
 import WorkerProtocol
 
 /// This node's machine or cluster as its worker describes it: the GPUs with the class of each, and what can be sold.
@@ -40,6 +41,7 @@ package struct WorkerMachine: Sendable {
   private(set) var isUnmeasured = false
   /// The ids of the single GPUs that the owner has taken back.
   package private(set) var takenBack: Set<String> = []
+  private var ownersGPUsInUse: [TradeID: Int64] = [:]
   /// Nil without a worker.
   package var health: MachineHealth?
   /// What each GPU did at the last report.
@@ -102,6 +104,7 @@ package struct WorkerMachine: Sendable {
   package var availability: MachineAvailability {
     var availability = reported.availability
     availability.state = health?.availability ?? .selling
+    availability.ownersGPUsInUse = ownersGPUsInUse
     return availability
   }
 
@@ -134,7 +137,9 @@ package struct WorkerMachine: Sendable {
 
   package func isWithheld(_ id: String) -> Bool { withheldIDs.contains(id) || takenBack.contains(id) }
 
-  package mutating func takeBack(_ ids: Set<String>) {
+  /// - Parameter inUse: how many of them each lease still has. It changes with the stock, or a GPU would count twice.
+  package mutating func takeBack(_ ids: Set<String>, inUse: [TradeID: Int64]) {
+    ownersGPUsInUse = inUse
     takenBack = ids
     if isKnown { reported = stocks() }
   }

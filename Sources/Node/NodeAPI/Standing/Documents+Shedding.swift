@@ -75,6 +75,8 @@ public struct ShedOutlookDocument: Codable, Hashable, Sendable {
   public var untilMs: Int64?
   /// When the last lease leaves; nil if the GPUs are free.
   public var freeMs: Int64?
+  /// The GPUs that are free before that, such as `GPU 1`.
+  public var freeMeanwhile: String?
   /// `true` if a renter can still delay that by extending its lease.
   public var mayBeExtended: Bool?
   /// When a firm booking needs the GPUs again.

@@ -72,6 +72,8 @@ public struct StandingDocument: Codable, Hashable, Sendable {
   public var days: [EarnedDayDocument]?
   /// What keeps the node from doing as it was told.
   public var troubles: [String]
+  /// `true` while open offers neither trade nor change, as during a restart of the worker.
+  public var awaitsWorker: Bool?
   /// The power event that goes on.
   public var shed: ShedReportDocument?
   /// The machines by name, if the worker runs a cluster.

@@ -173,8 +173,15 @@ extension DocumentText {
   }
 
   private static func freeTimes(_ outlook: ShedOutlookDocument, moment: (Int64) -> String) -> [String] {
-    let when = outlook.freeMs.map { "from \(moment($0))" } ?? "now"
-    var lines = ["You can use \(outlook.scope ?? "your GPUs") \(when)."]
+    let gpus = outlook.scope ?? "your GPUs"
+    var lines: [String] = []
+    if let freeMs = outlook.freeMs, let untilMs = outlook.untilMs, untilMs <= freeMs {
+      lines.append("A lease keeps \(gpus) until \(moment(freeMs)), which is after this event ends.")
+    } else {
+      let when = outlook.freeMs.map { "from \(moment($0))" } ?? "now"
+      lines.append("You can use \(gpus) \(when).")
+    }
+    if let free = outlook.freeMeanwhile { lines.append("Only \(free) can be used now.") }
     if outlook.mayBeExtended == true {
       lines.append("A renter can still extend its lease, unless you take back all GPUs.")
     }

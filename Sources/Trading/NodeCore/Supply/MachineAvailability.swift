@@ -1,4 +1,5 @@
 import Market
+import NodeCrypto
 
 /// Whether and when this node's machine can sell. A node without a worker keeps the default, which restricts nothing.
 public struct MachineAvailability: Hashable, Sendable {
@@ -16,6 +17,8 @@ public struct MachineAvailability: Hashable, Sendable {
   public var state = State.selling
   /// The slots in which the owner needs the machine.
   public var maintenance: [SlotRange] = []
+  /// How many GPUs each lease still has of those that the owner has taken back. The machine's stock lacks them already.
+  public var ownersGPUsInUse: [TradeID: Int64] = [:]
   /// The version of the GPUs' driver, valid as an attribute; nil when it is unknown.
   public var driver: String?
 

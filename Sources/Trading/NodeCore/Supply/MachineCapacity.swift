@@ -169,12 +169,11 @@ public struct MachineCapacity: Sendable {
     releaseCount += 1
   }
 
-  /// The parts of a sale that its lease has released by ending early, apart from what claims hold. Resold hours go back
-  /// to their seller instead.
+  /// The parts of a sale that its lease has released by ending early, apart from what claims hold, or that run on the
+  /// owner's GPUs. Resold hours go back to their seller instead.
   func released(by trade: TradeID) -> [SoldGPUs] {
-    guard let booking = bookings[trade], booking.releasedFrom != nil, !resales.contains(booking.sold.offer) else {
-      return []
-    }
+    guard let booking = bookings[trade], !resales.contains(booking.sold.offer) else { return [] }
+    guard booking.releasedFrom != nil || whole.availability.ownersGPUsInUse[trade] != nil else { return [] }
     let sold = booking.sold
     var parts: [SoldGPUs] = []
     StepCalendar(sold.block, less: heldHours(of: trade)).forEachRun { gpus, slots in
@@ -186,7 +185,8 @@ public struct MachineCapacity: Sendable {
   /// The hours that a sale holds: those of its lease, and after an early end those of the claims on it.
   func heldHours(of trade: TradeID) -> [OfferBlock] {
     guard let booking = bookings[trade] else { return [] }
-    let leased = booking.slots.isEmpty ? [] : [OfferBlock(gpus: booking.sold.gpus, slots: booking.slots)]
+    let gpus = booking.sold.gpus - whole.availability.ownersGPUsInUse[trade, default: 0]
+    let leased = booking.slots.isEmpty || gpus <= 0 ? [] : [OfferBlock(gpus: gpus, slots: booking.slots)]
     return leased + resales.committed(of: trade, from: booking.slots.end)
   }
 

@@ -68,6 +68,7 @@ extension StandingRuntime {
     }
     (document.powerPrice, document.idleEarns) = (settings.priceText, settings.earnsText)
     document.days = days
+    if case .interrupted = machine.availability.state { document.awaitsWorker = true }
     document.machines = machine.machineDocuments
     // A cluster has too many GPUs to list, and its machines say the same.
     for index in document.classes.indices where document.machines != nil { document.classes[index].devices = [] }

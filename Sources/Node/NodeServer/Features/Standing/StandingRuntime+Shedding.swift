@@ -32,13 +32,21 @@ extension StandingRuntime {
     if let current = journal.meter.event, current.machines != machines {
       throw Problem.notNow("A power event is already active for other machines", "end it first with `shed off`")
     }
-    let gpus = try request.gpus.flatMap(takenGPUs)
+    var untilMs = request.durationMs.map { now.milliseconds + $0 }
+    var gpus: [String]?
+    if let names = request.gpus {
+      var owned = journal.ownersGPUs ?? OwnersGPUs()
+      owned.take(try gpuIDs(named: names), untilMs: untilMs)
+      journal.ownersGPUs = owned
+      gpus = scope(of: owned)
+      untilMs = owned.firstEndMs
+    }
     // A report has one baseline, so taking back more GPUs begins a new one.
     if let current = journal.meter.event, current.onlyGpus != gpus { _ = try end(current, at: now) }
     var event = journal.meter.event ?? begin(cause: "request", machines: machines, gpus: gpus, now: now)
-    (event.cause, event.untilMs, event.note) = (
-      "request", request.durationMs.map { now.milliseconds + $0 }, request.note ?? event.note
-    )
+    event.cause = "request"
+    event.untilMs = untilMs
+    event.note = request.note ?? event.note
     journal.meter.event = event
     await step()
     try save()
@@ -53,8 +61,13 @@ extension StandingRuntime {
     return try await currentReport() ?? signed(event)
   }
 
-  /// The ids of the named GPUs and of those already taken back; nil if those are all that there are.
-  private func takenGPUs(adding names: [String]) throws -> [String]? {
+  /// Nil if they are all the GPUs that the worker reports.
+  private func scope(of owned: OwnersGPUs) -> [String]? {
+    let all = Set(devices.values.joined().map(\.id))
+    return !all.isEmpty && all.isSubset(of: owned.ids) ? nil : owned.ids
+  }
+
+  private func gpuIDs(named names: [String]) throws -> Set<String> {
     guard machine.cluster == nil else {
       throw Problem.badRequest("a cluster chooses its GPUs itself; take back a machine with `shed on NAME now`")
     }
@@ -65,35 +78,33 @@ extension StandingRuntime {
     guard !all.isEmpty else { throw Problem.notNow("No worker reports GPUs", "`shed now` works without one") }
     let allowed = all.map(\.label).joined(separator: ", ")
     guard !names.isEmpty else { throw Problem.badRequest("no GPU is named; allowed: \(allowed)") }
-    var ids = takenBack
+    var ids: Set<String> = []
     for name in names {
       let named = all.filter { $0.id == name || $0.label == name }
       guard !named.isEmpty else { throw Problem.badRequest("the GPU is \"\(name.excerpt)\"; allowed: \(allowed)") }
       ids.formUnion(named.map(\.id))
     }
-    return ids.isSuperset(of: all.map(\.id)) ? nil : ids.sorted()
-  }
-
-  func addLeasesOnOwnersGPUs(to inputs: inout SupplyInputs) async {
-    guard !takenBack.isEmpty else { return }
-    let schedule = await leases.schedule(freeing: takenBack)
-    inputs.leasesOnOwnersGPUs = schedule.holders
-    for gpuClass in machine.idsByClassIndex.keys {
-      let name = genesis.gpuClass(at: gpuClass).id
-      inputs.ownersGPUsInUse[gpuClass] = Int64(schedule.firmlyHeldGPUs(of: name, at: clock.now))
-    }
+    return ids
   }
 
   /// Nil without an event.
   func outlook() async -> ShedOutlookDocument? {
     guard let event = journal.meter.event else { return nil }
-    let labels = event.onlyGpus?.map { id in "GPU " + (machine.uses.first { $0.id == id }?.label ?? id) }
-    let scope = labels ?? event.machines
+    let scope = event.onlyGpus.map(labels) ?? event.machines?.joined(separator: ", ")
     let wanted = scope.map { _ in Set(machine.idsByClass.values.joined().filter(event.concerns(gpu:))) }
-    var outlook = await leases.schedule(freeing: wanted).outlook(now: clock.now)
-    outlook.scope = scope?.joined(separator: ", ")
+    let schedule = await leases.schedule(freeing: wanted)
+    var outlook = schedule.outlook(now: clock.now)
+    outlook.scope = scope
+    if let freeMs = outlook.freeMs, machine.cluster == nil {
+      let unused = schedule.unusedGPUs(until: .zero + freeMs)
+      outlook.freeMeanwhile = unused.isEmpty ? nil : labels(of: unused)
+    }
     outlook.untilMs = event.untilMs
     return outlook
+  }
+
+  private func labels(of ids: [String]) -> String {
+    ids.map { id in "GPU " + (machine.uses.first { $0.id == id }?.label ?? id) }.joined(separator: ", ")
   }
 
   /// The report of the event that is in force, with its outlook.
@@ -120,6 +131,7 @@ extension StandingRuntime {
     guard let event = journal.meter.event else {
       throw Problem.notNow("No power event", "no power event is active; `shed now` starts one")
     }
+    journal.ownersGPUs = nil
     let report = try end(event, at: clock.now)
     await step()
     return report
@@ -147,6 +159,10 @@ extension StandingRuntime {
       _ = try end(event, at: now)
     }
     if journal.meter.event == nil, hasShedFile { journal.meter.event = begin(cause: "file", now: now) }
+    journal.ownersGPUs?.releaseExpired(nowMs: now.milliseconds)
+    guard journal.meter.event == nil, let owned = journal.ownersGPUs, !owned.ids.isEmpty else { return }
+    journal.meter.event = begin(cause: "request", gpus: scope(of: owned), now: now)
+    journal.meter.event?.untilMs = owned.firstEndMs
   }
 
   private func signed(_ report: ShedReportDocument) throws -> ShedReportDocument {

@@ -169,7 +169,7 @@ actor StandingRuntime {
     if leases.worker != nil { journal.meter.note(devices, in: situation, at: now) }
     // A report that cannot be written must not keep offers from being withdrawn.
     let eventUpdate = Result { try followEvent(now: now) }
-    if machine.takenBack != takenBack { await withholdTakenGPUs() }
+    if !takenBack.isEmpty || !machine.takenBack.isEmpty { await withholdTakenGPUs() }
     let isInformed = curve.source == settings.curve && earnings.source == settings.earningsSource
     if isInformed || journal.meter.event != nil { allowIdleWork(now: now) }
     let hadRecentPrices = hasRecentPrices
@@ -190,7 +190,7 @@ actor StandingRuntime {
     inputs.ledger = await LedgerActor.run { [leases] in
       leases.isRestored ? LedgerSupply(leases.ledger.core, now: leases.clock.now) : nil
     }
-    await addLeasesOnOwnersGPUs(to: &inputs)
+    if !takenBack.isEmpty { inputs.leasesOnOwnersGPUs = await leases.schedule(freeing: takenBack).holders }
     let outcome = await carryOut(.reconcile(inputs))
     journal.meter.event?.withdrawnGpuSeconds += outcome.withdrawnGPUSeconds
     try eventUpdate.get()
@@ -203,7 +203,9 @@ actor StandingRuntime {
 
   private func withholdTakenGPUs() async {
     machine = await LedgerActor.run { [leases, takenBack] in
-      if leases.machine.takenBack != takenBack { leases.changeMachine { $0.takeBack(takenBack) } }
+      let inUse = leases.schedule(freeing: takenBack).ownersGPUsInUse(at: leases.clock.now)
+      let isKnown = leases.machine.takenBack == takenBack && leases.machine.availability.ownersGPUsInUse == inUse
+      if !isKnown { leases.changeMachine { $0.takeBack(takenBack, inUse: inUse) } }
       return leases.machine
     }
   }
