@@ -13,7 +13,7 @@ struct StandingJournal: Codable, Equatable {
   /// What `idle.earns_command` printed last, so that the floor holds when it fails at a start.
   var idleEarnings: String?
   var meter = PowerMeter()
-  var ownersGPUs: OwnersGPUs?
+  var ownersGpus: OwnersGPUs?
 
   /// The supply core's part.
   var record: StandingRecord {

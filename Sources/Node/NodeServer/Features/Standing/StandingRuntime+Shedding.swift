@@ -35,9 +35,9 @@ extension StandingRuntime {
     var untilMs = request.durationMs.map { now.milliseconds + $0 }
     var gpus: [String]?
     if let names = request.gpus {
-      var owned = journal.ownersGPUs ?? OwnersGPUs()
+      var owned = journal.ownersGpus ?? OwnersGPUs()
       owned.take(try gpuIDs(named: names), untilMs: untilMs)
-      journal.ownersGPUs = owned
+      journal.ownersGpus = owned
       gpus = scope(of: owned)
       untilMs = owned.firstEndMs
     }
@@ -131,7 +131,7 @@ extension StandingRuntime {
     guard let event = journal.meter.event else {
       throw Problem.notNow("No power event", "no power event is active; `shed now` starts one")
     }
-    journal.ownersGPUs = nil
+    journal.ownersGpus = nil
     let report = try end(event, at: clock.now)
     await step()
     return report
@@ -159,8 +159,8 @@ extension StandingRuntime {
       _ = try end(event, at: now)
     }
     if journal.meter.event == nil, hasShedFile { journal.meter.event = begin(cause: "file", now: now) }
-    journal.ownersGPUs?.releaseExpired(nowMs: now.milliseconds)
-    guard journal.meter.event == nil, let owned = journal.ownersGPUs, !owned.ids.isEmpty else { return }
+    journal.ownersGpus?.releaseExpired(nowMs: now.milliseconds)
+    guard journal.meter.event == nil, let owned = journal.ownersGpus, !owned.ids.isEmpty else { return }
     journal.meter.event = begin(cause: "request", gpus: scope(of: owned), now: now)
     journal.meter.event?.untilMs = owned.firstEndMs
   }
