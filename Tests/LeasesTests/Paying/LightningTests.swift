@@ -38,6 +38,29 @@ struct LightningTests {
     #expect(prepayment.dueMicros(debtMicros: 0, creditMicros: 0) == dollar)
   }
 
+  @Test("a restored payee credits its former key's invoice, unless the rate is far above its own", arguments: [1, 2])
+  func invoiceOfFormerKey(rateFactor: Int) throws {
+    var books = Books()
+    let paidAt = books.now
+    let rate = try #require(BitcoinRate(micros: Int64(rateFactor) * 100_000_000_000))
+    let memo = InvoiceMemo(
+      .payment, satoshis: 1000, rate: rate, payer: renter.nodeID, payee: provider, network: networkID, now: paidAt)
+    books.rotate(0, to: Identity(seed: [UInt8](repeating: 9, count: 32)))
+    books.now = books.now + minute
+    books.restart(0, with: [], isRestored: true)
+
+    let context = books.accounts(0).payerContext
+    let hash: PaymentHash = Blake2b.hash([1])
+    let payment = Payment(hash, memo, payer: renter.nodeID, payee: context.own, time: paidAt, currency: "USD")
+    var account = Account(with: renter.nodeID, ownKeys: context.ownKeys)
+    account.add(.payment(.signed(payment, by: renter, network: networkID)), isOwn: false)
+    let transfer = WalletTransfer(
+      hash: hash, .incoming, state: .settled, time: paidAt, millisatoshis: 1_000_000, description: memo.text,
+      feeMillisatoshis: nil)
+    account.confirm(transfer, in: Till.wallet(), context)
+    #expect(account.record.hasAgreedPayment == (rateFactor == 1))
+  }
+
   @Test("an advance that was paid by hand is not returned in bitcoin")
   func manualAdvance() throws {
     var till = Till()

@@ -19,7 +19,7 @@ extension Account {
   }
 
   /// Countersigns the entry for a payment that has arrived, if there is one.
-  mutating func confirm(_ transfer: WalletTransfer, _ context: PayerContext) {
+  mutating func confirm(_ transfer: WalletTransfer, in wallet: LightningWallet?, _ context: PayerContext) {
     let identity = context.identity
     let network = context.network
     let issued = lightning.payee.invoices.first { $0.hash == transfer.hash }?.memo
@@ -27,7 +27,7 @@ extension Account {
     let sealed = transfer.memo.flatMap { memo in
       keys.contains { memo.isSealed(by: identity, for: $0, network: network, at: transfer.time) } ? memo : nil
     }
-    guard let memo = issued ?? sealed else { return }
+    guard let memo = issued ?? sealed ?? memoOfFormerKey(transfer, in: wallet, context) else { return }
     // The payer could claim the same invoice under each of its keys.
     let versions = keys.sorted().map { payer in
       Payment(transfer.hash, memo, payer: payer, payee: context.own, time: transfer.time, currency: context.currency)
@@ -41,5 +41,18 @@ extension Account {
       return isDatedRight && versions.contains(payment)
     }
     if let claim { add(.payment(claim.confirmed(by: identity, network: network)), isOwn: true) }
+  }
+
+  /// A node that was restored with a new key has neither the former key's invoices nor a way to check their seals. So
+  /// its present rate limits what such a payment is worth.
+  private func memoOfFormerKey(_ transfer: WalletTransfer, in wallet: LightningWallet?, _ context: PayerContext)
+    -> InvoiceMemo?
+  {
+    guard let memo = transfer.memo, let restore = context.restore, let wallet, let rate = wallet.rate else {
+      return nil
+    }
+    let mayBeForgotten = transfer.time < restore.time && context.ownKeys.dropFirst().contains(memo.payee)
+    let namesPayer = keys.contains { memo.names(payer: $0, in: context.network) }
+    return mayBeForgotten && namesPayer && wallet.policy.tolerates(rate, below: memo.rate) ? memo : nil
   }
 }

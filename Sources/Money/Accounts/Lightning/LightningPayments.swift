@@ -134,7 +134,7 @@ struct LightningPayments: Sendable {
       case .enter(let open):
         account.enter(open.hash, open.memo, to: account.node, at: min(now, open.invoice.creationTime), context)
         if fees[open.hash] == nil { history.search(.outgoing, around: open.invoice.creationTime) }
-      case .confirm(let transfer): account.confirm(transfer, context)
+      case .confirm(let transfer): account.confirm(transfer, in: wallet, context)
       case .search(let direction, let time): history.search(direction, around: time)
       }
     }
