@@ -59,6 +59,19 @@ struct ReadingTests {
     #expect(pair.agreedMinutes == (ranOn ? [60, 60] : [40, 40]))
   }
 
+  @Test("a meter that stops between two readings loses only the time for which it stood still")
+  func meterRestarts() throws {
+    var pair = try Pair()
+    pair.run(to: 10)
+    let stop = pair.now + 30 * second
+    for side in 0...1 { pair.desks[side].now = stop }
+    pair.post(.metered(pair.sale.trade, Usage(since: start, until: stop)), to: 0)
+    pair.since = stop + 2 * minute
+    for side in 0...1 { pair.desks[side].now = pair.since }
+    pair.run(to: 61)
+    #expect(pair.agreedMinutes == [58, 58])
+  }
+
   @Test("hours in the dark stay a claim until the renter's owner signs")
   func dark() throws {
     var pair = try Pair(minutes: 300)

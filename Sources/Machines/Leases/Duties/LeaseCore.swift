@@ -146,7 +146,7 @@ public struct LeaseCore: Sendable {
       return [trade]
     case .metered(let trade, let usage):
       if held[trade] == nil { earlyUsage[trade] = usage }
-      held[trade]?.meter.usage = usage
+      held[trade]?.takeUsage(usage, signer)
       return [trade]
     case .done(let trade):
       let trades = chainBackwards(from: trade)

@@ -44,6 +44,21 @@ extension Lease {
     return time == sale.terms.end ? total + owedRest : total
   }
 
+  /// Takes the worker's report. A meter that has started again no longer shows its earlier run, so that is read now.
+  mutating func takeUsage(_ usage: Usage, _ signer: LeaseSigner) {
+    let hasRestarted = meter.usage.map { $0.until < usage.since } ?? false
+    guard hasRestarted, isKept, !mayLackClaims, !record.hasEnd, !record.isInterrupted else {
+      meter.usage = usage
+      return
+    }
+    let last = record.reading ?? zeroReading
+    let earlierRun = metered(after: last)
+    meter.usage = usage
+    guard earlierRun.gpuSeconds > last.gpuSeconds else { return }
+    let next = metered(after: earlierRun)
+    add(SignedReading(next, by: signer.identity, as: .provider, network: signer.network), on: .worker)
+  }
+
   /// Signs the reading that is due.
   mutating func read(_ signer: LeaseSigner, _ rules: LeaseRules, now: Timestamp) {
     guard hasWorker, cover != nil else { return }
