@@ -188,6 +188,12 @@ nvmlReturn_t nvmlDeviceGetUtilizationRates(nvmlDevice_t device, unsigned int *pe
   return outcome("nvmlDeviceGetUtilizationRates", device);
 }
 
+// Always the power limit, as on most GPUs under full load.
+nvmlReturn_t nvmlDeviceGetCurrentClocksThrottleReasons(nvmlDevice_t device, unsigned long long *reasons) {
+  *reasons = 4;
+  return outcome("nvmlDeviceGetCurrentClocksThrottleReasons", device);
+}
+
 nvmlReturn_t nvmlDeviceGetTemperature(nvmlDevice_t device, int sensor, unsigned int *celsius) {
   if (sensor != 0) return invalid_argument;
   *celsius = 64;

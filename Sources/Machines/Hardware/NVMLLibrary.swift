@@ -21,6 +21,7 @@ struct NVMLLibrary {
   let power: p2pnvml_device_number?
   let load: p2pnvml_device_load?
   let temperature: p2pnvml_device_sensor?
+  let throttleReasons: p2pnvml_device_bits?
   let migMode: p2pnvml_device_mig?
   let linkState: p2pnvml_device_link?
   let linkRemote: p2pnvml_link_pci?
@@ -64,6 +65,8 @@ struct NVMLLibrary {
     power = Self.function("nvmlDeviceGetPowerUsage", of: library, as: p2pnvml_device_number.self)
     load = Self.function("nvmlDeviceGetUtilizationRates", of: library, as: p2pnvml_device_load.self)
     temperature = Self.function("nvmlDeviceGetTemperature", of: library, as: p2pnvml_device_sensor.self)
+    throttleReasons = Self.function(
+      "nvmlDeviceGetCurrentClocksThrottleReasons", of: library, as: p2pnvml_device_bits.self)
     migMode = Self.function("nvmlDeviceGetMigMode", of: library, as: p2pnvml_device_mig.self)
     linkState = Self.function("nvmlDeviceGetNvLinkState", of: library, as: p2pnvml_device_link.self)
     linkRemote = Self.function("nvmlDeviceGetNvLinkRemotePciInfo_v2", of: library, as: p2pnvml_link_pci.self)

@@ -2,9 +2,7 @@ import COpenCL
 import Glibc
 
 /// A device that computes through OpenCL, which NVIDIA's and AMD's drivers both have.
-///
-/// Nothing that it allocates is released: it is for a process that ends after one product on each device.
-public struct OpenCLDevice {
+public struct OpenCLDevice: @unchecked Sendable {
   /// Why a device does not compute.
   public struct Failure: Error, CustomStringConvertible {
     /// The function that failed, and its status.
@@ -14,7 +12,7 @@ public struct OpenCLDevice {
   /// The library that finds the makers' drivers.
   public static let libraryName = "libOpenCL.so.1"
 
-  private typealias Object = UnsafeMutableRawPointer?
+  typealias Object = UnsafeMutableRawPointer?
 
   private static let source = """
     kernel void multiply(global const uint *left, global const uint *right, global uint *product) {
@@ -25,7 +23,7 @@ public struct OpenCLDevice {
     }
     """
 
-  private let device: Object
+  let handle: Object
 
   /// The devices of all drivers.
   public static func all() throws(Failure) -> [OpenCLDevice] {
@@ -36,29 +34,28 @@ public struct OpenCLDevice {
       .map(OpenCLDevice.init)
   }
 
+  /// The maker's name for it.
+  public func name() throws(Failure) -> String {
+    var bytes = [UInt8](repeating: 0, count: 256)
+    try Self.call("clGetDeviceInfo", p2pcl_info.self) { $0(handle, p2pcl_name, bytes.count, &bytes, nil) }
+    return String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
+  }
+
+  /// The size of its memory.
+  public func memoryBytes() throws(Failure) -> Int64 {
+    var bytes: Int64 = 0
+    try Self.call("clGetDeviceInfo", p2pcl_info.self) { $0(handle, p2pcl_memory, 8, &bytes, nil) }
+    return bytes
+  }
+
   /// The product of two matrices of `size` rows and columns modulo 2^32, as the bytes of its numbers.
   public func multiply(_ left: [UInt32], _ right: [UInt32], size: Int) throws(Failure) -> [UInt8] {
     precondition(left.count == size * size && right.count == size * size)
-    let context = try make("clCreateContext", p2pcl_context.self) { $0(nil, 1, [device], nil, nil, &$1) }
-    let queue = try make("clCreateCommandQueue", p2pcl_queue.self) { $0(context, device, 0, &$1) }
-    let program = try make("clCreateProgramWithSource", p2pcl_program.self) { create, status in
-      Self.source.withCString { create(context, 1, [$0], nil, &status) }
-    }
-    try call("clBuildProgram", p2pcl_build.self) { $0(program, 0, nil, "", nil, nil) }
-    let kernel = try make("clCreateKernel", p2pcl_kernel.self) { $0(program, "multiply", &$1) }
-    let bytes = size * size * 4
-    var buffers: [Object] = []
-    for content in [left, right, [UInt32](repeating: 0, count: size * size)] {
-      let buffer = try make("clCreateBuffer", p2pcl_buffer.self) { $0(context, p2pcl_copied, bytes, content, &$1) }
-      try call("clSetKernelArg", p2pcl_argument.self) {
-        $0(kernel, UInt32(buffers.count), MemoryLayout<Object>.size, [buffer])
-      }
-      buffers.append(buffer)
-    }
-    try call("clEnqueueNDRangeKernel", p2pcl_run.self) { $0(queue, kernel, 2, nil, [size, size], nil, 0, nil, nil) }
-    var product = [UInt8](repeating: 0, count: bytes)
-    try call("clEnqueueReadBuffer", p2pcl_read.self) { $0(queue, buffers[2], 1, 0, bytes, &product, 0, nil, nil) }
-    return product
+    let program = try OpenCLProgram(Self.source, on: self)
+    let product = try program.buffer(copying: [UInt32](repeating: 0, count: size * size))
+    let buffers = [try program.buffer(copying: left), try program.buffer(copying: right), product]
+    try program.enqueue("multiply", buffers: buffers, items: [size, size])
+    return try program.read(product)
   }
 
   /// What a function lists. OpenCL reports an empty list as a failure.
@@ -77,12 +74,12 @@ public struct OpenCLDevice {
     return unsafeBitCast(symbol, to: Function.self)
   }
 
-  private func call<Function>(_ name: String, _: Function.Type, _ body: (Function) -> Int32) throws(Failure) {
+  static func call<Function>(_ name: String, _: Function.Type, _ body: (Function) -> Int32) throws(Failure) {
     let status = body(try Self.function(name))
     guard status == 0 else { throw Failure(description: "\(name) failed with status \(status)") }
   }
 
-  private func make<Function>(
+  static func make<Function>(
     _ name: String, _ type: Function.Type, _ body: (Function, inout Int32) -> Object
   ) throws(Failure) -> Object {
     var object: Object = nil

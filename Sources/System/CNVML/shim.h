@@ -41,6 +41,8 @@ typedef int (*p2pnvml_device_memory)(p2pnvml_device device, p2pnvml_memory *memo
 typedef int (*p2pnvml_device_number)(p2pnvml_device device, unsigned int *number);
 /// `nvmlDeviceGetUtilizationRates`: two percentages, of the time in which kernels ran and in which memory was accessed.
 typedef int (*p2pnvml_device_load)(p2pnvml_device device, unsigned int *percentages);
+/// `nvmlDeviceGetCurrentClocksThrottleReasons`.
+typedef int (*p2pnvml_device_bits)(p2pnvml_device device, unsigned long long *bits);
 /// `nvmlDeviceGetMigMode`: 0 is off, 1 is on.
 typedef int (*p2pnvml_device_mig)(p2pnvml_device device, unsigned int *current, unsigned int *pending);
 /// `nvmlDeviceGetNvLinkState`: 0 is inactive, 1 is active.
