@@ -78,7 +78,9 @@ let trading = group(
     .target(name: "Settlement", dependencies: ["Market", "MarketData", "NodeCrypto", "Wire"]),
     .target(
       name: "Profiles",
-      dependencies: ["Channels", "Gossip", "Leases", "Market", "NodeCrypto", "Records", "Settlement", "Wire"]),
+      dependencies: [
+        "Channels", "GPUChecks", "Gossip", "Leases", "Market", "NodeCrypto", "Records", "Settlement", "Wire",
+      ]),
     .target(
       name: "NodeCore",
       dependencies: [
@@ -242,11 +244,12 @@ let tools: [Target] = [
   .executableTarget(
     name: "Benchmarks",
     dependencies: [
-      "Accounts", "CMalloc", "CSodium", "GPUChecks", "GRDB", "Gossip", "HeapModule", "Jobs", "Leases", "Logging",
+      "Accounts", "CMalloc", "CSodium", "GPUChecks", "GRDB", "Gossip", "Hardware", "HeapModule", "Jobs", "Leases",
+      "Logging",
       "Market", "MarketFiles", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket", "NodeAPI", "NodeClient", "NodeCore",
       "NodeCrypto", "NodeProcesses", "OrderBook", "PlayedMembers", "PriceFiles", "Profiles", "Programs", "Purchasing",
       "Records",
-      "Settlement", "Simulator", "Standing", "Store", "Transport", "Wire", "WorkerProtocol", "Workspaces",
+      "Settlement", "Simulator", "Standing", "Store", "Transport", "Wire", "Worker", "WorkerProtocol", "Workspaces",
     ],
     path: "Benchmarks", exclude: ["Serving/token_streams.py"]),
 ]
@@ -511,7 +514,8 @@ for target in package.targets where target.name == "Benchmarks" {
     target.exclude = ["Node", "Serving", "Streams"]
     target.dependencies.removeAll { dependency in
       guard case .byNameItem(let name, _) = dependency else { return true }
-      return ["Accounts", "NodeClient", "NodeProcesses", "Programs", "Simulator", "Store", "Transport"].contains(name)
+      return ["Accounts", "NodeClient", "NodeProcesses", "Programs", "Simulator", "Store", "Transport", "Worker"]
+        .contains(name)
     }
   } else {
     target.swiftSettings = (target.swiftSettings ?? []) + [.define("NODE_BENCHMARKS")]

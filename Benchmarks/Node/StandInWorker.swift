@@ -149,7 +149,7 @@ private final class Connection: ChannelInboundHandler {
     case .done: try send(false, on: channel)
     // The number of the container's start. Its log stays empty.
     case .log: try send(1, on: channel)
-    case .ssh: channel.close(promise: nil)
+    case .ssh, .speed: channel.close(promise: nil)
     }
   }
 

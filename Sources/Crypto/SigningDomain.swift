@@ -20,6 +20,8 @@ public enum SigningDomain: CaseIterable, Sendable {
   case ready
   /// What the renter's check of that machine found, signed by the renter and then the provider.
   case check
+  /// The result of a speed test, signed by the renter and then the provider.
+  case speed
   /// The end of a lease before its window's end, signed by one party or by both.
   case end
   /// The notice that an interruptible lease ends, signed by the provider.
@@ -78,6 +80,7 @@ public enum SigningDomain: CaseIterable, Sendable {
     case .setup: "p2pnode/setup/v1"
     case .ready: "p2pnode/ready/v1"
     case .check: "p2pnode/check/v1"
+    case .speed: "p2pnode/speed/v1"
     case .end: "p2pnode/end/v1"
     case .interruption: "p2pnode/interruption/v1"
     case .reading: "p2pnode/reading/v1"

@@ -38,8 +38,8 @@ import Testing
       SigningDomain.allCases.map { "\($0.prefix)" }
         == [
           "p2pnode/entry/v1", "p2pnode/terms/v1", "p2pnode/acceptance/v1", "p2pnode/confirmation/v1",
-          "p2pnode/handover/v1", "p2pnode/setup/v1", "p2pnode/ready/v1", "p2pnode/check/v1", "p2pnode/end/v1",
-          "p2pnode/interruption/v1",
+          "p2pnode/handover/v1", "p2pnode/setup/v1", "p2pnode/ready/v1", "p2pnode/check/v1", "p2pnode/speed/v1",
+          "p2pnode/end/v1", "p2pnode/interruption/v1",
           "p2pnode/reading/v1", "p2pnode/conditions/v1", "p2pnode/payment/v1", "p2pnode/decline/v1",
           "p2pnode/invoice/v1", "p2pnode/sales-invoice/v1", "p2pnode/waiver/v1", "p2pnode/voucher/v1",
           "p2pnode/deposit/v1", "p2pnode/lightning-invoice/v1", "p2pnode/claim/v1", "p2pnode/claim-instruction/v1",

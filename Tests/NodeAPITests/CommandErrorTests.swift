@@ -16,7 +16,8 @@ struct CommandErrorTests {
     + "post-only, expires, partial-market"
   static let bidParts =
     "for, from, within, by, in, pieces, split, apart, co-located, all-or-none, interconnect, vram, driver, watts, co2, "
-    + "cores, ram, disk, bandwidth, cuda, measured, providers, not-providers, trades, failures, gtc, ioc, fok, "
+    + "cores, ram, disk, bandwidth, cuda, compute, usable-vram, vram-speed, disk-speed, "
+    + "measured, providers, not-providers, trades, failures, gtc, ioc, fok, "
     + "post-only, expires, partial-market, interruptible"
 
   static let cases: [(String, String)] = [

@@ -93,6 +93,7 @@ struct MachineDemandTests {
         "ram 200g",
         "at least 200 GB RAM, but no provider qualifies: the best on offer is 128 GB RAM (unknown for 1 offer)"
       ),
+      ("vram-speed 0.5", "at least 0.5 GB/s VRAM speed, but no provider qualifies: no offer states its VRAM speed"),
       ("cuda 12.8", "no offer states its CUDA version"),
       ("ram 100g bandwidth 500", "no single machine meets all the requirements"),
       ("bandwidth 500 probed", "the offers with enough bandwidth have declared it, not measured it"),

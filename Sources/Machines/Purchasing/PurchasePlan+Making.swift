@@ -31,6 +31,7 @@ extension PurchasePlan {
     notes += [lockNote(currency), endingNote, absenceNote(isUnattended: isUnattended)].compactMap(\.self)
     if let limitMs = request.stopIdleMs { notes.append(idleNote(limitMs: limitMs)) }
     if let limits = quote.machine?.limits?.summary { notes.append("The lease's limits: \(limits).") }
+    if request.extends == nil, let machine = quote.machine { notes.append("Speed per GPU: \(machine.speedText).") }
     warnings = [quote].deliveryWarnings + coverWarnings(currency) + Self.loginWarnings(for: request)
     let isCovered = lackingMicros == 0 || quote.isPaidByLightning
     obstacle = obstacle(for: request, isCovered: isCovered)

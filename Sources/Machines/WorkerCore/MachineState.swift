@@ -35,8 +35,15 @@ package struct MachineState: Sendable {
   }
 
   /// A check that could not measure the machine leaves the last specification in place.
-  mutating func noteMeasured(_ measured: MachineSpecification?) {
-    if let measured { specification = measured.steadied(after: specification) }
+  mutating func noteMeasured(_ result: MachineCheckResult) {
+    var speeds = specification?.speeds
+    if result.triedGPUs?.isEmpty == false, result.findings.firstFailure == nil {
+      // GPUs that are in leases keep their figures, unless measuring has stopped working.
+      let latest = result.findings.compactMap(\.speeds).first
+      speeds = latest?.merging(speeds ?? [:]) { new, _ in new }
+    }
+    if let measured = result.specification { specification = measured.steadied(after: specification) }
+    specification?.speeds = speeds
   }
 
   /// A trial decides whether the machine keeps selling.

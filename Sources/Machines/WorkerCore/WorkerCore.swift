@@ -78,7 +78,7 @@ package struct WorkerCore: Sendable {
     case .trialRequested: machine.health.requestTrial()
     case .internetProbed(let warning): machine.noteInternet(warning: warning)
     case .checked(let result):
-      machine.noteMeasured(result.specification)
+      machine.noteMeasured(result)
       if machine.health.finish(result, now: now) { effects.append(.answerOwner(result.findings)) }
     case .nodeConnected(let readsStatus):
       nodeReadsStatus = readsStatus

@@ -41,6 +41,8 @@ public struct MachineSpecification: Codable, Hashable, Sendable {
   public var fitsPackages: Bool?
   /// The processors' instruction set.
   public var architecture: ProcessorArchitecture?
+  /// What each measured GPU can promise, by its id.
+  public var speeds: [String: MachineSpeed]?
 
   /// A specification.
   public init(perGpu: ResourcesDocument, maximumDiskBytes: Int64, images: [String] = []) {

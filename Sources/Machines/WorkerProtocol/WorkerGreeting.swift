@@ -1,3 +1,5 @@
+import Market
+
 /// The first line on each connection to a worker's Unix socket. The worker replies with a ``WorkerAnswer``.
 ///
 /// Every message is one line of JSON. Node and worker are updated separately, so fields are only ever added, and each
@@ -117,6 +119,8 @@ public struct CheckFinding: Codable, Hashable, Sendable {
   public var detail: String
   /// The command or action that repairs it; nil when there is nothing to repair.
   public var fix: String?
+  /// What each GPU that a trial has measured can promise, by its id.
+  public var speeds: [String: MachineSpeed]?
 
   /// A finding.
   public init(_ name: String, _ verdict: Verdict, _ detail: String, fix: String? = nil) {

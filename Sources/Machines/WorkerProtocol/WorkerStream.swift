@@ -6,6 +6,8 @@ public struct WorkerStream: Codable, Hashable, Sendable {
     case ssh
     /// Takes a ``GPUCheckRequest`` as a line, and answers with a ``GPUCheckDocument`` as a line and the products.
     case check
+    /// Answers each line of the speed test with a line.
+    case speed
     /// A line that names this start of the container, then what the start command writes, until the container ends.
     case log
     /// A list of ``GPULoadDocument`` as a line. It is also served while the lease's image is being downloaded.

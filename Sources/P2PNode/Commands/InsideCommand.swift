@@ -21,6 +21,12 @@ struct InsideCommand: AsyncParsableCommand {
   @Flag(help: "Start CUDA instead.")
   var cuda: Bool = false
 
+  @Flag(help: "Answer a renter's speed test instead.")
+  var speed: Bool = false
+
+  @Flag(help: "Print how fast the GPUs and the disk are instead.")
+  var measure: Bool = false
+
   @Flag(help: "Print what the GPUs are doing instead.")
   var load = false
 
@@ -41,6 +47,8 @@ struct InsideCommand: AsyncParsableCommand {
     if let connect { return print(try InsideNetwork.probe(connect, port: port).rawValue) }
     if listen { return try InsideNetwork.listen(on: port) }
     if load { return try FileHandle.standardOutput.write(contentsOf: try await InsideView.load()) }
+    if speed { return try await InsideSpeed.serve() }
+    if measure { return try FileHandle.standardOutput.write(contentsOf: InsideSpeed.measure()) }
     if cuda { return try CUDADriver.start() }
     if ssh { return try InsideRelay.run() }
     let answer = devices ? try await InsideView.devices() : try await InsideView.check(seed: seed)

@@ -73,6 +73,7 @@ struct LaunchOptions: ParsableArguments {
   var disk: String?
   @Option(help: ArgumentHelp("The provider's minimum download speed, in Mbit/s.", valueName: "speed"))
   var bandwidth: String?
+  @OptionGroup var speed: SpeedOptions
   @Flag(name: [.customLong("measured"), .long], help: "Accept only measured figures, not declared ones.")
   var probed = false
   @Option(
@@ -227,7 +228,7 @@ struct LaunchOptions: ParsableArguments {
     ]
     var all = MachineDemand()
     all.isMeasuredOnly = probed
-    for case (let figure, let text?) in values {
+    for case (let figure, let text?) in values.map({ ($0, $1) }) + speed.values {
       guard let one = MachineDemand(figure, atLeast: text) else {
         throw JobError("--\(figure.word)", is: text, allowed: figure.allowed)
       }

@@ -43,6 +43,7 @@ extension LaunchPlan {
     return [
       plan.reusedJob.map { ("reuses", "the machine of job \($0): \(what)") } ?? ("buys", what),
       ("machine", plan.machine.map { words.machine($0) } ?? "unknown"),
+      ("speed", plan.machine?.speedText ?? "unknown"),
       ("image", image),
       ("terms", plan.terms.map { words.terms($0) } ?? "unknown"),
       ("starts", plan.isQueued ? queued : "by \(start), and should end \(words.time.short(milliseconds: plan.endMs))"),

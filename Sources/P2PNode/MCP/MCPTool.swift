@@ -46,6 +46,7 @@ enum MCPTool: String, CaseIterable {
         ("ram", "string", "The minimum RAM for all GPUs together, such as 64g."),
         ("disk", "string", "The minimum disk space for all GPUs together, such as 256g."),
         ("bandwidth", "integer", "The provider's minimum download speed, in Mbit/s."),
+        ("compute", "number", "The minimum promised compute of each GPU, in Gop/s."),
         ("driver", "string", "The minimum driver version, such as 570."),
         ("cuda", "string", "The CUDA version that the driver must support, such as 12.8."),
         ("probed", "boolean", "Whether these figures must be measured, not declared by the provider."),

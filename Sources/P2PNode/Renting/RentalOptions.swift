@@ -28,6 +28,7 @@ struct RentalOptions: ParsableArguments {
   var env: [String] = []
   @Option(help: ArgumentHelp("The minimum RAM, such as 64g.", valueName: "size")) var ram: String?
   @Option(help: ArgumentHelp("The minimum disk space, such as 256g.", valueName: "size")) var disk: String?
+  @OptionGroup var speed: SpeedOptions
   @Option(help: ArgumentHelp("Prefer machines in or near it, such as EU or FR.", valueName: "region")) var near: String?
   @Option(help: ArgumentHelp("Rent only from this provider.", valueName: "id")) var provider: String?
   @Option(help: ArgumentHelp("End the lease after this long without a login, a tunnel or GPU load.", valueName: "span"))
@@ -45,7 +46,7 @@ struct RentalOptions: ParsableArguments {
     guard machine.template != .vllm || variables["MODEL"] != nil else {
       throw JobError("the template vllm needs a model. Name one with --env MODEL=NAME.")
     }
-    if ram == nil, disk == nil { machine.required = former?.machines?.first?.required }
+    if machine.required?.isEmpty != false { machine.required = former?.machines?.first?.required }
     var request = PurchaseRequest(machines: [machine], durationMs: task.workMs)
     request.near = task.near ?? former?.near
     request.provider = provider
@@ -74,6 +75,7 @@ struct RentalOptions: ParsableArguments {
     options.env = env
     options.ram = ram.map(Self.withUnit)
     options.disk = disk.map(Self.withUnit)
+    options.speed = speed
     options.near = near
     options.interruptible = interruptible
     var file = TaskFile(classes: classes)

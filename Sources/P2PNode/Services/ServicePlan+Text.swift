@@ -45,7 +45,10 @@ extension ServicePlan {
     let image = version.task.resources[machines[0].plan.terms.choice].image
     let limits = Set(machines.compactMap { $0.plan.quote.machine?.limits?.summary })
     let limitRows = limits.sorted().map { "limits   \($0)" }
-    return rows + limitRows + [
+    let speedRows = machines.map(\.plan).map {
+      "speed    at \(IdentifierPrefix.short($0.terms.provider)): \($0.quote.machine?.speedText ?? "unknown")"
+    }
+    return rows + Set(speedRows).sorted() + limitRows + [
       "image    \(image ?? "the provider's default")",
       "sends    \(draft.fileCount) file\(draft.fileCount == 1 ? "" : "s"), \(ByteText.format(draft.bytes))",
     ]

@@ -1,3 +1,5 @@
+import GPUChecks
+import Leases
 import Market
 import Records
 import Wire
@@ -44,6 +46,8 @@ public struct MachineProfile: Hashable, Sendable {
   public var fitsPackages = false
   /// The processors' instruction set.
   public var architecture: ProcessorArchitecture?
+  /// What each GPU is promised to do; nil if the machine is not measured.
+  public var speed: MachineSpeed?
 
   /// A profile of a class that states nothing yet.
   public init(gpuClass: String) { self.gpuClass = gpuClass }
@@ -73,6 +77,7 @@ extension MachineProfile {
     wire.images = images
     wire.measured = measured.bits
     if let limits { wire.limits = limits.wire }
+    if let speed { wire.speed = speed.wire }
     wire.fitsPackages = fitsPackages
     wire.architecture = architecture.flatMap(ProcessorArchitecture.allCases.firstIndex).map { UInt32($0 + 1) } ?? 0
     return wire
@@ -97,6 +102,8 @@ extension MachineProfile {
     images = wire.images
     measured = Set(bits: wire.measured)
     limits = wire.hasLimits ? LeaseLimits(wire: wire.limits) : nil
+    let promised = MachineSpeed(wire: wire.speed)
+    speed = promised.isProvable ? promised : nil
     fitsPackages = wire.fitsPackages
     architecture = Self.stated(wire.architecture).map {
       ProcessorArchitecture.allCases.dropFirst(Int($0) - 1).first ?? .other

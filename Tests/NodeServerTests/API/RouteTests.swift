@@ -57,8 +57,7 @@ struct RouteTests {
       "GET network", "GET book", "GET depth", "GET index", "GET candles", "POST quote", "GET tokens", "POST orders",
       "GET orders/:id", "GET leases", "GET leases/:id", "GET leases/:id/log", "PUT leases/:id/setup",
       "POST leases/:id/report", "POST leases/:id/end", "GET leases/:id/end", "GET profiles/:node", "POST ping",
-      "POST purchases/plan",
-      "POST purchases",
+      "POST purchases/plan", "POST purchases", "GET speeds",
     ]
     #expect(open.sorted() == expected.sorted())
   }

@@ -84,7 +84,7 @@ struct LeaseStreamTests {
       ([UInt8](repeating: 1, count: 65), "the other side sent more than 64 bytes"),
       (
         StreamOpening.lease(TwoNodes.lease, service: "vnc").encoded(),
-        "no service is called vnc; there are ssh, check, log"
+        "no service is called vnc; there are ssh, check, speed, log"
       ),
       (StreamOpening.lease(foreign, service: "ssh").encoded(), "there is no such lease of yours"),
       (StreamOpening.ticket(ticket).encoded(), nil),

@@ -41,6 +41,7 @@ extension LeaseMessage: WireCoded {
     wire.trade = .init(trade.bytes)
     wire.asks = asks
     if let ready = record.ready { wire.ready = ready.wire }
+    if let speed = record.speed { wire.speed = speed.wire }
     wire.ends = record.ends.map(\.wire)
     if let setup = record.setup { wire.setup = setup.wire }
     wire.readings = record.readings.map(\.wire)
@@ -63,6 +64,7 @@ extension LeaseMessage: WireCoded {
     record = LeaseRecord()
     if wire.hasSetup { record.insert(try SignedSetup(wire: wire.setup)) }
     if wire.hasReady { record.insert(try SignedReady(wire: wire.ready)) }
+    if wire.hasSpeed { record.insert(try Cosigned<SpeedResult>(wire: wire.speed)) }
     if wire.hasInterruption { record.insert(try SignedInterruption(wire: wire.interruption)) }
     for end in wire.ends { record.insert(try SignedEnd(wire: end)) }
     for reading in wire.readings { record.insert(try SignedReading(wire: reading)) }

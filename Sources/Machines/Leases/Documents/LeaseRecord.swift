@@ -1,3 +1,4 @@
+import Market
 import NodeCrypto
 import Records
 
@@ -11,6 +12,8 @@ public struct LeaseRecord: Hashable, Sendable {
   public private(set) var setup: SignedSetup?
   /// The ready that counts.
   public private(set) var ready: SignedReady?
+  /// The result of the latest speed test.
+  public private(set) var speed: Cosigned<SpeedResult>?
   /// The end that both parties have signed.
   public private(set) var agreedEnd: SignedEnd?
   /// The end that only the provider has signed; nil once there is one that both have.
@@ -39,6 +42,9 @@ public struct LeaseRecord: Hashable, Sendable {
   /// Whether a party has ended the lease before the end of its window.
   public var hasEnd: Bool { agreedEnd != nil || providerClaim != nil || renterClaim != nil }
 
+  /// What the latest speed test has shown.
+  public var speedReport: SpeedReport? { speed?.statement.report }
+
   /// The end that only this party has signed.
   public func claim(of party: Party) -> SignedEnd? { party == .provider ? providerClaim : renterClaim }
 
@@ -65,6 +71,7 @@ public struct LeaseRecord: Hashable, Sendable {
     var billing = self
     billing.setup = nil
     billing.ready = nil
+    billing.speed = nil
     billing.interruption = nil
     return billing
   }
@@ -82,6 +89,9 @@ public struct LeaseRecord: Hashable, Sendable {
 
   /// Adds a ready.
   public mutating func insert(_ other: SignedReady) { ready = Self.greatest(ready, other) }
+
+  /// Adds the result of a speed test.
+  public mutating func insert(_ other: Cosigned<SpeedResult>) { speed = Self.greatest(speed, other) }
 
   /// Adds a notice.
   public mutating func insert(_ other: SignedInterruption) { interruption = Self.greatest(interruption, other) }
@@ -114,6 +124,7 @@ public struct LeaseRecord: Hashable, Sendable {
   public mutating func merge(_ other: LeaseRecord) {
     if let setup = other.setup { insert(setup) }
     if let ready = other.ready { insert(ready) }
+    if let speed = other.speed { insert(speed) }
     if let interruption = other.interruption { insert(interruption) }
     for end in other.ends { insert(end) }
     for reading in other.readings { insert(reading) }
@@ -129,6 +140,7 @@ public struct LeaseRecord: Hashable, Sendable {
   ) throws(DocumentError) {
     if let setup, setup != known.setup { try setup.verify(sale, network: network) }
     if let ready, ready != known.ready { try ready.verify(sale, network: network) }
+    if let speed, speed != known.speed { try speed.verify(sale, network: network) }
     if let interruption, interruption != known.interruption { try interruption.verify(sale, network: network) }
     for end in ends where !known.ends.contains(end) { try end.verify(sale, network: network) }
     for reading in readings where !known.readings.contains(reading) { try reading.verify(sale, network: network) }

@@ -36,7 +36,7 @@ public struct Setup: CosignedStatement {
   /// The image, with its registry and tag; empty for the provider's own.
   public let image: String
   /// The start command for the image's shell; empty for none.
-  public let command: String
+  public internal(set) var command: String
   /// Variables for the start command and for shells, by ascending names.
   public let environment: [Variable]
   /// The public ssh keys that may come in, as lines of `authorized_keys`.

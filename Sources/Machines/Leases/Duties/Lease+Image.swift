@@ -38,12 +38,15 @@ extension Lease {
 
   /// The setup that the worker should run now; nil until the renter has sent one.
   mutating func setupToRun(_ rules: LeaseRules, now: Timestamp) -> Setup? {
-    guard let wanted = record.setup?.setup else { return nil }
+    guard var wanted = record.setup?.setup else { return nil }
     guard !record.isAccepted else { return wanted }
     if let image = rentersImage, !runs(image), let end = freeDownloadEnd(rules), end <= now {
       imageState.isPostponed = true
     }
-    guard imageState.isPostponed else { return wanted }
+    guard imageState.isPostponed else {
+      if holdsBackCommand { wanted.command = "" }
+      return wanted
+    }
     return Setup(
       trade: sale.trade, revision: wanted.revision, keys: wanted.keys, continues: wanted.continues, group: wanted.group)
   }

@@ -179,6 +179,7 @@ struct Lease: Hashable, Sendable {
 
   mutating func add(_ ready: SignedReady, on ground: Ground = .record) { sign(on: ground) { $0.insert(ready) } }
   mutating func add(_ reading: SignedReading, on ground: Ground = .record) { sign(on: ground) { $0.insert(reading) } }
+  mutating func add(_ result: Cosigned<SpeedResult>) { sign(on: .record) { $0.insert(result) } }
   mutating func add(_ notice: SignedInterruption) { sign(on: .interruption) { $0.insert(notice) } }
   mutating func add(_ end: SignedEnd, on ground: Ground = .record) { sign(on: ground) { $0.insert(end) } }
 
@@ -231,6 +232,7 @@ struct Lease: Hashable, Sendable {
   ) {
     noteLostFiles(at: meter.usage?.filesLostAt, rules)
     acknowledge(signer)
+    acknowledgeSpeed(signer)
     concludeInterruption(signer, context: context, now: now)
     if maySign(on: .record) { enforceCover(signer, rules, isExtension: context.isExtension, now: now) }
     if !record.hasEnd, sale.useTimes.contains(now) { decideAsProvider(signer, rules, now: now) }

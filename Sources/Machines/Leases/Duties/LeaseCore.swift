@@ -118,6 +118,9 @@ public struct LeaseCore: Sendable {
       case .renter: held[ready.trade]?.checked(ready, result, against: promise, signer, rules, now: now)
       }
       return [ready.trade]
+    case .speedTested(let trade, let report):
+      held[trade]?.noteSpeed(report, signer, rules, now: now)
+      return [trade]
     case .promised(let trade, let promise):
       held[trade]?.adopt(promise)
       // How long its files are kept decides when it has to be looked at again.

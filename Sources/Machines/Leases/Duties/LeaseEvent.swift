@@ -21,6 +21,8 @@ public enum LeaseEvent: Sendable {
   case met(NodeID)
   /// The check of the machine that this ready describes has ended.
   case checked(Ready, CheckResult)
+  /// The renter's speed test has ended. At the start of a lease, this comes before ``checked(_:_:)``.
+  case speedTested(TradeID, SpeedReport)
   /// The provider's profile promised this for a lease. The ledger keeps the profile, and repeats this after a restart.
   case promised(TradeID, Promise)
   /// This node's own worker says what it has given a lease that the renter has reported.

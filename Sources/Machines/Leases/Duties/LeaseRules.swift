@@ -46,6 +46,9 @@ public struct LeaseRules: Hashable, Sendable {
   /// How long before its start a slot has to be on offer to be sold, in milliseconds.
   public var saleLeadMilliseconds: Int64 = 10_000
 
+  /// What a renter does about a promised speed.
+  public var speedPolicy: SpeedPolicy = .leave
+
   /// The usual times.
   public init() {}
 

@@ -85,6 +85,15 @@ public struct LeaseView: Sendable {
     lease.endWaitsForStart(rules, now: time) ? lease.pendingEndTime(rules) : nil
   }
 
+  /// What the profile at the trade promised for each GPU.
+  public var promisedSpeed: MachineSpeed? { lease.promise.resources.speed }
+
+  /// The speed that the check under way has to test: that of a new machine, or one that its renter has found too low.
+  public var speedToTest: MachineSpeed? {
+    guard own == .renter else { return record.speedReport?.isFailure == true ? promisedSpeed : nil }
+    return rules.speedPolicy == .off || record.isAccepted || lease.extendsAcceptedLease ? nil : promisedSpeed
+  }
+
   /// Whether its renter has ended it, and that end waits for the start.
   public var hasPendingEnd: Bool { lease.notes.pendingEnd != nil }
 

@@ -108,6 +108,7 @@ extension Lease {
     // Nothing can be wrong with a machine that is neither due nor delivered.
     if sale.stage(at: now).gpus == 0, now < sale.terms.end { return .renterLeft }
     if record.ready == nil { return now < sale.terms.start ? .renterLeft : .failure }
+    if hasFailedSpeedTest { return .failure }
     let wasDown = notes.downtime.map { now < $0.until + rules.unseenMilliseconds } ?? false
     // A paused machine cannot be checked.
     return work.isRunning && !wasDown && !record.isPaused && now < sale.terms.end ? .underReview : .failure

@@ -1,3 +1,5 @@
+import Market
+
 /// What a lease has besides its GPUs, as promised or as found. A figure is nil when it is unknown.
 public struct LeaseResources: Hashable, Sendable {
   /// Thousandths of a logical processor.
@@ -10,17 +12,20 @@ public struct LeaseResources: Hashable, Sendable {
   public var driver: String?
   /// The newest CUDA version that the driver supports.
   public var cuda: String?
+  /// What each GPU can do. Only a speed test can find that.
+  public var speed: MachineSpeed?
 
   /// Resources with the figures that are known.
   public init(
     milliCores: Int64? = nil, memoryBytes: Int64? = nil, diskBytes: Int64? = nil, driver: String? = nil,
-    cuda: String? = nil
+    cuda: String? = nil, speed: MachineSpeed? = nil
   ) {
     self.milliCores = milliCores
     self.memoryBytes = memoryBytes
     self.diskBytes = diskBytes
     self.driver = driver
     self.cuda = cuda
+    self.speed = speed
   }
 
   /// The resources of a lease with this many GPUs, if these are the resources for one.
@@ -28,7 +33,7 @@ public struct LeaseResources: Hashable, Sendable {
     func total(_ figure: Int64?) -> Int64? { figure.map { Int64(clamping: Int128($0) * Int128(gpus)) } }
     return LeaseResources(
       milliCores: total(milliCores), memoryBytes: total(memoryBytes), diskBytes: total(diskBytes), driver: driver,
-      cuda: cuda)
+      cuda: cuda, speed: speed)
   }
 
   /// What these resources lack of a promise, for people; nil when they keep it. Only figures that both sides know are

@@ -19,6 +19,9 @@ public struct Promise: Hashable, Sendable {
   /// The largest disk that the renter may expect; nil when none was promised.
   public var diskBytes: Int64? { ([resources] + superseded).compactMap(\.diskBytes).max() }
 
+  /// Whether the renter may have bought by a profile that promises a speed.
+  var includesSpeed: Bool { resources.speed != nil || superseded.contains { $0.speed != nil } }
+
   /// What a machine lacks of any profile that the renter may have bought by; nil when it keeps them all.
   public func shortfall(of found: LeaseResources) -> String? {
     ([resources] + superseded).lazy.compactMap(found.shortfall).first

@@ -49,7 +49,7 @@ struct TrialLease {
     }
     if findings.last?.verdict != .failed {
       findings += destinationWarnings()
-      if settings.standIns == nil { findings += warnings(tried: gpus) }
+      if settings.standIns == nil { findings += measure(gpus) + warnings(tried: gpus) }
     }
     do { try wipeTrials() } catch { findings.append(failure(.cleanup, error)) }
     return findings
@@ -184,6 +184,16 @@ struct TrialLease {
   }
 
   // MARK: What does not stop sales
+
+  private func measure(_ gpus: [MachineGPU]) -> [CheckFinding] {
+    guard !gpus.isEmpty else { return [] }
+    do {
+      let answer = try runner.engine.run(runner.inside("--measure"))
+      return [try .speeds(of: gpus.map(\.document), in: Array(answer.utf8))]
+    } catch {
+      return [.unmeasured(because: error)]
+    }
+  }
 
   private func warnings(tried gpus: [MachineGPU]) -> [CheckFinding] {
     var warnings: [CheckFinding] = []

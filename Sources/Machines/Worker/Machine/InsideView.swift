@@ -72,11 +72,22 @@ public enum InsideView {
     }
   }
 
-  private static func compute(_ checks: [CapacityCheck]) throws -> [[UInt8]] {
+  /// Whether a program is computing, or holds memory. AMD's driver reports only the latter here.
+  static func isAnyGPUInUse() async -> Bool {
+    let amd = AMDRenderDevice.all()
+    guard amd.isEmpty else { return amd.contains { ($0.usedMiB ?? 0) > $0.memoryMiB / 10 } }
+    return await HardwareProbe.read().devices.contains { GPUAccessFinder.use(of: $0) != nil }
+  }
+
+  static func computingDevices() throws -> [OpenCLDevice] {
     // Only the makers' drivers: the image may have one that computes on the processor. NVIDIA's loader and older ones
     // of ROCm append a file's name to this folder without a slash.
     setenv("OCL_ICD_VENDORS", ContainerFiles.tools + "/vendors/", 1)
-    let devices = try OpenCLDevice.all()
+    return try OpenCLDevice.all()
+  }
+
+  private static func compute(_ checks: [CapacityCheck]) throws -> [[UInt8]] {
+    let devices = try computingDevices()
     guard devices.count == checks.count else { throw StorageError("OpenCL finds \(devices.count) of \(checks.count)") }
     return try zip(devices, checks).map { try $0.multiply($1.left, $1.right, size: CapacityCheck.size) }
   }

@@ -31,6 +31,9 @@ struct LeaseServices {
     case (.load, _?): serveLoad()
     case (.ssh, let live?): serveShell(live)
     case (.check, let live?): serveCheck(live)
+    case (.speed, _?):
+      connection.put(WorkerAnswer())
+      join(runner.inside("--speed"))
     case (.log, _?): serveLog()
     case (.done, _?): serveDone()
     }

@@ -6,7 +6,7 @@ import Synchronization
 
 /// The worker's programs that run inside of containers, with the libraries and the loader that they need: an image may have
 /// others or none.
-final class ContainerTools: Sendable {
+package final class ContainerTools: Sendable {
   /// A program of the machine and its name in the folder.
   private struct Tool {
     var name: String
@@ -136,7 +136,7 @@ final class ContainerTools: Sendable {
   }
 
   /// The paths of those libraries that the machine has.
-  static func installed(_ names: [String]) -> [String] {
+  package static func installed(_ names: [String]) -> [String] {
     // `libdl.so.2 (libc6,x86-64) => /lib/x86_64-linux-gnu/libdl.so.2`, with those for 32 bits after it.
     let lines = ((try? Program.run("ldconfig", ["-p"])) ?? "").utf8.split(separator: 0x0A)
     let paths = lines.compactMap { $0.split(separator: 0x20).last.flatMap { String($0) } }

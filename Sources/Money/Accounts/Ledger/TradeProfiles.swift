@@ -83,7 +83,8 @@ extension Profile {
     let perGPU = LeaseResources(
       milliCores: machine.millicoresPerGPU.map { Int64($0) },
       memoryBytes: machine.memoryMiBPerGPU.map { Int64($0) << 20 },
-      diskBytes: machine.diskMiBPerGPU.map { Int64($0) << 20 }, driver: machine.driver, cuda: machine.cuda)
+      diskBytes: machine.diskMiBPerGPU.map { Int64($0) << 20 }, driver: machine.driver, cuda: machine.cuda,
+      speed: machine.speed)
     return perGPU.multiplied(byGPUs: terms.gpus)
   }
 }

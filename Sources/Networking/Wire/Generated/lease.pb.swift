@@ -213,6 +213,16 @@ public nonisolated struct WireLease: @unchecked Sendable {
     set {_uniqueStorage()._filesLostMs = newValue}
   }
 
+  /// SpeedResult: renter, provider. Only if the provider has promised a speed
+  public var speed: WireCosigned {
+    get {_storage._speed ?? WireCosigned()}
+    set {_uniqueStorage()._speed = newValue}
+  }
+  /// Returns true if `speed` has been explicitly set.
+  public var hasSpeed: Bool {_storage._speed != nil}
+  /// Clears the value of `speed`. Subsequent reads from it will return its default value.
+  public mutating func clearSpeed() {_uniqueStorage()._speed = nil}
+
   /// on disk only
   public var notes: WireLeaseNotes {
     get {_storage._notes ?? WireLeaseNotes()}
@@ -697,6 +707,56 @@ public nonisolated struct WireStreamAnswer: Sendable {
   public init() {}
 }
 
+/// What one GPU and its lease's disk can do. 0 means that a figure is not stated.
+public nonisolated struct WireSpeed: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  public var computeMops: UInt32 = 0
+
+  public var vramMb: UInt32 = 0
+
+  public var vramMbPerSecond: UInt32 = 0
+
+  public var diskMbPerSecond: UInt32 = 0
+
+  public var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  public init() {}
+}
+
+public nonisolated struct WireSpeedResult: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  public var trade: Data = Data()
+
+  public var timeMs: UInt64 = 0
+
+  /// 1: passed; 2: inconclusive; 3: missed twice; 4: wrong answers
+  public var verdict: UInt32 = 0
+
+  public var found: WireSpeed {
+    get {_found ?? WireSpeed()}
+    set {_found = newValue}
+  }
+  /// Returns true if `found` has been explicitly set.
+  public var hasFound: Bool {self._found != nil}
+  /// Clears the value of `found`. Subsequent reads from it will return its default value.
+  public mutating func clearFound() {self._found = nil}
+
+  /// NVML's reasons, as the machine has reported them
+  public var throttling: UInt32 = 0
+
+  public var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  public init() {}
+
+  fileprivate var _found: WireSpeed? = nil
+}
+
 // MARK: - Code below here is support for the SwiftProtobuf runtime.
 
 fileprivate nonisolated let _protobuf_package = "p2pnode.v1"
@@ -711,7 +771,7 @@ nonisolated extension WireParty: SwiftProtobuf._ProtoNameProviding {
 
 nonisolated extension WireLease: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Lease"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}trade\0\u{1}asks\0\u{1}ready\0\u{1}ends\0\u{1}setup\0\u{1}readings\0\u{1}lockout\0\u{3}cover_deadline_ms\0\u{1}interruption\0\u{3}files_lost_ms\0\u{2}\u{5}notes\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}trade\0\u{1}asks\0\u{1}ready\0\u{1}ends\0\u{1}setup\0\u{1}readings\0\u{1}lockout\0\u{3}cover_deadline_ms\0\u{1}interruption\0\u{3}files_lost_ms\0\u{1}speed\0\u{2}\u{4}notes\0")
 
   fileprivate class _StorageClass {
     var _trade: Data = Data()
@@ -724,6 +784,7 @@ nonisolated extension WireLease: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     var _coverDeadlineMs: UInt64 = 0
     var _interruption: WireCosigned? = nil
     var _filesLostMs: UInt64 = 0
+    var _speed: WireCosigned? = nil
     var _notes: WireLeaseNotes? = nil
 
       // This property is used as the initial default value for new instances of the type.
@@ -745,6 +806,7 @@ nonisolated extension WireLease: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
       _coverDeadlineMs = source._coverDeadlineMs
       _interruption = source._interruption
       _filesLostMs = source._filesLostMs
+      _speed = source._speed
       _notes = source._notes
     }
   }
@@ -774,6 +836,7 @@ nonisolated extension WireLease: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
         case 8: try { try decoder.decodeSingularUInt64Field(value: &_storage._coverDeadlineMs) }()
         case 9: try { try decoder.decodeSingularMessageField(value: &_storage._interruption) }()
         case 10: try { try decoder.decodeSingularUInt64Field(value: &_storage._filesLostMs) }()
+        case 11: try { try decoder.decodeSingularMessageField(value: &_storage._speed) }()
         case 15: try { try decoder.decodeSingularMessageField(value: &_storage._notes) }()
         default: break
         }
@@ -817,6 +880,9 @@ nonisolated extension WireLease: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
       if _storage._filesLostMs != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._filesLostMs, fieldNumber: 10)
       }
+      try { if let v = _storage._speed {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 11)
+      } }()
       try { if let v = _storage._notes {
         try visitor.visitSingularMessageField(value: v, fieldNumber: 15)
       } }()
@@ -839,6 +905,7 @@ nonisolated extension WireLease: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
         if _storage._coverDeadlineMs != rhs_storage._coverDeadlineMs {return false}
         if _storage._interruption != rhs_storage._interruption {return false}
         if _storage._filesLostMs != rhs_storage._filesLostMs {return false}
+        if _storage._speed != rhs_storage._speed {return false}
         if _storage._notes != rhs_storage._notes {return false}
         return true
       }
@@ -1673,6 +1740,105 @@ nonisolated extension WireStreamAnswer: SwiftProtobuf.Message, SwiftProtobuf._Me
 
   public static func ==(lhs: WireStreamAnswer, rhs: WireStreamAnswer) -> Bool {
     if lhs.refusal != rhs.refusal {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireSpeed: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  public static let protoMessageName: String = _protobuf_package + ".Speed"
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}compute_mops\0\u{3}vram_mb\0\u{3}vram_mb_per_second\0\u{3}disk_mb_per_second\0")
+
+  public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.computeMops) }()
+      case 2: try { try decoder.decodeSingularUInt32Field(value: &self.vramMb) }()
+      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.vramMbPerSecond) }()
+      case 4: try { try decoder.decodeSingularUInt32Field(value: &self.diskMbPerSecond) }()
+      default: break
+      }
+    }
+  }
+
+  public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.computeMops != 0 {
+      try visitor.visitSingularUInt32Field(value: self.computeMops, fieldNumber: 1)
+    }
+    if self.vramMb != 0 {
+      try visitor.visitSingularUInt32Field(value: self.vramMb, fieldNumber: 2)
+    }
+    if self.vramMbPerSecond != 0 {
+      try visitor.visitSingularUInt32Field(value: self.vramMbPerSecond, fieldNumber: 3)
+    }
+    if self.diskMbPerSecond != 0 {
+      try visitor.visitSingularUInt32Field(value: self.diskMbPerSecond, fieldNumber: 4)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  public static func ==(lhs: WireSpeed, rhs: WireSpeed) -> Bool {
+    if lhs.computeMops != rhs.computeMops {return false}
+    if lhs.vramMb != rhs.vramMb {return false}
+    if lhs.vramMbPerSecond != rhs.vramMbPerSecond {return false}
+    if lhs.diskMbPerSecond != rhs.diskMbPerSecond {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireSpeedResult: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  public static let protoMessageName: String = _protobuf_package + ".SpeedResult"
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}trade\0\u{3}time_ms\0\u{1}verdict\0\u{1}found\0\u{1}throttling\0")
+
+  public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularBytesField(value: &self.trade) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.timeMs) }()
+      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.verdict) }()
+      case 4: try { try decoder.decodeSingularMessageField(value: &self._found) }()
+      case 5: try { try decoder.decodeSingularUInt32Field(value: &self.throttling) }()
+      default: break
+      }
+    }
+  }
+
+  public func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if !self.trade.isEmpty {
+      try visitor.visitSingularBytesField(value: self.trade, fieldNumber: 1)
+    }
+    if self.timeMs != 0 {
+      try visitor.visitSingularUInt64Field(value: self.timeMs, fieldNumber: 2)
+    }
+    if self.verdict != 0 {
+      try visitor.visitSingularUInt32Field(value: self.verdict, fieldNumber: 3)
+    }
+    try { if let v = self._found {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    } }()
+    if self.throttling != 0 {
+      try visitor.visitSingularUInt32Field(value: self.throttling, fieldNumber: 5)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  public static func ==(lhs: WireSpeedResult, rhs: WireSpeedResult) -> Bool {
+    if lhs.trade != rhs.trade {return false}
+    if lhs.timeMs != rhs.timeMs {return false}
+    if lhs.verdict != rhs.verdict {return false}
+    if lhs._found != rhs._found {return false}
+    if lhs.throttling != rhs.throttling {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -278,6 +278,16 @@ public nonisolated struct WireMachineProfile: @unchecked Sendable {
     set {_uniqueStorage()._architecture = newValue}
   }
 
+  /// what the speed test will find; another test will need another field
+  public var speed: WireSpeed {
+    get {_storage._speed ?? WireSpeed()}
+    set {_uniqueStorage()._speed = newValue}
+  }
+  /// Returns true if `speed` has been explicitly set.
+  public var hasSpeed: Bool {_storage._speed != nil}
+  /// Clears the value of `speed`. Subsequent reads from it will return its default value.
+  public mutating func clearSpeed() {_uniqueStorage()._speed = nil}
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -716,7 +726,7 @@ nonisolated extension WireProfile: SwiftProtobuf.Message, SwiftProtobuf._Message
 
 nonisolated extension WireMachineProfile: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".MachineProfile"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}gpu_class\0\u{3}largest_machine_gpus\0\u{3}millicores_per_gpu\0\u{3}memory_mib_per_gpu\0\u{3}disk_mib_per_gpu\0\u{3}download_mbps\0\u{3}upload_mbps\0\u{1}driver\0\u{1}cuda\0\u{1}images\0\u{1}measured\0\u{1}limits\0\u{3}fits_packages\0\u{1}architecture\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}gpu_class\0\u{3}largest_machine_gpus\0\u{3}millicores_per_gpu\0\u{3}memory_mib_per_gpu\0\u{3}disk_mib_per_gpu\0\u{3}download_mbps\0\u{3}upload_mbps\0\u{1}driver\0\u{1}cuda\0\u{1}images\0\u{1}measured\0\u{1}limits\0\u{3}fits_packages\0\u{1}architecture\0\u{1}speed\0")
 
   fileprivate class _StorageClass {
     var _gpuClass: String = String()
@@ -733,6 +743,7 @@ nonisolated extension WireMachineProfile: SwiftProtobuf.Message, SwiftProtobuf._
     var _limits: WireLeaseLimits? = nil
     var _fitsPackages: Bool = false
     var _architecture: UInt32 = 0
+    var _speed: WireSpeed? = nil
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -757,6 +768,7 @@ nonisolated extension WireMachineProfile: SwiftProtobuf.Message, SwiftProtobuf._
       _limits = source._limits
       _fitsPackages = source._fitsPackages
       _architecture = source._architecture
+      _speed = source._speed
     }
   }
 
@@ -789,6 +801,7 @@ nonisolated extension WireMachineProfile: SwiftProtobuf.Message, SwiftProtobuf._
         case 12: try { try decoder.decodeSingularMessageField(value: &_storage._limits) }()
         case 13: try { try decoder.decodeSingularBoolField(value: &_storage._fitsPackages) }()
         case 14: try { try decoder.decodeSingularUInt32Field(value: &_storage._architecture) }()
+        case 15: try { try decoder.decodeSingularMessageField(value: &_storage._speed) }()
         default: break
         }
       }
@@ -843,6 +856,9 @@ nonisolated extension WireMachineProfile: SwiftProtobuf.Message, SwiftProtobuf._
       if _storage._architecture != 0 {
         try visitor.visitSingularUInt32Field(value: _storage._architecture, fieldNumber: 14)
       }
+      try { if let v = _storage._speed {
+        try visitor.visitSingularMessageField(value: v, fieldNumber: 15)
+      } }()
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -866,6 +882,7 @@ nonisolated extension WireMachineProfile: SwiftProtobuf.Message, SwiftProtobuf._
         if _storage._limits != rhs_storage._limits {return false}
         if _storage._fitsPackages != rhs_storage._fitsPackages {return false}
         if _storage._architecture != rhs_storage._architecture {return false}
+        if _storage._speed != rhs_storage._speed {return false}
         return true
       }
       if !storagesAreEqual {return false}

@@ -3,6 +3,7 @@ import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import OrderBook
 import Profiles
 
 /// The profiles that one ``DocumentBuilder`` has decoded. The core keeps only their bytes, and a provider may have
@@ -13,9 +14,24 @@ final class DecodedProfiles {
 
 /// What providers' profiles state.
 extension DocumentBuilder {
+  /// Only so many of the cheapest offers count for a median, because it is computed on the writer.
+  private static let offersInMedian: Int = 1000
+
   /// What comes with some GPUs of a provider; nil if no profile states it.
   package func machine(of provider: NodeID, gpuClass: GPUClassIndex, gpus: Int32) -> MachineDocument? {
     profile(of: provider)?.machine(of: genesis.gpuClass(at: gpuClass).id).map { MachineDocument($0, gpus: gpus) }
+  }
+
+  /// The median promise of the providers that offer a class; nil if none of them is measured.
+  func medianSpeed(of gpuClass: GPUClassIndex) -> MachineSpeed? {
+    let offers = openOrders(gpuClass, .offer, limit: Self.offersInMedian, stale: core.ownersNotTaken(now: now))
+    let providers = Set(offers.compactMap { core.book.order($0)?.owner })
+    return providers.compactMap { profile(of: $0)?.machine(of: genesis.gpuClass(at: gpuClass).id)?.speed }.median
+  }
+
+  /// The same for each class, by its id.
+  package func medianSpeeds() -> [String: MachineSpeed] {
+    genesis.gpuClassIndices.reduce(into: [:]) { $0[genesis.gpuClass(at: $1).id] = medianSpeed(of: $1) }
   }
 
   /// A provider's terms; nil if no profile states them.

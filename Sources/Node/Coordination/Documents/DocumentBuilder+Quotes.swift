@@ -31,6 +31,7 @@ extension DocumentBuilder {
         startMs: milliseconds(match.slots.start), endMs: milliseconds(match.slots.end),
         priceMicros: match.price.micros, totalMicros: total.micros)
       piece.machine = machine(of: provider, gpuClass: match.gpuClass, gpus: match.gpus)
+      if piece.machine?.speed != nil { piece.machine?.medianSpeed = medianSpeed(of: match.gpuClass) }
       piece.terms = terms(of: provider)
       piece.providerName = profile(of: provider)?.name
       piece.providerFailure = recentFailure(of: provider)

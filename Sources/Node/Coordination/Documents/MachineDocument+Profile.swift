@@ -20,6 +20,7 @@ extension MachineDocument {
     driver = machine.driver
     cuda = machine.cuda
     images = machine.images
+    speed = machine.speed
     limits = machine.limits
     architecture = machine.architecture
     fitsPackages = machine.fitsPackages ? true : nil

@@ -32,6 +32,7 @@ extension LeaseDocument {
   private mutating func addStatus(of lease: LeaseView, in ledger: LedgerCore, now: Timestamp) {
     state = State(name: lease.state(now: now).name)
     readyMs = lease.record.ready?.check?.time.milliseconds
+    speed = lease.record.speedReport
     ending = Ending(lease)
     filesLostMs = lease.filesLostAt?.milliseconds
     if lease.record.isInterrupted { interruptionMs = (lease.record.noticePeriod?.until ?? lease.endTime)?.milliseconds }

@@ -65,6 +65,7 @@ package struct ProviderListing: Sendable {
       var profile = declared.machine(of: gpuClass)
       profile.largestMachineGPUs = UInt32(clamping: machine.largestMachine(of: gpuClass))
       if let specification { profile.overlay(specification) }
+      profile.speed = machine.speed(of: gpuClass)
       return profile
     }
     return profiles.isEmpty ? nil : profiles

@@ -169,6 +169,19 @@ package struct WorkerMachine: Sendable {
     return all.first.map { first in all.dropFirst().reduce(first) { $0.common(with: $1) } }
   }
 
+  /// What the slowest GPU of a class can promise; nil if any working machine with that class is not measured.
+  func speed(of gpuClass: String) -> MachineSpeed? {
+    let working = cluster?.values.filter { $0.reason == nil }
+    let machines = working?.map { ($0.idsByClass, $0.status.specification) } ?? [(idsByClass, specification)]
+    var speeds: [MachineSpeed] = []
+    for case (let idsByClass, let specification?) in machines {
+      guard let ids = idsByClass[gpuClass] else { continue }
+      guard let slowest = ids.compactMap({ specification.speeds?[$0] }).slowest else { return nil }
+      speeds.append(slowest)
+    }
+    return speeds.slowest
+  }
+
   /// The most GPUs of a class in one machine.
   func largestMachine(of gpuClass: String) -> Int {
     let machines = cluster?.values.map(\.idsByClass) ?? [idsByClass]

@@ -1,3 +1,4 @@
+import Market
 import WorkerProtocol
 
 /// A lease, which is what a settled trade gives: the element of `GET /v1/leases`.
@@ -93,6 +94,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var readyMs: Int64?
   /// How long the capacity check took at the start, in milliseconds; nil without one.
   public var checkMs: Int64?
+  /// What the latest speed test has shown.
+  public var speed: SpeedReport?
   /// Until when `/workspace` can be fetched; nil before the end, and when that time is over.
   public var fetchEndMs: Int64?
   /// The id of the lease in which the machine goes on; nil when it is not extended.
@@ -252,6 +255,10 @@ public struct LeaseCheckDocument: Codable, Hashable, Sendable {
   public var devices: [LeasedGPUDocument]
   /// How long the capacity check took, in milliseconds.
   public var checkMs: Int64?
+  /// What the speed test has shown; nil if it was left out.
+  public var speed: SpeedReport?
+  /// The same for people, or why it was left out.
+  public var speedNote: String?
   /// What is not as it was bought; nil when everything is.
   public var problem: String?
 

@@ -118,6 +118,8 @@ public struct RequirementsDocument: Codable, Hashable, Sendable {
   public var minimumDriver: String?
   /// The CUDA version that the driver must support.
   public var minimumCuda: String?
+  /// What each GPU must be promised to do.
+  public var minimumSpeed: MachineSpeed?
   /// Whether each demanded attribute and figure must be one that the provider's node read from the machine.
   public var probedOnly: Bool?
   /// The only acceptable providers: node ids, or in a request their first digits, at least 4.

@@ -1,3 +1,5 @@
+import Market
+
 /// What an evidence file is to be about.
 public enum EvidenceSubject: Hashable, Sendable {
   /// A lease or a claim, by its id or the first digits.
@@ -12,6 +14,8 @@ public struct EvidenceDocument: Codable, Hashable, Sendable, SignedJSON {
   public static let formatName = "p2pnode-evidence-v1"
   /// The format of a file in which the revenue of a lease differs from its reading.
   public static let extendedFormatName = "p2pnode-evidence-v2"
+  /// The format of a file with the result of a speed test.
+  public static let measuredFormatName = "p2pnode-evidence-v3"
 
   /// What it is about.
   public enum Kind: String, Codable, CaseIterable, Sendable {
@@ -28,6 +32,8 @@ public struct EvidenceDocument: Codable, Hashable, Sendable, SignedJSON {
     public var paidMicros: Int64?
     /// What the issuer says it has earned, with corrections and withheld hours; nil when that is what the reading costs.
     public var revenueMicros: Int64?
+    /// In Base64: the result of its speed test as a `Cosigned`, which both parties have signed.
+    public var speed: String?
 
     /// A lease.
     public init(receipt: ReceiptDocument, proof: String, paidMicros: Int64?) {
@@ -72,7 +78,8 @@ public struct EvidenceDocument: Codable, Hashable, Sendable, SignedJSON {
 
   /// The oldest format that can hold the leases.
   public var requiredFormat: String {
-    leases.contains { $0.revenueMicros != nil } ? Self.extendedFormatName : Self.formatName
+    if leases.contains(where: { $0.speed != nil }) { return Self.measuredFormatName }
+    return leases.contains { $0.revenueMicros != nil } ? Self.extendedFormatName : Self.formatName
   }
 
   /// An empty file about the issuer's own business.
@@ -128,6 +135,8 @@ public struct EvidenceSummary: Codable, Hashable, Sendable {
     public var joules: Int64?
     /// What those leases have earned for each kWh.
     public var perKwhMicros: Int64?
+    /// Billions of operations for each kWh: the tested compute, times the GPU time and the load, over the energy.
+    public var gopPerKwh: Int64?
     /// How many claims the provider's profile lists.
     public var publishedClaims: Int64?
     /// How much of its earnings it has promised by that profile, in hundredths of a percent.
@@ -163,6 +172,29 @@ public struct EvidenceSummary: Codable, Hashable, Sendable {
     }
   }
 
+  /// A speed test that a renter and the provider have signed.
+  public struct SpeedTest: Codable, Hashable, Sendable {
+    /// The lease's id.
+    public var lease: String
+    /// The key that has timed it.
+    public var renter: String
+    /// The lease's class.
+    public var gpuClass: String
+    /// When it ended.
+    public var timeMs: Int64
+    /// What it has shown.
+    public var report: SpeedReport
+
+    /// A test.
+    public init(lease: String, renter: String, gpuClass: String, timeMs: Int64, report: SpeedReport) {
+      self.lease = lease
+      self.renter = renter
+      self.gpuClass = gpuClass
+      self.timeMs = timeMs
+      self.report = report
+    }
+  }
+
   /// One bar of the charts. A lease is spread evenly over the time that its reading covers.
   public struct Interval: Codable, Hashable, Sendable {
     /// Its first moment.
@@ -190,6 +222,8 @@ public struct EvidenceSummary: Codable, Hashable, Sendable {
   public var stated = Stated()
   /// The claims.
   public var claims: [Claim] = []
+  /// The speed tests; nil if there are none.
+  public var speedTests: [SpeedTest]?
   /// The figures over time.
   public var intervals: [Interval] = []
   /// What the reader should know before relying on it, a sentence each.

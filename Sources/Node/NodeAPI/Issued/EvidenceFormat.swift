@@ -22,7 +22,10 @@ public enum EvidenceFormat: String, CaseIterable, Sendable {
     if bytes.first == UInt8(ascii: "{") {
       struct Head: Decodable { let format: String }
       let format = (try? NodeJSON.decode(Head.self, from: bytes))?.format
-      guard format == EvidenceDocument.formatName || format == EvidenceDocument.extendedFormatName else { return nil }
+      let known = [
+        EvidenceDocument.formatName, EvidenceDocument.extendedFormatName, EvidenceDocument.measuredFormatName,
+      ]
+      guard let format, known.contains(format) else { return nil }
       return (try NodeJSON.decodeStrictly(EvidenceDocument.self, from: Array(bytes)), true)
     }
     guard bytes.starts(with: "<!doctype".utf8) else { return nil }

@@ -1,3 +1,5 @@
+import Market
+
 /// An evidence file's figures as rows of text, which are part of the page's format. The terminal shows them too.
 extension EvidenceSummary {
   /// A heading with its rows.
@@ -9,6 +11,7 @@ extension EvidenceSummary {
       ("Signed by two parties", signedRows + claimRows(isCountersigned: true)),
       ("Only the provider's word", statedRows + statusRows),
       ("Signed only by the grantor", claimRows(isCountersigned: false)),
+      ("Checked by renters, for each GPU", (speedTests ?? []).map(row)),
     ]
     let filled = all.map { title, rows in (title, rows.compactMap { name, value in value.map { (name, $0) } }) }
     return filled.filter { !$0.1.isEmpty }
@@ -45,6 +48,7 @@ extension EvidenceSummary {
       ("load in leases", stated.loadPercent.map { "\($0)%" }),
       ("energy", stated.joules.map { "\(Self.quantity($0, per: 3_600_000)) kWh" }),
       ("revenue per kWh", stated.perKwhMicros.map(money)),
+      ("work per kWh", stated.gopPerKwh.map { "\($0) Gop, from checked compute and stated load and energy" }),
       ("claims in its profile", stated.publishedClaims.map { "\($0)" }),
       ("earnings promised", stated.promisedBasisPoints.map(IssuedText.percent)),
     ]
@@ -59,6 +63,20 @@ extension EvidenceSummary {
       let state = claim.outcome?.rawValue ?? claim.state.rawValue
       return (name(of: claim), "\(state); \(money(claim.distributedMicros)) of proceeds credited")
     }
+  }
+
+  private func row(of test: SpeedTest) -> (String, String?) {
+    let units: KeyValuePairs<MachineSpeed.Figure, String> = [
+      .compute: "Gop/s compute", .memory: "GB usable VRAM", .bandwidth: "GB/s VRAM speed",
+      .disk: "GB/s disk speed (timed, not checked)",
+    ]
+    let found = test.report.found
+    let figures = units.filter { found[$0.key] > 0 }.map { "\(Self.quantity(found[$0.key], per: 1000)) \($0.value)" }
+    let facts = [
+      "\(test.report.verdict.rawValue), signed by renter \(IssuedText.id(test.renter))",
+      EvidenceFormat.moment(test.timeMs), test.gpuClass,
+    ]
+    return ("lease \(IssuedText.id(test.lease))", (facts + figures).joined(separator: "; "))
   }
 
   private func name(of claim: Claim) -> String { "\(claim.kind.rawValue) \(IssuedText.id(claim.id))" }

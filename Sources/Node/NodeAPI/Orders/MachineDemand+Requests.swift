@@ -12,6 +12,7 @@ extension MachineDemand {
     downloadMbps = try Self.amount(requirements.minimumDownloadMbps, "minimum_download_mbps")
     driver = try Self.version(requirements.minimumDriver, "minimum_driver", of: .driver)
     cuda = try Self.version(requirements.minimumCuda, "minimum_cuda", of: .cuda)
+    speed = requirements.minimumSpeed
   }
 
   /// Requirements with this demand's figures added. A signed bid does not have them, so an answer repeats them this way.
@@ -24,6 +25,7 @@ extension MachineDemand {
     document.minimumDownloadMbps = downloadMbps
     document.minimumDriver = driver?.description
     document.minimumCuda = cuda?.description
+    document.minimumSpeed = speed
     return document
   }
 

@@ -12,6 +12,9 @@ extension MachineDocument.Figure {
     case .bandwidth: "Mbit/s such as 500, or an amount such as 500mbit or 10gbit"
     case .driver: DriverVersion.allowed
     case .cuda: "a version such as 12.8"
+    case .compute: "Gop/s such as 20000"
+    case .usableVRAM: "GB such as 20"
+    case .vramSpeed, .diskSpeed: "GB/s such as 800 or 0.5"
     }
   }
 
@@ -20,7 +23,7 @@ extension MachineDocument.Figure {
     switch self {
     case .memory: "RAM"
     case .cuda: "CUDA version"
-    case .cores, .disk, .bandwidth, .driver: rawValue
+    default: speed?.noun ?? rawValue
     }
   }
 }
@@ -37,6 +40,10 @@ extension MachineDemand {
     case .bandwidth: downloadMbps = Self.megabits(text.lowercased())
     case .driver: driver = DriverVersion(text)
     case .cuda: cuda = DriverVersion(text)
+    case .compute, .usableVRAM, .vramSpeed, .diskSpeed:
+      let number = text.lowercased().hasSuffix("g") ? text.dropLast() : text[...]
+      guard let micros = Decimal.parse(number), micros / 1000 <= UInt32.max else { return nil }
+      speed = MachineSpeed { $0 == figure.speed ? micros / 1000 : 0 }
     }
     if isEmpty { return nil }
   }

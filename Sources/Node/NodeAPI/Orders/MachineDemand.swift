@@ -29,6 +29,8 @@ public struct MachineDemand: Codable, Hashable, Sendable {
   public var driver: DriverVersion?
   /// The CUDA version that the driver must support.
   public var cuda: DriverVersion?
+  /// What each GPU must be promised to do.
+  public var speed: MachineSpeed?
   /// Whether declared figures do not count.
   public var isMeasuredOnly = false
 
@@ -49,7 +51,8 @@ public struct MachineDemand: Codable, Hashable, Sendable {
     guard let required = leastMachine.level(of: figure) else { return .met }
     guard let stated = machine.level(of: figure) else { return .unknown }
     guard stated >= required else { return .tooLow }
-    return isMeasuredOnly && !machine.measured.contains(figure) ? .notMeasured : .met
+    let isMeasured = figure.speed != nil || machine.measured.contains(figure)
+    return isMeasuredOnly && !isMeasured ? .notMeasured : .met
   }
 
   /// Whether a lease's machine is known to have everything that is required.
@@ -69,6 +72,7 @@ public struct MachineDemand: Codable, Hashable, Sendable {
     both.downloadMbps = higher(\.downloadMbps)
     both.driver = higher(\.driver)
     both.cuda = higher(\.cuda)
+    both.speed = [speed, other.speed].compactMap(\.self).fastest
     both.isMeasuredOnly = isMeasuredOnly || other.isMeasuredOnly
     return both
   }
@@ -82,6 +86,7 @@ public struct MachineDemand: Codable, Hashable, Sendable {
     machine.downloadMbps = downloadMbps
     machine.driver = driver?.description
     machine.cuda = cuda?.description
+    machine.speed = speed
     return machine
   }
 }
@@ -121,6 +126,8 @@ extension MachineDocument {
     case .bandwidth: downloadMbps.map(Level.amount)
     case .driver: driver.flatMap { DriverVersion($0) }.map(Level.version)
     case .cuda: cuda.flatMap { DriverVersion($0) }.map(Level.version)
+    case .compute, .usableVRAM, .vramSpeed, .diskSpeed:
+      figure.speed.flatMap { speed?[$0] }.flatMap { $0 > 0 ? Level.amount($0) : nil }
     }
   }
 }

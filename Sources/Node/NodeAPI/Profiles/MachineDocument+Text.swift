@@ -1,4 +1,9 @@
+import Market
+
 extension MachineDocument {
+  /// What each GPU is promised to do, beside the median if that is known.
+  public var speedText: String { speed?.text(beside: medianSpeed, called: "median") ?? "not measured" }
+
   /// One figure with its unit, such as `16 cores` or `CUDA 12.8`; nil when it is not stated.
   public func text(of figure: Figure) -> String? {
     switch figure {
@@ -8,6 +13,7 @@ extension MachineDocument {
     case .bandwidth: bandwidthText
     case .driver: driver.map { "driver \($0)" }
     case .cuda: cuda.map { "CUDA \($0)" }
+    case .compute, .usableVRAM, .vramSpeed, .diskSpeed: figure.speed.flatMap { speed?.text(of: $0) }
     }
   }
 

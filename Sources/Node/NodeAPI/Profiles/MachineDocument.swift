@@ -5,6 +5,24 @@ public struct MachineDocument: Codable, Hashable, Sendable {
   /// A figure that the provider's worker may have measured.
   public enum Figure: String, Codable, CaseIterable, Sendable {
     case cores, memory, disk, bandwidth, driver, cuda
+    case compute
+    case usableVRAM = "usable-vram"
+    case vramSpeed = "vram-speed"
+    case diskSpeed = "disk-speed"
+
+    /// The figures that an owner can also declare.
+    public static let declarable: [Figure] = allCases.filter { $0.speed == nil }
+
+    /// The part of the machine's speed that it is, if any.
+    var speed: MachineSpeed.Figure? {
+      switch self {
+      case .compute: .compute
+      case .usableVRAM: .memory
+      case .vramSpeed: .bandwidth
+      case .diskSpeed: .disk
+      case .cores, .memory, .disk, .bandwidth, .driver, .cuda: nil
+      }
+    }
   }
 
   /// The number of GPUs that the cores, the memory and the disk come with.
@@ -35,6 +53,10 @@ public struct MachineDocument: Codable, Hashable, Sendable {
   public var fitsPackages: Bool?
   /// The processors' instruction set.
   public var architecture: ProcessorArchitecture?
+  /// What each GPU is promised to do; nil if the machine is not measured.
+  public var speed: MachineSpeed?
+  /// In a quote or a plan: the median promise for the class.
+  public var medianSpeed: MachineSpeed?
 
   /// A document without figures.
   public init(gpus: Int64) { self.gpus = gpus }

@@ -1,3 +1,5 @@
+import Market
+
 /// What a node has published about itself: `GET /v1/profiles/{node}`.
 public struct ProfileDocument: Codable, Hashable, Sendable {
   /// What comes with the GPUs of one class.
@@ -49,4 +51,6 @@ extension API {
   public static let ownProfile = APIRoute<NoBody, ProfileDocument>(.get, "profiles")
   /// Any provider's profile.
   public static let profile = APIRoute<NoBody, ProfileDocument>(.get, "profiles/:node", access: .token)
+  /// The median promise of the providers that offer a class, by its id.
+  public static let medianSpeeds = APIRoute<NoBody, [String: MachineSpeed]>(.get, "speeds", access: .token)
 }

@@ -37,6 +37,8 @@ enum OrderHelp {
       ram at least SIZE      RAM, counted the same way
       disk at least SIZE     disk space, counted the same way
       bandwidth at least N   download speed in Mbit/s, or a value such as 10gbit
+      compute at least N     promised Gop/s of each GPU; likewise usable-vram in
+                             GB, and vram-speed and disk-speed in GB/s
       driver VERSION         this driver version or later
       cuda at least VERSION  a driver that supports this CUDA version
                              The last six limit the bid to the \(OrderRules.maximumProviders) cheapest

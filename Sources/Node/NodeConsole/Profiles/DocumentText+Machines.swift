@@ -5,7 +5,7 @@ import NodeAPI
 extension DocumentText {
   /// A machine's figures in one line, grouped by whether they are measured.
   public func machine(_ machine: MachineDocument) -> String {
-    let figures = MachineDocument.Figure.allCases
+    let figures = MachineDocument.Figure.declarable
     let measured = figures.filter { machine.measured.contains($0) }.compactMap(machine.text(of:))
     let declared = figures.filter { !machine.measured.contains($0) }.compactMap(machine.text(of:))
     var groups: [String] = []

@@ -61,6 +61,12 @@ extension DocumentText {
     if let stated = lease.terms { rows.append(("terms", terms(stated))) }
     if lease.machine?.memoryMib == nil, let limit = lease.memoryLimitText { rows.append(("RAM", limit)) }
     if let milliseconds = lease.checkMs { rows.append(("check", "passed in \(milliseconds) ms")) }
+    if let report = lease.speed {
+      rows.append(("speed", report.text(promised: lease.machine?.speed)))
+    } else if let promised = lease.machine?.speed {
+      rows.append(("speed", "promised, and not tested in this lease: \(promised.text())"))
+    }
+    if let reasons = lease.speed?.throttlingText { rows.append(("throttled by", reasons)) }
     if let path = lease.path { rows.append(("path", path.relayText ?? path.kind.rawValue)) }
     if let reading = lease.reading { rows += meter(reading) }
     if lease.isOver, lease.reading == nil, let micros = lease.costMicros { rows.append(("cost", cost(micros))) }
@@ -106,7 +112,8 @@ extension DocumentText {
     let verdict =
       found.problem.map { "The check failed, and the provider has been told: \($0)" }
       ?? "The check passed in \(found.checkMs ?? 0) ms."
-    return (found.devices.map(Self.words) + [verdict]).map(TerminalText.clean).joined(separator: "\n")
+    let lines = found.devices.map(Self.words) + [verdict, found.speedNote].compactMap(\.self)
+    return lines.map(TerminalText.clean).joined(separator: "\n")
   }
 
   /// How busy the GPUs of a lease are.

@@ -27,6 +27,9 @@ extension DocumentText {
       lines.append(
         TerminalText.clean("Terms for new renters at \(providers.joined(separator: ", ")): \(terms(stated))."))
     }
+    for row in Self.distinct(known) where row.machine.speed != nil {
+      lines.append(TerminalText.clean("Speed per GPU at \(row.name): \(row.machine.speedText)."))
+    }
     for limits in Self.distinct(offers.compactMap { $0.machine?.limits?.summary }) {
       let providers = Self.distinct(offers.filter { $0.machine?.limits?.summary == limits }.map(\.provider))
       lines.append(TerminalText.clean("Limits at \(providers.joined(separator: ", ")): \(limits)."))
@@ -63,6 +66,7 @@ extension DocumentText {
     for address in profile.addresses { table.append("address", address) }
     for relay in profile.relays { table.append("relay", Self.short(relay)) }
     for entry in profile.machines {
+      table.append("speed", "\(entry.gpuClass): \(entry.machine.speedText)")
       if let architecture = entry.machine.architecture {
         table.append("processor", "\(architecture) with \(entry.gpuClass)")
       }
@@ -88,7 +92,7 @@ extension DocumentText {
       ], spare: ["MAX GPUS", "DRIVER", "MBIT/S", "CUDA"])
     var marks: Set<String> = []
     for row in rows {
-      let figures = MachineDocument.Figure.allCases.map { figure -> TextTable.Cell in
+      let figures = MachineDocument.Figure.declarable.map { figure -> TextTable.Cell in
         guard let value = Self.value(of: figure, in: row.machine) else {
           marks.insert(Self.unknownMark)
           return .init(Self.unknownMark, .dim)
@@ -117,6 +121,7 @@ extension DocumentText {
     case .disk: return machine.diskMib.map { MachineDocument.size(mebibytes: $0) }
     case .driver: return machine.driver
     case .cuda: return machine.cuda
+    case .compute, .usableVRAM, .vramSpeed, .diskSpeed: return machine.text(of: figure)
     case .bandwidth:
       let directions = [machine.downloadMbps, machine.uploadMbps]
       if directions.allSatisfy({ $0 == nil }) { return nil }

@@ -93,7 +93,8 @@ extension ClusterCore {
     for (name, member) in listed {
       let untried = CheckFinding(
         "machine", trials.answers.isEmpty ? .failed : .warning, member.status.condition.sentence)
-      for finding in trials.answers[name] ?? [untried] {
+      for var finding in trials.answers[name] ?? [untried] {
+        finding.speeds = nil
         if machines[finding] == nil { order.append(finding) }
         machines[finding, default: []].append(name)
       }

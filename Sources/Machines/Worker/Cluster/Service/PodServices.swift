@@ -25,6 +25,7 @@ struct PodServices: Sendable {
     case (.load, _?): try await serveLoad()
     case (.ssh, _?): try await serveShell()
     case (.check, let live?): try await serveCheck(live)
+    case (.speed, _?): try await join(["--speed"])
     case (.log, let live?): try await serveLog(live)
     case (.done, _?): try await answer(with: try await insideLoad().isDone == true)
     }
@@ -100,8 +101,13 @@ struct PodServices: Sendable {
       container.hasHadShell = true
     }
     defer { worker.runners.change(pod) { $0.shells -= 1 } }
+    try await join(["--ssh"])
+  }
+
+  /// Runs `p2pnode inside` with the stream as its input and output.
+  private func join(_ arguments: [String]) async throws {
     try await node.put(WorkerAnswer())
-    try await launcher.api.exec(PodLauncher.insideCommand(["--ssh"]), in: pod, input: node.inbound) {
+    try await launcher.api.exec(PodLauncher.insideCommand(arguments), in: pod, input: node.inbound) {
       try await node.outbound.write($0)
     }
   }

@@ -91,15 +91,18 @@ struct EvidenceWriter {
   private func leases(_ charges: [Charge], in accounts: AccountCore, network: NetworkID) throws -> [EvidenceDocument
     .Lease]
   {
-    let readies = try readies(of: Set(charges.map(\.sale.trade)))
+    let stored = try storedRecords(of: Set(charges.map(\.sale.trade)))
     var revenues: [NodeID: Revenue] = [:]
     return try charges.sorted { ($0.time, $0.sale.trade) < ($1.time, $1.sale.trade) }.map { charge in
       let sale = charge.sale
       var record = charge.record.proof
-      if let ready = readies[sale.trade] { record.insert(ready) }
+      if let ready = stored[sale.trade]?.ready, ready.check != nil { record.insert(ready) }
       let proof = Data(LeaseMessage(trade: sale.trade, record: record).encoded()).base64EncodedString()
       var lease = EvidenceDocument.Lease(
         receipt: try ReceiptDocument(charge.receipt, network: network), proof: proof, paidMicros: nil)
+      if let speed = stored[sale.trade]?.speed, speed.isAgreed {
+        lease.speed = Data(speed.encoded()).base64EncodedString()
+      }
       guard accounts.ownKeys.contains(sale.terms.provider) else { return lease }
       let revenue = revenues[sale.terms.buyer] ?? accounts.revenue(with: sale.terms.buyer, by: .own)
       revenues[sale.terms.buyer] = revenue
@@ -111,14 +114,13 @@ struct EvidenceWriter {
   }
 
   /// Accounts do not keep the checks of machines, but the store does.
-  private func readies(of trades: Set<TradeID>) throws -> [TradeID: SignedReady] {
-    var readies: [TradeID: SignedReady] = [:]
+  private func storedRecords(of trades: Set<TradeID>) throws -> [TradeID: LeaseRecord] {
+    var records: [TradeID: LeaseRecord] = [:]
     for row in try node.store.ledgerRows() where row.kind == StoredRow.Kind.lease.rawValue {
       guard let trade = TradeID(bytes: row.key), trades.contains(trade) else { continue }
-      let record = try SavedLease(decoding: row.bytes ?? []).record
-      readies[trade] = record.isCountersigned ? record.ready : nil
+      records[trade] = try SavedLease(decoding: row.bytes ?? []).record
     }
-    return readies
+    return records
   }
 }
 

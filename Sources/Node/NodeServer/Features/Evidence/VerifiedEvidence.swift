@@ -73,7 +73,8 @@ struct VerifiedEvidence {
       throw EvidenceError("the receipt belongs to another market")
     }
     let sale = Sale(try lease.receipt.verify().terms, memoryMiB: 0)
-    let record = try LeaseMessage(decoding: Self.bytes(lease.proof)).record
+    var record = try LeaseMessage(decoding: Self.bytes(lease.proof)).record
+    if let speed = lease.speed { record.insert(try Cosigned<SpeedResult>(decoding: Self.bytes(speed))) }
     try record.verify(sale, network: network)
     try add(Lease(sale: sale, record: record, paidMicros: lease.paidMicros, statedRevenueMicros: lease.revenueMicros))
   }
@@ -81,6 +82,7 @@ struct VerifiedEvidence {
   private mutating func add(_ lease: Lease) throws {
     let terms = lease.sale.terms
     guard terms.currency == document.currency else { throw EvidenceError("it is in another currency") }
+    guard lease.record.speed?.isAgreed != false else { throw EvidenceError("its speed test has only one signature") }
     guard (0...terms.total.micros).contains(lease.paidMicros ?? 0) else {
       throw EvidenceError("the amount paid is more than the cost")
     }

@@ -46,6 +46,11 @@ final class LeaseNotices: NoticeSource {
       if board.isNews(Notice.Key(kind: .sale, subject: subject), at: lease.terms.deadline, now: now) {
         findings.events.append((lease.saleNotice, lease.terms.deadline))
       }
+      if let notice = lease.speedNotice, let time = lease.speedResult.map({ min($0.time, now) }),
+        board.isNews(notice.key, at: time, now: now)
+      {
+        findings.events.append((notice, time))
+      }
       let failureTime = max(lease.end, lease.terms.deadline + 1)
       if lease.hasFailed, board.isNews(Notice.Key(kind: .leaseFailed, subject: subject), at: failureTime, now: now) {
         findings.events.append((lease.failureNotice, failureTime))
@@ -104,6 +109,8 @@ final class LeaseNotices: NoticeSource {
     sold.endTime = lease.endTime
     if case .failed = sold.state { sold.isCancelled = LeaseDocument.Ending(lease)?.isDeliberate == true }
     sold.promised = lease.promise.resources
+    sold.promisedSpeed = lease.promisedSpeed
+    sold.speedResult = lease.record.speed?.statement
     sold.pause = lease.record.reading?.pause
     let extended = lease.record.setup?.setup.continues.flatMap(core.lease)
     sold.extendsUnfundedLease = extended?.record.reading?.pause?.reason == .credit

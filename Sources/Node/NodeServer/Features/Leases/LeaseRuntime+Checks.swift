@@ -1,4 +1,5 @@
 import Leases
+import Market
 import NIOCore
 import NIOPosix
 import NodeAPI
@@ -23,12 +24,18 @@ extension LeaseRuntime {
       {
         handle(.allocated(ready.trade, LeaseResources(allocation)))
       }
-      let result: CheckResult
+      var result: CheckResult
       do { result = try await inspect(lease.sale, ready, computes: computes) } catch {
         logger.info(
           "could not check a rented machine; retrying",
           metadata: ["lease": "\(ready.trade.short())", "why": "\(error)"])
         result = .unreachable
+      }
+      if case .found = result, let promised = lease.speedToTest,
+        let report = await testSpeed(promised, of: lease.sale, onlyIfIdle: lease.record.isAccepted)
+      {
+        handle(.speedTested(ready.trade, report))
+        if lease.isUnderReview, report.isFailure { result = .broken(report.text(promised: promised)) }
       }
       handle(.checked(ready, result))
     }
@@ -37,18 +44,47 @@ extension LeaseRuntime {
   func check(_ trade: TradeID) async throws(LeaseRefusal) -> LeaseCheckDocument {
     let (lease, ready) = try usable(trade)
     guard lease.own == .renter else { throw .rentersOnly(trade) }
-    let problem: String
+    var document: LeaseCheckDocument
     switch try? await inspect(lease.sale, ready, computes: true) {
     case .found(let gpus, let milliseconds, let resources):
-      guard let shortfall = lease.promise.shortfall(of: resources) else {
-        return LeaseCheckDocument(devices: gpus.map(LeasedGPUDocument.init), checkMs: Int64(milliseconds))
+      if let shortfall = lease.promise.shortfall(of: resources) {
+        document = LeaseCheckDocument(problem: shortfall)
+      } else {
+        document = LeaseCheckDocument(devices: gpus.map(LeasedGPUDocument.init), checkMs: Int64(milliseconds))
+        await repeatSpeedTest(of: lease, into: &document)
       }
-      problem = shortfall
-    case .broken(let what): problem = what
+    case .broken(let what): document = LeaseCheckDocument(problem: what)
     case .unreachable, nil: throw .notNow("the machine of lease \(trade.short()) is not responding; try again")
     }
-    _ = try await report(trade, note: "a check failed: \(problem)")
-    return LeaseCheckDocument(problem: problem)
+    if let problem = document.problem { _ = try await report(trade, note: "a check failed: \(problem)") }
+    return document
+  }
+
+  private func repeatSpeedTest(of lease: LeaseView, into document: inout LeaseCheckDocument) async {
+    guard let promised = lease.promisedSpeed else { return }
+    guard let report = await testSpeed(promised, of: lease.sale, onlyIfIdle: true) else {
+      document.speedNote = "The speed was not tested, because a program is using the GPUs."
+      return
+    }
+    handle(.speedTested(lease.sale.trade, report))
+    document.speed = report
+    if report.isFailure {
+      document.problem = "the machine " + report.text(promised: promised)
+      document.speedNote =
+        "If you end the lease while its GPUs are idle, the provider repeats the test. If that fails too, "
+        + "you owe nothing for the rest."
+    } else {
+      document.speedNote = "The machine \(report.text(promised: promised))."
+    }
+  }
+
+  private func testSpeed(_ promised: MachineSpeed, of sale: Sale, onlyIfIdle: Bool) async -> SpeedReport? {
+    let gpus = Int(sale.stage(at: clock.now).gpus)
+    guard gpus > 0 else { return nil }
+    let inspection = SpeedInspection(promised: promised, gpus: gpus, onlyIfIdle: onlyIfIdle) {
+      try await self.open(.speed, of: sale)
+    }
+    return await inspection.run()
   }
 
   func load(of trade: TradeID) async throws(LeaseRefusal) -> [GPULoadDocument] {

@@ -86,11 +86,11 @@ extension LeaseRuntime: LeaseGate {
     guard let known = core.lease(lease), known.own == .provider, known.sale.terms.buyer == renter else {
       return "no lease \(lease.short()) of this node is known here"
     }
-    if known.isUnderReview, service == .check || service == .progress { return nil }
+    if known.isUnderReview, [.check, .speed, .progress].contains(service) { return nil }
     if service == .progress, !known.state(now: clock.now).isOver { return nil }
     switch core.access(to: lease, now: clock.now) {
     case .shell: return nil
-    case .check where service == .check: return nil
+    case .check where service == .check || service == .speed: return nil
     case .fetch where service == .ssh: return nil
     case .check where known.record.isAccepted:
       return "lease \(lease.short()) has lost its files, and your node has yet to confirm that; try again in a moment"

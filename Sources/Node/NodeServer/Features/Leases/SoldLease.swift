@@ -27,6 +27,8 @@ struct SoldLease: Sendable {
   var unsignedMicros: Int64 = 0
   /// What the profile promised at the trade.
   var promised = LeaseResources()
+  var promisedSpeed: MachineSpeed?
+  var speedResult: SpeedResult?
 
   var isOver: Bool { state?.isOver ?? false }
   var end: Timestamp { endTime ?? terms.end }
@@ -87,6 +89,16 @@ struct SoldLease: Sendable {
     let reason =
       state.flatMap { LeaseRuntime.reason($0, wasPaused: pause?.hasBegun == true).0 } ?? "the reason is unknown"
     return notice(.leaseFailed, "Lease \(trade.short()) to \(terms.buyer.short()) failed: \(reason.asSentence)")
+  }
+
+  /// Nil unless the renter's speed test has failed.
+  var speedNotice: Notice? {
+    guard let report = speedResult?.report, report.isFailure else { return nil }
+    let cause = report.throttlingText.map { "throttling by \($0)" } ?? "no throttling"
+    let message =
+      "The renter of lease \(trade.short()) says that the machine \(report.text(promised: promisedSpeed)). "
+      + "The driver reported \(cause). To measure it again, run `sudo p2pnode worker --check`."
+    return notice(.speed, message)
   }
 
   var pauseNotice: Notice? {

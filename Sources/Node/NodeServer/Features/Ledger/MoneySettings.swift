@@ -46,6 +46,7 @@ extension MoneySettings {
     policy.rules.pauseAfterMilliseconds = try span(Self.pauseAfter)
     policy.rules.endAfterMilliseconds = try span(Self.endAfter)
     policy.rules.unseenMilliseconds = try span(Self.unseen)
+    policy.rules.speedPolicy = try layers.required(Self.speedTest, SpeedPolicy.init)
     policy.keepFilesMilliseconds = try layers.duration(Self.keepFiles, in: Self.keepFilesSpans)
     policy.rules.earlyMilliseconds = min(policy.rules.earlyMilliseconds, genesis.slotMilliseconds)
     policy.rules.readingMilliseconds = min(policy.rules.readingMilliseconds, max(1000, genesis.slotMilliseconds / 2))
@@ -113,6 +114,9 @@ extension MoneySettings {
   private static let keepFiles = ConfigurationKey.live(
     "credit.keep_files", standard: "1d", allowed: "1h to 6d",
     "How long to keep the files of an unattended lease after it ends")
+  private static let speedTest = ConfigurationKey.live(
+    "speed_test", standard: "leave", allowed: "leave, stay or off",
+    "What to do when a machine that you rent misses its promised speed at the start; off skips the test")
   private static let resaleFee = ConfigurationKey.live(
     "resale.fee", standard: "5%", allowed: "0% to 50%",
     "Your fee for reselling a renter's hours, as a share of the proceeds")
@@ -127,7 +131,8 @@ extension MoneySettings {
 
   static let keys: [ConfigurationKey] =
     [stranger, strangers, known, nodes, allow, block, coverWithin, earlyEnd, pauseAfter, endAfter, unseen]
-    + [keepFiles, resaleFee, resaleAllow] + PaymentMethodSettings.keys + [rateGrace, confirm] + InvoiceSettings.Keys.all
+    + [keepFiles, speedTest, resaleFee, resaleAllow] + PaymentMethodSettings.keys + [rateGrace, confirm]
+    + InvoiceSettings.Keys.all
 }
 
 extension ConfigurationLayers {

@@ -21,6 +21,7 @@ struct RecordRoutes: Sendable {
       return record
     }
     routes.add(API.ownProfile) { _ in await node.document { $0.profileDocument(of: node.own) } }
+    routes.add(API.medianSpeeds) { _ in await node.document { $0.medianSpeeds() } }
     routes.add(API.profile) { request in
       let other = try await subject(of: request)
       await node.fetchProfiles(of: [other])

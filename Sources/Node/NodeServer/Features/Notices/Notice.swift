@@ -9,6 +9,7 @@ struct Notice: Equatable, Sendable {
   enum Kind: String, CaseIterable, Codable, Sendable {
     case sale
     case leaseFailed = "lease_failed"
+    case speed
     case claim
     case advance
     case test
@@ -40,7 +41,7 @@ struct Notice: Equatable, Sendable {
     case restore
 
     /// Whether it is a problem that lasts, and so is trouble in `status`.
-    var isTrouble: Bool { ![.sale, .leaseFailed, .claim, .advance, .test].contains(self) }
+    var isTrouble: Bool { ![.sale, .leaseFailed, .speed, .claim, .advance, .test].contains(self) }
   }
 
   /// Identifies a notice, so that it is announced once.

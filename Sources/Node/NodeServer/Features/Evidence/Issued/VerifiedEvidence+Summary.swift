@@ -17,6 +17,7 @@ extension VerifiedEvidence {
     summary.signed = signed
     summary.stated = stated
     summary.claims = claims.map(entry)
+    summary.speedTests = speedTests.isEmpty ? nil : speedTests
     summary.intervals = intervals
     summary.cautions = cautions
     return summary
@@ -63,7 +64,7 @@ extension VerifiedEvidence {
   private var stated: EvidenceSummary.Stated {
     var stated = EvidenceSummary.Stated()
     if leases.contains(where: { $0.paidMicros != nil }) { stated.paidMicros = leases.sum { $0.paidMicros ?? 0 } }
-    if document.format == EvidenceDocument.extendedFormatName {
+    if leases.contains(where: { $0.statedRevenueMicros != nil }) {
       stated.revenueMicros = leases.sum { $0.statedRevenueMicros ?? $0.revenueMicros }
     }
     if !service.isEmpty {
@@ -79,11 +80,24 @@ extension VerifiedEvidence {
       stated.loadPercent = load / max(1, measured.sum(\.gpuSeconds))
       stated.perKwhMicros = measured.sum(\.revenueMicros).scaled(by: Self.joulesPerKilowattHour, over: joules)
     }
+    let tested = measured.filter { $0.record.speedReport?.verdict == .passed }
+    if !tested.isEmpty {
+      stated.gopPerKwh = tested.sum(\.gigaOperations).scaled(by: Self.joulesPerKilowattHour, over: tested.sum(\.joules))
+    }
     if let profile {
       stated.publishedClaims = profile.claims?.count ?? 0
       stated.promisedBasisPoints = profile.claims?.promisedBasisPoints ?? 0
     }
     return stated
+  }
+
+  private var speedTests: [EvidenceSummary.SpeedTest] {
+    leases.compactMap { lease in
+      guard let result = lease.record.speed?.statement else { return nil }
+      return EvidenceSummary.SpeedTest(
+        lease: result.trade.hex, renter: lease.sale.terms.buyer.hex, gpuClass: lease.sale.terms.gpuClass,
+        timeMs: result.time.milliseconds, report: result.report)
+    }
   }
 
   private func entry(_ file: ClaimFile) -> EvidenceSummary.Claim {
@@ -141,6 +155,7 @@ extension VerifiedEvidence {
       "Two signatures show that two keys agree, not that they have two owners.",
       "The file's author chose what is in it, and claims may have changed since.",
     ]
+    if !speedTests.isEmpty { cautions.append("Count a speed test only if you know the renter who signed it.") }
     if document.kind == .period, claims.contains(where: { $0.claim.kind != .share && $0.status?.salesCount ?? 0 > 0 }) {
       cautions.append("Resold leases count at their resale price, most of which the provider passes on.")
     }
@@ -161,6 +176,11 @@ extension VerifiedEvidence.Lease {
   fileprivate var gpuSeconds: Int64 { reading?.gpuSeconds ?? 0 }
   fileprivate var revenueMicros: Int64 { sale.micros(for: reading) }
   fileprivate var joules: Int64 { reading?.evidence?.joules ?? 0 }
+
+  fileprivate var gigaOperations: Int64 {
+    let atFullLoad = gpuSeconds.scaled(by: record.speedReport?.found[.compute] ?? 0, over: 1000)
+    return atFullLoad.scaled(by: reading?.evidence?.loadPercent ?? 0, over: 100)
+  }
 
   /// The part of a figure that falls into some times, if it is spread evenly over the time that the reading covers.
   fileprivate func part(of figure: Int64, in times: Period) -> Int64 {

@@ -1,0 +1,92 @@
+import Foundation
+import GPUChecks
+import Hardware
+import Market
+import Synchronization
+import WorkerProtocol
+
+/// The machine's side of the speed test. It runs in a lease's container.
+public struct InsideSpeed {
+  /// The program ends after so long at one step, so that a broken connection does not leave it holding the GPUs' memory.
+  private static let stepSeconds: UInt32 = 10
+  private static let preparationSeconds: UInt32 = 60
+
+  private var kernels: [SpeedKernels] = []
+  private let sensor: ThrottleSensor? = ThrottleSensor()
+
+  /// Answers the requests on standard input.
+  public static func serve() async throws {
+    alarm(preparationSeconds)
+    // An earlier test may still hold the memory.
+    flock(open(DiskExercise.folder, O_RDONLY | O_CLOEXEC), LOCK_EX)
+    var session = InsideSpeed()
+    while let line = readLine() {
+      alarm(stepSeconds)
+      let answer: SpeedAnswer
+      do { answer = try await session.answer(WorkerJSON.decode(from: line.utf8)) } catch {
+        answer = .failed(reason: "\(error)")
+      }
+      try FileHandle.standardOutput.write(contentsOf: WorkerJSON.line(answer))
+      alarm(stepSeconds)
+    }
+  }
+
+  /// Measures all GPUs at once, as a renter of all of them would.
+  ///
+  /// - Returns: a list of ``MeasuredGPU`` as a line.
+  public static func measure() throws -> [UInt8] {
+    let diskRate = try DiskExercise.measure()
+    let gpus = try together(InsideView.computingDevices()) { device in
+      let program = try OpenCLProgram(SpeedKernels.source, on: device)
+      var speed = try SpeedTrial.measure(program, memoryBytes: device.memoryBytes())
+      speed[.disk] = diskRate
+      return MeasuredGPU(name: try device.name(), speed: speed)
+    }
+    return try WorkerJSON.line(gpus)
+  }
+
+  private mutating func answer(_ request: SpeedRequest) async throws -> SpeedAnswer {
+    switch request {
+    case .ping: break
+    case .prepare(let work, let onlyIfIdle):
+      alarm(Self.preparationSeconds)
+      if onlyIfIdle, await InsideView.isAnyGPUInUse() { return .busy }
+      kernels = try Self.together(InsideView.computingDevices()) {
+        try SpeedKernels(OpenCLProgram(SpeedKernels.source, on: $0), work: work)
+      }
+    case .run(let phase, let challenges):
+      guard challenges.count == kernels.count else { return .failed(reason: "\(kernels.count) GPUs are prepared") }
+      var throttling: UInt32 = 0
+      let items = try Self.together(Array(zip(kernels, challenges))) { gpu, challenge in
+        try gpu.run(phase, challenge)
+      } meanwhile: {
+        throttling |= sensor?.reasons ?? 0
+      }
+      return .found(items: items, throttling: throttling)
+    case .disk(let megabytes):
+      kernels = []
+      try DiskExercise.run(megabytes: megabytes)
+    }
+    return .done
+  }
+
+  /// Gives each GPU a thread of its own, however few processors the lease has.
+  ///
+  /// - Parameter meanwhile: called a few times a second until all have finished.
+  private static func together<Input: Sendable, Output: Sendable>(
+    _ inputs: [Input], _ work: @escaping @Sendable (Input) throws -> Output, meanwhile: () -> Void = {}
+  ) throws -> [Output] {
+    let results = Mutex<[Int: Result<Output, any Error>]>([:])
+    let group = DispatchGroup()
+    for (index, input) in inputs.enumerated() {
+      group.enter()
+      Thread.detachNewThread {
+        let result = Result { try work(input) }
+        results.withLock { $0[index] = result }
+        group.leave()
+      }
+    }
+    while group.wait(timeout: .now() + .milliseconds(250)) == .timedOut { meanwhile() }
+    return try results.withLock { $0 }.sorted { $0.key < $1.key }.map { try $0.value.get() }
+  }
+}
