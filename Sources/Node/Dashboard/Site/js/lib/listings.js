@@ -17,6 +17,7 @@ import { HOUR } from "./time.js";
  * @property {number} diskGB
  * @property {bigint} maximumHourlyMicros
  * @property {boolean} onlyNow
+ * @property {number} computeMops What each GPU must promise.
  * @property {boolean} interruptible Whether interruptible hours are listed too.
  */
 
@@ -39,7 +40,7 @@ import { HOUR } from "./time.js";
 /** @type {Filters} */
 export const NO_FILTERS = {
   gpuClass: "", gpus: 0, durationMs: 0, region: "", vramGB: 0, memoryGB: 0, diskGB: 0, maximumHourlyMicros: 0n,
-  onlyNow: false, interruptible: false,
+  computeMops: 0, onlyNow: false, interruptible: false,
 };
 
 /**
@@ -128,6 +129,7 @@ function passes(listing, filters) {
     && vramGB(listing.gpuClass) >= filters.vramGB
     && (listing.memoryMiB ?? 0) >= mebibytesOf(filters.memoryGB)
     && (listing.diskMiB ?? 0) >= mebibytesOf(filters.diskGB)
+    && (listing.offer.machine?.speed?.compute_mops ?? 0) >= filters.computeMops
     && (!filters.maximumHourlyMicros || listing.hourlyMicros <= filters.maximumHourlyMicros)
     && (filters.interruptible || !isInterruptible(listing.offer))
     && (!filters.onlyNow || listing.isFreeNow);

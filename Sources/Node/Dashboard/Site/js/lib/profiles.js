@@ -2,6 +2,7 @@
 
 import { percent } from "./claims.js";
 import { formatMicros, micros } from "./money.js";
+import { speedText } from "./speeds.js";
 import { plural, shortID } from "./text.js";
 import { duration } from "./time.js";
 
@@ -60,6 +61,7 @@ export function providerTermsText(terms, currency) {
 /** The rows that describe what comes with one GPU of an offer. */
 export const offerFacts = ({ machine, terms }, currency) => [
   ["Per GPU", machineText(machine)],
+  machine?.speed && ["Speed", speedText(machine.speed)],
   machine?.largest_machine_gpus && ["Largest machine", plural(machine.largest_machine_gpus, "GPU")],
   machine?.images.length > 0 && ["Images ready", machine.images.join(", ")],
   ["Terms", providerTermsText(terms, currency)],

@@ -5,6 +5,7 @@ import { now, state } from "../core/state.js";
 import { deviceNames, isOver, leaseNote, leaseReason, stateName, timeLeft } from "../lib/leases.js";
 import { centsText, hourlyText, micros } from "../lib/money.js";
 import { machineText } from "../lib/profiles.js";
+import { verdictText } from "../lib/speeds.js";
 import { span } from "../lib/time.js";
 import { showLog } from "../panels/log.js";
 import { setID, setProvider } from "../panels/ui.js";
@@ -96,7 +97,7 @@ export function rentalCard() {
     setText(cost.detail, isOver(lease) ? hourly : `of ${centsText(rental.totalMicros)} booked, at ${hourly}`);
     setText(image.value, imageText(lease.image_problem ? undefined : lease.setup));
     setText(machine.value, machineText(lease.machine));
-    setText(machine.detail, deviceNames(lease.devices));
+    setText(machine.detail, [deviceNames(lease.devices), verdictText(lease)].filter(Boolean).join("; "));
     setAttribute(machine.detail, "title", lease.devices?.map(({ id }) => id).join("\n") || null);
     showLoad(lease);
     setProvider(provider.value, lease.counterparty, lease.provider_name);

@@ -46,6 +46,8 @@ export function filterForm(changed) {
   const vram = numberMenu([16, 24, 40, 80, 140], atLeastGB);
   const memory = numberMenu([16, 32, 64, 128, 256], atLeastGB);
   const disk = numberMenu([50, 100, 250, 500, 1000], atLeastGB);
+  const compute = number({ placeholder: "Any" });
+  const computeField = field("Min Gop/s per GPU", compute);
   const price = number({ placeholder: "Any" });
   const onlyNow = check("Available now", "onlyNow");
   const interruptible = check("Include interruptible", "interruptible");
@@ -58,13 +60,15 @@ export function filterForm(changed) {
   const element = h("form", {
     class: "filters", "aria-label": "Filters", oninput: changed, onsubmit: (event) => event.preventDefault(),
   }, field("GPU model", gpuClass), field("GPU count", gpus), toggle, field("Duration", length), field("Region", region),
-  field("GPU memory", vram), field("RAM", memory), field("Disk", disk), priceField, onlyNow, interruptible);
+  field("GPU memory", vram), field("RAM", memory), field("Disk", disk), computeField, priceField, onlyNow, interruptible);
 
   return {
     element,
     read() {
       const maximum = price.value.trim() === "" ? NO_FILTERS.maximumHourlyMicros : parseMicros(price.value);
       priceField.error(maximum === null ? "Enter a price, such as 2.10." : "");
+      const leastCompute = compute.value.trim() === "" ? 0n : parseMicros(compute.value);
+      computeField.error(leastCompute === null ? "Enter a number, such as 20000." : "");
       return {
         gpuClass: gpuClass.value,
         gpus: Number(gpus.value),
@@ -73,6 +77,7 @@ export function filterForm(changed) {
         vramGB: Number(vram.value),
         memoryGB: Number(memory.value),
         diskGB: Number(disk.value),
+        computeMops: Number(leastCompute ?? 0n) / 1000,
         maximumHourlyMicros: maximum ?? NO_FILTERS.maximumHourlyMicros,
         onlyNow: onlyNow.firstChild.checked,
         interruptible: interruptible.firstChild.checked,

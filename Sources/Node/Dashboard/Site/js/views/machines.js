@@ -8,10 +8,12 @@ import { isSilent } from "../lib/leases.js";
 import { NO_FILTERS, SORT_ORDERS, failedLast, failureText, listingsOf, reliabilityText } from "../lib/listings.js";
 import { hourlyText } from "../lib/money.js";
 import { RECORD_CAUTION, recordText, sizeText } from "../lib/profiles.js";
+import { speedNumber, speedText } from "../lib/speeds.js";
 import { count, plural, shortID } from "../lib/text.js";
 import { duration, MINUTE, moment } from "../lib/time.js";
 import { button, emptyLine, emptyState, onView, panel, setProvider, table } from "../panels/ui.js";
 import { filterForm } from "../rent/filters.js";
+import { medianSpeed } from "../rent/medians.js";
 import { gpusText } from "../rent/names.js";
 import { fetchMissingProfiles } from "../rent/profiles.js";
 import { rent } from "../rent/rent.js";
@@ -21,8 +23,8 @@ import { select } from "../ticket/fields.js";
 const PAGE_ROWS = 50;
 const NOT_STATED = "–";
 const HEADINGS = [
-  ["GPU", "gpu"], ["Cores", "number"], ["RAM", "number"], ["Disk", "number"], ["Region", "region"], ["Reliability", ""],
-  ["Available", ""], ["Provider", "id"], ["Price per hour", "number hourly"], ["", "actions"],
+  ["GPU", "gpu"], ["Cores", "number"], ["RAM", "number"], ["Disk", "number"], ["Speed", "number"],
+  ["Region", "region"], ["Reliability", ""], ["Available", ""], ["Provider", "id"], ["Price per hour", "number hourly"], ["", "actions"],
 ];
 
 /**
@@ -63,8 +65,9 @@ function gpuDetails({ gpus, maximumGPUs, offer }) {
  */
 function listingRow(list, wantedMs) {
   const row = list.row(HEADINGS.map(([, kind]) => kind));
-  const [gpu, cores, memory, disk, region, reliability, available, provider, price, actions] = row.cells;
+  const [gpu, cores, memory, disk, speed, region, reliability, available, provider, price, actions] = row.cells;
   const [showGPU, showReliability, showAvailable, showPrice] = [gpu, reliability, available, price].map(twoLines);
+  const showSpeed = twoLines(speed);
   let current = null;
   const rentButton = h("button", { type: "button", class: "primary", text: "Rent", onclick: () => rent(current, wantedMs()) });
   const ownLabel = h("span", { class: "note", text: "Your offer" });
@@ -80,6 +83,11 @@ function listingRow(list, wantedMs) {
     setText(cores, listing.millicores ? Math.floor(listing.millicores / 100) / 10 : NOT_STATED);
     setText(memory, listing.memoryMiB ? sizeText(listing.memoryMiB) : NOT_STATED);
     setText(disk, listing.diskMiB ? sizeText(listing.diskMiB) : NOT_STATED);
+    const promised = offer.machine?.speed;
+    const median = promised && medianSpeed(listing.gpuClass.id);
+    if (promised) showSpeed(`${speedNumber(promised.compute_mops)} Gop/s`, median ? `median ${speedNumber(median.compute_mops)}` : "");
+    else showSpeed("", speedText());
+    setAttribute(speed, "title", `Per GPU: ${speedText(promised, median)}`);
     setText(region, offer.attributes?.region ?? NOT_STATED);
     showReliability(score, basis);
     setAttribute(reliability, "title", recordText(offer.owner_record));
