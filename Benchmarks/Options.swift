@@ -31,7 +31,7 @@ struct Options: Sendable {
   static let help = """
     usage: make bench ARGS="OPTIONS"
 
-      --only NAME,...   measure these sections (book, replay, verify, node, market, streams, serve) or workloads
+      --only NAME,...   measure these sections (book, replay, verify, node, market, streams, serve, speed) or workloads
                         (book/rectangle) and nothing else; without it: book, node, streams, serve, and of market
                         reference, unusable, race and server
       --replay          the same as --only replay: the real offers and a week of the real demand
@@ -106,6 +106,7 @@ struct Selection: Hashable, Sendable {
     ("book", BookSection.workloads), ("replay", []), ("verify", []),
     ("node", ["ingest", "settle", "trades", "backlog", "growth", "history", "idle", "cluster", "few-renters"]),
     ("market", ["reference", "released", "traffic", "unusable", "race", "server"]), ("streams", []), ("serve", []),
+    ("speed", ["stand-ins", "near", "far"]),
   ]
 
   /// The names that can be selected, for an error.

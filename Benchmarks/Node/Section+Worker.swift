@@ -2,8 +2,10 @@ import NodeProcesses
 
 extension Section {
   /// Measures with a running worker that has stand-in GPUs. There are no rows where no containers can run.
+  ///
+  /// - Parameter gpus: nil for one that really computes.
   nonisolated func measureWithWorker(
-    gpus: Int, _ options: Options, progress: Progress, _ body: (WorkerProcess, Laboratory) async throws -> [Row]
+    gpus: Int?, _ options: Options, progress: Progress, _ body: (WorkerProcess, Laboratory) async throws -> [Row]
   ) async throws -> [Row] {
     let name = name
     if let obstacle = WorkerProcess.obstacle {
@@ -12,8 +14,14 @@ extension Section {
     }
     let image = try await WorkerProcess.makeImage()
     let laboratory = try Laboratory(binary: options.nodeProgram, seed: options.seed) { progress("\(name): \($0)") }
-    let worker = try WorkerProcess(
-      executable: options.nodeProgram, directory: laboratory.path(""), image: image, gpus: WorkerProcess.standIns(gpus))
+    let worker =
+      if let gpus {
+        try WorkerProcess(
+          executable: options.nodeProgram, directory: laboratory.path(""), image: image,
+          gpus: WorkerProcess.standIns(gpus))
+      } else {
+        try PoCLDriver(in: laboratory.path("")).worker(executable: options.nodeProgram, image: image)
+      }
     let rows: Result<[Row], any Error>
     do {
       try await worker.start()

@@ -28,6 +28,8 @@ public final class WorkerProcess: Sendable {
   /// is removed here because it belongs to root.
   private static let cleaning = """
     cat > /dev/null
+    rm -f "$1"
+    shift
     flock "$0/worker.lock" true && "$@" --clear && rm -rf --one-file-system "$0"
     """
 
@@ -89,7 +91,10 @@ public final class WorkerProcess: Sendable {
   /// A worker with any options and its files in `directory`, not started yet.
   ///
   /// - Parameter command: the words that run `p2pnode`, the first of which is a path.
-  public init(command: [String], directory: String, options: [String]) throws(ProcessError) {
+  /// - Parameter file: one more file to wipe.
+  public init(command: [String], directory: String, options: [String], alsoRemoving file: String = "")
+    throws(ProcessError)
+  {
     // The node takes only an absolute path.
     let directory = URL(fileURLWithPath: directory).path
     socket = "\(directory)/worker.sock"
@@ -98,7 +103,7 @@ public final class WorkerProcess: Sendable {
     self.options = ["--storage", storage] + Self.accessOptions + options
     let worker = command + ["worker"] + self.options
     self.command = Self.asRoot + worker
-    let cleaning = Self.asRoot + ["/bin/sh", "-c", Self.cleaning, storage] + worker
+    let cleaning = Self.asRoot + ["/bin/sh", "-c", Self.cleaning, storage, file] + worker
     cleaner = try ChildProcess(
       executable: cleaning[0], arguments: Array(cleaning.dropFirst()),
       environment: ProcessInfo.processInfo.environment, output: try log.open())

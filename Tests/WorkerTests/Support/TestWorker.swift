@@ -107,8 +107,7 @@ final class TestWorker: Sendable {
   /// Puts a library in the place of NVIDIA's, and describes the GPUs to the container engine. Each is a `/dev/null`.
   /// As NVIDIA's toolkit does, the description mounts the driver; PoCL computes in its place.
   private func describe(_ device: String) throws {
-    let library = URL(fileURLWithPath: Self.program).deletingLastPathComponent().path + "/libfakenvml.so"
-    try FileManager.default.createSymbolicLink(atPath: folder + "/libnvidia-ml.so.1", withDestinationPath: library)
+    let driver = try PoCLDriver(in: folder)
     try installDriver("550.54.15", cuda: 12040)
     // It fails in a user namespace, as NVIDIA's hooks do under podman 5.
     let hook = """
@@ -118,40 +117,23 @@ final class TestWorker: Sendable {
       """
     try hook.write(toFile: folder + "/hook", atomically: true, encoding: .utf8)
     chmod(folder + "/hook", 0o755)
-    let pocl = ContainerTools.installed(["libpocl.so.2"]).first ?? "/no/pocl"
-    let libraries = URL(fileURLWithPath: pocl).resolvingSymlinksInPath().deletingLastPathComponent().path
-    let same = ["/usr/bin", "/usr/lib/gcc", "/usr/lib/llvm-15", libraries]
-    let places =
-      same.map { ($0, $0) } + [
-        (library, "/usr/lib/libnvidia-ml.so.1"), (pocl, "/usr/lib/libnvidia-opencl.so.1"),
-        (libraries + "/pocl", "/usr/lib/pocl"), ("/usr/share/pocl", "/share/pocl"),
-        (folder + "/machine", "/etc/fake-nvml"),
-      ]
-    // The worker looks for the driver on the machine too. NVIDIA's loader comes first there once CUDA is installed.
-    try FileManager.default.createSymbolicLink(atPath: folder + "/libnvidia-opencl.so.1", withDestinationPath: pocl)
+    // NVIDIA's loader comes first on the machine once CUDA is installed.
     if let loader = Containers.nvidiaLoader {
       try FileManager.default.createSymbolicLink(atPath: folder + "/libOpenCL.so.1", withDestinationPath: loader)
     }
     let cuda = [
-      (try cudaLibrary("libcuda.so.550.54.15", answering: 0), ToolkitFile.libraries + "/libcuda.so.550.54.15"),
-      (try cudaLibrary("refusing", answering: 804), "/usr/share/refusing-libcuda"),
+      (try driver.cudaLibrary("libcuda.so.550.54.15", answering: 0), ToolkitFile.libraries + "/libcuda.so.550.54.15"),
+      (try driver.cudaLibrary("refusing", answering: 804), "/usr/share/refusing-libcuda"),
     ]
     // In a user namespace, a device has to have the same path on the machine.
     let node = "\(folder)/\(device)"
     try Program.run("mknod", ["--mode", "666", node, "c", "1", "3"])
     let text = ToolkitFile.text(
       version: .v1_20, gpus: gpus.map(\.id), node: (node, node), hook: folder + "/hook",
-      mounts: places + cuda)
+      mounts: driver.mounts + cuda)
     try FileManager.default.createDirectory(atPath: "/etc/cdi", withIntermediateDirectories: true)
     let name = URL(fileURLWithPath: folder).lastPathComponent
     try text.write(toFile: "/etc/cdi/\(name).yaml", atomically: true, encoding: .utf8)
-  }
-
-  private func cudaLibrary(_ name: String, answering status: Int) throws -> String {
-    let path = "\(folder)/\(name)"
-    let options = ["-xc", "-shared", "-fPIC", "-Wl,-soname,libcuda.so.1", "-o", path, "-"]
-    try Program.run("clang", options, input: "int cuInit(unsigned flags) { return \(status); }")
-    return path
   }
 
   /// Sets the versions that the driver reports. Running containers have the file mounted, so it is not replaced.
