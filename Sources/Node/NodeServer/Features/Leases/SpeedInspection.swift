@@ -5,6 +5,8 @@ import NIOCore
 /// The renter's side of the service `speed`: it sends what ``SpeedAttempt`` asks for, and times the answers.
 struct SpeedInspection: Sendable {
   private static let tickMs: Int64 = 20
+  /// Without it, one short disturbance of an honest machine would cause both misses.
+  private static let pauseBeforeRetry: Duration = .seconds(5)
 
   let promised: MachineSpeed
   let gpus: Int
@@ -13,8 +15,11 @@ struct SpeedInspection: Sendable {
 
   /// - Returns: nil if the GPUs are not idle although they should be.
   func run() async -> SpeedReport? {
-    var attempts: [SpeedAttempt] = []
-    while attempts.conclusion == nil { attempts.append(await attempt()) }
+    var attempts = [await attempt()]
+    while attempts.conclusion == nil {
+      try? await Task.sleep(for: Self.pauseBeforeRetry)
+      attempts.append(await attempt())
+    }
     return attempts.contains(where: \.isBusy) ? nil : attempts.conclusion
   }
 
