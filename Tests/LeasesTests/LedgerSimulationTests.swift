@@ -15,7 +15,10 @@ struct LedgerSimulationTests {
     ],
     "decides only who may connect or give commands": [
       "POST peers/reload", "POST dashboard", "POST tokens", "POST tokens/{name}/revoke", "PUT tokens/{name}/budget",
-      "worker forgetNode",
+      "POST tokens/{name}/rotate", "worker forgetNode",
+    ],
+    "runs commands, which use the other routes": [
+      "POST commands", "POST commands/{id}", "DELETE commands/{id}", "PUT commands/{id}/upload",
     ],
     "reaches the cores only by ending leases": ["POST jobs/{id}/stop", "POST workspaces/{name}/stop"],
     "is what the audit of workspaces does after a restore": ["POST workspaces/{name}/attach"],

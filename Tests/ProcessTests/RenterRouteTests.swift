@@ -57,9 +57,13 @@ extension NodeProcessTests {
         }
         let secret = try #require(
           try await node.client.call(API.createToken, body: TokenRequest(spendMicros: 1)).secret)
-        for path in ["/v1/jobs", "/v1/jobs/abcd0001/log", "/v1/ssh-command"] {
-          #expect(try await listener.ask("GET", path, ["Authorization: Bearer \(secret)"]).status == 403, "\(path)")
+        for (path, status) in ["jobs/abcd0001/log": 404, "jobs/abcd0001/results": 404, "ssh-command": 403] {
+          let answer = try await listener.ask("GET", "/v1/\(path)", ["Authorization: Bearer \(secret)"])
+          #expect(answer.status == status, "\(path)")
         }
+        var stranger = node.client
+        stranger.token = secret
+        #expect(try await stranger.call(API.jobs).jobs == [])
       }
     }
 

@@ -26,6 +26,8 @@ package struct Job: Codable, Hashable, Sendable {
   package var currency = ""
   /// The name of the API token under which it buys.
   package var token: String?
+  /// If it was launched from another computer, how much of this one's disk its token may fill.
+  package var diskLimitBytes: Int64?
   /// The provider that the renter was shown.
   package var firstProvider: String?
   /// The earlier job whose machine it takes over, if that is still there.

@@ -10,6 +10,10 @@ public enum API {
     case delete = "DELETE"
   }
 
+  /// On the Unix socket, this header names the API token of a request in the place of its secret. A job uses it, so
+  /// that it outlives a change of the secret.
+  public static let tokenNameHeader: String = "P2PNode-Token"
+
   /// Who may use a route.
   public enum Access: Sendable {
     /// Only the node's owner.

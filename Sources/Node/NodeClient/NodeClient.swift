@@ -22,6 +22,8 @@ public struct NodeClient: NodeAPIClient {
   let retryPauses: [Duration]
   /// The secret of the API token under which it asks; nil asks as the owner.
   public var token: String?
+  /// The name of that token, if the client is to keep working when its secret is replaced.
+  public var tokenName: String?
 
   /// A client of the node at `dataDirectory`. Nothing is sent yet, and the node need not run.
   ///
@@ -69,6 +71,7 @@ public struct NodeClient: NodeAPIClient {
         server: try SocketAddress(unixDomainSocketPath: path), silence: .seconds(Self.timeoutSeconds))
       var headers = headers
       if let token { headers.add(name: "Authorization", value: "Bearer \(token)") }
+      if let tokenName { headers.add(name: API.tokenNameHeader, value: tokenName) }
       headers.add(name: "Accept", value: "\(type), application/problem+json")
       if request.body != nil { headers.add(name: "Content-Type", value: "application/json") }
       if let key = request.idempotencyKey { headers.add(name: "Idempotency-Key", value: key) }

@@ -23,6 +23,8 @@ package struct JobFolder: Sendable {
   }
 
   static let parent = "jobs"
+  /// The folder for the outputs of all jobs that are launched in one directory.
+  package static let results: String = "p2pnode-results"
   package static let outdatedNote = "its folder cannot be written, so it buys nothing; check your disk"
 
   package let id: String
@@ -40,6 +42,14 @@ package struct JobFolder: Sendable {
   {
     try names(in: directory).filter { $0.hasPrefix(digits.lowercased()) }.map { JobFolder($0, in: directory) }.filter(
       \.exists)
+  }
+
+  /// Those of them that an API token has launched; all of them for nil.
+  package static func all(in directory: DataDirectory, beginningWith digits: String, of token: String?)
+    throws(FileError) -> [JobFolder]
+  {
+    // Whose job a damaged one is cannot be known.
+    try all(in: directory, beginningWith: digits).filter { token == nil || (try? $0.job())?.token == token }
   }
 
   static func names(in directory: DataDirectory) throws(FileError) -> [String] {

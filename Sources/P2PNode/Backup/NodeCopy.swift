@@ -71,6 +71,8 @@ struct NodeCopy {
   private func items(under prefix: String = "") throws -> [String: Item] {
     var found: [String: Item] = [:]
     for name in try Folder.names(in: source.resolve(prefix)) where !Self.isLeftOut(name) {
+      // Like the results of the owner's own jobs, those of a team are no part of the node.
+      guard prefix + name != TeamFolder.parent else { continue }
       guard let item = try Self.item(at: source.resolve(prefix + name), named: name) else { continue }
       found[prefix + name] = item
       if item == .folder { found.merge(try items(under: prefix + name + "/")) { $1 } }

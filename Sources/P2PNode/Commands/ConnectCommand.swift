@@ -21,6 +21,8 @@ struct ConnectCommand: AsyncParsableCommand {
   func run() async throws {
     do {
       try refuseInheritedForwarding()
+      // The socket for streams knows no tokens.
+      if data.client.token != nil { _ = try await data.client.call(API.lease, LeaseDocument.digits(of: lease)) }
       let workspace = asKeeper ? nil : try await WorkspaceLogin(to: lease, in: data.directory)
       try await workspace?.waitForFiles()
       let troubleWarnings = workspace?.warnAboutTrouble()

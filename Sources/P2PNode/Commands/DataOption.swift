@@ -14,8 +14,13 @@ struct DataOption: ParsableArguments {
   /// The directory that was named, or the standard one.
   var directory: DataDirectory { named ?? .standard() }
 
-  /// A client of the directory's node, with its owner's rights.
-  var client: NodeClient { NodeClient(dataDirectory: directory.path) }
+  /// A client of the directory's node.
+  var client: NodeClient { NodeClient(forUserOf: directory) }
+
+  func validate() throws {
+    guard path != nil, RemoteUser.current != nil else { return }
+    throw ValidationError("--data names a node on this computer, but you are logged in to your team's")
+  }
 
   /// The directory that the option or `P2PNODE_DATA` names.
   var named: DataDirectory? {

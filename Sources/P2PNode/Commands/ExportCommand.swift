@@ -16,6 +16,9 @@ struct ExportCommand: AsyncParsableCommand {
       TIME is 2026-11-24 (the start of that day), 2026-11-24T14:00Z, 14:00 (the most recent one) or now. Times \
       without a zone are local. --from is inclusive, and --to is exclusive.
 
+      If API tokens have bought any of the trades, two more columns say which token, and what that has cost it. \
+      --offline leaves them out.
+
       Example: p2pnode export --from 2026-11-01 --to 2026-12-01 > november.csv
       """)
 

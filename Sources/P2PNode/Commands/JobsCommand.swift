@@ -29,14 +29,15 @@ struct JobsCommand: ReportingCommand {
 
   func perform() async throws {
     var catalog = JobCatalog(in: data.directory)
-    if action == .stop { try await stopAll(in: catalog.list()) }
+    let token = try await data.client.nameOfToken()
+    if action == .stop { try await stopAll(in: catalog.list().visible(to: token), of: token) }
     var supervisor = RunnerSupervisor(in: data.directory)
     let notResumed = supervisor.resumeAll(.job)
-    let listing = try catalog.list()
-    for problem in Set(notResumed).union(listing.unreadable ?? []).sorted() {
+    let listing = try catalog.list().visible(to: token)
+    for problem in Set(notResumed).union(listing.unreadable ?? []).sorted() where token == nil {
       Terminal.write("warning: \(TerminalText.clean(problem))", to: .error)
     }
-    for (job, reason) in OpenJobs(in: data.directory).troubles {
+    for (job, reason) in OpenJobs(in: data.directory).troubles where token == nil || job.token == token {
       Terminal.write("warning: job \(job.id): \(reason)", to: .error)
     }
     var jobs = try selected(listing)
@@ -45,7 +46,7 @@ struct JobsCommand: ReportingCommand {
       if !json, Terminal.width != nil { Terminal.write("\u{1B}[H\u{1B}[J" + liveText(of: jobs), to: .output) }
       try await Task.sleep(for: Self.refreshPause)
       _ = supervisor.resumeAll(.job)
-      jobs = try selected(catalog.list())
+      jobs = try selected(catalog.list().visible(to: token))
     }
     try show(jobs, asJSON: json, text(of: jobs))
     if follow, sweep != nil, jobs.contains(where: { $0.state != .succeeded }) { throw ExitCode.failure }
@@ -70,11 +71,8 @@ struct JobsCommand: ReportingCommand {
     return jobs
   }
 
-  private func stopAll(in listing: JobsDocument) async throws {
-    let client = try data.tokenClient()
-    let token = client.token == nil ? nil : try await client.call(API.tokens).first?.name
-    let unfinished = try selected(listing).filter(\.isUnfinished)
-    let own = unfinished.filter { token == nil || $0.token == token }
+  private func stopAll(in listing: JobsDocument, of token: String?) async throws {
+    let own = try selected(listing).filter(\.isUnfinished)
     // Their service would be down until it had bought others.
     let jobs = own.filter { !JobFolder($0.id, in: data.directory).isServing }
     if jobs.count < own.count {

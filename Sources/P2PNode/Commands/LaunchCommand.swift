@@ -1,5 +1,4 @@
 import ArgumentParser
-import Files
 import Foundation
 import Jobs
 import Market
@@ -32,10 +31,10 @@ struct LaunchCommand: ReportingCommand {
   @Argument(parsing: .postTerminator, help: "The command to run.") var command: [String] = []
 
   func perform() async throws {
-    let yaml = try task.map { try WholeFile.read($0, limit: TaskFile.maximumBytes) }
+    let yaml = try task.map { try UsersComputer.read($0, limit: TaskFile.maximumBytes) }
     try await BackgroundNode(directory: data.directory).ensureReadyToBuy()
     let plan = try await LaunchPlan(
-      yaml: yaml, command: command.shellLine, options, data.tokenClient(), for: .user(isDryRun: dryRun))
+      yaml: yaml, command: command.shellLine, options, data.client, for: .user(isDryRun: dryRun))
     let text = verbose ? plan.text : plan.briefText
     guard !dryRun else { return try show(plan.document, asJSON: json, text) }
     Terminal.write(text, to: .error)
@@ -53,6 +52,7 @@ struct LaunchCommand: ReportingCommand {
     }
     let job = try folder.job()
     try show(JobDocument(job), asJSON: json, detach ? job.id : "")
+    if !detach { try RemoteUser.current?.ask(ClientRequest(.download, [job.id])) }
     if !detach, job.state != .succeeded { throw ExitCode(job.status ?? 1) }
   }
 }
@@ -76,12 +76,15 @@ struct JobCommand: ReportingCommand {
 
       resume lets it buy again after you have restored your node.
 
+      results prints the folder with its outputs. Through a team's node, it downloads them first, and discard \
+      deletes them there.
+
       Example: p2pnode job 3fa2 logs --follow
       Example: p2pnode job 3fa2 budget 50
       """)
 
   enum Action: String, CaseIterable, ExpressibleByArgument {
-    case show, logs, budget, unattended, stop, resume
+    case show, logs, budget, unattended, stop, resume, results, discard
     /// Runs the background process. Only p2pnode itself uses this, so help leaves it out.
     case run
 
@@ -96,7 +99,8 @@ struct JobCommand: ReportingCommand {
   @Flag(help: "Print the job or its log as one JSON document.") var json = false
 
   func perform() async throws {
-    let folder = try JobFolder(named: id, in: data.directory)
+    let token = action == .run ? nil : try await data.client.nameOfToken()
+    let folder = try JobFolder(named: id, in: data.directory, of: token)
     guard (value != nil) == [.budget, .unattended].contains(action) else {
       throw JobError(value == nil ? "\(action) needs a value; see: p2pnode job --help" : "\(action) takes no value")
     }
@@ -105,6 +109,8 @@ struct JobCommand: ReportingCommand {
     }
     switch action {
     case .run: return try await JobRunner.run(folder)
+    case .results where !json: return try showResults(of: folder)
+    case .discard: try discardResults(of: folder)
     case .logs where json:
       try folder.resume()
       while follow, try !folder.job().state.isOver { try await folder.wait(seconds: 10) }
@@ -114,7 +120,7 @@ struct JobCommand: ReportingCommand {
       try folder.resume()
       var log = JobLog(folder)
       return try await log.show(follows: follow)
-    case .show: try folder.resume()
+    case .show, .results: try folder.resume()
     case .stop:
       if folder.isServing { Terminal.write("It finishes its open requests, and its service replaces it.", to: .error) }
       try await folder.stop()
@@ -129,11 +135,25 @@ struct JobCommand: ReportingCommand {
     try show(job, asJSON: json, JobsCommand.table([job]) + "\n" + TerminalText.clean(job.note))
   }
 
+  private func showResults(of folder: JobFolder) throws {
+    try Terminal.put(folder.job().results, to: .output)
+    try RemoteUser.current?.ask(ClientRequest(.download, [folder.id]))
+  }
+
+  private func discardResults(of folder: JobFolder) throws {
+    let job = try folder.job()
+    guard let token = job.token, job.diskLimitBytes != nil else {
+      throw JobError("the outputs of job \(job.id) are in \(job.results), where you can delete them yourself")
+    }
+    guard job.state.isOver else { throw JobError("job \(job.id) has not ended; stop it first") }
+    try TeamFolder(token, in: data.directory).discard(folder)
+  }
+
   private func resume(_ folder: JobFolder) async throws {
     if let service = try runningJob(in: folder).replica?.service {
       throw JobError("job \(folder.id) is a replica. To resume its service: p2pnode service \(service) resume")
     }
-    let now = try await data.tokenClient().call(API.status).timeMs
+    let now = try await data.client.call(API.status).timeMs
     try await folder.wish { $0.resumedMs = now }
     try await folder.require("resumed") { $0.awaitsConsent != true }
   }
@@ -156,7 +176,7 @@ struct JobCommand: ReportingCommand {
       throw JobError("this job's provider does not support unattended leases, so keep your node running")
     }
     let spanMs = try LaunchOptions.span(value, "the span") ?? 0
-    let neededMs = try await data.tokenClient().call(API.status).timeMs + spanMs
+    let neededMs = try await data.client.call(API.status).timeMs + spanMs
     // The task gets its signal that much before the end of its time.
     try await folder.wish { $0.unattendedUntilMs = neededMs - job.signalMs(forEndAt: 0) }
     try await folder.require("secured that time", within: job.isQueued == true ? 0 : 30) {

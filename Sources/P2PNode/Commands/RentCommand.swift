@@ -67,6 +67,7 @@ struct RentCommand: ReportingCommand {
   }
 
   private func folder(ofWorkspace name: String) throws -> WorkspaceFolder {
+    guard InheritedToken.secret == nil else { throw JobError("an API token cannot use a workspace") }
     guard WorkspaceFolder.isName(name) else {
       throw JobError("--workspace", is: name, allowed: WorkspaceFolder.allowedNames)
     }

@@ -22,7 +22,8 @@ extension P2PNode {
   /// Runs the command in the process's arguments. For an unknown command the nearest one is suggested.
   static func main() async {
     _ = PassphraseSource.inherited
-    let words = Array(CommandLine.arguments.dropFirst())
+    _ = InheritedToken.secret
+    let words = RemoteUser.current?.session.request.words ?? Array(CommandLine.arguments.dropFirst())
     if let help = RootHelp.text(for: words) { return Terminal.write(help, to: .output) }
     if let complaint = complaint(about: words) {
       Terminal.write(complaint, to: .error)
@@ -30,10 +31,20 @@ extension P2PNode {
     }
     do {
       var command = try await parse(reportingJSON: words)
+      try admit(command, words: words)
       guard var asynchronous = command as? any AsyncParsableCommand else { return try command.run() }
       try await asynchronous.run()
     } catch {
       exit(withError: error)
+    }
+  }
+
+  private static func wantsJSON(_ words: [String]) -> Bool { words.prefix { $0 != "--" }.contains("--json") }
+
+  private static func admit(_ command: any ParsableCommand, words: [String]) throws {
+    do { try InheritedToken.admit(command) } catch {
+      if wantsJSON(words) { try Terminal.put(.badCommand("\(error)")) }
+      throw Terminal.report("\(error)")
     }
   }
 
@@ -42,8 +53,7 @@ extension P2PNode {
     do {
       return try await asyncParseAsRoot(words)
     } catch {
-      let wantsJSON = words.prefix { $0 != "--" }.contains("--json")
-      guard wantsJSON, !exitCode(for: error).isSuccess else { throw error }
+      guard wantsJSON(words), !exitCode(for: error).isSuccess else { throw error }
       try Terminal.put(.badCommand(message(for: error)))
       throw error
     }

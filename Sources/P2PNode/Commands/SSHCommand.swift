@@ -52,7 +52,9 @@ struct SSHCommand: AsyncParsableCommand {
 
   /// The node's directory and the words for `ssh`. The option may also follow the lease, as in other commands.
   private func place(_ words: ArraySlice<String>) throws -> (DataDirectory, [String]) {
-    guard let word = words.first, data.path == nil else { return (data.directory, Array(words)) }
+    guard let word = words.first, data.path == nil, RemoteUser.current == nil else {
+      return (data.directory, Array(words))
+    }
     if word.hasPrefix("--data=") {
       return (DataDirectory(path: String(word.dropFirst("--data=".count))), Array(words.dropFirst()))
     }

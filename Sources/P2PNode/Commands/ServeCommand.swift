@@ -31,7 +31,7 @@ struct ServeCommand: ReportingCommand {
     let yaml = try task.map { try WholeFile.read($0, limit: TaskFile.maximumBytes) }
     try await BackgroundNode(directory: data.directory).ensureReadyToBuy()
     var plan = try await ServicePlan(
-      yaml: yaml, command: command.shellLine, options, data.tokenClient(), isDryRun: dryRun)
+      yaml: yaml, command: command.shellLine, options, data.client, isDryRun: dryRun)
     Terminal.write(plan.text, to: dryRun ? .output : .error)
     guard !dryRun else { return }
     if !yes {

@@ -87,7 +87,7 @@ struct ServiceCommand: ReportingCommand {
   }
 
   private func changeBudget(of folder: ServiceFolder) async throws {
-    let client = try data.tokenClient()
+    let client = data.client
     guard !folder.isToStop else { throw JobError("service \(name) is not running") }
     let budget = try ServiceBudget(value ?? "", option: "the budget")
     let request = TokenBudgetRequest(spendMicros: budget.micros, periodMs: budget.periodMs)

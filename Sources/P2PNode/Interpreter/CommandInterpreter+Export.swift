@@ -11,7 +11,7 @@ extension CommandInterpreter {
   ///
   /// - Parameter offline: the directory of a stopped node whose store is to be read; nil asks the running node.
   func export(from: Timestamp?, to: Timestamp?, offline: String?, isGerman: Bool = false) async -> CommandResult {
-    let export: TradeExport
+    var export: TradeExport
     do {
       if let offline {
         let network = try DataDirectory(path: offline).genesis().networkID
@@ -24,6 +24,7 @@ extension CommandInterpreter {
         export = TradeExport(
           of: status.node, predecessors: status.predecessors ?? [], network: status.network,
           receipts: try await client.receipts(.mine), from: from, to: to)
+        export.attribute(to: try await client.ifSupported(API.tokenPurchases) ?? [])
       }
     } catch let error as NodeClientError {
       return failure(error)

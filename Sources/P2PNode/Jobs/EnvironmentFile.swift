@@ -1,11 +1,11 @@
-import Files
 import Foundation
 import NodeAPI
 
 /// A `.env` file: lines of `NAME=VALUE`, with comments, quotes and an optional `export`.
 enum EnvironmentFile {
   static func read(_ path: String) throws -> [String: String] {
-    let text = String(decoding: PlainText.utf8(try WholeFile.read(path, limit: TaskFile.maximumBytes)), as: UTF8.self)
+    let bytes = try UsersComputer.read(path, limit: TaskFile.maximumBytes)
+    let text = String(decoding: PlainText.utf8(bytes), as: UTF8.self)
     var variables: [String: String] = [:]
     for (index, line) in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated() {
       guard line.wholeMatch(of: /\s*(?:#.*)?/) == nil else { continue }

@@ -1,5 +1,6 @@
 import Foundation
 import Jobs
+import NodeFiles
 
 /// The folder on this computer that gets a job's outputs.
 extension Job {
@@ -7,6 +8,12 @@ extension Job {
   var hasResults: Bool {
     let names = (try? FileManager.default.subpathsOfDirectory(atPath: results)) ?? []
     return names.contains { LocalFiles.status("\(results)/\($0)")?.isFolder == false }
+  }
+
+  /// Why so many more bytes do not fit; nil if they do. Only a job from another computer has a limit.
+  func storageObstacle(toAdding bytes: Int64 = 0, in directory: DataDirectory) -> String? {
+    guard let token, let diskLimitBytes else { return nil }
+    return TeamFolder(token, in: directory).obstacle(toAdding: bytes, limitBytes: diskLimitBytes)
   }
 
   /// The user may move or delete it at any time, so every transfer begins with this.

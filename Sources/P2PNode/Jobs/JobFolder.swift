@@ -20,14 +20,13 @@ extension JobFolder {
   /// How long a runner may take to stop a job, beyond the task's grace period.
   private static let stopSeconds = 45
 
-  /// The folder for the outputs of all jobs that are launched in one directory.
-  static let results = "p2pnode-results"
-
   static func newID() -> String { Hex.encode(Sodium.randomBytes(count: 4)) }
 
   /// The job whose id begins with some digits.
-  init(named digits: String, in directory: DataDirectory) throws {
-    let found = try Self.all(in: directory, beginningWith: digits)
+  ///
+  /// - Parameter token: the API token that must have launched it; nil for the owner.
+  init(named digits: String, in directory: DataDirectory, of token: String?) throws {
+    let found = try Self.all(in: directory, beginningWith: digits, of: token)
     guard found.count == 1, !digits.isEmpty else {
       throw JobError("the job", is: digits, allowed: "the first digits of one that `p2pnode jobs` lists")
     }
@@ -49,9 +48,9 @@ extension JobFolder {
 
   func save(_ job: Job) throws { try record.save(job) }
 
-  func create(_ job: Job, secrets: Secrets) throws {
+  func create(_ job: Job, secrets: Secrets, upload: Upload? = nil) throws {
     try Folder.create(file("private/sent"))
-    do { try captureFiles(of: job.task) } catch {
+    do { try captureFiles(of: job.task, from: upload) } catch {
       try Program.remove(file(""))
       throw error
     }

@@ -26,6 +26,7 @@ actor JobRunner: Runner {
     var client = NodeClient(dataDirectory: folder.directory.path)
     owner = client
     client.token = token
+    client.tokenName = job.token
     self.client = client
     self.folder = folder
     self.job = job
@@ -57,7 +58,9 @@ actor JobRunner: Runner {
       if work == .trimLogs, try !folder.shortenLog() { return .finished(work.lane, .done) }
       return .finished(work.lane, try await machines.run(work, for: job))
     case .cancel: break
-    case .log(let entries): try folder.append(toLog: entries)
+    case .log(let entries):
+      try folder.append(toLog: entries)
+      if job.diskLimitBytes != nil { _ = try folder.shortenLog() }
     case .store(let job):
       try folder.record.publish(job)
       try await machines.writeConfiguration()

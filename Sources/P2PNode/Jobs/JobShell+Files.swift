@@ -172,16 +172,20 @@ extension JobShell {
   /// The provider may be hostile, so only plain files and folders are taken, and they replace the former ones only when
   /// all have arrived.
   private func fetch(_ source: String, into target: String, _ options: [String], showsProgress: Bool) async throws {
+    let lackOfRoom: @Sendable () -> String? = { [job, folder] in job.storageObstacle(in: folder.directory) }
+    if let obstacle = lackOfRoom() { throw JobError(obstacle) }
     do {
       try await rsync(
         ["--recursive", "--delay-updates", "--delete-delay", "--chmod=D755,F644"] + options
-          + ["\(host):\(source)/", target + "/"], showsProgress: showsProgress)
+          + ["\(host):\(source)/", target + "/"], showsProgress: showsProgress, unless: lackOfRoom)
     } catch {
       throw JobError(error.firstMessage)
     }
   }
 
-  private func rsync(_ arguments: [String], showsProgress: Bool) async throws(Program.Failure) {
+  private func rsync(_ arguments: [String], showsProgress: Bool, unless problem: (@Sendable () -> String?)? = nil)
+    async throws(Program.Failure)
+  {
     defer { if showsProgress { unlink(folder.file("progress")) } }
     let options = [
       "--times", "--modify-window=-1", "--protect-args", "--timeout=120", "--info=progress2", "--no-inc-recursive",
@@ -189,9 +193,10 @@ extension JobShell {
     ]
     let progress = showsProgress ? folder.file("progress") : "/dev/null"
     do {
-      _ = try await BackgroundProgram.run(["sh", "-c", #"exec rsync "$@" > "$0""#, progress] + options + arguments)
+      let command = ["sh", "-c", #"exec rsync "$@" > "$0""#, progress] + options + arguments
+      _ = try await BackgroundProgram.run(command, unless: problem)
     } catch  where showsProgress && error.status == Self.diagnosticsStatus {
-      try await rsync(arguments, showsProgress: false)
+      try await rsync(arguments, showsProgress: false, unless: problem)
     } catch {
       guard error.status == JobFolder.vanishedStatus else { throw error }
     }

@@ -2,6 +2,7 @@ import Jobs
 import Market
 import NodeAPI
 import NodeConsole
+import NodeFiles
 import Purchasing
 
 /// The plan for a person.

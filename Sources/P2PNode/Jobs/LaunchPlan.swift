@@ -69,6 +69,7 @@ struct LaunchPlan {
   /// Whether a deposit pays for the machine. A Lightning prepayment has a warning of its own.
   private(set) var isPaidByDeposit = false
   private let variables: [String: String]
+  private let upload: Upload?
   private let client: NodeClient
   /// The folder with the outputs from which the job starts.
   private let resumedResults: String?
@@ -82,17 +83,24 @@ struct LaunchPlan {
     let directory = DataDirectory(path: client.dataDirectory)
     let draft = try await TaskDraft(yaml: yaml, command: command, options, client, for: requester)
     let id = JobFolder.newID()
+    let token = client.token == nil ? nil : try await client.call(API.tokens).first
+    let session = RemoteUser.current?.session
+    let results =
+      session.map { TeamFolder($0.token, in: directory).results }
+      ?? "\(FileManager.default.currentDirectoryPath)/\(JobFolder.results)"
     job = Job(
-      id: id, task: draft.task, createdMs: CommandInterpreter.systemClock().milliseconds,
-      results: "\(FileManager.default.currentDirectoryPath)/\(JobFolder.results)/\(id)")
-    resumedResults = try options.resume.map { try Self.results(toResume: JobFolder(named: $0, in: directory).job()) }
+      id: id, task: draft.task, createdMs: CommandInterpreter.systemClock().milliseconds, results: "\(results)/\(id)")
+    job.diskLimitBytes = session?.diskLimitBytes
+    upload = draft.upload
+    resumedResults = try options.resume.map {
+      try Self.results(toResume: JobFolder(named: $0, in: directory, of: token?.name).job())
+    }
     job.isResumed = resumedResults == nil ? nil : true
     try options.configureQueueing(of: &job)
     self.client = client
     variables = draft.variables
 
     network = try await client.call(API.network)
-    let token = client.token == nil ? nil : try await client.call(API.tokens).first
     job.token = token?.name
     job.currency = network.currency
     let atMost = try options.atMost.map { try LaunchOptions.amount($0, "--at-most") }
@@ -186,11 +194,13 @@ struct LaunchPlan {
   func launch() throws -> JobFolder {
     let folder = JobFolder(job.id, in: DataDirectory(path: client.dataDirectory))
     let secrets = JobFolder.Secrets(token: client.token, variables: variables, for: job.task)
+    let resumedBytes = resumedResults.flatMap { try? LocalFiles(uploaded: $0).bytes } ?? 0
+    if let obstacle = job.storageObstacle(toAdding: resumedBytes, in: folder.directory) { throw JobError(obstacle) }
     if let resumedResults {
       try job.createResultsFolder()
       try Program.run("cp", ["-a", "--reflink=auto", resumedResults + "/.", job.results], within: .seconds(86_400))
     }
-    try folder.create(job, secrets: secrets)
+    try folder.create(job, secrets: secrets, upload: upload)
     try folder.resume()
     return folder
   }

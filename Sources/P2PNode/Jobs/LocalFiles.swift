@@ -41,6 +41,21 @@ struct LocalFiles {
     }
   }
 
+  /// Everything in an ``Upload``. Its sender has applied the ignore files, and git must not read a stranger's `.git`.
+  init(uploaded source: String) throws {
+    self.source = source
+    guard Self.status(source)?.isFolder == true else {
+      bytes = Self.status(source)?.bytes ?? 0
+      return
+    }
+    names = []
+    for name in try FileManager.default.subpathsOfDirectory(atPath: source).sorted() {
+      guard let status = Self.status("\(source)/\(name)"), !status.isFolder else { continue }
+      names?.append(name)
+      bytes += status.bytes
+    }
+  }
+
   private func leadsOutside(_ name: String) -> Bool {
     guard let target = try? FileManager.default.destinationOfSymbolicLink(atPath: "\(source)/\(name)") else {
       return false

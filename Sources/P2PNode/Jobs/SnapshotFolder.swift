@@ -38,12 +38,24 @@ extension SnapshotFolder {
   }
 
   /// Copies the sources, unless that has been done. A file that another job has too becomes a hard link to its copy.
-  func captureFiles(of task: JobTask) throws {
+  ///
+  /// - Parameter upload: it has the sources, which are then moved.
+  func captureFiles(of task: JobTask, from upload: Upload? = nil) throws {
     guard LocalFiles.status(file("uploads")) == nil else { return }
     var targets: [String] = []
     for mount in task.mounts {
-      let files = try LocalFiles(mount.source, without: directory.path)
-      try capture(files, of: mount)
+      let files: LocalFiles
+      if let path = upload?.path(of: mount) {
+        try Folder.create(snapshotFolder(of: mount))
+        // Two mounts may have the same source.
+        if LocalFiles.status(snapshot(of: mount)) == nil {
+          try FileManager.default.moveItem(atPath: path, toPath: snapshot(of: mount))
+        }
+        files = try LocalFiles(uploaded: snapshot(of: mount))
+      } else {
+        files = try LocalFiles(mount.source, without: directory.path)
+        try capture(files, of: mount)
+      }
       targets += files.names?.map { "\(mount.target)/\($0)" } ?? []
     }
     try WholeFile.replace(file("uploads"), with: targets.joined(separator: "\0"))

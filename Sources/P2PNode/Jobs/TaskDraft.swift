@@ -22,6 +22,8 @@ struct TaskDraft {
   private var paths: [String] = []
   /// What the file says about a service, if the task is for one.
   private(set) var service = ServiceSection()
+  /// Has the sources if the task comes from another computer.
+  private(set) var upload: Upload?
 
   init(
     yaml: [UInt8]?, command: String?, _ options: LaunchOptions, _ client: NodeClient,
@@ -41,16 +43,27 @@ struct TaskDraft {
     guard yaml != nil || !file.task.run.isEmpty else {
       throw JobError("there is nothing to run. Give a task file, or add: -- COMMAND")
     }
-    switch requester {
-    case .agent:
+    switch (requester, RemoteUser.current) {
+    case (_, let remote?):
+      let environment = try UsersComputer.environment(for: options.env)
+      let known = try options.variables(of: file, environment: environment)
+      file.resolveSources(with: known)
+      try Self.refuseCredentials(in: file, of: "a task that is launched through a team's node")
+      guard options.serve.isEmpty, file.task.resources.allSatisfy(\.ports.isEmpty) else {
+        throw JobError("a team's node forwards no ports of a job. Use: p2pnode ssh LEASE -N -L PORT:localhost:PORT")
+      }
+      let directory = DataDirectory(path: client.dataDirectory)
+      let received = try Upload(&file.task.mounts, variables: known, from: remote, in: directory)
+      (task, variables) = try options.task(from: file, environment: environment)
+      upload = received
+      task.terminalColumns = Terminal.width
+    case (.agent, nil):
       file.resolveSources(with: try options.variables(of: file, environment: [:]))
       (task, variables) = try options.task(from: file, environment: [:])
-      guard file.repository == nil, file.storages.isEmpty else {
-        throw JobError("an agent's task cannot have buckets, volumes or a repository, since they use your credentials")
-      }
+      try Self.refuseCredentials(in: file, of: "an agent's task")
       try checkSources(below: FileManager.default.currentDirectoryPath)
-    case .user(let isDryRun), .service(let isDryRun):
-      let environment = ProcessInfo.processInfo.environment
+    case (.user(let isDryRun), nil), (.service(let isDryRun), nil):
+      let environment = try UsersComputer.environment(for: options.env)
       file.resolveSources(with: try options.variables(of: file, environment: environment))
       (task, variables) = try options.task(from: file, environment: environment)
       task.terminalColumns = Terminal.width
@@ -67,6 +80,15 @@ struct TaskDraft {
     if case .service = requester { service = try file.readService() } else { try checkPorts() }
     try measure(without: client.dataDirectory)
     warnings = Self.warnings(about: file, isFromUser: yaml != nil, options) + warnings
+    if let upload {
+      upload.rename(&task.mounts)
+      warnings = warnings.map(upload.renamed(in:))
+    }
+  }
+
+  private static func refuseCredentials(in file: TaskFile, of task: String) throws {
+    guard file.repository != nil || !file.storages.isEmpty else { return }
+    throw JobError("\(task) cannot have buckets, volumes or a repository, since they use the owner's credentials")
   }
 
   /// Keeps to the machines whose disk and GPUs are large enough for a model.
@@ -128,7 +150,7 @@ struct TaskDraft {
     var workdir: [String]?
     var privateKeys = variables.filter { LocalFiles.hasPrivateKey($0.value) }.keys.sorted().map { "$" + $0 }
     for mount in task.mounts {
-      let files = try LocalFiles(mount.source, without: secret)
+      let files = try upload == nil ? LocalFiles(mount.source, without: secret) : LocalFiles(uploaded: mount.source)
       paths += files.names?.map { "\(mount.source)/\($0)" } ?? [mount.source]
       bytes += files.bytes
       leftOut += try files.leftOut()

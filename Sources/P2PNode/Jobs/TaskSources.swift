@@ -137,12 +137,3 @@ extension String {
     replacing(/\$\{?(\w+)\}?/) { variables[String($0.1)] ?? String($0.0) }
   }
 }
-
-/// Sizes of data for people.
-enum ByteText {
-  /// Rounded up, in MB or GB.
-  static func format(_ bytes: Int64) -> String {
-    let megabytes = (bytes + 999_999) / 1_000_000
-    return megabytes < 10_000 ? "\(megabytes) MB" : "\((megabytes + 999) / 1000) GB"
-  }
-}

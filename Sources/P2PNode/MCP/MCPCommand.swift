@@ -14,7 +14,7 @@ struct MCPCommand: ReportingCommand {
   @OptionGroup var data: DataOption
 
   func perform() async throws {
-    let client = try data.tokenClient()
+    let client = data.client
     guard client.token != nil else {
       throw JobError("P2PNODE_TOKEN is not set; create a token with: p2pnode token create --spend 20/day")
     }

@@ -121,7 +121,7 @@ enum MCPTool: String, CaseIterable {
     let token = try await client.call(API.tokens)[0]
     let directory = DataDirectory(path: client.dataDirectory)
     let listing = try JobsDocument(in: directory)
-    let own = listing.jobs.filter { $0.token == token.name }
+    let own = listing.visible(to: token.name).jobs
     if self == .status, arguments["job"] == nil {
       return try NodeJSON.text(Overview(token: token, jobs: own, unreadableJobs: listing.unreadable?.count))
     }

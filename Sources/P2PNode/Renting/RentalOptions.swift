@@ -80,7 +80,7 @@ struct RentalOptions: ParsableArguments {
     options.interruptible = interruptible
     var file = TaskFile(classes: classes)
     file.task.resources[0].hourlyMicros = try maxPrice.map { try LaunchOptions.amount($0, "--max-price") }
-    return try options.task(from: file, environment: ProcessInfo.processInfo.environment)
+    return try options.task(from: file, environment: UsersComputer.environment(for: env))
   }
 
   /// Marketplaces state sizes in gigabytes, so people type them without a unit.

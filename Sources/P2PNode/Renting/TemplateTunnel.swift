@@ -34,6 +34,12 @@ struct TemplateTunnel {
 
   /// Waits until the server listens, prints its address, and forwards it. If the tunnel is open, only prints the address.
   func run() async throws {
+    if let remote = RemoteUser.current {
+      try await waitForServer()
+      Terminal.write("\(template.rawValue) is ready at:", to: .error)
+      try Terminal.put(url(onPort: remotePort), to: .output)
+      return try await remote.forward(port: remotePort, of: lease, hosts)
+    }
     let wasAlone = try await folder.process.runIfAlone {
       try WholeFile.remove(folder.addressFile)
       try WholeFile.remove(folder.problemFile)
@@ -51,11 +57,6 @@ struct TemplateTunnel {
   }
 
   private func forward() async throws {
-    let advice = """
-      Waiting for \(template.rawValue) to start. To see its log: p2pnode lease \(lease.name) log
-      Ctrl-C closes the tunnel and keeps the lease. To reopen the tunnel: p2pnode open \(lease.name)
-      """
-    Terminal.write(advice, to: .error)
     try await waitForServer()
     let ports = try TunnelPorts()
     let candidates = ports.candidates(for: remotePort)
@@ -80,6 +81,11 @@ struct TemplateTunnel {
 
   /// The container may be restarting with the template's image, so a connection that fails is tried again.
   private func waitForServer() async throws {
+    let advice = """
+      Waiting for \(template.rawValue) to start. To see its log: p2pnode lease \(lease.name) log
+      Ctrl-C closes the tunnel and keeps the lease. To reopen the tunnel: p2pnode open \(lease.name)
+      """
+    Terminal.write(advice, to: .error)
     let client = hosts.client
     var formerLog: (text: String, since: ContinuousClock.Instant)?
     while true {

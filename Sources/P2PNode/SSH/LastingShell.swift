@@ -12,12 +12,15 @@ struct LastingShell {
   /// The name by which this process finds its shell again.
   private let name = Hex.encode(Sodium.randomBytes(count: 8))
 
-  /// The words after the host. Without a shell of its own yet, the process takes over one that has been left behind:
+  /// The words after the host.
+  var arguments: [String] { ["-t", script] }
+
+  /// The remote command. Without a shell of its own yet, the process takes over one that has been left behind:
   /// dtach makes a socket executable while somebody is attached to it.
-  var arguments: [String] {
+  var script: String {
     let own = "\(Self.sockets)/\(name)"
     let start = "echo \(greeting.shellWord); exec \(Self.login)"
-    let script = """
+    return """
       command -v dtach > /dev/null && mkdir -p \(Self.sockets) || {
         echo 'On this machine, your programs end with the connection. Use nohup or tmux for long runs.'
         exec \(Self.login)
@@ -27,7 +30,6 @@ struct LastingShell {
       done
       exec dtach -A \(own) -E -z /bin/sh -c \(start.shellWord)
       """
-    return ["-t", script]
   }
 
   /// dtach clears the screen, so what is on it is moved to the scrollback first.

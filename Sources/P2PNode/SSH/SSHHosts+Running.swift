@@ -11,6 +11,10 @@ extension SSHHosts {
   ///
   /// - Parameter advice: a sentence for a new shell to show.
   func logIn(to lease: LeaseDocument, _ words: [String], advice: String? = nil) async throws -> Never {
+    if let remote = RemoteUser.current {
+      try await remote.logIn(to: lease, self, shell: LastingShell(greeting: try await greeting(for: lease, advice)))
+      throw ExitCode.success
+    }
     // The options turn forwarding off in any case. This only spares `connect` a refusal.
     try? SSHUserFiles(home: UserHome.path).disableForwarding()
     let onlyForwards = words.contains("-N")

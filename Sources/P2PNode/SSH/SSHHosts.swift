@@ -33,7 +33,7 @@ struct SSHHosts {
       throw .path(path)
     }
     self.directory = directory
-    client = NodeClient(dataDirectory: directory.path)
+    client = NodeClient(forUserOf: directory)
     self.identity = "\"\(Self.literal(identity))\""
     let words = [program, "connect", "%n", "--data", path] + connectOptions
     let command = words.map { $0 == "%n" ? $0 : Self.literal($0.shellWord) }.joined(separator: " ")
@@ -82,6 +82,7 @@ struct SSHHosts {
 
   /// Gives the command that opens a shell in a lease of a node: the short one if `ssh` knows the hosts.
   static func login(by directory: DataDirectory, home: String = UserHome.path) -> @Sendable (LeaseDocument) -> String {
+    guard RemoteUser.current == nil else { return { "p2pnode ssh \($0.name)" } }
     let name = Program.isInstalled("p2pnode") ? "p2pnode" : Program.ownPath.shellWord
     let long = "\(name) ssh \(isStandard(directory) ? "" : "--data \(directory.path.shellWord) ")"
     guard let identity = try? SSHHosts(directory).identity else { return { long + $0.name } }

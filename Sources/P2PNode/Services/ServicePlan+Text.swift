@@ -1,6 +1,7 @@
 import Market
 import NodeAPI
 import NodeConsole
+import NodeFiles
 import Purchasing
 
 /// The plan for a person.

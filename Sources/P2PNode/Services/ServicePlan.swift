@@ -30,7 +30,6 @@ struct ServicePlan {
   private(set) var machines: [(plan: PurchasePlan, roundTripMs: Int64)] = []
 
   init(yaml: [UInt8]?, command: String?, _ options: ServeOptions, _ client: NodeClient, isDryRun: Bool) async throws {
-    guard client.token == nil else { throw JobError("an API token cannot start a service; unset P2PNODE_TOKEN") }
     self.client = client
     proxyOptions = try options.proxyOptions()
     draft = try await options.draft(yaml: yaml, command: command, client, isDryRun: isDryRun)

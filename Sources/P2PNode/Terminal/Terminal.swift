@@ -13,7 +13,10 @@ enum Terminal {
   }
 
   /// Whether standard input and output are a terminal.
-  static var isInteractive: Bool { isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1 }
+  static var isInteractive: Bool {
+    if let remote = RemoteUser.current { return remote.session.request.isInteractive == true }
+    return isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1
+  }
 
   /// Whether `stream` is a terminal with colours and `NO_COLOR` is not set (https://no-color.org).
   static func showsColours(
@@ -37,7 +40,10 @@ enum Terminal {
   static var width: Int? { width(of: .output) }
 
   /// The columns of `stream`; nil when it is not a terminal.
-  static func width(of stream: Stream) -> Int? { isatty(stream.descriptor) == 1 ? size(of: stream).columns : nil }
+  static func width(of stream: Stream) -> Int? {
+    if let remote = RemoteUser.current { return remote.session.request.columns }
+    return isatty(stream.descriptor) == 1 ? size(of: stream).columns : nil
+  }
 
   /// Sentences, broken between words if `stream` is a terminal.
   static func wrapped(_ text: String, for stream: Stream) -> String { TextWrap.wrapped(text, to: width(of: stream)) }

@@ -1,5 +1,6 @@
 import Dispatch
 import Foundation
+import NodeAPI
 
 /// Asks the person at the terminal a question.
 enum TerminalQuestion {
@@ -37,6 +38,7 @@ enum TerminalQuestion {
   /// The beginning of the next line on standard input; nil when the input ends or `wake` is readable first. Bytes are read
   /// one by one, so that what follows the line is left to the console.
   private static func readLine(until wake: WakePipe) -> String? {
+    if let remote = RemoteUser.current { return try? remote.ask(ClientRequest(.line)) }
     var line: [UInt8] = []
     while let byte = wake.nextInputByte() {
       if byte == 0x0A { return String(decoding: line, as: UTF8.self) }

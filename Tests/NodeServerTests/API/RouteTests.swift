@@ -13,7 +13,7 @@ struct RouteTests {
   func described() async throws {
     let api = try await TestAPI()
     // Without the files of the page, which the description leaves out.
-    let served = Set(RouteTable(api.server.router(access: nil)).descriptions).filter {
+    let served = Set(RouteTable(api.server.router(strangers: nil)).descriptions).filter {
       !$0.contains("/css/") && !$0.contains("/js/") && $0.split(separator: "/").last?.contains(".") == false
     }
 
@@ -29,7 +29,11 @@ struct RouteTests {
   func repetition() async throws {
     let routes = try await TestAPI().server.routes.entries.filter { $0.method != .get }
     let harmless = routes.filter { $0.repetition == .harmless }.map(\.path)
-    let expected = ["check", "orders/:id/check", "ping", "purchases/plan", "quote", "verify"]
+    // A command's steps are numbered, and the pieces of its upload have offsets.
+    let expected = [
+      "check", "commands/:id", "commands/:id", "commands/:id/upload", "orders/:id/check", "ping", "purchases/plan",
+      "quote", "verify",
+    ]
     #expect(harmless.sorted() == expected, "declare its `repetition`")
 
     let document = try JSONSerialization.jsonObject(with: Repository.data("docs/openapi.json")) as? [String: Any]
@@ -57,7 +61,10 @@ struct RouteTests {
       "GET network", "GET book", "GET depth", "GET index", "GET candles", "POST quote", "GET tokens", "POST orders",
       "GET orders/:id", "GET leases", "GET leases/:id", "GET leases/:id/log", "PUT leases/:id/setup",
       "POST leases/:id/report", "POST leases/:id/end", "GET leases/:id/end", "GET profiles/:node", "POST ping",
-      "POST purchases/plan", "POST purchases", "GET speeds",
+      "POST purchases/plan", "POST purchases", "GET speeds", "GET templates", "GET leases/:id/load",
+      "POST leases/:id/check", "GET leases/:id/ssh", "GET jobs", "POST jobs/:id/stop", "GET jobs/:id/log",
+      "GET jobs/:id/results", "GET jobs/:id/result", "POST commands", "POST commands/:id", "DELETE commands/:id",
+      "PUT commands/:id/upload",
     ]
     #expect(open.sorted() == expected.sorted())
   }

@@ -35,7 +35,11 @@ package final class StreamJoint: ChannelDuplexHandler {
 
   /// Joins two channels, both of which read nothing yet and close when they are done. Both must have the option for
   /// remote half-closure. If one of them has closed meanwhile, both are closed.
-  package static func join(_ one: any Channel, _ other: any Channel) -> EventLoopFuture<Void> {
+  ///
+  /// - Parameter name: the handler of `one` that delivers its bytes, if that is not the last.
+  package static func join(_ one: any Channel, _ other: any Channel, behind name: String? = nil)
+    -> EventLoopFuture<Void>
+  {
     let joined = one.eventLoop.flatSubmit {
       let joint = NIOLoopBound(StreamJoint(), eventLoop: one.eventLoop)
       return other.eventLoop.submit {
@@ -45,7 +49,9 @@ package final class StreamJoint: ChannelDuplexHandler {
         return NIOLoopBound(counterpart, eventLoop: other.eventLoop)
       }.hop(to: one.eventLoop).flatMapThrowing { counterpart in
         joint.value.other = counterpart
-        try one.pipeline.syncOperations.addHandler(joint.value)
+        let pipeline = one.pipeline.syncOperations
+        let source = try name.map { try pipeline.context(name: $0).handler }
+        try pipeline.addHandler(joint.value, position: source.map { .after($0) } ?? .last)
       }
     }.flatMap {
       one.setOption(.autoRead, value: true).and(other.setOption(.autoRead, value: true)).map { _ in

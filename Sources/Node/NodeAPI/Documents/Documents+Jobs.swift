@@ -7,6 +7,11 @@ public struct JobsDocument: Codable, Hashable, Sendable {
 
   /// A list of jobs.
   public init(jobs: [JobDocument]) { self.jobs = jobs }
+
+  /// The part that an API token may see; all of it for nil.
+  public func visible(to token: String?) -> JobsDocument {
+    token == nil ? self : JobsDocument(jobs: jobs.filter { $0.token == token })
+  }
 }
 
 /// A job as the API, `--json` and the tools of `mcp` show it. It never contains the job's variables.
@@ -84,11 +89,33 @@ public struct JobDocument: Codable, Hashable, Sendable {
   }
 }
 
+/// A file that a job has fetched from its machine.
+public struct ResultFileDocument: Codable, Hashable, Sendable {
+  /// Its path within the job's results.
+  public var name: String
+  /// Its size.
+  public var bytes: Int64
+  /// When the task last changed it.
+  public var modifiedMs: Int64
+
+  /// A file.
+  public init(name: String, bytes: Int64, modifiedMs: Int64) {
+    self.name = name
+    self.bytes = bytes
+    self.modifiedMs = modifiedMs
+  }
+}
+
 extension API {
-  /// The jobs that were launched from the node's directory.
-  public static let jobs = APIRoute<NoBody, JobsDocument>(.get, "jobs")
+  /// The jobs that were launched from the node's directory. A token sees only its own.
+  public static let jobs = APIRoute<NoBody, JobsDocument>(.get, "jobs", access: .token)
   /// Tells a job to stop, or to release its machine if it is over.
-  public static let stopJob = APIRoute<NoBody, JobDocument>(.post, "jobs/:id/stop", repetition: .restartable)
+  public static let stopJob = APIRoute<NoBody, JobDocument>(
+    .post, "jobs/:id/stop", access: .token, repetition: .restartable)
   /// The end of a job's log.
-  public static let jobLog = APIRoute<NoBody, RawContent>(.get, "jobs/:id/log")
+  public static let jobLog = APIRoute<NoBody, RawContent>(.get, "jobs/:id/log", access: .token)
+  /// The files that a job has fetched.
+  public static let jobResults = APIRoute<NoBody, [ResultFileDocument]>(.get, "jobs/:id/results", access: .token)
+  /// The content of one of them, from an offset on.
+  public static let jobResult = APIRoute<NoBody, RawContent>(.get, "jobs/:id/result", access: .token)
 }

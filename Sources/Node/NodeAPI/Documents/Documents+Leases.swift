@@ -55,6 +55,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var host: String
   /// The id of the bid that has bought it.
   public var bid: String?
+  /// The name of the API token that has placed that bid.
+  public var token: String?
   /// This node's part.
   public var role: Role
   /// The other party's node id.
@@ -299,9 +301,11 @@ extension API {
     .post, "leases/:id/report", access: .token, repetition: .atMostOnce)
   /// Checks a rented machine again.
   public static let checkLease = APIRoute<NoBody, LeaseCheckDocument>(
-    .post, "leases/:id/check", repetition: .restartable)
+    .post, "leases/:id/check", access: .token, repetition: .restartable)
   /// How busy a lease's GPUs are.
-  public static let leaseLoad = APIRoute<NoBody, [GPULoadDocument]>(.get, "leases/:id/load")
+  public static let leaseLoad = APIRoute<NoBody, [GPULoadDocument]>(.get, "leases/:id/load", access: .token)
+  /// A WebSocket that carries the bytes of a rented lease's ssh server.
+  public static let leaseShell = APIRoute<NoBody, RawContent>(.get, "leases/:id/ssh", access: .token)
   /// The end of the start command's output.
   public static let leaseLog = APIRoute<NoBody, RawContent>(.get, "leases/:id/log", access: .token)
 }

@@ -34,5 +34,5 @@ public struct TemplatesDocument: Codable, Hashable, Sendable {
 
 extension API {
   /// The templates that a lease can run.
-  public static let templates = APIRoute<NoBody, TemplatesDocument>(.get, "templates")
+  public static let templates = APIRoute<NoBody, TemplatesDocument>(.get, "templates", access: .token)
 }

@@ -45,14 +45,38 @@ public struct TokenDocument: Codable, Hashable, Sendable {
   public var gpuClasses: [String]?
   /// When it expires or was revoked; nil for never.
   public var expiryMs: Int64?
-  /// What a client sends as `Authorization: Bearer`. Only the answer that creates it has it.
+  /// What a client sends as `Authorization: Bearer`. Only the answer that creates or replaces it has it.
   public var secret: String?
+  /// The node's address with that secret, for `p2pnode login`; nil if the node does not listen on TCP.
+  public var link: String?
+  /// What it has spent in the month that the request names.
+  public var monthMicros: Int64?
 
   /// One with the fields that are always there.
   public init(name: String, spendMicros: Int64, leftMicros: Int64) {
     self.name = name
     self.spendMicros = spendMicros
     self.leftMicros = leftMicros
+  }
+}
+
+/// What one bid of an API token has cost: the element of `GET /v1/token-purchases`.
+public struct TokenPurchaseDocument: Codable, Hashable, Sendable {
+  /// The token's name.
+  public var token: String
+  /// The bid's id.
+  public var bid: String
+  /// When it was placed.
+  public var timeMs: Int64
+  /// What it counts for in the token's budget.
+  public var costMicros: Int64
+
+  /// A purchase.
+  public init(token: String, bid: String, timeMs: Int64, costMicros: Int64) {
+    self.token = token
+    self.bid = bid
+    self.timeMs = timeMs
+    self.costMicros = costMicros
   }
 }
 
@@ -64,6 +88,10 @@ extension API {
   /// Changes a token's budget.
   public static let setTokenBudget = APIRoute<TokenBudgetRequest, TokenDocument>(
     .put, "tokens/:name/budget", repetition: .restartable)
+  /// Replaces a token's secret, and reveals the new one once.
+  public static let rotateToken = APIRoute<NoBody, TokenDocument>(.post, "tokens/:name/rotate", repetition: .atMostOnce)
+  /// The bids of all tokens, the oldest first.
+  public static let tokenPurchases = APIRoute<NoBody, [TokenPurchaseDocument]>(.get, "token-purchases")
   /// Revokes a token.
   public static let revokeToken = APIRoute<NoBody, TokenDocument>(
     .post, "tokens/:name/revoke", repetition: .restartable)

@@ -40,6 +40,10 @@ public struct TradeExport: Codable, Hashable, Sendable {
     public var bid: String
     /// What both sides signed.
     public var receipt: ReceiptDocument
+    /// The API token that has bought it.
+    public var token: String?
+    /// What the bid has cost that token. Of a bid with several trades, only the first has it.
+    public var tokenCostMicros: Int64?
 
     init(_ receipt: ReceiptDocument, isProvider: Bool) {
       let lease = receipt.decoded
@@ -95,6 +99,16 @@ public struct TradeExport: Codable, Hashable, Sendable {
     }.sorted { ($0.finalMs, $0.trade) < ($1.finalMs, $1.trade) }
   }
 
+  /// Notes which tokens have bought the trades.
+  public mutating func attribute(to purchases: [TokenPurchaseDocument]) {
+    let byBid = Dictionary(purchases.map { ($0.bid, $0) }) { first, _ in first }
+    var counted: Set<String> = []
+    for (index, row) in trades.enumerated() where row.role == .buyer {
+      trades[index].token = byBid[row.bid]?.token
+      if counted.insert(row.bid).inserted { trades[index].tokenCostMicros = byBid[row.bid]?.costMicros }
+    }
+  }
+
   /// The rows as comma-separated values (RFC 4180, but with lines that end in a line feed alone), after a line of
   /// names. Moments are in UTC (ISO 8601), amounts in whole units of the currency; the signed parts of the receipt come
   /// last, before the month. The fields of the purchase and its confirmation are empty for a trade that is not part of one.
@@ -120,7 +134,12 @@ public struct TradeExport: Codable, Hashable, Sendable {
         row.receipt.confirmation ?? "", row.receipt.confirmationSignature ?? "", "\(Month(of: .zero + row.finalMs))",
       ]
     }
-    return ([header] + lines).map {
+    var table = [header] + lines
+    if trades.contains(where: { $0.token != nil }) {
+      let tokenCells = trades.map { [$0.token ?? "", $0.tokenCostMicros.map(amount) ?? ""] }
+      table = zip(table, [["token", "token_cost"]] + tokenCells).map { $0 + $1 }
+    }
+    return table.map {
       $0.map { IssuedText.csvField($0, separators: separator) }.joined(separator: separator)
     }
     .joined(separator: "\n")

@@ -4,22 +4,26 @@ import WorkerProtocol
 
 /// What a node rents and lets.
 extension DocumentText {
-  /// The list that `leases` shows: those in use, then the others, each with the latest first. At most 80 columns wide.
+  /// The list that `leases` shows: those in use, then the others, each with the latest first. Without tokens, at most
+  /// 80 columns wide.
   public func leases(_ leases: [LeaseDocument], isAll: Bool) -> String {
     guard !leases.isEmpty else {
       return isAll
         ? "You have no leases yet. To rent a machine, run `p2pnode rent`."
         : "You have no active leases. Run `leases all` to include those that have ended."
     }
-    var table = TextTable(["LEASE", "STATE", "YOU", "CLASS", .init("GPUS", .right), "FROM", "TO"])
+    let hasTokens = leases.contains { $0.token != nil }
+    let columns: [TextTable.Column] = ["LEASE", "STATE", "YOU", "CLASS", .init("GPUS", .right), "FROM", "TO"]
+    var table = TextTable(columns + (hasTokens ? ["TOKEN"] : []))
     func isInUse(_ lease: LeaseDocument) -> Bool { !lease.isOver && lease.state != .scheduled }
     let latest = leases.sorted { $0.startMs < $1.startMs }.reversed()
     for lease in latest.filter(isInUse) + latest.filter({ !isInUse($0) }) {
-      table.append([
+      let cells: [TextTable.Cell] = [
         .init(lease.name, .cyan), .init(lease.stateText, stateStyle(of: lease)), .init(Self.verb(lease)),
         .init(lease.gpuClass), .init(lease.gpus), .init(time.short(milliseconds: lease.startMs)),
         .init(time.short(milliseconds: lease.shownEndMs)),
-      ])
+      ]
+      table.append(cells + (hasTokens ? [.init(lease.token ?? "")] : []))
     }
     let notes = leases.flatMap { lease in
       [reason(lease), lease.download?.text, lease.imageProblem, problem(lease)].compactMap { $0 }.map {

@@ -93,7 +93,7 @@ struct LeaseRoutes: Sendable {
       }
       leases.removeSubrange(index...)
     }
-    return leases.filter { states?.contains($0.state.rawValue) ?? true }.suffix(limit)
+    return leases.filter { states?.contains($0.state.rawValue) ?? true }.suffix(limit).map { tokens.marked($0) }
   }
 
   private func lease(_ request: RouteRequest<some Any>) async throws -> LeaseDocument {
@@ -101,10 +101,11 @@ struct LeaseRoutes: Sendable {
     let leases = await desk.documents(matching: digits, nowMs: clock.now.milliseconds)
     let id = try identifier(request, among: leases)
     guard let lease = leases.first(where: { $0.id == id.hex }) else { throw LeaseRefusal.unknown(id) }
-    return lease
+    return tokens.marked(lease)
   }
 
-  private func identifier(_ request: RouteRequest<some Any>) async throws -> TradeID {
+  /// The lease that the path names, if the caller may see it.
+  func identifier(_ request: RouteRequest<some Any>) async throws -> TradeID {
     try identifier(request, among: await desk.leases(matching: request.parameter("id").lowercased()))
   }
 

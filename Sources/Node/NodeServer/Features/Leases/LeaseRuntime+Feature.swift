@@ -1,4 +1,5 @@
 import Coordination
+import NIOCore
 import NodeAPI
 import NodeMetrics
 import Purchasing
@@ -20,12 +21,26 @@ nonisolated extension LeaseRuntime: NodeFeature {
   ]
 
   func addRoutes(to routes: inout Routes) {
-    LeaseRoutes(desk: self, tokens: tokens, clock: clock, directory: context.directory).addRoutes(to: &routes)
+    let leaseRoutes = LeaseRoutes(desk: self, tokens: tokens, clock: clock, directory: context.directory)
+    leaseRoutes.addRoutes(to: &routes)
+    routes.addResponse(API.leaseShell) { request in
+      let lease = try await leaseRoutes.identifier(request).hex
+      return try await request.webSocket { try await self.openShell(in: lease, for: request.context.channel) }
+    }
     routes.add(API.templates) { [node] _ in
       TemplatesDocument(classes: await node.document { $0.network().gpuClasses }, software: try .loadForRequest())
     }
     let command = OwnersShell(environment: context.configuration.environment).sshCommand(for: context.directory)
     routes.add(API.sshCommand) { _ in SSHCommandDocument(sshCommand: command) }
+  }
+
+  private func openShell(in lease: String, for client: any Channel) async throws -> any Channel {
+    await idleStopper.noteConnection(client, to: lease)
+    do {
+      return try await opener.open(.ssh, of: lease, on: client.eventLoop)
+    } catch {
+      throw Problem.notNow("The machine cannot be reached", "\(error)")
+    }
   }
 
   func apply(_ settings: NodeSettings) async { await declare(settings.section()) }

@@ -52,7 +52,7 @@ final class PlannedSetups {
   func checkSize(of request: PurchaseRequest) throws(LeaseRefusal) {
     for choice in (request.machines ?? []).indices {
       var setup = Self.setup(for: request, choice: choice)
-      setup.keys = (try? leases.keys.authorized()) ?? []
+      setup.keys = ((try? leases.keys.authorized()) ?? []) + ((try? callersKeys()) ?? [])
       if request.workspace != nil {
         setup.command = setup.command.map(RestoreMarker(rental: String(repeating: "0", count: 64)).gated)
         do { try setup.check() } catch { throw .notNow("\(error), including the wait for its workspace") }
@@ -64,6 +64,7 @@ final class PlannedSetups {
   func add(for request: PurchaseRequest, _ plan: PurchasePlan, under key: IdempotencyKey) throws {
     let terms = plan.terms
     var setup = Self.setup(for: request, choice: terms.choice)
+    setup.keys = try callersKeys()
     if request.allowsUnattended(on: plan.quote), plan.quote.terms?.unattendedKeepMs != nil { setup.unattended = true }
     let entry = Entry(
       key: key.digest.hex, setup: setup, workspaceRequest: request.workspace == nil ? nil : request.forResuming,
@@ -73,6 +74,11 @@ final class PlannedSetups {
     } catch {
       throw Problem(.storeFailing("\(error)"))
     }
+  }
+
+  /// Those of the computers from which the request's token is used.
+  private func callersKeys() throws -> [String] {
+    try Caller.token.map { try TeamFolder($0, in: leases.context.directory).keys() } ?? []
   }
 
   /// The entries contain the renter's variables, so they are not kept longer than they can be needed.
@@ -103,8 +109,8 @@ final class PlannedSetups {
   private func setUp(_ trade: TradeID) {
     let entry = attempting("a lease starts with the default image", trade) { try self.entry(for: trade) } ?? nil
     var setup = entry?.setup ?? LeaseSetupDocument()
-    setup.keys =
-      attempting("a lease starts without ssh keys, so you cannot log in", trade, leases.keys.authorized) ?? []
+    let ownKeys = attempting("a lease starts without ssh keys, so you cannot log in", trade, leases.keys.authorized)
+    setup.keys = (ownKeys ?? []).prefix(LeaseSetupDocument.maximumKeys - setup.keys.count) + setup.keys
     if let request = entry?.workspaceRequest, let name = request.workspace {
       setup.command = setup.command.map(RestoreMarker(rental: trade.hex).gated)
       attempting("a lease starts without its workspace", trade) {

@@ -20,12 +20,14 @@ final class TokenBook: TokenAuthority {
 
   private let runtime: NodeRuntime
   private let ledger: LedgerRuntime
+  private let links: TokenLinks
   private let store: Mutex<TokenStore>
   private var now: Int64 { runtime.clock.now.milliseconds }
 
   init(_ context: NodeContext, ledger: LedgerRuntime) throws {
     self.ledger = ledger
     runtime = context.node
+    links = TokenLinks(names: context.settings.httpNames, directory: context.directory)
     store = Mutex(try TokenStore(directory: context.directory.path))
     if store.withLock({ $0.log.wasCutShort }) {
       runtime.logger.warning(
@@ -72,16 +74,31 @@ final class TokenBook: TokenAuthority {
     (rules.periodMs, rules.gpuClasses, rules.expiryMs) = (
       request.periodMs, request.gpuClasses, request.lifeMs.map { now + $0 }
     )
-    let secret = TokenSecret.prefix + Hex.encode(Sodium.randomBytes(count: 32))
+    let secret = Self.newSecret()
     try change { store in
       guard store.tokens[name] == nil else {
         throw Problem.notNow("The name is taken", "a token named \(name) already exists; choose another name")
       }
       try store.save(TokenStore.Token(rules: rules, hash: Self.hash(secret)))
     }
-    rules.secret = secret
-    return rules
+    return links.revealing(secret, in: rules)
   }
+
+  /// The token keeps its budget, its leases and its jobs.
+  func rotate(_ name: String) async throws(Problem) -> TokenDocument {
+    let known = try await document(of: name)
+    let secret = Self.newSecret()
+    try change { store in
+      guard var token = store.tokens[name], token.isValid(atMs: now) else {
+        throw Problem.notNow("The token has ended", "the token \(name) has expired or is revoked; create a new one")
+      }
+      token.hash = Self.hash(secret)
+      try store.save(token)
+    }
+    return links.revealing(secret, in: known)
+  }
+
+  private static func newSecret() -> String { TokenSecret.prefix + Hex.encode(Sodium.randomBytes(count: 32)) }
 
   private static func checkBudget(micros: Int64, periodMs: Int64?) throws(Problem) {
     try checkRange(of: "spend_micros", micros)
@@ -122,15 +139,32 @@ final class TokenBook: TokenAuthority {
     return known
   }
 
-  func documents() async -> [TokenDocument] {
+  /// - Parameter month: the month whose spending to add.
+  func documents(in month: Month? = nil) async -> [TokenDocument] {
     await countDecided()
     return store.withLock { store in
       var documents = store.tokens.values.map(\.rules).sorted { $0.name < $1.name }
       for (index, rules) in documents.enumerated() {
         documents[index].leftMicros = store.remainingMicros(of: rules, nowMs: now)
+        guard let times = month?.times else { continue }
+        let purchases = store.purchases(of: rules.name).filter { times.contains(Timestamp(milliseconds: $0.timeMs)) }
+        documents[index].monthMicros = purchases.sum(\.costMicros)
       }
       return documents
     }
+  }
+
+  private func purchases() async -> [TokenPurchaseDocument] {
+    await countDecided()
+    let all = store.withLock { store in store.tokens.keys.sorted().flatMap { store.purchases(of: $0) } }
+    return all.sorted { $0.timeMs < $1.timeMs }
+  }
+
+  /// A lease with the name of its token.
+  func marked(_ lease: LeaseDocument) -> LeaseDocument {
+    var marked = lease
+    marked.token = store.withLock { $0.owners[lease.bid ?? ""] }
+    return marked
   }
 
   /// An order with the name of its token.
@@ -144,14 +178,19 @@ final class TokenBook: TokenAuthority {
 
   func name(of secret: Substring) throws(Problem) -> String {
     let hash = Self.hash(secret)
-    let rules = store.withLock { $0.tokens.values.first { $0.hash == hash }?.rules }
-    guard let rules, now < rules.expiryMs ?? .max else {
+    return try name(ofValid: store.withLock { $0.tokens.values.first { $0.hash == hash } })
+  }
+
+  func check(name: String) throws(Problem) { _ = try self.name(ofValid: store.withLock { $0.tokens[name] }) }
+
+  private func name(ofValid token: TokenStore.Token?) throws(Problem) -> String {
+    guard let token, token.isValid(atMs: now) else {
       var problem = Problem.unauthorized
       problem.detail =
-        "the API token is unknown, expired or revoked; `p2pnode token list` shows the valid ones"
+        "the API token is unknown, expired or revoked; `p2pnode token list` shows the node's owner the valid ones"
       throw problem
     }
-    return rules.name
+    return token.rules.name
   }
 
   /// Whether the present request may see an order and the leases that it has bought.
@@ -248,7 +287,17 @@ final class TokenBook: TokenAuthority {
 
 extension TokenBook: NodeFeature {
   func addRoutes(to routes: inout Routes) {
-    routes.add(API.tokens) { _ in await self.documents().filter { Caller.token == nil || Caller.token == $0.name } }
+    routes.add(API.tokens) { request in
+      let month = try request.query("month").map { text in
+        guard let month = Month(text) else {
+          throw Problem.badRequest("month is \"\(text.excerpt)\"; allowed: \(Month.allowed)")
+        }
+        return month
+      }
+      return await self.documents(in: month).filter { Caller.token == nil || Caller.token == $0.name }
+    }
+    routes.add(API.tokenPurchases) { _ in await self.purchases() }
+    routes.add(API.rotateToken) { try await self.rotate($0.parameter("name")) }
     routes.add(API.createToken) { try await self.create($0.body()) }
     routes.add(API.setTokenBudget) { try await self.setBudget(of: $0.parameter("name"), to: $0.body()) }
     routes.add(API.revokeToken) { try await self.revoke($0.parameter("name")) }

@@ -12,6 +12,9 @@ struct TokenStore: Sendable {
     var hash: String
     /// The bids that releases without a ``TokenBidLog`` kept here. The log continues their numbers.
     var bids: [TokenBid] = []
+
+    /// A revoked token has no hash.
+    func isValid(atMs nowMs: Int64) -> Bool { !hash.isEmpty && nowMs < rules.expiryMs ?? .max }
   }
 
   /// The tokens by name.
@@ -70,6 +73,13 @@ struct TokenStore: Sendable {
 
   /// The bids of a token whose cost is not known yet, the oldest first.
   func undecidedBids(of name: String) -> [(number: Int, bid: TokenBid)] { budgets[name]?.undecided ?? [] }
+
+  /// The bids of a token that have become orders. O(bids).
+  func purchases(of name: String) -> [TokenPurchaseDocument] {
+    (budgets[name]?.bids ?? []).compactMap { bid in
+      bid.order.map { TokenPurchaseDocument(token: name, bid: $0, timeMs: bid.timeMs, costMicros: bid.micros) }
+    }
+  }
 
   /// What a token may still spend.
   mutating func remainingMicros(of rules: TokenDocument, nowMs: Int64) -> Int64 {

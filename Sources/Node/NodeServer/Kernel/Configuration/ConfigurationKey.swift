@@ -123,8 +123,8 @@ extension ConfigurationKey {
   /// Variables with the same prefix that are not settings: the data directory and the passphrase are needed before the
   /// settings are read.
   static let otherVariables = [
-    "P2PNODE_CATALOGUE_SIZE", "P2PNODE_DATA", "P2PNODE_PASSPHRASE", "P2PNODE_PUBLISHED_PORTS", "P2PNODE_SSH_COMMAND",
-    "P2PNODE_TOKEN", "P2PNODE_WORKER_CONFIG",
+    "P2PNODE_CATALOGUE_SIZE", "P2PNODE_DATA", "P2PNODE_LINK", "P2PNODE_PASSPHRASE", "P2PNODE_PUBLISHED_PORTS",
+    "P2PNODE_SSH_COMMAND", "P2PNODE_TOKEN", "P2PNODE_WORKER_CONFIG",
   ]
 
   /// All settings, in the order in which they are shown.

@@ -8,7 +8,7 @@ import Transport
 /// The API's listeners and their limits.
 extension APIServer {
   /// The most open connections of each listener; further ones wait.
-  static let maximumConnections = 256
+  static let maximumConnections = 1024
   /// The most bytes of one header and of all headers, and the most headers.
   private static let headerLimits = HTTP1Channel.Configuration.DecoderConfiguration(
     maxHeaderFieldSize: 8 << 10, maxHeaderListSize: 16 << 10, maxHeaderFieldCount: 100)
@@ -47,7 +47,7 @@ extension APIServer {
   ) -> some ApplicationProtocol {
     let strangers = access.map { HTTPStrangers(access: $0) }
     return Application(
-      router: router(access: access),
+      router: router(strangers: strangers),
       server: .http1(
         configuration: HTTP1Channel.Configuration(
           additionalChannelHandlers: [ConnectionDeadlines(strangers: strangers)],

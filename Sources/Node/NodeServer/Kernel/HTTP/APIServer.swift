@@ -53,23 +53,24 @@ struct APIServer: Sendable {
 
   /// The routes behind their middleware.
   ///
-  /// - Parameter access: who may use the API; nil on the Unix socket, which only the node's user can open.
-  func router(access: HTTPAccess?) -> Router<BasicRequestContext> {
-    let table = RouteTable(addingRoutes(to: Router(context: BasicRequestContext.self), access: access))
-    let router = Router(context: BasicRequestContext.self, options: .autoGenerateHeadEndpoints)
+  /// - Parameter strangers: those of a TCP listener; nil on the Unix socket, which only the node's user can open.
+  func router(strangers: HTTPStrangers?) -> Router<APIRequestContext> {
+    let access = strangers?.access
+    let connections = strangers.map { TokenConnections(tokens: tokens, strangers: $0) }
+    let table = RouteTable(addingRoutes(to: Router(context: APIRequestContext.self), access: access))
+    let router = Router(context: APIRequestContext.self, options: .autoGenerateHeadEndpoints)
     router.add(middleware: RequestMetricsMiddleware(instruments: operations.instruments))
     if access != nil { router.add(middleware: BrowserRulesMiddleware()) }
     router.add(middleware: QueryMiddleware())
     router.add(middleware: ProblemMiddleware())
     if let access { router.add(middleware: AccessMiddleware(access: access)) }
-    router.add(middleware: TokenMiddleware(tokens: tokens, routes: routes))
+    router.add(middleware: TokenMiddleware(tokens: tokens, connections: connections, routes: routes))
     router.add(middleware: MethodMiddleware(table: table))
     if access != nil { router.add(middleware: JSONMiddleware()) }
     return addingRoutes(to: router, access: access)
   }
 
-  private func addingRoutes(to router: Router<BasicRequestContext>, access: HTTPAccess?) -> Router<BasicRequestContext>
-  {
+  private func addingRoutes(to router: Router<APIRequestContext>, access: HTTPAccess?) -> Router<APIRequestContext> {
     let site = SiteRoutes(dashboard: dashboard, access: access)
     site.addFiles(to: router)
     OperationRoutes(operations: operations).addRoutes(to: router)

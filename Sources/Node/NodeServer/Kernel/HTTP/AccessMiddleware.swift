@@ -37,13 +37,14 @@ struct AccessMiddleware<Context: RequestContext>: RouterMiddleware {
 }
 
 /// Requires `Content-Type: application/json` of every request that changes something, even without a body: a form on
-/// another page cannot send it.
+/// another page cannot send it. Nor can a form use `PUT`, so that may also carry plain bytes.
 struct JSONMiddleware<Context: RequestContext>: RouterMiddleware {
   func handle(
     _ request: Request, context: Context, next: (Request, Context) async throws -> Response
   ) async throws -> Response {
     let writes = [.post, .put, .patch].contains(request.method)
-    if writes, !request.isJSON { throw Problem.contentType(of: request) }
+    let isUpload = request.method == .put && request.headers[.contentType] == "application/octet-stream"
+    if writes, !isUpload, !request.isJSON { throw Problem.contentType(of: request) }
     return try await next(request, context)
   }
 }

@@ -7,12 +7,12 @@ import Synchronization
 /// closes the oldest. So connections without the token, of which a client may open and keep as many as it likes, never
 /// take the place of the owner's.
 final class HTTPStrangers: Sendable {
-  /// The most of them, a quarter of ``APIServer/maximumConnections``.
+  /// The most of them.
   static let maximumCount = 64
   /// They have at most this part of the file descriptors that the process may open.
   private static let descriptorShare = 8
 
-  private let access: HTTPAccess
+  let access: HTTPAccess
   private let limit: Int
   /// The oldest first.
   private let channels = Mutex<[any Channel]>([])

@@ -1,4 +1,5 @@
 import HTTPTypes
+import NodeAPI
 
 extension HTTPField.Name {
   /// `Idempotency-Key`: requests with the same key take effect once.
@@ -13,6 +14,8 @@ extension HTTPField.Name {
   static let referrerPolicy = Self("Referrer-Policy")!
   /// `Sec-Fetch-Site`, in which a browser tells whether the request comes from the same site.
   static let secFetchSite = Self("Sec-Fetch-Site")!
+  /// See ``API/tokenNameHeader``.
+  static let tokenName = Self(API.tokenNameHeader)!
   /// `Warning`, about a request that was carried out all the same.
   static let warning = Self("Warning")!
 }

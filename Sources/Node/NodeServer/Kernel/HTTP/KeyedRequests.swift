@@ -16,7 +16,7 @@ final class KeyedRequests: Sendable {
 
   init(node: NodeRuntime) { self.node = node }
 
-  func respond(to request: Request, context: BasicRequestContext, by route: Routes.Entry) async throws -> Response {
+  func respond(to request: Request, context: APIRequestContext, by route: Routes.Entry) async throws -> Response {
     guard route.repetition != .harmless, let text = request.headers[.idempotencyKey] else {
       return try await route.respond(request, context)
     }
@@ -131,9 +131,10 @@ final class KeyedRequests: Sendable {
 
   /// A token's secret is never written to disk.
   private static func withoutSecret(_ answer: [UInt8], from route: Routes.Entry) throws -> [UInt8] {
-    guard route.path == API.createToken.path else { return answer }
+    guard [API.createToken.path, API.rotateToken.path].contains(route.path) else { return answer }
     var token = try NodeJSON.decode(TokenDocument.self, from: answer)
     token.secret = nil
+    token.link = nil
     return Array(try NodeJSON.encode(token))
   }
 }

@@ -7,11 +7,11 @@ import NodeAPI
 /// A request to a route whose body is a `Body`. Its methods throw a ``Problem`` for a value that is not allowed.
 struct RouteRequest<Body>: Sendable {
   let http: Request
-  let parameters: Parameters
+  let context: APIRequestContext
 
   /// A part of the path.
   func parameter(_ name: String) throws -> String {
-    let text = try parameters.require(name)
+    let text = try context.parameters.require(name)
     return text.removingPercentEncoding ?? text
   }
 

@@ -11,7 +11,7 @@ struct RouteTable: Sendable {
   private let routes: [Route]
 
   /// The routes of `router`.
-  init(_ router: Router<BasicRequestContext>) {
+  init(_ router: Router<APIRequestContext>) {
     routes = router.routes.map { Route(segments: $0.path.description.split(separator: "/"), method: $0.method) }
   }
 

@@ -9,7 +9,7 @@ struct Routes: Sendable {
     let path: String
     let access: API.Access
     let repetition: Repetition
-    let respond: @Sendable (Request, BasicRequestContext) async throws -> Response
+    let respond: @Sendable (Request, APIRequestContext) async throws -> Response
   }
 
   private(set) var entries: [Entry] = []
@@ -27,7 +27,7 @@ struct Routes: Sendable {
   ) {
     let entry = Entry(method: route.method, path: route.path, access: route.access, repetition: route.repetition) {
       request, context in
-      try await respond(RouteRequest(http: request, parameters: context.parameters))
+      try await respond(RouteRequest(http: request, context: context))
     }
     entries.append(entry)
   }

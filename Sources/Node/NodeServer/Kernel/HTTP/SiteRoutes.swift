@@ -20,7 +20,7 @@ struct SiteRoutes: Sendable {
     }
   }
 
-  func addFiles(to router: Router<BasicRequestContext>) {
+  func addFiles(to router: Router<APIRequestContext>) {
     for path in ["/"] + DashboardSite.paths {
       guard let file = DashboardSite.file(at: path) else { continue }
       router.get(RouterPath(path)) { request, _ in

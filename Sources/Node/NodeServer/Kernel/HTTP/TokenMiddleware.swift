@@ -7,6 +7,12 @@ import NodeFiles
 protocol TokenAuthority: Sendable {
   /// The name of a valid token.
   func name(of secret: Substring) throws(Problem) -> String
+  /// Throws unless the token of this name is valid.
+  func check(name: String) throws(Problem)
+}
+
+extension TokenAuthority {
+  func isValid(_ secret: Substring) -> Bool { (try? name(of: secret)) != nil }
 }
 
 /// Who has made the present request.
@@ -16,12 +22,17 @@ enum Caller {
 }
 
 /// Holds a request with an API token to the routes whose declarations allow one.
-struct TokenMiddleware<Context: RequestContext>: RouterMiddleware {
+struct TokenMiddleware: RouterMiddleware {
+  typealias Context = APIRequestContext
+
   private let tokens: any TokenAuthority
+  /// Nil on the Unix socket.
+  private let connections: TokenConnections?
   private let allowed: Set<String>
 
-  init(tokens: any TokenAuthority, routes: Routes) {
+  init(tokens: any TokenAuthority, connections: TokenConnections?, routes: Routes) {
     self.tokens = tokens
+    self.connections = connections
     let open = routes.entries.filter { $0.access == .token }
     allowed = Set(open.map { "\($0.method.rawValue) \($0.path.replacing(/:\w+/, with: "*"))" })
   }
@@ -29,16 +40,27 @@ struct TokenMiddleware<Context: RequestContext>: RouterMiddleware {
   func handle(_ request: Request, context: Context, next: (Request, Context) async throws -> Response) async throws
     -> Response
   {
-    guard let secret = request.apiToken else { return try await next(request, context) }
-    let name = try tokens.name(of: secret)
+    guard let name = try tokenName(of: request, context) else { return try await next(request, context) }
     let parts = request.uri.path.split(separator: "/")
     var pattern = parts
     if pattern.count > 2 { pattern[2] = "*" }
     let routes = [parts, pattern].map { "\(request.method.rawValue) \($0.dropFirst().joined(separator: "/"))" }
     guard parts.first == "v1", routes.contains(where: allowed.contains) else {
-      throw Problem.token(name, "cannot use this route; allowed: \(allowed.sorted().joined(separator: ", "))")
+      throw Problem.token(
+        name, "cannot use this route; only the node's owner can \(request.method) \(request.uri.path)")
     }
     return try await Caller.$token.withValue(name) { try await next(request, context) }
+  }
+
+  private func tokenName(of request: Request, _ context: Context) throws -> String? {
+    if connections == nil, let name = request.headers[.tokenName] {
+      try tokens.check(name: name)
+      return name
+    }
+    guard let secret = request.apiToken else { return nil }
+    let name = try tokens.name(of: secret)
+    try connections?.admit(context.channel, name: name, secret: secret)
+    return name
   }
 }
 
@@ -48,6 +70,10 @@ extension Request {
 }
 
 extension Problem {
+  static func overLimit(_ detail: String) -> Problem {
+    Problem(status: .tooManyRequests, kind: "limit", title: "The token has reached a limit", detail: detail)
+  }
+
   static func token(_ name: String, _ detail: String) -> Problem {
     Problem(
       status: .forbidden, kind: "token", title: "The token does not permit this request",

@@ -9,7 +9,7 @@ struct OperationRoutes: Sendable {
 
   let operations: NodeOperations
 
-  func addRoutes(to router: Router<BasicRequestContext>) {
+  func addRoutes(to router: Router<APIRequestContext>) {
     router.get("health") { _, _ in
       guard await operations.probe.responds() else {
         throw Problem(

@@ -9,6 +9,7 @@ import { accountDepositText } from "../lib/deposits.js";
 import { micros, roundMicros } from "../lib/money.js";
 import { gpuHours, shortID } from "../lib/text.js";
 import { moment, utc } from "../lib/time.js";
+import { teamPanel } from "../panels/team.js";
 import { button, emptyLine, idButton, list, onView, panel } from "../panels/ui.js";
 import { editBusinessDetails } from "../ticket/business.js";
 import { ask, explainQuestion, facts } from "../ticket/dialog.js";
@@ -21,7 +22,7 @@ import { claimList } from "../wallet/transactions.js";
 let chosen = null;
 
 export const moneyView = () => h("div", { class: "stack" },
-  accountsPanel(), historyPanel(), invoicesPanel(), earningsPanel());
+  accountsPanel(), historyPanel(), teamPanel(), invoicesPanel(), earningsPanel());
 
 function accountsPanel() {
   const rows = list("Accounts", ({ node }) => node, [

@@ -1,0 +1,107 @@
+import Foundation
+
+/// A command line that the node runs under the caller's API token: the body of `POST /v1/commands`.
+public struct RemoteCommandRequest: Codable, Hashable, Sendable {
+  /// The words after `p2pnode`.
+  public var words: [String]
+  /// The caller's public Ed25519 key, which the token's leases then let in.
+  public var sshKey: String?
+  /// Whether a person can answer questions.
+  public var isInteractive: Bool?
+  /// The width of the caller's terminal; nil without one.
+  public var columns: Int?
+  /// How far the caller's clock is ahead of UTC.
+  public var utcOffsetMinutes: Int?
+
+  /// A command that nobody watches.
+  public init(words: [String]) { self.words = words }
+}
+
+/// A command that has started.
+public struct RemoteCommandDocument: Codable, Hashable, Sendable {
+  /// Its id.
+  public var id: String
+
+  /// A command.
+  public init(id: String) { self.id = id }
+}
+
+/// Asks what a command has done next: the body of `POST /v1/commands/{id}`.
+public struct RemoteStepRequest: Codable, Hashable, Sendable {
+  /// How many steps the caller has received. Repeating a number returns the same step.
+  public var number: Int
+  /// The answer to the request in the previous step, if there is one.
+  public var answer: String?
+
+  /// A request.
+  public init(number: Int, answer: String? = nil) {
+    self.number = number
+    self.answer = answer
+  }
+}
+
+/// What a command has done since the previous step.
+public struct RemoteStepDocument: Codable, Hashable, Sendable {
+  /// What it has written to standard error.
+  public var errors: Data = Data()
+  /// What it has written to standard output.
+  public var output: Data = Data()
+  /// What it waits for.
+  public var request: ClientRequest?
+  /// Its exit status, in the last step.
+  public var status: Int32?
+
+  /// A step in which nothing has happened.
+  public init() {}
+}
+
+/// What a command needs from the caller's computer.
+public struct ClientRequest: Codable, Hashable, Sendable {
+  /// What the caller does, and what it answers.
+  public enum Kind: String, OpenEnum {
+    /// Read the user's answer to the question that has been written.
+    case line
+    /// Return the value of the named environment variable.
+    case variable
+    /// Return the text of the named file.
+    case file
+    /// Upload a tar archive that has the named files and folders as `0`, `1` and so on. Return the working directory.
+    case upload
+    /// Afterwards, log in to the named host, with `script` for an interactive shell.
+    case shell
+    /// Afterwards, forward `port` of the named host.
+    case tunnel
+    /// Afterwards, download the results of the named job.
+    case download
+    case unknown
+  }
+
+  /// What to do.
+  public var kind: Kind
+  /// With what.
+  public var names: [String]
+  /// The remote command for a shell that outlives its connection.
+  public var script: String?
+  /// The port of a tunnel.
+  public var port: Int?
+
+  /// A request.
+  public init(_ kind: Kind, _ names: [String] = []) {
+    self.kind = kind
+    self.names = names
+  }
+}
+
+extension API {
+  /// Starts a command.
+  public static let startCommand = APIRoute<RemoteCommandRequest, RemoteCommandDocument>(
+    .post, "commands", access: .token, repetition: .atMostOnce)
+  /// Waits for a command's next step.
+  public static let followCommand = APIRoute<RemoteStepRequest, RemoteStepDocument>(
+    .post, "commands/:id", access: .token)
+  /// Ends a command, as Ctrl-C would. What it has bought stays.
+  public static let interruptCommand = APIRoute<NoBody, RemoteCommandDocument>(.delete, "commands/:id", access: .token)
+  /// Takes a piece of the archive that a command has asked for.
+  public static let uploadToCommand = APIRoute<RawContent, RemoteCommandDocument>(
+    .put, "commands/:id/upload", access: .token)
+}

@@ -1,0 +1,91 @@
+import Files
+import Foundation
+import Programs
+import WorkerProtocol
+
+/// What the node keeps for an API token that is used from another computer, in `team/NAME` of its directory.
+package struct TeamFolder: Sendable {
+  package static let parent: String = "team"
+  /// A lease lets in this many of the computers that have used its token last.
+  private static let keptKeys: Int = 4
+
+  package let path: String
+  private let directory: DataDirectory
+
+  /// - Parameter token: the name of a token that exists, which is safe in a path.
+  package init(_ token: String, in directory: DataDirectory) {
+    self.directory = directory
+    path = URL(fileURLWithPath: directory.resolve("\(Self.parent)/\(token)")).path
+  }
+
+  package static func all(in directory: DataDirectory) throws(FileError) -> [TeamFolder] {
+    try Folder.names(in: directory.resolve(parent)).map { TeamFolder($0, in: directory) }
+  }
+
+  /// Has a folder for each running command.
+  package var commands: String { path + "/commands" }
+  /// Has a folder for each job's outputs.
+  package var results: String { "\(path)/\(JobFolder.results)" }
+
+  /// The jobs whose outputs are here.
+  private func jobs() throws(FileError) -> [JobFolder] {
+    try Folder.names(in: results).filter { !$0.hasPrefix(".") }.map { JobFolder($0, in: directory) }
+  }
+
+  /// Deletes the outputs and the log of a job that is done.
+  package func discard(_ job: JobFolder) throws {
+    if job.exists { try WholeFile.replace(job.file("log"), with: "[its log and its outputs have been deleted]\n") }
+    try Program.remove("\(results)/\(job.id)")
+  }
+
+  package func discardJobs(endedBeforeMs oldestMs: Int64) throws {
+    for job in try jobs() where job.isDone {
+      // A launch that was interrupted may have left results without a job.
+      let lastChange = FileVersion(of: job.file("log")) ?? FileVersion(of: "\(results)/\(job.id)")
+      if let lastChange, lastChange.modifiedMs < oldestMs { try discard(job) }
+    }
+  }
+
+  // MARK: Room
+
+  /// Why so many more bytes do not fit; nil if they do. The folders of the token's jobs count too.
+  package func obstacle(toAdding bytes: Int64, limitBytes: Int64) -> String? {
+    do {
+      let usedBytes = try usedBytes()
+      guard usedBytes + bytes > limitBytes else { return nil }
+      return "your token may store \(ByteText.format(limitBytes)) on the node, and that is not enough: it has "
+        + "\(ByteText.format(usedBytes)) there. Delete a job's outputs with `p2pnode job ID discard`, or ask the "
+        + "node's owner to raise team.disk"
+    } catch {
+      return "cannot measure your files on the node: \(error)"
+    }
+  }
+
+  private func usedBytes() throws -> Int64 {
+    let paths = try [path] + jobs().map { $0.file("") }
+    // du fails if a file vanishes meanwhile, but its total is still right.
+    let outcome = try Program.outcome(
+      of: "du", ["--summarize", "--total", "--block-size=1", "--files0-from=-"], input: paths.joined(separator: "\0"),
+      within: .seconds(60))
+    let total = String(decoding: outcome.output, as: UTF8.self).split(separator: "\n").last?.prefix(while: \.isNumber)
+    guard let bytes = total.flatMap({ Int64($0) }) else { throw FileError.unreadable(path: path, errno: EIO) }
+    return bytes
+  }
+
+  // MARK: Keys
+
+  private var keysFile: String { path + "/keys" }
+
+  /// The ssh keys for the token's new leases. They stay out of ``LeaseKeys``, which go into every lease.
+  package func keys() throws(FileError) -> [String] {
+    let text = String(decoding: try WholeFile.readIfPresent(keysFile) ?? [], as: UTF8.self)
+    return text.split(separator: "\n").compactMap { SSHPublicKey(String($0))?.key }
+  }
+
+  package func remember(_ key: SSHPublicKey) throws(FileError) {
+    let known = try keys()
+    guard known.last != key.key else { return }
+    let latest = (known.filter { $0 != key.key } + [key.key]).suffix(Self.keptKeys)
+    try WholeFile.replace(keysFile, with: latest.joined(separator: "\n") + "\n")
+  }
+}

@@ -1,0 +1,106 @@
+import Foundation
+import HTTPTypes
+import Hummingbird
+import Logging
+import Market
+import NIOCore
+import NIOPosix
+import NodeAPI
+import NodeFiles
+import Programs
+import Synchronization
+import WorkerProtocol
+
+/// Lets the holder of an API token use the node from another computer.
+///
+/// The node runs this very program for the caller, so that words, plans and questions exist only once.
+final class TeamFeature: NodeFeature {
+  static let settingsSections: [any SettingsSection.Type] = [TeamSettings.self]
+
+  private static let maximumPieceBytes: Int = 16 << 20
+  /// How long the outputs of a finished job are kept.
+  private static let keptMilliseconds: Int64 = 14 * 86_400_000
+
+  private let context: NodeContext
+  private let commands: RemoteCommands
+  private let settings: Mutex<TeamSettings>
+
+  init(_ context: NodeContext, tokens: any TokenAuthority) throws {
+    self.context = context
+    commands = RemoteCommands(directory: context.directory, tokens: tokens, logger: context.logger)
+    settings = Mutex(context.settings.section())
+    // A crash leaves uploads behind.
+    for folder in try TeamFolder.all(in: context.directory) { try Program.remove(folder.commands) }
+  }
+
+  func apply(_ new: NodeSettings) async { settings.withLock { $0 = new.section() } }
+
+  func run() async throws {
+    async let expiry: Void = Periodic.run(every: .seconds(3600)) {
+      // The pool refuses work only while the node stops.
+      try? await NIOThreadPool.singleton.runIfActive { self.discardOldResults() }
+    }
+    await Periodic.run(every: .seconds(1)) { await self.commands.sweep() }
+    await commands.endAll()
+    await expiry
+  }
+
+  func addRoutes(to routes: inout Routes) {
+    routes.add(API.startCommand) { try await self.start($0) }
+    routes.add(API.followCommand) { request in
+      let id = try request.parameter("id")
+      let step = try await self.commands.command(id, of: Caller.token).step(for: request.body())
+      if step.status != nil { await self.commands.end(id) }
+      return step
+    }
+    routes.add(API.interruptCommand) { request in
+      let id = try request.parameter("id")
+      _ = try await self.commands.command(id, of: Caller.token)
+      await self.commands.end(id)
+      return RemoteCommandDocument(id: id)
+    }
+    routes.add(API.uploadToCommand) { request in
+      let id = try request.parameter("id")
+      try await Self.receive(request, for: self.commands.command(id, of: Caller.token))
+      return RemoteCommandDocument(id: id)
+    }
+  }
+
+  private func start(_ call: RouteRequest<RemoteCommandRequest>) async throws -> RemoteCommandDocument {
+    let request = try await call.body()
+    guard let token = Caller.token, let secret = call.http.apiToken else {
+      throw Problem.badRequest("commands run only under an API token; create one with `p2pnode token create`")
+    }
+    if let text = request.sshKey, SSHPublicKey(text)?.key.wholeMatch(of: /ssh-ed25519 .{68}/) == nil {
+      throw Problem.badRequest("ssh_key is \"\(text.excerpt)\"; allowed: a public Ed25519 key")
+    }
+    guard (20...1000).contains(request.columns ?? 80), (-1440...1440).contains(request.utcOffsetMinutes ?? 0) else {
+      throw Problem.badRequest("columns must be 20 to 1000, and utc_offset_minutes -1440 to 1440")
+    }
+    let limitBytes = settings.withLock { $0.diskLimitBytes }
+    let id = try await commands.start(request, token: token, secret: secret, diskLimitBytes: limitBytes)
+    return RemoteCommandDocument(id: id)
+  }
+
+  private static func receive(_ request: RouteRequest<RawContent>, for command: RemoteCommand) async throws {
+    guard let length = request.http.headers[.contentLength].flatMap({ Int($0) }), length <= maximumPieceBytes else {
+      throw Problem.badRequest("a piece of an upload needs a Content-Length of at most \(maximumPieceBytes)")
+    }
+    var offset = try request.number("offset", allowed: 0...(1 << 60)) ?? 0
+    await command.noteClient()
+    try await NIOThreadPool.singleton.runIfActive { try command.checkRoom(forBytes: length) }
+    for try await bytes in request.http.body {
+      try await NIOThreadPool.singleton.runIfActive { [offset] in try command.write(bytes, at: offset) }
+      offset += bytes.readableBytes
+    }
+  }
+
+  private func discardOldResults() {
+    let oldestMs = context.clock.now.milliseconds - Self.keptMilliseconds
+    do {
+      for folder in try TeamFolder.all(in: context.directory) { try folder.discardJobs(endedBeforeMs: oldestMs) }
+    } catch {
+      context.logger.warning("could not delete old results", metadata: ["why": "\(error)"])
+    }
+  }
+}
