@@ -1,0 +1,132 @@
+"""The `p2pnode` command. It has words of its own only for logging in and for ssh, and the node runs all others."""
+
+from __future__ import annotations
+
+import argparse
+import getpass
+import io
+import os
+import sys
+from pathlib import Path
+
+from . import shells, ssh
+from .commands import RemoteCommand
+from .connection import Connection
+from .errors import Refused
+from .login import Login, login_file
+from .results import download_results
+
+HELP = """\
+Rent GPUs and run tasks through your team's node.
+
+USAGE: p2pnode <command>
+
+  login       Use the node and the token in a link. logout forgets them.
+  rent        Rent a machine with GPUs, and open a shell on it.
+  launch      Run a task on rented GPUs and download its outputs.
+  leases      List your leases. See also lease, extend and end.
+  jobs        List your jobs. See also job.
+  ssh         Open a shell in a lease. See also open.
+  ssh-config  Let ssh, scp and editors reach your leases.
+  book        Show what is on offer. See also quote and classes.
+  token       Show your budget.
+
+p2pnode help COMMAND explains a command."""
+OWN_COMMANDS = ("login", "logout", "ssh-config", "connect")
+INTERRUPTED_STATUS = 130
+
+
+def main() -> int:
+    for stream in (sys.stdout, sys.stderr):
+        # A redirected stream on Windows may lack characters of a job's log.
+        if isinstance(stream, io.TextIOWrapper):
+            stream.reconfigure(errors="replace")
+    try:
+        return run(sys.argv[1:])
+    except BrokenPipeError:
+        # A reader such as `head` has all that it wants. Python would complain about the stream as it exits.
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        return 1
+    except (Refused, OSError) as error:
+        print(f"error: {error}", file=sys.stderr)
+        return 1
+    except KeyboardInterrupt:
+        print(file=sys.stderr)
+        return INTERRUPTED_STATUS
+
+
+def run(words: list[str]) -> int:
+    if len(words) == 2 and words[0] == "help" and words[1] in OWN_COMMANDS:
+        words = [words[1], "--help"]
+    name = words[0] if words else "help"
+    if name == "login":
+        return log_in(words[1:])
+    if name == "logout":
+        argparse.ArgumentParser("p2pnode logout", description="Forget the node and the token.").parse_args(words[1:])
+        login_file().unlink(missing_ok=True)
+        return 0
+
+    login = None if name == "mcp" else Login.find(allows_unencrypted=words[:2] == ["connect", "--allow-unencrypted"])
+    if login is None and (program := full_program()):
+        os.execv(program, [str(program), *words])
+    if words in ([], ["help"], ["help", "all"], ["-h"], ["--help"]):
+        print(HELP)
+        return 0
+    if name == "mcp":
+        raise Refused("mcp needs the program p2pnode, with a node on this computer")
+    if login is None:
+        raise Refused("you are not logged in. Ask the owner of your team's node for a link, and run: p2pnode login")
+    if name == "ssh-config":
+        return configure_ssh(login, words[1:])
+    if name == "connect":
+        return shells.connect(Connection(login), words[-1])
+    return run_on_node(Connection(login), words)
+
+
+def full_program() -> Path | None:
+    """The program that runs a node. Installing this package must not hide it from those who use it."""
+    for folder in os.get_exec_path():
+        path = Path(folder, "p2pnode")
+        if path.is_absolute() and path.is_file() and os.access(path, os.R_OK | os.X_OK):
+            with path.open("rb") as file:
+                if file.read(4) == b"\x7fELF":
+                    return path
+    return None
+
+
+def log_in(words: list[str]) -> int:
+    parser = argparse.ArgumentParser("p2pnode login", description="Use a team's node from this computer.")
+    parser.add_argument("link", nargs="?", help="from `p2pnode token create`; without it, you are asked")
+    parser.add_argument("--allow-unencrypted", action="store_true", help="send the token over plain HTTP")
+    arguments = parser.parse_args(words)
+    link = arguments.link or (getpass.getpass("Link: ") if sys.stdin.isatty() else sys.stdin.readline())
+    login = Login.from_link(link, arguments.allow_unencrypted)
+    status = run_on_node(Connection(login), ["token", "list"])
+    if status == 0:
+        login.save()
+        print(f"You are logged in to {login.address}. To rent a machine: p2pnode rent", file=sys.stderr)
+    return status
+
+
+def configure_ssh(login: Login, words: list[str]) -> int:
+    description = "Let ssh, scp and editors reach your leases, as hosts such as lease-52c1."
+    parser = argparse.ArgumentParser("p2pnode ssh-config", description=description)
+    parser.add_argument("--print", action="store_true", help="only print the configuration")
+    if parser.parse_args(words).print:
+        print(ssh.hosts_text(login), end="")
+    else:
+        print(f"{ssh.install_hosts(login)} now includes your leases. Try: ssh lease-NAME")
+    return 0
+
+
+def run_on_node(connection: Connection, words: list[str]) -> int:
+    # What follows the lease is for ssh on this computer.
+    node_words, ssh_words = (words[:2], words[2:]) if words[0] == "ssh" else (words, [])
+    is_interactive = sys.stdin.isatty() and sys.stdout.isatty()
+    outcome = RemoteCommand(connection, node_words, sys.stdout, sys.stderr, is_interactive).run()
+    if outcome.follow_up is None:
+        return outcome.status
+    if outcome.follow_up["kind"] == "download":
+        download_results(connection, outcome.follow_up["names"][0])
+        return outcome.status
+    return shells.log_in(connection, outcome.follow_up, ssh_words)

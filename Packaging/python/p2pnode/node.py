@@ -1,0 +1,169 @@
+"""The library. Documents are those of the node's HTTP API."""
+
+from __future__ import annotations
+
+import os
+import shlex
+import subprocess
+from collections.abc import Sequence
+from pathlib import Path
+from typing import TYPE_CHECKING, Union
+
+from . import ssh
+from .errors import Refused
+from .local import Document, LocalNode
+from .login import LINK_VARIABLE, Login
+
+if TYPE_CHECKING:
+    from .team import TeamNode
+
+# A line for the shell, or a list of arguments.
+Command = Union[str, Sequence[object]]
+
+
+def shell_line(command: Command | None) -> str | None:
+    if command is None or isinstance(command, str):
+        return command
+    return shlex.join(map(str, command))
+
+
+class Node:
+    """Your team's node, or one on this machine.
+
+    Given a link, it uses the node that the link names. Given a token or a directory, it uses the node in `data`.
+    Otherwise the first of these counts: P2PNODE_LINK; P2PNODE_TOKEN with P2PNODE_DATA; `p2pnode login`.
+    """
+
+    def __init__(
+        self,
+        token: str | None = None,
+        data: str | os.PathLike[str] | None = None,
+        program: str = "p2pnode",
+        *,
+        allow_unencrypted: bool = False,
+    ) -> None:
+        login = None
+        if token and "://" in token:
+            login = Login.from_link(token, allow_unencrypted)
+        elif not (token or data) and (LINK_VARIABLE in os.environ or "P2PNODE_TOKEN" not in os.environ):
+            login = Login.find(allow_unencrypted)
+        self._backend: LocalNode | TeamNode
+        if login is None:
+            self._backend = LocalNode(token, data, program)
+        else:
+            # A node on this machine needs none of the libraries that this imports.
+            from . import team
+
+            self._backend = team.TeamNode(login)
+
+    def quote(self, command: Command | None = None, **arguments: object) -> Document:
+        """What a task would cost, from whom, and when. Buys nothing.
+
+        `machine` and `terms` are from the provider's profile, and are missing when they are unknown.
+        """
+        return self._backend.quote(shell_line(command), arguments)
+
+    def launch(self, command: Command | None = None, **arguments: object) -> Job:
+        """Starts a task in a copy of the current directory. The job continues when this program ends.
+
+        The arguments are those of the MCP tool, such as task, gpus, gpu_class, duration, at_most, image and outputs.
+        A team's node also takes the other options of `p2pnode launch`, such as `env={"RATE": 0.1}`.
+        """
+        return Job(self, self._backend.launch(shell_line(command), arguments)["id"])
+
+    def rent(self, gpu: str | None = None, **options: object) -> Lease:
+        """Buys the best machine, with the options of `p2pnode rent`, such as `duration="2h"` and `max_price=0.5`."""
+        team = self._team
+        from .team import option_words
+
+        return Lease(self, team.run("rent", ["--yes", *option_words(options), *([gpu] if gpu else [])])["id"])
+
+    def leases(self) -> list[Lease]:
+        """The token's leases that have not ended."""
+        documents = self._team.connection.call("GET", "leases")
+        return [Lease(self, lease["id"]) for lease in documents if lease["state"] not in ("ended", "failed")]
+
+    def jobs(self) -> list[Job]:
+        """The token's jobs, newest first."""
+        return [Job(self, job["id"]) for job in self._team.connection.call("GET", "jobs")["jobs"]]
+
+    @property
+    def _team(self) -> TeamNode:
+        if isinstance(self._backend, LocalNode):
+            raise Refused("this needs a link to the node: use Node(LINK), or run `p2pnode login LINK` first")
+        return self._backend
+
+
+class Job:
+    """A task that was launched under the node's token."""
+
+    def __init__(self, node: Node, id: str) -> None:
+        self.node = node
+        self.id = id
+
+    def __repr__(self) -> str:
+        return f"Job({self.id!r})"
+
+    def status(self, wait_seconds: int = 0) -> Document:
+        """Its state, what it has spent, and its exit status."""
+        return self.node._backend.status(self.id, wait_seconds)
+
+    def wait(self) -> Document:
+        """Its status once it is over."""
+        while (status := self.status(50))["state"] not in ("succeeded", "failed", "stopped"):
+            pass
+        return status
+
+    def logs(self) -> str:
+        """The end of what it has printed."""
+        return self.node._backend.logs(self.id)
+
+    def results(self) -> list[Path]:
+        """The paths of its outputs on this computer. From a team's node, they are downloaded first."""
+        return self.node._backend.results(self.id)
+
+    def stop(self) -> Document:
+        """Fetches its outputs and ends it."""
+        return self.node._backend.stop(self.id)
+
+
+class Lease:
+    """A machine that was rented under the node's token. Its commands and copies wait until it is ready."""
+
+    def __init__(self, node: Node, id: str) -> None:
+        self.node = node
+        self.id = id
+        self._team = node._team
+        self._host = ssh.checked_host(ssh.HOST_PREFIX + id)
+
+    def __repr__(self) -> str:
+        return f"Lease({self.id[:8]!r})"
+
+    def status(self) -> Document:
+        document: Document = self._team.connection.call("GET", f"leases/{self.id}")
+        return document
+
+    def run(self, command: Command) -> subprocess.CompletedProcess[bytes]:
+        """Runs a command, and returns its exit status and its output."""
+        return ssh.run(self._team.connection.login, "ssh", [self._host, "--", shell_line(command) or ":"], True)
+
+    def upload(self, source: str | os.PathLike[str], target: str = "/workspace") -> None:
+        """Copies a file or a folder to the machine."""
+        self._copy(os.path.abspath(source), f"{self._host}:{target}")
+
+    def download(self, source: str, target: str | os.PathLike[str] = ".") -> None:
+        """Copies a file or a folder from the machine."""
+        self._copy(f"{self._host}:{source}", os.path.abspath(target))
+
+    def extend(self, duration: str) -> None:
+        """Buys more time, such as "1h"."""
+        self._team.run("extend", [self.id, "by", duration])
+
+    def end(self) -> None:
+        """Ends it and its extensions. Everything on the machine stops."""
+        self._team.run("end", [self.id])
+
+    def _copy(self, source: str, target: str) -> None:
+        done = ssh.run(self._team.connection.login, "scp", ["-r", source, target], captures=True)
+        if done.returncode != 0:
+            raise Refused(done.stderr.decode(errors="replace").strip())

@@ -1,0 +1,85 @@
+"""Shells and tunnels in a lease, and the bytes that ssh exchanges with it."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import sys
+import threading
+import time
+from typing import Any
+
+from websockets.exceptions import ConnectionClosed
+from websockets.sync.client import ClientConnection
+
+from . import ssh
+from .commands import RemoteCommand
+from .connection import Connection
+from .keys import public_key
+
+# The status with which ssh reports a failure of its own.
+LOST_STATUS = 255
+# A first connection that fails sooner has probably never worked.
+SETTLING_SECONDS = 5
+CHUNK_BYTES = 256 << 10
+
+
+def wait_for_lease(connection: Connection, name: str) -> dict[str, Any] | None:
+    """The node's request for a shell, once the lease can be used. None if the node has said why it cannot."""
+    return RemoteCommand(connection, ["ssh", name], output=sys.stderr, errors=sys.stderr).run().follow_up
+
+
+def lease_path(host: str) -> str:
+    return "leases/" + ssh.checked_host(host).removeprefix(ssh.HOST_PREFIX)
+
+
+def log_in(connection: Connection, request: dict[str, Any], words: list[str]) -> int:
+    """A shell on a terminal and tunnels come back after a lost connection. A command is not repeated."""
+    host = ssh.checked_host(request["names"][0])
+    if request["kind"] == "tunnel":
+        port = int(request["port"])
+        return keep_up(connection, host, ["-N", "-oExitOnForwardFailure=yes", f"-L{port}:127.0.0.1:{port}"])
+    if "-N" in words:
+        return keep_up(connection, host, words)
+    if not words and sys.stdin.isatty() and sys.stdout.isatty():
+        return keep_up(connection, host, ["-t", "--", request["script"]])
+    return ssh.run(connection.login, "ssh", [host, *words]).returncode
+
+
+def keep_up(connection: Connection, host: str, words: list[str]) -> int:
+    start = time.monotonic()
+    while True:
+        status = ssh.run(connection.login, "ssh", [host, *words]).returncode
+        if status != LOST_STATUS or time.monotonic() - start < SETTLING_SECONDS:
+            return status
+        print("The connection was lost. Reconnecting; press Ctrl-C to stop.", file=sys.stderr)
+        time.sleep(2)
+        request = wait_for_lease(connection, host)
+        if request is None:
+            return status
+        host = ssh.checked_host(request["names"][0])
+        if connection.call("GET", lease_path(host))["state"] in ("ended", "failed"):
+            print(f"{host} has ended.", file=sys.stderr)
+            return 0
+
+
+def connect(connection: Connection, host: str) -> int:
+    """Is the ProxyCommand of ssh."""
+    lease = connection.call("GET", lease_path(host))
+    is_open = lease["state"] == "ready" and public_key() in lease.get("setup", {}).get("keys", [])
+    if not is_open and wait_for_lease(connection, host) is None:
+        return 1
+    with connection.websocket(lease_path(host) + "/ssh") as socket, contextlib.suppress(ConnectionClosed):
+        # Windows cannot wait for a pipe and a socket at once.
+        threading.Thread(target=send_input, args=[socket], daemon=True).start()
+        while True:
+            sys.stdout.buffer.write(socket.recv(decode=False))
+            sys.stdout.buffer.flush()
+    return 0
+
+
+def send_input(socket: ClientConnection) -> None:
+    with contextlib.suppress(ConnectionClosed):
+        while chunk := os.read(sys.stdin.fileno(), CHUNK_BYTES):
+            socket.send(chunk)
+    socket.close()

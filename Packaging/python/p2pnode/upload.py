@@ -1,0 +1,90 @@
+"""Sends a task's sources to the node as a tar archive, in pieces that can be repeated."""
+
+from __future__ import annotations
+
+import io
+import os
+import tarfile
+import time
+from pathlib import Path
+
+from . import project
+from .connection import Connection
+from .progress import Progress
+
+SMALLEST_PIECE = 64 << 10
+FIRST_PIECE = 1 << 20
+# The node takes no more at once, and waits 20 seconds for it.
+LARGEST_PIECE = 16 << 20
+QUICK_SECONDS = 3
+
+
+class PieceWriter(io.BufferedIOBase):
+    """A file whose bytes go to the node. The pieces grow and shrink with the speed of the line."""
+
+    def __init__(self, connection: Connection, path: str, progress: Progress) -> None:
+        self._connection = connection
+        self._path = path
+        self._progress = progress
+        self._unsent = bytearray()
+        self._sent_bytes = 0
+        self._piece_bytes = FIRST_PIECE
+
+    def tell(self) -> int:
+        return self._sent_bytes + len(self._unsent)
+
+    def write(self, content: bytes) -> int:  # type: ignore[override]
+        self._unsent += content
+        while len(self._unsent) >= self._piece_bytes:
+            self._connection.retrying(self._send_piece)
+        return len(content)
+
+    def finish(self) -> None:
+        while self._unsent:
+            self._connection.retrying(self._send_piece)
+        self._progress.finish()
+
+    def _send_piece(self) -> None:
+        size = self._piece_bytes
+        piece = bytes(self._unsent[:size])
+        # This stays if the attempt fails or is slow.
+        self._piece_bytes = max(SMALLEST_PIECE, size // 2)
+        start = time.monotonic()
+        headers = {"Content-Type": "application/octet-stream"}
+        self._connection.send("PUT", self._path, params={"offset": self._sent_bytes}, content=piece, headers=headers)
+        if time.monotonic() - start < QUICK_SECONDS:
+            self._piece_bytes = min(LARGEST_PIECE, size * 2)
+        del self._unsent[: len(piece)]
+        self._sent_bytes += len(piece)
+        self._progress.show(self._sent_bytes)
+
+
+def upload(connection: Connection, command: str, sources: list[str]) -> None:
+    members: dict[str, Path] = {}
+    for index, typed in enumerate(sources):
+        source = project.resolve_source(typed)
+        for path in project.entries(source):
+            members[(str(index) / path.relative_to(source)).as_posix()] = path
+    total_bytes = sum(path.stat().st_size for path in members.values() if path.is_file())
+    writer = PieceWriter(connection, f"commands/{command}/upload", Progress("Uploading", total_bytes))
+    with tarfile.TarFile(fileobj=writer, mode="w", copybufsize=FIRST_PIECE) as archive:
+        for name, path in members.items():
+            add_member(archive, name, path)
+    writer.finish()
+
+
+def add_member(archive: tarfile.TarFile, name: str, path: Path) -> None:
+    status = path.stat()
+    member = tarfile.TarInfo(name)
+    member.mtime = status.st_mtime
+    member.mode = 0o755
+    if path.is_dir():
+        member.type = tarfile.DIRTYPE
+        archive.addfile(member)
+        return
+    with path.open("rb") as file:
+        # Windows has no bit for that.
+        is_program = file.peek(2).startswith(b"#!") if os.name == "nt" else status.st_mode & 0o100
+        member.mode = 0o755 if is_program else 0o644
+        member.size = status.st_size
+        archive.addfile(member, file)
