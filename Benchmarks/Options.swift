@@ -31,9 +31,9 @@ struct Options: Sendable {
   static let help = """
     usage: make bench ARGS="OPTIONS"
 
-      --only NAME,...   measure these sections (book, replay, verify, node, market, streams, serve, speed) or workloads
-                        (book/rectangle) and nothing else; without it: book, node, streams, serve, and of market
-                        reference, unusable, race and server
+      --only NAME,...   measure these sections (book, replay, verify, node, market, streams, serve, speed, team) or
+                        workloads (book/rectangle) and nothing else; without it: book, node, streams, serve, team, and
+                        of market reference, unusable, race and server
       --replay          the same as --only replay: the real offers and a week of the real demand
       --runs N          run each workload N times, in turn with the others; 1 to 100, 5 without it
       --quick           small workloads, to see that everything works: its numbers say nothing
@@ -106,7 +106,7 @@ struct Selection: Hashable, Sendable {
     ("book", BookSection.workloads), ("replay", []), ("verify", []),
     ("node", ["ingest", "settle", "trades", "backlog", "growth", "history", "idle", "cluster", "few-renters"]),
     ("market", ["reference", "released", "traffic", "unusable", "race", "server"]), ("streams", []), ("serve", []),
-    ("speed", ["stand-ins", "near", "far"]),
+    ("speed", ["stand-ins", "near", "far"]), ("team", []),
   ]
 
   /// The names that can be selected, for an error.
@@ -118,7 +118,9 @@ struct Selection: Hashable, Sendable {
 
   /// What is measured when nothing is selected.
   init() {
-    names = ["book", "node", "market/reference", "market/unusable", "market/race", "market/server", "streams", "serve"]
+    names = [
+      "book", "node", "market/reference", "market/unusable", "market/race", "market/server", "streams", "serve", "team",
+    ]
   }
 
   /// The names in `list`, which commas separate.

@@ -1,0 +1,256 @@
+"""Two members use a team's node behind nginx, from computers that have only Python and ssh.
+
+usage: team.py P2PNODE DATA SCRATCH
+"""
+
+import csv
+import json
+import os
+import shutil
+import socket
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+import httpx
+import trustme
+
+program, data = sys.argv[1:3]
+scratch = Path(sys.argv[3])
+packaging = Path(__file__).resolve().parents[3] / "Packaging"
+
+
+def until(condition, what):
+    deadline = time.monotonic() + 120
+    while not (result := condition()):
+        assert time.monotonic() < deadline, what
+        time.sleep(0.2)
+    return result
+
+
+def finished(words, succeeds=True, **options):
+    """What a program writes to standard output, or to standard error if it is meant to fail."""
+    done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=240, **options)
+    assert (done.returncode == 0) == succeeds, done
+    return done.stdout.strip() if succeeds else done.stderr
+
+
+def owner(*words, succeeds=True, token=None):
+    variables = {"P2PNODE_DATA": data} | ({"P2PNODE_TOKEN": token} if token else {})
+    return finished([program, *words], succeeds, env=os.environ | variables)
+
+
+class Proxy:
+    """nginx with the shipped configuration."""
+
+    def __init__(self):
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            self.port = free.getsockname()[1]
+        authority = trustme.CA()
+        self.authority = str(scratch / "authority.pem")
+        authority.cert_pem.write_to_path(self.authority)
+        authority.issue_cert("localhost").private_key_and_cert_chain_pem.write_to_path(scratch / "server.pem")
+        site = (packaging / "nginx" / "p2pnode.conf").read_text()
+        site = site.replace("listen 443", f"listen 127.0.0.1:{self.port}")
+        site = site.replace("http://127.0.0.1:8080", Path(data, "api.cookie").read_text().split()[0])
+        for name in ("fullchain", "privkey"):
+            site = site.replace(f"/etc/letsencrypt/live/gpus.example.org/{name}.pem", str(scratch / "server.pem"))
+        main = f"daemon off; master_process off; pid {scratch}/pid; error_log {scratch}/nginx.log; events {{}}"
+        (scratch / "nginx.conf").write_text(f"{main}\nhttp {{ access_log {scratch}/nginx.log;\n{site} }}")
+        self.start()
+
+    def start(self):
+        self.process = subprocess.Popen([shutil.which("nginx") or "/usr/sbin/nginx", "-c", scratch / "nginx.conf"])
+        until(self.listens, "nginx listens")
+
+    def listens(self):
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", self.port)) == 0
+
+    def stop(self):
+        self.process.kill()
+        self.process.wait()
+
+
+class Member:
+    """Its programs see neither the node's directory nor the program."""
+
+    def __init__(self, name, budget):
+        self.home = scratch / name
+        self.project = self.home / "project"
+        self.project.mkdir(parents=True)
+        self.content = os.urandom(3_000_000)
+        (self.project / "data.bin").write_bytes(self.content)
+        (self.project / ".gitignore").write_text(".env\n")
+        (self.project / ".env").write_text(f"WHO={name}\n")
+        self.log_in(owner("token", "create", "--name", name, "--spend", budget, "--link"))
+
+    def log_in(self, link):
+        self.link = link.replace("https://localhost/", f"https://localhost:{proxy.port}/")
+        self.secret = link.split("=")[1]
+        self("login", self.link)
+
+    def line(self, *words):
+        hide = 'mount -t tmpfs none "$0" && mount --bind /dev/null "$1" && shift && exec env -i "$@"'
+        variables = {"PATH": tools, "HOME": self.home, "SSL_CERT_FILE": proxy.authority, "RATE": "0.1"}
+        variables["PYTHONPATH"] = packaging / "python"
+        assignments = [f"{name}={value}" for name, value in variables.items()]
+        return ["unshare", "--mount", "sh", "-c", hide, data, program, *assignments, *words]
+
+    def run(self, *words, succeeds=True):
+        return finished(self.line(*words), succeeds, cwd=self.project)
+
+    def __call__(self, *words, succeeds=True):
+        return self.run(sys.executable, "-m", "p2pnode", *words, succeeds=succeeds)
+
+    def start(self, *words):
+        line = self.line(sys.executable, "-m", "p2pnode", *words)
+        return subprocess.Popen(line, cwd=self.project, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+
+    def ask(self, method, path, **options):
+        """Goes to the node directly."""
+        address = Path(data, "api.cookie").read_text().split()[0]
+        headers = {"Authorization": f"Bearer {self.secret}"} | options.pop("headers", {})
+        return httpx.request(method, f"{address}/v1/{path}", headers=headers, trust_env=False, timeout=60, **options)
+
+
+def read_until(process, text):
+    assert any(text in line for line in process.stdout), f"{process.args} has not written {text}"
+
+
+def rent_and_copy():
+    for member in members:
+        member.lease = member("rent", "h100", "--for", "10m", "--yes", "--detach")
+    for member, other in (members, reversed(members)):
+        member("ssh-config")
+        host = f"lease-{member.lease}"
+        member.run("scp", "-F", member.home / ".ssh/config", "data.bin", f"{host}:/workspace/")
+        member.run("scp", "-F", member.home / ".ssh/config", f"{host}:/workspace/data.bin", member.home)
+        assert (member.home / "data.bin").read_bytes() == member.content
+        assert other.lease not in member("leases")
+        member("ssh", other.lease, "true", succeeds=False)
+        member("end", other.lease, succeeds=False)
+        assert member.ask("GET", f"leases/{other.lease}/ssh").status_code == 404
+    keys = [(member.home / ".p2pnode-client/key/id_ed25519.pub").read_text().split()[1] for member in members]
+    assert keys[1] not in vision("lease", vision.lease, "--json")
+    assert keys[0] not in Path(data, "ssh/authorized_keys").read_text()
+
+    # As from a second computer.
+    shutil.rmtree(vision.home / ".p2pnode-client/key")
+    assert vision("ssh", vision.lease, "echo $((6 * 7))") == "42"
+    for member in members:
+        member("end", member.lease)
+
+
+def launch_and_return():
+    task = "echo started $WHO $RATE; test ! -e .env; until [ -e /tmp/go ]; do sleep 0.2; done; cp data.bin outputs/"
+    words = ["launch", "--yes", "--for", "5m", "--env-file", ".env", "--env", "RATE", "--", f"set -e; {task}"]
+    followers = [member.start(*words) for member in members]
+    for member, follower in zip(members, followers, strict=True):
+        read_until(follower, f"started {member.home.name} 0.1")
+        [member.job] = json.loads(member("jobs", "--json"))
+
+    # One closes the laptop and later loses its secret. The other's connection breaks.
+    followers[0].kill()
+    vision.log_in(owner("token", "rotate", "vision", "--link"))
+    proxy.stop()
+    proxy.start()
+    for member in members:
+        member("ssh", member.job["host"], "touch /tmp/go")
+    assert followers[1].wait(240) == 0
+    vision("job", vision.job["id"], "logs", "--follow")
+    assert vision("job", vision.job["id"], "results") == f"p2pnode-results/{vision.job['id']}"
+
+    for member, other in (members, reversed(members)):
+        job = member.job["id"]
+        assert (member.project / f"p2pnode-results/{job}/outputs/data.bin").read_bytes() == member.content
+        other("job", job, "logs", succeeds=False)
+        other("launch", "--dry-run", "--resume", job, "--", "true", succeeds=False)
+        assert other.ask("GET", f"jobs/{job}/result", params={"name": "outputs/data.bin"}).status_code == 404
+        assert member.ask("GET", f"jobs/{job}/result", params={"name": "../../keys"}).status_code == 404
+    speech("job", speech.job["id"], "stop")
+
+
+def library():
+    script = f"""
+import p2pnode
+node = p2pnode.Node()
+job = node.launch(task="workdir: .\\nrun: wc -c < data.bin > outputs/size; exit 3", duration="5m")
+assert job.wait()["status"] == 3 and [path.read_text() for path in job.results()] == ["3000000\\n"], job.logs()
+job.stop()
+try:
+    p2pnode.Node({speech.link!r}).rent(duration="2h")
+except p2pnode.Refused as refusal:
+    assert "left" in str(refusal), refusal
+else:
+    raise AssertionError("speech has exceeded its budget")
+lease = node.rent("h100", duration="10m")
+assert lease.run(["echo", "a b"]).stdout == b"a b\\n"
+lease.extend("5m")
+print(lease.id[:8])
+"""
+    return vision.run(sys.executable, "-c", script)
+
+
+def server_stays_private():
+    def refusal(*words):
+        return vision(*words, succeeds=False)
+
+    dry_run = ["launch", "--dry-run"]
+    assert "has no value" in refusal(*dry_run, "--env", "SERVER_SECRET", "--", "true")
+    assert "No such file" in refusal(*dry_run, "--env-file", f"{data}/config.yaml", "--", "true")
+    assert "forwards no ports" in refusal(*dry_run, "--serve", "8000", "--", "true")
+    assert "--data names" in refusal("leases", "--data", data)
+    for words in (["backup", "copy.tar"], ["verify", "/etc/passwd"], ["job", vision.job["id"], "run"], ["run"]):
+        assert "only on the node's own computer" in refusal(*words)
+    (vision.project / "large.bin").write_bytes(bytes(45_000_000))
+    assert "raise team.disk" in refusal(*dry_run, "--", "true")
+    (vision.project / "large.bin").unlink()
+    until(lambda: not list(Path(data, "team/vision/commands").iterdir()), "the uploads are removed")
+    vision("job", vision.job["id"], "discard")
+    assert vision.ask("GET", f"jobs/{vision.job['id']}/results").json() == []
+
+    start = {"json": {"words": ["classes"]}, "headers": {"Idempotency-Key": "once"}}
+    command = vision.ask("POST", "commands", **start).json()["id"]
+    assert vision.ask("POST", "commands", **start).json()["id"] == command
+    assert speech.ask("POST", f"commands/{command}", json={"number": 0}).status_code == 404
+    first, again = (vision.ask("POST", f"commands/{command}", json={"number": 0}).json() for _ in range(2))
+    assert first == again and first["output"]
+
+
+def owner_stays_in_control(lease):
+    assert "left" in owner("rent", "--yes", "--for", "2h", token=speech.secret, succeeds=False)
+    assert "cannot use backup" in owner("backup", "copy.tar", token=speech.secret, succeeds=False)
+    owner("connect", lease, token=speech.secret, succeeds=False)
+    assert vision.job["id"] not in owner("jobs", token=speech.secret)
+    assert json.loads(owner("token", "budget", "speech", "20/week", "--json"))["left_micros"] > 19_000_000
+
+    shell = vision.start("ssh", lease, "echo open; cat")
+    read_until(shell, "open")
+    assert f"p2pnode end {lease[:4]}" in owner("token", "revoke", "vision")
+    assert shell.wait(60) == 255
+    assert "revoked" in vision("leases", succeeds=False)
+
+    purchases = list(csv.DictReader(owner("export").splitlines()))
+    assert {row["token"] for row in purchases} == {"vision", "speech"}
+    assert all(token["month_micros"] > 0 for token in json.loads(owner("token", "list", "--json")))
+    assert "p2pt_" not in (scratch / "nginx.log").read_text()
+
+
+tools = scratch / "tools"
+tools.mkdir()
+for tool in ("ssh", "scp", "ssh-keygen"):
+    (tools / tool).symlink_to(shutil.which(tool))
+until(Path(data, "api.cookie").exists, "the node listens")
+until(lambda: "h100" in owner("book"), "a machine is on offer")
+proxy = Proxy()
+try:
+    members = vision, speech = Member("vision", "20/day"), Member("speech", "1/day")
+    rent_and_copy()
+    launch_and_return()
+    rented = library()
+    server_stays_private()
+    owner_stays_in_control(rented)
+finally:
+    proxy.stop()
