@@ -10,7 +10,7 @@ import Market
 /// | walk, in time | disk, which is only observed |
 /// | fill or walk, late | another ping, which decides whether the machine is to blame |
 public struct SpeedAttempt: Sendable {
-  /// What has come of a request.
+  /// The outcome of a request.
   public enum Reply: Sendable {
     case answer(SpeedAnswer)
     /// Nothing came within ``SpeedAttempt/timeoutSeconds``.
@@ -107,7 +107,7 @@ public struct SpeedAttempt: Sendable {
   private var diskMegabytes: Int64 { min(max(1, promised[.disk] / 8), 256) }
   private var allowanceMs: Int64 { min(roundTripMs, Self.longestAllowanceMs) + Self.slackMs }
 
-  /// Takes what has come of the request.
+  /// Takes the outcome of the request.
   ///
   /// - Parameter stalledMs: the part of the time for which the renter's own computer was too busy to listen.
   public mutating func receive(_ reply: Reply, afterMs elapsedMs: Int64, stalledMs: Int64) {

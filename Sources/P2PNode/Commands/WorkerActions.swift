@@ -143,6 +143,9 @@ extension WorkerCommand {
   private func check(hasOwnOptions: Bool) async throws {
     let findings = try await findings(hasOwnOptions: hasOwnOptions)
     try Self.show(findings)
+    if let speed = findings.compactMap(\.speeds).flatMap(\.values).slowest {
+      try say("The slowest GPU can promise \(speed.text()).")
+    }
     if let path = actions.report {
       let text = CheckReport.text(of: findings, version: Version.text)
       // Not by renaming, which as root would replace a path such as /dev/stdout.

@@ -80,7 +80,13 @@ struct RentalDialog {
         hasFailed = watch.hasFailed(lease, now: nowMs)
         return hasFailed
       })
-    guard hasFailed else { return lease }
+    let failedTest = lease.speed.flatMap { $0.isFailure ? $0 : nil }
+    guard hasFailed else {
+      if let failedTest {
+        Terminal.write("warning: the machine \(failedTest.text(promised: lease.machine?.speed))", to: .error)
+      }
+      return lease
+    }
     var reason = lease.reason ?? "its time is over"
     if !lease.isOver {
       reason = "the machine did not become ready"
@@ -89,6 +95,9 @@ struct RentalDialog {
     }
     Terminal.write(
       TerminalText.clean("Lease \(lease.name) has failed: \(reason). Looking for another machine."), to: .error)
+    if failedTest?.verdict == .missed {
+      Terminal.write("You owe nothing for that lease. To keep a slow machine, set speed_test: stay.", to: .error)
+    }
     return nil
   }
 

@@ -35,7 +35,12 @@ extension LeaseRuntime {
         let report = await testSpeed(promised, of: lease.sale, onlyIfIdle: lease.record.isAccepted)
       {
         handle(.speedTested(ready.trade, report))
-        if lease.isUnderReview, report.isFailure { result = .broken(report.text(promised: promised)) }
+        if lease.isUnderReview {
+          let finding = report.text(promised: promised)
+          logger.notice(
+            "repeated a renter's speed test", metadata: ["lease": "\(ready.trade.short())", "machine": "\(finding)"])
+          if report.isFailure { result = .broken(finding) }
+        }
       }
       handle(.checked(ready, result))
     }
