@@ -101,12 +101,15 @@ struct LinkTests {
     }
   }
 
-  /// The subcommands that the root command lists (`InitCommand.self` is `init`), and the declared commands.
+  /// The subcommands that the root command lists (`InitCommand.self` is `init`), the declared commands, and the
+  /// Python client's own.
   private static func subcommands() throws -> Set<String> {
     let source = try Repository.text("Sources/P2PNode/Commands/RootCommand.swift")
+    let client = try Repository.text("Packaging/python/p2pnode/cli.py")
+    let pythonCommands = client.matches(of: /name == "([a-z]+)"/).map { String($0.1) }
     let suffix = "Command.self"
     return Set(
       source.split { !($0.isLetter || $0 == ".") }.filter { $0.hasSuffix(suffix) }
-        .map { $0.dropLast(suffix.count).lowercased() } + CommandCatalog.names)
+        .map { $0.dropLast(suffix.count).lowercased() } + CommandCatalog.names + pythonCommands)
   }
 }

@@ -18,6 +18,7 @@ from typing import Any, TextIO
 from .connection import Connection
 from .errors import Refused
 from .keys import public_key
+from .project import resolve_source
 from .upload import upload
 
 # The node takes 64 KiB in a request.
@@ -93,8 +94,9 @@ class RemoteCommand:
         if kind == "file" and (names[0] in self.words[1:] or self._is_value_of(("--env-file",), names[0])):
             return self.files[names[0]] if names[0] in self.files else read_text(Path(names[0]))
         if kind == "upload" and self.words[0] == "launch":
-            upload(self.connection, command, names)
-            return Path.cwd().as_posix()
+            sources = [resolve_source(name) for name in names]
+            upload(self.connection, command, sources)
+            return "\0".join(source.as_posix() for source in sources)
         if kind in ("shell", "tunnel", "download"):
             self._follow_up = request
             return None
@@ -106,6 +108,8 @@ class RemoteCommand:
 
 
 def read_text(path: Path) -> str:
+    if not path.exists():
+        raise Refused(f"cannot read {path}: no such file")
     with path.open("rb") as file:
         content = file.read(LARGEST_FILE + 1)
     if len(content) > LARGEST_FILE:

@@ -8,6 +8,7 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any, TypeVar
+from urllib.request import getproxies
 
 import httpx
 from websockets.exceptions import InvalidStatus, WebSocketException
@@ -33,7 +34,8 @@ class Interrupted(Exception):
 
 def refusal(status: int, body: bytes) -> Refused:
     try:
-        return Refused(json.loads(body)["detail"])
+        advice = ", and log in with its link" if status == 401 else ""
+        return Refused(json.loads(body)["detail"] + advice)
     except (ValueError, KeyError, TypeError):
         return Refused(f"the server answered with HTTP status {status}, and not as a node does; check its proxy")
 
@@ -94,6 +96,10 @@ class Connection:
 
     def _unreachable(self, error: Exception) -> Refused:
         reason = f"cannot reach the node at {self.login.address}: {str(error) or type(error).__name__}"
+        if "CERTIFICATE_VERIFY_FAILED" in str(error):
+            return Refused(f"{reason}. If your team has its own certificate, set SSL_CERT_FILE to that file")
+        if self._uses_proxy and getproxies().keys() & {"http", "https", "all"}:
+            reason += ", possibly because of the proxy that this computer is set to use"
         if isinstance(error, httpx.ConnectError) and not self._has_answered:
             return Refused(reason)
         return Refused(f"{reason}. Before you repeat a purchase, check `p2pnode leases` and `p2pnode jobs`")

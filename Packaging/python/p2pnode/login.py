@@ -54,7 +54,7 @@ class Login:
     @classmethod
     def from_link(cls, link: str, allows_unencrypted: bool = False) -> Login:
         try:
-            parts = urlsplit(link.strip().strip("'\""))
+            parts = urlsplit(link.strip().strip("'\"<>."))
             is_address = parts.scheme in ("http", "https") and parts.hostname and parts.port != 0
         except ValueError:
             is_address = False

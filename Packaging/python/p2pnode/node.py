@@ -83,6 +83,10 @@ class Node:
         documents = self._team.connection.call("GET", "leases")
         return [Lease(self, lease["id"]) for lease in documents if lease["state"] not in ("ended", "failed")]
 
+    def job(self, id: str) -> Job:
+        """A job that the token has launched earlier."""
+        return Job(self, self._backend.status(id, 0)["id"])
+
     def jobs(self) -> list[Job]:
         """The token's jobs, newest first."""
         return [Job(self, job["id"]) for job in self._team.connection.call("GET", "jobs")["jobs"]]

@@ -59,10 +59,9 @@ class PieceWriter(io.BufferedIOBase):
         self._progress.show(self._sent_bytes)
 
 
-def upload(connection: Connection, command: str, sources: list[str]) -> None:
+def upload(connection: Connection, command: str, sources: list[Path]) -> None:
     members: dict[str, Path] = {}
-    for index, typed in enumerate(sources):
-        source = project.resolve_source(typed)
+    for index, source in enumerate(sources):
         for path in project.entries(source):
             members[(str(index) / path.relative_to(source)).as_posix()] = path
     total_bytes = sum(path.stat().st_size for path in members.values() if path.is_file())

@@ -46,6 +46,20 @@ package struct TeamFolder: Sendable {
     }
   }
 
+  /// A command's text for a reader at another computer, whose client has the results in a folder of the same name.
+  package func hidingPaths(in text: Data) -> Data {
+    let node = URL(fileURLWithPath: directory.path).path
+    var hidden = text
+    for (path, replacement) in [(path + "/", ""), (" " + node, " (the team's server)")] {
+      var start = hidden.startIndex
+      while let range = hidden.range(of: Data(path.utf8), in: start..<hidden.endIndex) {
+        hidden.replaceSubrange(range, with: replacement.utf8)
+        start = range.lowerBound + replacement.utf8.count
+      }
+    }
+    return hidden
+  }
+
   // MARK: Room
 
   /// Why so many more bytes do not fit; nil if they do. The folders of the token's jobs count too.

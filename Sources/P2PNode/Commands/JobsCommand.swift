@@ -139,7 +139,7 @@ struct JobsCommand: ReportingCommand {
 }
 
 extension JobDocument {
-  fileprivate var isUnfinished: Bool { ![.succeeded, .failed, .stopped].contains(state) }
+  var isUnfinished: Bool { ![.succeeded, .failed, .stopped].contains(state) }
   fileprivate var usedMicros: Int64 { spentMicros - (reservedMicros ?? 0) }
   fileprivate var stateText: String { isQueued == true ? "queued" : state.rawValue }
 }

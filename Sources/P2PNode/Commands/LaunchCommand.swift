@@ -77,7 +77,7 @@ struct JobCommand: ReportingCommand {
       resume lets it buy again after you have restored your node.
 
       results prints the folder with its outputs. Through a team's node, it downloads them first, and discard \
-      deletes them there.
+      deletes them and the log there.
 
       Example: p2pnode job 3fa2 logs --follow
       Example: p2pnode job 3fa2 budget 50
@@ -110,7 +110,9 @@ struct JobCommand: ReportingCommand {
     switch action {
     case .run: return try await JobRunner.run(folder)
     case .results where !json: return try showResults(of: folder)
-    case .discard: try discardResults(of: folder)
+    case .discard:
+      try discardResults(of: folder)
+      return try show(folder.document(), asJSON: json, "The outputs and the log of job \(folder.id) are deleted.")
     case .logs where json:
       try folder.resume()
       while follow, try !folder.job().state.isOver { try await folder.wait(seconds: 10) }
@@ -136,7 +138,9 @@ struct JobCommand: ReportingCommand {
   }
 
   private func showResults(of folder: JobFolder) throws {
-    try Terminal.put(folder.job().results, to: .output)
+    let job = try folder.job()
+    guard job.hasResults else { throw JobError("the node has no outputs of job \(job.id)") }
+    try Terminal.put(job.results, to: .output)
     try RemoteUser.current?.ask(ClientRequest(.download, [folder.id]))
   }
 
@@ -167,6 +171,11 @@ struct JobCommand: ReportingCommand {
         "the budget", is: value ?? "", allowed: "\(spent) or more, because the job has already spent that much")
     }
     try await folder.wish { $0.budgetMicros = micros }
+    guard data.client.token != nil, let token = try await data.client.call(API.tokens).first,
+      micros - job.spentMicros > token.leftMicros
+    else { return }
+    let left = CostText.format(micros: token.leftMicros)
+    Terminal.write("warning: the job also ends when its token's budget does, of which \(left) is left", to: .error)
   }
 
   private func leaveUnattended(_ folder: JobFolder) async throws {

@@ -125,7 +125,8 @@ struct TokenCommand: AsyncParsableCommand {
       let reminders = running.map {
         "Its lease \($0.name) still costs money. To end it: \(data.directory.typed("end \($0.name)"))"
       }
-      try CommandResult(output: (["\(token.name) is revoked."] + reminders).joined(separator: "\n")).finish()
+      let ending = jobs.filter(\.isUnfinished).map { "Its job \($0.id) ends now." }
+      try CommandResult(output: (["\(token.name) is revoked."] + ending + reminders).joined(separator: "\n")).finish()
     }
   }
 }

@@ -24,7 +24,7 @@ struct Upload {
   {
     guard !mounts.isEmpty else { return }
     let typed = mounts.map { $0.source.filled(with: variables) }
-    let workingDirectory = try user.ask(ClientRequest(.upload, typed)) ?? ""
+    let origins = (try user.ask(ClientRequest(.upload, typed)) ?? "").split(separator: "\0")
     let session = user.session
     let folder = session.folder + "/files"
     let team = TeamFolder(session.token, in: directory)
@@ -35,11 +35,11 @@ struct Upload {
     }
     try Self.unpack(session.archive, into: folder)
     for (index, source) in typed.enumerated() {
-      guard let path = LocalFiles.realPath("\(folder)/\(index)") else {
+      guard let path = LocalFiles.realPath("\(folder)/\(index)"), index < origins.count else {
         throw JobError("the upload lacks \"\(source.excerpt)\"")
       }
-      let parts = "\(workingDirectory)/\(source)".split(separator: "/").filter { $0 != "." && $0 != ".." }
-      names[path] = TerminalText.clean("upload:" + parts.joined(separator: "/"))
+      let parts = origins[index].split(separator: "/").filter { $0 != "." && $0 != ".." }
+      names[path] = TerminalText.clean("upload:/" + parts.joined(separator: "/"))
       mounts[index].source = path
     }
   }

@@ -199,7 +199,7 @@ def server_stays_private():
 
     dry_run = ["launch", "--dry-run"]
     assert "has no value" in refusal(*dry_run, "--env", "SERVER_SECRET", "--", "true")
-    assert "No such file" in refusal(*dry_run, "--env-file", f"{data}/config.yaml", "--", "true")
+    assert "no such file" in refusal(*dry_run, "--env-file", f"{data}/config.yaml", "--", "true")
     assert "forwards no ports" in refusal(*dry_run, "--serve", "8000", "--", "true")
     assert "--data names" in refusal("leases", "--data", data)
     for words in (["backup", "copy.tar"], ["verify", "/etc/passwd"], ["job", vision.job["id"], "run"], ["run"]):
@@ -209,7 +209,7 @@ def server_stays_private():
     (vision.project / "large.bin").unlink()
     until(lambda: not list(Path(data, "team/vision/commands").iterdir()), "the uploads are removed")
     vision("job", vision.job["id"], "discard")
-    assert vision.ask("GET", f"jobs/{vision.job['id']}/results").json() == []
+    assert "no outputs" in refusal("job", vision.job["id"], "results")
 
     start = {"json": {"words": ["classes"]}, "headers": {"Idempotency-Key": "once"}}
     command = vision.ask("POST", "commands", **start).json()["id"]

@@ -65,7 +65,7 @@ public struct ClientRequest: Codable, Hashable, Sendable {
     case variable
     /// Return the text of the named file.
     case file
-    /// Upload a tar archive that has the named files and folders as `0`, `1` and so on. Return the working directory.
+    /// Upload a tar archive that has the named files and folders as `0`, `1` and so on. Return their paths.
     case upload
     /// Afterwards, log in to the named host, with `script` for an interactive shell.
     case shell

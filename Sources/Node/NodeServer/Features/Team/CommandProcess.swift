@@ -13,6 +13,11 @@ struct CommandProcess {
   ]
   /// More than a socket holds.
   private static let stepBytes: Int = 1 << 20
+  /// `launch` exits with its task's status, so the status alone could be taken for the end of the job.
+  private static let interruptionNotice: String =
+    "error: the node has ended this command, as it does when it stops. Your leases and jobs continue. To return to a "
+    + "job: p2pnode job ID logs --follow, and then p2pnode job ID results\n"
+  private static let interruptedStatus: Int32 = 255
 
   private let process: pid_t
   private let output: FileHandle
@@ -20,6 +25,7 @@ struct CommandProcess {
   private let requests: FileHandle
   private var unfinishedRequest: Data = Data()
   private var status: Int32?
+  private var wasInterrupted: Bool = false
 
   init(_ session: RemoteSession, secret: Substring, in directory: DataDirectory) throws {
     var environment = Program.standardEnvironment.filter { Self.inheritedVariables.contains($0.key) }
@@ -59,12 +65,13 @@ struct CommandProcess {
     // In this order, a step has all the text that came before its status or its request.
     var step = RemoteStepDocument()
     if hasExited { end() }
-    step.status = status
+    step.status = wasInterrupted ? Self.interruptedStatus : status
     unfinishedRequest += Self.available(in: requests)
     if unfinishedRequest.last == UInt8(ascii: "\n") {
       step.request = try NodeJSON.decode(ClientRequest.self, from: exchange(&unfinishedRequest, with: Data()))
     }
     step.errors = Self.available(in: errors)
+    if wasInterrupted { step.errors += Self.interruptionNotice.utf8 }
     step.output = Self.available(in: output)
     return step
   }
@@ -78,6 +85,7 @@ struct CommandProcess {
   /// Kills the command and the programs that it runs. A job's runner is in a session of its own, and continues.
   mutating func end() {
     guard status == nil else { return }
+    wasInterrupted = !hasExited
     kill(-process, SIGKILL)
     switch ProcessExit.reap(process) {
     case .status(let number): status = number

@@ -65,10 +65,9 @@ actor RemoteCommand {
   }
 
   private func record(_ step: RemoteStepDocument) throws {
-    // The client downloads results into a folder of the same name.
-    let serverPath = Data("\(folder.path)/".utf8)
     latestStep = step
-    while let range = latestStep.output.range(of: serverPath) { latestStep.output.removeSubrange(range) }
+    latestStep.errors = folder.hidingPaths(in: step.errors)
+    latestStep.output = folder.hidingPaths(in: step.output)
     stepCount += 1
     awaitsAnswer = step.request != nil
     if step.status != nil { process = nil }

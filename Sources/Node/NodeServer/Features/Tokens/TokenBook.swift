@@ -187,7 +187,7 @@ final class TokenBook: TokenAuthority {
     guard let token, token.isValid(atMs: now) else {
       var problem = Problem.unauthorized
       problem.detail =
-        "the API token is unknown, expired or revoked; `p2pnode token list` shows the node's owner the valid ones"
+        "the API token is unknown, expired or revoked; ask the node's owner for a new one"
       throw problem
     }
     return token.rules.name
