@@ -15,9 +15,10 @@ extension Job {
 
   /// Nil unless the name leads to a plain file within the results, without any link on the way.
   package func resultFile(named name: String) -> ResultFileDocument? {
-    let parts = name.split(separator: "/", omittingEmptySubsequences: false)
-    guard !name.contains("\0"), !parts.contains(where: { ["", ".", "..", Self.unfinishedFolder].contains(String($0)) })
-    else { return nil }
+    // As a `Character`, a slash could hide in a cluster with its neighbours.
+    let parts = name.unicodeScalars.split(separator: "/", omittingEmptySubsequences: false).map { String($0) }
+    let forbidden: Set<String> = ["", ".", "..", Self.unfinishedFolder]
+    guard !name.utf8.contains(0), forbidden.isDisjoint(with: parts) else { return nil }
     var path = results
     var status = stat()
     for part in parts {

@@ -47,16 +47,10 @@ package struct TeamFolder: Sendable {
   }
 
   /// A command's text for a reader at another computer, whose client has the results in a folder of the same name.
-  package func hidingPaths(in text: Data) -> Data {
-    let node = URL(fileURLWithPath: directory.path).path
+  package func hidingPath(in text: Data) -> Data {
+    let prefix = Data("\(path)/".utf8)
     var hidden = text
-    for (path, replacement) in [(path + "/", ""), (" " + node, " (the team's server)")] {
-      var start = hidden.startIndex
-      while let range = hidden.range(of: Data(path.utf8), in: start..<hidden.endIndex) {
-        hidden.replaceSubrange(range, with: replacement.utf8)
-        start = range.lowerBound + replacement.utf8.count
-      }
-    }
+    while let range = hidden.range(of: prefix) { hidden.removeSubrange(range) }
     return hidden
   }
 

@@ -8,16 +8,14 @@ import NodeConsole
 struct ExportCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "export", abstract: "Export your trades and receipts for bookkeeping.",
-    usage: "p2pnode export [--from <time>] [--to <time>] [--format csv|csv-de|json] [--offline] [--data <dir>]",
+    usage:
+      "p2pnode export [--from <time>] [--to <time>] [--format csv|csv-de|json] [--offline | --tokens] [--data <dir>]",
     discussion: """
       A trade is dated when it became final: when the maker accepted it or, for a purchase from several offers, when \
       the taker confirmed it.
 
       TIME is 2026-11-24 (the start of that day), 2026-11-24T14:00Z, 14:00 (the most recent one) or now. Times \
       without a zone are local. --from is inclusive, and --to is exclusive.
-
-      If API tokens have bought any of the trades, two more columns say which token, and what that has cost it. \
-      --offline leaves them out.
 
       Example: p2pnode export --from 2026-11-01 --to 2026-12-01 > november.csv
       """)
@@ -38,8 +36,11 @@ struct ExportCommand: AsyncParsableCommand {
   var format = Format.csv
   @Flag(help: "Read the database of a node that is not running.")
   var offline = false
+  @Flag(help: "If API tokens have bought any of the trades, add which token, and what that has cost it.")
+  var tokens: Bool = false
 
   func run() async throws {
+    guard !(offline && tokens) else { throw ValidationError("--tokens needs a running node, so leave out --offline") }
     let calendar = LocalCalendar()
     let now = CommandInterpreter.systemClock()
     let (first, end) = (try moment(from, "--from", now, calendar), try moment(to, "--to", now, calendar))
@@ -52,7 +53,8 @@ struct ExportCommand: AsyncParsableCommand {
     let interpreter = CommandInterpreter(
       client: data.client, format: format == .json ? .json(.pretty) : .text(colours: false))
     let result = await interpreter.export(
-      from: first, to: end, offline: offline ? data.directory.path : nil, isGerman: format == .germanCSV)
+      from: first, to: end, offline: offline ? data.directory.path : nil, isGerman: format == .germanCSV,
+      namesTokens: tokens)
     try result.finish()
   }
 

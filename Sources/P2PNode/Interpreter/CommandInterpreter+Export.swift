@@ -10,7 +10,9 @@ extension CommandInterpreter {
   /// The node's settled trades in a span of time, with their receipts.
   ///
   /// - Parameter offline: the directory of a stopped node whose store is to be read; nil asks the running node.
-  func export(from: Timestamp?, to: Timestamp?, offline: String?, isGerman: Bool = false) async -> CommandResult {
+  func export(from: Timestamp?, to: Timestamp?, offline: String?, isGerman: Bool = false, namesTokens: Bool = false)
+    async -> CommandResult
+  {
     var export: TradeExport
     do {
       if let offline {
@@ -24,7 +26,7 @@ extension CommandInterpreter {
         export = TradeExport(
           of: status.node, predecessors: status.predecessors ?? [], network: status.network,
           receipts: try await client.receipts(.mine), from: from, to: to)
-        export.attribute(to: try await client.ifSupported(API.tokenPurchases) ?? [])
+        if namesTokens { export.attribute(to: try await client.call(API.tokenPurchases)) }
       }
     } catch let error as NodeClientError {
       return failure(error)

@@ -51,7 +51,7 @@ actor JobRunner: Runner {
     switch effect {
     case .call(let call):
       do { return .answered(call, .success(try await answer(call))) } catch let error as NodeClientError {
-        return .answered(call, .failure(CallFailure(error)))
+        return .answered(call, .failure(CallFailure(error, isForTeam: job.diskLimitBytes != nil)))
       }
     case .begin(let work, let job):
       // This actor also appends to the log, so nothing is lost in between.
@@ -124,7 +124,12 @@ actor JobRunner: Runner {
 }
 
 extension CallFailure {
-  fileprivate init(_ error: NodeClientError) {
+  /// - Parameter isForTeam: whether the log's reader is at another computer, and so cannot start the node.
+  fileprivate init(_ error: NodeClientError, isForTeam: Bool) {
+    if isForTeam, case .noNode = error {
+      self.init(.unavailable, "your team's node is not running")
+      return
+    }
     let transientKind: Kind = error.catchUp == nil ? .unavailable : .catchingUp
     self.init(error.isPassing ? transientKind : .refused(status: error.problem.status), error.description)
   }

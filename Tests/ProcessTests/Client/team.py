@@ -3,6 +3,7 @@
 usage: team.py P2PNODE DATA SCRATCH
 """
 
+import contextlib
 import csv
 import json
 import os
@@ -39,6 +40,10 @@ def finished(words, succeeds=True, **options):
 def owner(*words, succeeds=True, token=None):
     variables = {"P2PNODE_DATA": data} | ({"P2PNODE_TOKEN": token} if token else {})
     return finished([program, *words], succeeds, env=os.environ | variables)
+
+
+def plain_client():
+    return httpx.Client(trust_env=False, verify=False, timeout=60)
 
 
 class Proxy:
@@ -108,11 +113,12 @@ class Member:
         line = self.line(sys.executable, "-m", "p2pnode", *words)
         return subprocess.Popen(line, cwd=self.project, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 
-    def ask(self, method, path, **options):
+    def ask(self, method, path, client=None, **options):
         """Goes to the node directly."""
         address = Path(data, "api.cookie").read_text().split()[0]
         headers = {"Authorization": f"Bearer {self.secret}"} | options.pop("headers", {})
-        return httpx.request(method, f"{address}/v1/{path}", headers=headers, trust_env=False, timeout=60, **options)
+        with contextlib.nullcontext(client) if client else plain_client() as used:
+            return used.request(method, f"{address}/v1/{path}", headers=headers, **options)
 
 
 def read_until(process, text):
@@ -219,6 +225,19 @@ def server_stays_private():
     assert first == again and first["output"]
 
 
+def limits():
+    starts = [speech.ask("POST", "commands", json={"words": ["classes"]}) for _ in range(17)]
+    assert [start.status_code for start in starts] == [200] * 16 + [429]
+    assert "vision" in vision("token")
+    for start in starts[:16]:
+        speech.ask("DELETE", f"commands/{start.json()['id']}")
+
+    with contextlib.ExitStack() as stack:
+        clients = [stack.enter_context(plain_client()) for _ in range(101)]
+        assert [speech.ask("GET", "tokens", client).status_code for client in clients][-1] == 429
+        assert vision.ask("GET", "tokens").status_code == 200
+
+
 def owner_stays_in_control(lease):
     assert "left" in owner("rent", "--yes", "--for", "2h", token=speech.secret, succeeds=False)
     assert "cannot use backup" in owner("backup", "copy.tar", token=speech.secret, succeeds=False)
@@ -232,7 +251,7 @@ def owner_stays_in_control(lease):
     assert shell.wait(60) == 255
     assert "revoked" in vision("leases", succeeds=False)
 
-    purchases = list(csv.DictReader(owner("export").splitlines()))
+    purchases = list(csv.DictReader(owner("export", "--tokens").splitlines()))
     assert {row["token"] for row in purchases} == {"vision", "speech"}
     assert all(token["month_micros"] > 0 for token in json.loads(owner("token", "list", "--json")))
     assert "p2pt_" not in (scratch / "nginx.log").read_text()
@@ -251,6 +270,7 @@ try:
     launch_and_return()
     rented = library()
     server_stays_private()
+    limits()
     owner_stays_in_control(rented)
 finally:
     proxy.stop()

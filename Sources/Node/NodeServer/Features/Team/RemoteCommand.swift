@@ -66,8 +66,8 @@ actor RemoteCommand {
 
   private func record(_ step: RemoteStepDocument) throws {
     latestStep = step
-    latestStep.errors = folder.hidingPaths(in: step.errors)
-    latestStep.output = folder.hidingPaths(in: step.output)
+    latestStep.errors = folder.hidingPath(in: step.errors)
+    latestStep.output = folder.hidingPath(in: step.output)
     stepCount += 1
     awaitsAnswer = step.request != nil
     if step.status != nil { process = nil }

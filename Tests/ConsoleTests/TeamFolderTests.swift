@@ -1,0 +1,32 @@
+import Foundation
+import Jobs
+import NodeFiles
+import Testing
+
+@testable import P2PNode
+
+@Suite("What the node keeps for a team")
+struct TeamFolderTests {
+  @Test("outputs and logs count against the limit, and expire only after their job is done")
+  func expiry() throws {
+    let temporary = try TemporaryDirectory()
+    let directory = DataDirectory(path: temporary.path)
+    let team = TeamFolder("vision", in: directory)
+    let folder = JobFolder("abcd0001", in: directory)
+    let job = Job(id: folder.id, task: JobTask(), createdMs: 0, results: "\(team.results)/\(folder.id)")
+    try folder.create(job, secrets: JobFolder.Secrets(token: nil, variables: []))
+    for path in [job.results + "/model", folder.file("log")] {
+      try Data((0..<600_000).map { _ in UInt8.random(in: .min ... .max) }).write(to: URL(fileURLWithPath: path))
+    }
+    var isFull: Bool { team.obstacle(toAdding: 0, limitBytes: 1_000_000) != nil }
+
+    try team.discardJobs(endedBeforeMs: .max)
+    #expect(isFull)
+    try folder.markDone()
+    try team.discardJobs(endedBeforeMs: 1000)
+    #expect(try job.resultFiles().map(\.name) == ["model"])
+    try team.discardJobs(endedBeforeMs: .max)
+    #expect(try job.resultFiles() == [])
+    #expect(!isFull)
+  }
+}
