@@ -50,13 +50,21 @@ class Connection:
         # An unencrypted token for this computer must not travel to a proxy.
         self._uses_proxy = login.address.startswith("https://") or not login.is_loopback
         self._tls = httpx.create_ssl_context() if login.address.startswith("https://") else None
-        self._http = httpx.Client(
-            base_url=f"{login.address}/v1/",
+        self._http = self._new_client()
+
+    def _new_client(self) -> httpx.Client:
+        return httpx.Client(
+            base_url=f"{self.login.address}/v1/",
             headers=self._headers,
             timeout=TIMEOUT_SECONDS,
             verify=self._tls or False,
             trust_env=self._uses_proxy,
         )
+
+    def close_idle(self) -> None:
+        """Connections that wait for another request count against the token's limit while a shell runs."""
+        self._http.close()
+        self._http = self._new_client()
 
     def call(self, method: str, path: str, **options: Any) -> Any:
         """The node's JSON answer. The options are those of httpx."""
@@ -105,6 +113,7 @@ class Connection:
         return Refused(f"{reason}. Before you repeat a purchase, check `p2pnode leases` and `p2pnode jobs`")
 
     def websocket(self, path: str) -> ClientConnection:
+        self.close_idle()
         address = "ws" + self.login.address.removeprefix("http")
         try:
             return connect(

@@ -43,13 +43,18 @@ def log_in(connection: Connection, request: dict[str, Any], words: list[str]) ->
         return keep_up(connection, host, words)
     if not words and sys.stdin.isatty() and sys.stdout.isatty():
         return keep_up(connection, host, ["-t", "--", request["script"]])
+    return run_ssh(connection, host, words)
+
+
+def run_ssh(connection: Connection, host: str, words: list[str]) -> int:
+    connection.close_idle()
     return ssh.run(connection.login, "ssh", [host, *words]).returncode
 
 
 def keep_up(connection: Connection, host: str, words: list[str]) -> int:
     start = time.monotonic()
     while True:
-        status = ssh.run(connection.login, "ssh", [host, *words]).returncode
+        status = run_ssh(connection, host, words)
         if status != LOST_STATUS or time.monotonic() - start < SETTLING_SECONDS:
             return status
         print("The connection was lost. Reconnecting; press Ctrl-C to stop.", file=sys.stderr)
