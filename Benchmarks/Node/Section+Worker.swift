@@ -5,7 +5,8 @@ extension Section {
   ///
   /// - Parameter gpus: nil for one that really computes.
   nonisolated func measureWithWorker(
-    gpus: Int?, _ options: Options, progress: Progress, _ body: (WorkerProcess, Laboratory) async throws -> [Row]
+    gpus: Int?, workerOptions: [String] = [], _ options: Options, progress: Progress,
+    _ body: (WorkerProcess, Laboratory) async throws -> [Row]
   ) async throws -> [Row] {
     let name = name
     if let obstacle = WorkerProcess.obstacle {
@@ -18,7 +19,7 @@ extension Section {
       if let gpus {
         try WorkerProcess(
           executable: options.nodeProgram, directory: laboratory.path(""), image: image,
-          gpus: WorkerProcess.standIns(gpus))
+          gpus: WorkerProcess.standIns(gpus), options: workerOptions)
       } else {
         try PoCLDriver(in: laboratory.path("")).worker(executable: options.nodeProgram, image: image)
       }

@@ -14,7 +14,10 @@ struct TeamSection: Section {
   private var uploadBytes: Int { options.scale == .full ? 2_000_000_000 : 20_000_000 }
 
   nonisolated func measure(progress: Progress) async throws -> [Row] {
-    try await measureWithWorker(gpus: 1, options, progress: progress) { try await measure($0, in: $1) }
+    // The plan that follows the upload needs a machine with room for it.
+    try await measureWithWorker(gpus: 1, workerOptions: ["--disk", "4"], options, progress: progress) {
+      try await measure($0, in: $1)
+    }
   }
 
   private func measure(_ worker: WorkerProcess, in laboratory: Laboratory) async throws -> [Row] {
