@@ -17,9 +17,12 @@ extension Program {
     return variables
   }
 
-  /// The path of this program.
+  /// The path of this program. After an upgrade, the new version is there.
   package static var ownPath: String {
-    (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? "p2pnode"
+    let path = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? "p2pnode"
+    // Linux appends this once the file has been replaced.
+    let mark = " (deleted)"
+    return path.hasSuffix(mark) ? String(path.dropLast(mark.count)) : path
   }
 
   /// The path of an installed program, or nil if there is none.

@@ -184,6 +184,7 @@ import p2pnode
 node = p2pnode.Node()
 job = node.launch(task="workdir: .\\nrun: wc -c < data.bin > outputs/size; exit 3", duration="5m")
 assert job.wait()["status"] == 3 and [path.read_text() for path in job.results()] == ["3000000\\n"], job.logs()
+assert "outputs: p2pnode-results/" in job.logs(), job.logs()
 job.stop()
 try:
     p2pnode.Node({speech.link!r}).rent(duration="2h")

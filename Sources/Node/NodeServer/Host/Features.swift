@@ -60,7 +60,7 @@ struct Features {
       restores,
       RunnerFeature(directory: context.directory, logger: context.logger),
       JoiningFeature(node: context.node, directory: context.directory),
-      try TeamFeature(context, tokens: tokens),
+      TeamFeature(context, tokens: tokens),
     ]
   }
 }

@@ -42,7 +42,9 @@ final class JobRoutes: Sendable {
     }
     routes.addResponse(API.jobLog) { request in
       let limit = try request.logBytes()
-      return .log(try await self.withJob(of: request) { try $0.logTail(bytes: limit) }.utf8)
+      let log = Data(try await self.withJob(of: request) { try $0.logTail(bytes: limit) }.utf8)
+      guard let token = Caller.token else { return .log(log) }
+      return .log(TeamFolder(token, in: self.directory).hidingPath(in: log))
     }
     routes.add(API.jobResults) { request in try await self.withJob(of: request) { try $0.job().resultFiles() } }
     routes.addResponse(API.jobResult) { request in

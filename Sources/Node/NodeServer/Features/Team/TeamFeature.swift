@@ -25,21 +25,22 @@ final class TeamFeature: NodeFeature {
   private let commands: RemoteCommands
   private let settings: Mutex<TeamSettings>
 
-  init(_ context: NodeContext, tokens: any TokenAuthority) throws {
+  init(_ context: NodeContext, tokens: any TokenAuthority) {
     self.context = context
     commands = RemoteCommands(directory: context.directory, tokens: tokens, logger: context.logger)
     settings = Mutex(context.settings.section())
     // A crash leaves uploads behind.
-    for folder in try TeamFolder.all(in: context.directory) { try Program.remove(folder.commands) }
+    do {
+      for folder in try TeamFolder.all(in: context.directory) { try Program.remove(folder.commands) }
+    } catch {
+      context.logger.warning("could not delete old uploads", metadata: ["why": "\(error)"])
+    }
   }
 
   func apply(_ new: NodeSettings) async { settings.withLock { $0 = new.section() } }
 
   func run() async throws {
-    async let expiry: Void = Periodic.run(every: .seconds(3600)) {
-      // The pool refuses work only while the node stops.
-      try? await NIOThreadPool.singleton.runIfActive { self.discardOldResults() }
-    }
+    async let expiry: Void = expireResults()
     await Periodic.run(every: .seconds(1)) { await self.commands.sweep() }
     await commands.endAll()
     await expiry
@@ -93,6 +94,16 @@ final class TeamFeature: NodeFeature {
       try await NIOThreadPool.singleton.runIfActive { [offset] in try command.write(bytes, at: offset) }
       offset += bytes.readableBytes
     }
+  }
+
+  /// Begins at once, because a node may never run for a whole hour.
+  private func expireResults() async {
+    let discard: @Sendable () async -> Void = {
+      // The pool refuses work only while the node stops.
+      try? await NIOThreadPool.singleton.runIfActive { self.discardOldResults() }
+    }
+    await discard()
+    await Periodic.run(every: .seconds(3600), discard)
   }
 
   private func discardOldResults() {
