@@ -13,6 +13,7 @@ from . import ssh
 from .errors import Refused
 from .local import Document, LocalNode
 from .login import LINK_VARIABLE, Login
+from .states import ENDED_JOB_STATES, ENDED_LEASE_STATES
 
 if TYPE_CHECKING:
     from .team import TeamNode
@@ -81,7 +82,7 @@ class Node:
     def leases(self) -> list[Lease]:
         """The token's leases that have not ended."""
         documents = self._team.connection.call("GET", "leases")
-        return [Lease(self, lease["id"]) for lease in documents if lease["state"] not in ("ended", "failed")]
+        return [Lease(self, lease["id"]) for lease in documents if lease["state"] not in ENDED_LEASE_STATES]
 
     def job(self, id: str) -> Job:
         """A job that the token has launched earlier."""
@@ -114,7 +115,7 @@ class Job:
 
     def wait(self) -> Document:
         """Its status once it is over."""
-        while (status := self.status(50))["state"] not in ("succeeded", "failed", "stopped"):
+        while (status := self.status(50))["state"] not in ENDED_JOB_STATES:
             pass
         return status
 

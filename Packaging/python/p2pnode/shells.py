@@ -16,6 +16,7 @@ from . import ssh
 from .commands import RemoteCommand
 from .connection import Connection
 from .keys import public_key
+from .states import ENDED_LEASE_STATES
 
 # The status with which ssh reports a failure of its own.
 LOST_STATUS = 255
@@ -63,7 +64,7 @@ def keep_up(connection: Connection, host: str, words: list[str]) -> int:
         if request is None:
             return status
         host = ssh.checked_host(request["names"][0])
-        if connection.call("GET", lease_path(host))["state"] in ("ended", "failed"):
+        if connection.call("GET", lease_path(host))["state"] in ENDED_LEASE_STATES:
             print(f"{host} has ended.", file=sys.stderr)
             return 0
 

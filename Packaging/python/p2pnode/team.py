@@ -15,11 +15,11 @@ from .errors import Refused
 from .local import Document
 from .login import Login
 from .results import download_results
+from .states import ENDED_JOB_STATES
 
 # The arguments whose options have other names.
 OPTION_NAMES = {"gpu_class": "class", "duration": "for"}
 TASK_FILE = "task.yaml"
-ENDED_STATES = ("succeeded", "failed", "stopped")
 
 
 def option_words(arguments: Mapping[str, object]) -> list[str]:
@@ -77,7 +77,7 @@ class TeamNode:
             status = next((listed for listed in jobs if listed["id"] == job), None)
             if status is None:
                 raise Refused(f"there is no job {job!r}")
-            if status["state"] in ENDED_STATES or time.monotonic() >= deadline:
+            if status["state"] in ENDED_JOB_STATES or time.monotonic() >= deadline:
                 return status
             time.sleep(1)
 

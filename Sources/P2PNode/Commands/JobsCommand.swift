@@ -29,7 +29,7 @@ struct JobsCommand: ReportingCommand {
 
   func perform() async throws {
     var catalog = JobCatalog(in: data.directory)
-    let token = try await data.client.nameOfToken()
+    let token = try await data.client.ownToken()?.name
     if action == .stop { try await stopAll(in: catalog.list().visible(to: token), of: token) }
     var supervisor = RunnerSupervisor(in: data.directory)
     let notResumed = supervisor.resumeAll(.job)

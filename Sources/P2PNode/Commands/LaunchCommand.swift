@@ -99,7 +99,7 @@ struct JobCommand: ReportingCommand {
   @Flag(help: "Print the job or its log as one JSON document.") var json = false
 
   func perform() async throws {
-    let token = action == .run ? nil : try await data.client.nameOfToken()
+    let token = action == .run ? nil : try await data.client.ownToken()?.name
     let folder = try JobFolder(named: id, in: data.directory, of: token)
     guard (value != nil) == [.budget, .unattended].contains(action) else {
       throw JobError(value == nil ? "\(action) needs a value; see: p2pnode job --help" : "\(action) takes no value")
@@ -146,7 +146,7 @@ struct JobCommand: ReportingCommand {
 
   private func discardResults(of folder: JobFolder) throws {
     let job = try folder.job()
-    guard let token = job.token, job.diskLimitBytes != nil else {
+    guard let token = job.token, job.isFromTeam else {
       throw JobError("the outputs of job \(job.id) are in \(job.results), where you can delete them yourself")
     }
     guard job.state.isOver else { throw JobError("job \(job.id) has not ended; stop it first") }
@@ -171,9 +171,7 @@ struct JobCommand: ReportingCommand {
         "the budget", is: value ?? "", allowed: "\(spent) or more, because the job has already spent that much")
     }
     try await folder.wish { $0.budgetMicros = micros }
-    guard data.client.token != nil, let token = try await data.client.call(API.tokens).first,
-      micros - job.spentMicros > token.leftMicros
-    else { return }
+    guard let token = try await data.client.ownToken(), micros - job.spentMicros > token.leftMicros else { return }
     let left = CostText.format(micros: token.leftMicros)
     Terminal.write("warning: the job also ends when its token's budget does, of which \(left) is left", to: .error)
   }

@@ -5,12 +5,12 @@ import NodeFiles
 /// The folder on this computer that gets a job's outputs.
 extension Job {
   /// Whether any file has been fetched.
-  var hasResults: Bool {
-    let names = (try? FileManager.default.subpathsOfDirectory(atPath: results)) ?? []
-    return names.contains { LocalFiles.status("\(results)/\($0)")?.isFolder == false }
-  }
+  var hasResults: Bool { (try? resultFiles().isEmpty) == false }
 
-  /// Why so many more bytes do not fit; nil if they do. Only a job from another computer has a limit.
+  /// Whether a member of a team has launched it from another computer.
+  var isFromTeam: Bool { diskLimitBytes != nil }
+
+  /// Why so many more bytes do not fit; nil if they do. Only a team's job has a limit.
   func storageObstacle(toAdding bytes: Int64 = 0, in directory: DataDirectory) -> String? {
     guard let token, let diskLimitBytes else { return nil }
     return TeamFolder(token, in: directory).obstacle(toAdding: bytes, limitBytes: diskLimitBytes)

@@ -51,7 +51,7 @@ actor JobRunner: Runner {
     switch effect {
     case .call(let call):
       do { return .answered(call, .success(try await answer(call))) } catch let error as NodeClientError {
-        return .answered(call, .failure(CallFailure(error, isForTeam: job.diskLimitBytes != nil)))
+        return .answered(call, .failure(CallFailure(error, isForTeam: job.isFromTeam)))
       }
     case .begin(let work, let job):
       // This actor also appends to the log, so nothing is lost in between.
@@ -60,7 +60,7 @@ actor JobRunner: Runner {
     case .cancel: break
     case .log(let entries):
       try folder.append(toLog: entries)
-      if job.diskLimitBytes != nil { _ = try folder.shortenLog() }
+      if job.isFromTeam { _ = try folder.shortenLog() }
     case .store(let job):
       try folder.record.publish(job)
       try await machines.writeConfiguration()

@@ -83,7 +83,7 @@ struct LaunchPlan {
     let directory = DataDirectory(path: client.dataDirectory)
     let draft = try await TaskDraft(yaml: yaml, command: command, options, client, for: requester)
     let id = JobFolder.newID()
-    let token = client.token == nil ? nil : try await client.call(API.tokens).first
+    let token = try await client.ownToken()
     let session = RemoteUser.current?.session
     let results =
       session.map { TeamFolder($0.token, in: directory).results }

@@ -118,7 +118,7 @@ enum MCPTool: String, CaseIterable {
       try Task.checkCancellation()
       return try self == .quote ? NodeJSON.text(plan.document) : NodeJSON.text(JobDocument(plan.launch().job()))
     }
-    let token = try await client.call(API.tokens)[0]
+    guard let token = try await client.ownToken() else { throw JobError("this tool needs an API token") }
     let directory = DataDirectory(path: client.dataDirectory)
     let listing = try JobsDocument(in: directory)
     let own = listing.visible(to: token.name).jobs
@@ -147,11 +147,8 @@ enum MCPTool: String, CaseIterable {
   }
 
   private static func results(of job: Job, file: String?) throws -> String {
-    let names = try FileManager.default.subpathsOfDirectory(atPath: job.results).filter {
-      LocalFiles.status("\(job.results)/\($0)")?.isFolder == false
-    }
-    guard let file else { return try NodeJSON.text(names.sorted()) }
-    guard names.contains(file) else {
+    guard let file else { return try NodeJSON.text(job.resultFiles().map(\.name)) }
+    guard job.resultFile(named: file) != nil else {
       throw JobError("there is no output \"\(file.excerpt)\"; call results without a file to list them")
     }
     return String(decoding: try JobFolder.read("\(job.results)/\(file)", from: 0), as: UTF8.self)

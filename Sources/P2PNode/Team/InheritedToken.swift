@@ -63,9 +63,9 @@ extension NodeClient {
     token = InheritedToken.secret
   }
 
-  /// The name of its token; nil for the owner.
-  func nameOfToken() async throws -> String? {
+  /// The token under which it asks; nil for the owner.
+  func ownToken() async throws -> TokenDocument? {
     guard token != nil else { return nil }
-    return try await call(API.tokens)[0].name
+    return try await call(API.tokens).first
   }
 }
