@@ -22,13 +22,16 @@ extension MachineSpeed {
   /// Whether the test can prove all of it. Any other promise counts as none.
   public var isProvable: Bool { self[.memory] > 0 && self == provable }
 
-  /// What a machine that has measured this promises. Its leases share the disk, which therefore has the widest margin.
+  /// What a machine that has measured this promises.
+  ///
+  /// Compute lies midway between a machine that is disturbed and one at half speed, and tells them apart. The speeds of
+  /// memory and disk vary more, because other work shares them.
   public var lessMargin: MachineSpeed {
     let reduced = MachineSpeed { figure in
       switch figure {
       case .memory: self[figure] * 90 / 100
-      case .compute, .bandwidth: self[figure] * 80 / 100
-      case .disk: self[figure] * 50 / 100
+      case .compute: self[figure] * 70 / 100
+      case .bandwidth, .disk: self[figure] * 50 / 100
       }
     }
     return reduced.provable

@@ -48,7 +48,10 @@ public struct SpeedReport: Codable, Hashable, Sendable {
     case .inconclusive: return "could not be timed, so its speed is not confirmed"
     case .wrong: return "gave wrong answers in its speed test"
     case .missed:
-      let finding = figures.isEmpty ? "it could not fill the promised memory in time" : figures
+      let due = promised ?? MachineSpeed { _ in .max }
+      let tooLow = MachineSpeed { found[$0] < due[$0] ? found[$0] : 0 }
+      let shortfall = tooLow.text(beside: promised, called: "promised")
+      let finding = shortfall.isEmpty ? "it could not fill the promised memory in time" : shortfall
       return "missed its promised speed twice: \(finding)"
     }
   }

@@ -82,6 +82,8 @@ struct SpeedAttemptTests {
       #expect(report?.verdict == .missed && report?.found.vramMb == 0, "\(machine)")
     }
     #expect(slow.conclusion?.throttlingText == "heat")
+    let slowMemory = machines[2].conclusion?.text(promised: VirtualMachine.promised)
+    #expect(slowMemory == "missed its promised speed twice: 0.001 GB/s VRAM speed (promised 0.006)")
   }
 
   @Test("one miss is not enough")
@@ -118,7 +120,7 @@ struct SpeedAttemptTests {
       computeMops: 25_000_000, vramMb: 76_000, vramMbPerSecond: 2_900_000, diskMbPerSecond: 900)
     #expect(
       measured.lessMargin.text()
-        == "20000 Gop/s compute, 68.4 GB usable VRAM, 2320 GB/s VRAM speed, 0.45 GB/s disk speed")
+        == "17500 Gop/s compute, 68.4 GB usable VRAM, 1450 GB/s VRAM speed, 0.45 GB/s disk speed")
     for (figure, value) in [(MachineSpeed.Figure.memory, 1), (.memory, 0), (.bandwidth, 76_000), (.compute, 1000)] {
       var odd = measured
       odd[figure] = Int64(value)

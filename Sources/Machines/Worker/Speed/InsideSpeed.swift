@@ -11,19 +11,28 @@ public struct InsideSpeed {
   private static let stepSeconds: UInt32 = 10
   private static let preparationSeconds: UInt32 = 60
 
+  /// Whether another program was using the GPUs before this one opened them.
+  private let wasBusy: Bool
+  private let programs: Result<[OpenCLProgram], any Error>
   private var kernels: [SpeedKernels] = []
   private let sensor: ThrottleSensor? = ThrottleSensor()
+
+  /// Compiles the kernels without being asked, because the renter is still checking the machine meanwhile.
+  private init() async {
+    wasBusy = await InsideView.isAnyGPUInUse()
+    programs = Result { try Self.together(InsideView.computingDevices()) { try SpeedKernels.compile(on: $0) } }
+  }
 
   /// Answers the requests on standard input.
   public static func serve() async throws {
     alarm(preparationSeconds)
     // An earlier test may still hold the memory.
     flock(open(DiskExercise.folder, O_RDONLY | O_CLOEXEC), LOCK_EX)
-    var session = InsideSpeed()
+    var session = await InsideSpeed()
     while let line = readLine() {
       alarm(stepSeconds)
       let answer: SpeedAnswer
-      do { answer = try await session.answer(WorkerJSON.decode(from: line.utf8)) } catch {
+      do { answer = try session.answer(WorkerJSON.decode(from: line.utf8)) } catch {
         answer = .failed(reason: "\(error)")
       }
       try FileHandle.standardOutput.write(contentsOf: WorkerJSON.line(answer))
@@ -45,15 +54,13 @@ public struct InsideSpeed {
     return try WorkerJSON.line(gpus)
   }
 
-  private mutating func answer(_ request: SpeedRequest) async throws -> SpeedAnswer {
+  private mutating func answer(_ request: SpeedRequest) throws -> SpeedAnswer {
     switch request {
     case .ping: break
     case .prepare(let work, let onlyIfIdle):
       alarm(Self.preparationSeconds)
-      if onlyIfIdle, await InsideView.isAnyGPUInUse() { return .busy }
-      kernels = try Self.together(InsideView.computingDevices()) {
-        try SpeedKernels(OpenCLProgram(SpeedKernels.source, on: $0), work: work)
-      }
+      if onlyIfIdle, wasBusy { return .busy }
+      kernels = try Self.together(programs.get()) { try SpeedKernels($0, work: work) }
     case .run(let phase, let challenges):
       guard challenges.count == kernels.count else { return .failed(reason: "\(kernels.count) GPUs are prepared") }
       var throttling: UInt32 = 0

@@ -1,5 +1,6 @@
 import GPUChecks
 import Hardware
+import Market
 
 /// Runs ``SpeedWork`` on one GPU.
 package final class SpeedKernels: Sendable {
@@ -55,10 +56,19 @@ package final class SpeedKernels: Sendable {
   private static let itemsPerLaunch: UInt64 = 1 << 26
   /// PoCL compiles a kernel again for more than 65,535 items, which must happen before it is timed.
   private static let warmUpWalks: UInt64 = 1 << 16
+  /// Its work is tiny, but still has that many items in each kernel.
+  static let smallSpeed: MachineSpeed = MachineSpeed(computeMops: 100, vramMb: 5, vramMbPerSecond: 100)
 
   package let work: SpeedWork
   private let program: OpenCLProgram
   private let banks: [OpenCLProgram.Buffer]
+
+  /// Builds the kernels, and runs them on a few megabytes so that the driver finishes compiling them.
+  static func compile(on device: OpenCLDevice) throws -> OpenCLProgram {
+    let program = try OpenCLProgram(source, on: device)
+    _ = try SpeedKernels(program, work: SpeedWork(for: smallSpeed))
+    return program
+  }
 
   /// Allocates the memory and runs each kernel once, since drivers put off both until the first use.
   package init(_ program: OpenCLProgram, work: SpeedWork) throws {

@@ -4,8 +4,8 @@ import Market
 
 /// Finds out how fast a GPU does ``SpeedWork``. It starts with a tiny guess, and each run sizes the next.
 package enum SpeedTrial {
-  private static let firstGuess: MachineSpeed = MachineSpeed(computeMops: 100, vramMb: 5, vramMbPerSecond: 100)
-  /// The runs that find the size, and those whose slowest counts.
+  /// The runs that find the size, and those whose fastest counts. A disturbance only slows a run, so the fastest varies
+  /// least, and the margin is for the disturbances.
   private static let sizingRuns: Int = 2
   private static let countedRuns: Int = 2
   /// The driver needs some of the memory, and a desktop more.
@@ -21,14 +21,14 @@ package enum SpeedTrial {
   }
 
   private static func measure(_ program: OpenCLProgram, memoryMb: Int64) throws -> MachineSpeed {
-    var guess = firstGuess
+    var guess = SpeedKernels.smallSpeed
     var results: [MachineSpeed] = []
     for _ in 0..<sizingRuns + countedRuns {
       guess = try run(program, at: guess.provable)
       results.append(guess)
       guess[.memory] = memoryMb
     }
-    return results.suffix(countedRuns).slowest ?? guess
+    return results.suffix(countedRuns).fastest ?? guess
   }
 
   /// Also checks the last result of each phase, so that a driver that compiles the kernels wrongly promises nothing.

@@ -24,25 +24,30 @@ extension LeaseRuntime {
       {
         handle(.allocated(ready.trade, LeaseResources(allocation)))
       }
-      var result: CheckResult
-      do { result = try await inspect(lease.sale, ready, computes: computes) } catch {
-        logger.info(
-          "could not check a rented machine; retrying",
-          metadata: ["lease": "\(ready.trade.short())", "why": "\(error)"])
-        result = .unreachable
+      let inspection = Task { await outcomeOfInspecting(lease.sale, ready, computes: computes) }
+      let speedTest = lease.speedToTest.map { promised in
+        let test = speedInspection(promised, of: lease.sale, onlyIfIdle: lease.record.isAccepted)
+        return Task { await test.run { if case .found = await inspection.value { true } else { false } } }
       }
-      if case .found = result, let promised = lease.speedToTest,
-        let report = await testSpeed(promised, of: lease.sale, onlyIfIdle: lease.record.isAccepted)
-      {
+      var result = await inspection.value
+      if case .found = result, let report = await speedTest?.value {
         handle(.speedTested(ready.trade, report))
         if lease.isUnderReview {
-          let finding = report.text(promised: promised)
+          let finding = report.text(promised: lease.promisedSpeed)
           logger.notice(
             "repeated a renter's speed test", metadata: ["lease": "\(ready.trade.short())", "machine": "\(finding)"])
           if report.isFailure { result = .broken(finding) }
         }
       }
       handle(.checked(ready, result))
+    }
+  }
+
+  private func outcomeOfInspecting(_ sale: Sale, _ ready: Ready, computes: Bool) async -> CheckResult {
+    do { return try await inspect(sale, ready, computes: computes) } catch {
+      logger.info(
+        "could not check a rented machine; retrying", metadata: ["lease": "\(ready.trade.short())", "why": "\(error)"])
+      return .unreachable
     }
   }
 
@@ -67,29 +72,15 @@ extension LeaseRuntime {
 
   private func repeatSpeedTest(of lease: LeaseView, into document: inout LeaseCheckDocument) async {
     guard let promised = lease.promisedSpeed else { return }
-    guard let report = await testSpeed(promised, of: lease.sale, onlyIfIdle: true) else {
-      document.speedNote = "The speed was not tested, because a program is using the GPUs."
-      return
-    }
-    handle(.speedTested(lease.sale.trade, report))
-    document.speed = report
-    if report.isFailure {
-      document.problem = "the machine " + report.text(promised: promised)
-      document.speedNote =
-        "If you end the lease while its GPUs are idle, the provider repeats the test. If that fails too, "
-        + "you owe nothing for the rest."
-    } else {
-      document.speedNote = "The machine \(report.text(promised: promised))."
-    }
+    let report = await speedInspection(promised, of: lease.sale, onlyIfIdle: true).run()
+    if let report { handle(.speedTested(lease.sale.trade, report)) }
+    document.add(report, promised: promised)
   }
 
-  private func testSpeed(_ promised: MachineSpeed, of sale: Sale, onlyIfIdle: Bool) async -> SpeedReport? {
-    let gpus = Int(sale.stage(at: clock.now).gpus)
-    guard gpus > 0 else { return nil }
-    let inspection = SpeedInspection(promised: promised, gpus: gpus, onlyIfIdle: onlyIfIdle) {
+  private func speedInspection(_ promised: MachineSpeed, of sale: Sale, onlyIfIdle: Bool) -> SpeedInspection {
+    SpeedInspection(promised: promised, gpus: Int(sale.stage(at: clock.now).gpus), onlyIfIdle: onlyIfIdle) {
       try await self.open(.speed, of: sale)
     }
-    return await inspection.run()
   }
 
   func load(of trade: TradeID) async throws(LeaseRefusal) -> [GPULoadDocument] {

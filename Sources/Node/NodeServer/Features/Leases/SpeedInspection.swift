@@ -1,6 +1,7 @@
 import GPUChecks
 import Market
 import NIOCore
+import NodeAPI
 
 /// The renter's side of the service `speed`: it sends what ``SpeedAttempt`` asks for, and times the answers.
 struct SpeedInspection: Sendable {
@@ -13,30 +14,34 @@ struct SpeedInspection: Sendable {
   let onlyIfIdle: Bool
   let open: @Sendable () async throws -> any Channel
 
-  /// - Returns: nil if the GPUs are not idle although they should be.
-  func run() async -> SpeedReport? {
-    var attempts = [await attempt()]
+  /// - Parameter mayBegin: answers once nothing else needs the GPUs. The stream is open meanwhile, so that the machine
+  ///   compiles its kernels.
+  /// - Returns: nil if there was no test: it may not begin, or the GPUs are not idle although they should be.
+  func run(if mayBegin: @Sendable () async -> Bool = { true }) async -> SpeedReport? {
+    guard gpus > 0 else { return nil }
+    var attempts: [SpeedAttempt] = []
     while attempts.conclusion == nil {
-      try? await Task.sleep(for: Self.pauseBeforeRetry)
-      attempts.append(await attempt())
+      if !attempts.isEmpty { try? await Task.sleep(for: Self.pauseBeforeRetry) }
+      let stream = try? await open()
+      defer { stream?.close(promise: nil) }
+      var generator = SystemRandomNumberGenerator()
+      var attempt = SpeedAttempt(promised: promised, gpus: gpus, onlyIfIdle: onlyIfIdle, using: &generator)
+      guard await mayBegin() else { return nil }
+      if let stream { await Self.carryOut(&attempt, on: stream) }
+      attempts.append(attempt)
     }
     return attempts.contains(where: \.isBusy) ? nil : attempts.conclusion
   }
 
-  private func attempt() async -> SpeedAttempt {
-    var generator = SystemRandomNumberGenerator()
-    var attempt = SpeedAttempt(promised: promised, gpus: gpus, onlyIfIdle: onlyIfIdle, using: &generator)
-    guard let stream = try? await open() else { return attempt }
-    defer { stream.close(promise: nil) }
+  private static func carryOut(_ attempt: inout SpeedAttempt, on stream: any Channel) async {
     while let request = attempt.request {
       let start = ContinuousClock.now
-      let listener = Task { await Self.listeningMs(on: stream.eventLoop) }
-      let reply = await Self.reply(to: request, on: stream, within: attempt.timeoutSeconds)
+      let listener = Task { await listeningMs(on: stream.eventLoop) }
+      let outcome = await reply(to: request, on: stream, within: attempt.timeoutSeconds)
       let elapsedMs = Int64((.now - start) / .milliseconds(1))
       listener.cancel()
-      attempt.receive(reply, afterMs: elapsedMs, stalledMs: max(0, elapsedMs - (await listener.value)))
+      attempt.receive(outcome, afterMs: elapsedMs, stalledMs: max(0, elapsedMs - (await listener.value)))
     }
-    return attempt
   }
 
   private static func reply(to request: SpeedRequest, on stream: any Channel, within seconds: Int64) async
@@ -59,5 +64,24 @@ struct SpeedInspection: Sendable {
       totalMs += tickMs
     }
     return totalMs
+  }
+}
+
+extension LeaseCheckDocument {
+  /// Adds what a repeated speed test has shown; nil means that the GPUs were in use.
+  mutating func add(_ report: SpeedReport?, promised: MachineSpeed) {
+    guard let report else {
+      speedNote = "The speed was not tested, because a program is using the GPUs."
+      return
+    }
+    speed = report
+    if report.isFailure {
+      problem = "the machine " + report.text(promised: promised)
+      speedNote =
+        "If you end the lease while its GPUs are idle, the provider repeats the test. If that fails too, "
+        + "you owe nothing for the rest."
+    } else {
+      speedNote = "The machine \(report.text(promised: promised))."
+    }
   }
 }
