@@ -29,6 +29,8 @@ public struct SpeedAttempt: Sendable {
   private static let longestAllowanceMs: Int64 = 350
   /// What any two computers may add to a time.
   private static let slackMs: Int64 = 30
+  /// How long the disk works at the promised speed. A longer round trip would hide that, so the disk is left out then.
+  private static let diskMs: Int64 = 250
   /// Skipping a tenth of a phase misses none of so many samples once in 850 tries.
   private static let samples: Int = 64
 
@@ -103,8 +105,8 @@ public struct SpeedAttempt: Sendable {
     }
   }
 
-  /// A quarter of a second of writing and reading.
-  private var diskMegabytes: Int64 { min(max(1, promised[.disk] / 8), 256) }
+  /// Each of them is written and read.
+  private var diskMegabytes: Int64 { min(max(1, promised[.disk] * Self.diskMs / 2000), 256) }
   private var allowanceMs: Int64 { min(roundTripMs, Self.longestAllowanceMs) + Self.slackMs }
 
   /// Takes the outcome of the request.
@@ -155,7 +157,7 @@ public struct SpeedAttempt: Sendable {
     } else {
       report.found[.memory] = promised[.memory]
       report.verdict = .passed
-      step = .disk
+      if roundTripMs < Self.diskMs { step = .disk }
     }
   }
 

@@ -58,6 +58,7 @@ struct SpeedAttemptTests {
   func honest(roundTripMs: Int64) throws {
     let report = try #require([VirtualMachine(roundTripMs: roundTripMs).attempt()].conclusion)
     #expect(report.verdict == .passed && report.found.vramMb == 1 && report.found.diskMbPerSecond < 20)
+    #expect((report.found.diskMbPerSecond == 0) == (roundTripMs == 300), "a slow path hides the disk's time")
     #expect((13...16).contains(report.found.computeMops))
   }
 
