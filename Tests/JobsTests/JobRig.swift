@@ -62,7 +62,7 @@ struct JobRig {
     var events = [first]
     while !events.isEmpty {
       var effects: [JobEffect] = []
-      core.handle(events.removeFirst(), now: time, into: &effects)
+      core.handle(events.removeFirst(), now: .init(milliseconds: time), into: &effects)
       events += effects.compactMap { perform($0) }
     }
   }

@@ -62,10 +62,10 @@ struct KeeperCoreTests {
     var keeper = SimulatedKeeper()
     keeper.transferFailure = "no route"
     keeper.run(seconds: 60)
-    #expect(keeper.stored.isAwaitingFiles && keeper.stored.trouble(now: keeper.time) == "restoring failed: no route")
+    #expect(keeper.stored.isAwaitingFiles && keeper.trouble == "restoring failed: no route")
     keeper.transferFailure = nil
     keeper.run(seconds: 11)
-    #expect(!keeper.stored.isAwaitingFiles && keeper.stored.trouble(now: keeper.time) == nil)
+    #expect(!keeper.stored.isAwaitingFiles && keeper.trouble == nil)
   }
 
   @Test("logins wait for the files when an extension gets an empty machine")
@@ -117,7 +117,7 @@ struct KeeperCoreTests {
     status.state = .restoring
     var core = KeeperCore(status)
     var effects: [KeeperEffect] = []
-    core.handle(.lease(keeper.lease), now: keeper.time, into: &effects)
+    core.handle(.lease(keeper.lease), now: .init(milliseconds: keeper.time), into: &effects)
     #expect(!effects.isEmpty && core.status.isAwaitingFiles)
   }
 
@@ -162,17 +162,17 @@ struct KeeperCoreTests {
     var failing = running()
     failing.transferFailure = "no room"
     failing.run(seconds: 305)
-    #expect(failing.stored.problem != nil && failing.stored.trouble(now: failing.time) == nil)
+    #expect(failing.stored.problem != nil && failing.trouble == nil)
     failing.run(seconds: 10)
-    #expect(failing.stored.trouble(now: failing.time) == "saving failed: no room")
+    #expect(failing.trouble == "saving failed: no room")
 
     var full = running()
     full.isDiskFull = true
     full.run(seconds: 20 * 60)
-    #expect(full.stored.trouble(now: full.time) == "saving has fallen behind")
+    #expect(full.trouble == "saving has fallen behind")
     full.isDiskFull = false
     full.run(seconds: 11)
-    #expect(full.stored.trouble(now: full.time) == nil)
+    #expect(full.trouble == nil)
   }
 
   @Test("a machine without its marker gets the files again, or after the end gives up those that it has")
@@ -198,7 +198,7 @@ struct KeeperCoreTests {
     keeper.lease.readyMs = 0
     keeper.lease.state = state
     keeper.run(seconds: 1)
-    #expect(keeper.stored.trouble(now: keeper.time) != nil)
+    #expect(keeper.trouble != nil)
   }
 
   @Test("a newer rental waits half a minute for the former machine, and keeps its own requests")
@@ -212,7 +212,7 @@ struct KeeperCoreTests {
     #expect(keeper.stored.state == .stopping)
     keeper.run(seconds: 2)
     #expect(
-      keeper.stored.state == .stopped && keeper.stored.trouble(now: keeper.time) != nil && keeper.requests == [.stop])
+      keeper.stored.state == .stopped && keeper.trouble != nil && keeper.requests == [.stop])
   }
 
   @Test("through crashes between any two effects, full disks, damage and outages, the last checkpoint is saved")
@@ -252,9 +252,9 @@ struct KeeperCoreTests {
   func forgottenLease() {
     var core = KeeperCore(WorkspaceStatus(rental: "first"))
     var effects: [KeeperEffect] = []
-    core.handle(.lease(nil), now: 0, into: &effects)
+    core.handle(.lease(nil), now: .zero, into: &effects)
     #expect(core.status.state == .stopped)
-    #expect(core.status.trouble(now: 0) == "the node no longer knows its last lease")
+    #expect(core.status.trouble(now: .zero) == "the node no longer knows its last lease")
 
     let next = WorkspaceStatus(rental: "second", stored: core.status)
     #expect(next.warning?.hasSuffix("may be missing: the node no longer knows its last lease") == true)

@@ -26,6 +26,8 @@ struct SimulatedKeeper {
   /// Whether the start command runs, and writes a newer checkpoint at each tick.
   var isTraining = false
 
+  var trouble: String? { stored.trouble(now: .init(milliseconds: time)) }
+
   mutating func run(seconds: Int64) {
     for _ in 0..<2 * seconds {
       time += 500
@@ -53,7 +55,7 @@ struct SimulatedKeeper {
     var events: [KeeperEvent] = [.tick]
     while !events.isEmpty {
       var effects: [KeeperEffect] = []
-      core.handle(events.removeFirst(), now: time, into: &effects)
+      core.handle(events.removeFirst(), now: .init(milliseconds: time), into: &effects)
       for effect in effects {
         if let result = perform(effect) { events.append(result) }
         effectsUntilCrash = effectsUntilCrash.map { $0 - 1 }

@@ -31,7 +31,7 @@ private struct ServiceStage {
     var version = Service.Version(task: JobTask(), role: role, probe: ReadinessProbe(), scaling: scaling)
     version.hourlyMicros = 1_000_000
     service.versions = [version]
-    core = ServiceCore(service, state: stored, now: 0)
+    core = ServiceCore(service, state: stored, now: .zero)
   }
 
   var running: [String] {
@@ -49,12 +49,12 @@ private struct ServiceStage {
     var events: [ServiceEvent] = [.tick]
     while !events.isEmpty {
       var effects: [ServiceEffect] = []
-      core.handle(events.removeFirst(), now: time, into: &effects)
+      core.handle(events.removeFirst(), now: .init(milliseconds: time), into: &effects)
       for effect in effects {
         if let result = perform(effect) { events.append(result) }
         effectsUntilCrash = effectsUntilCrash.map { $0 - 1 }
         guard effectsUntilCrash == 0 else { continue }
-        core = ServiceCore(service, state: stored, now: time)
+        core = ServiceCore(service, state: stored, now: .init(milliseconds: time))
         return
       }
     }
@@ -167,11 +167,13 @@ struct ServiceCoreTests {
   func outdated() {
     var stage = running()
     stage.run(seconds: 120)
-    #expect(stage.stored.isCurrent(runnerStartMs: 0, now: stage.time))
-    #expect(!stage.stored.isCurrent(runnerStartMs: stage.time + 1, now: stage.time + 1))
+    #expect(stage.stored.isCurrent(runnerStartMs: .zero, now: .init(milliseconds: stage.time)))
+    #expect(
+      !stage.stored.isCurrent(
+        runnerStartMs: .init(milliseconds: stage.time + 1), now: .init(milliseconds: stage.time + 1)))
     stage.isDiskFull = true
     stage.run(seconds: 46)
-    #expect(!stage.stored.isCurrent(runnerStartMs: 0, now: stage.time))
+    #expect(!stage.stored.isCurrent(runnerStartMs: .zero, now: .init(milliseconds: stage.time)))
   }
 
   @Test("a service that cannot listen buys nothing, says why, and gives up after ten minutes")

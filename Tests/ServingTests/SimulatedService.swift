@@ -86,7 +86,7 @@ struct SimulatedService {
     time += Self.tickMs
     var observations: [String: Replica.Observation] = [:]
     for replica in fleet.replicas { observations[replica.job] = observe(replica) }
-    var situation = Fleet.Situation(leftMicros: leftMicros, timeMs: time)
+    var situation = Fleet.Situation(leftMicros: leftMicros, timeMs: .init(milliseconds: time))
     situation.observations = observations
     situation.rate = rate
     fleet.step(service, in: situation, newJob: "\(time)")

@@ -36,7 +36,7 @@ package struct KeeperCore: RunnerCore {
   private var storedStatus: WorkspaceStatus?
   private var requests: Set<KeeperRequest> = []
   /// When it learned of a newer rental.
-  private var replacedMs: Int64?
+  private var replacedMs: ComputerTime?
   private var lookPause = Pause()
   private var transferPause = Pause()
   /// When the latest of those saves was due.
@@ -52,7 +52,7 @@ package struct KeeperCore: RunnerCore {
   /// The node starts another keeper when it is back.
   package var isFinished: Bool { isNodeStopped || (status.state == .stopped && storedStatus == status) }
 
-  package mutating func handle(_ event: KeeperEvent, now: Int64, into effects: inout [KeeperEffect]) {
+  package mutating func handle(_ event: KeeperEvent, now: ComputerTime, into effects: inout [KeeperEffect]) {
     switch event {
     case .tick:
       storeStatus(into: &effects)
@@ -86,7 +86,7 @@ package struct KeeperCore: RunnerCore {
     }
   }
 
-  private func isLookDue(now: Int64) -> Bool {
+  private func isLookDue(now: ComputerTime) -> Bool {
     !requests.isEmpty || replacedMs != nil || transferPause.isOver(now: now) || lookPause.isOver(now: now)
   }
 
@@ -94,7 +94,7 @@ package struct KeeperCore: RunnerCore {
 
   // MARK: During the lease
 
-  private mutating func tend(_ lease: LeaseDocument, now: Int64, into effects: inout [KeeperEffect]) {
+  private mutating func tend(_ lease: LeaseDocument, now: ComputerTime, into effects: inout [KeeperEffect]) {
     let isUsable = lease.state == .ready && lease.download == nil
     if requests.contains(.stop) {
       // Without a path, the files could not be fetched after the end either.
@@ -121,7 +121,7 @@ package struct KeeperCore: RunnerCore {
     let dueTimes = [
       lease.stopMs.map { $0 - Self.lastSaveLeadMs }, lease.interruptionMs.map { $0 - Self.noticeSaveLeadMs },
     ]
-    let dueMs = dueTimes.compactMap(\.self).last { $0 <= now }
+    let dueMs = dueTimes.compactMap(\.self).last { $0 <= now.assumedNodeMs }
     let needsLastSave = dueMs != nil && dueMs != lastSaveDueMs
     let needsCheck = status.isRestored && status.state == .waiting
     guard requests.contains(.save) || needsLastSave || needsCheck || transferPause.isOver(now: now) else { return }
@@ -133,7 +133,7 @@ package struct KeeperCore: RunnerCore {
   // MARK: After the lease
 
   /// Saves the files as the machine has left them, for as long as its provider keeps them.
-  private mutating func finish(_ lease: LeaseDocument, now: Int64, into effects: inout [KeeperEffect]) {
+  private mutating func finish(_ lease: LeaseDocument, now: ComputerTime, into effects: inout [KeeperEffect]) {
     // Only the machine knows for certain whether a restore has finished, and released the start command.
     guard !lease.isOver || lease.fetchEndMs != nil else {
       let loss = "the provider no longer has the files of lease \(lease.name)"
@@ -145,7 +145,7 @@ package struct KeeperCore: RunnerCore {
     begin(.save, with: lease, into: &effects)
   }
 
-  private func isLastChance(now: Int64) -> Bool {
+  private func isLastChance(now: ComputerTime) -> Bool {
     replacedMs.map { Pause(from: $0, for: Self.formerMachineTimeoutMs).isOver(now: now) } ?? false
   }
 
@@ -174,7 +174,7 @@ package struct KeeperCore: RunnerCore {
 
   private mutating func conclude(
     _ transfer: WorkspaceTransfer, with lease: LeaseDocument, _ outcome: WorkspaceTransfer.Outcome, durationMs: Int64,
-    now: Int64, into effects: inout [KeeperEffect]
+    now: ComputerTime, into effects: inout [KeeperEffect]
   ) {
     switch (transfer, outcome) {
     case (.save, .unmarked) where hasLeft(lease):
@@ -195,7 +195,7 @@ package struct KeeperCore: RunnerCore {
       return begin(.save, with: lease, into: &effects)
     case (_, .done):
       noteSuccess(durationMs: durationMs, now: now)
-      if transfer == .restore, mayHaveRun(lease, before: now - durationMs) { transferPause = Pause() }
+      if transfer == .restore, mayHaveRun(lease, before: now.assumedNodeMs - durationMs) { transferPause = Pause() }
     case (_, .unmarked):
       noteFailure(of: transfer, "the machine has lost the restored files", now: now)
     case (_, .failed(let reason)):
@@ -219,7 +219,7 @@ package struct KeeperCore: RunnerCore {
     return isExtension || lease.readyMs.map { timeMs - $0 > Self.promptRestoreMs } == true
   }
 
-  private mutating func noteSuccess(durationMs: Int64, now: Int64) {
+  private mutating func noteSuccess(durationMs: Int64, now: ComputerTime) {
     // Transfers take at most a fifth of the time.
     let pauseMs = max(Self.savePauseMs, 4 * durationMs)
     transferPause = Pause(from: now, for: pauseMs)
@@ -230,7 +230,7 @@ package struct KeeperCore: RunnerCore {
     status.overdueMs = now + Self.overduePauses * pauseMs
   }
 
-  private mutating func noteFailure(of transfer: WorkspaceTransfer, _ reason: String, now: Int64) {
+  private mutating func noteFailure(of transfer: WorkspaceTransfer, _ reason: String, now: ComputerTime) {
     transferPause = Pause(from: now, for: Self.retryPauseMs)
     let activity = transfer == .restore || transfer == .refill ? "restoring" : "saving"
     status.problem = "\(activity) failed: \(reason)"

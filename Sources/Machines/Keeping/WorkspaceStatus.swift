@@ -1,4 +1,5 @@
 import NodeAPI
+import Running
 
 /// How far a workspace's keeper has got with one rental.
 package struct WorkspaceStatus: Codable, Equatable, Sendable {
@@ -19,7 +20,7 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
   /// How many transfers have failed in a row; nil for none.
   package var failures: Int?
   /// When saving has fallen behind, unless a save has finished by then.
-  package var overdueMs: Int64?
+  package var overdueMs: ComputerTime?
   /// The latest loss of the machine's files that the keeper has seen.
   private var filesLostMs: Int64?
   /// `true` from a loss of the machine's files until they are known to be back.
@@ -84,7 +85,7 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
   }
 
   /// Why files are at risk; nil if they are not.
-  package func trouble(now: Int64) -> String? {
+  package func trouble(now: ComputerTime) -> String? {
     if let problem, failures ?? 0 >= Self.alarmingFailures { return problem }
     guard state != .stopped, let overdueMs, now >= overdueMs else { return nil }
     return "saving has fallen behind"

@@ -10,7 +10,7 @@ package protocol RunnerCore: Sendable {
 
   var isFinished: Bool { get }
 
-  mutating func handle(_ event: Event, now: Int64, into effects: inout [Event.Effect])
+  mutating func handle(_ event: Event, now: ComputerTime, into effects: inout [Event.Effect])
 }
 
 /// The events that every such core takes.

@@ -1,3 +1,5 @@
+import Running
+
 /// How many replicas a service should have.
 package struct ScalingPolicy: Codable, Hashable, Sendable {
   package static let replicaCounts = 1...64
@@ -20,13 +22,13 @@ package struct ScalingPolicy: Codable, Hashable, Sendable {
 struct Autoscaler: Codable, Hashable, Sendable {
   private(set) var count = 0
   /// Since when the load has called for more replicas, or for fewer.
-  private var overloadedSinceMs: Int64?
-  private var idleSinceMs: Int64?
+  private var overloadedSinceMs: ComputerTime?
+  private var idleSinceMs: ComputerTime?
 
   /// - Parameters:
   ///   - rate: the requests per second.
   ///   - affordable: how many replicas the budget pays for around the clock. It does not lower the minimum.
-  mutating func follow(rate: Double, affordable: Int, _ policy: ScalingPolicy, now: Int64) {
+  mutating func follow(rate: Double, affordable: Int, _ policy: ScalingPolicy, now: ComputerTime) {
     let allowed = policy.minimum...max(policy.minimum, min(policy.maximum, affordable))
     func bounded(_ count: Int) -> Int { min(max(count, allowed.lowerBound), allowed.upperBound) }
     let demand = policy.targetRate.map { min((rate / $0).rounded(.up), Double(policy.maximum)) } ?? 0

@@ -1,5 +1,6 @@
 import Jobs
 import Purchasing
+import Running
 
 /// Decides which replicas a service has. ``ServiceCore`` has the result stored, and then starts and stops jobs to
 /// match it.
@@ -12,9 +13,9 @@ package struct Fleet: Codable, Hashable, Sendable {
     package var rate = 0.0
     /// What the budget allows now.
     package var leftMicros: Int64
-    package let timeMs: Int64
+    package let timeMs: ComputerTime
 
-    package init(leftMicros: Int64, timeMs: Int64) {
+    package init(leftMicros: Int64, timeMs: ComputerTime) {
       self.leftMicros = leftMicros
       self.timeMs = timeMs
     }
@@ -50,7 +51,7 @@ package struct Fleet: Codable, Hashable, Sendable {
   /// The version of which replicas are being started, and how many of those have failed in a row.
   private var triedVersion = 0
   private var failureCount = 0
-  private var nextLaunchMs: Int64 = 0
+  private var nextLaunchMs: ComputerTime = .zero
 
   package init() {}
 
@@ -60,7 +61,7 @@ package struct Fleet: Codable, Hashable, Sendable {
   package func needs(job: String) -> Bool { replicas.contains { $0.job == job && $0.phase != .stopping } }
 
   /// Whether a replica has been waiting for a machine for longer than a purchase takes.
-  package func lacksMachine(now: Int64) -> Bool {
+  package func lacksMachine(now: ComputerTime) -> Bool {
     replicas.contains { $0.phase == .waiting && now - $0.sinceMs >= Self.marketPauseMs }
   }
 
@@ -101,7 +102,7 @@ package struct Fleet: Codable, Hashable, Sendable {
   }
 
   /// Notes that this side was cut off until now, which is no reason to give up a replica.
-  package mutating func excuseSilence(now: Int64) {
+  package mutating func excuseSilence(now: ComputerTime) {
     for index in replicas.indices where replicas[index].phase == .unresponsive { replicas[index].sinceMs = now }
   }
 
@@ -130,13 +131,15 @@ package struct Fleet: Codable, Hashable, Sendable {
     case .starting:
       let probe = service.version(replica.version)?.probe
       let progressMs = probe?.waitsForDownloads == true ? seen.downloadMs : nil
-      guard let sinceMs = progressMs ?? seen.startedMs, now - sinceMs > probe?.initialDelayMs ?? 0 else { return }
+      guard let sinceMs = progressMs ?? seen.startedMs, now.assumedNodeMs - sinceMs > probe?.initialDelayMs ?? 0 else {
+        return
+      }
       noteFailure(of: replica, .task, now: now)
       retire(index, now: now)
     case .ready where !seen.passesProbe:
       replicas[index].enter(.unresponsive, now: now)
     case .ready:
-      if now >= seen.drainMs, !seen.isPaused { retire(index, now: now) }
+      if now.assumedNodeMs >= seen.drainMs, !seen.isPaused { retire(index, now: now) }
       guard !replica.isStable, now - (replica.readyMs ?? now) >= Self.stableMs else { return }
       replicas[index].isStable = true
       if replica.version == triedVersion { forgetFailures() }
@@ -157,18 +160,18 @@ package struct Fleet: Codable, Hashable, Sendable {
     }
   }
 
-  private mutating func retireAll(now: Int64) {
+  private mutating func retireAll(now: ComputerTime) {
     for index in replicas.indices where !replicas[index].isRetired { retire(index, now: now) }
   }
 
-  private mutating func retire(_ index: Int, now: Int64) {
+  private mutating func retire(_ index: Int, now: ComputerTime) {
     replicas[index].enter(replicas[index].readyMs == nil ? .stopping : .draining, now: now)
   }
 
   // MARK: Failures
 
   /// Each start costs money, so the pause before the next one doubles, and a version that has never worked is given up.
-  private mutating func noteFailure(of replica: Replica, _ ending: Replica.Ending, now: Int64) {
+  private mutating func noteFailure(of replica: Replica, _ ending: Replica.Ending, now: ComputerTime) {
     guard replica.version == triedVersion, !replica.isStable else { return }
     guard ending != .market else {
       nextLaunchMs = max(nextLaunchMs, now + Self.marketPauseMs)
@@ -186,7 +189,7 @@ package struct Fleet: Codable, Hashable, Sendable {
 
   private mutating func forgetFailures() {
     failureCount = 0
-    nextLaunchMs = 0
+    nextLaunchMs = .zero
   }
 
   // MARK: The number of replicas

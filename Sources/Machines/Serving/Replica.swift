@@ -1,4 +1,5 @@
 import Jobs
+import Running
 
 /// One job that runs a service's server.
 package struct Replica: Codable, Hashable, Sendable {
@@ -51,15 +52,15 @@ package struct Replica: Codable, Hashable, Sendable {
   package let version: Int
   package private(set) var phase = Phase.waiting
   /// When that phase began.
-  package internal(set) var sinceMs: Int64
+  package internal(set) var sinceMs: ComputerTime
   /// When it first passed its probe.
-  package private(set) var readyMs: Int64?
+  package private(set) var readyMs: ComputerTime?
   /// Whether it has served for long enough that its end would not count as a failed start.
   var isStable = false
   /// True if it has to get firm hours although its task accepts others.
   var isFirm: Bool?
 
-  init(job: String, version: Int, now: Int64) {
+  init(job: String, version: Int, now: ComputerTime) {
     self.job = job
     self.version = version
     sinceMs = now
@@ -67,7 +68,7 @@ package struct Replica: Codable, Hashable, Sendable {
 
   package var isRetired: Bool { phase == .draining || phase == .stopping }
 
-  mutating func enter(_ next: Phase, now: Int64) {
+  mutating func enter(_ next: Phase, now: ComputerTime) {
     phase = next
     sinceMs = now
     if next == .ready { readyMs = readyMs ?? now }
@@ -78,7 +79,7 @@ extension Replica.Observation {
   private static let longestDrainLeadMs: Int64 = 60_000
 
   /// What a job's folder says about its replica.
-  init(of replica: Replica, _ record: ServiceObservation.JobRecord, now: Int64) {
+  init(of replica: Replica, _ record: ServiceObservation.JobRecord, now: ComputerTime) {
     switch record {
     case .found(let job, let isStopRequested): self.init(job, isToStop: isStopRequested, now: now)
     case .missing:
@@ -91,7 +92,7 @@ extension Replica.Observation {
     }
   }
 
-  private init(_ job: Job, isToStop: Bool, now: Int64) {
+  private init(_ job: Job, isToStop: Bool, now: ComputerTime) {
     self.init()
     isDismissed = isToStop || job.machines.last?.drainNoticeMs != nil
     let machine = job.machines.last.flatMap { $0.leases.isEmpty ? nil : $0 }
@@ -102,7 +103,7 @@ extension Replica.Observation {
     startedMs = machine.startedMs
     downloadMs = machine.download?.timeMs
     isPaused = job.state == .paused
-    isExpiring = isInterrupted || job.isNextStepOverdue(now: now)
+    isExpiring = isInterrupted || job.isNextStepOverdue(now: now.assumedNodeMs)
     let leadMs = job.fitToNotice(min(Self.longestDrainLeadMs, machine.stepMs / 10))
     drainMs = job.signalMs(forEndAt: machine.stopMs) - leadMs
     hourlyMicros = machine.hourlyMicros

@@ -17,17 +17,17 @@ package struct ServiceCore: RunnerCore {
   package private(set) var isFinished = false
   private var storedState: ServiceState
   private var service: Service
-  private let startMs: Int64
+  private let startMs: ComputerTime
   private var isListening = false
   /// Nil while the node does not answer.
-  private var funds: (timeMs: Int64, funds: ServiceFunds)?
+  private var funds: (timeMs: ComputerTime, funds: ServiceFunds)?
   private var providers: [String] = []
-  private var samples: [(timeMs: Int64, requests: Int)] = []
+  private var samples: [(timeMs: ComputerTime, requests: Int)] = []
   /// Why effects have failed since the last observation.
   private var failures: [String] = []
   private var journal = ServiceJournal()
 
-  package init(_ service: Service, state: ServiceState, now: Int64) {
+  package init(_ service: Service, state: ServiceState, now: ComputerTime) {
     self.service = service
     self.state = state
     storedState = state
@@ -36,7 +36,7 @@ package struct ServiceCore: RunnerCore {
     self.state.fleet.excuseSilence(now: now)
   }
 
-  package mutating func handle(_ event: ServiceEvent, now: Int64, into effects: inout [ServiceEffect]) {
+  package mutating func handle(_ event: ServiceEvent, now: ComputerTime, into effects: inout [ServiceEffect]) {
     switch event {
     case .tick:
       let areFundsDue = funds.map { abs(now - $0.timeMs) >= Self.sampleMs } ?? true
@@ -52,7 +52,7 @@ package struct ServiceCore: RunnerCore {
     }
   }
 
-  private mutating func noteFailure(of effect: ServiceEffect, _ reason: String, now: Int64) {
+  private mutating func noteFailure(of effect: ServiceEffect, _ reason: String, now: ComputerTime) {
     switch effect {
     case .readFunds: funds = nil
     // Replicas that nobody can reach would keep costing money.
@@ -64,7 +64,7 @@ package struct ServiceCore: RunnerCore {
 
   // MARK: One step
 
-  private mutating func step(_ seen: ServiceObservation, now: Int64, into effects: inout [ServiceEffect]) {
+  private mutating func step(_ seen: ServiceObservation, now: ComputerTime, into effects: inout [ServiceEffect]) {
     let former = state
     service = seen.service ?? service
     let jobs = state.fleet.replicas.compactMap { seen.job($0.job) }
@@ -111,7 +111,7 @@ package struct ServiceCore: RunnerCore {
 
   // MARK: What is known
 
-  private func situation(_ seen: ServiceObservation, now: Int64) -> Fleet.Situation {
+  private func situation(_ seen: ServiceObservation, now: ComputerTime) -> Fleet.Situation {
     var situation = Fleet.Situation(leftMicros: funds?.funds.leftMicros ?? 0, timeMs: now)
     if let first = samples.first, now > first.timeMs {
       situation.rate = Double(seen.traffic.requests - first.requests) * 1000 / Double(now - first.timeMs)
@@ -127,7 +127,7 @@ package struct ServiceCore: RunnerCore {
   }
 
   /// - Returns: whether a sample was due.
-  private mutating func sample(_ traffic: Traffic, now: Int64) -> Bool {
+  private mutating func sample(_ traffic: Traffic, now: ComputerTime) -> Bool {
     guard samples.last.map({ abs(now - $0.timeMs) >= Self.sampleMs }) ?? true else { return false }
     samples = samples.suffix(Self.sampleCount) + [(now, traffic.requests)]
     return true
@@ -150,7 +150,8 @@ package struct ServiceCore: RunnerCore {
       let isStored = storedState.fleet.replicas.contains { $0.job == replica.job }
       guard replica.phase == .waiting, isStored, let version = service.version(replica.version) else { return nil }
       return .launch(
-        job: replica.job, replica.isFirm == true ? version.firm : version, of: service, createdMs: replica.sinceMs)
+        job: replica.job, replica.isFirm == true ? version.firm : version, of: service,
+        createdMs: replica.sinceMs.assumedNodeMs)
     case .damaged: return .stopJob(replica.job)
     case .found(_, let isStopRequested):
       return replica.phase == .stopping && !isStopRequested ? .stopJob(replica.job) : nil

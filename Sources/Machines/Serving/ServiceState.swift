@@ -1,3 +1,5 @@
+import Running
+
 /// What has become of a service. Its runner stores this, and commands and the node read it.
 package struct ServiceState: Codable, Hashable, Sendable {
   /// How often it is stored even if nothing has changed.
@@ -16,7 +18,7 @@ package struct ServiceState: Codable, Hashable, Sendable {
   /// The jobs of all replicas that it has had; nil if an earlier version started it.
   package var jobs: [String]? = []
   /// When it was last refreshed; nil if an earlier version runs it.
-  var updatedMs: Int64?
+  var updatedMs: ComputerTime?
 
   package init() {}
 
@@ -29,7 +31,7 @@ package struct ServiceState: Codable, Hashable, Sendable {
   }
 
   /// Whether the present runner has stored it, and still does. That ends when the disk is full, for example.
-  package func isCurrent(runnerStartMs: Int64, now: Int64) -> Bool {
+  package func isCurrent(runnerStartMs: ComputerTime, now: ComputerTime) -> Bool {
     guard let updatedMs else { return true }
     let isFromFormerRunner = updatedMs < runnerStartMs && runnerStartMs <= now
     return !isFromFormerRunner && now - updatedMs <= Self.longestAgeMs

@@ -2,6 +2,7 @@ import Jobs
 import Market
 import NodeAPI
 import Purchasing
+import Running
 
 /// What a service's owner should act on. The sentences stay the same while their cause lasts, so each is logged once.
 struct ServiceWarnings {
@@ -11,7 +12,7 @@ struct ServiceWarnings {
   private let credit: CreditOutlook
   private let traffic: Traffic
   private let leftMicros: Int64
-  private let now: Int64
+  private let now: ComputerTime
 
   init(
     _ service: Service, _ fleet: Fleet, jobs: [Job], credit: CreditOutlook, traffic: Traffic,

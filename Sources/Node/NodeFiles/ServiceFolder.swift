@@ -58,6 +58,6 @@ package struct ServiceFolder: Sendable {
   package func isCurrent(_ state: ServiceState, now: Int64) -> Bool {
     guard !isDone, has("state.json") else { return true }
     guard !stateFile.isOutdated, runner.isRunning, let startMs = runner.startMs else { return false }
-    return state.isCurrent(runnerStartMs: startMs, now: now)
+    return state.isCurrent(runnerStartMs: .init(milliseconds: startMs), now: .init(milliseconds: now))
   }
 }

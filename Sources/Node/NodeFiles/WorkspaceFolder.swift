@@ -127,7 +127,8 @@ package struct WorkspaceFolder: Sendable {
       let state = statusFile.isOutdated ? .unknown : status.state
       document.state = isStopping && status.state != .stopped ? .stopping : state
       document.lease = status.lease
-      document.problem = status.problem ?? status.trouble(now: Int64(Date().timeIntervalSince1970 * 1000))
+      let nowMs = Int64(Date().timeIntervalSince1970 * 1000)
+      document.problem = status.problem ?? status.trouble(now: .init(milliseconds: nowMs))
       if state == .unknown { document.problem = Self.outdatedProblem }
       let edits = try mirror.displacedEdits().map { "files were edited here while it ran, and are now only in \($0)" }
       let warnings = [status.warning, edits].compactMap { $0 }
@@ -147,9 +148,8 @@ package struct WorkspaceFolder: Sendable {
   package func trouble(now: Int64) -> String? {
     let known: WorkspaceStatus?
     do { known = try status() } catch { return "Workspace \(name) may not be saved: \(error)" }
-    guard let known, let cause = statusFile.isOutdated ? Self.outdatedProblem : known.trouble(now: now) else {
-      return nil
-    }
+    let trouble = known?.trouble(now: .init(milliseconds: now))
+    guard let known, let cause = statusFile.isOutdated ? Self.outdatedProblem : trouble else { return nil }
     guard known.mayHaveHadWork else { return "Workspace \(name) is not restored: \(cause)." }
     guard known.state != .stopped else { return "Workspace \(name) may lack its latest changes: \(cause)." }
     return "Workspace \(name) is not being saved: \(cause). Fix that, or copy /workspace from lease "

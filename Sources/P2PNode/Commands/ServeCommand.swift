@@ -76,7 +76,7 @@ struct ServeCommand: ReportingCommand {
     }
     let serving = state.fleet.replicas.filter { $0.phase == .ready }
     let isStarting = state.fleet.replicas.contains { $0.phase == .starting }
-    let lacksMachine = state.fleet.lacksMachine(now: CommandInterpreter.systemClock().milliseconds) && !isStarting
+    let lacksMachine = state.fleet.lacksMachine(now: .now) && !isStarting
     let isComplete = (wanted.scaling.minimum...wanted.scaling.maximum).contains(serving.count)
     return !serving.isEmpty && serving.allSatisfy { $0.version == version } && (isComplete || lacksMachine)
   }

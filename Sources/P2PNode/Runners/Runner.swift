@@ -18,6 +18,10 @@ extension Runner {
   }
 }
 
+extension ComputerTime {
+  static var now: Self { Self(milliseconds: CommandInterpreter.systemClock().milliseconds) }
+}
+
 /// Gives a core its ticks and the results of its effects, one at a time.
 private actor Driver<Performer: Runner> {
   private typealias Event = Performer.Core.Event
@@ -64,7 +68,7 @@ private actor Driver<Performer: Runner> {
     var events = [first]
     while !events.isEmpty {
       var effects: [Event.Effect] = []
-      core.handle(events.removeFirst(), now: CommandInterpreter.systemClock().milliseconds, into: &effects)
+      core.handle(events.removeFirst(), now: .now, into: &effects)
       for effect in effects {
         switch effect.scheduling {
         case .inOrder: if let result = await runner.result(of: effect) { events.append(result) }

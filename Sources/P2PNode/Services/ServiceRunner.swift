@@ -25,8 +25,7 @@ actor ServiceRunner: Runner {
       guard !folder.isDone else { return }
       OpenFileLimit.raise()
       try folder.directory.makeCurrent()
-      let now = CommandInterpreter.systemClock().milliseconds
-      let core = try ServiceCore(folder.service(), state: folder.state(), now: now)
+      let core = try ServiceCore(folder.service(), state: folder.state(), now: .now)
       await ServiceRunner(folder).drive(core)
     }
   }

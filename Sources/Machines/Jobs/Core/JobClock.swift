@@ -1,3 +1,10 @@
+import Running
+
+/// Advances only while a job is able to work, and starts at zero with each runner.
+enum ActiveClock {}
+
+typealias ActiveTime = Instant<ActiveClock>
+
 /// Derives a job's two times from the computer's clock, so that the node need not be asked for the time.
 struct JobClock: Sendable {
   /// A longer gap between two events means that the computer has slept, or that its clock was set.
@@ -8,25 +15,25 @@ struct JobClock: Sendable {
 
   /// For how long the job has been able to work. Timeouts count this, so that no provider is blamed for a sleeping
   /// laptop or a stopped node.
-  private(set) var activeMs: Int64 = 0
-  private var localMs: Int64?
+  private(set) var activeMs: ActiveTime = .zero
+  private var localMs: ComputerTime?
   /// The node ignores a jump of the computer's clock until its peers confirm it.
   private var offsetMs: Int64 = 0
-  private var nextCheckMs: Int64 = 0
+  private var nextCheckMs: ActiveTime = .zero
 
-  var nodeMs: Int64 { (localMs ?? 0) + offsetMs }
+  var nodeMs: Int64 { (localMs?.assumedNodeMs ?? 0) + offsetMs }
   var needsCheck: Bool { activeMs >= nextCheckMs }
 
-  mutating func advance(to now: Int64, isNodeAway: Bool) {
+  mutating func advance(to now: ComputerTime, isNodeAway: Bool) {
     let gapMs = now - (localMs ?? now)
     localMs = now
-    if !isNodeAway { activeMs += min(max(0, gapMs), Self.longestGapMs) }
-    if isNodeAway || !(0...Self.longestGapMs).contains(gapMs) { nextCheckMs = 0 }
+    if !isNodeAway { activeMs = activeMs + min(max(0, gapMs), Self.longestGapMs) }
+    if isNodeAway || !(0...Self.longestGapMs).contains(gapMs) { nextCheckMs = .zero }
   }
 
   mutating func check(against nodeTimeMs: Int64) {
-    let differenceMs = nodeTimeMs - (localMs ?? nodeTimeMs)
+    let differenceMs = nodeTimeMs - (localMs?.assumedNodeMs ?? nodeTimeMs)
     offsetMs = abs(differenceMs) > Self.toleranceMs ? differenceMs : 0
-    nextCheckMs = offsetMs == 0 ? .max : activeMs + Self.recheckMs
+    nextCheckMs = offsetMs == 0 ? .never : activeMs + Self.recheckMs
   }
 }

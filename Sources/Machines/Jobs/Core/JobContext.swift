@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import Running
 import WorkerProtocol
 
 /// What the stages of a job share: the job itself, what is known of its surroundings, and what they want done.
@@ -31,7 +32,7 @@ struct JobContext: Sendable {
   }
 
   var timeMs: Int64 { clock.nodeMs }
-  var activeMs: Int64 { clock.activeMs }
+  var activeMs: ActiveTime { clock.activeMs }
   var slotMs: Int64 { status?.slotMs ?? 1 }
 
   /// The last machine. There is one wherever this is used.

@@ -28,7 +28,7 @@ package struct JobCore: RunnerCore {
     context = JobContext(job, registryLogin: registryLogin, calendar: calendar)
   }
 
-  package mutating func handle(_ event: JobEvent, now: Int64, into effects: inout [JobEffect]) {
+  package mutating func handle(_ event: JobEvent, now: ComputerTime, into effects: inout [JobEffect]) {
     context.clock.advance(to: now, isNodeAway: beforeOutage != nil)
     switch event {
     case .tick:
@@ -63,13 +63,13 @@ package struct JobCore: RunnerCore {
 
   // MARK: One step
 
-  private mutating func beginStep(now: Int64, into effects: inout [JobEffect]) {
+  private mutating func beginStep(now: ComputerTime, into effects: inout [JobEffect]) {
     guard nodePause.isOver(now: now) else { return }
     context.calls = CallResults()
     effects.append(.call(.inbox))
   }
 
-  private mutating func step(now: Int64, into effects: inout [JobEffect]) {
+  private mutating func step(now: ComputerTime, into effects: inout [JobEffect]) {
     var nextContext = context
     var nextStages = stages
     if let beforeOutage, context.job.reason == .nodeUnavailable {

@@ -1,3 +1,5 @@
+import Running
+
 /// Picks the stage that a job is in, which follows from the job alone.
 ///
 /// | the job | stage |
@@ -11,7 +13,7 @@ struct JobStages: Sendable {
   private var search = MachineSearch()
   private var use: MachineUse?
   private var release = MachineRelease()
-  private var nextPollMs: Int64 = 0
+  private var nextPollMs: ActiveTime = .zero
   /// Whether nothing is left to do but to close the job's folder.
   private(set) var isDone = false
 

@@ -1,4 +1,5 @@
 import NodeAPI
+import Running
 
 /// Buys the planned time that a job's machine lacks, or its next step when that is due.
 struct LeaseExtender: Sendable {
@@ -17,9 +18,9 @@ struct LeaseExtender: Sendable {
   /// The hourly price at which more time was last refused.
   private(set) var refusedPriceMicros: Int64?
   private var inputs: Inputs?
-  private var nextAttemptMs: Int64 = 0
+  private var nextAttemptMs: ActiveTime = .zero
   /// Nil until the provider has failed to sell the planned time.
-  private var nextPurchaseAheadMs: Int64?
+  private var nextPurchaseAheadMs: ActiveTime?
   /// The span last bid for in advance. If that has failed, only shorter ones are tried.
   private var triedSpanMs = Int64.max
   private var warnedBudgetMicros: Int64?

@@ -1,4 +1,5 @@
 import NodeAPI
+import Running
 
 /// Gives a job's leases its setup, and notices when they are paused or over.
 ///
@@ -16,7 +17,7 @@ struct LeaseWatch: Sendable {
   /// By rank, as last read.
   private var known: [Int: LeaseDocument] = [:]
   private var ignoredRanks: Set<Int> = []
-  private var lastPollMs: Int64?
+  private var lastPollMs: ActiveTime?
   private var pollCount = 0
   private var wasUnattended = false
   /// When the provider has announced a pause that would kill the task.

@@ -1,3 +1,5 @@
+import Running
+
 /// Keeps in touch with a job's machines: holds their connections, collects their logs, and times their silence.
 struct MachineContact: Sendable {
   /// What all machines have answered.
@@ -11,7 +13,7 @@ struct MachineContact: Sendable {
   private static let reconnectPauseMs: Int64 = 500
 
   /// Since when the machines have not done what they were asked, in active time, and the last error.
-  private(set) var trouble: (sinceMs: Int64, reason: String)?
+  private(set) var trouble: (sinceMs: ActiveTime, reason: String)?
   private(set) var lastAnswerMs: Int64?
   /// The end of the bought time as the machines know it.
   private(set) var knownEndMs: Int64?
@@ -19,12 +21,12 @@ struct MachineContact: Sendable {
   /// The room on the first machine's disk, once the task runs.
   private(set) var freeKiB: Int64?
   private var lookStart: (timeMs: Int64, endMs: Int64)?
-  private var nextLookMs: Int64 = 0
-  private var nextConnectionMs: [Int: Int64] = [:]
+  private var nextLookMs: ActiveTime = .zero
+  private var nextConnectionMs: [Int: ActiveTime] = [:]
 
   /// Without the shared connection each command makes its own, and reports why that fails.
   mutating func keepConnected(_ context: inout JobContext) {
-    for rank in context.machine.members.indices where context.activeMs >= nextConnectionMs[rank, default: 0] {
+    for rank in context.machine.members.indices where context.activeMs >= nextConnectionMs[rank, default: .zero] {
       if context.run(.connect(rank: rank)) != nil { nextConnectionMs[rank] = context.activeMs + Self.reconnectPauseMs }
     }
   }

@@ -1,12 +1,13 @@
 import Market
 import NodeAPI
+import Running
 
 /// The end of a job's time on a machine: stopping the task, and fetching what it has left.
 struct MachineDeparture: Sendable {
   /// In this order. The deadlines are in active time.
   private enum Stage {
-    case terminating(deadlineMs: Int64)
-    case fetching(deadlineMs: Int64)
+    case terminating(deadlineMs: ActiveTime)
+    case fetching(deadlineMs: ActiveTime)
     case listingStrayFiles
     case preservingStrayFiles
     case concluding
@@ -23,7 +24,7 @@ struct MachineDeparture: Sendable {
   private var failedLooks = 0
   private var hasAnnouncedSignal = false
   private var hasExplainedPath = false
-  private var nextFetchMs: Int64 = 0
+  private var nextFetchMs: ActiveTime = .zero
 
   init(_ outcome: MachineOutcome, _ context: JobContext) {
     conclusion = MachineConclusion(outcome: outcome)
@@ -91,7 +92,7 @@ struct MachineDeparture: Sendable {
   }
 
   /// `/workspace` can be read after the end of a lease too.
-  private mutating func hasFetched(by deadlineMs: Int64, _ context: inout JobContext) throws -> Bool {
+  private mutating func hasFetched(by deadlineMs: ActiveTime, _ context: inout JobContext) throws -> Bool {
     guard context.activeMs >= nextFetchMs, let result = context.run(.fetch(isLast: true)) else { return false }
     conclusion.fetchFailure = result.failure
     guard result.failure != nil else { return true }

@@ -1,9 +1,10 @@
 import NodeAPI
+import Running
 
 /// Keeps a job's last machine for a shell or the next job, and then ends its leases.
 struct MachineRelease: Sendable {
   private var isEnding = false
-  private var nextPollMs: Int64 = 0
+  private var nextPollMs: ActiveTime = .zero
 
   mutating func advance(_ context: inout JobContext) throws {
     if !isEnding {
@@ -16,7 +17,7 @@ struct MachineRelease: Sendable {
       }
       context.machine.leftMs = context.timeMs
       isEnding = true
-      nextPollMs = 0
+      nextPollMs = .zero
     }
     guard context.activeMs >= nextPollMs else { return }
     // Only a job that is over has the time to see a pending end through.

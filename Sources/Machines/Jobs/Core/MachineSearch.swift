@@ -1,4 +1,5 @@
 import NodeAPI
+import Running
 
 /// Waits for the job's turn, and then for a machine that another job leaves or that is free on the market.
 struct MachineSearch: Sendable {
@@ -15,8 +16,8 @@ struct MachineSearch: Sendable {
   private static let eagerPauseMs: Int64 = 2000
 
   /// Nil until the job's files are ready.
-  private var deadlineMs: Int64?
-  private var nextSearchMs: Int64 = 0
+  private var deadlineMs: ActiveTime?
+  private var nextSearchMs: ActiveTime = .zero
   private var searchCount = 0
   /// They have failed, or the search would be over.
   private var attempts: [Attempt] = []

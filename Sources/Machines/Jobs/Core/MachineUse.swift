@@ -1,4 +1,5 @@
 import NodeAPI
+import Running
 
 /// A job's time on one machine, or on one group of machines.
 ///

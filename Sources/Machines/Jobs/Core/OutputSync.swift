@@ -1,3 +1,5 @@
+import Running
+
 /// Downloads a running task's outputs, and points out files that it writes elsewhere.
 struct OutputSync: Sendable {
   private static let shortestPauseMs: Int64 = 5000
@@ -5,11 +7,11 @@ struct OutputSync: Sendable {
   private static let reportedFailures = 3
   private static let longestStrayFilePauseMs: Int64 = 900_000
 
-  private var nextFetchMs: Int64
-  private var fetchStartMs: Int64 = 0
+  private var nextFetchMs: ActiveTime
+  private var fetchStartMs: ActiveTime = .zero
   private var failureCount = 0
   private var strayFilePauseMs: Int64 = 120_000
-  private var nextStrayFileCheckMs: Int64
+  private var nextStrayFileCheckMs: ActiveTime
 
   init(_ context: JobContext) {
     nextFetchMs = context.activeMs
@@ -47,7 +49,7 @@ struct OutputSync: Sendable {
     strayFilePauseMs = min(2 * strayFilePauseMs, Self.longestStrayFilePauseMs)
     nextStrayFileCheckMs = context.activeMs + strayFilePauseMs
     guard let notice = Self.strayFileNotice(result, context) else { return }
-    nextStrayFileCheckMs = .max
+    nextStrayFileCheckMs = .never
     context.log(notice)
   }
 

@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import Running
 import WorkerProtocol
 
 /// Carries out the purchase that a job has written down, and waits for its outcome.
@@ -7,7 +8,7 @@ struct PendingPurchase: Sendable {
   /// The hours of an earlier version's bid have passed meanwhile.
   private static let expired = CallFailure.Kind.refused(status: 422)
 
-  private var nextCallMs: Int64 = 0
+  private var nextCallMs: ActiveTime = .zero
 
   mutating func advance(_ context: inout JobContext) throws {
     guard context.job.isBuying, context.activeMs >= nextCallMs else { return }

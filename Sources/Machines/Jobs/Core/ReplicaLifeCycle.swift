@@ -1,4 +1,5 @@
 import NodeAPI
+import Running
 import WorkerProtocol
 
 /// A replica has requests to finish, may run for months, and is replaced by its service instead of moving.
@@ -11,7 +12,7 @@ struct ReplicaLifeCycle: JobLifeCycle {
   private var drainDeadlineMs: Int64?
   /// The end of its time about which the user has been warned.
   private var warnedEndMs: Int64?
-  private var nextHousekeepingMs = Self.housekeepingPauseMs
+  private var nextHousekeepingMs: ActiveTime = .zero + Self.housekeepingPauseMs
 
   init(_ role: ReplicaRole) { self.role = role }
 

@@ -1,3 +1,5 @@
+import Running
+
 /// Says for how long a job no longer needs its node, once the machine has been given that deadline.
 struct UnattendedNotice: Sendable {
   private static let longestRetryMs: Int64 = 300_000
@@ -7,7 +9,7 @@ struct UnattendedNotice: Sendable {
   private var announcedEndMs: Int64?
   /// A wallet's deposit arrives within moments, whereas a payment by hand may never come.
   private var retryMs = JobContext.busyPollMs
-  private var nextAttemptMs: Int64 = 0
+  private var nextAttemptMs: ActiveTime = .zero
 
   mutating func advance(_ leases: LeaseWatch, _ contact: MachineContact, _ context: inout JobContext) throws {
     let job = context.job

@@ -63,7 +63,7 @@ final class WorkspaceAudit {
 
   func readWarnings() {
     guard let status = folder.latestStatus else { return }
-    if status.trouble(now: world.time.milliseconds) != nil { unsaved = [] }
+    if status.trouble(now: world.computerTime) != nil { unsaved = [] }
     // It stays in the status, but says nothing about what is written later.
     if status.warnsOfRefill, readRefillWarnings.insert(status.refillWarning).inserted { unsaved = [] }
     if status.warning != nil, let rental = world.deal(named: status.rental) {

@@ -1,10 +1,14 @@
 import Market
 import Running
 
+extension World {
+  var computerTime: ComputerTime { ComputerTime(milliseconds: time.milliseconds) }
+}
+
 /// What a supervisor sees of a runner.
 protocol KillableProcess: AnyObject {
   var isAlive: Bool { get }
-  var startTime: Timestamp { get }
+  var startTime: ComputerTime { get }
 
   func kill()
 }
@@ -23,7 +27,7 @@ final class RunnerProcess<Core: RunnerCore>: KillableProcess {
   /// Real runners tick more often, which only shortens their delays.
   private static var tickMs: Int64 { 5000 }
 
-  let startTime: Timestamp
+  let startTime: ComputerTime
   private(set) var isAlive = true
   private unowned let world: World
   private let perform: Performer
@@ -43,7 +47,7 @@ final class RunnerProcess<Core: RunnerCore>: KillableProcess {
     self.world = world
     self.perform = perform
     self.isConsequential = isConsequential
-    startTime = world.time
+    startTime = world.computerTime
     world.after(1) { self.wake(.tick) }
   }
 
@@ -62,7 +66,7 @@ final class RunnerProcess<Core: RunnerCore>: KillableProcess {
       if !effects.isEmpty {
         carryOut(effects.removeFirst())
       } else if !events.isEmpty {
-        core.handle(events.removeFirst(), now: world.time.milliseconds, into: &effects)
+        core.handle(events.removeFirst(), now: world.computerTime, into: &effects)
       } else if core.isFinished {
         kill()
       } else if !wakes.isEmpty {

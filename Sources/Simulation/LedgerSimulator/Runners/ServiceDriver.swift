@@ -13,7 +13,7 @@ final class ServiceDriver {
   private var world: World { host.world }
 
   func start(_ folder: RunnerFiles.ServiceFolder) -> RunnerProcess<ServiceCore> {
-    let core = ServiceCore(folder.service, state: folder.state, now: world.time.milliseconds)
+    let core = ServiceCore(folder.service, state: folder.state, now: world.computerTime)
     return RunnerProcess(core, in: world, isConsequential: Self.isConsequential) { $1(self.perform($0)) }
   }
 
