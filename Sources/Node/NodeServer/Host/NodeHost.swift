@@ -83,6 +83,7 @@ package struct NodeHost {
       configuration: configuration(genesis: genesis, addresses: addresses, identity: identity, store: origin),
       store: store, directory: directory, memory: memory, clock: log.clock, logger: logger, instruments: instruments)
 
+    if let warning = directory.fileSystemWarning { logger.warning("\(warning)") }
     for warning in settings.warnings {
       logger.warning("a setting looks like a mistake", metadata: ["what": "\(warning)"])
     }
