@@ -50,7 +50,7 @@ struct Options: Sendable {
       --help            this
 
     A value that is a time is the minimum over the runs. The floor is a plain reference in the same run, the ratio value
-    divided by floor. docs/internals/TESTING.md says what each row is.
+    divided by floor. docs/internals/MEASUREMENTS.md says what each row is.
     """
 
   /// The sections that are only measured when they are named.

@@ -5,14 +5,14 @@ import Simulator
 /// `simulate report`: measures everything that has a target and writes the tables into the document.
 struct Report: ParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Measure everything that has a target, and write the tables into docs/internals/TESTING.md.")
+    abstract: "Measure everything that has a target, and write the tables into docs/internals/MEASUREMENTS.md.")
 
   @Option(parsing: .upToNextOption, help: "The sizes of the measured networks.")
   var nodes: [Int] = [10, 100, 1000]
   @Option(help: "Seconds to measure in each.")
   var seconds: Int64 = 20
   @Option(help: "The document. The part between its marks is replaced.")
-  var document = "docs/internals/TESTING.md"
+  var document = "docs/internals/MEASUREMENTS.md"
   @Flag(help: "Print the tables instead.")
   var stdout = false
   @Option(parsing: .upToNextOption, help: "Measure only these parts, and print them.")
