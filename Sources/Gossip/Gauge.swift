@@ -23,7 +23,7 @@ extension GossipCore {
   public var gauges: [Gauge] {
     [
       Gauge("peers", peers.count, limit: parameters.views.maximumConnections),
-      Gauge("comparisons_waiting", comparisonQueue.count, limit: parameters.views.maximumConnections),
+      Gauge("comparisons_waiting", comparisons.queue.count, limit: parameters.views.maximumConnections),
       Gauge("archive_lookups", archive.lookups.count, limit: ArchiveIndex.maximumLookups),
       Gauge("archive_waiting_bytes", archive.deferredBytes, limit: ArchiveIndex.maximumDeferredBytes),
       Gauge(

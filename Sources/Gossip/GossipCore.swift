@@ -48,29 +48,25 @@ public struct GossipCore: Sendable {
   var catchUpDue: Timestamp?
   /// When this node last had a link, or needed none.
   var lastLinked: Timestamp
-  /// The heads that may still be hashed for peers that have dialled in.
-  var headBudget: TokenBucket
-  var peers: [UInt64: Peer] = [:]
-  var connectionByNode: [NodeID: UInt64] = [:]
-  var proofs: [NodeID: FraudProof] = [:]
-  /// By connection.
-  var proofExchanges: [UInt64: ProofExchange] = [:]
-  var openComparison: OpenComparison?
-  var comparisonQueue: [UInt64] = []
-  /// By connection, the authors whose suspected forks the peer was asked about, so that each costs one request.
-  var suspected: [UInt64: Set<NodeID>] = [:]
+  /// The connected peers.
+  public internal(set) var peers: PeerTable = PeerTable()
+  var proofs: FraudProofs = FraudProofs()
+  var forks: ForkSearch = ForkSearch()
+  var comparisons: Comparisons
+  var feedSearch: FeedSearch = FeedSearch()
   /// Answers that ended while entries of theirs were still being verified.
   var endedFetches: [UInt64: NodeID] = [:]
   /// The last own sequence that others may hear of. Entries that are not on disk yet may be lost in a crash.
-  public internal(set) var publishedOwnSequence: UInt64 = 0
+  public var publishedOwnSequence: UInt64 { ownFeed.publishedSequence }
   /// Whether nobody gets entries of the own feed from here: what peers hold of it then shows what this node has once
   /// told them, before its store was copied or put back.
-  public var withholdsOwnFeed = false
-  /// When a peer last brought an entry of the own feed; before that, when the first peer said hello.
-  var ownFeedGrewAt: Timestamp?
+  public var withholdsOwnFeed: Bool {
+    get { ownFeed.isWithheld }
+    set { ownFeed.isWithheld = newValue }
+  }
+  var ownFeed: OwnFeed
   var clocks: PeerClocks
   var nextAntiEntropy: Timestamp
-  var nextPingID: UInt64 = 1
   var nextSilence = Timestamp.zero
   var generator: SplitMix64
 
@@ -95,11 +91,13 @@ public struct GossipCore: Sendable {
     feeds = Feeds(network: network, limits: limits)
     clocks = PeerClocks(limits: limits)
     antiEntropy = AntiEntropy(own: own)
-    bulletins = BulletinExchange(board: BulletinBoard(format: format, limits: limits), now: now)
+    ownFeed = OwnFeed(own: own)
+    bulletins = BulletinExchange(
+      format: format, limits: limits, batchMilliseconds: parameters.heartbeatBatchMilliseconds, now: now)
     archive = ArchiveIndex(now: now)
     newKeys = NewKeyPool(allowanceBytes: parameters.newKeyAllowanceBytes)
     lastLinked = now
-    headBudget = TokenBucket(GossipParameters.Comparing.headRate, now: now)
+    comparisons = Comparisons(parameters: parameters, now: now)
     broadcast = Broadcast(parameters: parameters.broadcast)
     membership = Membership(own: own, parameters: parameters, seed: generator.next(), now: now)
     self.generator = generator
@@ -110,9 +108,7 @@ public struct GossipCore: Sendable {
   // MARK: What others ask
 
   /// The connected peers, ascending by node.
-  public var connectedPeers: [Peer] {
-    connectionByNode.keys.sorted().compactMap { node in connectionByNode[node].flatMap { peers[$0] } }
-  }
+  public var connectedPeers: [Peer] { peers.sorted }
 
   /// Whether every connected peer has told what it knows of this node's own feed, and nothing of it is missing here.
   ///
@@ -130,8 +126,8 @@ public struct GossipCore: Sendable {
 
   /// Since when a peer is connected that holds entries of the own feed, and none has arrived; nil without such a peer.
   public var ownFeedQuietSince: Timestamp? {
-    let holders = peers.values.filter { antiEntropy.holds($0.node, author: own, sequence: 1) }
-    return holders.map(\.connectedAt).min().map { max($0, ownFeedGrewAt ?? .zero) }
+    let holders = peers.unordered.filter { antiEntropy.holds($0.node, author: own, sequence: 1) }
+    return holders.map(\.connectedAt).min().map { max($0, ownFeed.grewAt ?? .zero) }
   }
 
   /// Until when this node waits for entries of its own feed that peers claim to hold; nil when it lacks none.
@@ -140,7 +136,7 @@ public struct GossipCore: Sendable {
   /// anew whenever a peer brings an entry of the feed.
   public var ownFeedAwaitedUntil: Timestamp? {
     guard antiEntropy.isBehind(own, head: feeds.head(of: own).sequence) else { return nil }
-    return (ownFeedGrewAt ?? .zero) + parameters.ownFeedPatienceMilliseconds
+    return (ownFeed.grewAt ?? .zero) + parameters.ownFeedPatienceMilliseconds
   }
 
   /// How far the peers' clocks are ahead of this node's, in milliseconds, negative when they are behind; nil while that
@@ -157,7 +153,7 @@ public struct GossipCore: Sendable {
   public func proof(against author: NodeID) -> FraudProof? { proofs[author] }
 
   /// The proofs of fraud known here, the one with the earliest sequence of each author, ascending by author.
-  public var fraudProofs: [FraudProof] { proofs.keys.sorted().compactMap { proofs[$0] } }
+  public var fraudProofs: [FraudProof] { proofs.sorted }
 
   // MARK: Connections
 
@@ -172,24 +168,21 @@ public struct GossipCore: Sendable {
       effects.append(.disconnect(connection: connection, cause: .banned))
       return
     }
-    if let other = connectionByNode[node], let standing = peers[other] {
-      guard replaces(standing, with: direction, isRelayed: relay != nil) else {
+    if let standing = peers[node] {
+      guard peers.replaces(standing, with: direction, isRelayed: relay != nil, own: own) else {
         effects.append(.disconnect(connection: connection, cause: .duplicate))
         return
       }
-      effects.append(.disconnect(connection: other, cause: .duplicate))
-      forget(other)
-    } else if isFull(for: direction) {
+      effects.append(.disconnect(connection: standing.connection, cause: .duplicate))
+      forget(standing.connection)
+    } else if peers.isFull(for: direction, parameters: parameters) {
       turnAway(connection, now: now, into: &effects)
       return
     }
-    peers[connection] = Peer(
-      node: node, connection: connection, address: address, direction: direction, relay: relay, connectedAt: now,
-      lastHeard: now, nextPing: now)
-    connectionByNode[node] = connection
-    proofExchanges[connection] = ProofExchange()
+    peers.add(connection, node: node, address: address, direction: direction, relay: relay, now: now)
+    proofs.connected(connection)
+    comparisons.connected(connection)
     antiEntropy.connected(node)
-    if isDialled { peers[connection]?.listens = address }
     greet(connection, into: &effects)
     // The hello could not say where an archived feed ends.
     if mayBeArchived(node) { offerFeed(of: node, to: connection, now: now, into: &effects) }
@@ -199,31 +192,13 @@ public struct GossipCore: Sendable {
     }
   }
 
-  /// Whether a new connection replaces the one to the same node. A direct one beats a relayed one. Otherwise, of two in
-  /// opposite directions the one that the node with the smaller id opened stays, so that both sides keep the same; of
-  /// two in the same direction the newer, since the older may be dead without having been noticed.
-  private func replaces(_ standing: Peer, with direction: Direction, isRelayed: Bool) -> Bool {
-    guard isRelayed == (standing.relay != nil) else { return !isRelayed }
-    guard standing.direction != direction else { return true }
-    return (direction == .outbound) == (own < standing.node)
-  }
-
   mutating func greet(_ connection: UInt64, into effects: inout [GossipEffect]) {
-    var hello = WireHello()
-    hello.protocol = Self.protocolVersion
-    hello.agent = agent
-    hello.listenPort = UInt32(listenPort)
-    hello.advertise = advertisedHost ?? ""
-    hello.delivery = delivery.wire
-    hello.ledgerVersion = ledgerVersion
-    hello.features = features.rawValue
-    if let node = peers[connection]?.node {
-      let head = feeds.head(of: node)
-      hello.yourSequence = head.sequence
-      if head.sequence > 0 { hello.yourEntry = .init(head.entry.bytes) }
-    }
-    send(.hello(hello), to: connection, priority: .urgent, into: &effects)
-    announceProofs(to: connection, into: &effects)
+    let sender = Hello.Sender(
+      version: Self.protocolVersion, agent: agent, listenPort: listenPort, advertisedHost: advertisedHost,
+      delivery: delivery, ledgerVersion: ledgerVersion, features: features)
+    let hello = sender.wire(peerHead: peers[connection].map { feeds.head(of: $0.node) })
+    effects.send(.hello(hello), to: connection, priority: .urgent)
+    proofs.announceAll(to: connection, into: &effects)
   }
 
   /// A connection has ended.
@@ -237,13 +212,13 @@ public struct GossipCore: Sendable {
   }
 
   mutating func forget(_ connection: UInt64) {
-    guard let peer = peers.removeValue(forKey: connection) else { return }
-    connectionByNode[peer.node] = nil
-    suspected[connection] = nil
-    proofExchanges[connection] = nil
-    endBulletins(on: connection)
+    guard let peer = peers.remove(connection) else { return }
+    forks.disconnected(connection)
+    proofs.disconnected(connection)
+    bulletins.disconnected(connection)
     broadcast.disconnected(connection)
-    comparisonQueue.removeAll { $0 == connection }
+    comparisons.disconnected(connection)
+    feedSearch.disconnected(connection)
     catchUp.remove(connection)
     antiEntropy.disconnected(peer.node)
     for fetch in endedFetches.keys.sorted() where endedFetches[fetch] == peer.node { endedFetches[fetch] = nil }
@@ -261,19 +236,14 @@ public struct GossipCore: Sendable {
 
   /// Does what is due at `now`.
   public mutating func timer(now: Timestamp, into effects: inout [GossipEffect]) {
-    for connection in peers.keys.sorted() {
+    for connection in peers.connections {
       guard let peer = peers[connection] else { continue }
       if now - peer.lastHeard >= parameters.keepalive.silenceMilliseconds {
         effects.append(
           .disconnect(connection: connection, cause: .silent(milliseconds: now - peer.lastHeard)))
         disconnected(connection, now: now, into: &effects)
       } else if peer.pingDue(parameters.keepalive) <= now {
-        let keepalive = parameters.keepalive
-        peers[connection]?.nextPing = now + max(keepalive.pingMilliseconds, keepalive.busyPingMilliseconds)
-        peers[connection]?.lastPing = now
-        peers[connection]?.pingSent = (id: nextPingID, at: now)
-        effects.append(.sendSummary(connection: connection, kind: .ping, id: nextPingID))
-        nextPingID += 1
+        peers.ping(connection, keepalive: parameters.keepalive, now: now, into: &effects)
       }
     }
     checkIsolation(now: now)
@@ -289,11 +259,11 @@ public struct GossipCore: Sendable {
     beginOwedComparisons(now: now, into: &effects)
     beginComparison(now: now, into: &effects)
     broadcastTimer(now: now, into: &effects)
-    bulletinTimer(now: now, into: &effects)
+    for expired in bulletins.timer(now: now, into: &effects) { newKeys.release(expired.subject, bytes: expired.cost) }
     admitWaiting(now: now, into: &effects)
     let silent = withAntiEntropy { $0.expire(now: now, horizon: $1.horizon) }
     if catchUp.isBehind { handleSlowPeers(now: now) }
-    for connection in silent.compactMap({ connectionByNode[$0] }) {
+    for connection in silent.compactMap({ peers.connection(to: $0) }) {
       let span = GossipParameters.Fetching.answerMilliseconds * Int64(GossipParameters.Fetching.maximumStrikes)
       if let peer = peers[connection] { membership.score.pause(peer.node, now: now) }
       effects.append(.disconnect(connection: connection, cause: .silent(milliseconds: span)))
@@ -308,15 +278,11 @@ public struct GossipCore: Sendable {
   /// The next moment at which ``timer(now:into:)`` has something to do.
   public var nextWake: Timestamp {
     var next = min(nextAntiEntropy, membership.nextPlan, bulletins.nextDue)
-    for peer in peers.values {
-      next = min(next, peer.pingDue(parameters.keepalive), peer.lastHeard + parameters.keepalive.silenceMilliseconds)
-      if let due = peer.comparisons.due { next = min(next, due) }
-    }
+    next = min(next, peers.nextDue(parameters.keepalive), comparisons.nextDue)
     if let deadline = antiEntropy.nextDeadline { next = min(next, deadline) }
     if let due = intake.nextDue(feeds: feeds) { next = min(next, due) }
     if let due = broadcast.nextDue { next = min(next, due) }
     if let due = catchUpDue { next = min(next, due) }
-    if let open = openComparison, !comparisonQueue.isEmpty { next = min(next, open.deadline) }
     return next
   }
 
@@ -333,7 +299,7 @@ public struct GossipCore: Sendable {
   mutating func plan(now: Timestamp, into effects: inout [GossipEffect]) {
     let requests = withAntiEntropy { $0.plan(now: now, horizon: $1.horizon, limit: $1.limit) }
     for request in requests {
-      guard let connection = connectionByNode[request.peer] else { continue }
+      guard let connection = peers.connection(to: request.peer) else { continue }
       sendFetch(request, to: connection, into: &effects)
     }
     // The checkpoint with which the feed continues may have arrived already.
@@ -344,84 +310,24 @@ public struct GossipCore: Sendable {
 
   // MARK: Messages
 
-  func send(
-    _ message: WirePeerMessage.OneOf_Message, to connection: UInt64, priority: SendPriority,
-    into effects: inout [GossipEffect]
-  ) {
-    effects.append(
-      .send(connection: connection, message: Self.encode(message), priority: priority))
-  }
-
-  package static func encode(_ message: WirePeerMessage.OneOf_Message) -> [UInt8] {
-    var out = WirePeerMessage()
-    out.message = message
-    return out.encoded()
-  }
+  package static func encode(_ message: WirePeerMessage.OneOf_Message) -> [UInt8] { OutgoingMessage.encode(message) }
 
   /// A ping or pong that carries `summary`.
   ///
   /// - Parameter clock: the time for a pong to tell, in a market where no ticks show it.
   public static func message(_ kind: SummaryKind, id: UInt64, summary: Summary, clock: Timestamp? = nil) -> [UInt8] {
-    switch kind {
-    case .ping, .pageEnd:
-      var ping = WirePing()
-      ping.id = id
-      ping.summary = summary.wire
-      return encode(.ping(ping))
-    case .pong:
-      var pong = WirePong()
-      pong.id = id
-      pong.summary = summary.wire
-      pong.clockMs = clock?.wire ?? 0
-      return encode(.pong(pong))
-    }
+    OutgoingMessage.summary(kind, id: id, summary: summary, clock: clock)
   }
 
   /// Part of an answer to a fetch: entries as they are stored, in the order asked for.
   public static func fetchAnswer(
     id: UInt64, entries: [(bytes: [UInt8], signature: [UInt8])], done: Bool
   ) -> [UInt8] {
-    var answer = WireFetchAnswer()
-    answer.id = id
-    answer.entries = entries.map { entry in
-      var out = WireSignedEntry()
-      out.entry = .init(entry.bytes)
-      out.signature = .init(entry.signature)
-      return out
-    }
-    answer.done = done
-    return encode(.fetchAnswer(answer))
+    OutgoingMessage.fetchAnswer(id: id, entries: entries, done: done)
   }
 
-  mutating func sendFetch(
-    _ request: AntiEntropy.Request, to connection: UInt64, into effects: inout [GossipEffect]
-  ) {
-    var fetch = WireFetch()
-    fetch.id = request.id
-    fetch.maySkip = request.maySkip
-    if request.maySkip {
-      fetch.whole = request.ranges.map(\.author).filter(antiEntropy.needsWhole).map { .init($0.bytes) }
-    }
-    let named: [AntiEntropy.Range]
-    if request.ranges.count >= GossipParameters.Fetching.leastShortRanges {
-      // The authors that the peer knows: most likely those of the feeds held here, and those that it has told of.
-      let unknown = antiEntropy.authorsClaimed(by: request.peer).filter { feeds.feed(of: $0) == nil }
-      let authors = unknown.isEmpty ? feeds.authorsInOrder() : (feeds.authorsInOrder() + unknown).sorted()
-      let minimumBits = catchUp.isBehind ? GossipParameters.Fetching.catchUpPrefixBits : 0
-      let short = ShortRanges(request.ranges, among: authors, minimumBits: minimumBits)
-      fetch.shortRanges = .init(short.bytes)
-      fetch.prefixBits = UInt32(short.prefixBits)
-      named = short.ambiguous
-    } else {
-      named = request.ranges
-    }
-    fetch.ranges = named.map { range in
-      var out = WireFeedRange()
-      out.author = .init(range.author.bytes)
-      out.from = range.from
-      out.through = range.through
-      return out
-    }
-    send(.fetch(fetch), to: connection, priority: .answer, into: &effects)
+  mutating func sendFetch(_ request: AntiEntropy.Request, to connection: UInt64, into effects: inout [GossipEffect]) {
+    let fetch = request.wire(antiEntropy: antiEntropy, feeds: &feeds, isCatchingUp: catchUp.isBehind)
+    effects.send(.fetch(fetch), to: connection, priority: .answer)
   }
 }

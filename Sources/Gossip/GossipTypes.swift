@@ -152,9 +152,6 @@ public struct Peer: Sendable {
   /// When it is pinged next, however much it sends.
   var nextPing: Timestamp
   var lastPing = Timestamp.zero
-  var comparisons = ComparisonPacing()
-  /// While the end of its feed is being looked for: the last sequence of which it has been told.
-  var toldHead: UInt64?
   var pingSent: (id: UInt64, at: Timestamp)?
 
   /// When it is pinged next unless it sends something.

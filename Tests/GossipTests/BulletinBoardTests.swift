@@ -73,9 +73,10 @@ struct BulletinBoardTests {
 
   @Test("a bulletin is requested from one holder, and from the next when that one does not deliver")
   func nextHolder() {
-    var exchange = BulletinExchange(board: BulletinBoard(format: .v3, limits: .test()), now: start)
+    var exchange = BulletinExchange(format: .v3, limits: .test(), batchMilliseconds: 1000, now: start)
+    var effects: [GossipEffect] = []
     for connection: UInt64 in [1, 2] {
-      exchange.links[connection] = BulletinExchange.Link(now: start)
+      exchange.start(on: connection, asksForHeartbeats: false, now: start, into: &effects)
       exchange.note(7, heldBy: connection)
     }
     #expect(exchange.nextRequest(to: 1, now: start) == [7])

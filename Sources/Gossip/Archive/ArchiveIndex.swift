@@ -103,8 +103,10 @@ struct ArchiveIndex: Sendable {
     if locations.count > Self.maximumLocations { locations = [:] }
   }
 
-  /// Notes that a feed is to be read from the disk; false if it is being read already.
-  mutating func beginLoad(_ author: NodeID) -> Bool { loads.insert(author).inserted }
+  /// Has a feed read from the disk, unless it is being read already.
+  mutating func load(_ author: NodeID, into effects: inout [GossipEffect]) {
+    if loads.insert(author).inserted { effects.append(.load(author)) }
+  }
 
   /// Notes that a feed has been read; false if it is no longer wanted.
   mutating func endLoad(_ author: NodeID) -> Bool {
@@ -121,8 +123,18 @@ struct ArchiveIndex: Sendable {
     loads.remove(author)
   }
 
-  /// Keeps work until the archive has answered; false if too much waits.
-  mutating func postpone(_ work: Deferred, for author: NodeID) -> Bool {
+  /// Keeps work until the archive has been asked about its author, or has returned the feed.
+  ///
+  /// - Returns: false if too much is waiting already.
+  mutating func postpone(_ work: Deferred, for author: NodeID, into effects: inout [GossipEffect]) -> Bool {
+    guard location(of: author) != nil else {
+      return lookUp(author) && keep(work, for: author)
+    }
+    load(author, into: &effects)
+    return keep(work, for: author)
+  }
+
+  private mutating func keep(_ work: Deferred, for author: NodeID) -> Bool {
     guard deferredBytes + work.byteCount <= Self.maximumDeferredBytes else { return false }
     deferred[author, default: []].append(work)
     deferredBytes += work.byteCount

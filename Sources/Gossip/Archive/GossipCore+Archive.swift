@@ -34,8 +34,8 @@ extension GossipCore {
     intake.dropWaiting(of: author, from: 1)
     intake.lost(author)
     membership.forgetWay(to: author)
-    if proofs.removeValue(forKey: author) != nil { forgetProofExchanges(about: author) }
-    return bulletins.board.removeAll(about: author)
+    proofs.remove(author)
+    return bulletins.removeAll(about: author)
   }
 
   // MARK: Asking the archive
@@ -48,21 +48,9 @@ extension GossipCore {
     archive.head(of: author) >= sequence && mayBeArchived(author)
   }
 
-  /// Keeps work until the archive has been asked about its author, or has returned the feed.
-  ///
-  /// - Returns: false if too much is waiting already.
-  mutating func postpone(_ work: ArchiveIndex.Deferred, for author: NodeID, into effects: inout [GossipEffect]) -> Bool
-  {
-    guard archive.location(of: author) != nil else {
-      return archive.lookUp(author) && archive.postpone(work, for: author)
-    }
-    load(author, into: &effects)
-    return archive.postpone(work, for: author)
-  }
-
   /// Has a feed read from the disk. Its entries come back through ``beginLoad(of:)``.
   public mutating func load(_ author: NodeID, into effects: inout [GossipEffect]) {
-    if archive.beginLoad(author) { effects.append(.load(author)) }
+    archive.load(author, into: &effects)
   }
 
   /// Takes the answer to ``GossipEffect/lookUp(_:)``.
@@ -130,14 +118,14 @@ extension GossipCore {
   {
     guard let peer = peers[connection] else { return }
     guard mayBeArchived(author) else {
-      let head = author == own ? publishedOwnHead.sequence : feeds.head(of: author).sequence
+      let head = author == own ? ownFeed.publishedHead(in: feeds).sequence : feeds.head(of: author).sequence
       guard head > 0, !antiEntropy.holds(peer.node, author: author, sequence: head) else { return }
       let last = FeedRange(author: author, from: head, through: head)
       return effects.append(.serve(connection: connection, request: 0, ranges: [last]))
     }
     let needsLoad = archive.location(of: author) != nil
     guard !needsLoad || author == peer.node || archive.courtesyLoads.spend(1, now: now) else { return }
-    _ = postpone(.offer(connection: connection), for: author, into: &effects)
+    _ = archive.postpone(.offer(connection: connection), for: author, into: &effects)
   }
 
   /// Offers a feed that is dormant or archived here.
@@ -148,50 +136,18 @@ extension GossipCore {
     offerFeed(of: author, to: connection, now: now, into: &effects)
   }
 
-  /// Asks the other neighbours for the feed of a peer, unless comparisons keep it current. The peer may be returning from
-  /// a backup after a long time, and must learn where its feed ends before it writes.
-  mutating func seekFeed(of peer: Peer, into effects: inout [GossipEffect]) {
-    guard features.contains(.history) else { return }
-    // After an outage, the neighbour that has a feed may come back later than its author.
-    let waiting = peers.values.filter { $0.toldHead ?? 0 > 0 }.map(\.node).sorted()
-    for author in waiting.prefix(ArchiveIndex.searchWidth) where peer.features.contains(.history) {
-      send(.search(author), to: peer.connection, into: &effects)
-    }
-    guard feeds.feed(of: peer.node)?.isDormant ?? true else { return }
-    peers[peer.connection]?.toldHead = feeds.head(of: peer.node).sequence
-    search(for: [peer.node], into: &effects)
-  }
-
   /// Asks for some of the feeds that have left the live market while this node was away.
   mutating func seekDoubtedEnds(now: Timestamp, into effects: inout [GossipEffect]) {
     guard isCaughtUp, !peers.isEmpty else { return }
     let authors = archive.takeDoubtedEnds(now: now)
-    if !authors.isEmpty { search(for: authors, into: &effects) }
-  }
-
-  /// A server does not ask all of its members: first those that can be dialled, then those that have stayed longest.
-  private func search(for authors: [NodeID], into effects: inout [GossipEffect]) {
-    var sources = neighbours.filter { $0.features.contains(.history) }
-    if sources.count > ArchiveIndex.searchWidth {
-      sources.sort { $0.direction == $1.direction ? $0.connectedAt < $1.connectedAt : $0.direction == .outbound }
-    }
-    for source in sources.prefix(ArchiveIndex.searchWidth) {
-      for author in authors where author != source.node { send(.search(author), to: source.connection, into: &effects) }
-    }
+    if !authors.isEmpty { feedSearch.search(for: authors, peers: peers, into: &effects) }
   }
 
   /// Tells the peers of whose feeds more has been found where they end.
   mutating func offerFoundFeeds(now: Timestamp, into effects: inout [GossipEffect]) {
-    for connection in peers.compactMap({ $1.toldHead == nil ? nil : $0 }).sorted() {
-      guard let peer = peers[connection], let toldHead = peer.toldHead else { continue }
-      let head = feeds.head(of: peer.node)
-      if head.sequence > toldHead, !antiEntropy.isBehind(peer.node, head: head.sequence) {
-        let hasWritten = head.time >= peer.connectedAt
-        peers[connection]?.toldHead = hasWritten ? nil : head.sequence
-        offerFeed(of: peer.node, to: connection, now: now, into: &effects)
-      } else if toldHead > 0, now - peer.connectedAt > parameters.ownFeedPatienceMilliseconds {
-        peers[connection]?.toldHead = nil
-      }
-    }
+    let patience = parameters.ownFeedPatienceMilliseconds
+    let found = feedSearch.takeFound(
+      peers: peers, feeds: feeds, antiEntropy: antiEntropy, patienceMilliseconds: patience, now: now)
+    for peer in found { offerFeed(of: peer.node, to: peer.connection, now: now, into: &effects) }
   }
 }

@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import Wire
 
 /// Keeping and publishing bulletins.
 extension GossipCore {
@@ -7,75 +8,43 @@ extension GossipCore {
   public var board: BulletinBoard { bulletins.board }
 
   /// The nodes whose profiles are being looked for, ascending.
-  public var soughtProfiles: [NodeID] { bulletins.searches.keys.sorted() }
+  public var soughtProfiles: [NodeID] { bulletins.soughtProfiles }
 
   /// Adds a bulletin from the store. Returns the one that is obsolete as a result, if any.
-  public mutating func restore(_ bulletin: Bulletin) -> Bulletin? {
-    switch bulletins.board.admit(bulletin, isExempt: true, now: bulletin.time) {
-    case .kept(let displaced): displaced
-    case .outdated, .overLimit: bulletins.board[bulletin.name] == nil ? bulletin : nil
-    }
-  }
+  public mutating func restore(_ bulletin: Bulletin) -> Bulletin? { bulletins.restore(bulletin) }
 
   /// Keeps and announces a bulletin that this node has made.
   public mutating func publish(_ bulletin: Bulletin, now: Timestamp, into effects: inout [GossipEffect]) {
-    if bulletin.isGoodbye { bulletins.unfetchedGoodbye = bulletin.name }
+    if bulletin.isGoodbye { bulletins.awaitFetch(ofGoodbye: bulletin.name) }
     keep(bulletin, isExempt: true, holders: [], now: now, into: &effects)
   }
 
   /// Asks the peers, and those that connect in the next half minute, for the bulletins about a node.
   public mutating func seekProfile(of node: NodeID, now: Timestamp, into effects: inout [GossipEffect]) {
-    guard node != own, bulletins.searches[node] == nil else { return }
-    guard bulletins.searches.count < GossipParameters.Bulletins.maximumSearches else { return }
-    bulletins.searches[node] = now + GossipParameters.Bulletins.searchMilliseconds
-    for connection in bulletins.links.keys.sorted() { send(.search(node), to: connection, into: &effects) }
+    if node != own { bulletins.seekProfile(of: node, now: now, into: &effects) }
   }
 
   /// Takes the result of ``GossipEffect/verifyBulletin(_:connection:)``.
   public mutating func bulletinVerified(
     _ result: Result<Bulletin, BulletinFault>, connection: UInt64, now: Timestamp, into effects: inout [GossipEffect]
   ) {
-    switch result {
-    case .failure(let fault):
-      bulletins.holders[fault.name] = nil
-      punish(connection, "an invalid bulletin: \(fault.reason)", now: now, into: &effects)
-    case .success(let bulletin):
-      let holders = (bulletins.holders.removeValue(forKey: bulletin.name) ?? []) + [connection]
-      guard bulletin.slot.exists(in: format) else {
-        return punish(connection, "a kind of bulletin that this market does not have", now: now, into: &effects)
-      }
-      guard !isEarly(bulletin, now: now), !bulletins.board.hasExpired(bulletin, now: now) else { return }
+    do throws(Misbehaviour) {
+      guard let (bulletin, holders) = try bulletins.accept(result, from: connection, now: now) else { return }
       guard feeds.head(of: bulletin.subject).sequence > 0 else {
-        if isCaughtUp, bulletin.slot != .heartbeat { pauseComparisons(on: connection, now: now) }
-        return bulletins.parked.park(bulletin)
+        if isCaughtUp, bulletin.slot != .heartbeat { bulletins.pauseComparisons(on: connection, now: now) }
+        return bulletins.park(bulletin)
       }
-      let isSought = bulletin.slot == .profile && bulletins.searches[bulletin.subject] != nil
-      keep(bulletin, isExempt: isSought, holders: holders, now: now, into: &effects)
-    }
-  }
-
-  /// Whether a bulletin is from the future, and so could not be replaced until then.
-  private func isEarly(_ bulletin: Bulletin, now: Timestamp) -> Bool {
-    let lead = bulletin.time - now - feeds.limits.skewMilliseconds
-    switch bulletin.slot {
-    case .profile, .unknown: return lead > 0
-    // No comparison brings it again, so one from a clock that is a little ahead must not be lost.
-    case .heartbeat: return lead > feeds.limits.tickMilliseconds
-    case .brokenLease: return false
+      keep(bulletin, isExempt: bulletins.isSought(bulletin), holders: holders, now: now, into: &effects)
+    } catch {
+      punish(connection, error.description, now: now, into: &effects)
     }
   }
 
   /// Keeps the bulletins that have waited for an entry of this author.
   public mutating func admitBulletins(about author: NodeID, now: Timestamp, into effects: inout [GossipEffect]) {
-    for bulletin in bulletins.parked.take(about: author) {
+    for bulletin in bulletins.unpark(about: author) {
       keep(bulletin, isExempt: false, holders: [], now: now, into: &effects)
     }
-  }
-
-  private mutating func pauseComparisons(on connection: UInt64, now: Timestamp) {
-    guard let until = bulletins.links[connection]?.pausedUntil else { return }
-    let paused = max(until, now) + GossipParameters.Bulletins.pauseMillisecondsPerUnwanted
-    bulletins.links[connection]?.pausedUntil = min(paused, now + GossipParameters.Comparing.longestPauseMilliseconds)
   }
 
   private mutating func keep(
@@ -87,48 +56,47 @@ extension GossipCore {
     } else if !charge(subject, bytes: bulletin.cost, now: now, into: &effects) {
       return
     }
-    guard case .kept(let displaced) = bulletins.board.admit(bulletin, isExempt: isExempt, now: now) else {
-      return newKeys.charge(subject, bytes: -bulletin.cost)
-    }
+    let admission = bulletins.admit(bulletin, isExempt: isExempt, holders: holders, now: now, into: &effects)
+    guard case .kept(let displaced) = admission else { return newKeys.charge(subject, bytes: -bulletin.cost) }
     newKeys.release(subject, bytes: displaced?.cost ?? 0)
-    if bulletin.slot == .profile { bulletins.searches[bulletin.subject] = nil }
-    if let displaced { effects.append(.dropBulletin(displaced)) }
-    effects.append(.keepBulletin(bulletin))
     if bulletin.slot == .heartbeat, let source = holders.last.flatMap({ peers[$0] }) {
       membership.noteWay(to: subject, by: source.node)
       if catchUp.isBehind { catchUp.noteEntry(from: source.connection) }
     }
-    let delay =
-      isRoutine(bulletin, after: displaced)
-      ? parameters.heartbeatBatchMilliseconds : GossipParameters.Bulletins.announceMilliseconds
-    bulletins.announce(bulletin.name, except: holders, by: now + delay)
   }
 
-  /// Does what is due at `now`.
-  mutating func bulletinTimer(now: Timestamp, into effects: inout [GossipEffect]) {
-    guard bulletins.nextDue <= now else { return }
-    bulletins.searches = bulletins.searches.filter { $0.value > now }
-    let connections = bulletins.links.keys.sorted()
-    for connection in connections where bulletins.links[connection]?.deadline ?? .maximum <= now {
-      bulletins.endRequest(to: connection)
+  /// Notes that an author was alive at `time`, when its feed ended at `sequence`.
+  public mutating func noteHeartbeat(of author: NodeID, at time: Timestamp, sequence: UInt64) {
+    feeds.noteHeartbeat(of: author, at: time, sequence: sequence)
+  }
+
+  /// Whether a peer has yet to fetch this node's goodbye.
+  public var isSayingGoodbye: Bool { bulletins.isSayingGoodbye }
+
+  /// Starts the exchange over a connection that has become a link, if both sides have the feature.
+  mutating func startBulletins(with peer: Peer, now: Timestamp, into effects: inout [GossipEffect]) {
+    guard bulletins.links[peer.connection] == nil else { return }
+    guard features.contains(.bulletins), peer.features.contains(.bulletins) else { return }
+    // A node that is behind asks once it has the feeds. A new link may also end a partition.
+    let asksForHeartbeats = isCaughtUp && peers[peer.connection]?.link != .direct
+    bulletins.start(on: peer.connection, asksForHeartbeats: asksForHeartbeats, now: now, into: &effects)
+  }
+
+  mutating func receivedBulletins(
+    _ wire: WireBulletins, from peer: Peer, now: Timestamp, into effects: inout [GossipEffect]
+  ) throws(Misbehaviour) {
+    if wire.message == nil, format.isExtensible { return }
+    guard let message = BulletinMessage(wire: wire) else {
+      throw Misbehaviour("an unknown or oversized message about bulletins")
     }
-    requestBulletins(now: now, into: &effects)
-    if let due = bulletins.nextAnnouncement, due <= now {
-      bulletins.nextAnnouncement = nil
-      for connection in connections {
-        let names = bulletins.links[connection]?.unannounced.filter { bulletins.board[$0] != nil } ?? []
-        bulletins.links[connection]?.unannounced = []
-        announce(names.sorted(), to: connection, into: &effects)
-      }
+    // The peer may consider the connection a link a moment before this node does.
+    startBulletins(with: peer, now: now, into: &effects)
+    switch bulletins.receive(message, on: peer.connection, feeds: feeds, newKeys: newKeys, now: now, into: &effects) {
+    case .ignored: return
+    case .handled: break
+    case .searched(let node): offerIfDormant(node, to: peer.connection, now: now, into: &effects)
     }
-    guard bulletins.nextComparison <= now else { return }
-    bulletins.nextComparison = now + GossipParameters.Bulletins.compareMilliseconds
-    for expired in bulletins.board.removeExpired(now: now) {
-      newKeys.release(expired.subject, bytes: expired.cost)
-      effects.append(.dropBulletin(expired))
-    }
-    guard bulletins.board.byteCount > 0 else { return }
-    for connection in connections { send(.digest(bulletins.board.digest), to: connection, into: &effects) }
+    bulletins.requestBulletins(now: now, into: &effects)
   }
 }
 

@@ -88,6 +88,15 @@ struct CatchUpTracker: Sendable {
 
   var isPartial: Bool { rounds.values.contains { $0.targets.count > Self.partialFeeds } }
 
+  /// How far the largest round is; nil when the node has caught up. O(missing feeds).
+  func progress(state: (UInt64, Target) -> TargetState) -> CatchUp? {
+    guard isBehind else { return nil }
+    let largest = rounds.max { ($0.value.total, $0.key) < ($1.value.total, $1.key) }
+    guard let (connection, round) = largest, round.total > 0 else { return .waitingForPeers }
+    let missing = round.targets.count { state(connection, $0) != .reached }
+    return .fetchingFeeds(fetched: round.total - missing, total: round.total)
+  }
+
   /// The next moment at which time alone changes something.
   func nextDue(after now: Timestamp) -> Timestamp? {
     guard isBehind else { return nil }

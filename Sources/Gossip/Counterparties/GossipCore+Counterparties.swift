@@ -5,11 +5,9 @@ extension GossipCore {
   /// Sends a message to a node if it is connected and takes such messages. Otherwise the message is lost, and the sender
   /// repeats it.
   public mutating func send(_ message: CounterpartyMessage, to node: NodeID, into effects: inout [GossipEffect]) {
-    guard let connection = connectionByNode[node], let peer = peers[connection], peer.delivery != .unknown else {
-      return
-    }
+    guard let peer = peers[node], peer.delivery != .unknown else { return }
     if case .relay = message, !peer.features.contains(.relay) { return }
-    send(message.wire, to: connection, priority: .urgent, into: &effects)
+    effects.send(message.wire, to: peer.connection, priority: .urgent)
   }
 
   /// The message that carries an encoded message about receipts.
@@ -19,13 +17,10 @@ extension GossipCore {
   public mutating func keepWhole(_ authors: [NodeID]) { antiEntropy.wholeFeeds = Set(authors) }
 
   /// The connected peer with this id. O(1).
-  public func peer(_ node: NodeID) -> Peer? { connectionByNode[node].flatMap { peers[$0] } }
+  public func peer(_ node: NodeID) -> Peer? { peers[node] }
 
   /// Sends a peer its next ping at the next timer, unless one is unanswered.
-  public mutating func ping(_ node: NodeID, now: Timestamp) {
-    guard let peer = peer(node), peer.pingSent == nil else { return }
-    peers[peer.connection]?.nextPing = now
-  }
+  public mutating func ping(_ node: NodeID, now: Timestamp) { peers.pingSoon(node, now: now) }
 
   /// Keeps direct connections to these relays, besides those to counterparties.
   public mutating func keep(relays: [NodeID], now: Timestamp, into effects: inout [GossipEffect]) {
@@ -40,6 +35,6 @@ extension GossipCore {
 
   /// Where a node can be dialled, as far as that is known.
   public func address(of node: NodeID) -> PeerAddress? {
-    connectionByNode[node].flatMap { peers[$0]?.listens } ?? membership.book.address(of: node)
+    peers[node]?.listens ?? membership.book.address(of: node)
   }
 }

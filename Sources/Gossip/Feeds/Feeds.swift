@@ -404,6 +404,18 @@ public struct Feeds: Sendable {
     return true
   }
 
+  /// Appends a stored entry, or begins a pruned feed with it. It was taken if the result is `.next`.
+  mutating func restore(_ entry: SignedEntry, role: EntryRole) -> Admission {
+    // A stored entry has already passed the check against the clock.
+    var admission = self.admission(of: entry, role: role, now: entry.time)
+    if admission == .next {
+      append(entry, role: role)
+    } else if head(of: entry.author).sequence == 0, jump(to: entry, role: role) {
+      admission = .next
+    }
+    return admission
+  }
+
   /// Takes a feed out of the comparisons, until its next entry.
   mutating func markDormant(_ author: NodeID) { byAuthor[author]?.isDormant = true }
 

@@ -15,7 +15,7 @@ extension GossipCore {
         return
       }
       if feeds.isFrozen(entry.author, at: entry.sequence) {
-        tellOfFreeze(entry.author, to: peer, into: &effects)
+        proofs.tellOfFreeze(entry.author, to: peer.connection, into: &effects)
         continue
       }
       let isOwn = entry.author == peer.node
@@ -26,7 +26,7 @@ extension GossipCore {
         continue
       }
       noteClaim(peer.node, author: entry.author, sequence: entry.sequence)
-      guard !isKnown(entry) else {
+      guard !intake.isKnown(entry, feeds: feeds) else {
         if isPush { broadcast.arrivedAgain(entry.id, from: peer.connection, isOwn: isOwn, now: now) }
         continue
       }
@@ -66,14 +66,6 @@ extension GossipCore {
     if hasGap { plan(now: now, into: &effects) }
   }
 
-  /// Whether the same entry is in its feed, has been pruned from it, or waits to be in it.
-  private func isKnown(_ entry: SignedEntry) -> Bool {
-    if let feed = feeds.feed(of: entry.author), entry.sequence <= feed.head.sequence {
-      return entry.sequence <= feed.base || feed.id(at: entry.sequence) == entry.id
-    }
-    return intake.waitingEntry(of: entry.author, at: entry.sequence)?.id == entry.id
-  }
-
   /// An entry's signature and content have been checked.
   ///
   /// - Parameters:
@@ -85,7 +77,7 @@ extension GossipCore {
     let isArchived = isArchived(entry.author, through: entry.sequence)
     if refusal == nil, !isArchived, mayBeArchived(entry.author) {
       // It stays in the intake meanwhile, so the request that brought it stays open.
-      if !postpone(.entry(entry, role), for: entry.author, into: &effects) {
+      if !archive.postpone(.entry(entry, role), for: entry.author, into: &effects) {
         unchecked(entry, now: now, into: &effects)
       }
       return
@@ -95,7 +87,7 @@ extension GossipCore {
       intake.lost(entry.author)
       antiEntropy.recheck(entry.author)
       // Only the first sender is punished: others may have sent it before they could know.
-      if let source = arrival.sources.first, let connection = connectionByNode[source] {
+      if let source = arrival.sources.first, let connection = peers.connection(to: source) {
         punish(connection, refusal, now: now, into: &effects)
       }
     } else if !isArchived {
@@ -122,13 +114,10 @@ extension GossipCore {
     case .next:
       guard makeRoom(for: entry, now: now, into: &effects) else { return }
       feeds.append(entry, role: role)
-      if entry.author == own {
-        publishedOwnSequence = max(publishedOwnSequence, entry.sequence)
-        ownFeedGrewAt = now
-      }
+      if entry.author == own { ownFeed.recovered(through: entry.sequence, now: now) }
       if let source = sources.first {
         noteFirst(of: entry.author, by: source, now: now)
-        if catchUp.isBehind, let connection = connectionByNode[source] { catchUp.noteEntry(from: connection) }
+        if catchUp.isBehind, let connection = peers.connection(to: source) { catchUp.noteEntry(from: connection) }
       }
       effects.append(.deliver(entry))
       spread(entry, urgentFor: [], now: now, into: &effects)
@@ -148,15 +137,13 @@ extension GossipCore {
       effects.append(.collect(.fork(entry)))
     case .divergent:
       intake.lost(entry.author)
-      if let source = sources.first, let connection = connectionByNode[source], let peer = peers[connection],
-        entry.sequence > 1
-      {
+      if let source = sources.first, let peer = peers[source], entry.sequence > 1 {
         suspect(peer, [(entry.author, entry.sequence - 1)], now: now, into: &effects)
       }
     case .invalid(let refusal):
       intake.lost(entry.author)
       if case .timeGoesBack = refusal { effects.append(.collect(.backdated(entry))) }
-      if let source = sources.first, let connection = connectionByNode[source] {
+      if let source = sources.first, let connection = peers.connection(to: source) {
         punish(connection, refusal.description, now: now, into: &effects)
       }
     }
@@ -203,10 +190,7 @@ extension GossipCore {
     _ = feeds.jump(to: waiting.entry, role: waiting.role)
     intake.dropWaiting(of: author, below: first + 1)
     intake.lost(author)
-    if author == own {
-      publishedOwnSequence = max(publishedOwnSequence, first)
-      ownFeedGrewAt = now
-    }
+    if author == own { ownFeed.recovered(through: first, now: now) }
     effects.append(.jump(waiting.entry))
   }
 
@@ -216,7 +200,7 @@ extension GossipCore {
   public mutating func publish(
     _ entry: SignedEntry, urgentFor counterparties: [NodeID], now: Timestamp, into effects: inout [GossipEffect]
   ) {
-    publishedOwnSequence = max(publishedOwnSequence, entry.sequence)
+    ownFeed.publish(through: entry.sequence)
     spread(entry, urgentFor: counterparties, now: now, into: &effects)
   }
 
@@ -240,21 +224,15 @@ extension GossipCore {
 
   /// Notes a proof that was kept from an earlier run, before the entries are restored.
   public mutating func restore(_ proof: FraudProof) {
-    if feeds.freeze(proof.author, from: proof.sequence) { proofs[proof.author] = proof }
+    if feeds.freeze(proof.author, from: proof.sequence) { proofs.restore(proof) }
   }
 
   /// Appends a stored entry when it is the next of its feed, or the one with which a pruned feed begins.
   ///
   /// - Returns: how it fits the feeds; it was appended if that is `.next`.
   public mutating func restore(_ entry: SignedEntry, role: EntryRole = .plain) -> Admission {
-    // A stored entry has already passed the check against the clock.
-    var admission = feeds.admission(of: entry, role: role, now: entry.time)
-    if admission == .next {
-      feeds.append(entry, role: role)
-    } else if feeds.head(of: entry.author).sequence == 0, feeds.jump(to: entry, role: role) {
-      admission = .next
-    }
-    if admission == .next, entry.author == own { publishedOwnSequence = max(publishedOwnSequence, entry.sequence) }
+    let admission = feeds.restore(entry, role: role)
+    if admission == .next, entry.author == own { ownFeed.publish(through: entry.sequence) }
     return admission
   }
 }

@@ -185,4 +185,12 @@ struct Intake: Sendable {
       reach[author] = nil
     }
   }
+
+  /// Whether the same entry is in its feed, has been pruned from it, or waits to be in it.
+  func isKnown(_ entry: SignedEntry, feeds: Feeds) -> Bool {
+    if let feed = feeds.feed(of: entry.author), entry.sequence <= feed.head.sequence {
+      return entry.sequence <= feed.base || feed.id(at: entry.sequence) == entry.id
+    }
+    return waitingEntry(of: entry.author, at: entry.sequence)?.id == entry.id
+  }
 }

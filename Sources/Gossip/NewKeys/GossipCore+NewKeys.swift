@@ -71,7 +71,7 @@ extension GossipCore {
 
   private func rank(of author: NodeID) -> NewKeyPool.Rank {
     if ProofOfWork.isCarried(by: author) { return .worked }
-    return connectionByNode[author] == nil ? .plain : .peer
+    return peers.connection(to: author) == nil ? .plain : .peer
   }
 }
 

@@ -1,0 +1,69 @@
+import Market
+import Wire
+
+/// Encodes messages for peers.
+enum OutgoingMessage {
+  static func encode(_ message: WirePeerMessage.OneOf_Message) -> [UInt8] {
+    var out = WirePeerMessage()
+    out.message = message
+    return out.encoded()
+  }
+
+  static func summary(_ kind: SummaryKind, id: UInt64, summary: Summary, clock: Timestamp?) -> [UInt8] {
+    switch kind {
+    case .ping, .pageEnd:
+      var ping = WirePing()
+      ping.id = id
+      ping.summary = summary.wire
+      return encode(.ping(ping))
+    case .pong:
+      var pong = WirePong()
+      pong.id = id
+      pong.summary = summary.wire
+      pong.clockMs = clock?.wire ?? 0
+      return encode(.pong(pong))
+    }
+  }
+
+  static func fetchAnswer(
+    id: UInt64, entries: [(bytes: [UInt8], signature: [UInt8])], done: Bool
+  ) -> [UInt8] {
+    var answer = WireFetchAnswer()
+    answer.id = id
+    answer.entries = entries.map { entry in
+      var out = WireSignedEntry()
+      out.entry = .init(entry.bytes)
+      out.signature = .init(entry.signature)
+      return out
+    }
+    answer.done = done
+    return encode(.fetchAnswer(answer))
+  }
+
+  static func push(_ entry: SignedEntry) -> [UInt8] {
+    var message = WirePush()
+    message.entries = [entry.wire]
+    return encode(.push(message))
+  }
+}
+
+extension [GossipEffect] {
+  mutating func send(_ message: WirePeerMessage.OneOf_Message, to connection: UInt64, priority: SendPriority) {
+    append(.send(connection: connection, message: OutgoingMessage.encode(message), priority: priority))
+  }
+
+  mutating func send(_ message: BulletinMessage, to connection: UInt64) {
+    send(.bulletins(message.wire), to: connection, priority: .answer)
+  }
+
+  /// Pushes an entry over `connections`, beginning with those that are also in `urgent`.
+  mutating func push(_ entry: SignedEntry, to connections: [UInt64], first urgent: [UInt64]) {
+    let bytes = OutgoingMessage.push(entry)
+    for connection in urgent where connections.contains(connection) {
+      append(.send(connection: connection, message: bytes, priority: .urgent))
+    }
+    for connection in connections where !urgent.contains(connection) {
+      append(.send(connection: connection, message: bytes, priority: .entry))
+    }
+  }
+}
