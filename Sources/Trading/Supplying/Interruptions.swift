@@ -72,7 +72,7 @@ package struct Interruptions {
   /// The leases for which firm sales leave no room.
   private func displaced(among leases: [Lease], on name: MachineName, _ situation: Situation) -> [TradeID] {
     guard let horizon = leases.map(\.horizon).max(), stock(of: name)?.availability.state == .selling else { return [] }
-    let firmSales = context.market.firmSales(on: name)
+    let firmSales = context.market.ownOffers.firmSales(on: name)
     let starts = Set((firmSales + leases.map(\.sold)).map { max(present, $0.slots.start) })
     var displaced: [TradeID] = []
     for slot in starts.sorted() where genesis.start(of: slot) <= horizon {

@@ -78,7 +78,9 @@ struct ManualOffers: Sendable {
       return [.manual(.save(then: [])), .manual(.cancel(id, then: [.log(.suspended(id))]))]
     case .relist:
       guard context.time >= roomKeptUntil else { return [] }
-      for id in context.market.offersToRelist(standing: standing.orders, now: context.time) { withdraw(id, context) }
+      for id in context.market.resumption.offersToRelist(standing: standing.orders, now: context.time) {
+        withdraw(id, context)
+      }
       return [.manual(.save(then: [.manual(.resumeAll)]))]
     case .resumeAll:
       return offers.map { .manual(.resume(original: $0.original, previous: nil)) }
@@ -104,7 +106,7 @@ struct ManualOffers: Sendable {
       case .failure(let refusal): return [.fail(.refused(refusal))]
       }
     case .retire(let original, let orders):
-      for trade in orders.flatMap(context.market.committedSales) { relisted[trade.id] = trade.terms.end }
+      for trade in orders.flatMap(context.market.ownOffers.committedSales) { relisted[trade.id] = trade.terms.end }
       relisted = relisted.filter { context.time < $0.value }
       return [.perform(.save(.relisted(relisted))), .manual(.retired(original: original))]
     case .retired(let original): return context.isSaved ? [.manual(.forget(original: original))] : []
@@ -128,7 +130,7 @@ struct ManualOffers: Sendable {
   private func review(_ context: SupplyContext, standing: Set<OrderID>) -> [SupplyStep] {
     guard context.market.machine.needsReview else { return [.manual(.relist)] }
     var steps: [SupplyStep] = []
-    for (order, gpus) in context.market.overpromised(now: context.time, yielding: standing) {
+    for (order, gpus) in context.market.ownOffers.overpromised(now: context.time, yielding: standing) {
       guard case .offer(var offer) = order.body, !offer.timeInForce.isImmediate else { continue }
       if !standing.contains(order.id), offer.tier == .firm {
         steps.append(.manual(.suspend(order.id)))
@@ -144,7 +146,7 @@ struct ManualOffers: Sendable {
   }
 
   private mutating func withdraw(_ id: OrderID, _ context: SupplyContext) {
-    if let index = context.market.suspendedOfferIndex(of: id) {
+    if let index = context.market.resumption.suspendedOfferIndex(of: id) {
       offers[index].withdraw(id)
     } else {
       offers.append(SuspendedOffer(original: id))
@@ -156,7 +158,7 @@ struct ManualOffers: Sendable {
       return [.submit(.cancel(id)), .manual(.cancelledForOwner)]
     }
     let orders = offer.withdrawn + offer.currentReplacements.map(\.id)
-    let open = orders.filter { context.market.canStillSell($0, now: context.time) }
+    let open = orders.filter { context.market.ownOffers.canStillSell($0, now: context.time) }
     // A replacement that the owner has amended can have replacements of its own.
     let amended = offer.currentReplacements.map(\.id).filter(hasWithdrawn)
     let retiring = amended.map(Step.cancelForOwner) + [.retire(original: offer.original, orders)]
@@ -169,7 +171,7 @@ struct ManualOffers: Sendable {
     _ original: OrderID, after previous: ResumptionStep?, _ context: SupplyContext, standing: Set<OrderID>
   ) -> [SupplyStep] {
     guard offers == savedOffers, let index = offers.firstIndex(where: { $0.original == original }) else { return [] }
-    let step = context.market.resumptionStep(for: offers[index], standing: standing, now: context.time)
+    let step = context.market.resumption.step(for: offers[index], standing: standing, now: context.time)
     // An order that cannot be cancelled would otherwise hold up all other offers.
     guard step != previous else { return [] }
     let again = [SupplyStep.manual(.resume(original: original, previous: step))]

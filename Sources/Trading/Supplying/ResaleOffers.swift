@@ -75,7 +75,7 @@ struct ResaleOffers: Sendable {
   private mutating func follow(_ listing: ResaleListing, changesLeft: Int, _ context: SupplyContext) -> [SupplyStep] {
     let claim = listing.claim
     let again = [SupplyStep.resale(.follow(listing, changesLeft: changesLeft - 1))]
-    switch context.market.resaleStep(for: listing, now: context.time) {
+    switch context.market.resales.step(for: listing, now: context.time) {
     case .wait: return []
     case .delisted(let sales): return [.perform(.tellLedger(.delisted(claim, sales: sales)))]
     case .cancel(let id): return [.submit(.cancel(id)), .resale(.changed(claim, then: again))]

@@ -75,7 +75,7 @@ package struct StandingOffers: Sendable {
     case .adoptRecovered(let inputs): return adoptRecoveredOffers(inputs, context)
     case .plan(let inputs):
       guard isInUse || !inputs.pricing.offers.isEmpty else { return [] }
-      let found = context.market.supply(now: context.time)
+      let found = context.market.ownOffers.supply(now: context.time)
       let job = PlanningJob(standing: self, found: found, inputs: inputs, time: context.time)
       return [.perform(.plan(job)), .standing(.planned(inputs))]
     case .planned(let inputs):
@@ -134,14 +134,15 @@ package struct StandingOffers: Sendable {
     let classes = context.market.genesis.gpuClassIndices.filter(inputs.pricing.maySell)
     let recovered = context.market.book.orders(ownedBy: context.market.own).map(\.order).filter { order in
       guard case .offer(let offer) = order.body, classes.contains(offer.gpuClass) else { return false }
-      return span.contains(order.priority.time.milliseconds) && !context.market.isResale(order.id) && !keeps(order.id)
+      return span.contains(order.priority.time.milliseconds) && !context.market.ownOffers.isResale(order.id)
+        && !keeps(order.id)
     }
     for order in recovered { record.offers[order.id] = 0 }
     let notes = recovered.map { SupplyStep.log(.adopted($0.id)) }
     guard inputs.machine != nil else { return notes }
 
     // Offers that have left the book would otherwise get back the hours of leases that end early.
-    let sales = context.market.supply(now: context.time).values.flatMap { $0.sales + $0.released }
+    let sales = context.market.ownOffers.supply(now: context.time).values.flatMap { $0.sales + $0.released }
     for sale in sales
     where classes.contains(sale.gpuClass) && context.market.book.order(sale.offer) == nil && !keeps(sale.offer) {
       record.offers[sale.offer] = 0

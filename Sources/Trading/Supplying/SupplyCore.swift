@@ -108,7 +108,7 @@ package struct SupplyCore: Sendable {
       standing.adopt(placed)
       return manual.adopt(placed, context) + steps
     case .makeRoom(let offer):
-      outcome.displaced = context.market.offersGivingWay(to: offer, now: context.time)
+      outcome.displaced = context.market.resumption.offersGivingWay(to: offer, now: context.time)
       return manual.makeRoom(bySuspending: outcome.displaced, now: context.time)
     case .reviewOwnHours(let inputs):
       guard resales.areKnown else { return [] }
@@ -120,7 +120,7 @@ package struct SupplyCore: Sendable {
         .manual(.publish), .core(.recover(then: [.standing(.adoptRecovered(inputs)), .manual(.review)] + planning)),
       ]
     case .moveLeases:
-      let moves = context.market.strandedLeaseMoves(now: context.time)
+      let moves = context.market.ownOffers.strandedLeaseMoves(now: context.time)
       return [.tell(.moveLeases(moves))] + moves.map { .log(.moved($0)) }
     case .plan(let inputs):
       plannedAt = context.time
@@ -160,7 +160,7 @@ package struct SupplyCore: Sendable {
     let genesis = context.market.genesis
     let end = genesis.slot(startingFrom: event.until)
     let slots = SlotRange(start: min(genesis.slot(startingFrom: context.time), end), end: end)
-    let supplies = standing.supplies(from: context.market.supply(now: context.time), inputs)
+    let supplies = standing.supplies(from: context.market.ownOffers.supply(now: context.time), inputs)
     var steps: [SupplyStep] = []
     for (name, supply) in supplies.sorted(by: { $0.key < $1.key }) where event.machines?.contains(name) ?? true {
       for change in supply.withdrawals(before: end) {

@@ -68,8 +68,8 @@ struct AgedMarketTests {
       network.run(for: 500)
     }
     let core = try provider.running()
-    #expect(core.supply(now: epoch + 1_600_000)[.sole]?.worn == [])
-    #expect(core.supply(now: epoch + 1_700_000)[.sole]?.worn == [offer])
+    #expect(core.ownOffers.supply(now: epoch + 1_600_000)[.sole]?.worn == [])
+    #expect(core.ownOffers.supply(now: epoch + 1_700_000)[.sole]?.worn == [offer])
   }
 
   @Test("nothing is archived while the store is busy")

@@ -98,7 +98,7 @@ struct CreditLimitTests {
     limit(others: allowance)
     try network.place(offer(32), on: provider)
     limit(others: allowance)
-    #expect(try provider.running().creditLimits.otherBuyers == .upTo(micros: Self.minuteMicros))
+    #expect(try provider.running().trader.credit.limits.otherBuyers == .upTo(micros: Self.minuteMicros))
 
     // The buyer returns after the proposal's deadline, and the provider has nothing left to propose.
     try network.cancel(try #require(provider.core?.book.ownOffers().first?.id), on: provider)
@@ -106,7 +106,7 @@ struct CreditLimitTests {
     buyers[0].start()
     network.run(for: 60_000)
     #expect(try provider.running().ledger.sorted.map(\.state) == [.released])
-    #expect(try provider.running().creditLimits.otherBuyers == allowance)
+    #expect(try provider.running().trader.credit.limits.otherBuyers == allowance)
   }
 
   @Test("a leg of a purchase needs credit like any other sale", arguments: [Int64(3), 4])

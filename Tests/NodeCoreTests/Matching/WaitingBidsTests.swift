@@ -38,7 +38,7 @@ struct WaitingBidsTests {
     try commands.map { try buyer.ownState(#require(buyer.replies[$0]).get()) }
   }
 
-  private var openProposals: Int { buyer.core?.duties.sent.count ?? 0 }
+  private var openProposals: Int { buyer.core?.trader.taker.sent.count ?? 0 }
 
   @Test("they buy in the order in which they were placed, past those that do not fit")
   func inOrder() throws {
@@ -47,7 +47,7 @@ struct WaitingBidsTests {
     // Less than a tick or a retry, so that only answers can have set the waiting bids going.
     network.run(for: 3000)
     #expect(try states(of: commands) == [.filled, .filled, .open, .filled, .open, .filled, .open])
-    #expect(try buyer.running().duties.matching.isIdle)
+    #expect(try buyer.running().trader.matching.isIdle)
   }
 
   @Test("a maker that keeps accepting gets several proposals at once, and all of them fit its offer")
@@ -62,7 +62,7 @@ struct WaitingBidsTests {
     #expect(mostOpen == ProposalWindows.maximumSize)
     #expect(try states(of: commands) == Array(repeating: .filled, count: 100) + Array(repeating: .open, count: 10))
     #expect(try buyer.running().ledger.sorted.count == 100, "no proposal was rejected")
-    #expect(try buyer.running().duties.sent.windows.summary.isEmpty)
+    #expect(try buyer.running().trader.taker.sent.windows.summary.isEmpty)
   }
 
   @Test("a split bid is not overtaken by the bids behind it")

@@ -277,7 +277,9 @@ struct ExtensionTests {
       let match = Match(
         offer: offer, bid: offer, takerSide: .bid, gpus: 4, slots: slots, price: Price(micros: 1),
         gpuClass: TestMarket.h100)
-      return neighbour.ask { $0.wait(for: match, of: trades[0].terms.provider, now: genesis.start(of: slots.start)) }
+      return neighbour.ask {
+        $0.tiers(of: trades[0].terms.provider).wait(for: match, now: genesis.start(of: slots.start))
+      }
     }
     #expect(waits == [60_000 + genesis.limits.proposalMilliseconds, 0])
   }

@@ -93,7 +93,7 @@ extension PurchaseStateTests {
     var core = core([taker] + makers)
     var changes: [Change] = []
     let head = makers[0].head
-    core.exchange.apply(
+    core.trader.exchange.apply(
       .free(trades[0], by: EntryReference(sequence: entry.sequence, entry: entry.id)),
       at: OperationPosition(
         author: makers[0].identity.nodeID, time: epoch + 4000, sequence: head.sequence + 1, index: 0),
@@ -118,12 +118,12 @@ extension PurchaseStateTests {
         ], at: epoch)
     }
     var core = core([feed, taker])
-    #expect(core.duties.frees.count == FreeChecks.maximumPerMaker)
+    #expect(core.trader.frees.count == FreeChecks.maximumPerMaker)
     taker.append([], at: epoch + 1000)
     core.checkFrees(now: epoch + 119_999)
-    #expect(core.duties.frees.count == FreeChecks.maximumPerMaker && core.doubtedAuthors.isEmpty)
+    #expect(core.trader.frees.count == FreeChecks.maximumPerMaker && core.doubtedAuthors.isEmpty)
     core.checkFrees(now: epoch + 120_000)
-    #expect(core.duties.frees.count == 0)
+    #expect(core.trader.frees.count == 0)
   }
 
   @Test("a free is looked at when its taker's feed grows, and not before")
@@ -136,12 +136,12 @@ extension PurchaseStateTests {
     let short = taker.cut(to: taker.entries.count - 1)
     var core = core([makers[0], short])
     core.checkFrees(now: epoch + 20_000)
-    #expect(core.duties.frees.count == 1 && core.doubtedAuthors.isEmpty)
+    #expect(core.trader.frees.count == 1 && core.doubtedAuthors.isEmpty)
     #expect(core.restore(named) == nil)
-    #expect(core.duties.frees.takeDue(now: epoch + 20_000).isEmpty)
+    #expect(core.trader.frees.takeDue(now: epoch + 20_000).isEmpty)
     core.afterEntry(of: taker.identity.nodeID)
     core.checkFrees(now: epoch + 20_000)
-    #expect(core.duties.frees.count == 0 && core.doubtedAuthors == [makers[0].identity.nodeID])
+    #expect(core.trader.frees.count == 0 && core.doubtedAuthors == [makers[0].identity.nodeID])
   }
 
   // MARK: Makers

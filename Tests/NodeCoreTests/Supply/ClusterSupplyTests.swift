@@ -28,7 +28,7 @@ struct ClusterSupplyTests {
 
   @discardableResult
   private func moveStrandedLeases() throws -> [LeaseMove] {
-    let moves = try ask { $0.strandedLeaseMoves(now: provider.time) }
+    let moves = try ask { $0.ownOffers.strandedLeaseMoves(now: provider.time) }
     try ask { $0.take(.supply(.moveLeases(moves)), now: provider.time) }
     return moves
   }
@@ -118,7 +118,7 @@ struct ClusterSupplyTests {
     #expect(try moveStrandedLeases().map(\.trade) == large.map(\.id))
     #expect(try machines(of: small + large + started) == ["a", "b", "a"])
     #expect(try buy(1).isEmpty, "the hours are taken, although the offer still shows them")
-    #expect(try ask { $0.overpromised(now: provider.time) }.contains { $0.offer.id == other && $0.gpus == 0 })
+    #expect(try ask { $0.ownOffers.overpromised(now: provider.time) }.contains { $0.offer.id == other && $0.gpus == 0 })
 
     try report(["b": 3, "c": 1])
     #expect(
@@ -134,7 +134,7 @@ struct ClusterSupplyTests {
     try report(["a": 4, "b": 4], maintenance: ["a": genesis.slots(700, 800)])
     try moveStrandedLeases()
     #expect(try machines(of: trades) == ["b", "a"])
-    let supplies = try ask { $0.supply(now: provider.time) }
+    let supplies = try ask { $0.ownOffers.supply(now: provider.time) }
     #expect(
       supplies[MachineName("a")]?.released.map(\.offer) == [origin] && supplies[MachineName("b")]?.sales.count == 1)
 

@@ -75,7 +75,7 @@ struct MachineCapacityTests {
     guard case .offer(let offer) = held else { return }
     let open = try #require(core.book.orders(ownedBy: core.own).first?.order.id)
     book(&core, 3, offer.window, of: open)
-    #expect(core.overpromised(now: epoch).isEmpty)
+    #expect(core.ownOffers.overpromised(now: epoch).isEmpty)
     #expect(
       answers(&core, to: [.place(genesis.offer(1, at: 2)), .place(genesis.offer(1, at: 2))]).map { $0 == nil } == [
         true, false,
@@ -103,9 +103,11 @@ struct MachineCapacityTests {
       answers(
         &core, to: [.place(genesis.offer(4, at: 2)), .place(genesis.offer(2, at: 3)), .place(genesis.offer(2, at: 4))])
         == [nil, nil, nil])
-    #expect(core.overpromised(now: epoch).isEmpty)
+    #expect(core.ownOffers.overpromised(now: epoch).isEmpty)
     core.install(5)
-    let prices = core.overpromised(now: epoch).map { "\($0.gpus) at \($0.offer.body.price.micros / 1_000_000)" }
+    let prices = core.ownOffers.overpromised(now: epoch).map {
+      "\($0.gpus) at \($0.offer.body.price.micros / 1_000_000)"
+    }
     #expect(prices == ["1 at 3", "0 at 4"])
   }
 }

@@ -44,7 +44,7 @@ struct ResaleTests {
     core.take(.supply(.resales([listing])))
   }
 
-  private var step: ResaleStep { core.resaleStep(for: listing, now: now) }
+  private var step: ResaleStep { core.resales.step(for: listing, now: now) }
 
   private mutating func run(_ command: OrderCommand) -> OrderID? {
     var effects: [NodeEffect] = []
@@ -84,7 +84,7 @@ struct ResaleTests {
     let (id, _) = try list()
     var effects: [NodeEffect] = []
     core.handle(.timer, now: now + 1000, into: &effects)
-    let proposal = try #require(core.committedSales(of: id).first)
+    let proposal = try #require(core.exchange.committedSales(of: id).first)
     listing.price = nil
     listing.isClosing = true
     now = now + 2000

@@ -66,7 +66,7 @@ struct SuspensionTests {
   func givingWay() throws {
     func givingWay(to gpus: Int32) throws -> [OrderID] {
       guard case .offer(let new) = genesis.offer(gpus, at: 3, from: 600, until: 900) else { return [] }
-      return try provider.running().offersGivingWay(to: new, now: provider.time)
+      return try provider.running().resumption.offersGivingWay(to: new, now: provider.time)
     }
     try offer(6)
     #expect(try givingWay(to: 8).isEmpty)
@@ -134,7 +134,7 @@ struct SuspensionTests {
     #expect(try follow() == ["8 600-1200 less 2 700-900"])
     try endLease(of: 2)
     #expect(try follow() == ["8 600-1200"])
-    #expect(try provider.running().openReplacements(of: id, now: provider.time) == openOffers().map(\.id))
+    #expect(try provider.running().resumption.openReplacements(of: id, now: provider.time) == openOffers().map(\.id))
   }
 
   @Test("a sale just before the replacement is not offered again", arguments: 1...8)

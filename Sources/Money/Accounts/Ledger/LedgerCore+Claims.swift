@@ -130,7 +130,7 @@ extension LedgerEvent {
   public static func outages(of sales: [Sale], in core: NodeCore) -> LedgerEvent {
     var outages: [TradeID: Timetable] = [:]
     for sale in sales {
-      for slots in core.outages(of: sale.trade, sale.terms) {
+      for slots in core.resales.outages(of: sale.trade, sale.terms) {
         let hours = sale.hours.part(from: core.genesis.start(of: slots.start), to: core.genesis.start(of: slots.end))
         outages[sale.trade] = hours.union(outages[sale.trade] ?? Timetable())
       }

@@ -37,7 +37,7 @@ extension DocumentBuilder {
       piece.providerFailure = recentFailure(of: provider)
       piece.interruptible = interruptible(match, of: provider)
       if piece.interruptible == nil {
-        let waitSeconds = (core.wait(for: match, of: provider, now: now) + 999) / 1000
+        let waitSeconds = (core.tiers(of: provider).wait(for: match, now: now) + 999) / 1000
         piece.waitMs = waitSeconds > 0 ? waitSeconds * 1000 : nil
       } else {
         piece.terms?.restrictToInterruptibleHours()
@@ -56,7 +56,7 @@ extension DocumentBuilder {
     }
     let history = profile(of: provider)?.interruptions
     var document = InterruptibleDocument(noticeMs: notice.milliseconds)
-    document.firmPriceMicros = (core.firmPrice(besides: match, of: provider) ?? cheapest)?.micros
+    document.firmPriceMicros = (core.tiers(of: provider).firmPrice(besides: match) ?? cheapest)?.micros
     document.interruptions = history?.count
     document.rentedMs = history.map { $0.rentedSeconds * 1000 }
     return document

@@ -4,12 +4,54 @@ import NodeCrypto
 
 /// Own checkpoints that are to be written, and others' feeds that may be pruned.
 struct CheckpointWork: Sendable {
-  /// Says when an own checkpoint is due.
-  var clock: CheckpointClock
+  private(set) var clock: CheckpointClock
   /// The parts of an own checkpoint that are still to be written, the next one first; nil before they are worked out.
-  var parts: [CheckpointPart]?
-  /// Feeds that have completed a checkpoint and may be pruned.
-  var prunable: [NodeID] = []
+  private var parts: [CheckpointPart]?
+  /// Feeds that have completed a checkpoint.
+  private var prunable: [NodeID] = []
+
+  init(genesis: Genesis) { clock = CheckpointClock(genesis: genesis) }
+
+  /// Counts an own entry, also one that an earlier process has written.
+  mutating func note(_ entry: SignedEntry, role: EntryRole) { clock.note(entry, role: role) }
+
+  /// Counts a plain entry that this process has written.
+  mutating func noteWritten(_ entry: SignedEntry) {
+    clock.note(entry, role: .plain)
+    clock.hasWritten = true
+  }
+
+  /// The next part to write, of the checkpoint that is under way or else of a new one; nil if there can be none now.
+  mutating func nextPart(of draft: CheckpointDraft, isUnderWay: Bool) -> CheckpointPart? {
+    if isUnderWay {
+      parts = parts ?? draft.missingParts()
+    } else if let new = draft.parts() {
+      parts = new
+    } else {
+      clock.postpone()
+    }
+    guard let part = parts?.first else { return nil }
+    parts?.removeFirst()
+    if parts?.isEmpty == true { parts = nil }
+    return part
+  }
+
+  mutating func noteCheckpoint(of author: NodeID) { prunable.append(author) }
+
+  /// Has all restored feeds looked at.
+  mutating func notePrunable(_ authors: [NodeID]) { prunable = authors }
+
+  /// The feeds that have completed a checkpoint since the last call.
+  mutating func takePrunable() -> [NodeID] { exchange(&prunable, with: []) }
+}
+
+extension Feed {
+  /// Where its last but one complete checkpoint begins, if there are entries before that which can go. A node that has
+  /// missed a little still finds entries here, and one that joins never needs more than those of two checkpoints.
+  var firstNeededSequence: UInt64? {
+    guard checkpoints.count == 2, let first = checkpoints.first, first > base + 1, !isDoubted else { return nil }
+    return first
+  }
 }
 
 /// Says when an own checkpoint is due.

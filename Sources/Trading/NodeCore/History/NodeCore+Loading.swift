@@ -12,7 +12,7 @@ extension NodeCore {
     let wasArchived = gossip.feeds.feed(of: author) == nil
     guard gossip.beginLoad(of: author) else { return }
     var changes: [Change] = []
-    let undone = exchange.undo(author, into: &changes)
+    let undone = trader.exchange.undo(author, into: &changes)
     for proof in loaded.proofs { restore(proof) }
     for entry in loaded.entries {
       guard restore(entry, operations: nil, into: &changes) == nil else { break }
@@ -23,10 +23,12 @@ extension NodeCore {
       }
     }
     if author == own {
-      resumeDuties()
+      trader.resume(feeds: gossip.feeds)
+      favourCounterparties()
     } else {
-      reconsider(undone, changes)
-      afterEntry(of: author)
+      trader.reconsider(undone, feeds: gossip.feeds)
+      consider(changes)
+      trader.afterEntry(of: author, feeds: gossip.feeds)
     }
     scheduleReviews(of: [author], notBefore: now + Retention.loadedStayMilliseconds, now: now)
     gossip.finishLoad(of: author, isEstablished: loaded.isEstablished, now: now, into: &gossipEffects)
@@ -35,22 +37,12 @@ extension NodeCore {
   /// Undoes the entries of a new key that had to make room.
   mutating func discard(_ author: NodeID, into effects: inout [NodeEffect]) {
     var changes: [Change] = []
-    let undone = exchange.undo(author, into: &changes)
-    exchange.forgetRecord(of: author, into: &changes)
-    reconsider(undone, changes)
-    duties.stale.owners.remove(author)
-    effects.append(.changeHistory(.discard(author)))
-  }
-
-  /// Works out again what is to be done about trades of which facts have been undone.
-  private mutating func reconsider(_ undone: [TradeID], _ changes: [Change]) {
-    for id in undone {
-      duties.forget(id)
-      duties.receipts.remove(id)
-      duties.release.remove(id)
-      review(id)
-    }
+    let undone = trader.exchange.undo(author, into: &changes)
+    trader.exchange.forgetRecord(of: author, into: &changes)
+    trader.reconsider(undone, feeds: gossip.feeds)
     consider(changes)
+    trader.roster.forget(author)
+    effects.append(.changeHistory(.discard(author)))
   }
 
   /// Whether the archive has, or may have, the feed of a node, so that ``NodeEvent/recall(_:)`` can complete its record.

@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import OrderBook
 
 /// Which own orders are to be matched next, and which have to wait.
 struct OwnMatching: Sendable {
@@ -35,6 +36,10 @@ struct OwnMatching: Sendable {
   var placements: [OrderID: OrderPlacement] = [:]
   /// When each pair may be tried again.
   private(set) var failures: [Pair: Timestamp] = [:]
+  /// The own public record when it last changed.
+  private var ownRecord: PublicRecord
+
+  init(ownRecord: PublicRecord = PublicRecord()) { self.ownRecord = ownRecord }
 
   /// Whether there is nothing to match, and no window to look at.
   var isIdle: Bool { due.isEmpty && reopened.isEmpty && bought.isEmpty }
@@ -63,6 +68,25 @@ struct OwnMatching: Sendable {
   /// Notes that an own order is to be matched, unless it has had its only match.
   mutating func match(_ id: OrderID) {
     if !immediate.contains(id) || unmatched.contains(id) { due.insert(id) }
+  }
+
+  /// Matches all own orders again, because more orders of others may be taken now.
+  mutating func matchAll(in exchange: Exchange) {
+    for held in exchange.book.orders(ownedBy: exchange.own) { match(held.id) }
+  }
+
+  /// Matches the orders again that depend on a record which has changed.
+  mutating func match(aroundRecordOf node: NodeID, in exchange: Exchange) {
+    for bid in recordBids { match(bid) }
+    guard node == exchange.own else { return }
+    let before = ownRecord
+    ownRecord = exchange.record(of: node)
+    guard ownRecord != before else { return }
+    // The results go into a set, so the order of this loop has no effect.
+    for bid in exchange.recordBids {
+      guard let body = exchange.book.order(bid)?.body, body.accepts(ownRecord), !body.accepts(before) else { continue }
+      for order in exchange.book.counterOrders(crossing: bid, ownedBy: node) { match(order) }
+    }
   }
 
   /// Notes that the own all-or-none bids are to be matched.
@@ -128,10 +152,10 @@ struct OwnMatching: Sendable {
     unmatched.insert(id)
   }
 
-  /// Notes whether an immediate order has an undecided trade. If it has none and has been matched, it is spent.
-  mutating func review(immediate id: OrderID, isUndecided: Bool) {
+  /// Looks whether an immediate order has an undecided trade. If it has none and has been matched, it is spent.
+  mutating func review(immediate id: OrderID, in exchange: Exchange) {
     guard immediate.contains(id) else { return }
-    if isUndecided || unmatched.contains(id) { spent.remove(id) } else { spent.insert(id) }
+    if exchange.hasUndecidedTrade(id) || unmatched.contains(id) { spent.remove(id) } else { spent.insert(id) }
   }
 
   /// Gives up matching orders that have not been matched yet, and returns them.

@@ -50,7 +50,7 @@ extension NodeCore {
   /// What has changed since the last call, or since changes are noted.
   public mutating func takeChanges() -> ChangeLog {
     guard let log = exchange.log, !log.isEmpty else { return ChangeLog() }
-    exchange.log = ChangeLog()
+    trader.exchange.log = ChangeLog()
     return log
   }
 }

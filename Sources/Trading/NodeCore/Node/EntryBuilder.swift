@@ -60,3 +60,10 @@ struct EntryBuilder {
     if !counterparties.contains(counterparty) { counterparties.append(counterparty) }
   }
 }
+
+/// An operation that a part has decided on.
+struct Decision {
+  let operation: Operation
+  /// The nodes that get its entry first.
+  let counterparties: [NodeID]
+}

@@ -23,17 +23,19 @@ extension NodeCore {
     append(gossip.publishedOwnSequence, to: &bytes)
     append(UInt64(outbox.commands.count), to: &bytes)
     if state == .recovering { append(writeGuard.deadline, to: &bytes) }
-    var upcoming = nonces
+    var upcoming = trader.signer.nonces
     append(upcoming.next(), to: &bytes)
     append(exchange.book.time, to: &bytes)
-    duties.appendState(to: &bytes)
+    trader.appendDuties(to: &bytes)
   }
 }
 
-extension Duties {
+extension Trader {
   /// Appends the duties, except those that follow from others.
-  fileprivate func appendState(to bytes: inout [UInt8]) {
-    for queue in [received.toDecide.waiting, receipts.waiting, release.waiting, conclude.waiting] {
+  fileprivate func appendDuties(to bytes: inout [UInt8]) {
+    let sent = taker.sent
+    let received = maker.received
+    for queue in [received.toDecide.waiting, taker.receipts.waiting, taker.release.waiting, maker.conclude.waiting] {
       append(queue, to: &bytes)
     }
     append(matching.waiting.sorted(), to: &bytes)
@@ -45,8 +47,8 @@ extension Duties {
       order.append(to: &bytes)
       append(UInt64(accepts), to: &bytes)
     }
-    append(stale.owners.sorted(), to: &bytes)
-    append(stale.checkedAt, to: &bytes)
+    append(roster.stale.owners.sorted(), to: &bytes)
+    append(roster.stale.checkedAt, to: &bytes)
     append(received.sortedOpen, to: &bytes)
     append(received.withoutReceipt.sorted(), to: &bytes)
     append(matching.due.sorted(), to: &bytes)
@@ -64,7 +66,7 @@ extension Duties {
       trade.append(to: &bytes)
       append(due, to: &bytes)
     }
-    for known in silent.summary {
+    for known in roster.silent.summary {
       known.maker.append(to: &bytes)
       append(UInt64(known.silences << 8 | known.rejects), to: &bytes)
       append(known.avoidedUntil, to: &bytes)

@@ -25,7 +25,7 @@ extension NodeCore {
     case .deliver(let entry): deliver(entry, now: now, into: &effects)
     case .jump(let entry):
       effects.append(.prune(entry.author, below: entry.sequence))
-      exchange.jump(entry.author)
+      trader.exchange.jump(entry.author)
       deliver(entry, now: now, into: &effects)
     case .collect(let found): effects.append(.collect(found))
     case .freeze(let proof):
@@ -34,18 +34,18 @@ extension NodeCore {
       let head = gossip.feeds.head(of: proof.author).sequence
       if gossip.feeds.feed(of: proof.author)?.isClosed != true || head >= proof.sequence {
         var changes: [Change] = []
-        exchange.freeze(proof.author, into: &changes)
+        trader.exchange.freeze(proof.author, into: &changes)
         // The records improve of those about whom the author complained.
         consider(changes)
       }
       if proof.author == own { freezeOwn(into: &effects) }
-      scheduleReview(of: proof.author, lastActive: proof.entries[0].time, now: now)
+      retention.scheduleReview(of: proof.author, lastActive: proof.entries[0].time, now: now)
       if head >= proof.sequence {
         // Entries were applied that do not count any more, so the feed is read again without them.
         gossip.load(proof.author, into: &gossipEffects)
       } else if proof.author != own {
         // If the feed is held up to the fork, nothing will follow: that ends the proposals that wait for its answers.
-        afterEntry(of: proof.author)
+        trader.afterEntry(of: proof.author, feeds: gossip.feeds)
       }
     case .serve(let connection, let request, let ranges):
       effects.append(.serve(connection: connection, request: request, ranges: ranges))
@@ -54,11 +54,11 @@ extension NodeCore {
     case .discard(let author): discard(author, into: &effects)
     case .noteNewKey(let author, let since): effects.append(.changeHistory(.newKey(author, since: since)))
     case .heardReceipts(let bytes, let peer, let connection):
-      heardReceipts(bytes, on: connection, from: peer, into: &effects)
+      receipts.heard(bytes, on: connection, from: peer, features: gossip.peer(peer)?.features ?? [], into: &effects)
     case .greeted(let node, let delivery, let version):
       effects.append(.greeted(node, delivery, ledgerVersion: version))
-      if rollCall.nextDue != nil { note([node: .present], now: now) }
-      if isFeedEndKnown { askForOwnReceipts(of: node) }
+      if trader.roster.isCalling { trader.note([node: .present], among: gossip.peers, now: now) }
+      if isFeedEndKnown { receipts.askForOwnReceipts(of: node, in: exchange, gossip: gossip) }
     case .heard(let message, let node): effects.append(.heard(message, from: node))
     case .verifyBulletin(let bytes, let connection): effects.append(.verifyBulletin(bytes, connection: connection))
     case .keepBulletin(let bulletin) where bulletin.slot == .heartbeat: heardHeartbeat(bulletin, into: &effects)
@@ -103,8 +103,8 @@ extension NodeCore {
     var changes: [Change] = []
     apply(entry, operations: operations, into: &changes)
     consider(changes)
-    afterEntry(of: entry.author)
-    scheduleReview(of: entry.author, lastActive: entry.time, now: now)
+    trader.afterEntry(of: entry.author, feeds: gossip.feeds)
+    retention.scheduleReview(of: entry.author, lastActive: entry.time, now: now)
     gossip.admitBulletins(about: entry.author, now: now, into: &gossipEffects)
     if entry.author == own { receivedOwn(entry, into: &effects) }
   }
@@ -112,16 +112,40 @@ extension NodeCore {
   /// Applies the operations of an entry, whoever wrote it.
   mutating func apply(_ entry: SignedEntry, operations: [Operation], into changes: inout [Change]) {
     let first = changes.count
-    exchange.enter(entry.author, at: entry.time, sequence: entry.sequence, into: &changes)
+    trader.exchange.enter(entry.author, at: entry.time, sequence: entry.sequence, into: &changes)
     for (index, operation) in operations.enumerated() {
-      exchange.apply(
+      trader.exchange.apply(
         operation,
         at: OperationPosition(
           author: entry.author, time: entry.time, sequence: entry.sequence, index: UInt32(index)),
         into: &changes)
     }
-    advance(to: entry.time)
-    watch(entry, operations, changes[first...])
-    if entry.author == own { checkpoints.clock.note(entry, role: OperationCodec.role(of: operations, in: entry)) }
+    trader.advance(to: entry.time)
+    frauds.watch(entry, operations, changes[first...], in: exchange, feeds: gossip.feeds)
+    for case .falseCheckpoint in changes[first...] { gossip.noteContradiction(by: entry.author) }
+    if entry.author == own { checkpoints.note(entry, role: OperationCodec.role(of: operations, in: entry)) }
+  }
+
+  /// Passes on the frauds that were found.
+  mutating func proceedWithFrauds(now: Timestamp, into effects: inout [NodeEffect]) {
+    let (cases, proofs) = frauds.takeFindings()
+    for found in cases { effects.append(.collect(found)) }
+    for proof in proofs { gossip.proofFound(proof, now: now, into: &gossipEffects) }
+    if !proofs.isEmpty { drainGossip(now: now, into: &effects) }
+  }
+
+  /// Tells the parts what has changed in the market.
+  mutating func consider(_ changes: [Change]) {
+    trader.consider(changes, feeds: gossip.feeds)
+    for case .checkpoint(let author) in changes { checkpoints.noteCheckpoint(of: author) }
+    favourCounterparties()
+  }
+
+  /// Keeps the feeds of the other parties of own trades, because a trade may be stated only there.
+  mutating func favourCounterparties() {
+    for counterparty in trader.takeCounterparties() {
+      retention.keep(counterparty: counterparty)
+      gossip.favour(counterparty)
+    }
   }
 }

@@ -16,16 +16,9 @@ extension NodeCore {
   /// Whether this node knows no other: it is the first of its market.
   public var hasNobodyToAsk: Bool { gossip.hasNobodyToAsk }
 
-  /// The GPUs in this node's open offers, including those that are sold. O(own open orders).
-  public var ownOfferedGPUs: Int64 { max(offeredGPUs(of: .firm), offeredGPUs(of: .interruptible)) }
-
-  /// The same for one tier. Both offer the same GPUs, so they are not added up.
-  func offeredGPUs(of tier: Tier) -> Int64 {
-    exchange.book.orders(ownedBy: own).reduce(0) { total, held in
-      guard case .offer(let offer) = held.order.body, held.isOpen, offer.tier == tier else { return total }
-      return total + Int64(offer.gpus)
-    }
-  }
+  /// The GPUs in this node's open offers, including those that are sold. Both tiers offer the same GPUs, so they are
+  /// not added up. O(own open orders).
+  public var ownOfferedGPUs: Int64 { max(exchange.offeredGPUs(of: .firm), exchange.offeredGPUs(of: .interruptible)) }
 
   /// The most changes of the book that are hashed for one summary. That takes some milliseconds, in which nothing else
   /// happens.
@@ -34,9 +27,9 @@ extension NodeCore {
   /// What this node tells its peers of itself. While more of the book has changed than can be hashed at once, it
   /// repeats the last summary, which was true at an earlier moment.
   public mutating func summary() -> Summary {
-    if exchange.book.advanceDigest(by: Self.changesPerSummary) {
+    if trader.exchange.book.advanceDigest(by: Self.changesPerSummary) {
       lastSummary = Summary(
-        bookDigest: exchange.digest(), bookTime: gossip.feeds.latestTime, feeds: UInt64(gossip.feeds.count),
+        bookDigest: trader.exchange.digest(), bookTime: gossip.feeds.latestTime, feeds: UInt64(gossip.feeds.count),
         entries: UInt64(gossip.feeds.entryCount),
         orders: UInt64(exchange.book.openCount(.offer) + exchange.book.openCount(.bid)))
     }
@@ -49,11 +42,11 @@ extension NodeCore {
   /// - Returns: whether the next summary will be up to date.
   public mutating func reduceDigestBacklog(by orders: Int) -> Bool {
     guard exchange.book.digestBacklog > Self.changesPerSummary else { return true }
-    return exchange.book.advanceDigest(by: orders)
+    return trader.exchange.book.advanceDigest(by: orders)
   }
 
   /// The digest of the book.
-  public mutating func bookDigest() -> Digest { exchange.digest() }
+  public mutating func bookDigest() -> Digest { trader.exchange.digest() }
 
   /// The book.
   public var book: OrderBook { exchange.book }
@@ -81,7 +74,7 @@ extension NodeCore {
   }
 
   /// Whether an own bid waits until the open purchase is decided.
-  public func isWaitingForPurchase(_ id: OrderID) -> Bool { duties.matching.waiting.contains(id) }
+  public func isWaitingForPurchase(_ id: OrderID) -> Bool { trader.matching.waiting.contains(id) }
 
   /// Whether all signatures of a trade may be shown. An own one may not before its entry is on disk, since a crash
   /// could still undo it.
@@ -105,7 +98,7 @@ extension NodeCore {
     guard state.counts.settled < genesis.limits.newcomerTrades else { return nil }
     state.expire(at: now)
     // The node cancels these when it needs their room.
-    for bid in boughtBids { _ = state.orders.cancel(bid) }
+    for bid in exchange.boughtBids { _ = state.orders.cancel(bid) }
     return (state.counts.settled, state.orders.gpus)
   }
 
@@ -155,7 +148,8 @@ extension NodeCore {
 
   /// The number of own trades that are not decided, or of which the decision or its receipt is not on disk yet.
   public var undecidedCount: Int {
-    duties.sent.count + duties.received.toDecide.count + duties.receipts.count + duties.release.count
+    trader.taker.sent.count + trader.maker.received.toDecide.count + trader.taker.receipts.count
+      + trader.taker.release.count
       + (outbox.inFlight?.counterparties.isEmpty == false ? 1 : 0)
   }
 
@@ -166,10 +160,65 @@ extension NodeCore {
       .sorted { ($0.terms.deadline, $0.id) < ($1.terms.deadline, $1.id) }
   }
 
+  /// Whether the pieces of an own split bid may lie apart; nil for any other order.
+  public func mayLieApart(_ id: OrderID) -> Bool? { trader.pieces.mayLieApart(id, in: exchange) }
+
+  // MARK: Searching the book
+
   /// How many counter-orders each condition rules out for an order; nil if the order is not in the book.
   public mutating func explain(_ id: OrderID, now: Timestamp) -> MatchExplanation? {
-    duties.stale.checkedAt = .zero
-    refreshStaleOwners(now: now)
-    return exchange.book.explain(id, context: matchContext(for: id, at: now))
+    trader.roster.expireStaleOwners()
+    trader.roster.refreshStaleOwners(in: gossip.feeds, now: now)
+    let context = trader.search(among: gossip.peers).context(for: id, at: now, in: exchange)
+    return trader.exchange.book.explain(id, context: context)
   }
+
+  /// What a bid would get if this node placed it now. Places nothing.
+  ///
+  /// - Parameters:
+  ///   - isApart: whether the pieces of a split bid may lie apart.
+  ///   - skipped: providers whose offers are left out.
+  /// - Complexity: that of ``OrderBook/quote(_:context:)`` and O(feeds).
+  public func quote(_ bid: Bid, isApart: Bool = false, skipping skipped: Set<NodeID> = [], now: Timestamp) -> Quote {
+    trader.search(among: gossip.peers).quote(
+      bid, isApart: isApart, skipping: skipped, in: exchange, feeds: gossip.feeds, now: now)
+  }
+
+  /// What a provider's hours would fetch if it offered them now. Places nothing.
+  ///
+  /// - Parameters:
+  ///   - ownOffers: the offers of these very hours, which say nothing about their value.
+  ///   - parties: the nodes that have a stake in the result. Their orders do not count.
+  public func valuation(
+    of hours: [OfferBlock], gpuClass: GPUClassIndex, provider: NodeID, ownOffers: [OrderID], parties: Set<NodeID>,
+    now: Timestamp
+  ) -> Valuation {
+    Appraiser(exchange: exchange, feeds: gossip.feeds, search: trader.search(among: gossip.peers))
+      .valuation(of: hours, gpuClass: gpuClass, provider: provider, ownOffers: ownOffers, parties: parties, now: now)
+  }
+
+  // MARK: Supply
+
+  /// What the owner demands of new offers of this node.
+  public var offerPolicy: OfferPolicy { trader.inventory.offerPolicy }
+
+  /// The GPUs of this node's machines, and the sales that hold them.
+  public var machine: MachineCapacity { trader.inventory.machine }
+
+  /// This node's offers, held against its machines.
+  public var ownOffers: OwnOffers { trader.ownOffers }
+
+  /// What is to be done about suspended offers.
+  public var resumption: OfferResumption { OfferResumption(ownOffers) }
+
+  /// What is to be done about hours that are sold for others.
+  public var resales: OfferResales { OfferResales(ownOffers) }
+
+  /// The sales that have waited too long for their buyers, ascending. There are none unless the node is running.
+  public func lapsedReservations(now: Timestamp) -> [TradeID] {
+    state == .running ? ownOffers.lapsedReservations(now: now) : []
+  }
+
+  /// A provider's offers in both tiers.
+  public func tiers(of provider: NodeID) -> ProviderTiers { ProviderTiers(of: provider, in: exchange) }
 }

@@ -8,7 +8,7 @@ extension NodeCore {
     writeGuard.found()
     gossip.withholdsOwnFeed = false
     state = .running
-    for peer in gossip.connectedPeers { askForOwnReceipts(of: peer.node) }
+    for peer in gossip.connectedPeers { receipts.askForOwnReceipts(of: peer.node, in: exchange, gossip: gossip) }
   }
 
   /// Whether this node knows where its own feed ends, and so writes to it.

@@ -13,14 +13,14 @@ extension NodeCore {
   public mutating func restore(_ proof: FraudProof) {
     gossip.restore(proof)
     var changes: [Change] = []
-    exchange.freeze(proof.author, into: &changes)
+    trader.exchange.freeze(proof.author, into: &changes)
   }
 
   /// Restores the prices from `start` on. They come before the entries.
   public mutating func restore(_ prices: [SettledTrade], since start: Timestamp, missingSince: Timestamp?) {
-    exchange.ledger.tape.forget(before: start)
-    for price in prices { exchange.ledger.tape.replace(nil, by: price) }
-    receipts.pricesMissingSince = missingSince
+    trader.exchange.ledger.tape.forget(before: start)
+    for price in prices { trader.exchange.ledger.tape.replace(nil, by: price) }
+    receipts.restore(pricesMissingSince: missingSince)
   }
 
   /// Applies a stored entry, whose signature was checked when it arrived. Entries of one feed must come in order.
@@ -47,7 +47,7 @@ extension NodeCore {
     case .invalid(let refusal): return EntryFault(refusal.description)
     }
     if entry.sequence > 1, gossip.feeds.feed(of: entry.author)?.base == entry.sequence - 1 {
-      exchange.jump(entry.author)
+      trader.exchange.jump(entry.author)
     }
     apply(entry, operations: operations, into: &changes)
     return nil
@@ -59,37 +59,28 @@ extension NodeCore {
   public mutating func restoreArchive() { gossip.restoreArchive() }
 
   /// Restores the periods whose trades may be missing.
-  public mutating func restore(unknownPeriods: [Range<Timestamp>]) { receipts.unknownPeriods = unknownPeriods }
+  public mutating func restore(unknownPeriods: [Range<Timestamp>]) { receipts.restore(unknownPeriods: unknownPeriods) }
+
+  /// Takes what the store has noted: the own bids whose pieces may lie apart. Others' pieces belong together.
+  public mutating func restore(apart bids: some Sequence<OrderID>) { trader.pieces = PieceRules(apart: Set(bids)) }
 
   /// Notes that a key is not established yet. The keys come in the order in which they arrived.
   public mutating func restore(newKey author: NodeID, since: Timestamp) { gossip.restore(newKey: author, since: since) }
 
   /// Restores a trade whose receipt came from a peer, since no held entry states it.
   public mutating func restore(recovered trade: Trade) {
-    _ = exchange.ledger.adopt(trade, as: isOwn(trade.terms.maker) ? trade.terms.maker : trade.terms.taker)
+    _ = trader.exchange.ledger.adopt(trade, as: isOwn(trade.terms.maker) ? trade.terms.maker : trade.terms.taker)
   }
 
   /// Works out what is to be done, after everything stored has been restored, and goes on.
   public mutating func finishRestore(now: Timestamp, into effects: inout [NodeEffect]) {
     writeGuard.ask(now: now)
     let authors = gossip.feeds.sorted.map(\.author)
-    checkpoints.prunable = authors
+    checkpoints.notePrunable(authors)
     scheduleReviews(of: authors + [own], notBefore: now, now: now)
-    resumeDuties()
+    trader.resume(feeds: gossip.feeds)
+    favourCounterparties()
     if gossip.feeds.feed(of: own)?.frozenFrom != nil { freezeOwn(into: &effects) }
     proceed(now: now, into: &effects)
-  }
-
-  /// Works out from the feeds what this node has to do.
-  mutating func resumeDuties() {
-    duties = Duties()
-    duties.ownRecord = exchange.record(of: own)
-    let held = exchange.book.orders(ownedBy: own).map(\.order)
-    for order in held { duties.matching.note(order) }
-    for trade in exchange.ledger.sorted { review(trade.id) }
-    for order in held {
-      duties.matching.match(order.id)
-      reviewImmediate(order.id)
-    }
   }
 }

@@ -5,9 +5,9 @@ import Profiles
 
 /// The whole node except its I/O, as a value.
 ///
-/// Events go in with the time, effects come out, and the same events give the same effects. Two things are kept apart:
-/// what the feeds add up to (``Exchange``), and what this node decides and has to do (``Duties``, ``Outbox``). Four
-/// rules make crashes harmless:
+/// Events go in with the time, effects come out, and the same events give the same effects. The core routes them to parts
+/// that own their state. ``GossipCore`` replicates the feeds, ``Trader`` works out what they add up to and what
+/// to write, and the core keeps the own feed. Four rules make crashes harmless:
 ///
 /// 1. A decision is taken while an entry is being built, and the entry is on disk before its first byte leaves.
 /// 2. One own entry is under way at a time. Whatever comes up meanwhile goes into the next one together (group commit).
@@ -24,17 +24,6 @@ public struct NodeCore: Sendable {
   /// Why the store cannot write; nil while it can.
   public internal(set) var storeTrouble: String?
 
-  /// What the owner demands of new offers of this node.
-  public internal(set) var offerPolicy = OfferPolicy()
-  /// The GPUs of this node's machine, and the sales that hold them.
-  public internal(set) var machine = MachineCapacity()
-  /// The offers that the node has withdrawn for the machine's sake. The server stores them, since no feed does.
-  var suspendedOffers: [SuspendedOffer] = []
-  /// The cancelled orders that stand for suspended hours.
-  var suspendedOrders: Set<OrderID> = []
-
-  let identity: Identity
-  let codec: OperationCodec
   let keepsHistory: Bool
 
   /// The feeds and the peers.
@@ -44,89 +33,67 @@ public struct NodeCore: Sendable {
   /// The operations of entries that were checked and are not applied yet.
   var checkedOperations = CheckedOperations()
 
-  // What follows from the feeds.
-
-  /// What the feeds add up to.
-  var exchange: Exchange
+  /// The market, and this node's trading in it.
+  var trader: Trader
   /// Statements that feeds still have to contain, and frauds that were found.
   var frauds = FraudWatch()
-  /// Own checkpoints to write, and others' feeds to prune.
-  var checkpoints: CheckpointWork
-  /// What this node has to do about trades and orders of its own.
-  var duties = Duties()
 
-  /// When feeds are looked at, to archive those that have ended.
-  var retention = Retention()
-  /// The receipts that are missing here.
+  // History.
+
+  var checkpoints: CheckpointWork
+  var retention: Retention
+  var prices: PriceKeeper
   var receipts = ReceiptFetcher()
-  /// The trades between new keys that may still become market data.
-  var newKeyTrades: TokenBucket
   /// Whether the book was whole after the last event. A node that has just started has not noticed yet that it is not.
   var hadWholeBook = true
-  /// Own bids whose pieces may lie apart. The owner has said so, and no feed does.
-  var apartBids: Set<OrderID> = []
 
   // What this node writes and says.
 
   /// Whether the end of the own feed is known. Before that nothing is written.
   var writeGuard: WriteGuard
+  /// What waits for the next own entry, and the one on its way to the disk.
+  var outbox = Outbox()
   /// The other parties of open leases.
   private(set) var leaseParties: [NodeID] = []
   /// The nodes that are dialled for their profiles.
   var linkedForProfiles: [NodeID] = []
   /// What the own profile should say, and when it is signed.
   var profileSchedule = ProfileSchedule()
-  /// The own heartbeats of this process.
   var pulse = Pulse()
-  /// Which other nodes have answered a call.
-  var rollCall = RollCall()
-  /// Which providers have failed this node.
-  var deliveries = DeliveryHistory()
-  /// What the ledger last allowed, less the sales since then.
-  public internal(set) var creditLimits = CreditLimits()
-  /// The only nodes that it sells to; nil while it has room for more renters.
-  var admittedRenters: Set<NodeID>?
-  /// What waits for the next own entry, and the one on its way to the disk.
-  var outbox = Outbox()
-  /// Nonces are public and would reveal the generator's state, so they come from a separate generator.
-  var nonces: SplitMix64
   /// The last summary that this node has sent.
   var lastSummary = Summary(bookDigest: SetHash().digest, bookTime: .zero, feeds: 0, entries: 0, orders: 0)
 
   /// A node without entries. Restore what is stored, then call ``finishRestore(now:into:)``.
   public init(_ configuration: NodeConfiguration, now: Timestamp) {
     genesis = configuration.genesis
-    identity = configuration.identity
-    codec = OperationCodec(genesis: configuration.genesis)
     keepsHistory = configuration.keepsHistory
-    checkpoints = CheckpointWork(clock: CheckpointClock(genesis: configuration.genesis))
+    checkpoints = CheckpointWork(genesis: genesis)
+    retention = Retention(forgets: !keepsHistory && configuration.features.contains(.history))
+    prices = PriceKeeper(keepsHistory: keepsHistory, newKeyAllowanceBytes: configuration.newKeyAllowanceBytes, now: now)
     var generator = SplitMix64(seed: configuration.seed)
-    nonces = SplitMix64(seed: Self.nonceSeed(from: configuration.seed))
     gossip = GossipCore(
       own: configuration.identity.nodeID, network: configuration.genesis.networkID,
       format: configuration.genesis.format, limits: configuration.genesis.limits, agent: configuration.agent,
       listenPort: configuration.listenPort, advertisedHost: configuration.advertisedHost,
       bootstrap: configuration.bootstrap, seed: generator.next(), now: now, parameters: configuration.gossip)
-    exchange = Exchange(
-      genesis: configuration.genesis, own: configuration.identity.nodeID, seed: generator.next())
+    trader = Trader(configuration, bookSeed: generator.next())
     writeGuard = WriteGuard(origin: configuration.store, limits: configuration.genesis.limits, now: now)
-    newKeyTrades = TokenBucket(Self.newKeyTradeRate(allowanceBytes: configuration.newKeyAllowanceBytes), now: now)
     gossip.features = configuration.features
     gossip.skipsHistory = configuration.features.contains(.history) && !configuration.keepsHistory
     gossip.withholdsOwnFeed = configuration.store == .copied
   }
 
-  /// A seed for the nonces. The node's other random numbers cannot be computed from it.
-  private static func nonceSeed(from seed: UInt64) -> UInt64 {
-    var bytes = Array("p2pnode/nonces/v1".utf8)
-    bytes.append(0)
-    for shift in stride(from: 56, through: 0, by: -8) { bytes.append(UInt8(truncatingIfNeeded: seed >> shift)) }
-    let digest: Digest = Blake2b.hash(bytes)
-    return digest.word0
-  }
-
   /// This node's id.
   public var own: NodeID { identity.nodeID }
+
+  var identity: Identity { trader.identity }
+  var codec: OperationCodec { trader.codec }
+  var exchange: Exchange { trader.exchange }
+
+  var facts: NodeFacts {
+    NodeFacts(
+      state: state, storeTrouble: storeTrouble, feeds: gossip.feeds, peers: gossip.peers, hasWholeBook: hasWholeBook)
+  }
 
   // MARK: Events
 
@@ -144,8 +111,8 @@ public struct NodeCore: Sendable {
         connection, node: node, address: relay.address, direction: direction, relay: relay.node, now: now,
         into: &gossipEffects)
     case .keepRelays(let relays): gossip.keep(relays: relays, now: now, into: &gossipEffects)
-    case .callRoll(let nodes): call(nodes, now: now)
-    case .rollCalled(let answers): note(answers, now: now)
+    case .callRoll(let nodes): trader.roster.call(nodes, among: gossip.peers, now: now)
+    case .rollCalled(let answers): trader.note(answers, among: gossip.peers, now: now)
     case .ping(let node): gossip.ping(node, now: now)
     case .disconnected(let connection): gossip.disconnected(connection, now: now, into: &gossipEffects)
     case .drained(let connection): gossip.drained(connection, now: now, into: &gossipEffects)
@@ -162,14 +129,18 @@ public struct NodeCore: Sendable {
     case .durable(let sequence): durable(sequence, now: now, into: &effects)
     case .storeFailed(let why): storeFailed(why, into: &effects)
     case .storeRecovered: storeTrouble = nil
-    case .storeBusy: retention.nextStep = now + Retention.busyPauseMilliseconds
+    case .storeBusy: retention.pause(until: now + Retention.busyPauseMilliseconds)
     case .command(let id, let command): take(command, id: id, now: now, into: &effects)
     case .rotate(let id, let signed): take(signed, id: id, into: &effects)
     case .leasesOpen(let nodes):
       leaseParties = nodes
       keepDirectLinks(now: now)
-    case .creditLimits(let limits): apply(limits)
-    case .sellOnly(let renters): sellOnly(to: renters)
+    case .creditLimits(let limits):
+      let beingWritten = Set(outbox.inFlight?.trades ?? []).compactMap { exchange.ledger[$0] }
+      trader.apply(limits, unpublished: beingWritten.filter { $0.state == .settled && !isPublished($0) })
+    case .sellOnly(let renters):
+      trader.credit.sellOnly(to: renters)
+      trader.matchOffersAgain()
     case .tell(let node, let message): gossip.send(message, to: node, into: &gossipEffects)
     case .bulletinVerified(let result, let connection):
       gossip.bulletinVerified(result, connection: connection, now: now, into: &gossipEffects)
@@ -199,13 +170,13 @@ public struct NodeCore: Sendable {
       gossip.ledgerVersion = ledgerVersion
       return
     case .delivered(let outcome):
-      deliveries.note(outcome, now: now)
+      trader.roster.note(outcome, now: now)
       return
     case .noteChanges(let isOn):
-      exchange.log = isOn ? exchange.log ?? ChangeLog() : nil
+      trader.exchange.log = isOn ? exchange.log ?? ChangeLog() : nil
       return
     case .supply(let event):
-      apply(event, now: now)
+      trader.apply(event, knowsOwnOrders: state == .running, now: now)
       return
     }
     proceed(now: now, into: &effects)
@@ -213,15 +184,13 @@ public struct NodeCore: Sendable {
 
   /// The next moment at which ``NodeEvent/timer`` is due.
   public var nextWake: Timestamp {
-    var next = gossip.nextWake
+    var next = min(gossip.nextWake, trader.nextDue)
     if state == .recovering, let end = feedEndKnownAt { next = min(next, end) }
     if let write = nextWrite { next = min(next, write) }
     if let due = nextProfile { next = min(next, due) }
     if let due = nextHeartbeat { next = min(next, due) }
-    if let due = rollCall.nextDue { next = min(next, due) }
-    if let due = duties.nextDue { next = min(next, due) }
     if let due = nextRetentionStep { next = min(next, due) }
-    if let due = receipts.transfer?.deadline { next = min(next, due) }
+    if let due = receipts.nextDue { next = min(next, due) }
     return next
   }
 
@@ -230,7 +199,7 @@ public struct NodeCore: Sendable {
     guard writeGuard.isEndKnown, writeGuard.clockDifference == nil, understandsOwnFeed else { return true }
     guard outbox.inFlight == nil, !isClosing else { return false }
     return isOwnFeedClosed
-      || (duties.received.toDecide.isEmpty && duties.matching.spent.isEmpty && duties.conclude.isEmpty
+      || (trader.maker.hasNothingToWrite && trader.matching.spent.isEmpty
         && exchange.authors[own]?.state.purchase == nil)
   }
 
@@ -244,16 +213,18 @@ public struct NodeCore: Sendable {
     if state == .recovering, let end = feedEndKnownAt, end <= now { recovered() }
     if isOwnFeedClosed { closed(into: &effects) }
     if let obstacle = obstacle(now: now) { outbox.refuseWaiting(.waiting(obstacle), into: &effects) }
-    expireDuties(now: now)
-    checkFrees(now: now)
+    trader.expire(feeds: gossip.feeds, now: now)
+    for liar in trader.frees.takeLiars(in: trader.exchange.ledger, feeds: gossip.feeds, now: now) {
+      gossip.noteContradiction(by: liar)
+    }
     writeEntry(now: now, into: &effects)
     publishProfile(now: now, into: &effects)
     publishHeartbeat(now: now)
-    makeCalls(now: now, into: &effects)
-    if duties.takeCounterpartyChange() || linkedForProfiles != gossip.soughtProfiles { keepDirectLinks(now: now) }
+    if trader.roster.makeCalls(now: now, into: &effects) { trader.matchAgain() }
+    if trader.takeChangeOfParties() || linkedForProfiles != gossip.soughtProfiles { keepDirectLinks(now: now) }
     drainGossip(now: now, into: &effects)
-    fetchReceipts(now: now, into: &effects)
-    storePrices(now: now, into: &effects)
+    if !receipts.isIdle { receipts.proceed(in: exchange, gossip: gossip, now: now, into: &effects) }
+    prices.storeChanges(in: &trader.exchange, gossip: gossip, now: now, into: &effects)
     pruneFeeds(into: &effects)
   }
 }

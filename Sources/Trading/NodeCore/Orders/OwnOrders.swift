@@ -79,49 +79,11 @@ extension NodeCore {
     exchange.ownOrders[id].map { ($0.order, state(of: $0, now: now)) }
   }
 
-  /// What was traded stays traded: an order that is filled stays so after its expiry and after it was cancelled.
-  private func state(of own: OwnOrder, now: Timestamp) -> OwnOrderState {
-    let held = exchange.book.state(of: own.order.id)
-    let isOver = own.isCancelled || held == nil || own.order.body.expiry <= now
-    if !isOver, held?.isOpen == true { return .open }
-    if own.isCancelled, suspendedOrders.contains(own.order.id) { return .suspended }
-    if traded(of: own.order).fills(own.order.body) { return .filled }
-    if own.isCancelled { return .cancelled }
-    if isOver { return .expired }
-    return hasUndecidedTrade(own.order.id) ? .reserved : .filled
-  }
-
   /// What settled trades have taken of an own order. O(its trades).
-  public func traded(of order: Order) -> TradedPart {
-    let trades = exchange.ledger.trades(of: order.id).compactMap { exchange.ledger[$0] }.filter { trade in
-      guard trade.state == .settled else { return false }
-      return order.side == .offer
-        ? trade.terms.offer == order.id && trade.terms.provider == order.owner
-        : trade.terms.bid == order.id && trade.terms.buyer == order.owner
-    }
-    return TradedPart(
-      trades.sorted { ($0.terms.deadline, $0.id) < ($1.terms.deadline, $1.id) }.map {
-        TradedPart.Piece(trade: $0.id, gpus: $0.terms.gpus, slots: genesis.slots(of: $0.terms))
-      })
-  }
+  public func traded(of order: Order) -> TradedPart { exchange.traded(of: order) }
 
-  /// Why an own order cannot be cancelled, or amended to `body`: trades stand against it. Nil when none do.
-  func refusal(ofTraded id: OrderID, amendedTo body: OrderBody? = nil) -> CommandRefusal? {
-    guard let order = exchange.ownOrders[id]?.order else { return nil }
-    let traded = traded(of: order)
-    if traded.fills(order.body), body.map(traded.fills) ?? true {
-      return .alreadyTraded(order.id, order.side, trades: traded.trades)
-    }
-    guard let body, let live = exchange.authors[own]?.state.orders.live[order.id] else { return nil }
-    // What is reserved for undecided trades counts too.
-    let taken = live.taken.maximum(in: order.side == .offer ? body.window : nil)
-    guard Int64(body.gpus) < taken else { return nil }
-    return .fewerThanTraded(gpus: body.gpus, traded: taken, order.side, trades: traded.trades)
-  }
-
-  /// Own bids of which nothing is left or undecided. The protocol counts them as open until they expire or are
-  /// cancelled. O(own orders in the book).
-  var boughtBids: [OrderID] {
-    exchange.book.orders(ownedBy: own).filter { $0.side == .bid && !$0.isOpen && !hasUndecidedTrade($0.id) }.map(\.id)
+  private func state(of own: OwnOrder, now: Timestamp) -> OwnOrderState {
+    own.isCancelled && trader.inventory.suspendedOrders.contains(own.order.id)
+      ? .suspended : exchange.state(of: own, now: now)
   }
 }

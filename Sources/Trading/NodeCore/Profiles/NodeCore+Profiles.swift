@@ -60,26 +60,26 @@ extension NodeCore {
   mutating func bulletinChanged(_ bulletin: Bulletin) {
     switch bulletin.slot {
     case .profile:
-      rollCall.noteSignOfLife(of: bulletin.subject)
+      trader.roster.noteProfile(of: bulletin.subject)
       if bulletin.subject == own, let latest = profile(of: own) { profileSchedule.notePublished(latest.profile) }
-      exchange.noteOrders(of: bulletin.subject)
+      trader.exchange.noteOrders(of: bulletin.subject)
     case .brokenLease:
       var changes: [Change] = []
       countBrokenLeases(of: bulletin.subject, into: &changes)
       consider(changes)
-      exchange.noteOrders(of: bulletin.subject)
+      trader.exchange.noteOrders(of: bulletin.subject)
     case .heartbeat, .unknown: break
     }
   }
 
   mutating func countBrokenLeases(of node: NodeID, into changes: inout [Change]) {
-    exchange.count(brokenLeases: gossip.board.brokenLeases(of: node).count, of: node, into: &changes)
+    trader.exchange.count(brokenLeases: gossip.board.brokenLeases(of: node).count, of: node, into: &changes)
   }
 
   /// Keeps direct links to counterparties, and to nodes whose profiles the peers may lack.
   mutating func keepDirectLinks(now: Timestamp) {
     linkedForProfiles = gossip.soughtProfiles
-    let counterparties = duties.counterparties
+    let counterparties = trader.undecidedParties
     gossip.keepWhole(counterparties)
     gossip.wants(directly: counterparties + leaseParties + linkedForProfiles, now: now, into: &gossipEffects)
   }

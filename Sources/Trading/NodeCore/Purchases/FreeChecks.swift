@@ -1,3 +1,4 @@
+import Gossip
 import HeapModule
 import Market
 import NodeCrypto
@@ -55,5 +56,32 @@ struct FreeChecks: Sendable {
     guard !due.isEmpty else { return [] }
     defer { due = [] }
     return due.flatMap { byTaker[$0] ?? [] }.sorted()
+  }
+
+  /// Notes a leg if another maker has freed it, and the taker's feed does not bear that out yet.
+  mutating func review(_ leg: Trade, own: NodeID) {
+    guard let named = leg.freedBy, leg.voidedAt ?? .max > named.sequence, leg.terms.maker != own else { return }
+    insert(leg.id, leg.terms)
+  }
+
+  /// Checks whether makers were right to free legs. A maker names an entry of the taker's with which the purchase had
+  /// ended. If it had not, the maker has lied, and its orders are not taken any more.
+  ///
+  /// To be called only when all entries are applied, because a feed's head can be ahead of that.
+  mutating func takeLiars(in ledger: TradeLedger, feeds: Feeds, now: Timestamp) -> [NodeID] {
+    var liars: [NodeID] = []
+    for id in takeDue(now: now) {
+      guard let leg = ledger[id], let named = leg.freedBy else {
+        remove(id)
+        continue
+      }
+      guard let feed = feeds.feed(of: leg.terms.taker), feed.head.sequence >= named.sequence else { continue }
+      remove(id)
+      // If the taker's entry there is another one, one of the two has forked, and this does not tell which. Nothing can
+      // be told either if the purchase, or that entry, is not held.
+      guard leg.isProposed, feed.id(at: named.sequence) == named.entry else { continue }
+      if leg.voidedAt ?? .max > named.sequence { liars.append(leg.terms.maker) }
+    }
+    return liars
   }
 }

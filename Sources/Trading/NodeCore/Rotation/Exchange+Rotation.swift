@@ -59,4 +59,18 @@ extension Exchange {
       next = (successors[key]?.key).flatMap { predecessors[$0] == key ? $0 : nil }
     }
   }
+
+  /// A key and those that took over from it, the oldest first. Strangers can hand over in a circle, so no key repeats.
+  func succession(from first: NodeID) -> [NodeID] {
+    var keys = [first]
+    var seen: Set = [first]
+    while let next = keys.last.flatMap({ successors[$0] })?.key, seen.insert(next).inserted { keys.append(next) }
+    return keys
+  }
+
+  /// Whether `key` is this node's own, or one from which it took over.
+  func isOwn(_ key: NodeID) -> Bool {
+    // Every trade is checked, and most nodes have no former key.
+    key == own || (predecessors[own] != nil && predecessors.names(of: own).contains(key))
+  }
 }

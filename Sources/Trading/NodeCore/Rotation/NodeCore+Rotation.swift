@@ -17,13 +17,8 @@ extension NodeCore {
   /// The key to which `key`'s feed was handed over, and when; nil if it was not.
   public func successor(of key: NodeID) -> (key: NodeID, time: Timestamp)? { exchange.successors[key] }
 
-  /// A key and those that took over from it, the oldest first. Strangers can hand over in a circle, so no key repeats.
-  public func succession(from first: NodeID) -> [NodeID] {
-    var keys = [first]
-    var seen: Set = [first]
-    while let next = keys.last.flatMap(successor(of:))?.key, seen.insert(next).inserted { keys.append(next) }
-    return keys
-  }
+  /// A key and those that took over from it, the oldest first.
+  public func succession(from first: NodeID) -> [NodeID] { exchange.succession(from: first) }
 
   /// The keys from which `key` took over, the newest first.
   public func predecessors(of key: NodeID) -> [NodeID] { Array(exchange.predecessors.names(of: key).dropFirst()) }
@@ -32,10 +27,7 @@ extension NodeCore {
   public var ownKeys: [NodeID] { exchange.predecessors.names(of: own) }
 
   /// Whether `key` is this node's own, or one from which it took over.
-  public func isOwn(_ key: NodeID) -> Bool {
-    // Every trade is checked, and most nodes have no former key.
-    key == own || (exchange.predecessors[own] != nil && ownKeys.contains(key))
-  }
+  public func isOwn(_ key: NodeID) -> Bool { exchange.isOwn(key) }
 
   /// Takes a handover: refuses it at once, or keeps it for the next entry.
   mutating func take(_ signed: Signed<Handover>, id: CommandID, into effects: inout [NodeEffect]) {
@@ -67,7 +59,7 @@ extension NodeCore {
       (state.proposals.values.count { !$0.signed.statement.isCutout }, "proposal", "by this node"),
       (state.purchase == nil ? 0 : 1, "purchase", "by this node"),
       (state.holds.count, "hold", "for other nodes"),
-      (duties.received.toDecide.count + duties.conclude.count, "proposal", "from other nodes"),
+      (trader.maker.received.toDecide.count + trader.maker.conclude.count, "proposal", "from other nodes"),
     ]
     let open = kinds.filter { $0.count > 0 }
     return open.map { "\($0.count) \($0.noun)\($0.count == 1 ? "" : "s") \($0.party)" }.joined(separator: ", ")

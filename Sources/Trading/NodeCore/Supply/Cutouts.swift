@@ -22,7 +22,7 @@ struct Cutouts: Sendable {
 
 extension Identifier {
   /// As a node's key it has small order, so no signature is valid for it.
-  fileprivate static var nobody: Self { Self(word0: 0, word1: 0, word2: 0, word3: 0) }
+  static var nobody: Self { Self(word0: 0, word1: 0, word2: 0, word3: 0) }
 }
 
 extension Terms {
@@ -38,31 +38,13 @@ extension GenesisLimits {
   }
 }
 
-extension NodeCore {
-  /// Takes cutouts out of an offer that was just placed. Slots that have begun cannot be sold, and need none.
-  mutating func write(_ cutouts: [OfferBlock], of offer: Offer, id: OrderID, _ builder: inout EntryBuilder) {
-    for cutout in cutouts {
-      guard let slots = cutout.slots.remainder(from: genesis.slot(startingFrom: builder.time)) else { continue }
-      let gpus = Int32(cutout.gpus)
-      guard let total = genesis.total(offer.price, gpus: gpus, slots: slots.count) else {
-        preconditionFailure("the market's limits keep the total of any part of an offer in range")
-      }
-      let terms = Terms(
-        offer: id, bid: .nobody, provider: own, buyer: .nobody, takerSide: .offer,
-        gpuClass: genesis.gpuClass(at: offer.gpuClass).id, gpus: gpus, start: genesis.start(of: slots.start),
-        end: genesis.start(of: slots.end), price: offer.price, total: total, currency: genesis.currency,
-        deadline: builder.time, makerSequence: 0, makerHead: .nobody,
-        nonce: Terms.Nonce(high: nonces.next(), low: nonces.next()))
-      write(.propose(terms.signed(by: identity, network: genesis.networkID)), &builder)
-    }
-  }
-
-  /// Releases the cutouts that no longer matter, which every checkpoint would otherwise have to restate.
-  mutating func releaseSpentCutouts(_ builder: inout EntryBuilder) {
-    let spent = exchange.authors[own]?.state.proposals.compactMap { id, proposal -> TradeID? in
+extension Exchange {
+  /// The own cutouts that no longer matter, ascending. Every checkpoint would have to restate them.
+  func spentCutouts(at time: Timestamp) -> [TradeID] {
+    let spent = authors[own]?.state.proposals.compactMap { id, proposal -> TradeID? in
       let terms = proposal.signed.statement
-      return terms.isCutout && (terms.end <= builder.time || !exchange.isLive(terms.offer, of: own)) ? id : nil
+      return terms.isCutout && (terms.end <= time || !isLive(terms.offer, of: own)) ? id : nil
     }
-    for id in (spent ?? []).sorted() where builder.hasRoom { write(.release(id, isClosure: false), &builder) }
+    return (spent ?? []).sorted()
   }
 }

@@ -17,21 +17,21 @@ struct MovePlan {
     let gpuClass: GPUClassIndex
   }
 
-  private let core: NodeCore
+  private let offers: OwnOffers
   private let present: Slot
   /// The sold GPUs of the machines that were looked at, with the planned moves.
   private var sold: [Pool: StepCalendar] = [:]
   private var sellingMachines: [GPUClassIndex: [MachineName]] = [:]
 
-  init(_ core: NodeCore, now: Timestamp) {
-    self.core = core
-    present = core.genesis.slot(containing: now)
+  init(_ offers: OwnOffers, now: Timestamp) {
+    self.offers = offers
+    present = offers.genesis.slot(containing: now)
   }
 
   /// Whether a lease's machine is out of service, in maintenance, or has too few GPUs for all that it has sold.
   mutating func isStranded(_ trade: TradeID) -> Bool {
     guard let pool = pool(of: trade), case let hours = remainingHours(of: trade), !hours.isEmpty else { return false }
-    let stock = core.stock(of: pool.machine)
+    let stock = offers.stock(of: pool.machine)
     if stock.availability.isDown { return true }
     let withoutOwnGPUs = hours.map { OfferBlock(gpus: 0, slots: $0.slots) }
     return spareGPUs(in: pool, besides: withoutOwnGPUs).map { $0 < 0 } ?? true
@@ -41,7 +41,7 @@ struct MovePlan {
   mutating func refuge(for trade: TradeID) -> MachineName? {
     guard let own = pool(of: trade) else { return nil }
     let hours = remainingHours(of: trade)
-    let candidates = sellingMachines[own.gpuClass] ?? core.sellingMachines(of: own.gpuClass)
+    let candidates = sellingMachines[own.gpuClass] ?? offers.sellingMachines(of: own.gpuClass)
     sellingMachines[own.gpuClass] = candidates
 
     var best: (name: MachineName, spare: Int64)?
@@ -58,7 +58,7 @@ struct MovePlan {
   ///
   /// - Parameter trade: the sale's trade; nil for a proposal, which holds nothing yet.
   mutating func moves(bringing sale: SoldGPUs, of trade: TradeID?, to name: MachineName) -> [LeaseMove]? {
-    guard !core.stock(of: name).availability.isDown else { return nil }
+    guard !offers.stock(of: name).availability.isDown else { return nil }
     let target = Pool(machine: name, gpuClass: sale.gpuClass)
     let hours = [OfferBlock(gpus: sale.gpus, slots: sale.slots)]
     if let origin = trade.flatMap(pool) {
@@ -66,7 +66,7 @@ struct MovePlan {
       add(hours, times: -1, to: origin)
     }
 
-    let inTheWay = core.machine.bookings(on: name).filter { _, booking in
+    let inTheWay = offers.machine.bookings(on: name).filter { _, booking in
       booking.tie == .none && booking.sold.tier == .firm && booking.sold.gpuClass == sale.gpuClass
         && booking.slots.common(with: sale.slots) != nil
     }
@@ -91,18 +91,18 @@ struct MovePlan {
   }
 
   private func pool(of trade: TradeID) -> Pool? {
-    core.machine.bookings[trade].map { Pool(machine: $0.machine, gpuClass: $0.sold.gpuClass) }
+    offers.machine.bookings[trade].map { Pool(machine: $0.machine, gpuClass: $0.sold.gpuClass) }
   }
 
   private func remainingHours(of trade: TradeID) -> [OfferBlock] {
-    core.machine.heldHours(of: trade).compactMap { block in
+    offers.machine.heldHours(of: trade).compactMap { block in
       block.slots.remainder(from: present).map { OfferBlock(gpus: block.gpus, slots: $0) }
     }
   }
 
   /// The fewest GPUs that would be left with some more hours; nil if the machine is in maintenance during them.
   private mutating func spareGPUs(in pool: Pool, besides hours: [OfferBlock]) -> Int64? {
-    let stock = core.stock(of: pool.machine)
+    let stock = offers.stock(of: pool.machine)
     guard hours.allSatisfy({ stock.availability.maintenance(in: $0.slots, from: present) == nil }) else { return nil }
     var calendar = calendar(of: pool)
     for block in hours { calendar.add(block.gpus, block.slots) }
@@ -118,7 +118,7 @@ struct MovePlan {
 
   private mutating func calendar(of pool: Pool) -> StepCalendar {
     if let known = sold[pool] { return known }
-    let calendar = core.machine.promised(pool.gpuClass, by: [:], on: pool.machine)
+    let calendar = offers.machine.promised(pool.gpuClass, by: [:], on: pool.machine)
     sold[pool] = calendar
     return calendar
   }

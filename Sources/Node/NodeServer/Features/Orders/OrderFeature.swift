@@ -234,7 +234,7 @@ struct OrderFeature: NodeFeature {
   }
 
   private func refuseIfResale(_ id: OrderID) async throws(Problem) {
-    guard await node.read({ core, _ in core.isResale(id) }) else { return }
+    guard await node.read({ core, _ in core.ownOffers.isResale(id) }) else { return }
     throw .notNow(
       "The offer is a resale",
       "offer \(id.short()) resells a renter's hours and is managed through its claim; see `holdings`")
@@ -279,7 +279,7 @@ struct OrderFeature: NodeFeature {
 
   /// The orders that a change applies to: the order itself, or those with which the node has replaced it. Never empty.
   private func targets(of request: AmendRequest, to id: OrderID) async throws -> [OrderID] {
-    let replacements = await node.read { core, now in core.openReplacements(of: id, now: now) }
+    let replacements = await node.read { core, now in core.resumption.openReplacements(of: id, now: now) }
     guard replacements.count > 1 else { return [replacements.first ?? id] }
     for replacement in replacements {
       let (before, body, _) = try await amended(replacement, by: request)
@@ -295,7 +295,7 @@ struct OrderFeature: NodeFeature {
     do {
       return try await amend(id, by: request)
     } catch let refusal as CommandRefusal {
-      guard await node.read({ core, _ in core.suspendedOfferIndex(of: id) != nil }) else { throw refusal }
+      guard await node.read({ core, _ in core.resumption.suspendedOfferIndex(of: id) != nil }) else { throw refusal }
     }
     // Between two steps of the supply core, so that no replacement is under way.
     return try await standing.turns.run {

@@ -8,7 +8,7 @@ import Supplying
 extension StandingRuntime {
   /// The offers and sales of each machine as they are now.
   func currentSupplies() async -> [MachineName: Supply] {
-    let found = await node.read { core, now in core.supply(now: now) }
+    let found = await node.read { core, now in core.ownOffers.supply(now: now) }
     return await supply.core.standing.supplies(from: found, inputs)
   }
 
@@ -34,7 +34,7 @@ extension StandingRuntime {
   /// The offers that the node has placed by itself, and that a new order of the owner's would displace.
   func offersGivingWay(to command: OrderCommand) async -> [OrderID] {
     guard case .place(.offer(let offer), _, _) = command, leases.worker != nil else { return [] }
-    return await node.read { core, now in core.offersGivingWay(to: offer, now: now) }
+    return await node.read { core, now in core.resumption.offersGivingWay(to: offer, now: now) }
   }
 
   /// Suspends those offers, and returns them. An owner who offers the machine again after a drain must not be refused

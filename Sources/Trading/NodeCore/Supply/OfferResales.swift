@@ -3,46 +3,30 @@ import NodeCrypto
 import OrderBook
 import Settlement
 
-/// Offering the hours that renters resell, and those of foreclosed pledges.
-extension NodeCore {
+/// Offers the hours that renters resell, and those of foreclosed pledges.
+public struct OfferResales {
+  private let offers: OwnOffers
+
+  init(_ offers: OwnOffers) { self.offers = offers }
+
+  private var exchange: Exchange { offers.exchange }
+  private var genesis: Genesis { offers.genesis }
+  private var machine: MachineCapacity { offers.machine }
+  private var offerPolicy: OfferPolicy { offers.inventory.offerPolicy }
+
   /// How long before a slot comes within the notice it is taken out of an offer, in milliseconds. Offers are reviewed
   /// every second, and an offer that is late does not trade.
   private static let noticeMarginMilliseconds: Int64 = 3000
 
-  /// Replaces what the machine knows of claims.
-  mutating func setResaleListings(_ listings: [ResaleListing]) {
-    var resales = ResaleBookings()
-    for listing in listings {
-      for offer in listing.offers {
-        resales.notices[offer] = listing.noticeMilliseconds
-        resales.leases[offer] = listing.lease
-      }
-      resales.committed[listing.lease, default: []] += listing.committed
-    }
-    guard resales != machine.resales else { return }
-    let hasOtherOffers = Set(resales.notices.keys) != Set(machine.resales.notices.keys)
-    machine.resales = resales
-    if hasOtherOffers { matchOffersAgain() }
-  }
-
-  /// Whether an own offer sells hours for somebody else.
-  public func isResale(_ offer: OrderID) -> Bool { machine.resales.contains(offer) }
-
-  /// Whether a sale of a resale offer now would leave the renter its notice.
-  func hasNotice(forReselling offer: Offer, id: OrderID, at time: Timestamp) -> Bool {
-    let notice = machine.resales.notices[id] ?? 0
-    return notice == 0 || time + notice <= genesis.start(of: offer.window.start)
-  }
-
   /// What to do next about a listing. Carry it out and ask again, until there is nothing to do.
-  public func resaleStep(for listing: ResaleListing, now: Timestamp) -> ResaleStep {
+  public func step(for listing: ResaleListing, now: Timestamp) -> ResaleStep {
     let live = listing.offers.compactMap { id -> (id: OrderID, offer: Offer)? in
       guard let own = exchange.ownOrders[id], case .offer(let offer) = own.order.body else { return nil }
       return own.isCancelled || offer.expiry <= now ? nil : (id, offer)
     }
-    let open = live.filter { canStillSell($0.id, now: now) }
+    let open = live.filter { exchange.canStillSell($0.id, now: now) }
     let name = machine.machine(running: listing.lease)
-    let availability = stock(of: name).availability
+    let availability = offers.stock(of: name).availability
     guard let price = listing.price.map(validPrice), let gpuClass = genesis.gpuClass(named: listing.terms.gpuClass),
       !availability.isDown
     else { return open.first.map { .cancel($0.id) } ?? delisting(of: listing, now: now) }
@@ -82,7 +66,7 @@ extension NodeCore {
 
   /// A bidder that stays silent must not hold up the claim. If its answer arrives after all, the ledger ends that lease.
   private func delisting(of listing: ResaleListing, now: Timestamp) -> ResaleStep {
-    let trades = listing.offers.flatMap(committedSales).filter { trade in
+    let trades = listing.offers.flatMap(exchange.committedSales).filter { trade in
       trade.state == .settled || !machine.isKnown || !trade.terms.hasReservationLapsed(at: now)
     }
     guard listing.isClosing, trades.allSatisfy({ $0.state == .settled }) else { return .wait }
@@ -98,7 +82,7 @@ extension NodeCore {
   /// What the listing's offers may still sell, by the trades that the market knows.
   private func sellableGPUs(of listing: ResaleListing) -> StepCalendar {
     var calendar = StepCalendar(listing.sellable)
-    for sold in listing.offers.flatMap(committedSales).compactMap({ genesis.sold(by: $0.terms) }) {
+    for sold in listing.offers.flatMap(exchange.committedSales).compactMap({ genesis.sold(by: $0.terms) }) {
       calendar.add(-sold.gpus, sold.slots)
     }
     return calendar
@@ -106,7 +90,7 @@ extension NodeCore {
 
   private func takeUnsoldPart(of offer: Offer, id: OrderID, from calendar: inout StepCalendar) {
     calendar.add(-Int64(offer.gpus), offer.window)
-    for sold in committedSales(of: id).compactMap({ genesis.sold(by: $0.terms) }) {
+    for sold in exchange.committedSales(of: id).compactMap({ genesis.sold(by: $0.terms) }) {
       if let inside = sold.slots.common(with: offer.window) { calendar.add(sold.gpus, inside) }
     }
   }
@@ -115,14 +99,14 @@ extension NodeCore {
   public func outages(of trade: TradeID, _ terms: Terms) -> [SlotRange] {
     guard let sold = genesis.sold(by: terms) else { return [] }
     let name = machine.machine(running: trade)
-    guard !stock(of: name).availability.isDown else { return [sold.slots] }
+    guard !offers.stock(of: name).availability.isDown else { return [sold.slots] }
     return undeliverableSlots(of: sold.gpuClass, on: name, in: sold.slots)
   }
 
   /// The slots in which the machine is in maintenance, or has sold more GPUs than it has.
   private func undeliverableSlots(of gpuClass: GPUClassIndex, on name: MachineName, in slots: SlotRange) -> [SlotRange]
   {
-    let stock = stock(of: name)
+    let stock = offers.stock(of: name)
     var ranges = stock.availability.maintenance
     if let installed = stock.gpus(of: gpuClass) {
       machine.promised(gpuClass, by: [:], on: name).forEachRun { gpus, range in

@@ -4,17 +4,27 @@ import OrderBook
 import Settlement
 
 /// What a provider's offers in one tier tell a renter about hours in the other.
-extension NodeCore {
-  /// The lowest price at which a provider sells firm hours in a match's first slot; nil if it sells none.
-  public func firmPrice(besides match: Match, of provider: NodeID) -> Price? {
-    let firm = offers(of: provider, in: match.gpuClass).filter { $0.offer.tier == .firm }
+public struct ProviderTiers {
+  private let provider: NodeID
+  private let exchange: Exchange
+
+  init(of provider: NodeID, in exchange: Exchange) {
+    self.provider = provider
+    self.exchange = exchange
+  }
+
+  private var genesis: Genesis { exchange.genesis }
+
+  /// The lowest price at which the provider sells firm hours in a match's first slot; nil if it sells none.
+  public func firmPrice(besides match: Match) -> Price? {
+    let firm = offers(in: match.gpuClass).filter { $0.offer.tier == .firm }
     return firm.filter { $0.offer.window.contains(match.firstSlot) }.map(\.offer.price).min()
   }
 
   /// For how many milliseconds after its start a firm lease may have to wait until an interruptible one has left, if it is
   /// bought now.
-  public func wait(for match: Match, of provider: NodeID, now: Timestamp) -> Int64 {
-    let interruptible = offers(of: provider, in: match.gpuClass).filter { $0.offer.tier == .interruptible }
+  public func wait(for match: Match, now: Timestamp) -> Int64 {
+    let interruptible = offers(in: match.gpuClass).filter { $0.offer.tier == .interruptible }
     // What interruptible offers still have, no lease has. But a cluster's offers do not say which machine they sell.
     let unused = interruptible.filter { $0.offer.window.contains(match.firstSlot) }.map {
       $0.state.calendar?.minimumFree(in: match.firstSlot) ?? 0
@@ -22,7 +32,7 @@ extension NodeCore {
     guard genesis.format.isExtensible, unused.min() ?? 0 < match.gpus else { return 0 }
 
     // Early ends split the hours among several offers. Firm ones still count what interruptible leases use.
-    let firm = offers(of: provider, in: match.gpuClass).filter {
+    let firm = offers(in: match.gpuClass).filter {
       $0.offer.tier == .firm && $0.offer.window.contains(match.firstSlot)
     }
     let firmFree = firm.map { $0.state.calendar?.minimumFree(in: match.firstSlot) ?? 0 }
@@ -32,7 +42,7 @@ extension NodeCore {
     // A lease outlives its offer and keeps its notice. The offers stand in for trades that this node has missed.
     let start = genesis.start(of: match.slots.start)
     let gpuClass = genesis.gpuClass(at: match.gpuClass).id
-    let trades = ledger.trades(with: provider).filter { $0.state != .rejected && $0.state != .released }
+    let trades = exchange.ledger.trades(with: provider).filter { $0.state != .rejected && $0.state != .released }
     let sold = trades.lazy.map(\.terms).filter { terms in
       terms.provider == provider && terms.gpuClass == gpuClass && terms.start <= start && start < terms.end
     }
@@ -42,7 +52,7 @@ extension NodeCore {
   }
 
   /// O(the provider's orders).
-  private func offers(of provider: NodeID, in gpuClass: GPUClassIndex) -> [(offer: Offer, state: OrderState)] {
+  private func offers(in gpuClass: GPUClassIndex) -> [(offer: Offer, state: OrderState)] {
     guard genesis.format.isExtensible, let live = exchange.authors[provider]?.state.orders.live else { return [] }
     return live.ids.compactMap(exchange.book.state).compactMap { state in
       guard case .offer(let offer) = state.order.body, offer.gpuClass == gpuClass else { return nil }

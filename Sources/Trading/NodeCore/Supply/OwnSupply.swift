@@ -19,16 +19,9 @@ public struct OwnSupply: Sendable {
   public init() {}
 }
 
-extension NodeCore {
+extension OwnOffers {
   /// An offer is worn when its calendar has this many runs that are over.
   private static let wornRunCount = 16
-
-  mutating func noteSale(_ trade: Trade) {
-    let terms = trade.terms
-    if !awaitsBuyer(trade) { machine.endLapse(of: trade.id) }
-    let isUnbooked = isCommittedSale(trade) && machine.bookings[trade.id] == nil && exchange.book.time < terms.end
-    machine.unbooked[trade.id] = isUnbooked ? genesis.sold(by: terms) : nil
-  }
 
   /// What each machine has on sale and has sold. Machines without either are left out.
   ///
@@ -37,7 +30,7 @@ extension NodeCore {
     var supplies: [MachineName: OwnSupply] = [:]
     let listed = exchange.book.ownOffers().compactMap { exchange.ownOrders[$0.id] }
     for order in listed.sorted(by: { $0.placed < $1.placed }).map(\.order) where !isResale(order.id) {
-      guard case .offer(let offer) = order.body, canStillSell(order.id, now: now) else { continue }
+      guard case .offer(let offer) = order.body, exchange.canStillSell(order.id, now: now) else { continue }
       let name = machine.machine(selling: order.id)
       supplies[name, default: OwnSupply()].offers.append((order.id, offer))
       if isWorn(order.id, now: now) { supplies[name]?.worn.insert(order.id) }
@@ -69,18 +62,15 @@ extension NodeCore {
     }
   }
 
-  /// The trades that have taken hours of an own offer, or still may.
-  public func committedSales(of offer: OrderID) -> [Trade] {
-    exchange.ledger.trades(of: offer).compactMap { exchange.ledger[$0] }.filter(isCommittedSale)
-  }
-
   /// The sales that have waited too long for their buyers and still hold the machine's own GPUs, ascending.
   ///
   /// There are none without a worker, because nothing could end a lease whose answer arrives after all.
-  public func lapsedReservations(now: Timestamp) -> [TradeID] {
-    guard state == .running, machine.isKnown else { return [] }
+  func lapsedReservations(now: Timestamp) -> [TradeID] {
+    guard machine.isKnown else { return [] }
     return machine.unbooked.keys.sorted().filter { id in
-      guard let trade = exchange.ledger[id], awaitsBuyer(trade), !isResale(trade.terms.offer) else { return false }
+      guard let trade = exchange.ledger[id], exchange.awaitsBuyer(trade), !isResale(trade.terms.offer) else {
+        return false
+      }
       return trade.terms.hasReservationLapsed(at: now)
     }
   }
@@ -88,19 +78,10 @@ extension NodeCore {
   private func isWorn(_ offer: OrderID, now: Timestamp) -> Bool {
     let present = genesis.slot(containing: now)
     var pastRuns = 0
-    exchange.authors[own]?.state.orders.live[offer]?.taken.forEachRun(isBid: false) { _, slots in
+    exchange.authors[exchange.own]?.state.orders.live[offer]?.taken.forEachRun(isBid: false) { _, slots in
       if let slots, slots.end <= present { pastRuns += 1 }
     }
     return pastRuns >= Self.wornRunCount
-  }
-
-  private func isCommittedSale(_ trade: Trade) -> Bool {
-    trade.terms.provider == own && (trade.state == .settled || awaitsBuyer(trade))
-  }
-
-  private func awaitsBuyer(_ trade: Trade) -> Bool {
-    // A stranger's proposal binds nothing until it is accepted.
-    trade.state == .held || (trade.state == .proposed && trade.terms.taker == own)
   }
 }
 

@@ -2,16 +2,54 @@ import Market
 import NodeCrypto
 import OrderBook
 
-/// Putting suspended offers back on sale.
-extension NodeCore {
-  /// Replaces the suspended offers. Each one with hours that are not on sale gives its latest withdrawn order the state
-  /// ``OwnOrderState/suspended``.
-  mutating func setSuspendedOffers(_ offers: [SuspendedOffer], now: Timestamp) {
-    suspendedOffers = offers
-    let waiting = offers.filter { unsold(of: $0, now: now)?.areOnSale == false }
-    let shown = Set(waiting.compactMap(\.withdrawn.last))
-    for id in shown.symmetricDifference(suspendedOrders).sorted() { exchange.log?.note(order: id) }
-    suspendedOrders = shown
+/// Puts suspended offers back on sale.
+///
+/// That includes the hours that leases release of offers that were placed by hand. An offer can never sell them again,
+/// and a second offer could not sell them together with the hours around them. So the offer is suspended, and its
+/// replacement has both.
+public struct OfferResumption {
+  private let offers: OwnOffers
+
+  init(_ offers: OwnOffers) { self.offers = offers }
+
+  private var exchange: Exchange { offers.exchange }
+  private var genesis: Genesis { offers.genesis }
+  private var machine: MachineCapacity { offers.machine }
+  private var offerPolicy: OfferPolicy { offers.inventory.offerPolicy }
+  private var suspendedOffers: [SuspendedOffer] { offers.inventory.suspendedOffers }
+
+  /// The suspended offers with hours that are not on sale.
+  func waitingOffers(now: Timestamp) -> [SuspendedOffer] {
+    suspendedOffers.filter { unsold(of: $0, now: now)?.areOnSale == false }
+  }
+
+  /// The offers that have released hours and can be replaced now, by id.
+  ///
+  /// - Parameter standing: the orders that standing offers have placed.
+  public func offersToRelist(standing: Set<OrderID>, now: Timestamp) -> [OrderID] {
+    let first = genesis.slot(startingFrom: now)
+    let ended = Set(machine.bookings.values.filter { $0.releasedFrom != nil }.map(\.sold.offer))
+    return ended.subtracting(standing).subtracting(suspendedOffers.flatMap(\.withdrawn)).sorted().filter { id in
+      guard let own = exchange.ownOrders[id], case let body = own.order.body, !own.isCancelled, now < body.expiry,
+        body.tier == .firm, !body.timeInForce.isImmediate,
+        releasedHours(of: id).contains(where: { first < $0.slots.end })
+      else { return false }
+      guard exchange.canStillSell(id, now: now) else { return true }
+      // What is on sale stays so while a replacement would be refused.
+      return offers.stock(of: machine.machine(selling: id)).availability.state == .selling
+        && offerPolicy.violation(
+          of: body, replacing: nil, openGPUs: exchange.offeredGPUs(of: .firm) - Int64(body.gpus), genesis: genesis)
+          == nil
+    }
+  }
+
+  /// What the leases of an own offer have released of its present window.
+  private func releasedHours(of id: OrderID) -> [OfferBlock] {
+    guard case .offer(let offer)? = exchange.ownOrders[id]?.order.body else { return [] }
+    let trades = exchange.ledger.trades(of: id).filter { !machine.relisted.contains($0) }
+    return trades.flatMap(machine.released).filter { $0.gpuClass == offer.gpuClass }.compactMap { part in
+      part.slots.common(with: offer.window).map { OfferBlock(gpus: part.gpus, slots: $0) }
+    }
   }
 
   /// The index of the suspended offer to which an order belongs: it was withdrawn, or is a replacement on its terms.
@@ -24,7 +62,7 @@ extension NodeCore {
   /// What to do next about a suspended offer. Carry it out and ask again, until there is nothing to do.
   ///
   /// - Parameter standing: the orders that standing offers have placed.
-  public func resumptionStep(for offer: SuspendedOffer, standing: Set<OrderID>, now: Timestamp) -> ResumptionStep {
+  public func step(for offer: SuspendedOffer, standing: Set<OrderID>, now: Timestamp) -> ResumptionStep {
     guard let unsold = unsold(of: offer, now: now) else {
       // The owner may have extended a replacement, and still knows it by the original's id.
       return openReplacements(of: offer.original, now: now).isEmpty ? .expired : .wait
@@ -32,7 +70,7 @@ extension NodeCore {
     let step = placingStep(for: offer, unsold: unsold, standing: standing, now: now)
     guard let old = unsold.leaving.first else { return step }
     guard unsold.leaving.count == 1, case .place(let replacement, var placement) = step else { return .withdraw(old) }
-    placement.predecessor = predecessor(old)
+    placement.predecessor = exchange.predecessor(old)
     return .place(replacement, placement)
   }
 
@@ -40,12 +78,8 @@ extension NodeCore {
   public func openReplacements(of id: OrderID, now: Timestamp) -> [OrderID] {
     guard let offer = suspendedOffers.first(where: { $0.withdrawn.contains(id) }) else { return [] }
     return offer.currentReplacements.map(\.id).flatMap {
-      canStillSell($0, now: now) ? [$0] : openReplacements(of: $0, now: now)
+      exchange.canStillSell($0, now: now) ? [$0] : openReplacements(of: $0, now: now)
     }
-  }
-
-  func predecessor(_ id: OrderID) -> OrderPlacement.Predecessor {
-    OrderPlacement.Predecessor(id: id, sales: Set(committedSales(of: id).map(\.id)))
   }
 
   private func placingStep(
@@ -67,11 +101,11 @@ extension NodeCore {
       return .refused(violation)
     }
     if let obstacle { return .withdraw(obstacle) }
-    let competitor = openOwnOffers(on: name, now: now).last { id, other in
+    let competitor = offers.openOwnOffers(on: name, now: now).last { id, other in
       standing.contains(id) && other.tier == .firm && other.gpuClass == gpuClass
         && other.window.common(with: replacement.window) != nil
     }
-    if let competitor, shortage(for: replacement, less: next.cutouts, replacing: nil, on: name, at: now) != nil {
+    if let competitor, offers.shortage(for: replacement, less: next.cutouts, replacing: nil, on: name, at: now) != nil {
       return .displace(competitor.id)
     }
     return .place(replacement, OrderPlacement(machine: name, cutouts: next.cutouts))
@@ -89,9 +123,11 @@ extension NodeCore {
 
     var best: (machine: MachineName, shapes: [OfferShape])?
     // Its last machine comes first, so that a tie does not move it.
-    let selling = sellingMachines(of: gpuClass)
+    let selling = offers.sellingMachines(of: gpuClass)
     for name in selling.filter({ $0 == home }) + selling.filter({ $0 != home }) {
-      let fixed = openOwnOffers(on: name, now: now).filter { !standing.contains($0.id) && !movable.contains($0.id) }
+      let fixed = offers.openOwnOffers(on: name, now: now).filter {
+        !standing.contains($0.id) && !movable.contains($0.id)
+      }
       let planned = unsold.shapes(limitedBy: freeGPUs(of: gpuClass, on: name, in: unsold.slots, besides: fixed))
       if planned == everything { return (name, planned) }
       if planned.totalSize > best?.shapes.totalSize ?? -1 { best = (name, planned) }
@@ -102,14 +138,14 @@ extension NodeCore {
   /// The offers that the node has placed by itself and that have to be suspended for a new offer of the owner's to fit the
   /// machine; none if it fits as it is, or would not fit without them either.
   public func offersGivingWay(to offer: Offer, now: Timestamp) -> [OrderID] {
-    let name = bestMachine(for: offer, at: now)
-    let stock = stock(of: name)
+    let name = offers.bestMachine(for: offer, at: now)
+    let stock = offers.stock(of: name)
     guard let installed = stock.gpus(of: offer.gpuClass), stock.availability.obstacle == nil,
-      promisedGPUs(with: offer, replacing: nil, on: name, at: now) > installed
+      offers.promisedGPUs(with: offer, replacing: nil, on: name, at: now) > installed
     else { return [] }
     var yielding: [OrderID] = []
     var staying: [OrderID: Offer] = [:]
-    for (id, other) in openOwnOffers(on: name, now: now) {
+    for (id, other) in offers.openOwnOffers(on: name, now: now) {
       let competes = other.gpuClass == offer.gpuClass && other.window.common(with: offer.window) != nil
       if competes, suspendedOfferIndex(of: id) != nil {
         yielding.append(id)
@@ -123,19 +159,13 @@ extension NodeCore {
     return promised <= installed ? yielding : []
   }
 
-  /// Whether an own order is in the book, with something left or reserved.
-  public func canStillSell(_ id: OrderID, now: Timestamp) -> Bool {
-    let state = ownOrderState(id, now: now)?.state
-    return state == .open || state == .reserved
-  }
-
   private func unsold(of offer: SuspendedOffer, now: Timestamp) -> UnsoldHours? {
     // After a restore, a resale offer is suspended until its claim has come back.
-    guard !isResale(offer.original), let terms = terms(of: offer), now < terms.expiry,
+    guard !offers.isResale(offer.original), let terms = terms(of: offer), now < terms.expiry,
       let slots = terms.window.remainder(from: genesis.slot(startingFrom: now))
     else { return nil }
     var unsold = UnsoldHours(terms: terms, slots: slots, limits: genesis.limits)
-    unsold.leaving = offer.withdrawn.filter { canStillSell($0, now: now) }
+    unsold.leaving = offer.withdrawn.filter { exchange.canStillSell($0, now: now) }
     for id in offer.withdrawn { unsold.gpus.add(unsoldGPUs(of: id)) }
     for replacement in offer.replacements {
       let outline = OfferBlock(gpus: Int64(replacement.gpus), slots: replacement.window)
@@ -143,7 +173,8 @@ extension NodeCore {
     }
 
     let current = offer.currentReplacements
-    for replacement in current where canStillSell(replacement.id, now: now) && isOnTerms(replacement, of: offer) {
+    for replacement in current
+    where exchange.canStillSell(replacement.id, now: now) && isOnTerms(replacement, of: offer) {
       let gpus = unsoldGPUs(of: replacement.id)
       unsold.gpus.add(gpus)
       unsold.movable.append((replacement.id, gpus))
@@ -162,7 +193,7 @@ extension NodeCore {
   /// What an own offer has left, or had left when it was cancelled.
   private func unsoldGPUs(of id: OrderID) -> StepCalendar {
     guard let offer = ownOffer(id) else { return StepCalendar() }
-    let sales = committedSales(of: id).compactMap { genesis.sold(by: $0.terms)?.block }
+    let sales = exchange.committedSales(of: id).compactMap { genesis.sold(by: $0.terms)?.block }
     return StepCalendar(offer.outline, less: sales + exchange.ownCutouts[id])
   }
 
@@ -193,14 +224,14 @@ extension NodeCore {
 
   /// The GPUs that the machine can sell in each slot, besides its sales and some offers.
   private func freeGPUs(
-    of gpuClass: GPUClassIndex, on name: MachineName, in slots: SlotRange, besides offers: [(id: OrderID, offer: Offer)]
+    of gpuClass: GPUClassIndex, on name: MachineName, in slots: SlotRange, besides others: [(id: OrderID, offer: Offer)]
   ) -> StepCalendar {
     var free = StepCalendar()
     guard let sellable = slots.remainder(from: offerPolicy.shedUntil ?? slots.start) else { return free }
-    let stock = stock(of: name)
+    let stock = offers.stock(of: name)
     let installed = stock.gpus(of: gpuClass) ?? Int64(Int32.max)
     for part in stock.availability.partsOutsideMaintenance(of: sellable) { free.add(installed, part) }
-    let byID = Dictionary(uniqueKeysWithValues: offers.map { ($0.id, $0.offer) })
+    let byID = Dictionary(uniqueKeysWithValues: others.map { ($0.id, $0.offer) })
     free.add(machine.promised(gpuClass, by: byID, cutouts: exchange.ownCutouts, on: name), times: -1)
     return free
   }

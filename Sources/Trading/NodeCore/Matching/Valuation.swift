@@ -1,3 +1,4 @@
+import Gossip
 import Market
 import NodeCrypto
 import OrderBook
@@ -26,16 +27,19 @@ public struct Valuation: Equatable, Sendable {
   }
 }
 
-extension NodeCore {
+/// Works out what a provider's hours would fetch if it offered them now.
+struct Appraiser {
   /// How many bids are matched, and how many offers and runs of each are looked at, for one valuation.
-  private static let valuationOrders = 64
+  private static let valuationOrders: Int = 64
 
-  /// What a provider's hours would fetch if it offered them now. Places nothing.
-  ///
-  /// - Parameters:
-  ///   - ownOffers: the offers of these very hours, which say nothing about their value.
-  ///   - parties: the nodes that have a stake in the result. Their orders do not count.
-  public func valuation(
+  let exchange: Exchange
+  let feeds: Feeds
+  let search: OrderSearch
+
+  private var genesis: Genesis { exchange.genesis }
+  private var book: OrderBook { exchange.book }
+
+  func valuation(
     of hours: [OfferBlock], gpuClass: GPUClassIndex, provider: NodeID, ownOffers: [OrderID], parties: Set<NodeID>,
     now: Timestamp
   ) -> Valuation {
@@ -52,17 +56,17 @@ extension NodeCore {
       let seconds = range.count * genesis.slotMilliseconds / 1000
       valuation.parts.append(Valuation.Part(price: price, gpuSeconds: gpus * seconds))
     }
-    let ignored = staleOwners(now: now).union(parties.flatMap { succession(from: $0) })
+    let ignored = search.roster.staleOwners(in: feeds, now: now).union(parties.flatMap(exchange.succession))
     let attributes = self.attributes(ofOffersBy: provider, gpuClass: gpuClass)
     var used: Set<OrderID> = []
     for _ in 0..<Self.valuationOrders {
-      let matching = context(at: now, staleOwners: ignored, excluding: used)
+      let matching = search.context(at: now, staleOwners: ignored, excluding: used, in: exchange)
       let matches = blocks().compactMap { block in
         book.match(trialOffer(of: block, gpuClass, provider, attributes, now: now), context: matching)
       }
       guard let best = matches.max(by: { $0.price < $1.price }) else { break }
       used.insert(best.bid)
-      guard isOpen(best.bid, at: now) else { continue }
+      guard exchange.isOpen(best.bid, at: now) else { continue }
       take(Int64(best.gpus), best.slots, at: best.price)
       valuation.add(genesis.total(best.price, gpus: best.gpus, slots: best.slots.count), isBid: true)
     }
@@ -98,7 +102,7 @@ extension NodeCore {
   private func trialOffer(
     of block: OfferBlock, _ gpuClass: GPUClassIndex, _ provider: NodeID, _ attributes: Attributes, now: Timestamp
   ) -> Order {
-    let head = gossip.feeds.head(of: provider)
+    let head = feeds.head(of: provider)
     let position = OperationPosition(author: provider, time: max(now, book.time), sequence: head.sequence + 1, index: 0)
     let offer = Offer(
       gpuClass: gpuClass, gpus: Int32(clamping: block.gpus), window: block.slots,

@@ -3,7 +3,7 @@ import NodeCrypto
 import Settlement
 
 /// Choosing the machine of a cluster for an offer, and moving leases that have not started.
-extension NodeCore {
+extension OwnOffers {
   /// The machines of the cluster that sell a class now, by name.
   func sellingMachines(of gpuClass: GPUClassIndex) -> [MachineName] {
     guard let cluster = machine.cluster else { return [.sole] }
@@ -29,42 +29,7 @@ extension NodeCore {
     return (tightest ?? closest)?.name ?? selling.first ?? .sole
   }
 
-  /// Forgets the placements of offers and leases that are over.
-  mutating func prunePlacements(now: Timestamp) {
-    // Until the own feed is back, an offer that looks unknown may be open.
-    guard state == .running else { return }
-    let present = genesis.slot(containing: now)
-    let sales = machine.bookings.values.map(\.sold) + machine.unbooked.values
-    let selling = Set(sales.filter { present < $0.slots.end }.map(\.offer))
-    let offers = machine.placements.offers.keys.filter { !selling.contains($0) && !canStillSell($0, now: now) }
-    let leases = machine.placements.movedLeases.keys.filter { trade in
-      machine.bookings[trade].map { $0.sold.slots.end <= present } ?? true
-    }
-    machine.placements.forget(offers: offers, leases: leases)
-  }
-
   // MARK: Leases
-
-  /// Gives a lease that is about to start another machine if its own cannot run it, or if it takes over the container
-  /// of a lease elsewhere.
-  ///
-  /// - Parameter former: the lease that it extends, with the machine on which that has run.
-  mutating func chooseMachine(for trade: TradeID, after former: MachineName?, now: Timestamp) {
-    let holder = machine.holder(of: trade)
-    guard machine.cluster != nil, let booking = machine.bookings[holder], booking.tie != .started else { return }
-    guard booking.sold.tier == .firm else {
-      // Nothing moves for its sake. If its machine has no room, it is interrupted.
-      if let former { machine.move(trade, to: former, tie: .extending) }
-      return
-    }
-    var plan = MovePlan(self, now: now)
-    if let former, holder == trade, let moves = plan.moves(bringing: booking.sold, of: trade, to: former) {
-      for move in moves { machine.move(move.trade, to: move.machine, tie: .none) }
-      machine.move(trade, to: former, tie: .extending)
-    } else if plan.isStranded(holder), let refuge = plan.refuge(for: holder) {
-      machine.move(holder, to: refuge, tie: .none)
-    }
-  }
 
   /// Where to move the leases that have not started and whose machines cannot run them, the largest first. Offers on the
   /// new machines give way at the next review. A lease for which no machine has room is left out.
@@ -89,7 +54,8 @@ extension NodeCore {
   /// Whether a proposal looks like the extension of a lease whose machine has no room for it. It would start elsewhere,
   /// without its files, so it is declined as on a single machine that is sold out.
   func wouldStrandExtension(_ terms: Terms, at time: Timestamp) -> Bool {
-    guard machine.cluster != nil, terms.provider == own, !isResale(terms.offer), let sold = genesis.sold(by: terms)
+    guard machine.cluster != nil, terms.provider == exchange.own, !isResale(terms.offer),
+      let sold = genesis.sold(by: terms)
     else { return false }
     let formers = machine.bookings.filter { _, booking in
       booking.buyer == terms.buyer && booking.releasedFrom == nil && booking.sold.slots.end == sold.slots.start
@@ -101,5 +67,16 @@ extension NodeCore {
       var plan = MovePlan(self, now: time)
       return plan.moves(bringing: sold, of: nil, to: name) == nil
     }
+  }
+
+  /// The command with what the owner's policy and the machine add to an offer.
+  func completing(_ command: OrderCommand, at time: Timestamp) -> OrderCommand {
+    guard case .place(let body, let isApart, var placement) = command,
+      case .offer(var offer) = inventory.offerPolicy.completing(body)
+    else { return command }
+    let name = placement.machine ?? bestMachine(for: offer, at: time)
+    offer.attributes = stock(of: name).availability.addingDriver(to: offer.attributes)
+    placement.machine = name
+    return .place(.offer(offer), isApart: isApart, placement: placement)
   }
 }

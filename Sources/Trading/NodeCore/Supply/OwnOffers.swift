@@ -1,13 +1,36 @@
 import Market
 import NodeCrypto
 import OrderBook
+import Settlement
 
-/// Holding own offers to what their machines have.
-extension NodeCore {
+/// This node's offers, held against what its machines have.
+///
+/// It is a view of one moment. Keeping it while the node changes copies the market.
+public struct OwnOffers {
+  let exchange: Exchange
+  let inventory: Inventory
+
+  init(_ inventory: Inventory, in exchange: Exchange) {
+    self.exchange = exchange
+    self.inventory = inventory
+  }
+
+  var genesis: Genesis { exchange.genesis }
+  var machine: MachineCapacity { inventory.machine }
+
+  /// Whether an own offer sells hours for somebody else.
+  public func isResale(_ offer: OrderID) -> Bool { machine.resales.contains(offer) }
+
+  /// Whether a sale of a resale offer now would leave the renter its notice.
+  private func hasNotice(forReselling offer: Offer, id: OrderID, at time: Timestamp) -> Bool {
+    let notice = machine.resales.notices[id] ?? 0
+    return notice == 0 || time + notice <= genesis.start(of: offer.window.start)
+  }
+
   /// What a machine can sell. A power event that concerns only some machines is like maintenance for them.
   func stock(of name: MachineName) -> MachineStock {
     var stock = machine.stock(of: name)
-    if let end = offerPolicy.shedMachines[name] {
+    if let end = inventory.offerPolicy.shedMachines[name] {
       stock.availability.maintenance.append(SlotRange(start: Slot(0), end: end))
     }
     return stock
@@ -63,18 +86,6 @@ extension NodeCore {
     // A firm sale takes hours from an interruptible offer before that can be changed.
     guard machine.needsReview || offer.tier == .interruptible else { return true }
     return !isOutdated(offer, on: name, at: time) && shortage(for: offer, replacing: id, on: name, at: time) == nil
-  }
-
-  /// Ends the review that a change of a machine has begun, once every offer can be delivered.
-  mutating func reviewOffers(now: Timestamp, yielding: Set<OrderID>) {
-    guard machine.needsReview else { return }
-    let found = overpromised(now: now, yielding: yielding)
-    // An offer that is fully reserved opens again if its proposals fail.
-    let mayReopen = exchange.book.ownOffers().contains { !$0.isOpen && canStillSell($0.id, now: now) }
-    if found.isEmpty, !mayReopen {
-      machine.needsReview = false
-      matchOffersAgain()
-    }
   }
 
   /// The own open offers that cannot be delivered as they are, each with the GPUs that it can still promise.
@@ -137,6 +148,12 @@ extension NodeCore {
       with: offer, less: cutouts, id: id, besides: others, cutouts: exchange.ownCutouts, on: name,
       from: genesis.slot(startingFrom: time))
   }
+
+  /// Whether an own order is in the book, with something left or reserved.
+  public func canStillSell(_ id: OrderID, now: Timestamp) -> Bool { exchange.canStillSell(id, now: now) }
+
+  /// The trades that have taken hours of an own offer, or still may.
+  public func committedSales(of offer: OrderID) -> [Trade] { exchange.committedSales(of: offer) }
 }
 
 extension OrderBody {
