@@ -7,14 +7,10 @@ import getpass
 import io
 import os
 import sys
-from pathlib import Path
 
-from . import shells, ssh
-from .commands import RemoteCommand
-from .connection import Connection
+from . import native, ssh
 from .errors import Refused
 from .login import Login, login_file
-from .results import download_results
 
 HELP = """\
 Rent GPUs and run tasks through your team's node.
@@ -67,8 +63,8 @@ def run(words: list[str]) -> int:
         return 0
 
     login = None if name == "mcp" else Login.find(allows_unencrypted=words[:2] == ["connect", "--allow-unencrypted"])
-    if login is None and (program := full_program()):
-        os.execv(program, [str(program), *words])
+    if login is None and (program := native.find_program()):
+        native.execute(program, words)
     if words in ([], ["help"], ["help", "all"], ["-h"], ["--help"]):
         print(HELP)
         return 0
@@ -78,20 +74,7 @@ def run(words: list[str]) -> int:
         raise Refused("you are not logged in. Ask the owner of your team's node for a link, and run: p2pnode login")
     if name == "ssh-config":
         return configure_ssh(login, words[1:])
-    if name == "connect":
-        return shells.connect(Connection(login), words[-1])
-    return run_on_node(Connection(login), words)
-
-
-def full_program() -> Path | None:
-    """The program that runs a node. Installing this package must not hide it from those who use it."""
-    for folder in os.get_exec_path():
-        path = Path(folder, "p2pnode")
-        if path.is_absolute() and path.is_file() and os.access(path, os.R_OK | os.X_OK):
-            with path.open("rb") as file:
-                if file.read(4) == b"\x7fELF":
-                    return path
-    return None
+    return run_on_node(login, words)
 
 
 def log_in(words: list[str]) -> int:
@@ -101,7 +84,7 @@ def log_in(words: list[str]) -> int:
     arguments = parser.parse_args(words)
     link = arguments.link or (getpass.getpass("Link: ") if sys.stdin.isatty() else sys.stdin.readline())
     login = Login.from_link(link, arguments.allow_unencrypted)
-    status = run_on_node(Connection(login), ["token", "list"])
+    status = run_on_node(login, ["token", "list"])
     if status == 0:
         login.save()
         print(f"You are logged in to {login.address}. To rent a machine: p2pnode rent", file=sys.stderr)
@@ -119,7 +102,16 @@ def configure_ssh(login: Login, words: list[str]) -> int:
     return 0
 
 
-def run_on_node(connection: Connection, words: list[str]) -> int:
+def run_on_node(login: Login, words: list[str]) -> int:
+    # These take long to import, which would delay every command that goes to the compiled program.
+    from . import shells
+    from .commands import RemoteCommand
+    from .connection import Connection
+    from .results import download_results
+
+    connection = Connection(login)
+    if words[0] == "connect":
+        return shells.connect(connection, words[-1])
     # What follows the lease is for ssh on this computer.
     node_words, ssh_words = (words[:2], words[2:]) if words[0] == "ssh" else (words, [])
     is_interactive = sys.stdin.isatty() and sys.stdout.isatty()

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Union
 
-from . import ssh
+from . import native, ssh
 from .errors import Refused
 from .local import Document, LocalNode
 from .login import LINK_VARIABLE, Login
@@ -39,7 +39,7 @@ class Node:
         self,
         token: str | None = None,
         data: str | os.PathLike[str] | None = None,
-        program: str = "p2pnode",
+        program: str | None = None,
         *,
         allow_unencrypted: bool = False,
     ) -> None:
@@ -50,7 +50,7 @@ class Node:
             login = Login.find(allow_unencrypted)
         self._backend: LocalNode | TeamNode
         if login is None:
-            self._backend = LocalNode(token, data, program)
+            self._backend = LocalNode(token, data, program or str(native.find_program() or "p2pnode"))
         else:
             # A node on this machine needs none of the libraries that this imports.
             from . import team
