@@ -1,7 +1,7 @@
 # The project's tasks. `make help` lists them; scripts/build explains CONFIG and QUICK.
 
 .DEFAULT_GOAL := help
-.PHONY: help setup build build-tests deb image test test-module test-all test-long test-package test-release \
+.PHONY: help setup build build-tests release deb image tar wheel test test-module test-all test-long test-package test-release \
   check-software test-docker test-lightning test-soak test-month test-seeds test-optimized test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
 
 help:
@@ -13,9 +13,9 @@ help:
 	@echo 'make lint          Check Swift formatting; lint Python, shell and JavaScript.'
 	@echo 'make setup         Install the packages that the build and the tests need.'
 	@echo
-	@echo 'make deb           Build a Debian package in dist/.'
-	@echo 'make image         Build a root file system for a container in dist/.'
-	@echo 'make test-package  Build both, rent with the program, and try Debian 12 and 13. Needs root.'
+	@echo 'make release       Build every package into dist/, and test each. Needs root.'
+	@echo 'make deb           Build only the Debian package. Likewise: tar, wheel, image.'
+	@echo 'make test-package  Build and test some packages, such as ARGS="tar wheel". Needs root.'
 	@echo 'make test-release  Try the package in virtual machines with Debian 12 and 13. Needs root.'
 	@echo 'make check-software  Compare the table of images and versions with PyPI.'
 	@echo 'make test-docker   Rent through compose.yaml, as from a laptop. Needs root.'
@@ -27,7 +27,7 @@ help:
 	@echo 'make simulate      Run simulated networks of real nodes.'
 	@echo 'make explore       Check every reachable state of small markets.'
 	@echo 'make sanitize      Simulate 60 seeds under the address sanitizer.'
-	@echo 'make test-optimized  Run the tests against a release build of the node.'
+	@echo 'make test-optimized  Run the tests against the program that is packaged.'
 	@echo 'make test-races    Run the process tests on nodes under the thread sanitizer.'
 	@echo 'make mutants       Plant bugs, and check that the simulator finds them.'
 	@echo 'make fuzz          Run each parser under libFuzzer for a minute.'
@@ -39,6 +39,7 @@ help:
 	@echo
 	@echo 'ARGS=--help lists the options of testnet, simulate, torture, test-month, fuzz and bench.'
 	@echo 'CONFIG=release optimizes build, testnet and torture. QUICK= builds for gdb.'
+	@echo 'PACKAGED=1 gives test-month the program that is packaged.'
 
 # Building
 
@@ -52,8 +53,11 @@ build:
 build-tests: setup
 	@scripts/build tests
 
-# Prints the path of the file.
-deb image:
+release: override ARGS = all
+release: test-package
+
+# Prints the paths of the files.
+deb image tar wheel:
 	@scripts/setup --package
 	@scripts/package $@
 
@@ -87,7 +91,7 @@ test-long: build-tests
 test-package:
 	@scripts/setup --testnet
 	@scripts/setup --test-package
-	@image=$$(scripts/package image | tail -n 1) && scripts/test-package "$${image%.tar.gz}.deb" "$$image"
+	@files=$$(scripts/package $(or $(ARGS),all)) && scripts/test-package $$files
 
 test-release:
 	@scripts/setup --test-release
@@ -120,7 +124,12 @@ test-soak:
 
 test-month: setup
 	@scripts/setup --chain
+ifdef PACKAGED
+	@packaged=$$(scripts/build release) && folder=$$(scripts/build product faults month) \
+	  && "$$folder/month" --program "$$packaged/p2pnode" $(ARGS)
+else
 	@folder=$$(scripts/build product p2pnode faults month) && "$$folder/month" $(ARGS)
+endif
 
 # The commit chooses the seeds, so that nobody can repeat a batch until one passes.
 test-seeds: setup
@@ -130,7 +139,7 @@ test-seeds: setup
 
 # The optimizer has faults of its own, which the debug build of the other tests cannot show.
 test-optimized: build-tests
-	@folder=$$(CONFIG=release scripts/build product p2pnode) && P2PNODE_BINARY="$$folder/p2pnode" scripts/test $(ARGS)
+	@folder=$$(scripts/build release) && P2PNODE_BINARY="$$folder/p2pnode" scripts/test $(ARGS)
 
 test-races: build-tests
 	@folder=$$(scripts/build races) && scripts/test-races "$$folder/p2pnode" $(ARGS)

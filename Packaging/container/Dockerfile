@@ -3,7 +3,7 @@ ARG SWIFT_VERSION=6.3.1
 FROM swift:${SWIFT_VERSION}-bookworm AS build
 WORKDIR /source
 COPY . .
-RUN bash scripts/setup && swift build -c release --static-swift-stdlib -debug-info-format none --product p2pnode
+RUN bash Packaging/container/unpack-or-compile
 
 FROM debian:bookworm-slim
 RUN apt-get update && apt-get install --yes --no-install-recommends \
