@@ -24,8 +24,8 @@ struct PartsTests {
   }
 
   @Test("a maker that let a proposal pass is ruled out until it accepts one")
-  func silentMaker() {
-    let genesis = TestMarket.genesis()
+  func silentMaker() throws {
+    let genesis = try TestMarket.genesis()
     let feeds = Feeds(network: genesis.networkID, limits: genesis.limits)
     var roster = Roster(own: own, genesis: genesis, features: [])
     roster.noteSilence(of: other, at: epoch)

@@ -53,7 +53,7 @@ extension PurchaseStateTests {
       [.free(trades[0], by: EntryReference(sequence: entry.sequence, entry: entry.id))], at: epoch + 4000)
     for feeds in orders {
       var core = core(feeds)
-      core.checkFrees(now: epoch + 20_000)
+      core.proceed(now: epoch + 20_000)
       #expect(core.doubtedAuthors == [makers[0].identity.nodeID])
     }
     try expect([isConfirmed ? .settled : .released, isConfirmed ? .settled : .held], used: [0, 4], taken: 8)
@@ -67,7 +67,7 @@ extension PurchaseStateTests {
       [.free(trades[0], by: EntryReference(sequence: entry.sequence, entry: trades[0].asEntry))], at: epoch + 4000)
     for feeds in [[makers[0]], [makers[0], taker]] {
       var core = core(feeds)
-      core.checkFrees(now: epoch + 20_000)
+      core.proceed(now: epoch + 20_000)
       #expect(core.doubtedAuthors.isEmpty)
     }
   }
@@ -120,9 +120,9 @@ extension PurchaseStateTests {
     var core = core([feed, taker])
     #expect(core.trader.frees.count == FreeChecks.maximumPerMaker)
     taker.append([], at: epoch + 1000)
-    core.checkFrees(now: epoch + 119_999)
+    core.proceed(now: epoch + 119_999)
     #expect(core.trader.frees.count == FreeChecks.maximumPerMaker && core.doubtedAuthors.isEmpty)
-    core.checkFrees(now: epoch + 120_000)
+    core.proceed(now: epoch + 120_000)
     #expect(core.trader.frees.count == 0)
   }
 
@@ -135,12 +135,12 @@ extension PurchaseStateTests {
       [.free(trades[0], by: EntryReference(sequence: named.sequence, entry: named.id))], at: epoch + 4000)
     let short = taker.cut(to: taker.entries.count - 1)
     var core = core([makers[0], short])
-    core.checkFrees(now: epoch + 20_000)
+    core.proceed(now: epoch + 20_000)
     #expect(core.trader.frees.count == 1 && core.doubtedAuthors.isEmpty)
     #expect(core.restore(named) == nil)
     #expect(core.trader.frees.takeDue(now: epoch + 20_000).isEmpty)
-    core.afterEntry(of: taker.identity.nodeID)
-    core.checkFrees(now: epoch + 20_000)
+    core.trader.afterEntry(of: taker.identity.nodeID, feeds: core.feeds)
+    core.proceed(now: epoch + 20_000)
     #expect(core.trader.frees.count == 0 && core.doubtedAuthors == [makers[0].identity.nodeID])
   }
 
@@ -159,7 +159,8 @@ extension PurchaseStateTests {
       for entry in taker.entries + makers[0].entries + makers[1].entries[start...] {
         #expect(own.restore(entry) == nil)
       }
-      guard case .withdraw(let silent)? = own.purchaseStep else {
+      let purchase = own.exchange.authors[own.own]?.state.purchase
+      guard case .withdraw(let silent)? = purchase?.step(in: own.ledger, feeds: own.feeds, isStopping: false) else {
         Issue.record("the purchase is not doomed")
         continue
       }

@@ -24,9 +24,7 @@ struct MachineCapacityTests {
 
   /// Records a sale of an offer.
   private func book(_ core: inout NodeCore, _ gpus: Int64, _ slots: SlotRange, of offer: OrderID, trade: UInt64 = 1) {
-    core.machine.book(
-      SoldGPUs(offer: offer, gpuClass: TestMarket.h100, gpus: gpus, slots: slots),
-      trade: TradeID(word0: trade, word1: 0, word2: 0, word3: 0), present: genesis.slot(containing: epoch))
+    core.noteSale(TradeID(word0: trade, word1: 0, word2: 0, word3: 0), gpus: Int32(gpus), slots: slots, of: offer)
   }
 
   /// Gives commands one after the other, each when the one before is on disk; nil stands for one that was carried out.
@@ -62,7 +60,9 @@ struct MachineCapacityTests {
     var core = node(3)
     let closedOffer = OrderID(word0: 7, word1: 0, word2: 0, word3: 0)
     book(&core, 2, genesis.offer(2, at: 2).window, of: closedOffer)
-    core.machine.whole.availability.ownersGPUsInUse = core.machine.bookings.mapValues { _ in 1 }
+    var availability = MachineAvailability()
+    availability.ownersGPUsInUse = core.machine.bookings.mapValues { _ in 1 }
+    core.install(3, availability: availability)
     let answers = answers(&core, to: [.place(genesis.offer(2, at: 2)), .place(genesis.offer(1, at: 2))])
     #expect(answers.map { $0 == nil } == [true, false])
   }

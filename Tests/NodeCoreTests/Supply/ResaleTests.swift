@@ -33,7 +33,7 @@ struct ResaleTests {
     trade = try #require(core.ledger.sorted.first { $0.state == .settled })
     core.install(8)
     let sold = try #require(genesis.sold(by: trade.terms))
-    core.machine.book(sold, trade: trade.id, present: genesis.slot(containing: now))
+    core.take(.supply(.sold(trade.id, trade.terms)), now: now)
 
     listing = ResaleListing(claim: Blake2b.hash([1]), lease: trade.id, terms: trade.terms)
     listing.committed = [OfferBlock(gpus: 4, slots: sold.slots)]
@@ -98,14 +98,16 @@ struct ResaleTests {
   mutating func notice() throws {
     let (id, offer) = try list()
     now = trade.terms.start - 59_000
-    #expect(!core.hasNotice(forReselling: offer, id: id, at: now))
+    #expect(!core.ownOffers.machineAllowsTrading(id, at: now))
     guard case .shorten(id, let shorter) = step else { return try #require(nil, "the offer stays") }
-    #expect(shorter.window.end == offer.window.end && core.hasNotice(forReselling: shorter, id: id, at: now))
+    #expect(shorter.window.end == offer.window.end)
+    #expect(run(.amend(id, .offer(shorter))) == id)
+    #expect(core.ownOffers.machineAllowsTrading(id, at: now))
   }
 
   @Test("when the lease ends early, the provider gets back only the GPUs that no claim holds")
   mutating func earlyEnd() {
-    core.machine.release(trade.id, from: genesis.slot(containing: trade.terms.start))
+    core.take(.supply(.leaseEnded(trade.id, at: trade.terms.start)), now: now)
     #expect(core.machine.released(by: trade.id).map(\.gpus) == [4])
     listing.committed = [OfferBlock(gpus: 8, slots: genesis.slots(600, 700))]
     core.take(.supply(.resales([listing])))

@@ -54,7 +54,7 @@ struct SuspensionTests {
   }
 
   private func openOffers() throws -> [(id: OrderID, offer: Offer)] {
-    try provider.running().openOwnOffers(on: .sole, now: provider.time)
+    try provider.running().ownOffers.openOwnOffers(on: .sole, now: provider.time)
   }
 
   @discardableResult
@@ -279,9 +279,8 @@ struct SuspensionTests {
   @Test("a standing offer sells around the leases of an earlier key")
   func earlierKey() throws {
     var generator = SplitMix64(seed: 1)
-    let sold = SoldGPUs(
-      offer: .random(using: &generator), gpuClass: TestMarket.h100, gpus: 3, slots: genesis.slots(600, 900))
-    try ask { $0.machine.book(sold, trade: .random(using: &generator), present: Slot(0)) }
+    let offer = OrderID.random(using: &generator)
+    try ask { $0.noteSale(.random(using: &generator), gpus: 3, slots: genesis.slots(600, 900), of: offer) }
     try supplier.keepOnSale("all at 1 ahead 1h")
     #expect(try follow().map { $0.hasSuffix(" less 3 600-900") } == [true])
   }
