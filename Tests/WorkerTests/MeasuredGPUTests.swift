@@ -19,7 +19,7 @@ struct MeasuredGPUTests {
   @Test("each model promises what its slowest GPU has done")
   func models() throws {
     let speeds = try finding(["a", "b", "a"], measured: [("b", 1000), ("a", 4000), ("a", 3000)]).speeds
-    #expect(speeds?.mapValues(\.computeMops) == ["a0": 2400, "b1": 800, "a2": 2400])
+    #expect(speeds?.mapValues(\.computeMops) == ["a0": 2100, "b1": 700, "a2": 2100])
     #expect(throws: StorageError.self) { try finding(["a", "b"], measured: [("gfx1", 1000), ("gfx2", 4000)]) }
   }
 
