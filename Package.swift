@@ -164,9 +164,8 @@ let node = group(
     .target(
       name: "NodeFiles",
       dependencies: [
-        "CVersion", "Files", "Gossip", "Jobs", "Keeping", "Market", "NodeAPI", "NodeCrypto", "Programs", "Serving",
-        "Store",
-        "WorkerProtocol", "Workspaces", "Yams",
+        "CVersion", "Files", "Gossip", "Jobs", "Keeping", "Market", "NodeAPI", "NodeCrypto", "Programs", "Running",
+        "Serving", "Store", "WorkerProtocol", "Workspaces", "Yams",
       ]),
     // Named NodeMetrics because a module named Metrics would clash with swift-metrics's.
     .target(name: "NodeMetrics", dependencies: ["CoreMetrics"]),

@@ -153,7 +153,7 @@ extension ContainerTests {
         let obstacle = folder.file("status.json.new")
         try FileManager.default.createDirectory(atPath: obstacle, withIntermediateDirectories: true)
         #expect(try await renter.command("workspace", "thesis", "save").error.contains("cannot be written"))
-        #expect(folder.document.state == .unknown && folder.trouble(now: 0) != nil)
+        #expect(folder.document.state == .unknown && folder.trouble != nil)
         try FileManager.default.removeItem(atPath: obstacle)
         try await eventually("the keeper can write again") { folder.document.state == .running }
 

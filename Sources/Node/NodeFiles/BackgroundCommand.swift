@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Programs
+import Running
 import Store
 
 /// A subcommand of this program that runs detached from the terminal and from the node, at most once for its folder.
@@ -21,7 +22,7 @@ package struct BackgroundCommand: Sendable {
   }
 
   /// While it runs, when it has taken its lock.
-  var startMs: Int64? { FileVersion(of: folder + "/lock")?.modifiedMs }
+  var startTime: ComputerTime? { FileVersion(of: folder + "/lock").map { ComputerTime(milliseconds: $0.modifiedMs) } }
 
   /// Tells the lock that is at its path now from any that was there before; nil if there is none.
   package var lockIdentity: [UInt64]? {

@@ -55,9 +55,9 @@ package struct ServiceFolder: Sendable {
   package var consentMs: Int64? { FileVersion(of: record.path)?.modifiedMs }
 
   /// Whether a state that was read from this folder still describes the service.
-  package func isCurrent(_ state: ServiceState, now: Int64) -> Bool {
+  package func isCurrent(_ state: ServiceState) -> Bool {
     guard !isDone, has("state.json") else { return true }
-    guard !stateFile.isOutdated, runner.isRunning, let startMs = runner.startMs else { return false }
-    return state.isCurrent(runnerStartMs: .init(milliseconds: startMs), now: .init(milliseconds: now))
+    guard !stateFile.isOutdated, runner.isRunning, let startTime = runner.startTime else { return false }
+    return state.isCurrent(runnerStartMs: startTime, now: .now)
   }
 }

@@ -7,11 +7,11 @@ extension ServicesDocument {
   /// The services of a node. One that cannot be read does not hide the others.
   ///
   /// - Parameter countsSpending: false leaves out what they have spent, for which all their jobs have to be read.
-  package init(in directory: DataDirectory, countsSpending: Bool = true, now: Int64) throws(FileError) {
+  package init(in directory: DataDirectory, countsSpending: Bool = true) throws(FileError) {
     self.init(services: [])
     for folder in try ServiceFolder.all(in: directory) {
       do {
-        services.append(try ServiceDocument(folder, countsSpending: countsSpending, now: now))
+        services.append(try ServiceDocument(folder, countsSpending: countsSpending))
       } catch {
         unreadable = (unreadable ?? []) + [error.description]
       }
@@ -20,7 +20,7 @@ extension ServicesDocument {
 }
 
 extension ServiceDocument {
-  package init(_ folder: ServiceFolder, countsSpending: Bool = true, now: Int64) throws(FileError) {
+  package init(_ folder: ServiceFolder, countsSpending: Bool = true) throws(FileError) {
     // The runner writes its last state before it is done.
     let isDone = folder.isDone
     let service = try folder.service()
@@ -34,7 +34,7 @@ extension ServiceDocument {
     currency = service.currency
     budgetMicros = service.budget.micros
     budgetPeriodMs = service.budget.periodMs
-    let isCurrent = folder.isCurrent(known, now: now)
+    let isCurrent = folder.isCurrent(known)
     warnings = known.problems(isCurrent: isCurrent)
     if countsSpending { try countSpending(of: known.jobs, under: service.token, in: folder.directory) }
 

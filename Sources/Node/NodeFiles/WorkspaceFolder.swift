@@ -127,8 +127,7 @@ package struct WorkspaceFolder: Sendable {
       let state = statusFile.isOutdated ? .unknown : status.state
       document.state = isStopping && status.state != .stopped ? .stopping : state
       document.lease = status.lease
-      let nowMs = Int64(Date().timeIntervalSince1970 * 1000)
-      document.problem = status.problem ?? status.trouble(now: .init(milliseconds: nowMs))
+      document.problem = status.problem ?? status.trouble(now: .now)
       if state == .unknown { document.problem = Self.outdatedProblem }
       let edits = try mirror.displacedEdits().map { "files were edited here while it ran, and are now only in \($0)" }
       let warnings = [status.warning, edits].compactMap { $0 }
@@ -145,10 +144,10 @@ package struct WorkspaceFolder: Sendable {
   package var isNew: Bool { (try? Folder.names(in: mirror.files))?.isEmpty == true }
 
   /// Why its files are at risk, and what helps; nil if they are not.
-  package func trouble(now: Int64) -> String? {
+  package var trouble: String? {
     let known: WorkspaceStatus?
     do { known = try status() } catch { return "Workspace \(name) may not be saved: \(error)" }
-    let trouble = known?.trouble(now: .init(milliseconds: now))
+    let trouble = known?.trouble(now: .now)
     guard let known, let cause = statusFile.isOutdated ? Self.outdatedProblem : trouble else { return nil }
     guard known.mayHaveHadWork else { return "Workspace \(name) is not restored: \(cause)." }
     guard known.state != .stopped else { return "Workspace \(name) may lack its latest changes: \(cause)." }

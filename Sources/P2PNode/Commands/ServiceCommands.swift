@@ -14,7 +14,7 @@ struct ServicesCommand: ReportingCommand {
   func perform() async throws {
     var supervisor = RunnerSupervisor(in: data.directory)
     let notResumed = supervisor.resumeAll(.service)
-    let listing = try ServicesDocument(in: data.directory, now: CommandInterpreter.systemClock().milliseconds)
+    let listing = try ServicesDocument(in: data.directory)
     for problem in Set(notResumed).union(listing.unreadable ?? []).sorted() {
       Terminal.write("warning: \(TerminalText.clean(problem))", to: .error)
     }

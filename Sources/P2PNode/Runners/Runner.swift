@@ -1,3 +1,4 @@
+import NodeFiles
 import Running
 
 /// Carries out a core's effects, and decides nothing.
@@ -16,10 +17,6 @@ extension Runner {
   fileprivate func result(of effect: Core.Event.Effect) async -> Core.Event? {
     do { return try await perform(effect) } catch { return .failed(effect, reason: "\(error)") }
   }
-}
-
-extension ComputerTime {
-  static var now: Self { Self(milliseconds: CommandInterpreter.systemClock().milliseconds) }
 }
 
 /// Gives a core its ticks and the results of its effects, one at a time.

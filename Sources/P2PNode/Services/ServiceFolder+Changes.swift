@@ -43,10 +43,8 @@ extension ServiceFolder {
   }
 
   func document(countsSpending: Bool = true) throws -> ServiceDocument {
-    try ServiceDocument(self, countsSpending: countsSpending, now: CommandInterpreter.systemClock().milliseconds)
+    try ServiceDocument(self, countsSpending: countsSpending)
   }
-
-  func isCurrent(_ state: ServiceState) -> Bool { isCurrent(state, now: CommandInterpreter.systemClock().milliseconds) }
 
   func requestStop() throws { try WholeFile.replace(file("stop"), with: "") }
 

@@ -64,20 +64,18 @@ struct WorkspaceLogin: Sendable {
   ///
   /// - Returns: on a terminal, the task that warns of new trouble until it is cancelled.
   func warnAboutTrouble() -> Task<Void, Never>? {
-    let known = trouble
+    let known = folder.trouble
     if let known { warn(known) }
     guard isatty(STDERR_FILENO) == 1 else { return nil }
     return Task {
       var wasTroubled = known != nil
       while (try? await Task.sleep(for: Self.watchPause)) != nil {
-        let present = trouble
+        let present = folder.trouble
         if let present, !wasTroubled { warn(present) }
         wasTroubled = present != nil
       }
     }
   }
-
-  private var trouble: String? { folder.trouble(now: CommandInterpreter.systemClock().milliseconds) }
 
   /// `ssh` may have put the terminal in raw mode.
   private func warn(_ text: String) {

@@ -1,4 +1,3 @@
-import Glibc
 import Market
 import NIOCore
 import NIOPosix
@@ -28,16 +27,13 @@ struct ServiceFeature: NodeFeature, NoticeSource {
   let directory: DataDirectory
   let startTime = SuspendingClock.now
 
-  /// Runners go by the computer's clock, even while the node distrusts it.
-  private var runnersTimeMs: Int64 { NodeClock.systemMilliseconds(of: CLOCK_REALTIME) }
-
   func addRoutes(to routes: inout Routes) {
     routes.add(API.services) { _ in try await document() }
   }
 
   private func document(countsSpending: Bool = true) async throws -> ServicesDocument {
     try await NIOThreadPool.singleton.runIfActive {
-      do { return try ServicesDocument(in: directory, countsSpending: countsSpending, now: runnersTimeMs) } catch {
+      do { return try ServicesDocument(in: directory, countsSpending: countsSpending) } catch {
         throw Problem.notNow("The services cannot be read", "\(error)")
       }
     }
@@ -74,7 +70,7 @@ struct ServiceFeature: NodeFeature, NoticeSource {
       _ = try folder.service()
       let state = try folder.state()
       let isStarting = startTime.duration(to: .now) < Self.startingTime
-      problems = state.problems(isCurrent: isStarting || folder.isCurrent(state, now: runnersTimeMs))
+      problems = state.problems(isCurrent: isStarting || folder.isCurrent(state))
     } catch {
       problems = ["\(error)"]
     }

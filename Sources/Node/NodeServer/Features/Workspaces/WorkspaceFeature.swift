@@ -1,4 +1,3 @@
-import Glibc
 import Keeping
 import Market
 import NIOPosix
@@ -9,9 +8,6 @@ import NodeFiles
 struct WorkspaceFeature: NodeFeature, NoticeSource {
   let directory: DataDirectory
   let leases: LeaseRuntime
-
-  /// Keepers go by the computer's clock, even while the node distrusts it.
-  private var keepersTimeMs: Int64 { NodeClock.systemMilliseconds(of: CLOCK_REALTIME) }
 
   func addRoutes(to routes: inout Routes) {
     routes.add(API.workspaces) { _ in
@@ -41,7 +37,7 @@ struct WorkspaceFeature: NodeFeature, NoticeSource {
     try? await NIOThreadPool.singleton.runIfActive {
       do {
         let problems = try WorkspaceFolder.all(in: directory).compactMap { folder in
-          folder.trouble(now: keepersTimeMs).map { Notice(.workspace, subject: folder.name, $0) }
+          folder.trouble.map { Notice(.workspace, subject: folder.name, $0) }
         }
         return Findings(problems: problems)
       } catch {
