@@ -54,7 +54,7 @@ final class DirectLink: TransportDelegate {
   func ping() { send(wire: .ping(WirePing())) }
 
   private func send(wire message: WirePeerMessage.OneOf_Message) {
-    open.withLock { $0?.connection }?.send(GossipCore.encode(message), priority: .urgent)
+    open.withLock { $0?.connection }?.send(OutgoingMessage.encode(message), priority: .urgent)
   }
 
   /// Whether a service of a lease answers, on a stream of its own.

@@ -139,7 +139,7 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
   func push(_ entries: [SignedEntry]) {
     var push = WirePush()
     push.entries = entries.map(\.wire)
-    let message = GossipCore.encode(.push(push))
+    let message = OutgoingMessage.encode(.push(push))
     queue.async {
       for connection in self.connections.values { connection.send(message, priority: .answer) }
     }
@@ -174,7 +174,7 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
         bookDigest: Blake2b.hash([]), bookTime: .zero, feeds: UInt64(gossip.feeds.count),
         entries: UInt64(gossip.feeds.entryCount), orders: 0)
       // With the priority of all else: the node would ban a peer whose ping overtakes its hello.
-      connections[connection]?.send(GossipCore.message(kind, id: id, summary: summary), priority: .answer)
+      connections[connection]?.send(OutgoingMessage.summary(kind, id: id, summary: summary), priority: .answer)
     case .serve(let connection, let request, let ranges):
       firstRequest.withLock { $0 = $0 ?? .now }
       answers[connection, default: []].append(Answer(request: request, ranges: ranges[...]))
@@ -217,7 +217,7 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
         let size = entry.bytes.count + 80
         guard size <= room || message.isEmpty else {
           answer.ranges[answer.ranges.startIndex] = FeedRange(author: range.author, from: next, through: range.through)
-          return (GossipCore.fetchAnswer(id: answer.request, entries: message, done: false), false)
+          return (OutgoingMessage.fetchAnswer(id: answer.request, entries: message, done: false), false)
         }
         message.append((entry.bytes, entry.signature.bytes))
         room -= size
@@ -225,7 +225,7 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
       }
       answer.ranges.removeFirst()
     }
-    return (GossipCore.fetchAnswer(id: answer.request, entries: message, done: true), true)
+    return (OutgoingMessage.fetchAnswer(id: answer.request, entries: message, done: true), true)
   }
 
   private func dial(_ address: PeerAddress) {

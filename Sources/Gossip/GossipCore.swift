@@ -308,24 +308,6 @@ public struct GossipCore: Sendable {
     }
   }
 
-  // MARK: Messages
-
-  package static func encode(_ message: WirePeerMessage.OneOf_Message) -> [UInt8] { OutgoingMessage.encode(message) }
-
-  /// A ping or pong that carries `summary`.
-  ///
-  /// - Parameter clock: the time for a pong to tell, in a market where no ticks show it.
-  public static func message(_ kind: SummaryKind, id: UInt64, summary: Summary, clock: Timestamp? = nil) -> [UInt8] {
-    OutgoingMessage.summary(kind, id: id, summary: summary, clock: clock)
-  }
-
-  /// Part of an answer to a fetch: entries as they are stored, in the order asked for.
-  public static func fetchAnswer(
-    id: UInt64, entries: [(bytes: [UInt8], signature: [UInt8])], done: Bool
-  ) -> [UInt8] {
-    OutgoingMessage.fetchAnswer(id: id, entries: entries, done: done)
-  }
-
   mutating func sendFetch(_ request: AntiEntropy.Request, to connection: UInt64, into effects: inout [GossipEffect]) {
     let fetch = request.wire(antiEntropy: antiEntropy, feeds: &feeds, isCatchingUp: catchUp.isBehind)
     effects.send(.fetch(fetch), to: connection, priority: .answer)

@@ -2,14 +2,17 @@ import Market
 import Wire
 
 /// Encodes messages for peers.
-enum OutgoingMessage {
-  static func encode(_ message: WirePeerMessage.OneOf_Message) -> [UInt8] {
+public enum OutgoingMessage {
+  package static func encode(_ message: WirePeerMessage.OneOf_Message) -> [UInt8] {
     var out = WirePeerMessage()
     out.message = message
     return out.encoded()
   }
 
-  static func summary(_ kind: SummaryKind, id: UInt64, summary: Summary, clock: Timestamp?) -> [UInt8] {
+  /// A ping or pong that carries `summary`.
+  ///
+  /// - Parameter clock: the time for a pong to tell, in a market where no ticks show it.
+  public static func summary(_ kind: SummaryKind, id: UInt64, summary: Summary, clock: Timestamp? = nil) -> [UInt8] {
     switch kind {
     case .ping, .pageEnd:
       var ping = WirePing()
@@ -25,7 +28,8 @@ enum OutgoingMessage {
     }
   }
 
-  static func fetchAnswer(
+  /// Part of an answer to a fetch: entries as they are stored, in the order asked for.
+  public static func fetchAnswer(
     id: UInt64, entries: [(bytes: [UInt8], signature: [UInt8])], done: Bool
   ) -> [UInt8] {
     var answer = WireFetchAnswer()
@@ -39,6 +43,9 @@ enum OutgoingMessage {
     answer.done = done
     return encode(.fetchAnswer(answer))
   }
+
+  /// Wraps an encoded message about receipts.
+  public static func receipts(_ bytes: [UInt8]) -> [UInt8] { encode(.receipts(.init(bytes))) }
 
   static func push(_ entry: SignedEntry) -> [UInt8] {
     var message = WirePush()

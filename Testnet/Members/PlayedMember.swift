@@ -91,7 +91,7 @@ package final class PlayedMember: TransportDelegate {
   }
 
   package func send(_ message: WirePeerMessage.OneOf_Message) {
-    state.withLock { $0.connection }?.send(GossipCore.encode(message), priority: .urgent)
+    state.withLock { $0.connection }?.send(OutgoingMessage.encode(message), priority: .urgent)
   }
 
   private func publish(_ bulletin: Bulletin) {

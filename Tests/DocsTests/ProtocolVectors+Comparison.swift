@@ -20,6 +20,6 @@ extension ProtocolVectors {
     let answer = comparison.answer([.print(.all, 0)]).answer
     message.parts = .init(Comparison.messages(answer, maximumBytes: 48_000).joined())
     message.reply = true
-    return GossipCore.encode(.compare(message))
+    return OutgoingMessage.encode(.compare(message))
   }
 }

@@ -68,7 +68,7 @@ struct Driver {
   }
 
   mutating func receive(_ message: WirePeerMessage.OneOf_Message, on connection: UInt64) {
-    core.received(PeerMessage(GossipCore.encode(message)), on: connection, now: now, into: &effects)
+    core.received(PeerMessage(OutgoingMessage.encode(message)), on: connection, now: now, into: &effects)
   }
 
   mutating func push(_ entries: [SignedEntry], on connection: UInt64) {

@@ -31,7 +31,7 @@ struct MembershipMessageTests {
   @Test("each message has the documented bytes, and is read as it was written")
   func goldenBytes() throws {
     for (message, hex) in samples {
-      let bytes = GossipCore.encode(message.wire)
+      let bytes = OutgoingMessage.encode(message.wire)
       #expect(Hex.encode(bytes) == hex, "\(message)")
       let wire = try #require(try WirePeerMessage.decode(bytes).message)
       #expect(try MembershipMessage(wire: wire, walks: GossipParameters.standard.walks) == message)

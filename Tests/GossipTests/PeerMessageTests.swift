@@ -17,7 +17,7 @@ struct PeerMessageTests {
     var bad = WireSignedEntry()
     bad.entry = .init([1])
     push.entries.append(bad)
-    let pieces = PeerMessage(GossipCore.encode(.push(push))).pieces(of: 2)
+    let pieces = PeerMessage(OutgoingMessage.encode(.push(push))).pieces(of: 2)
     #expect(pieces.count == 3)
     for piece in pieces { driver.core.received(piece, on: 5, now: driver.now, into: &driver.effects) }
     #expect(driver.effects.verifications == entries.map(\.id))
@@ -28,7 +28,7 @@ struct PeerMessageTests {
     answer.bases = [WireFeedBase()]
     answer.done = true
     answer.entries = push.entries
-    let parts = PeerMessage(GossipCore.encode(.fetchAnswer(answer))).pieces(of: 4).map(\.content)
+    let parts = PeerMessage(OutgoingMessage.encode(.fetchAnswer(answer))).pieces(of: 4).map(\.content)
     #expect(parts.count == 2)
     guard case .answer(let first, let some) = parts[0], case .answer(let last, let rest) = parts[1] else {
       throw Missing()
@@ -37,7 +37,7 @@ struct PeerMessageTests {
     #expect(some.fault == nil && rest.fault != nil)
     #expect([first.id, last.id] == [7, 7] && [first.done, last.done] == [false, true])
     #expect([first.bases.count, last.bases.count] == [1, 0])
-    #expect(PeerMessage(GossipCore.encode(.ping(WirePing()))).pieces(of: 1).count == 1)
+    #expect(PeerMessage(OutgoingMessage.encode(.ping(WirePing()))).pieces(of: 1).count == 1)
   }
 }
 

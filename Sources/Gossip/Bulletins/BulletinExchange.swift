@@ -273,7 +273,7 @@ struct BulletinExchange: Sendable {
 
   // MARK: Messages
 
-  /// Takes a peer's message. Unless it is ignored, the caller goes on with ``requestBulletins(now:into:)``.
+  /// Takes a peer's message. Unless it is ignored, the caller continues with ``requestBulletins(now:into:)``.
   mutating func receive(
     _ message: BulletinMessage, on connection: UInt64, feeds: Feeds, newKeys: NewKeyPool, now: Timestamp,
     into effects: inout [GossipEffect]

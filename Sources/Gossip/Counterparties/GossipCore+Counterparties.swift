@@ -10,9 +10,6 @@ extension GossipCore {
     effects.send(message.wire, to: peer.connection, priority: .urgent)
   }
 
-  /// The message that carries an encoded message about receipts.
-  public static func message(aboutReceipts bytes: [UInt8]) -> [UInt8] { encode(.receipts(.init(bytes))) }
-
   /// Names the feeds in which no peer may skip: those of the other parties of undecided trades.
   public mutating func keepWhole(_ authors: [NodeID]) { antiEntropy.wholeFeeds = Set(authors) }
 

@@ -55,7 +55,7 @@ final class Puppet: Participant {
       entries += feed.filter { (range.from...range.through).contains($0.key) }.sorted { $0.key < $1.key }.map(\.value)
     }
     send(
-      GossipCore.fetchAnswer(id: fetch.id, entries: entries.map { ($0.bytes, $0.signature.bytes) }, done: true),
+      OutgoingMessage.fetchAnswer(id: fetch.id, entries: entries.map { ($0.bytes, $0.signature.bytes) }, done: true),
       over: link)
   }
 

@@ -23,7 +23,7 @@ struct FiguresTests {
     let entry = SignedEntry(
       after: .origin(of: genesis.networkID), time: VirtualNetwork.epoch, payload: [], identity: author,
       network: genesis.networkID)
-    let answer = GossipCore.fetchAnswer(
+    let answer = OutgoingMessage.fetchAnswer(
       id: 7, entries: [(entry.bytes, entry.signature.bytes), (entry.bytes, entry.signature.bytes)], done: true)
     var probe = MessageProbe()
     probe.count(answer)

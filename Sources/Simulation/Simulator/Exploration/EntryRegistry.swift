@@ -22,7 +22,7 @@ final class EntryRegistry {
     while pushes.count <= number {
       var push = WirePush()
       push.entries = [self[pushes.count].wire]
-      pushes.append(GossipCore.encode(.push(push)))
+      pushes.append(OutgoingMessage.encode(.push(push)))
     }
     return pushes[number]
   }

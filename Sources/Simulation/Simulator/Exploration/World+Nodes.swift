@@ -202,15 +202,15 @@ extension World {
       hello.yourSequence = UInt64(held.count)
       hello.yourEntry = .init(context.registry[last].id.bytes)
     }
-    handle(.received(link(peer), PeerMessage(GossipCore.encode(.hello(hello)))), at: node, time: time)
+    handle(.received(link(peer), PeerMessage(OutgoingMessage.encode(.hello(hello)))), at: node, time: time)
     // Until the first peer has told how new its book is, a node writes nothing.
-    handle(.received(link(peer), PeerMessage(GossipCore.encode(.ping(WirePing())))), at: node, time: time)
+    handle(.received(link(peer), PeerMessage(OutgoingMessage.encode(.ping(WirePing())))), at: node, time: time)
   }
 
   private mutating func join(_ node: Int, by peer: Int, time: Timestamp) {
     var neighbour = WireNeighbour()
     neighbour.kind = .random
-    handle(.received(link(peer), PeerMessage(GossipCore.encode(.neighbour(neighbour)))), at: node, time: time)
+    handle(.received(link(peer), PeerMessage(OutgoingMessage.encode(.neighbour(neighbour)))), at: node, time: time)
   }
 
   /// Delivers the entries of a node's own feed that only its peers still hold.

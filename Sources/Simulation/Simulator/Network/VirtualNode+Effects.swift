@@ -182,7 +182,7 @@ extension VirtualNode {
         rest.next = rest.ranges.first?.from ?? 0
       }
     }
-    let answer = GossipCore.fetchAnswer(
+    let answer = OutgoingMessage.fetchAnswer(
       id: rest.request, entries: entries.map { ($0.bytes, $0.signature.bytes) }, done: rest.ranges.isEmpty)
     send(answer, priority: .bulk, over: rest.link)
     if !rest.ranges.isEmpty { schedule(rest, after: network.conditions.serving) }

@@ -138,7 +138,7 @@ struct FraudWatch: Sendable {
   private enum Knowledge {
     /// Nothing, now or later: the entry is pruned or void, or the author is this node.
     case never
-    /// The entry has not come yet.
+    /// The entry has not arrived yet.
     case later
     /// The entry is held. It follows this one, if that is held too.
     case held(after: EntryID?)

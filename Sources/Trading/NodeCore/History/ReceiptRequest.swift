@@ -28,7 +28,7 @@ public struct ReceiptRequest: Hashable, Sendable {
       guard byteCount <= pageBytes else { break }
       wire.page.receipts.append(.init(receipt))
     }
-    return GossipCore.message(aboutReceipts: wire.encoded())
+    return OutgoingMessage.receipts(wire.encoded())
   }
 
   var message: [UInt8] {
@@ -36,7 +36,7 @@ public struct ReceiptRequest: Hashable, Sendable {
     wire.request.timeMs = time.wire
     wire.request.trade = .init(trade.bytes)
     wire.request.own = isOwn
-    return GossipCore.message(aboutReceipts: wire.encoded())
+    return OutgoingMessage.receipts(wire.encoded())
   }
 }
 

@@ -18,7 +18,7 @@ extension NodeCore {
       effects.append(.send(connection: connection, message: message, priority: priority))
     case .sendSummary(let connection, let kind, let id):
       let clock = genesis.format.hasHeartbeats ? now : nil
-      let message = GossipCore.message(kind, id: id, summary: summary(), clock: clock)
+      let message = OutgoingMessage.summary(kind, id: id, summary: summary(), clock: clock)
       effects.append(.send(connection: connection, message: message, priority: kind.priority))
     case .verify(let entry): effects.append(.verify(entry))
     case .verifyProof(let proof, let peer): effects.append(.verifyProof(proof, from: peer))

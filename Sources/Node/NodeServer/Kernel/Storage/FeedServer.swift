@@ -45,7 +45,7 @@ final class FeedServer: Sendable {
     }
     if requestCount > Self.maximumJobs {
       refusals.increment()
-      let empty = GossipCore.fetchAnswer(id: request, entries: [], done: true)
+      let empty = OutgoingMessage.fetchAnswer(id: request, entries: [], done: true)
       connection.send(empty, priority: .answer)
     } else if requestCount == 1 {
       // Entries are queued for the disk before they are announced, so they are stored after these commits.
@@ -91,14 +91,14 @@ final class FeedServer: Sendable {
         job.ranges = []
         break
       }
-      let message = GossipCore.fetchAnswer(
+      let message = OutgoingMessage.fetchAnswer(
         id: job.request, entries: entries.map { ($0.bytes, $0.signature) }, done: false)
       guard job.connection.send(message, priority: .bulk) != .full else { return .full }
       budget -= message.count
       job.ranges = Array(rest)
     }
     guard job.ranges.isEmpty else { return .more }
-    let message = GossipCore.fetchAnswer(id: job.request, entries: [], done: true)
+    let message = OutgoingMessage.fetchAnswer(id: job.request, entries: [], done: true)
     return job.connection.send(message, priority: .bulk) == .full ? .full : .done
   }
 
