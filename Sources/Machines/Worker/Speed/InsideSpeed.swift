@@ -13,14 +13,19 @@ public struct InsideSpeed {
 
   /// Whether another program was using the GPUs before this one opened them.
   private let wasBusy: Bool
-  private let programs: Result<[OpenCLProgram], any Error>
+  private var programs: Result<[OpenCLProgram], any Error>?
   private var kernels: [SpeedKernels] = []
   private let sensor: ThrottleSensor? = ThrottleSensor()
 
-  /// Compiles the kernels without being asked, because the renter is still checking the machine meanwhile.
+  /// Compiles the kernels without being asked, because the renter is still checking the machine meanwhile. GPUs that
+  /// are in use stay untouched until a test asks for them.
   private init() async {
     wasBusy = await InsideView.isAnyGPUInUse()
-    programs = Result { try Self.together(InsideView.computingDevices()) { try SpeedKernels.compile(on: $0) } }
+    if !wasBusy { programs = Self.compile() }
+  }
+
+  private static func compile() -> Result<[OpenCLProgram], any Error> {
+    Result { try together(InsideView.computingDevices()) { try SpeedKernels.compile(on: $0) } }
   }
 
   /// Answers the requests on standard input.
@@ -60,7 +65,9 @@ public struct InsideSpeed {
     case .prepare(let work, let onlyIfIdle):
       alarm(Self.preparationSeconds)
       if onlyIfIdle, wasBusy { return .busy }
-      kernels = try Self.together(programs.get()) { try SpeedKernels($0, work: work) }
+      let compiled = programs ?? Self.compile()
+      programs = compiled
+      kernels = try Self.together(compiled.get()) { try SpeedKernels($0, work: work) }
     case .run(let phase, let challenges):
       guard challenges.count == kernels.count else { return .failed(reason: "\(kernels.count) GPUs are prepared") }
       var throttling: UInt32 = 0
