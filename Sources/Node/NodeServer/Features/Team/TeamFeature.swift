@@ -98,12 +98,10 @@ final class TeamFeature: NodeFeature {
 
   /// Begins at once, because a node may never run for a whole hour.
   private func expireResults() async {
-    let discard: @Sendable () async -> Void = {
+    await Periodic.run(every: .seconds(3600), startingNow: true) {
       // The pool refuses work only while the node stops.
       try? await NIOThreadPool.singleton.runIfActive { self.discardOldResults() }
     }
-    await discard()
-    await Periodic.run(every: .seconds(3600), discard)
   }
 
   private func discardOldResults() {

@@ -5,8 +5,13 @@ enum Periodic {
   /// Runs `action` after each pause until the node stops.
   ///
   /// It does not wait for the action when the node stops: the action may be waiting for a command or a failing disk.
-  static func run(every pause: Duration, _ action: @escaping @Sendable () async -> Void) async {
+  ///
+  /// - Parameter startingNow: also runs it before the first pause.
+  static func run(every pause: Duration, startingNow: Bool = false, _ action: @escaping @Sendable () async -> Void)
+    async
+  {
     let task = Task {
+      if startingNow { await action() }
       while (try? await Task.sleep(for: pause)) != nil { await action() }
     }
     try? await gracefulShutdown()
