@@ -19,7 +19,7 @@ struct PriceKeeper: Sendable {
 
   /// Hands the trades that have settled, or no longer count, to the store.
   mutating func storeChanges(
-    in exchange: inout Exchange, gossip: GossipCore, now: Timestamp, into effects: inout [NodeEffect]
+    in exchange: inout Exchange, gossip: some KeyStanding, now: Timestamp, into effects: inout [NodeEffect]
   ) {
     for change in exchange.ledger.takePriceChanges() {
       if let removed = change.removed { effects.append(.changeHistory(.dropTrade(removed))) }
@@ -30,7 +30,8 @@ struct PriceKeeper: Sendable {
 
   /// Takes a trade of others that a peer has sent.
   mutating func take(
-    _ trade: Trade, in exchange: inout Exchange, gossip: GossipCore, now: Timestamp, into effects: inout [NodeEffect]
+    _ trade: Trade, in exchange: inout Exchange, gossip: some KeyStanding, now: Timestamp,
+    into effects: inout [NodeEffect]
   ) {
     guard let price = trade.settlement else { return }
     // What the feeds say of a trade counts more, and only they show whether a fraud's trade is disputed.
@@ -41,7 +42,7 @@ struct PriceKeeper: Sendable {
   }
 
   private mutating func store(
-    _ trade: Trade, isNew: Bool, in exchange: inout Exchange, gossip: GossipCore, now: Timestamp,
+    _ trade: Trade, isNew: Bool, in exchange: inout Exchange, gossip: some KeyStanding, now: Timestamp,
     into effects: inout [NodeEffect]
   ) {
     guard let price = trade.settlement, let receipt = trade.receipt else { return }

@@ -58,7 +58,7 @@ struct ReceiptFetcher: Sendable {
   // MARK: Asking
 
   /// Has a peer asked for own receipts, if some may be missing.
-  mutating func askForOwnReceipts(of peer: NodeID, in exchange: Exchange, gossip: GossipCore) {
+  mutating func askForOwnReceipts(of peer: NodeID, in exchange: Exchange, gossip: some ReceiptSources) {
     guard gossip.peer(peer)?.features.contains(.history) == true,
       missingOwnReceipts(in: exchange, feeds: gossip.feeds) != nil
     else { return }
@@ -79,7 +79,9 @@ struct ReceiptFetcher: Sendable {
   }
 
   /// Gives up a transfer that has stalled, and begins the next one.
-  mutating func proceed(in exchange: Exchange, gossip: GossipCore, now: Timestamp, into effects: inout [NodeEffect]) {
+  mutating func proceed(
+    in exchange: Exchange, gossip: some ReceiptSources, now: Timestamp, into effects: inout [NodeEffect]
+  ) {
     if let transfer {
       guard transfer.deadline <= now || gossip.peer(transfer.peer)?.connection != transfer.connection else { return }
       abandonTransfer()
@@ -103,7 +105,7 @@ struct ReceiptFetcher: Sendable {
   }
 
   /// The peer to ask for prices: one that this node chose, and of those the one that it has had for longest.
-  private func priceSource(in gossip: GossipCore) -> Peer? {
+  private func priceSource(in gossip: some ReceiptSources) -> Peer? {
     guard gossip.features.contains(.history) else { return nil }
     let able = gossip.neighbours.filter { $0.features.contains(.history) && !failedPeers.contains($0.node) }
     let dialled = able.filter { $0.direction == .outbound }
@@ -125,7 +127,7 @@ struct ReceiptFetcher: Sendable {
   }
 
   private mutating func finishPrices(
-    hasFailed: Bool, gossip: GossipCore, now: Timestamp, into effects: inout [NodeEffect]
+    hasFailed: Bool, gossip: some ReceiptSources, now: Timestamp, into effects: inout [NodeEffect]
   ) {
     let missedFrom = max(pricesMissingSince ?? now, .zero)
     let knownFrom = hasFailed ? now : now - Retention.recentPriceMilliseconds
@@ -162,7 +164,8 @@ struct ReceiptFetcher: Sendable {
   /// - Parameter trades: nil if a receipt was invalid.
   /// - Returns: the trades that were asked for. They must be stored before the effects are carried out.
   mutating func verified(
-    _ trades: [Trade]?, on connection: UInt64, gossip: GossipCore, now: Timestamp, into effects: inout [NodeEffect]
+    _ trades: [Trade]?, on connection: UInt64, gossip: some ReceiptSources, now: Timestamp,
+    into effects: inout [NodeEffect]
   ) -> [Trade] {
     guard let transfer, transfer.connection == connection, let peer = gossip.peer(transfer.peer) else { return [] }
     var request = transfer.request

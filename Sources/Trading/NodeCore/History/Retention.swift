@@ -96,7 +96,9 @@ public struct Retention: Sendable {
   }
 
   /// Looks at a feed, and plans the next look; nil while it is live or entries of it are on their way.
-  mutating func review(_ feed: Feed, of author: NodeID, in exchange: Exchange, gossip: GossipCore, now: Timestamp)
+  mutating func review(
+    _ feed: Feed, of author: NodeID, in exchange: Exchange, gossip: some FeedActivity, now: Timestamp
+  )
     -> Verdict?
   {
     let end = Self.endOfLife(of: author, in: exchange, gossip: gossip, now: now)
@@ -113,7 +115,9 @@ public struct Retention: Sendable {
   }
 
   /// When a feed leaves the live market unless it grows. It follows from the feed, so that nodes compare the same ones.
-  static func endOfLife(of author: NodeID, in exchange: Exchange, gossip: GossipCore, now: Timestamp) -> Timestamp {
+  static func endOfLife(of author: NodeID, in exchange: Exchange, gossip: some FeedActivity, now: Timestamp)
+    -> Timestamp
+  {
     guard let feed = gossip.feeds.feed(of: author) else { return now + silenceMilliseconds }
     if let proven = gossip.proof(against: author)?.entries.map(\.time).min(), exchange.frozen.contains(author) {
       // A proof can bear any date, and must not keep its author in memory for years.
