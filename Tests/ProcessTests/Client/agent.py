@@ -31,7 +31,9 @@ async def main():
         job = (await call("launch", **task))["id"]
         while not await call("results", job=job):
             assert (await call("status", job=job, wait_seconds=1))["state"] != "failed", await call("logs", job=job)
-        subprocess.run([program, "worker", "--storage", storage, "--drain", "a test"], check=True)
+        providers_environment = {name: value for name, value in os.environ.items() if name != "P2PNODE_TOKEN"}
+        drain = [program, "worker", "--storage", storage, "--drain", "a test"]
+        subprocess.run(drain, env=providers_environment, check=True)
         while "status" not in (status := await call("status", job=job, wait_seconds=10)):
             assert status["state"] != "failed", await call("logs", job=job)
         assert status["state"] == "succeeded" and len(set(status["providers"])) == 2, status
