@@ -245,6 +245,8 @@ def owner_stays_in_control(lease):
     owner("connect", lease, token=speech.secret, succeeds=False)
     assert vision.job["id"] not in owner("jobs", token=speech.secret)
     assert json.loads(owner("token", "budget", "speech", "20/week", "--json"))["left_micros"] > 19_000_000
+    # On a fast machine, its earlier leases have ended as they began, and cost nothing.
+    speech("rent", "h100", "--for", "10m", "--yes", "--detach", "--later")
 
     shell = vision.start("ssh", lease, "echo open; cat")
     read_until(shell, "open")
