@@ -77,26 +77,34 @@ struct PlainWalk {
     var index = 0
   }
 
-  /// What the cheapest and then earliest feasible offer gives to `bid`, of which `remaining` GPUs are left.
+  /// What the best feasible offer gives to `bid`, of which `remaining` GPUs are left: by price, start and then priority.
   ///
-  /// - Parameter cursor: where the walk begins, and then where it ended: at the offer of the piece.
+  /// - Parameter cursor: where the walk begins. It moves to the first feasible offer.
   func match(
     _ bid: Bid, owner: NodeID, remaining: Int32, earliestStart: Slot, from cursor: inout Cursor
   ) -> Piece? {
     let smallest = min(bid.minimumGPUs, remaining)
     let limit = min(levels.count - 1, RectangleMarket.level(of: bid.price))
+    let soonestStart = max(bid.window.start.index, earliestStart.index)
+    var latestEnd = bid.window.end.index
+    var best: Piece?
     while cursor.level <= limit {
       let level = cursor.level
       for index in cursor.index..<levels[level].count where levels[level][index].gpus >= smallest {
-        let start = max(levels[level][index].start, bid.window.start.index, earliestStart.index)
-        let end = min(levels[level][index].end, bid.window.end.index)
+        let start = max(levels[level][index].start, soonestStart)
+        let end = min(levels[level][index].end, latestEnd)
         guard end - start >= bid.durationSlots, levels[level][index].priority.owner != owner else { continue }
         let listing = levels[level][index]
-        if let piece = piece(of: listing, from: start, to: end, bid.durationSlots, smallest, remaining) {
-          cursor.index = index
-          return piece
+        guard let piece = piece(of: listing, from: start, to: end, bid.durationSlots, smallest, remaining) else {
+          continue
         }
+        if best == nil { cursor.index = index }
+        if piece.slots.start.index == soonestStart { return piece }
+        best = piece
+        // The rest of this level wins only with an earlier start.
+        latestEnd = piece.slots.end.index - 1
       }
+      if let best { return best }
       cursor = Cursor(level: level + 1)
     }
     return nil

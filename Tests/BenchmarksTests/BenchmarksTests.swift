@@ -242,4 +242,13 @@ private func report(_ arguments: String...) async throws -> Report {
     walk.remove(dear.id)
     #expect(walk.fill(bid, earliestStart: first) == [])
   }
+
+  @Test("the book and the plain walk give the same fills", arguments: [RectangleWorkload.Kind.wholeBids, .splitBids])
+  func agreement(kind: RectangleWorkload.Kind) throws {
+    var workload = RectangleWorkload(kind, .quick, seed: 1)
+    // It stops the process at the first difference.
+    workload.run()
+    let filled = try #require(workload.rows.first { $0.name.hasSuffix("/filled") })
+    #expect(filled.value > 0)
+  }
 }
