@@ -98,6 +98,8 @@ def use_team(owner: User, member: User) -> None:
     created = owner.run("p2pnode token create --name vision --spend 200/month")
     token = re.findall(r"p2pt_[0-9a-f]{64}", created)[0]
     use_library(owner, repr(token))
+    # The node keeps running, and has to find its program for each member's command.
+    owner.run("pip install --no-index --no-deps --force-reinstall /wheels/p2pnode-*-manylinux*.whl")
     for user in (owner, member):
         user.run(f"p2pnode login 'http://{TEAM_ADDRESS}/#token={token}'")
         assert "vision" in user.run("p2pnode token")

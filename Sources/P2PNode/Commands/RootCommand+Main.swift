@@ -1,6 +1,7 @@
 import ArgumentParser
 import Glibc
 import NodeAPI
+import Programs
 
 extension P2PNode {
   private static var commands: [CommandConfiguration] {
@@ -23,6 +24,7 @@ extension P2PNode {
   static func main() async {
     _ = PassphraseSource.inherited
     _ = InheritedToken.secret
+    _ = Program.ownPath
     let words = RemoteUser.current?.session.request.words ?? Array(CommandLine.arguments.dropFirst())
     if let help = RootHelp.text(for: words) { return Terminal.write(help, to: .output) }
     if let complaint = complaint(about: words) {

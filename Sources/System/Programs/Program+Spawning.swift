@@ -18,12 +18,14 @@ extension Program {
   }
 
   /// The path of this program. After an upgrade, the new version is there.
-  package static var ownPath: String {
+  ///
+  /// A program that runs for long has to read it at its start, because pip renames the old folder before deleting it.
+  package static let ownPath: String = {
     let path = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? "p2pnode"
     // Linux appends this once the file has been replaced.
     let mark = " (deleted)"
     return path.hasSuffix(mark) ? String(path.dropLast(mark.count)) : path
-  }
+  }()
 
   /// The path of an installed program, or nil if there is none.
   package static func find(_ name: String) -> String? {

@@ -44,7 +44,7 @@ struct OwnersShell {
 extension OwnersShell {
   /// The shell of this process's owner.
   init(environment: [String: String]) {
-    let own = URL(fileURLWithPath: "/proc/self/exe").resolvingSymlinksInPath().path
+    let own = Program.ownPath
     let found = Program.find("p2pnode").map { URL(fileURLWithPath: $0).resolvingSymlinksInPath().path }
     self.init(account: Self.account(environment: environment), program: own, isInSearchPath: found == own)
   }
