@@ -44,6 +44,7 @@ struct RestoreCommand: ReportingCommand {
 
   private func restore(_ source: BackupSource) async throws {
     let secret = try await install(source)
+    data.directory.warnAboutFileSystem()
     let report = RestoreReport(source: source, directory: data.directory)
     guard !noStart else { return try report.showWithoutNode() }
     Terminal.write("Asking the market for what has happened since. This takes about a minute.", to: .error)

@@ -76,7 +76,7 @@ struct NodeSetup: ParsableArguments {
 
   /// Prints the node, its market and, if it has a public address, the invitation.
   func report(node: NodeID, in genesis: Genesis, addresses: MarketAddresses, advice: [String]) throws {
-    if let warning = data.directory.fileSystemWarning { Terminal.write("warning: \(warning)", to: .error) }
+    data.directory.warnAboutFileSystem()
     let path = data.directory.path
     let invitation = addresses.own.map { Invitation(address: $0, network: genesis.networkID) }
     let document = Document(

@@ -31,6 +31,7 @@ struct BackgroundNode {
     guard access(directory.identityFile, F_OK) == 0 else {
       throw JobError("there is no node in \(directory.path). Join a market first: p2pnode join INVITATION")
     }
+    directory.warnAboutFileSystem()
     try await start(passphrase: passphrase.readVerified(opening: directory))
     return true
   }
