@@ -19,7 +19,8 @@ struct DataOption: ParsableArguments {
 
   func validate() throws {
     guard path != nil, RemoteUser.current != nil else { return }
-    throw ValidationError("--data names a node on this computer, but you are logged in to your team's")
+    throw ValidationError(
+      "--data names a node on this computer, but you are logged in to your team's. First run: p2pnode logout")
   }
 
   /// The directory that the option or `P2PNODE_DATA` names.

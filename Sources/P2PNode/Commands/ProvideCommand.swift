@@ -59,7 +59,7 @@ struct ProvideCommand: ReportingCommand {
   }
 
   func perform() async throws {
-    guard geteuid() == 0 else { throw JobError("only root can run renters' containers. Run: sudo p2pnode provide") }
+    guard geteuid() == 0 else { throw JobError("only root can run renters' containers. Run this command with sudo.") }
     guard yes || Terminal.isInteractive else {
       throw JobError("there is no terminal to ask questions on. Add --yes to accept the suggested answers.")
     }

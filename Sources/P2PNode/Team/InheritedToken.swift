@@ -24,7 +24,8 @@ enum InheritedToken {
     let name = type(of: command).configuration.commandName ?? "this command"
     guard name != "help" else { return }
     guard RemoteUser.current == nil || RemoteUser.mayRun(command) else {
-      throw JobError("\(name) runs only on the node's own computer; ask its owner")
+      throw JobError(
+        "\(name) runs only on the node's own computer. Ask its owner, or run `p2pnode logout` to use your own")
     }
     guard !actsForNobody(command) else { return }
     // On the node's socket anything else would count as the owner.
