@@ -55,6 +55,8 @@ final class Member: Sendable {
     try IdentityFile.create(
       identity, inDirectory: directory, passphrase: SecretBytes(copying: Array(Self.passphrase.utf8)), cost: .minimal)
     try FileManager.default.copyItem(atPath: networkFile, toPath: "\(directory)/network.json")
+    // Without any settings, a node that has lost its store must assume that they named a worker.
+    try "# It sells without a worker.\n".write(toFile: "\(directory)/config.yaml", atomically: true, encoding: .utf8)
     address = try LoopbackPort.findFree().description
     machine =
       if let faults {

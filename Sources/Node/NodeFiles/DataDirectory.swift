@@ -18,6 +18,8 @@ package struct DataDirectory: Hashable, Sendable {
   package var identityFile: String { IdentityFile.path(inDirectory: path) }
   /// The settings, an optional file.
   package var configurationFile: String { file("config.yaml") }
+  /// When that file was last changed; nil if there is none.
+  package var configuredMs: Int64? { FileVersion(of: configurationFile)?.modifiedMs }
   /// The console's history.
   package var historyFile: String { file("history") }
   /// The feeds.

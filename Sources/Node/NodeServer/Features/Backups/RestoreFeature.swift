@@ -103,10 +103,11 @@ struct RestoreFeature: NodeFeature, NoticeSource {
     }
   }
 
-  /// A backup's settings say whether there was a worker. Without them, earlier offers and sales suggest it.
+  /// Settings from before the restore say whether there was a worker. Without them, earlier offers and sales suggest it.
   @LedgerActor private func lacksWorker(since restoreTime: Timestamp, now: Timestamp) async -> Bool {
     if let worker = leases.worker { return !worker.isConnected && leases.machine.status == nil }
     guard review(at: now).wasFromKey else { return false }
+    if let configuredMs = context.directory.configuredMs, configuredMs < restoreTime.milliseconds { return false }
     let sold = ledger.liveSales.filter { $0.terms.provider == leases.own && now < $0.terms.end }
     if sold.contains(where: ledger.predatesRestore) { return true }
     return await context.node.read { core, _ in
