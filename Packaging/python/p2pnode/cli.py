@@ -58,9 +58,7 @@ def run(words: list[str]) -> int:
     if name == "login":
         return log_in(words[1:])
     if name == "logout":
-        argparse.ArgumentParser("p2pnode logout", description="Forget the node and the token.").parse_args(words[1:])
-        login_file().unlink(missing_ok=True)
-        return 0
+        return log_out(words[1:])
 
     login = None if name == "mcp" else Login.find(allows_unencrypted=words[:2] == ["connect", "--allow-unencrypted"])
     if login is None and (program := native.find_program()):
@@ -70,8 +68,14 @@ def run(words: list[str]) -> int:
         return 0
     if name == "mcp":
         raise Refused("mcp needs the program p2pnode, with a node on this computer")
+    if words == ["--version"]:
+        print(f"{own_version()} (client for a team's node)")
+        return 0
     if login is None:
-        raise Refused("you are not logged in. Ask the owner of your team's node for a link, and run: p2pnode login")
+        raise Refused(
+            "you are not logged in. Ask the owner of your team's node for a link, and run `p2pnode login`. "
+            "A node of your own needs the wheel for Linux"
+        )
     if name == "ssh-config":
         return configure_ssh(login, words[1:])
     return run_on_node(login, words)
@@ -89,6 +93,25 @@ def log_in(words: list[str]) -> int:
         login.save()
         print(f"You are logged in to {login.address}. To rent a machine: p2pnode rent", file=sys.stderr)
     return status
+
+
+def log_out(words: list[str]) -> int:
+    argparse.ArgumentParser("p2pnode logout", description="Forget the node and the token.").parse_args(words)
+    login_file().unlink(missing_ok=True)
+    # Its hosts would hide those of a node on this computer.
+    ssh.hosts_file().unlink(missing_ok=True)
+    print("You are logged out.", file=sys.stderr)
+    return 0
+
+
+def own_version() -> str:
+    # This takes long to import.
+    from importlib import metadata
+
+    try:
+        return metadata.version("p2pnode")
+    except metadata.PackageNotFoundError:
+        return "development"
 
 
 def configure_ssh(login: Login, words: list[str]) -> int:

@@ -60,10 +60,15 @@ def hosts_text(login: Login) -> str:
     return f"Host {HOST_PREFIX}*\n" + "".join(lines)
 
 
+def hosts_file() -> Path:
+    """ssh skips an included file that does not exist."""
+    return client_folder() / "ssh_config"
+
+
 def install_hosts(login: Login) -> Path:
     """Makes the user's ssh configuration include the hosts, and returns its path."""
     public_key()
-    hosts = client_folder() / "ssh_config"
+    hosts = hosts_file()
     replace_file(hosts, hosts_text(login).encode())
     # The file may be a link into a repository of settings.
     configuration = (Path.home() / ".ssh" / "config").resolve()

@@ -82,6 +82,17 @@ class PackageTests(unittest.TestCase):
             self.assertRaises(Refused, Login.from_link, f"{address}/#token={TOKEN}")
             Login.from_link(f"{address}/#token={TOKEN}", allows_unencrypted=True)
 
+    def test_logging_out_removes_the_hosts(self):
+        configuration = ssh.install_hosts(Login("https://example.org", TOKEN))
+        resolve = ["ssh", "-G", "-T", "-F", configuration, "lease-52c1"]
+        self.assertIn(b"proxycommand", subprocess.check_output(resolve))
+        subprocess.run([sys.executable, "-m", "p2pnode", "logout"], check=True)
+        self.assertNotIn(b"proxycommand", subprocess.check_output(resolve))
+
+    def test_the_version_needs_no_login(self):
+        line = [sys.executable, "-m", "p2pnode", "--version"]
+        self.assertIn(b"(client for", subprocess.check_output(line, env=os.environ | {"PATH": str(self.home)}))
+
     def test_the_program_is_not_hidden(self):
         shutil.copy(shutil.which("echo"), self.home / "p2pnode")
         line = [sys.executable, "-m", "p2pnode", "mcp"]
