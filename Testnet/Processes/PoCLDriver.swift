@@ -50,10 +50,19 @@ public struct PoCLDriver: Sendable {
       directory: folder, options: options + ["--image", image], alsoRemoving: description)
   }
 
+  /// The fake NVML is written in Swift, and a release brings no shared runtime into the container.
+  private func swiftRuntime() throws -> [(String, String)] {
+    let libraries = try Program.run("ldd", [folder + "/libnvidia-ml.so.1"]).split(separator: " ")
+    let cores = libraries.filter { $0.hasSuffix("/libswiftCore.so") }
+    let folders = cores.map { URL(fileURLWithPath: String($0)).deletingLastPathComponent().path }
+    return folders.map { ($0, $0) }
+  }
+
   private func specification() throws -> [String: Any] {
     let node = folder + "/nvidia0"
     try Program.run("mknod", ["--mode", "666", node, "c", "1", "3"])
-    let files = mounts + [(try cudaLibrary("libcuda", answering: 0), "/usr/lib/libcuda.so.1")]
+    let cuda = try cudaLibrary("libcuda", answering: 0)
+    let files = try mounts + [(cuda, "/usr/lib/libcuda.so.1")] + swiftRuntime()
     let edits: [String: Any] = [
       "deviceNodes": [["path": node]], "env": ["POCL_MAX_PTHREAD_COUNT=1"],
       "mounts": files.map { ["hostPath": $0, "containerPath": $1, "options": ["ro", "bind"]] as [String: Any] },
