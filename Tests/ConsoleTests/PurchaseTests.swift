@@ -58,6 +58,15 @@ struct PurchaseTests {
     #expect(attended.terms.unattendedMs == 0 && attended.details.contains("Keep your computer awake"))
   }
 
+  @Test("a plan does not blame a provider for terms that the node lacks")
+  func unknownTerms() {
+    let unsupported = plan { $0.terms?.unattendedKeepMs = nil }
+    #expect(unsupported.details.contains("cannot run a lease unattended"))
+    let unknown = plan { $0.terms = nil }
+    #expect(unknown.details.contains("terms are unknown"))
+    #expect(!unknown.details.contains("cannot run a lease unattended"))
+  }
+
   @Test("a wallet pays ahead by default only to a provider that returns advances", arguments: [true, false])
   func advance(isReturned: Bool) {
     var piece = plan().quote

@@ -32,6 +32,28 @@ extension NodeProcessTests {
       return node
     }
 
+    @Test("a plan has the terms of a provider whose first offer has overtaken them")
+    func lateTerms() async throws {
+      try await TestMarket.with { market in
+        let (provider, renter) = (try market.node("provider"), try market.node("renter"))
+        try provider.configure("profile: {name: Attic}\n")
+        try await renter.start()
+        let id = try await provider.start(peers: [try await renter.address()]).node
+        // A bid publishes the name alone. The profile with the terms then has to wait for its turn.
+        _ = try await provider.client.place(.bid(gpus: 1, priceMicros: 500_000))
+        try await eventually("the renter has the name") { try await renter.client.call(API.profile, id).name != nil }
+        _ = try await provider.client.place(.offer(gpus: 2, priceMicros: 1_000_000))
+
+        var request = PurchaseRequest(
+          machines: [MachineRequest(gpuClasses: [Self.gpuClass], gpus: 1)], durationMs: 60_000)
+        request.byHand = true
+        let plan = try await eventually("there is a plan") { [request] in
+          try await renter.client.call(API.planPurchase, body: request).plans.first
+        }
+        #expect(plan.quote.terms != nil)
+      }
+    }
+
     @Test("the book shows the machines, and a bid gets one that is large enough, also after an amend and a restart")
     func chosen() async throws {
       try await TestMarket.with { market in

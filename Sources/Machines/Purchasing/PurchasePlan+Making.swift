@@ -82,6 +82,7 @@ extension PurchasePlan {
       return "Provider \(providerName) may need \(wait) to free its GPUs, so rent them for longer than that."
     }
     guard request.machineCount == 1 || quote.terms?.connectsLeases == true else {
+      guard quote.terms != nil else { return "Your node does not know the terms of provider \(providerName)." }
       return "Provider \(providerName) does not connect its machines with each other."
     }
     guard admission == .refused || (admission == .covered && !isCovered) else { return nil }
@@ -104,7 +105,10 @@ extension PurchasePlan {
   private func absenceNote(isUnattended: Bool) -> String {
     guard terms.unattendedMs > 0 else {
       let isUnsupported = isUnattended && quote.terms?.unattendedKeepMs == nil
-      let lease = isUnsupported ? "this provider cannot run a lease unattended, so it" : "the lease"
+      let cause =
+        quote.terms == nil
+        ? "this provider's terms are unknown, so the lease" : "this provider cannot run a lease unattended, so it"
+      let lease = isUnsupported ? cause : "the lease"
       let reason = quote.keepsAdvance ? " This provider's outdated node would not return an unused advance." : ""
       return "Keep your computer awake: \(lease) pauses while your node is off." + reason
     }

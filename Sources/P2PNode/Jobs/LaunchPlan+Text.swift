@@ -72,9 +72,10 @@ extension LaunchPlan {
   }
 
   private var attendanceReason: String {
-    guard document.terms?.unattendedKeepMs != nil else { return " (this provider does not support it)" }
+    guard let terms = document.terms else { return " (this provider's terms are unknown)" }
+    guard terms.unattendedKeepMs != nil else { return " (this provider does not support it)" }
     let isOneStep = job.task.unattendedMs.map { $0 <= job.task.stepMs } ?? false
-    guard isOneStep, isPaidByDeposit, document.terms?.earlyEnd == .timeUsed else { return "" }
+    guard isOneStep, isPaidByDeposit, terms.earlyEnd == .timeUsed else { return "" }
     return " (your wallet prepays only if --for is longer than a step of \(span(job.task.stepMs)))"
   }
 

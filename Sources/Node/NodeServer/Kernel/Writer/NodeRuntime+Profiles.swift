@@ -24,6 +24,8 @@ extension NodeRuntime {
   }
 
   nonisolated static let rollCallTimeout: Duration = .seconds(10)
+  private nonisolated static let termsTimeout: Duration =
+    .milliseconds(ProfileSchedule.pauseMilliseconds) + .seconds(4)
 
   /// Has nodes called, and returns when the presence of the first few is known.
   func callRoll(_ nodes: [NodeID], awaiting count: Int) async {
@@ -43,15 +45,26 @@ extension NodeRuntime {
   func waitForProfiles(of nodes: [NodeID]) async {
     await waitUntil(atMost: .seconds(2)) { $0.missingProfiles(of: nodes).isEmpty }
   }
+
+  /// Returns when a provider's terms are known, or after a short time. They can trail its first offer, because a node
+  /// pauses between two profiles.
+  func waitForTerms(of provider: NodeID) async {
+    fetchProfiles(of: [provider])
+    await waitUntil(atMost: Self.termsTimeout) { core in
+      core.profile(of: provider)?.profile.terms != nil || !core.mayHaveProfile(provider)
+    }
+  }
 }
 
 extension NodeCore {
-  /// The nodes whose profiles could still arrive: not those without a feed, or with a version that has no profiles.
+  /// The nodes whose profiles could still arrive.
   fileprivate func missingProfiles(of nodes: [NodeID]) -> [NodeID] {
-    let older = Set(peers.filter { $0.hasGreeted && !$0.features.contains(.bulletins) }.map(\.node))
-    return nodes.filter { node in
-      let canPublish = node != own && !older.contains(node) && feeds.head(of: node).sequence > 0
-      return canPublish && board.profile(of: node) == nil
-    }
+    nodes.filter { board.profile(of: $0) == nil && mayHaveProfile($0) }
+  }
+
+  /// False for this node, one without a feed, and one whose version has no profiles.
+  fileprivate func mayHaveProfile(_ node: NodeID) -> Bool {
+    if let peer = peer(node), peer.hasGreeted, !peer.features.contains(.bulletins) { return false }
+    return node != own && feeds.head(of: node).sequence > 0
   }
 }
