@@ -60,6 +60,34 @@ extension NodeProcessTests {
       }
     }
 
+    @Test("a provider that is restored from its key is reminded of its worker, until it says that it had none")
+    func workerReminder() async throws {
+      try await TestMarket.with { market in
+        let (provider, peer) = (try market.node("provider"), try market.node("peer"))
+        try await peer.start()
+        let address = try await peer.address()
+        try await provider.start(peers: [address])
+        _ = try await provider.client.place(.offer(gpus: 2, priceMicros: 1_000_000))
+        try await agreement(of: [provider, peer])
+        #expect(try await provider.stop() == .status(0))
+
+        let key = market.directory.file("identity.key")
+        try await copy(provider.file("identity.key"), to: key)
+        try FileManager.default.removeItem(atPath: provider.directory)
+        let restored = try await provider.restore(key, "--market", market.networkFile)
+        try #require(restored.isSuccess, "\(restored)")
+        try await provider.start(peers: [address])
+        func isReminded() async throws -> Bool {
+          let toDo = try await provider.client.call(API.status).restore?.toDo ?? []
+          return toDo.contains { $0.contains("restore --dismiss worker") }
+        }
+        try await eventually("the provider is reminded") { try await isReminded() }
+        let dismissed = try await provider.restore("--dismiss", "worker")
+        #expect(dismissed.isSuccess, "\(dismissed)")
+        #expect(try await !isReminded())
+      }
+    }
+
     /// A stopped node that has written to its feed, and whose directory was then replaced with a copy.
     private func restoredNode(in market: TestMarket) async throws -> TestNode {
       let node = try market.node("node")

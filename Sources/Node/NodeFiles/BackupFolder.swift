@@ -46,8 +46,11 @@ package struct BackupFolder: Hashable, Sendable {
 }
 
 extension DataDirectory {
-  /// The leases about which the owner wants no more reminders after a restore.
-  package var dismissedLeasesFile: StateFile<[String]> {
+  /// The subject of the reminder to set up a worker after a restore. The other reminders have a lease's id.
+  package static let workerReminder: String = "worker"
+
+  /// The subjects about which the owner wants no more reminders after a restore.
+  package var dismissedRemindersFile: StateFile<[String]> {
     StateFile(resolve("dismissed.json"), version: 1, onDamage: .setAside { _ in })
   }
 

@@ -2,6 +2,7 @@ import Files
 import Foundation
 import Market
 import NodeCrypto
+import Running
 
 /// The directory that holds one node: its identity, its network, its store and its socket.
 package struct DataDirectory: Hashable, Sendable {
@@ -19,7 +20,9 @@ package struct DataDirectory: Hashable, Sendable {
   /// The settings, an optional file.
   package var configurationFile: String { file("config.yaml") }
   /// When that file was last changed; nil if there is none.
-  package var configuredMs: Int64? { FileVersion(of: configurationFile)?.modifiedMs }
+  package var configurationTime: ComputerTime? {
+    FileVersion(of: configurationFile).map { ComputerTime(milliseconds: $0.modifiedMs) }
+  }
   /// The console's history.
   package var historyFile: String { file("history") }
   /// The feeds.

@@ -24,7 +24,9 @@ struct RestoreCommand: ReportingCommand {
   @Flag(help: "Set aside a node that has already run in the data directory.") var replace: Bool = false
   @Flag(help: "Only put the files in place, for a node that a service starts.") var noStart: Bool = false
   @Option(
-    help: ArgumentHelp("Instead of restoring, stop the reminder that nothing saves this lease.", valueName: "lease"))
+    help: ArgumentHelp(
+      "Instead of restoring, stop the reminder that nothing saves this lease. Use `worker` if you sell without one.",
+      valueName: "lease"))
   var dismiss: String?
   @OptionGroup var data: DataOption
   @OptionGroup var passphrase: PassphraseOption
@@ -99,9 +101,18 @@ struct RestoreCommand: ReportingCommand {
   }
 
   private func dismissReminder(about typed: String) async throws {
+    if typed == DataDirectory.workerReminder {
+      try noteDismissal(of: typed)
+      try Terminal.say("You get no more reminders to set up a worker, unless your settings name one.")
+      return
+    }
     let lease = try await data.client.call(API.lease, LeaseDocument.digits(of: typed))
-    let file = data.directory.dismissedLeasesFile
-    try file.save((file.load() ?? []) + [lease.id])
+    try noteDismissal(of: lease.id)
     try Terminal.say("Lease \(lease.name) stays as it is, and you get no more reminders about its files.")
+  }
+
+  private func noteDismissal(of subject: String) throws {
+    let file = data.directory.dismissedRemindersFile
+    try file.save((file.load() ?? []) + [subject])
   }
 }

@@ -81,10 +81,11 @@ struct RestoreFeature: NodeFeature, NoticeSource {
     var notices = await orphanNotices(now: now) + balanceNotices
     guard review(at: now).isRecent else { return notices }
     if await lacksWorker(since: restoreTime, now: now) {
+      let alternative = leases.worker == nil ? " If you never had one, run `p2pnode restore --dismiss worker`." : ""
       let message =
         "Your node was restored, and no worker runs its leases. Run `sudo p2pnode provide` with the options that you "
         + "used before, such as a choice of GPUs. Until then, renters cannot log in, and ended leases may show as open."
-      notices.append(Notice(.restore, subject: "worker", message))
+      notices.append(Notice(.restore, subject: DataDirectory.workerReminder, message + alternative))
     }
     if review(at: now).wasFromKey, review(at: now).lacksWallet {
       notices.append(
@@ -107,7 +108,10 @@ struct RestoreFeature: NodeFeature, NoticeSource {
   @LedgerActor private func lacksWorker(since restoreTime: Timestamp, now: Timestamp) async -> Bool {
     if let worker = leases.worker { return !worker.isConnected && leases.machine.status == nil }
     guard review(at: now).wasFromKey else { return false }
-    if let configuredMs = context.directory.configuredMs, configuredMs < restoreTime.milliseconds { return false }
+    if let changed = context.directory.configurationTime, changed.assumedNodeMs < restoreTime.milliseconds {
+      return false
+    }
+    if await isWorkerReminderDismissed() { return false }
     let sold = ledger.liveSales.filter { $0.terms.provider == leases.own && now < $0.terms.end }
     if sold.contains(where: ledger.predatesRestore) { return true }
     return await context.node.read { core, _ in
@@ -115,6 +119,14 @@ struct RestoreFeature: NodeFeature, NoticeSource {
         $0.isOpen && $0.order.side == .offer && $0.order.priority.time < restoreTime
       }
     }
+  }
+
+  /// If the file cannot be read, the reminder stays.
+  private func isWorkerReminderDismissed() async -> Bool {
+    let dismissed = try? await NIOThreadPool.singleton.runIfActive {
+      try context.directory.dismissedRemindersFile.load()
+    }
+    return dismissed?.contains(DataDirectory.workerReminder) ?? false
   }
 
   @LedgerActor private func orphanNotices(now: Timestamp) async -> [Notice] {
@@ -139,7 +151,7 @@ struct RestoreFeature: NodeFeature, NoticeSource {
     let statuses = try WorkspaceFolder.all(in: context.directory).compactMap { try $0.status() }
     let saved = statuses.filter(\.looksAfterLease).map(\.lease)
     let ofJobs = OpenJobs(in: context.directory).unfinished.flatMap { JobDocument($0).leases }
-    let dismissed = try context.directory.dismissedLeasesFile.load() ?? []
+    let dismissed = try context.directory.dismissedRemindersFile.load() ?? []
     return Set((saved + ofJobs + dismissed).compactMap { TradeID(hex: $0) })
   }
 }
