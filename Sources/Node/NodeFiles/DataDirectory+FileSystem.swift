@@ -29,6 +29,6 @@ extension DataDirectory {
     }
     return "\(path) is on a network file system (\(type)), where the node's database can be damaged and a second "
       + "computer can start the same node. Move it to a local disk, and set P2PNODE_DATA to its new path. "
-      + "If the node has never placed an order, run `p2pnode key resume` once it has started there"
+      + "If its key has never placed an order on any computer, run `p2pnode key resume` once it has started there"
   }
 }
