@@ -79,7 +79,8 @@ extension ContainerTests {
         let renter = rental.renter
         let first = try await rental.rent("h100", "--workspace", "thesis")
         _ = try await rental.shell(first, "cd /workspace && python3 -m venv --without-pip env")
-        let terminal = try await TerminalSession([NodeBinary.path, "ssh", "--data", renter.directory, first.name])
+        let ssh = [NodeBinary.path, "ssh", "--data", renter.directory, first.name]
+        let terminal = try await TerminalSession(["sh", "-c", "\"$@\"; exec cat", "sh"] + ssh)
         try await terminal.see("the greeting") { $0.joined().contains("runs until") }
         try await terminal.type(
           "env/bin/python -c 'print(6 * 7); open(\"result\", \"w\").write(input()); print(7 * 8)'")
@@ -95,6 +96,9 @@ extension ContainerTests {
         try await terminal.type("trained")
         try await terminal.press("Enter")
         try await terminal.see("that the program has finished") { $0.contains("56") }
+        try await terminal.type("exit")
+        try await terminal.press("Enter")
+        try await terminal.see("the reminder") { $0.joined().contains("you still pay for it") }
 
         let stopped = try await renter.command("workspace", "thesis", "stop")
         #expect(stopped.exit == .status(0) && stopped.output.contains("stopped"), "\(stopped)")

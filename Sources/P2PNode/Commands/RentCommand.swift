@@ -63,7 +63,7 @@ struct RentCommand: ReportingCommand {
 
   private func advice(for lease: LeaseDocument) -> String {
     let saving = options.workspace.map { "To save and stop: \(data.directory.typed("workspace \($0) stop"))" }
-    return saving ?? "To end it: \(data.directory.typed("end \(lease.name)"))"
+    return saving ?? data.directory.endingAdvice(for: lease)
   }
 
   private func folder(ofWorkspace name: String) throws -> WorkspaceFolder {

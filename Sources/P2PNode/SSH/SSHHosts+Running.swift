@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import NodeAPI
 import NodeConsole
+import NodeFiles
 import Programs
 
 /// Running `ssh` for the person at the terminal.
@@ -13,6 +14,7 @@ extension SSHHosts {
   func logIn(to lease: LeaseDocument, _ words: [String], advice: String? = nil) async throws -> Never {
     if let remote = RemoteUser.current {
       try await remote.logIn(to: lease, self, shell: LastingShell(greeting: try await greeting(for: lease, advice)))
+      await remindThatLeaseContinues(lease, advice: advice)
       throw ExitCode.success
     }
     // The options turn forwarding off in any case. This only spares `connect` a refusal.
@@ -26,7 +28,18 @@ extension SSHHosts {
       onlyForwards
       ? LastingConnection(self, words: words)
       : LastingConnection(self, words: words, shell: LastingShell(greeting: try await greeting(for: lease, advice)))
-    throw ExitCode(try await connection.run(to: lease))
+    let status = try await connection.run(to: lease)
+    if !onlyForwards { await remindThatLeaseContinues(lease, advice: advice) }
+    throw ExitCode(status)
+  }
+
+  /// Leaving a shell is easily taken for the end of the rental. A node that cannot be asked must not hide ssh's status.
+  private func remindThatLeaseContinues(_ first: LeaseDocument, advice: String?) async {
+    guard let lease = try? await client.leaseWithMachine(of: first.id), !lease.isOver, lease.isEnding != true else {
+      return
+    }
+    let ending = advice ?? directory.endingAdvice(for: lease)
+    Terminal.write("Lease \(lease.name) is still running, and you still pay for it. \(ending)", to: .error)
   }
 
   private func greeting(for lease: LeaseDocument, _ advice: String?) async throws -> String {
@@ -60,4 +73,8 @@ extension SSHHosts {
     case nil: return 1
     }
   }
+}
+
+extension DataDirectory {
+  func endingAdvice(for lease: LeaseDocument) -> String { "To end it: \(typed("end \(lease.name)"))" }
 }
