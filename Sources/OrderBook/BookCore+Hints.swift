@@ -172,12 +172,12 @@ struct Need {
   /// What reaches its length.
   let threshold: UInt64
 
-  /// What `bid` needs; it has at least one slot, and its window has room for it.
-  init(_ bid: borrowing Taker, _ scale: TimeScale) {
+  /// What `bid` needs to start by `lastStart`, which is within its window. It has at least one slot.
+  init(_ bid: borrowing Taker, lastStart: Int64, _ scale: TimeScale) {
     gpus = max(1, bid.minimumGPUs)
     gpuRow = StartSummary.gpuRow(gpus)
     slots = bid.slots
-    lastStart = bid.end - Int64(bid.slots)
+    self.lastStart = lastStart
     earliestEnd = bid.start + Int64(bid.slots)
     firstBucket = scale.bucket(bid.start)
     lastBucket = min(scale.bucket(lastStart), firstBucket + 255)

@@ -16,44 +16,24 @@ extension BookCore {
     guard taker.isBid else {
       return searchBids(taker, context, ladder: Self.ladderIndex(of: taker.classes[0], isBid: true))
     }
-    guard let cheapest = searchOffers(taker, context, from: .min, planned: planned, vain: &vain) else { return nil }
-    return cheapest.start > taker.start ? earliest(atPriceOf: cheapest, taker, context, planned: planned) : cheapest
-  }
-
-  /// Searches the offers of one price again, in a window that ends earlier each time.
-  private func earliest(
-    atPriceOf first: Candidate, _ taker: borrowing Taker, _ context: borrowing MatchContext,
-    planned: borrowing [Int32: CapacityCalendar]
-  ) -> Candidate {
-    var best = first
-    var sooner = copy taker
-    sooner.limit = first.rank
-    var vain = VainHints()
-    while true {
-      sooner.end = best.start - 1 + Int64(taker.slots)
-      guard let found = searchOffers(sooner, context, from: first.rank, planned: planned, vain: &vain) else {
-        return best
-      }
-      best = found
-    }
-  }
-
-  /// - Parameter lowestRank: no cheaper offer can trade.
-  @inline(__always)
-  private func searchOffers(
-    _ taker: borrowing Taker, _ context: borrowing MatchContext, from lowestRank: Int64,
-    planned: borrowing [Int32: CapacityCalendar], vain: inout VainHints
-  ) -> Candidate? {
     var best: Candidate?
     // An offer is in one ladder only: the best of several ladders is the best of each one's best.
     for gpuClass in taker.classes {
-      let found = searchOffers(
-        taker, context, ladder: Self.ladderIndex(of: gpuClass, isBid: false), from: lowestRank, planned: planned,
-        better: best,
-        vain: &vain)
-      best = found ?? best
+      let ladder = Self.ladderIndex(of: gpuClass, isBid: false)
+      let limit = best?.rank ?? taker.limit
+      guard let found = searchOffers(taker, context, ladder: ladder, limit: limit, planned: planned, vain: &vain) else {
+        continue
+      }
+      if let best, isBetter(best, than: found) { continue }
+      best = found
     }
     return best
+  }
+
+  private func isBetter(_ one: Candidate, than other: Candidate) -> Bool {
+    if one.rank != other.rank { return one.rank < other.rank }
+    if one.start != other.start { return one.start < other.start }
+    return precedes(one.slot, other.slot)
   }
 
   /// Brings the hints that promised `taker` too much back to the truth.
@@ -62,68 +42,77 @@ extension BookCore {
     for index in 0..<vain.count { refreshRow(gpuRow, of: vain[index]) }
   }
 
-  /// The best offer of a ladder, if it is better than `better`.
+  /// The best offer so far on the way through a ladder, and what it takes to beat it.
+  private struct LadderSearch {
+    var best: Candidate?
+    /// The highest rank that is still of use.
+    var limit: Int64
+    var need: Need
+  }
+
+  /// The best offer of a ladder up to a rank. After a find, it continues through that price for an earlier start.
   private func searchOffers(
-    _ taker: borrowing Taker, _ context: borrowing MatchContext, ladder: Int, from lowestRank: Int64,
-    planned: borrowing [Int32: CapacityCalendar], better: Candidate?, vain: inout VainHints
+    _ taker: borrowing Taker, _ context: borrowing MatchContext, ladder: Int, limit: Int64,
+    planned: borrowing [Int32: CapacityCalendar], vain: inout VainHints
   ) -> Candidate? {
-    guard ladder < ladders.count, taker.slots >= 1, taker.start <= taker.end - Int64(taker.slots) else { return nil }
-    let need = Need(taker, scale)
-    let limit = min(taker.limit, better?.rank ?? .max)
+    let lastStart = taker.end - Int64(taker.slots)
+    guard ladder < ladders.count, taker.slots >= 1, taker.start <= lastStart else { return nil }
+    var search = LadderSearch(limit: limit, need: Need(taker, lastStart: lastStart, scale))
     for index in ladders[ladder].indices {
       let shelf = ladders[ladder][index]
-      guard mayServe(blocks[shelf].hints, need) else { continue }
+      if blocks.key(shelf, 0).rank > search.limit { break }
+      guard mayServe(blocks[shelf].hints, search.need) else { continue }
       var isShelfVain = true
       for position in 0..<blocks[shelf].count {
         let leaf = blocks.member(shelf, position)
-        if blocks.key(shelf, position).rank > limit { return nil }
-        if position + 1 < blocks[shelf].count, blocks.key(shelf, position + 1).rank < lowestRank { continue }
-        guard mayServe(blocks[leaf].hints, need) else { continue }
-        switch best(of: leaf, for: taker, need, context, planned: planned, limit: limit, better: better) {
-        case .found(let candidate): return candidate
-        case .over: return nil
-        case .none(let isVain): if isVain { vain.add(leaf) } else { isShelfVain = false }
+        if blocks.key(shelf, position).rank > search.limit { return search.best }
+        guard mayServe(blocks[leaf].hints, search.need) else { continue }
+        switch advance(&search, through: leaf, for: taker, context, planned: planned) {
+        case .over: return search.best
+        case .hadRoom: isShelfVain = false
+        case .vain: if search.best == nil { vain.add(leaf) }
         }
       }
-      if isShelfVain { vain.add(shelf) }
+      if isShelfVain, search.best == nil { vain.add(shelf) }
     }
-    return nil
+    return search.best
   }
 
-  /// What a search finds in one leaf.
+  /// How a search leaves a leaf.
   private enum LeafResult {
-    case found(Candidate)
-    /// Nothing, and nothing behind it either: the prices no longer cross.
+    /// Nothing behind it can be better.
     case over
-    /// Nothing here; `isVain` when nothing had room.
-    case none(isVain: Bool)
+    case hadRoom
+    /// Nothing had room, although its hints said so.
+    case vain
   }
 
-  /// The best offer of a leaf, if it is better than `better`.
   @inline(__always)
-  private func best(
-    of leaf: Int32, for taker: borrowing Taker, _ need: borrowing Need, _ context: borrowing MatchContext,
-    planned: borrowing [Int32: CapacityCalendar], limit: Int64, better: Candidate?
+  private func advance(
+    _ search: inout LadderSearch, through leaf: Int32, for taker: borrowing Taker, _ context: borrowing MatchContext,
+    planned: borrowing [Int32: CapacityCalendar]
   ) -> LeafResult {
-    var isVain = true
+    var result = LeafResult.vain
     var scan = LeafScan(leaf)
     while scan.readNext(of: self) {
       for index in 0..<scan.count {
         let offer = scan.offers[index]
         let rank = blocks.key(leaf, offer.position).rank
-        if rank > limit { return .over }
+        if rank > search.limit { return .over }
         // Most offers fail here, on what the scan has read.
-        let shared = min(taker.end, Int64(offer.end)) - max(taker.start, Int64(offer.start))
-        guard shared >= Int64(taker.slots), offer.gpus >= need.gpus,
-          let piece = piece(of: offer.slot, for: taker, planned)
+        let lastStart = min(search.need.lastStart, Int64(offer.end) - Int64(taker.slots))
+        guard max(taker.start, Int64(offer.start)) <= lastStart, offer.gpus >= search.need.gpus,
+          let piece = piece(of: offer.slot, for: taker, planned), piece.start <= lastStart
         else { continue }
-        isVain = false
+        result = .hadRoom
         guard came(offer.slot, before: taker), isEligible(offer.slot, for: taker, context) else { continue }
-        if let better, rank == better.rank, !precedes(offer.slot, better.slot) { return .over }
-        return .found(Candidate(slot: offer.slot, rank: rank, start: piece.start, gpus: piece.gpus))
+        search.best = Candidate(slot: offer.slot, rank: rank, start: piece.start, gpus: piece.gpus)
+        if piece.start == taker.start { return .over }
+        search.limit = rank
+        search.need = Need(taker, lastStart: piece.start - 1, scale)
       }
     }
-    return .none(isVain: isVain)
+    return result
   }
 
   /// The best bid of a ladder.
