@@ -52,10 +52,10 @@ public struct PoCLDriver: Sendable {
 
   /// The fake NVML is written in Swift, and a release brings no shared runtime into the container.
   private func swiftRuntime() throws -> [(String, String)] {
-    let libraries = try Program.run("ldd", [folder + "/libnvidia-ml.so.1"]).split(separator: " ")
-    let cores = libraries.filter { $0.hasSuffix("/libswiftCore.so") }
-    let folders = cores.map { URL(fileURLWithPath: String($0)).deletingLastPathComponent().path }
-    return folders.map { ($0, $0) }
+    let libraries = try ContainerTools.libraries(of: folder + "/libnvidia-ml.so.1")
+    guard let core = libraries["lib/libswiftCore.so"] else { return [] }
+    let runtime = URL(fileURLWithPath: core).deletingLastPathComponent().path
+    return [(runtime, runtime)]
   }
 
   private func specification() throws -> [String: Any] {

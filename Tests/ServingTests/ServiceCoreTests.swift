@@ -167,13 +167,13 @@ struct ServiceCoreTests {
   func outdated() {
     var stage = running()
     stage.run(seconds: 120)
-    #expect(stage.stored.isCurrent(runnerStartMs: .zero, now: .init(milliseconds: stage.time)))
+    #expect(stage.stored.isCurrent(runnerStart: .zero, now: .init(milliseconds: stage.time)))
     #expect(
       !stage.stored.isCurrent(
-        runnerStartMs: .init(milliseconds: stage.time + 1), now: .init(milliseconds: stage.time + 1)))
+        runnerStart: .init(milliseconds: stage.time + 1), now: .init(milliseconds: stage.time + 1)))
     stage.isDiskFull = true
     stage.run(seconds: 46)
-    #expect(!stage.stored.isCurrent(runnerStartMs: .zero, now: .init(milliseconds: stage.time)))
+    #expect(!stage.stored.isCurrent(runnerStart: .zero, now: .init(milliseconds: stage.time)))
   }
 
   @Test("a service that cannot listen buys nothing, says why, and gives up after ten minutes")

@@ -31,9 +31,9 @@ package struct ServiceState: Codable, Hashable, Sendable {
   }
 
   /// Whether the present runner has stored it, and still does. That ends when the disk is full, for example.
-  package func isCurrent(runnerStartMs: ComputerTime, now: ComputerTime) -> Bool {
+  package func isCurrent(runnerStart: ComputerTime, now: ComputerTime) -> Bool {
     guard let updatedMs else { return true }
-    let isFromFormerRunner = updatedMs < runnerStartMs && runnerStartMs <= now
+    let isFromFormerRunner = updatedMs < runnerStart && runnerStart <= now
     return !isFromFormerRunner && now - updatedMs <= Self.longestAgeMs
   }
 }

@@ -58,6 +58,6 @@ package struct ServiceFolder: Sendable {
   package func isCurrent(_ state: ServiceState) -> Bool {
     guard !isDone, has("state.json") else { return true }
     guard !stateFile.isOutdated, runner.isRunning, let startTime = runner.startTime else { return false }
-    return state.isCurrent(runnerStartMs: startTime, now: .now)
+    return state.isCurrent(runnerStart: startTime, now: .now)
   }
 }

@@ -4,6 +4,8 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
+import NodeFiles
+import Running
 import Synchronization
 
 /// Runs command lines on a node and renders the answers, for the console, for scripts and for single commands.
@@ -47,9 +49,7 @@ struct CommandInterpreter: Sendable {
   private let knownNetwork = NetworkCache()
 
   /// The system's clock.
-  static func systemClock() -> Timestamp {
-    Timestamp(milliseconds: Int64((Date().timeIntervalSince1970 * 1000).rounded(.down)))
-  }
+  static func systemClock() -> Timestamp { Timestamp(milliseconds: ComputerTime.now.assumedNodeMs) }
 
   var now: Timestamp { clock() }
 

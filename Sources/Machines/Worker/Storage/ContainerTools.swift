@@ -149,7 +149,7 @@ package final class ContainerTools: Sendable {
   }
 
   /// What a program is linked to, by the name in the folder.
-  private static func libraries(of program: String) throws -> [String: String] {
+  package static func libraries(of program: String) throws -> [String: String] {
     let output = try Program.run("ldd", [program])
     var files: [String: String] = [:]
     for line in output.split(separator: "\n") {

@@ -35,7 +35,7 @@ final class RunnerHost {
   /// The service's state, unless commands show it as unknown.
   var currentServiceState: ServiceState? {
     guard let folder = files.service, !folder.isDamaged, let runner = processes[.service], runner.isAlive,
-      folder.state.isCurrent(runnerStartMs: runner.startTime, now: world.computerTime)
+      folder.state.isCurrent(runnerStart: runner.startTime, now: world.computerTime)
     else { return nil }
     return folder.state
   }
