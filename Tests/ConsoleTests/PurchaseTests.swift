@@ -67,6 +67,19 @@ struct PurchaseTests {
     #expect(!unknown.details.contains("cannot run a lease unattended"))
   }
 
+  @Test("an ending names each lease that has to be resold first")
+  func resaleBeforeEnding() {
+    var first = FakeNode.lease(.ready)
+    first.terms = plan().quote.terms
+    #expect(!EndingPlan(for: first, extensions: []).notes.joined().contains("resell"))
+    first.terms?.resaleFeeBasisPoints = 100
+    var next = first
+    next.host = LeaseDocument.hostPrefix + "cdcd"
+    next.owesRest = true
+    let notes = EndingPlan(for: first, extensions: [next]).notes.joined()
+    #expect(notes.contains("before you end the lease: `resell abab at PRICE` and `resell cdcd at PRICE`"))
+  }
+
   @Test("a wallet pays ahead by default only to a provider that returns advances", arguments: [true, false])
   func advance(isReturned: Bool) {
     var piece = plan().quote

@@ -30,10 +30,18 @@ extension EndingPlan {
       warnings.append(
         "A restore has lost its terms. If it was sold as a whole window, the provider will claim \(total).")
     }
-    if lease.terms?.resaleFeeBasisPoints == nil { alternatives.removeAll { $0 == .resell } }
-    if alternatives.contains(.resell) { notes.append("You can resell the hours that you owe.") }
+    if !lease.allowsResale { alternatives.removeAll { $0 == .resell } }
     if lease.endWaitsUntilMs != nil { notes.append("It has not started yet, and ends as soon as it does.") }
     add(extensions)
+    let owedExtensions = extensions.filter { $0.owesRest == true && $0.allowsResale }
+    addResale(of: (alternatives.contains(.resell) ? [lease] : []) + owedExtensions)
+  }
+
+  /// A lease that has ended cannot be resold, and each extension is a lease of its own.
+  private mutating func addResale(of leases: [LeaseDocument]) {
+    guard !leases.isEmpty else { return }
+    let commands = leases.map { "`resell \($0.name) at PRICE`" }.joined(separator: " and ")
+    notes.append("You can resell the hours that you owe, but only before you end the lease: \(commands).")
   }
 
   private mutating func add(_ following: [LeaseDocument]) {
@@ -72,6 +80,10 @@ extension EndingPlan {
   private static func money(_ micros: Int64, _ currency: String) -> String {
     "\(CostText.format(micros: micros)) \(currency)"
   }
+}
+
+extension LeaseDocument {
+  fileprivate var allowsResale: Bool { terms?.resaleFeeBasisPoints != nil }
 }
 
 extension EndingPlan.Reason {
