@@ -74,6 +74,7 @@ extension NodeProcessTests {
         let key = market.directory.file("identity.key")
         try await copy(provider.file("identity.key"), to: key)
         try FileManager.default.removeItem(atPath: provider.directory)
+        #expect(try await provider.restore("--dismiss", "worker").error.contains("there is no node in"))
         let restored = try await provider.restore(key, "--market", market.networkFile)
         try #require(restored.isSuccess, "\(restored)")
         try await provider.start(peers: [address])

@@ -102,6 +102,8 @@ struct RestoreCommand: ReportingCommand {
 
   private func dismissReminder(about typed: String) async throws {
     if typed == DataDirectory.workerReminder {
+      // This fails if the directory has no node.
+      _ = try data.directory.genesis()
       try noteDismissal(of: typed)
       try Terminal.say("You get no more reminders to set up a worker, unless your settings name one.")
       return
