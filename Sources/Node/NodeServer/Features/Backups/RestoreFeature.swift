@@ -111,7 +111,13 @@ struct RestoreFeature: NodeFeature, NoticeSource {
     if let changed = context.directory.configurationTime, changed.assumedNodeMs < restoreTime.milliseconds {
       return false
     }
-    if await isWorkerReminderDismissed() { return false }
+    guard await hasSold(before: restoreTime, now: now) else { return false }
+    // If the file cannot be read, the reminder stays.
+    let dismissed = (try? await NIOThreadPool.singleton.runIfActive { try dismissedReminders() }) ?? []
+    return !dismissed.contains(DataDirectory.workerReminder)
+  }
+
+  @LedgerActor private func hasSold(before restoreTime: Timestamp, now: Timestamp) async -> Bool {
     let sold = ledger.liveSales.filter { $0.terms.provider == leases.own && now < $0.terms.end }
     if sold.contains(where: ledger.predatesRestore) { return true }
     return await context.node.read { core, _ in
@@ -121,13 +127,7 @@ struct RestoreFeature: NodeFeature, NoticeSource {
     }
   }
 
-  /// If the file cannot be read, the reminder stays.
-  private func isWorkerReminderDismissed() async -> Bool {
-    let dismissed = try? await NIOThreadPool.singleton.runIfActive {
-      try context.directory.dismissedRemindersFile.load()
-    }
-    return dismissed?.contains(DataDirectory.workerReminder) ?? false
-  }
+  private func dismissedReminders() throws -> [String] { try context.directory.dismissedRemindersFile.load() ?? [] }
 
   @LedgerActor private func orphanNotices(now: Timestamp) async -> [Notice] {
     let rentals = review(at: now).rentals
@@ -151,7 +151,6 @@ struct RestoreFeature: NodeFeature, NoticeSource {
     let statuses = try WorkspaceFolder.all(in: context.directory).compactMap { try $0.status() }
     let saved = statuses.filter(\.looksAfterLease).map(\.lease)
     let ofJobs = OpenJobs(in: context.directory).unfinished.flatMap { JobDocument($0).leases }
-    let dismissed = try context.directory.dismissedRemindersFile.load() ?? []
-    return Set((saved + ofJobs + dismissed).compactMap { TradeID(hex: $0) })
+    return Set(try (saved + ofJobs + dismissedReminders()).compactMap { TradeID(hex: $0) })
   }
 }
