@@ -16,8 +16,8 @@ package struct PaymentPlanner {
     package var time: WantedTime = [:]
     /// Why the node cannot pay for a better offer.
     package var refusal: String?
-    /// The choice may change once their profiles arrive.
-    package var providersWithoutProfile: Set<NodeID> = []
+    /// The choice may change once their terms arrive.
+    package var providersWithoutTerms: Set<NodeID> = []
   }
 
   /// How many providers a bid passes over in search of one that the node can pay.
@@ -51,7 +51,7 @@ package struct PaymentPlanner {
     var choice = Choice()
     for _ in 0...Self.maximumSkipped {
       let wanted = market.time(of: market.quote(bid, isApart: isApart, skipping: skipped, now: situation.time).cheapest)
-      choice.providersWithoutProfile.formUnion(wanted.keys.filter { market.board.profile(of: $0) == nil })
+      choice.providersWithoutTerms.formUnion(wanted.keys.filter { market.profile(of: $0)?.profile.terms == nil })
       let fundings = fundings(for: wanted)
       let payable = fundings.filter { $0.value.document.problem == nil }
       let unpayable = wanted.keys.sorted().filter { situation.admission(by: $0) != .onCredit && payable[$0] == nil }

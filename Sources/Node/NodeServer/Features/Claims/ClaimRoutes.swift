@@ -102,8 +102,7 @@ struct ClaimRoutes: Sendable {
     }
     let sale = try await sale(try required(request.lease, "lease").lowercased())
     let provider = sale.terms.provider
-    await node.fetchProfiles(of: [provider])
-    await node.waitForProfiles(of: [provider])
+    await node.waitForTerms(of: [provider])
     let terms = await node.read { core, _ in core.profile(of: provider)?.profile.terms?.resale }
     var selection = HoursSelection()
     selection.gpus = request.gpus

@@ -144,7 +144,7 @@ final class AutomaticPayments: NodeFeature {
       guard let provider = NodeID(hex: piece.provider) else { continue }
       wanted[provider, default: []].append(UnbilledTime(piece))
     }
-    await fetchProfiles(of: Array(wanted.keys))
+    await node.waitForTerms(of: Array(wanted.keys))
     let found = await documents(for: wanted)
     let prepaid = Set(found.filter { $0.value.lightning != nil }.keys)
     let hasProblem = found.values.contains { $0.problem != nil }
@@ -165,16 +165,11 @@ final class AutomaticPayments: NodeFeature {
     var fetched: Set<NodeID> = []
     while true {
       let choice = await plan { $0.choose(for: bid, isApart: isApart, skipping: skipped) }
-      let unknown = choice.providersWithoutProfile.subtracting(fetched)
+      let unknown = choice.providersWithoutTerms.subtracting(fetched)
       guard !unknown.isEmpty, fetched.count <= PaymentPlanner.maximumSkipped else { return choice }
-      await fetchProfiles(of: Array(unknown))
+      await node.waitForTerms(of: Array(unknown))
       fetched.formUnion(unknown)
     }
-  }
-
-  private func fetchProfiles(of providers: [NodeID]) async {
-    await node.fetchProfiles(of: providers)
-    await node.waitForProfiles(of: providers)
   }
 
   private func plan<Answer: Sendable>(_ question: @escaping @Sendable (PaymentPlanner) -> Answer) async -> Answer {

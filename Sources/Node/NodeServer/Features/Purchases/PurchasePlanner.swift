@@ -126,7 +126,7 @@ struct PurchasePlanner: Sendable {
 
   private func quote(_ candidate: Candidate, for request: PurchaseRequest) async -> Candidate? {
     if candidate.offer.terms == nil, let provider = NodeID(hex: candidate.offer.owner) {
-      await node.waitForTerms(of: provider)
+      await node.waitForTerms(of: [provider])
     }
     // The question is invalid only if it reaches beyond the market's horizon, where nothing is for sale.
     guard var piece = try? await quotes.quote(candidate.question).soonest.pieces.first else { return nil }

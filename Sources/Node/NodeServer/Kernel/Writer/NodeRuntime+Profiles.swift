@@ -46,12 +46,12 @@ extension NodeRuntime {
     await waitUntil(atMost: .seconds(2)) { $0.missingProfiles(of: nodes).isEmpty }
   }
 
-  /// Returns when a provider's terms are known, or after a short time. They can trail its first offer, because a node
+  /// Returns when the providers' terms are known, or after a short time. Terms can trail a first offer, because a node
   /// pauses between two profiles.
-  func waitForTerms(of provider: NodeID) async {
-    fetchProfiles(of: [provider])
+  func waitForTerms(of providers: [NodeID]) async {
+    fetchProfiles(of: providers)
     await waitUntil(atMost: Self.termsTimeout) { core in
-      core.profile(of: provider)?.profile.terms != nil || !core.mayHaveProfile(provider)
+      providers.allSatisfy { core.profile(of: $0)?.profile.terms != nil || !core.mayHaveProfile($0) }
     }
   }
 }
