@@ -55,9 +55,8 @@ extension BookCore {
     _ taker: borrowing Taker, _ context: borrowing MatchContext, ladder: Int, limit: Int64,
     planned: borrowing [Int32: CapacityCalendar], vain: inout VainHints
   ) -> Candidate? {
-    let lastStart = taker.end - Int64(taker.slots)
-    guard ladder < ladders.count, taker.slots >= 1, taker.start <= lastStart else { return nil }
-    var search = LadderSearch(limit: limit, need: Need(taker, lastStart: lastStart, scale))
+    guard ladder < ladders.count, taker.slots >= 1, taker.start <= taker.lastStart else { return nil }
+    var search = LadderSearch(limit: limit, need: Need(taker, lastStart: taker.lastStart, scale))
     for index in ladders[ladder].indices {
       let shelf = ladders[ladder][index]
       if blocks.key(shelf, 0).rank > search.limit { break }

@@ -47,7 +47,7 @@ private struct StartRuns {
   /// The starts of `bid`, from which nothing is taken yet.
   init(of bid: borrowing Taker, maximumLegs: Int) {
     runs = [Run(outcome: Outcome(missing: bid.gpus, start: bid.start))]
-    end = bid.end - Int64(bid.slots) + 1
+    end = bid.lastStart + 1
     smallestPiece = bid.minimumGPUs
     self.maximumLegs = maximumLegs
   }
@@ -146,7 +146,7 @@ extension BookCore {
 
   private func commonStart(of purchase: Purchase, _ choice: HourChoice) -> Int64? {
     let bid = purchase.taker
-    guard bid.gpus > 0, bid.slots >= 1, bid.start <= bid.end - Int64(bid.slots) else { return nil }
+    guard bid.gpus > 0, bid.slots >= 1, bid.start <= bid.lastStart else { return nil }
     var runs = StartRuns(of: bid, maximumLegs: purchase.context.maximumLegs)
     var walk = OfferWalk(for: bid, in: self)
     var best: Outcome?

@@ -20,7 +20,7 @@ struct OfferWalk {
   init(for bid: borrowing Taker, in core: borrowing BookCore) {
     var part = copy bid
     part.minimumGPUs = 1
-    need = Need(part, lastStart: part.end - Int64(part.slots), core.scale)
+    need = Need(part, lastStart: part.lastStart, core.scale)
     limit = bid.limit
     places = []
     for (position, gpuClass) in bid.classes.enumerated() where bid.classes.firstIndex(of: gpuClass) == position {

@@ -43,6 +43,9 @@ struct Taker {
 }
 
 extension Taker {
+  /// The latest slot in which a bid's lease can start.
+  var lastStart: Int64 { end - Int64(slots) }
+
   /// Keeps a bid to the hours in which it has bought pieces before, if there are any.
   @inline(__always)
   mutating func keep(to hours: PieceHours) {
