@@ -50,6 +50,26 @@ extension NodeProcessTests {
       }
     }
 
+    @Test(
+      "a node opens a directory of d9244673, with its extended leases, a team's token and a workspace's models",
+      arguments: ["provider", "renter"])
+    func opensD9244673(_ name: String) async throws {
+      try await TestMarket.with { market in
+        let release = ReleasedFixtures.ofD9244673
+        let released = try await ReleasedNode(name, of: release, in: market)
+        try released.launch()
+        try await released.expectSameAnswers(about: "leases")
+        if name == "renter" {
+          let login = try release.text("client/login.json")
+          var member = released.node.client
+          member.token = String(try #require(login.firstMatch(of: /p2pt_\w+/)).output)
+          #expect(try await member.leases().map(\.name).sorted() == ["9ac8", "9d3c", "a1ad"])
+        }
+        #expect(try await released.node.stop() == .status(0))
+        try await expectSameForAYear(at: released, as: release)
+      }
+    }
+
     /// After a year, a node may forget what has ended. The last start shows what that has left on its disk.
     private func expectSameForAYear(at released: ReleasedNode, as release: ReleasedFixtures) async throws {
       for days: Int64 in [0, 365, 366] {
@@ -66,7 +86,8 @@ extension NodeProcessTests {
       let files = FileManager.default
       #expect(try files.subpathsOfDirectory(atPath: node.directory).filter { $0.contains(".unreadable-") } == [])
       let original = release.path("nodes/\(node.name)")
-      for name in try files.subpathsOfDirectory(atPath: original) where name.hasSuffix(".txt") {
+      let names = try files.subpathsOfDirectory(atPath: original)
+      for name in names where name.hasSuffix(".txt") || name.contains("/blobs/") {
         #expect(files.contentsEqual(atPath: "\(original)/\(name)", andPath: node.file(name)), "\(name)")
       }
     }

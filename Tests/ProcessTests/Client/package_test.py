@@ -89,6 +89,11 @@ class PackageTests(unittest.TestCase):
         subprocess.run([sys.executable, "-m", "p2pnode", "logout"], check=True)
         self.assertNotIn(b"proxycommand", subprocess.check_output(resolve))
 
+    def test_a_released_login_is_read(self):
+        released = Path(__file__).resolve().parents[2] / "Fixtures/d9244673/client"
+        shutil.copytree(released, self.home / ".p2pnode-client")
+        self.assertRegex(Login.find().link, r"^http://127\.0\.0\.1:8080/#token=p2pt_315d0b50")
+
     def test_the_version_needs_no_login(self):
         line = [sys.executable, "-m", "p2pnode", "--version"]
         self.assertIn(b"(client for", subprocess.check_output(line, env=os.environ | {"PATH": str(self.home)}))
