@@ -142,9 +142,11 @@ struct LedgerSimulationTests {
     #expect((1...20).contains(made))
   }
 
-  @Test("a seed gives the same run again, also when it is traced")
+  @Test("a seed keeps the promises, and gives the same run again when it is traced")
   func replay() {
-    #expect(LedgerSimulation(seed: 4).fingerprint == LedgerSimulation(seed: 4) { _ in }.fingerprint)
+    let run = LedgerSimulation(seed: 4)
+    #expect(run.violations == [], "simulate ledger --trace 4")
+    #expect(run.fingerprint == LedgerSimulation(seed: 4) { _ in }.fingerprint)
   }
 
   @Test("every short sequence of resales, pledges, shares, ends, crashes and restores keeps the promises")

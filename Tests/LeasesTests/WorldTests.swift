@@ -40,15 +40,20 @@ struct WorldTests {
   }
 
   @Test("without faults every lease can be used from its start to its end")
+  func oneRun() { expectFullUse(seed: 0) }
+
+  @Test("that holds whatever the delays are")
   func peaceful() {
-    for seed in UInt64(0)..<20 {
-      let world = world(seed: seed, peace: start - 20 * minute)
-      world.run(until: start + 2 * 60 * minute)
-      #expect(expectAgreement(world, seed: seed) == Self.sales.map { _ in .ended(.windowOver) })
-      #expect(world.record(Self.sales[0], on: 1).agreedReading?.reading.gpuSeconds == 3600, "seed \(seed)")
-      // The last lease has to wait for the GPUs of the second.
-      #expect(world.uses >= 2 * (30 + 30 + 14), "seed \(seed)")
-    }
+    for seed in UInt64(1)..<20 { expectFullUse(seed: seed) }
+  }
+
+  private func expectFullUse(seed: UInt64) {
+    let world = world(seed: seed, peace: start - 20 * minute)
+    world.run(until: start + 2 * 60 * minute)
+    #expect(expectAgreement(world, seed: seed) == Self.sales.map { _ in .ended(.windowOver) })
+    #expect(world.record(Self.sales[0], on: 1).agreedReading?.reading.gpuSeconds == 3600, "seed \(seed)")
+    // The last lease has to wait for the GPUs of the second.
+    #expect(world.uses >= 2 * (30 + 30 + 14), "seed \(seed)")
   }
 
   @Test("whatever is lost, late, doubled or forgotten, both agree at the end, and nothing runs past its end")
