@@ -1,19 +1,25 @@
-# The project's tasks. `make help` lists them; scripts/build explains CONFIG and QUICK.
+# The project's tasks. `make help-all` lists them; scripts/build explains CONFIG and QUICK.
 
 .DEFAULT_GOAL := help
-.PHONY: help setup build build-tests release deb image tar wheel test test-module test-all test-long test-package test-release \
-  check-software test-docker test-lightning test-soak test-month test-seeds test-optimized test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
+.PHONY: help help-all setup build build-tests release deb image tar wheel test test-more test-module test-all test-long \
+  test-package test-release check-software test-docker test-lightning test-soak test-month test-seeds test-optimized \
+  test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
 
 help:
-	@echo 'make testnet       Start a local market of five nodes, and open its console.'
-	@echo 'make build         Build everything.'
-	@echo 'make test          Test every feature once. ARGS="--filter NAME" selects tests.'
-	@echo 'make test-module   Build incrementally and run one test module (MODULE=NAME).'
-	@echo 'make test-all      Run those tests and the long ones.'
+	@echo 'make testnet       Start a local market, and open its console.'
+	@echo 'make test          Check that the product works. ARGS="--filter NAME" selects tests.'
 	@echo 'make lint          Check Swift formatting; lint Python, shell and JavaScript.'
-	@echo 'make setup         Install the packages that the build and the tests need.'
-	@echo
 	@echo 'make release       Build every package into dist/, and test each. Needs root.'
+	@echo 'make help-all      List every task.'
+
+help-all: help
+	@echo
+	@echo 'make setup         Install the packages that the build and the tests need.'
+	@echo 'make build         Build everything.'
+	@echo 'make test-more     Run the tests that CI adds to `make test`.'
+	@echo 'make test-module   Build incrementally and run one test module (MODULE=NAME).'
+	@echo 'make test-all      Run all those tests and the long ones.'
+	@echo
 	@echo 'make deb           Build only the Debian package. Likewise: tar, wheel, image.'
 	@echo 'make test-package  Build and test some packages, such as ARGS="tar wheel". Needs root.'
 	@echo 'make test-release  Try the package in virtual machines with Debian 12 and 13. Needs root.'
@@ -51,7 +57,7 @@ build:
 	@scripts/build all
 
 build-tests: setup
-	@scripts/build tests
+	@scripts/build-with-progress tests
 
 release: override ARGS = all
 release: test-package
@@ -76,14 +82,20 @@ lint:
 	@scripts/setup --lint
 	.build-lint/bin/python3 scripts/lint
 
-test: build-tests
-	@$(if $(LONG),LONG=1) scripts/test $(ARGS)
+# This build has no `simulate`, so no filter may select its tests.
+test: setup
+	@scripts/build-with-progress quick-tests
+	@scripts/test --tier quick --skip SimulateCommandTests $(ARGS)
+
+test-more: build-tests
+	@scripts/test --tier more --log .build/test-more.log $(ARGS)
 
 test-module: setup
 	@folder=$$(scripts/build module "$(MODULE)") && scripts/test --build "$$folder" $(or $(ARGS),--filter .)
 
-test-all: LONG = 1
-test-all: test test-long
+test-all: build-tests
+	@scripts/test --tier quick --tier more --tier long
+	@scripts/test-long
 
 test-long: build-tests
 	@scripts/test-long
@@ -139,7 +151,7 @@ test-seeds: setup
 
 # The optimizer has faults of its own, which the debug build of the other tests cannot show.
 test-optimized: build-tests
-	@folder=$$(scripts/build release) && P2PNODE_BINARY="$$folder/p2pnode" scripts/test $(ARGS)
+	@folder=$$(scripts/build release) && P2PNODE_BINARY="$$folder/p2pnode" scripts/test --tier quick --tier more $(ARGS)
 
 test-races: build-tests
 	@folder=$$(scripts/build races) && scripts/test-races "$$folder/p2pnode" $(ARGS)

@@ -471,27 +471,22 @@ for target in package.targets where target.type != .system {
   target.swiftSettings = (target.swiftSettings ?? []) + strictness
 }
 
-// scripts/build sets the variable to choose what a debug build optimizes. By default it optimizes nothing, since a package
-// with unsafe flags cannot be a dependency.
-let optimized: [String: Set<String>] = [
-  // Without it, checking one stand-in GPU would take many seconds.
-  "minimal": ["GPUChecks"],
-  // Simulations of whole networks then take a quarter of the time, and compiling these targets four times as long.
-  "cores": [
-    "Accounts", "BookChecking", "Channels", "EVM", "GPUChecks", "Gossip", "Invoicing", "Jobs", "Leases",
-    "LedgerSimulator", "Lightning", "Market", "MarketData", "NodeCore", "NodeCrypto", "OrderBook", "PriceFiles",
-    "Profiles", "Records", "Serving", "Settlement", "Simulator", "Standing", "Supplying", "Wire", "WorkerCore",
-  ],
-]
-if let level = Context.environment["P2PNODE_OPTIMIZE"], let names = optimized[level] {
-  for target in package.targets where names.contains(target.name) {
+// Every debug build of scripts/build optimizes the same targets, so that none compiles again what another has compiled.
+// These are small, and the simulations and a stand-in GPU's check spend much of their time in them. Without the variable
+// nothing is optimized, since a package with unsafe flags cannot be a dependency.
+let optimized: Set = ["BookChecking", "GPUChecks", "Market", "NodeCrypto", "OrderBook"]
+if Context.environment["P2PNODE_OPTIMIZE"] != nil {
+  for target in package.targets where optimized.contains(target.name) {
     target.swiftSettings = (target.swiftSettings ?? []) + [.unsafeFlags(["-O"], .when(configuration: .debug))]
   }
 }
 
-// Parts of the package that build in a minute or two, without a network library but for the parsers. Each is these targets
-// and all that they depend on. The name of one target also selects a part.
+// Parts of the package, which build sooner than all of it. Each is these targets and all that they depend on. The name of
+// one target also selects a part.
+let testsOfTools: Set = ["BenchmarksTests", "TortureTests"]
 let parts: [String: Set<String>] = [
+  "testnet": ["P2PNode", "Testnet"],
+  "quick": Set(tests.filter(\.isTest).map(\.name) + ["CFakeNVML", "CFaults"]).subtracting(testsOfTools),
   "book": ["BookCheck", "OrderBookTests"],
   "core": [
     "BookCheck", "Simulate", "Benchmarks", "Regressions", "CryptoTests", "MarketTests", "OrderBookTests", "GossipTests",
@@ -531,8 +526,8 @@ if let part {
   }
   package.targets.removeAll { !kept.contains($0.name) }
   package.products.removeAll { product in
-    guard let product = product as? Product.Executable else { return true }
-    return !kept.isSuperset(of: product.targets)
+    let targets = (product as? Product.Executable)?.targets ?? (product as? Product.Library)?.targets ?? []
+    return !kept.isSuperset(of: targets)
   }
   let used = Set(
     package.targets.flatMap(\.dependencies).compactMap { dependency in
