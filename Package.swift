@@ -471,12 +471,20 @@ for target in package.targets where target.type != .system {
   target.swiftSettings = (target.swiftSettings ?? []) + strictness
 }
 
-// Every debug build of scripts/build optimizes the same targets, so that none compiles again what another has compiled.
-// These are small, and the simulations and a stand-in GPU's check spend much of their time in them. Without the variable
-// nothing is optimized, since a package with unsafe flags cannot be a dependency.
-let optimized: Set = ["BookChecking", "GPUChecks", "Market", "NodeCrypto", "OrderBook"]
-if Context.environment["P2PNODE_OPTIMIZE"] != nil {
-  for target in package.targets where optimized.contains(target.name) {
+// scripts/build sets the variable to choose what a debug build optimizes. By default it optimizes nothing, since a package
+// with unsafe flags cannot be a dependency.
+let hotSpots: Set = ["BookChecking", "GPUChecks", "Market", "NodeCrypto", "OrderBook"]
+let optimized: [String: Set<String>] = [
+  // These are small. Without GPUChecks, checking one stand-in GPU would take many seconds.
+  "minimal": hotSpots,
+  // Simulations of whole networks then take a seventh of the time, and compiling these targets five times as long.
+  "cores": hotSpots.union([
+    "Accounts", "Channels", "EVM", "Gossip", "Jobs", "Leases", "LedgerSimulator", "NodeCore", "Profiles", "Records",
+    "Settlement", "Simulator",
+  ]),
+]
+if let level = Context.environment["P2PNODE_OPTIMIZE"], let names = optimized[level] {
+  for target in package.targets where names.contains(target.name) {
     target.swiftSettings = (target.swiftSettings ?? []) + [.unsafeFlags(["-O"], .when(configuration: .debug))]
   }
 }
@@ -487,6 +495,7 @@ let testsOfTools: Set = ["BenchmarksTests", "TortureTests"]
 let parts: [String: Set<String>] = [
   "testnet": ["P2PNode", "Testnet"],
   "quick": Set(tests.filter(\.isTest).map(\.name) + ["CFakeNVML", "CFaults"]).subtracting(testsOfTools),
+  "simulations": ["GossipTests", "LeasesTests", "NodeCoreTests", "SimulatorTests", "StandingTests"],
   "book": ["BookCheck", "OrderBookTests"],
   "core": [
     "BookCheck", "Simulate", "Benchmarks", "Regressions", "CryptoTests", "MarketTests", "OrderBookTests", "GossipTests",

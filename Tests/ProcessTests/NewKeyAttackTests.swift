@@ -6,7 +6,7 @@ import Testing
 
 extension MeasuredNodeTests {
   /// Keys are free, so a node gives all new ones together a fixed allowance. The suite's name keeps it out of
-  /// `make test`, and puts it into `make attacks`.
+  /// CI, and puts it into `make attacks`.
   @Suite("A flood of new keys", .timeLimit(.minutes(15)))
   struct NewKeyAttackTests {
     private static let keyCount = 100_000

@@ -64,6 +64,8 @@ extension NodeProcessTests {
           var member = released.node.client
           member.token = String(try #require(login.firstMatch(of: /p2pt_\w+/)).output)
           #expect(try await member.leases().map(\.name).sorted() == ["9ac8", "9d3c", "a1ad"])
+          let result = released.node.file("team/vision/p2pnode-results/eb398b7d/outputs/result.txt")
+          #expect(try String(contentsOfFile: result, encoding: .utf8) == "trained\n")
         }
         #expect(try await released.node.stop() == .status(0))
         try await expectSameForAYear(at: released, as: release)
@@ -81,12 +83,12 @@ extension NodeProcessTests {
       try expectSameFiles(at: released.node, as: release)
     }
 
-    /// No file is set aside as damaged, and the owner's own files are unchanged.
+    /// No file is set aside as damaged, and the owner's own files are unchanged. A team's files expire.
     private func expectSameFiles(at node: TestNode, as release: ReleasedFixtures) throws {
       let files = FileManager.default
       #expect(try files.subpathsOfDirectory(atPath: node.directory).filter { $0.contains(".unreadable-") } == [])
       let original = release.path("nodes/\(node.name)")
-      let names = try files.subpathsOfDirectory(atPath: original)
+      let names = try files.subpathsOfDirectory(atPath: original).filter { !$0.hasPrefix("team/") }
       for name in names where name.hasSuffix(".txt") || name.contains("/blobs/") {
         #expect(files.contentsEqual(atPath: "\(original)/\(name)", andPath: node.file(name)), "\(name)")
       }

@@ -7,7 +7,7 @@ import time
 from collections import Counter
 from pathlib import Path
 
-from testing.batch import Batch, Outcome, Results
+from testing.batch import Outcome, Results
 from testing.lanes import Lane
 
 SLOWEST_SHOWN = 10
@@ -27,7 +27,7 @@ class Report:
         self._start = time.monotonic()
         self._is_on_terminal = sys.stdout.isatty()
         self._lock = threading.Lock()
-        self._running: list[Batch] = []
+        self._running: list[str] = []
         self._results: dict[Lane, list[Results]] = {lane: [] for lane in Lane}
         self._lane_seconds: dict[Lane, float] = {}
         log.parent.mkdir(exist_ok=True)
@@ -42,13 +42,13 @@ class Report:
         batches = [results for lane in Lane for results in self._results[lane]]
         return Counter(outcome for results in batches for outcome in results.outcomes.values())
 
-    def note_start(self, batch: Batch) -> None:
+    def note_start(self, name: str) -> None:
         with self._lock:
-            self._running.append(batch)
+            self._running.append(name)
 
-    def note_end(self, batch: Batch, lane: Lane, results: Results) -> None:
+    def note_end(self, name: str, lane: Lane, results: Results) -> None:
         with self._lock:
-            self._running.remove(batch)
+            self._running.remove(name)
             self._results[lane].append(results)
             with self._log.open("a") as log:
                 log.write(f"== {lane.title}\n{results.output}\n")
@@ -62,7 +62,7 @@ class Report:
     def show_progress(self) -> None:
         with self._lock:
             elapsed = minutes(time.monotonic() - self._start)
-            names = ", ".join(batch.name for batch in self._running)
+            names = ", ".join(self._running)
             line = f"{elapsed}  {self.counts.total()} of {self._test_count} tests; now {names}"
             if self._is_on_terminal:
                 print(CLEAR_LINE + line[: shutil.get_terminal_size().columns - 1], end="", flush=True)
@@ -87,7 +87,8 @@ class Report:
         for results in self._results[lane]:
             seconds.update(results.seconds)
         self._print(f"\n== {lane.title}: {len(tests)} tests in {minutes(self._lane_seconds[lane])}")
-        for name, duration in seconds.most_common(SLOWEST_SHOWN):
+        slowest = [(name, duration) for name, duration in seconds.most_common() if name in tests or duration >= 1]
+        for name, duration in slowest[:SLOWEST_SHOWN]:
             self._print(f"{duration:7.1f} s  {name}{'' if name in tests else ' (set-up)'}")
 
     def _print(self, text: str) -> None:
