@@ -19,8 +19,11 @@ from testing.catalogue import without_location
 # Every process takes a moment to start, so a lane with more suites than this puts several in one batch.
 MAXIMUM_BATCHES = 32
 
-# The lines that say nothing about a failure.
-ROUTINE_LINE = re.compile(r"\S+ +(Test|Suite) .*( started\.| passed after [\d.]+ seconds\.)$")
+# The messages that say nothing about a failure. One that shows a test's arguments can have several lines.
+ROUTINE_MESSAGE = re.compile(
+    r"^\S+ +(Test case passing (?s:.*?) started|(Test|Suite) .* (started|passed after [\d.]+ seconds))\.\n",
+    re.MULTILINE,
+)
 
 
 class Outcome(enum.Enum):
@@ -44,7 +47,7 @@ class Results:
 
     @property
     def unusual_output(self) -> str:
-        return "\n".join(line for line in self.output.splitlines() if not ROUTINE_LINE.match(line))
+        return ROUTINE_MESSAGE.sub("", self.output).rstrip()
 
 
 def suite_of(test: str) -> str:
