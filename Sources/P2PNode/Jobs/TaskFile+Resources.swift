@@ -1,6 +1,7 @@
 import Foundation
 import Jobs
 import Market
+import NodeAPI
 import Yams
 
 /// The section `resources` of a task.

@@ -1,5 +1,4 @@
 import Market
-import NodeAPI
 
 /// A GPU as people and SkyPilot's clouds name it: `h100-sxm-80g`, `H100`, `4090`, `A100-80GB`, `NVIDIA:40GB+`.
 package struct AcceleratorName {
