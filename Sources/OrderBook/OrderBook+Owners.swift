@@ -6,14 +6,17 @@ import NodeCrypto
 extension OrderBook {
   /// The resting orders of a class and side that expire after `time`, taken together. Those of `owners` are only counted.
   ///
+  /// Offers add up only where their windows overlap, because a machine that is on sale every night has an offer for each.
+  ///
   /// - Parameter slot: the first slot that counts: an offer has as many GPUs as in the slot from there on that has most.
-  /// - Complexity: O(resting orders x steps).
+  /// - Complexity: O(resting orders x (steps + log resting orders)).
   public func total(
     gpuClass: GPUClassIndex, side: Side, expiringAfter time: Timestamp, from slot: Slot, without owners: Set<NodeID>
   ) -> LadderTotal {
     read { core in
       let leftOut = core.slots(of: owners)
       var total = LadderTotal()
+      var offered = OverlappingWindows()
       core.forEachResting(gpuClass, isBid: side == .bid) { order in
         guard core.expires(order, after: time) else { return true }
         let record = core.records[order]
@@ -27,9 +30,15 @@ extension OrderBook {
         }
         if total.orders == 0 { total.best = Price(micros: record.price) }
         total.orders += 1
-        total.gpus += Int64(record.isBid ? core.remaining(record) : core.mostFree(record, from: slot.index))
+        if record.isBid {
+          total.gpus += Int64(core.remaining(record))
+        } else {
+          let gpus = core.mostFree(record, from: slot.index)
+          offered.add(gpus: Int64(gpus), from: Int64(record.start), to: Int64(record.end))
+        }
         return true
       }
+      total.gpus += offered.peak
       return total
     }
   }

@@ -131,12 +131,15 @@ extension StreamRunner {
     try expect("orders in all", total.orders, firm.count)
     try expect("the best price", total.best, firm.first?.price)
     try expect("the best interruptible price", total.bestInterruptible, interruptible?.price)
-    try expect(
-      "GPUs in all", total.gpus,
+    func gpus(at moment: Slot) -> Int64 {
       firm.reduce(0) { sum, state in
         guard let calendar = state.calendar else { return sum + Int64(state.remainingGPUs) }
+        let window = state.order.body.window
+        guard window.start <= moment, moment < window.end else { return sum }
         return sum + Int64(calendar.runs.filter { $0.slots.end > slot }.map(\.free).max() ?? 0)
-      })
+      }
+    }
+    try expect("GPUs at one time", total.gpus, Set(firm.map(\.order.body.window.start)).map(gpus(at:)).max() ?? 0)
   }
 
   mutating func depth(

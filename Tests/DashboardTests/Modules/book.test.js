@@ -82,3 +82,12 @@ test("expired orders leave the book, and no others", () => {
   equal([...book.orders.keys()], ["b"]);
   equal(book.levels("offer"), [{ price: 100, gpus: 2, silent: 0, orders: 1, own: 0, sum: 2 }]);
 });
+
+test("offers for different hours are not added up", () => {
+  const book = new Book("x");
+  for (let night = 0; night < 8; night += 1) {
+    book.put(order(`n${night}`, "offer", night < 4 ? 100 : 110, 3, { start_ms: night * 24, end_ms: night * 24 + 19 }));
+  }
+  book.put(order("other", "offer", 120, 2, { start_ms: 10, end_ms: 30 }));
+  equal(book.levels("offer").map(({ gpus, sum }) => [gpus, sum]), [[3, 3], [3, 3], [2, 5]]);
+});

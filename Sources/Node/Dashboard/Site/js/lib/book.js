@@ -1,5 +1,6 @@
 // The open orders of one class and their sums at each price, updated with each change.
 
+import { Overlap, peakGPUs } from "./overlap.js";
 import { isInterruptible } from "./terms.js";
 
 /** One side's price levels, best first. A change costs O(log levels), a new price also moves the rest of the list. */
@@ -15,6 +16,8 @@ class Side {
     this.levels = new Map();
     /** The prices, best first. */
     this.prices = [];
+    /** @type {Map<number, Set<object>>} By price, the orders that can be taken. */
+    this.members = new Map();
   }
 
   add(order, sign) {
@@ -23,13 +26,17 @@ class Side {
     if (!level) {
       level = { price, gpus: 0, silent: 0, orders: 0, own: 0 };
       this.levels.set(price, level);
+      this.members.set(price, new Set());
       this.prices.splice(this.indexOf(price), 0, price);
     }
     level[order.stale ? "silent" : "gpus"] += sign * order.gpus_left;
     level.orders += sign;
+    if (sign < 0) this.members.get(price).delete(order);
+    else if (!order.stale) this.members.get(price).add(order);
     if (order.own) level.own += sign;
     if (level.orders === 0) {
       this.levels.delete(price);
+      this.members.delete(price);
       this.prices.splice(this.indexOf(price), 1);
     }
   }
@@ -94,7 +101,7 @@ export class Book {
   }
 
   /**
-   * The best `limit` levels of a side, each with the sum of all GPUs up to it.
+   * The best `limit` levels of a side, each with the sum of all GPUs up to it. Of offers, both are the most at one time.
    *
    * @param silentLimit how many of them may be levels at which all owners are silent.
    */
@@ -113,7 +120,16 @@ export class Book {
       sum += level.gpus;
       found.push({ ...level, sum });
     }
-    return found;
+    return side === "offer" ? this.atOneTime(found) : found;
+  }
+
+  atOneTime(levels) {
+    const members = levels.map(({ price }) => [...this.offer.members.get(price)]);
+    const overlap = new Overlap(members.flat());
+    return levels.map((level, index) => {
+      for (const offer of members[index]) overlap.add(offer);
+      return { ...level, gpus: peakGPUs(members[index]), sum: overlap.peak };
+    });
   }
 
   /** The best price of a side at which something can be taken, or null. */
