@@ -98,8 +98,9 @@ extension BookCore {
 
   /// Moves the time forward and takes out the orders that have expired by then.
   ///
+  /// - Parameter keep: gets each of them before it leaves.
   /// - Returns: their ids, by expiry, then priority.
-  mutating func advance(to time: Timestamp) -> [OrderID] {
+  mutating func advance(to time: Timestamp, keep: ((Order) -> Void)?) -> [OrderID] {
     guard self.time < time else { return [] }
     self.time = time
     var slots: [Int32] = []
@@ -109,8 +110,22 @@ extension BookCore {
     for slot in exotic where expiry(slot) <= time { slots.append(slot) }
     slots.sort { expires($0, before: $1) }
     let expired = slots.map { orders[$0] }
-    for slot in slots { remove(slot) }
+    for slot in slots {
+      keep?(order(slot))
+      remove(slot)
+    }
     return expired
+  }
+
+  /// Moves the time back. A wheel turns only forward, so it is filled again.
+  mutating func rewind(to time: Timestamp) {
+    self.time = time
+    wheel = ExpiryWheel()
+    for slot in 0..<records.count {
+      wheel.addSlot()
+      let record = records[slot]
+      if record.flags.isSuperset(of: [.present, .waiting]) { wheel.insert(slot, expiry: record.expiry) }
+    }
   }
 
   /// Whether an order expires before another, or at the same time and has the better priority.

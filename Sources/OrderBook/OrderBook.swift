@@ -131,12 +131,21 @@ public struct OrderBook: Sendable {
   /// Moves the book's time forward to `time` and takes out the orders that have expired by then. An earlier time than
   /// the book's does nothing. O(expired log expired).
   ///
+  /// - Parameter keep: gets each expired order, for a caller that may have to ``rewind(to:)``.
   /// - Returns: the expired orders, by expiry, then priority.
   @discardableResult
-  public mutating func advance(to time: Timestamp) -> [OrderID] {
+  public mutating func advance(to time: Timestamp, keep: ((Order) -> Void)? = nil) -> [OrderID] {
     guard self.time < time else { return [] }
     makeUnique()
-    return storage.core.advance(to: time)
+    return storage.core.advance(to: time, keep: keep)
+  }
+
+  /// Moves the book's time back, so that orders which expire after `time` can be inserted again. A later time than the
+  /// book's does nothing. O(n).
+  public mutating func rewind(to time: Timestamp) {
+    guard time < self.time else { return }
+    makeUnique()
+    storage.core.rewind(to: time)
   }
 
   // MARK: Matching

@@ -84,6 +84,9 @@ extension GossipCore {
     return true
   }
 
+  /// Takes back the time of the void entries that a load has left out.
+  public mutating func forgetTimeOfVoidEntries() { feeds.recomputeLatestTime() }
+
   /// Continues with what has waited for a feed, after its entries have been restored.
   ///
   /// - Parameter isEstablished: whether the store has the key as an established one.

@@ -425,6 +425,9 @@ public struct Feeds: Sendable {
 
   mutating func noteContradiction(by author: NodeID) { byAuthor[author]?.isContradicted = true }
 
+  /// Works out ``latestTime`` again, after void entries have been dropped. O(n).
+  mutating func recomputeLatestTime() { latestTime = byAuthor.values.map(\.head.time).max() ?? .zero }
+
   /// Forgets a feed. ``latestTime`` stays.
   mutating func remove(_ author: NodeID) {
     guard let feed = byAuthor.removeValue(forKey: author) else { return }

@@ -133,6 +133,49 @@ struct FraudTests {
     return terms.map { Blake2b.hash($0.bytes) }
   }
 
+  @Test("a void entry's time does not count, so a node that took it has the book of one that got only the proof")
+  func voidTime() throws {
+    // A quiet market of the third format, in which no tick moves the book's time on.
+    let genesis = SimulatedMarket.genesis(format: .v3)
+    let network = VirtualNetwork(genesis: genesis, seed: 22)
+    let witness = network.addNode()
+    network.settleIn()
+    var cheat = HandwrittenFeed(identity: identity(1), genesis: genesis)
+    var bystander = HandwrittenFeed(identity: identity(2), genesis: genesis)
+    guard case .offer(var offer) = genesis.offer(1, at: 9.00) else { preconditionFailure("an offer that is none") }
+    offer.expiry = network.time + 5000
+    cheat.append([], at: network.time)
+    bystander.append([.place(.offer(offer))], at: network.time)
+    let puppet = network.addPuppet(identity: cheat.identity)
+    let link = puppet.connect(to: witness)
+    puppet.push(cheat.entries + bystander.entries, over: link)
+    network.run(for: 6000)
+    let order = bystander.orderID(sequence: 1)
+    let timeBefore = witness.core?.book.time
+    #expect(witness.core?.book.order(order) != nil)
+
+    var fork = cheat
+    puppet.push([cheat.append([], at: network.time)], over: link)
+    network.run(for: 100)
+    #expect(witness.core?.book.order(order) == nil)
+    puppet.push([fork.append([], at: network.time)], over: link)
+    network.run(for: 100)
+
+    let latecomer = network.addNode()
+    network.settleIn()
+    let messenger = network.addPuppet(identity: bystander.identity)
+    let laterLink = messenger.connect(to: latecomer)
+    messenger.push([cheat.entries[0]] + bystander.entries, over: laterLink)
+    messenger.send(try #require(witness.core?.fraudProofs.first), over: laterLink)
+    network.run(for: 100)
+    for node in [witness, latecomer] {
+      #expect(node.core?.fraudProofs.map(\.sequence) == [2])
+      #expect(node.core?.book.time == timeBefore && node.core?.feeds.latestTime == timeBefore)
+      #expect(node.core?.book.order(order) != nil)
+    }
+    #expect(witness.ask { $0.bookDigest() } == latecomer.ask { $0.bookDigest() })
+  }
+
   @Test(
     "a maker that sells more of its order than there is is frozen where it does; the later buyer's trade is disputed")
   mutating func overfill() throws {

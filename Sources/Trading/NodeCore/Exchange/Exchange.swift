@@ -15,6 +15,7 @@ struct Exchange: Sendable {
   /// This node. Its own orders are kept after they have left the book.
   let own: NodeID
   var book: OrderBook
+  var lapsed = LapsedOrders()
   var ledger = TradeLedger()
   /// When to see whether a trade can be forgotten.
   var tradeReviews = Heap<Ending<TradeID>>()
@@ -99,10 +100,21 @@ struct Exchange: Sendable {
 
   /// Moves the book's time forward. Returns the orders that have expired and left the book.
   mutating func advance(to time: Timestamp) -> [OrderID] {
-    let expired = book.advance(to: time)
+    var orders: [Order] = []
+    let expired = book.advance(to: time) { orders.append($0) }
+    for order in orders { lapsed.keep(order, among: authors) }
     if log != nil { for id in expired { log?.note(order: id) } }
     recordBids.subtract(expired)
     return expired
+  }
+
+  /// Moves the book's time back, because the entry that had set it is void. What has expired since returns to the book.
+  mutating func rewind(to time: Timestamp) {
+    guard time < book.time else { return }
+    book.rewind(to: time)
+    for order in lapsed.take(expiringAfter: time, among: authors) where book.order(order.id) == nil {
+      _ = insert(order)
+    }
   }
 
   /// The digest of the book.

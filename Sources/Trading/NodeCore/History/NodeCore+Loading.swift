@@ -17,6 +17,10 @@ extension NodeCore {
     for entry in loaded.entries {
       guard restore(entry, operations: nil, into: &changes) == nil else { break }
     }
+    if !wasArchived, gossip.feeds.feed(of: author)?.frozenFrom != nil {
+      gossip.forgetTimeOfVoidEntries()
+      trader.exchange.rewind(to: gossip.feeds.latestTime)
+    }
     if wasArchived {
       for case let content? in loaded.bulletins.map({ try? BulletinContent(decoding: $0) }) {
         if restore(content) == nil { effects.append(.keepBulletin(content.bulletin)) }

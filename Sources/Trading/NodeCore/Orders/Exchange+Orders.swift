@@ -12,6 +12,7 @@ extension Exchange {
     guard authors.change(position.author, { $0.place(order, limits: limits) }), mayList(order),
       book.insert(order) == .inserted
     else {
+      keepIfLapsed(order)
       changes.append(.notPlaced(id))
       return
     }
@@ -44,16 +45,21 @@ extension Exchange {
       isInBook = false
     } else {
       isInBook = book.amend(order) == .amended
+      keepIfLapsed(order)
       noteRecordDemand(of: order, isInBook: isInBook)
       log?.note(order: id)
     }
     changes.append(isInBook ? .amended(order) : .notPlaced(id))
   }
 
-  /// The order `id` after an amend at `position`. A reduction keeps the priority, if the order is in the book.
+  private mutating func keepIfLapsed(_ order: Order) {
+    if order.body.expiry <= book.time { lapsed.keep(order, among: authors) }
+  }
+
+  /// The order `id` after an amend at `position`. A reduction keeps the priority.
   func amended(_ id: OrderID, to body: OrderBody, at position: OperationPosition) -> Order {
     var priority = position.priority
-    if let held = book.order(id), body.isReduction(of: held.body) { priority = held.priority }
+    if let held = book.order(id) ?? lapsed[id], body.isReduction(of: held.body) { priority = held.priority }
     return Order(id: id, priority: priority, body: body)
   }
 
@@ -65,6 +71,7 @@ extension Exchange {
 
   /// Puts a live order into the book, with what is taken of it. Returns false if it has expired or may not be listed.
   mutating func insert(_ order: Order) -> Bool {
+    keepIfLapsed(order)
     guard mayList(order), book.insert(order) == .inserted else { return false }
     authors[order.owner]?.state.orders.live[order.id]?.taken.forEachRun(isBid: order.side == .bid) { gpus, slots in
       let slots = slots ?? order.body.window
