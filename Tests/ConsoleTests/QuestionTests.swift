@@ -10,7 +10,7 @@ import Testing
 struct QuestionTests {
   private let node = FakeNode()
   private let asked = Questions()
-  private static let warning = "0.21 is a tenth of the best ask 2.10."
+  private static let warning = "0.21 is a tenth of the best offer 2.10."
   private static let offer = "offer 8 h100-sxm-80g at 0.21 for 12h"
 
   private final class Questions: Sendable {

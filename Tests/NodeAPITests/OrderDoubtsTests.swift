@@ -76,7 +76,7 @@ struct OrderDoubtsTests {
   func largest() {
     let most = OrderDoubts.ClassPrices(ask: .max)
     #expect(OrderDoubts.price(.bid, .max, among: [most]) == nil)
-    #expect(OrderDoubts.price(.bid, 1, among: [most])?.contains("less than a thousandth of the best ask") == true)
-    #expect(OrderDoubts.price(.bid, .max, among: [.init(ask: 1)])?.contains("times the best ask 0.000001.") == true)
+    #expect(OrderDoubts.price(.bid, 1, among: [most])?.contains("less than a thousandth of the best offer") == true)
+    #expect(OrderDoubts.price(.bid, .max, among: [.init(ask: 1)])?.contains("times the best offer 0.000001.") == true)
   }
 }

@@ -108,6 +108,8 @@ struct Transfer: Sendable {
 extension Program.Failure {
   /// rsync's last line only names its exit status. The cause comes first, and is trimmed to fit into a sentence.
   package var firstMessage: String {
+    // ssh says this when its proxy ends without a connection, and the proxy's own reason is not always there.
+    guard !errorOutput.hasPrefix("kex_exchange_identification") else { return "the machine does not answer" }
     guard let line = errorOutput.split(whereSeparator: \.isNewline).first else { return reason }
     return String(line.prefix(300)).replacing(/^error: |\.$/, with: "")
   }

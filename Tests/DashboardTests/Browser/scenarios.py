@@ -247,7 +247,7 @@ def keyboard(stage):
     chart.focus()
     for _ in range(4):
         page.keyboard.press("ArrowRight")
-    expect(chart.locator(".reading")).to_contain_text("ask")
+    expect(chart.locator(".reading")).to_contain_text("offer")
     page.keyboard.press("Shift+ArrowRight")
     page.keyboard.press("Tab")
     expect(page.locator("[name=window-gpus]")).to_be_focused()

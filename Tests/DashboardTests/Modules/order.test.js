@@ -92,7 +92,7 @@ test("every term of a bid is listed", () => {
   }), {
     GPUs: "4 × h100", "Also accepts": "a100", Duration: "3 h", Within: "12:00 – Fri 27 Nov 12:00",
     Limit: "2.40 USD per GPU-hour or less", Splitting: "from several providers, all for the same hours, 1 GPU or more from each",
-    Valid: "until 13:00, unless it is filled or cancelled earlier (gtt)",
+    Valid: "until 13:00, unless it is filled or cancelled earlier",
     "Post only": "rejected if it would trade immediately", Region: "EU", Interconnect: "NVLink",
     VRAM: "80 GiB per GPU or more", Power: "700 W per GPU or less", Carbon: "50 g of CO2 per kWh or less",
     Provider: "at least 5 settled trades, at most 0% of trades declined, unanswered or broken",

@@ -4,6 +4,8 @@ public struct IndexDocument: Codable, Hashable, Sendable {
   public var gpuClass: String
   /// The value in micro-units per GPU-hour; nil when so few nodes traded that two of them could set it.
   public var valueMicros: Int64?
+  /// The price of the window's last trade; nil without trades.
+  public var lastPriceMicros: Int64?
   /// The length of the window.
   public var windowMs: Int64
   /// GPUs x seconds of the trades in the window.

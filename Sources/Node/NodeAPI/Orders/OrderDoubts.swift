@@ -46,14 +46,14 @@ public enum OrderDoubts {
   // MARK: Prices
 
   /// A sentence about a price that is far from all known prices of the acceptable classes; nil if it is not, or if none is
-  /// known. It names the best ask, else the best bid, else the last trade.
+  /// known. It names the best offer, else the best bid, else the last trade.
   ///
   /// - Parameters:
   ///   - side: `offer` or `bid`.
   ///   - micros: the order's price in micro-units per GPU-hour.
   public static func price(_ side: OrderDocument.Side, _ micros: Int64, among classes: [ClassPrices]) -> String? {
     let known: [(name: String, micros: Int64)] =
-      classes.compactMap { $0.ask.map { ("best ask", $0) } } + classes.compactMap { $0.bid.map { ("best bid", $0) } }
+      classes.compactMap { $0.ask.map { ("best offer", $0) } } + classes.compactMap { $0.bid.map { ("best bid", $0) } }
       + classes.compactMap { $0.lastTrade.map { ("last trade", $0) } }
     let isHigh = known.allSatisfy { Int128(micros) > factor * Int128($0.micros) }
     let isLow = known.allSatisfy { Int128(micros) * factor < Int128($0.micros) }

@@ -7,7 +7,7 @@ extension MachineDocument {
   /// One figure with its unit, such as `16 cores` or `CUDA 12.8`; nil when it is not stated.
   public func text(of figure: Figure) -> String? {
     switch figure {
-    case .cores: millicores.map { Self.tenths($0 / 100) + ($0 / 100 == 10 ? " core" : " cores") }
+    case .cores: millicores.map(Self.cores)
     case .memory: memoryMib.map { Self.size(mebibytes: $0) + " RAM" }
     case .disk: diskMib.map { Self.size(mebibytes: $0) + " disk" }
     case .bandwidth: bandwidthText
@@ -27,6 +27,12 @@ extension MachineDocument {
   private var bandwidthText: String? {
     let directions = [downloadMbps.map { "\($0) Mbit/s down" }, uploadMbps.map { "\($0) Mbit/s up" }].compactMap { $0 }
     return directions.isEmpty ? nil : directions.joined(separator: " and ")
+  }
+
+  /// A small share of a core is not rounded to nothing.
+  private static func cores(millicores: Int64) -> String {
+    guard millicores >= 100 else { return Decimal.format(micros: millicores * 1000) + " cores" }
+    return tenths(millicores / 100) + (millicores / 100 == 10 ? " core" : " cores")
   }
 
   private static func tenths(_ count: Int64) -> String {

@@ -15,11 +15,13 @@ extension DocumentText {
     }
     var table = TextTable([
       "CLASS", .init("INDEX", .decimal), .init("GPUH", .decimal), .init("TRADES", .right), .init("NODES", .right),
+      .init("LAST PRICE", .decimal),
     ])
     for line in traded {
       table.append([
         .init(line.gpuClass, .cyan), .init(line.valueMicros.map(Decimal.format) ?? "-", .bold),
         .init(gpuHours(line.gpuSeconds)), .init(line.receipts), .init(line.identities),
+        .init(line.lastPriceMicros.map(Decimal.format) ?? ""),
       ])
     }
     var note = "\(currency) per GPU-hour over \(span)."

@@ -31,10 +31,13 @@ struct PriceRoutes: Sendable {
     let history = try await node.prices(of: names, from: start, until: time)
     return names.flatMap { name in
       spotIndex.points(of: name, at: [time], in: history).map { point in
-        IndexDocument(
+        var document = IndexDocument(
           gpuClass: name, valueMicros: point.price?.micros, windowMs: SpotIndex.windowMilliseconds,
           gpuSeconds: point.volume.gpuSeconds, receipts: point.receipts, identities: point.identities,
           timeMs: time.milliseconds)
+        let trades = history.tape.trades(of: name, from: start, until: time)
+        document.lastPriceMicros = trades.last { history.withheld[$0.id] == nil }?.price.micros
+        return document
       }
     }
   }

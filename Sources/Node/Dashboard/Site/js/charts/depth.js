@@ -70,7 +70,7 @@ export function depthChart() {
       return { points, summary: `${plural(totals[0], "GPU")} offered, ${plural(totals[1], "GPU")} wanted` };
     },
     describe: ({ price: at, sum, orders, side }) => [
-      `${side === "ask" ? "Ask" : "Bid"} ${price(at)} ${currency()}`,
+      `${side === "ask" ? "Offer" : "Bid"} ${price(at)} ${currency()}`,
       `${plural(sum, "GPU")} ${side === "ask" ? "up to" : "down to"} this price`, plural(orders, "order"),
     ],
   });

@@ -97,7 +97,7 @@ export function forwardChart() {
       };
     },
     describe: (row) => [
-      span(row.start, row.end, now()), row.ask === null ? "nothing free" : `ask ${price(row.ask)}`,
+      span(row.start, row.end, now()), row.ask === null ? "nothing free" : `offer ${price(row.ask)}`,
       row.average === null ? (row.ask === null ? "" : `only ${plural(row.free, "GPU")} free`)
         : `${plural(choice.gpus, "GPU")} at ${price(row.average)}`,
       row.average === null ? "" : `${plural(row.free, "GPU")} free`,

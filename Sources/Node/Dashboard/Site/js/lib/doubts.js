@@ -25,14 +25,14 @@ function fractionOf(price, other) {
 }
 
 /**
- * A sentence about a price that is far from all known prices of the acceptable classes, or "". It names the best ask, else
+ * A sentence about a price that is far from all known prices of the acceptable classes, or "". It names the best offer, else
  * the best bid, else the last trade.
  *
  * @param classes the `ask`, `bid` and `lastTrade` of each class in micro-units, where they are known.
  */
 export function doubtPrice(side, priceMicros, classes) {
   const price = micros(priceMicros);
-  const known = [["ask", "best ask"], ["bid", "best bid"], ["lastTrade", "last trade"]].flatMap(([key, name]) =>
+  const known = [["ask", "best offer"], ["bid", "best bid"], ["lastTrade", "last trade"]].flatMap(([key, name]) =>
     classes.filter((one) => one[key] !== undefined).map((one) => ({ name, value: micros(one[key]) })));
   if (known.length === 0 || price <= 0n) return "";
   const isHigh = known.every(({ value }) => price > FACTOR * value);

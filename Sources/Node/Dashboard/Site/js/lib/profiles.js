@@ -20,7 +20,7 @@ export const mebibytesOf = (gigabytes) => Math.ceil((gigabytes * 1e9) / 2 ** 20)
 function figures(machine) {
   const speeds = [["down", machine.download_mbps], ["up", machine.upload_mbps]].filter(([, speed]) => speed);
   return [
-    ["cores", machine.millicores && plural(Math.floor(Number(machine.millicores) / 100) / 10, "core")],
+    ["cores", machine.millicores && plural(coresOf(machine.millicores), "core")],
     ["memory", machine.memory_mib && `${sizeText(machine.memory_mib)} RAM`],
     ["disk", machine.disk_mib && `${sizeText(machine.disk_mib)} disk`],
     ["bandwidth", speeds.map(([direction, speed]) => `${speed} Mbit/s ${direction}`).join(" and ")],
@@ -84,3 +84,12 @@ export const RECORD_CAUTION = "Failed deliveries are signed by both sides and ca
 
 /** @type {function(string, ?string): string} A provider's id, with its name. Anybody can take any name. */
 export const providerText = (id, name) => shortID(id) + (name ? ` (${name})` : "");
+
+/**
+ * @param {number|bigint} millicores
+ * @returns {number} Rounded down to a tenth, unless that would leave nothing.
+ */
+export function coresOf(millicores) {
+  const count = Number(millicores);
+  return count < 100 ? count / 1000 : Math.floor(count / 100) / 10;
+}

@@ -65,10 +65,8 @@ function lifetime(order, now) {
     case "fok": return `fill or kill: it ${word} everything now or is cancelled`;
     default: break;
   }
-  const isStated = order.time_in_force === "gtt";
   const last = order.expiry_ms ?? order.end_ms - (order.side === "bid" ? order.duration_ms : 0);
-  return `until ${moment(last, now)}, unless it is ${order.side === "bid" ? "filled" : "sold out"} or cancelled earlier`
-    + (isStated ? " (gtt)" : "");
+  return `until ${moment(last, now)}, unless it is ${order.side === "bid" ? "filled" : "sold out"} or cancelled earlier`;
 }
 
 function attributes(stated) {

@@ -20,10 +20,11 @@ export function classesPanel() {
     class: "problem", role: "status", hidden: true,
     text: "There are orders that this version cannot read. Update p2pnode to see them.",
   });
+  const footnote = h("p", { class: "note panel-body", text: "* The last price. Too few nodes traded for an index." });
   const element = panel("Classes", { className: "classes", tools: [search] },
     h("div", { class: "class-head", "aria-hidden": "true" },
-      ["Class", "Index", "Bid", "Ask"].map((text) => h("span", { text }))),
-    update, list, empty);
+      ["Class", "Index", "Bid", "Offer"].map((text) => h("span", { text }))),
+    update, list, empty, footnote);
   const rows = keyedRows(list, (summary) => summary.gpu_class, () => {
     const cells = ["name", "index", "bid", "ask"].map((name) => h("span", { class: name }));
     const [name, index, bid, ask] = cells;
@@ -34,7 +35,8 @@ export function classesPanel() {
       setAttribute(row, "href", link("market", id));
       setAttribute(row, "aria-current", id === state.gpuClass ? "true" : null);
       setText(name, id);
-      setText(index, average(value?.value_micros));
+      const showsLast = value?.value_micros === undefined && value?.last_price_micros !== undefined;
+      setText(index, showsLast ? `${price(value.last_price_micros)}*` : average(value?.value_micros));
       setText(bid, price(summary.best_bid_micros));
       setText(ask, price(summary.best_offer_micros));
       setAttribute(row, "data-quiet", isQuiet(summary));
@@ -54,6 +56,8 @@ export function classesPanel() {
     // Most of the catalogue is not traded in any one market.
     rows(state.network?.has_catalogue ? shown.toSorted((a, b) => rank(a) - rank(b)) : shown);
     setAttribute(update, "hidden", !state.status?.unknown_classes && !state.status?.unknown_orders);
+    const lacksIndex = (value) => value.value_micros === undefined && value.last_price_micros !== undefined;
+    setAttribute(footnote, "hidden", ![...state.index.values()].some(lacksIndex));
     empty.update(shown.length === 0);
   };
   search.addEventListener("input", draw);

@@ -143,6 +143,6 @@ async function windowCost() {
 }
 
 function legend() {
-  return h("ul", { class: "legend" }, [["ask", "ask"], ["average", "average"], ["bid", "bid"], ["free", "free"]]
+  return h("ul", { class: "legend" }, [["ask", "offer"], ["average", "average"], ["bid", "bid"], ["free", "free"]]
     .map(([kind, text]) => h("li", { class: kind, text })));
 }

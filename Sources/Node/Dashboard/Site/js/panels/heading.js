@@ -12,7 +12,7 @@ export function classHeading() {
   const choice = h("select", { "aria-label": "GPU class", onchange: () => go("market", choice.value) });
   const name = h("h1");
   const about = h("p", { class: "about" });
-  const figures = ["Spot index", "Best bid", "Best ask", "Spread"].map((label) => {
+  const figures = ["Spot index", "Best bid", "Best offer", "Spread"].map((label) => {
     const value = h("dd");
     const note = h("span", { class: "figure-note" });
     return { value, note, element: h("div", { class: "figure" }, h("dt", { text: label }), value, note) };
@@ -61,6 +61,6 @@ export function classHeading() {
 /** How much was traded for the index, or why there is none. */
 function indexNote(value) {
   if (!value?.receipts) return "no trades";
-  if (value.value_micros === undefined) return "too few traders";
+  if (value.value_micros === undefined) return `too few traders; last price ${price(value.last_price_micros)}`;
   return `${gpuHours(value.gpu_seconds)} GPU-h in ${duration(value.window_ms)}`;
 }

@@ -10,7 +10,7 @@ import { loadWatcher } from "../rent/load.js";
 import { gpusText } from "../rent/names.js";
 
 const HEADINGS = [
-  ["Lease", "strong"], ["State", "state"], ["Time", ""], ["GPUs", "devices"], ["Earned so far", "number"],
+  ["Lease", "strong"], ["State", "state"], ["Time", ""], ["GPUs", "devices"], ["Charged so far", "number"],
   ["Total", "number"], ["Renter", "id"],
 ];
 

@@ -139,7 +139,7 @@ function offerOutlook(offer) {
   const difference = micros(offer.price_micros) - micros(best);
   if (difference < 0n) return [`This would be the cheapest offer. The next one asks ${price(best)}.`];
   return [difference === 0n ? `An earlier offer also asks ${price(best)}, so it sells first.`
-    : `The best ask is ${price(best)}, so that offer sells first.`];
+    : `The best offer is ${price(best)}, so that offer sells first.`];
 }
 
 /** Shows what a requested bid would cost now. */

@@ -37,6 +37,8 @@ export function capacityView() {
   const legend = h("ul", { class: "legend" },
     [["sold", "sold"], ["held", "held"], ["vacant", "free"]].map(([kind, text]) => h("li", { class: kind, text })));
   const axis = h("div", { class: "gantt-axis", "aria-hidden": "true" });
+  // How many labels fit depends on the width.
+  new ResizeObserver(() => mark("capacity")).observe(axis);
   const list = h("div", { class: "gantt-rows", role: "list" });
   const empty = emptyLine("orders", "You have no current or upcoming offers.");
   const total = h("p", { class: "gantt-total" });

@@ -7,7 +7,7 @@ import { now, state } from "../core/state.js";
 import { refresh } from "../core/sync.js";
 import { centsText } from "../lib/money.js";
 import { count } from "../lib/text.js";
-import { moment } from "../lib/time.js";
+import { duration, moment } from "../lib/time.js";
 import { finder } from "../panels/finder.js";
 import { showLog } from "../panels/log.js";
 import { servicesPanel } from "../panels/services.js";
@@ -23,6 +23,16 @@ const FINAL_STATES = ["succeeded", "failed", "stopped"];
 function statePill(job) {
   const exit = job.state === "failed" && job.status !== undefined ? `, exit status ${job.status}` : "";
   return h("span", { class: "pill", "data-state": job.state, text: job.is_queued ? "queued" : job.state + exit });
+}
+
+/**
+ * @param {object} job
+ * @returns {string} For a replica, the limit of its service.
+ */
+function budgetText(job) {
+  if (!job.service) return centsText(job.budget_micros);
+  const service = state.services.find(({ name }) => name === job.service);
+  return service ? `${centsText(service.budget_micros)} in ${duration(service.budget_period_ms)}` : "";
 }
 
 /**
@@ -64,7 +74,7 @@ export function jobsView() {
     ["Started", "", (job) => moment(job.created_ms, now())],
     ["Spent", "number", (job) => `${centsText(BigInt(job.spent_micros) - BigInt(job.reserved_micros ?? 0))} ${job.currency}`],
     ["Reserved", "number", (job) => (job.reserved_micros ? centsText(job.reserved_micros) : "")],
-    ["Budget", "number", (job) => centsText(job.budget_micros)],
+    ["Budget", "number", budgetText],
     ["Lease", "id", (job) => job.host ?? ""],
     ["Last event", "state", (job) => job.note],
     ["Results", "state", (job) => job.results],

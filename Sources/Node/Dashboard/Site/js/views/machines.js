@@ -7,7 +7,7 @@ import { currency, now, state } from "../core/state.js";
 import { isSilent } from "../lib/leases.js";
 import { NO_FILTERS, SORT_ORDERS, failedLast, failureText, listingsOf, reliabilityText } from "../lib/listings.js";
 import { hourlyText } from "../lib/money.js";
-import { RECORD_CAUTION, recordText, sizeText } from "../lib/profiles.js";
+import { RECORD_CAUTION, coresOf, recordText, sizeText } from "../lib/profiles.js";
 import { speedNumber, speedText } from "../lib/speeds.js";
 import { count, plural, shortID } from "../lib/text.js";
 import { duration, MINUTE, moment } from "../lib/time.js";
@@ -80,7 +80,7 @@ function listingRow(list, wantedMs) {
     const freeMs = listing.endMs - listing.startMs;
     const shownFreeMs = freeMs < MINUTE ? freeMs : Math.floor(freeMs / MINUTE) * MINUTE;
     showGPU(name, gpuDetails(listing));
-    setText(cores, listing.millicores ? Math.floor(listing.millicores / 100) / 10 : NOT_STATED);
+    setText(cores, listing.millicores ? coresOf(listing.millicores) : NOT_STATED);
     setText(memory, listing.memoryMiB ? sizeText(listing.memoryMiB) : NOT_STATED);
     setText(disk, listing.diskMiB ? sizeText(listing.diskMiB) : NOT_STATED);
     const promised = offer.machine?.speed;

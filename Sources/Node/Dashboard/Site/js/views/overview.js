@@ -1,4 +1,4 @@
-// A provider's overview: earnings, what needs attention, machines, payment methods, and what is rented out.
+// A provider's overview: earnings, what needs attention, payment methods, what is rented out, and the machines.
 
 import { earningsChart } from "../charts/earnings.js";
 import { h, setAttribute } from "../core/dom.js";
@@ -65,9 +65,8 @@ export function overviewView() {
     copyLine("sudo p2pnode provide")));
   const business = h("div", { class: "stack" }, tiles,
     h("div", { class: "halves" }, panel("Needs attention", {}, tasks), paymentMethodsPanel()),
-    gpus, machinesPanel("overview"),
     h("div", { class: "halves" }, panel("Earnings by day", {}, earningsChart()), competitionPanel()),
-    rentedOutPanel("overview"));
+    rentedOutPanel("overview"), machinesPanel("overview"), gpus);
 
   onView("overview", ["standing", "provider", "status", "leases", "accounts", "network"], () => {
     const { status, standing, provider } = state;
