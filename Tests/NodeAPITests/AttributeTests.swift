@@ -58,7 +58,7 @@ struct AttributeTests {
     guard case .offer(let probed) = try resolver.resolve(probing) else { throw NotAnOrder() }
     #expect(probed.attributes.probed == [attribute])
     let echo = text().order(orderDocument { $0.attributes = probing.attributes })
-    #expect(echo.contains(" (measured), gtc"))
+    #expect(echo.contains(" (measured), open until"))
   }
 
   @Test("is demanded: met by an offer that states it, and by no other", arguments: demandable)

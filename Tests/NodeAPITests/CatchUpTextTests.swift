@@ -32,6 +32,20 @@ struct CatchUpTextTests {
     #expect(text().summary([], of: status(CatchUpDocument(.fetchingPrices))) == text().summary([]))
   }
 
+  @Test("a wrong clock is named instead of an empty book or silent providers")
+  func clock() {
+    var wrong = status(nil)
+    wrong.waitsFor = "clock"
+    wrong.trouble = "this node's clock is 1h behind"
+    var line = BookSummaryDocument(
+      gpuClass: "h100-sxm-80g", offers: 0, gpusOffered: 0, bestOfferMicros: nil, bids: 0, gpusWanted: 0,
+      bestBidMicros: nil)
+    line.staleOffers = 2
+    let expected = "Orders may be missing: this node's clock is 1h behind"
+    #expect(text().summary([], of: wrong) == expected && text().summary([line], of: wrong) == expected)
+    #expect(text().book(emptyBook, of: wrong, hiddenCount: 2) == expected)
+  }
+
   @Test("providers are called silent only in a whole book")
   func silent() {
     var line = BookSummaryDocument(

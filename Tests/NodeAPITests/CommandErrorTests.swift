@@ -121,7 +121,7 @@ struct CommandErrorTests {
       "why h100",
       "the order's id is \"h100\"; allowed: 64 hexadecimal digits, or at least the first 4"
     ),
-    ("cancel 3f2a 3f2b", "unexpected extra word \"3f2b\"; usage: cancel ORDER"),
+    ("cancel 3f2a 3f2b", "unexpected extra word \"3f2b\"; usage: cancel ORDER | all"),
     ("orders every", "\"every\" is not understood; allowed here: all, mine"),
     ("book h300", "unknown GPU class \"h300\". Run `classes` to list them."),
     ("book h100-sxm-80g 5", "\"5\" is not understood; allowed here: top"),

@@ -9,7 +9,7 @@ struct OrderTextTests {
       $0.timeInForce = "gtt"
       $0.expiryMs = noon.milliseconds + 6 * hour
     }
-    #expect(text().order(gtt).contains("(12h), gtt: open until Mon 18:00:00; worth"))
+    #expect(text().order(gtt).contains("(12h), open until Mon 18:00:00; worth"))
     for state in [OrderDocument.State.open, .reserved, .filled, .cancelled] {
       let ioc = orderDocument(side: .bid) {
         $0.timeInForce = "ioc"
@@ -39,20 +39,20 @@ struct OrderTextTests {
     }
     #expect(
       text().order(split).contains(
-        "Tue 00:00:00, split in pieces of 2 GPUs or more, post-only: waits in the book, gtc: open until"))
+        "Tue 00:00:00, split in pieces of 2 GPUs or more, post-only: waits in the book, open until"))
     for (isApart, words) in [(true, "possibly for different hours"), (false, "all for the same hours")] {
       let own = orderDocument(side: .bid) {
         $0.minimumGpus = 2
         $0.apart = isApart
       }
-      #expect(text().order(own).contains("split in pieces of 2 GPUs or more, \(words), gtc: open until"))
+      #expect(text().order(own).contains("split in pieces of 2 GPUs or more, \(words), open until"))
     }
     let whole = orderDocument {
       $0.minimumGpus = 8
       $0.minimumMs = 12 * hour
       $0.allOrNone = true
     }
-    #expect(text().order(whole).contains("(12h), all 8 for all of the 12h, or none, gtc: open until"))
+    #expect(text().order(whole).contains("(12h), all 8 for all of the 12h, or none, open until"))
   }
 
   @Test("every demand is echoed")
@@ -78,7 +78,7 @@ struct OrderTextTests {
       shown.contains(
         "in EU, VRAM at least 80 GB (76294 MiB), interconnect nvlink, at most 700 W per GPU, at most 120 gCO2/kWh, "
           + "measured, not declared, only from ababababab or cdcdcdcdcd, not from efefefefef, "
-          + "providers with 1 settled trade or more, providers with a failure rate of at most 0%, gtc: "))
+          + "providers with 1 settled trade or more, providers with a failure rate of at most 0%, open "))
   }
 
   @Test("what was measured is told from what is declared")
@@ -92,7 +92,7 @@ struct OrderTextTests {
       $0.attributes = attributes
     }
     #expect(
-      text().order(order).contains("in EU-FR, VRAM 81920 MiB (measured), driver 550.54 (measured), gtc"))
+      text().order(order).contains("in EU-FR, VRAM 81920 MiB (measured), driver 550.54 (measured), open until"))
   }
 
   @Test("an amend says whether the order kept its priority")
@@ -117,7 +117,7 @@ struct OrderTextTests {
       $0.postOnly = true
       $0.allOrNone = true
     }
-    #expect(text().orders([offer], scope: .mine).hasSuffix("gtt, post-only, all or none"))
+    #expect(text().orders([offer], scope: .mine).hasSuffix("Tue 00:00:00  post-only, all or none"))
     let bid = orderDocument(side: .bid) { $0.timeInForce = "ioc" }
     #expect(text().orders([bid], scope: .mine).hasSuffix("ioc, split"))
   }

@@ -106,6 +106,22 @@ extension NodeProcessTests {
       #expect(!result.isSuccess && result.error.contains(problem.detail), "\(result)")
     }
 
+    @Test("a script is told what to type for a command of the shell, and never runs the shell")
+    func shellCommands() async throws {
+      let result = try await node.command("console", input: "rent 4090\n!echo ran\n")
+      #expect(result.exit == .status(1) && result.output.isEmpty, "\(result)")
+      #expect(result.error.contains("p2pnode rent --data \(node.directory) 4090"), "\(result)")
+    }
+
+    @Test("a bid without a price is not guessed in a script, and cancel all leaves no order open")
+    func cancelAll() async throws {
+      let orders = "bid 1 l4 at 0.01 for 1h\nbid 2 l4 at 0.02 for 1h\nbid 1 l4\ncancel all\n"
+      let result = try await node.command("console", input: orders)
+      #expect(result.errors.contains("line 3: error: bid needs \"at PRICE\""), "\(result)")
+      #expect(result.output.ranges(of: "cancelled").count >= 2, "\(result)")
+      #expect(try await node.client.call(API.orders).allSatisfy { $0.state != .open })
+    }
+
     @Test("quit ends the script, whatever follows")
     func quit() async throws {
       let result = try await node.command("console", input: "quit\nnonsense\n")

@@ -9,9 +9,11 @@ extension P2PNode {
     return groups.map { $0.configuration }
   }
 
+  static var commandNames: [String] { commands.compactMap(\.commandName) }
+
   /// What is wrong with the first word of a command line; nil when it is a command or an option.
   static func complaint(about words: some Collection<String>) -> String? {
-    let names = commands.compactMap(\.commandName) + ["help"]
+    let names = commandNames + ["help"]
     let aliases = commands.flatMap(\.aliases)
     guard let word = words.first, !word.hasPrefix("-"), !names.contains(word), !aliases.contains(word) else {
       return nil

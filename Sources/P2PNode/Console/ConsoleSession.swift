@@ -7,28 +7,26 @@ struct ConsoleSession: Sendable {
   let interpreter: CommandInterpreter
   /// Notices and completions for the line that is being typed.
   var feed = ConsoleFeed()
+  var shell: ConsoleShell?
+  var host: ConsoleHost?
   /// Writes text, without a line break at its end, to a stream. False when that failed, which ends the session.
   let write: @Sendable (Terminal.Stream, String) -> Bool
 
-  /// Runs the lines that a user types. ^C cancels the running command.
+  /// Runs the lines that a user types, until they quit or the host switches to another node. ^C cancels the running
+  /// command.
   ///
   /// - Returns: whether a node answered at the beginning.
   func converse(_ lines: some LineSource) async -> Bool {
-    let status: StatusDocument
-    do {
-      status = try await interpreter.client.call(API.status)
-    } catch {
-      _ = write(.error, "error: \(TerminalText.clean(error.description))")
-      return false
-    }
-    if let text = try? await interpreter.documentText(), !write(.output, text.welcome(status)) { return false }
+    // A host greets the user itself, and can start a node that is not running.
+    if host == nil, await !welcome() { return false }
+    let node = host?.node
     let listener = Task { [interpreter, feed] in await FillListener(interpreter: interpreter, feed: feed).run() }
     defer { listener.cancel() }
     let interrupts = InterruptHandler()
     while let line = await nextLine(lines) {
-      let result = await interrupts.run { await interpreter.run(line: line) }
+      let result = await interrupts.run { await run(line) }
       guard show(result, line: nil) else { return false }
-      if result.endsSession { return true }
+      if result.endsSession || host?.node != node { return true }
     }
     // ^D leaves the cursor behind the prompt.
     _ = write(.output, "")
@@ -43,12 +41,51 @@ struct ConsoleSession: Sendable {
     var number = 0
     while let line = await lines.next(prompt: "", completion: CommandCompletion()) {
       number += 1
-      let result = await interpreter.run(line: line)
+      let result = await run(line)
       guard show(result, line: number) else { return false }
       isSuccess = isSuccess && result.isSuccess
       if result.endsSession { break }
     }
     return isSuccess
+  }
+
+  private func welcome() async -> Bool {
+    do {
+      let status = try await interpreter.client.call(API.status)
+      guard let text = try? await interpreter.documentText() else { return true }
+      return write(.output, text.welcome(status))
+    } catch {
+      _ = write(.error, "error: \(TerminalText.clean(error.description))")
+      return false
+    }
+  }
+
+  /// Gives a line to the shell, the host or the interpreter.
+  private func run(_ line: String) async -> CommandResult {
+    let words = (try? CommandParser.words(of: line)) ?? []
+    let name = words.first?.lowercased() ?? ""
+    do {
+      if let shell, shell.hasTerminal, line.hasPrefix("!") {
+        return try await shell.run(script: String(line.dropFirst()))
+      }
+      if let host, host.hasCommand(name) { return try await host.run(words) }
+      if let shell, shell.hasCommand(name) { return try await shell.run([name] + words.dropFirst()) }
+      if name == "help" { return try await help(words) }
+    } catch {
+      return interpreter.failure(problem: .badCommand("\(error)"))
+    }
+    return await interpreter.run(line: line)
+  }
+
+  private func help(_ words: [String]) async throws -> CommandResult {
+    let topic = words.count == 2 ? words[1] : nil
+    if let topic, let host, host.hasCommand(topic) {
+      return CommandResult(output: host.help(for: topic, colours: interpreter.colours))
+    }
+    if let topic, let shell, shell.hasCommand(topic) { return try await shell.run([topic, "--help"]) }
+    var result = await interpreter.run(words)
+    if let host, words.count == 1 { result.output += "\n\n" + host.help(for: nil, colours: interpreter.colours) }
+    return result
   }
 
   private func show(_ result: CommandResult, line: Int?) -> Bool {
@@ -77,8 +114,10 @@ struct ConsoleSession: Sendable {
   /// The prompt, such as `local testnet> `. It shows the node's state only when that needs attention.
   func prompt(_ status: StatusDocument?) -> String {
     let colours = interpreter.colours
-    guard let status else { return TextStyle.red.apply(to: "no node", colours: colours) + "> " }
-    let name = TextStyle.bold.apply(to: TerminalText.clean(status.networkName), colours: colours)
+    guard let status else {
+      return TextStyle.red.apply(to: host.map { "\($0.node.name) stopped" } ?? "no node", colours: colours) + "> "
+    }
+    let name = TextStyle.bold.apply(to: TerminalText.clean(host?.node.name ?? status.networkName), colours: colours)
     guard status.trouble != nil || status.state != .running else { return "\(name)> " }
     let state = status.trouble == nil ? status.state.rawValue : "trouble"
     return "\(name) \(TextStyle.yellow.apply(to: TerminalText.clean(state), colours: colours))> "

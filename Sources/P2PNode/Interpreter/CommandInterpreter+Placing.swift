@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
@@ -7,10 +8,29 @@ extension CommandInterpreter {
   func perform(_ command: TradingCommand) async throws -> CommandResult {
     switch command {
     case .place(let request): try await placeSoonest(request)
+    case .proposeBid(let gpus, let classes): try await proposeBid(gpus: gpus, gpuClasses: classes)
     case .offerHardware(let offer): try await place(complete(offer), documentText())
     case .amend(let id, let draft): try await amend(id, draft)
     case .cancel(let id): try await cancel(id, documentText())
+    case .cancelAll: try await cancelAll(documentText())
     }
+  }
+
+  /// Completes a bid with an hour at the price of the soonest machine. A script has to state both itself.
+  private func proposeBid(gpus: Int64, gpuClasses: [String]) async throws -> CommandResult {
+    var hour = QuoteRequest(gpuClasses: gpuClasses, gpus: gpus)
+    hour.durationMs = 3_600_000
+    let needed = "bid needs \"at PRICE\" and \"for DURATION\""
+    guard let piece = try await client.call(API.quote, body: hour).soonest.pieces.first else {
+      let reason = try await client.call(API.status).clockTrouble ?? "there is no offer to take a price from"
+      return failure(problem: .badCommand("\(needed); \(reason)"))
+    }
+    let line = "bid \(gpus) \(piece.gpuClass) at \(Decimal.format(micros: piece.priceMicros)) for 1h"
+    guard let question else { return failure(problem: .badCommand("\(needed), such as: \(line)")) }
+    guard await question("For an hour at today's price: \(TerminalText.clean(line))\nPlace it?") else {
+      return .declined("The order was not placed.")
+    }
+    return await run(line: line)
   }
 
   private func placeSoonest(_ request: OrderRequest) async throws -> CommandResult {
@@ -87,6 +107,23 @@ extension CommandInterpreter {
   func cancel(_ id: String, _ text: DocumentText) async throws -> CommandResult {
     let order = try await client.call(API.cancelOrder, try await orderToCancel(id).id)
     return show(order, text.order).with(labelled(order.warnings))
+  }
+
+  /// An order that cannot be cancelled does not keep the others open.
+  private func cancelAll(_ text: DocumentText) async throws -> CommandResult {
+    var cancelled: [OrderDocument] = []
+    var failures: [String] = []
+    for order in try await client.call(API.orders) where [.open, .reserved, .suspended].contains(order.state) {
+      do {
+        cancelled.append(try await client.call(API.cancelOrder, order.id))
+      } catch {
+        failures.append("order \(IdentifierPrefix.short(order.id)) was not cancelled: \(error)")
+      }
+    }
+    let result = show(cancelled, isSuccess: failures.isEmpty) {
+      $0.isEmpty ? "No order was cancelled." : text.orders($0, scope: .mine)
+    }
+    return result.with(labelled(failures + cancelled.flatMap { $0.warnings ?? [] }))
   }
 
   /// People also try to cancel a booking, so the error for a lease's id names the right command.

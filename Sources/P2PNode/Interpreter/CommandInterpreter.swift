@@ -96,8 +96,10 @@ struct CommandInterpreter: Sendable {
 
   private func parse(_ words: [String]) async throws -> Command {
     let network = CommandCatalog.needsNetwork(toParse: words) ? try await network() : nil
-    let gpuClasses = network?.gpuClasses.map(\.id) ?? []
-    let parser = CommandParser(gpuClasses: gpuClasses, currency: network?.currency ?? "", now: now, calendar: calendar)
+    let catalogue = network?.gpuClasses ?? []
+    var parser = CommandParser(
+      gpuClasses: catalogue.map(\.id), currency: network?.currency ?? "", now: now, calendar: calendar)
+    parser.catalogue = catalogue
     return try parser.parse(words)
   }
 
@@ -129,8 +131,11 @@ struct CommandInterpreter: Sendable {
     text.unknownPeriods = status?.unknownPeriods ?? []
     let output = try await command.run(client, text)
     let result = show(output.document, isSuccess: output.isSuccess) { _ in output.text() }
-    guard let catchUp = status?.catchUp else { return result }
-    return result.with(labelled(["the node is \(catchUp.summary), so this may be incomplete"]))
+    let gaps = [
+      status?.catchUp.map { "the node is \($0.summary), so this may be incomplete" },
+      status?.clockTrouble.map { "this may be incomplete: \($0)" },
+    ]
+    return result.with(labelled(gaps.compactMap(\.self)))
   }
 
   func documentText() async throws(NodeClientError) -> DocumentText {
@@ -220,7 +225,7 @@ struct CommandInterpreter: Sendable {
     failure(problem: ProblemDocument(type: "urn:p2pnode:\(kind)", title: title, status: status, detail: detail))
   }
 
-  private func failure(problem: ProblemDocument) -> CommandResult {
+  func failure(problem: ProblemDocument) -> CommandResult {
     let isColoured = colours && Terminal.showsColours(.error)
     let label = TextStyle.red.apply(to: "error:", colours: isColoured)
     var result = CommandResult(failure: "\(label) \(TerminalText.clean(problem.detail))", isSuccess: false)

@@ -1,4 +1,4 @@
-import Glibc
+import Foundation
 
 /// How a child process ended.
 public enum ProcessExit: Hashable, Sendable, CustomStringConvertible {
@@ -24,6 +24,13 @@ public enum ProcessExit: Hashable, Sendable, CustomStringConvertible {
     }
     let signal = status & 0x7F
     return signal == 0 ? .status(status >> 8 & 0xFF) : .signal(signal)
+  }
+
+  /// Like ``reap(_:)``, on a thread of its own. Cancellation does not end the wait.
+  package static func of(_ child: pid_t) async -> ProcessExit? {
+    await withCheckedContinuation { continuation in
+      Thread.detachNewThread { continuation.resume(returning: reap(child)) }
+    }
   }
 
   /// `status 3` or `signal SIGKILL`, to follow "ended with".

@@ -323,6 +323,11 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   }
 }
 
+extension StatusDocument {
+  /// Why the market looks empty or silent from here, if the node's clock is the reason.
+  public var clockTrouble: String? { waitsFor == "clock" ? trouble : nil }
+}
+
 /// An error of the API (RFC 9457, `application/problem+json`).
 public struct ProblemDocument: Codable, Hashable, Sendable {
   /// The kind of problem, such as `urn:p2pnode:bad-order`.

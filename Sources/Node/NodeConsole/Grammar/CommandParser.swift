@@ -6,6 +6,8 @@ import NodeAPI
 public struct CommandParser: Sendable {
   /// The ids of the network's classes, which an order or `book` may name.
   public let gpuClasses: [String]
+  /// The same classes with their models, so that a line may name them as `rent` does, such as `4090`.
+  public var catalogue: [NetworkDocument.GPUClassDocument] = []
   /// The currency's code, which may follow a price.
   public let currency: String
   /// When the line was written, from which `+2h` counts.
@@ -102,9 +104,20 @@ public struct CommandParser: Sendable {
     return id
   }
 
+  /// The one class that a word names.
   func gpuClass(_ word: String, _ reader: WordReader) throws(CommandError) -> String {
+    let ids = try gpuClasses(named: word, reader)
+    guard ids.count == 1 else {
+      throw reader.failure(.notAllowed(name: "GPU class", value: word, allowed: ids.joined(separator: " or ")))
+    }
+    return ids[0]
+  }
+
+  /// The class with that id, or else those of that model.
+  func gpuClasses(named word: String, _ reader: WordReader) throws(CommandError) -> [String] {
     let id = word.lowercased()
-    guard gpuClasses.contains(id) else { throw reader.failure(.unknownClass(word, allowed: gpuClasses)) }
-    return id
+    let ids = gpuClasses.contains(id) ? [id] : AcceleratorName(word).matches(among: catalogue)
+    guard !ids.isEmpty else { throw reader.failure(.unknownClass(word, allowed: gpuClasses)) }
+    return ids
   }
 }

@@ -122,10 +122,10 @@ package struct WordReader {
   }
 
   /// Reads a list in which no value may occur twice. `parse` gets each word, and whether it is the first.
-  mutating func distinctList(
-    _ what: String, parse: (String, _ isFirst: Bool, Self) throws(CommandError) -> String
-  ) throws(CommandError) -> [String] {
-    var values: [String] = []
+  mutating func distinctList<Value: Equatable>(
+    _ what: String, parse: (String, _ isFirst: Bool, Self) throws(CommandError) -> Value
+  ) throws(CommandError) -> [Value] {
+    var values: [Value] = []
     try list(what) { (word, reader) throws(CommandError) in
       let value = try parse(word, values.isEmpty, reader)
       guard !values.contains(value) else { throw reader.failure(.repeated(word)) }

@@ -235,7 +235,9 @@ struct OrdersDeclaration: CommandDeclaration {
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     let scope = try parser.scope(&reader)
     let topics: [EventTopic]? = scope == .mine ? [.orders, .trades] : nil
-    return .call(API.orders, query: ["scope": scope.rawValue], topics: topics) { $0.orders($1, scope: scope) }
+    return .call(API.orders, query: ["scope": scope.rawValue], topics: topics, showsMarket: scope == .all) {
+      $0.orders($1, scope: scope)
+    }
   }
 }
 

@@ -20,6 +20,14 @@ extension CommandParser {
     return .offerHardware(HardwareOffer(gpus: stated, gpuClass: named, order: order))
   }
 
+  /// Reads a bid, or only its GPUs and classes.
+  func bid(_ reader: inout WordReader) throws(CommandError) -> TradingCommand {
+    let gpus = try gpus(&reader)
+    let classes = try gpuClasses(OrderForm(.bid), &reader)
+    guard !reader.isAtEnd else { return .proposeBid(gpus: gpus, gpuClasses: classes) }
+    return .place(try order(.bid, gpus: gpus, gpuClasses: classes, &reader))
+  }
+
   /// Reads `GPUS CLASS[,CLASS] at PRICE` and the clauses after it.
   func order(_ side: Side, _ reader: inout WordReader) throws(CommandError) -> OrderRequest {
     let gpus = try gpus(&reader)
@@ -101,16 +109,17 @@ extension CommandParser {
     if form != .offer, !gpuClasses.contains(OrderRequest.anyClass), reader.accept(OrderRequest.anyClass) {
       return [OrderRequest.anyClass]
     }
-    let classes = try reader.distinctList("a GPU class") { (word, isFirst, reader) throws(CommandError) in
+    let named: [[String]] = try reader.distinctList("a GPU class") { (word, isFirst, reader) throws(CommandError) in
       if form != .offer, !isFirst, word.lowercased() == OrderRequest.anyClass {
         throw reader.failure(.invalid("\"any\" cannot be combined with other GPU classes"))
       }
-      let id = try gpuClass(word, reader)
+      let ids = form == .offer ? [try gpuClass(word, reader)] : try gpuClasses(named: word, reader)
       guard form != .offer || isFirst else { throw reader.failure(.invalid("an offer can have only one GPU class")) }
-      return id
+      return ids
     }
-    guard !classes.isEmpty else { throw reader.failure(.unknownClass(",", allowed: gpuClasses)) }
-    return classes
+    guard !named.isEmpty else { throw reader.failure(.unknownClass(",", allowed: gpuClasses)) }
+    var seen: Set<String> = []
+    return named.joined().filter { seen.insert($0).inserted }
   }
 
   /// Reads a price, and the currency that may follow it.

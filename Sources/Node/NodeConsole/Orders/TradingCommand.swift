@@ -5,12 +5,16 @@ import NodeAPI
 public enum TradingCommand: Hashable, Sendable {
   /// `offer …` or `bid …`.
   case place(OrderRequest)
+  /// `bid GPUS CLASS`, which leaves the price and the duration to be proposed.
+  case proposeBid(gpus: Int64, gpuClasses: [String])
   /// `offer from-hardware …`.
   case offerHardware(HardwareOffer)
   /// `amend ORDER …`.
   case amend(order: String, AmendDraft)
   /// `cancel ORDER`.
   case cancel(order: String)
+  /// `cancel all`.
+  case cancelAll
 }
 
 extension CommandTopic {
@@ -83,6 +87,9 @@ struct BidDeclaration: CommandDeclaration {
     A bid that names no time gets the soonest hours within its price. With from,
     within or by, it gets the cheapest.
 
+    CLASS can also be a model, such as 4090. With nothing after it, bid proposes an
+    hour at the best price.
+
     In a terminal, you are asked to confirm if the price is far from the market
     price. A script gets a warning instead.
 
@@ -94,7 +101,7 @@ struct BidDeclaration: CommandDeclaration {
   let splitsShellArguments = true
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    .order(.place(try parser.order(.bid, &reader)))
+    .order(try parser.bid(&reader))
   }
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
@@ -147,12 +154,13 @@ struct AmendDeclaration: CommandDeclaration {
 
 struct CancelDeclaration: CommandDeclaration {
   let name = "cancel"
-  let usage = "cancel ORDER"
-  let summary = "Cancel one of your open orders."
+  let usage = "cancel ORDER | all"
+  let summary = "Cancel one of your open orders, or all."
   let details = "\(OrderHelp.orderID)\nTo cancel a booking, use end.\n\nExample: cancel 3f2a9c"
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    .order(.cancel(order: try parser.orderID(&reader)))
+    guard !reader.accept("all") else { return .order(.cancelAll) }
+    return .order(.cancel(order: try parser.orderID(&reader)))
   }
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {

@@ -5,6 +5,7 @@ extension DocumentText {
   /// The market at a glance, followed by the reasons why orders may be missing.
   public func summary(_ classes: [BookSummaryDocument], of status: StatusDocument) -> String {
     let hasOrders = classes.contains { $0.offers + $0.bids + ($0.staleOffers ?? 0) + ($0.staleBids ?? 0) > 0 }
+    if let warning = clockWarning(for: status), classes.allSatisfy({ $0.offers + $0.bids == 0 }) { return warning }
     let isPartial = status.catchUp?.isBookPartial == true
     var lines = gaps(inBookOf: status)
     let advice = updateAdvice(for: status)
@@ -19,6 +20,7 @@ extension DocumentText {
   /// - Parameter hiddenCount: how many stale orders the node has left out.
   public func book(_ book: BookDocument, of status: StatusDocument, hiddenCount: Int = 0) -> String {
     let orders = book.offers + book.bids
+    if let warning = clockWarning(for: status), orders.isEmpty { return warning }
     let isPartial = status.catchUp?.isBookPartial == true
     var lines = gaps(inBookOf: status)
     if !orders.isEmpty || (!isPartial && hiddenCount == 0) { lines.insert(self.book(book), at: 0) }
@@ -42,6 +44,10 @@ extension DocumentText {
       gaps.append("The node is \(catchUp.summary), so orders may be missing.")
     }
     if status.newKeys?.full == true { gaps.append(NewKeysDocument.fullWarning) }
-    return gaps.map { style($0, .yellow) }
+    return gaps.map { style($0, .yellow) } + [clockWarning(for: status)].compactMap(\.self)
+  }
+
+  private func clockWarning(for status: StatusDocument) -> String? {
+    status.clockTrouble.map { style("Orders may be missing: \(TerminalText.clean($0))", .yellow) }
   }
 }

@@ -101,7 +101,7 @@ extension DocumentText {
       let verb = lease.interruptionMs == nil ? "ends" : "is interrupted"
       line += ", and \(verb) \(time.short(milliseconds: lease.stopMs ?? lease.endMs))"
       if lease.role != .provider { line += ": copy any files that you want to keep" }
-    } else if let reason = reason(lease) {
+    } else if let reason = reason(lease, isNews: true) {
       line += ": \(TerminalText.clean(reason))"
     } else if lease.role == .provider, !lease.isOver, let problem = problem(lease) {
       line += "; \(TerminalText.clean(problem))"
@@ -152,8 +152,11 @@ extension DocumentText {
   }
 
   /// Why a lease is over or what it waits for, and whether the other party says the same.
-  private func reason(_ lease: LeaseDocument) -> String? {
-    let reason = lease.reason.map { lease.isAgreed == false ? "\($0) (not signed by both sides)" : $0 }
+  ///
+  /// - Parameter isNews: whether it has just happened, so that the other party has had no time to sign.
+  private func reason(_ lease: LeaseDocument, isNews: Bool = false) -> String? {
+    let isDisputed = lease.isAgreed == false && !isNews
+    let reason = lease.reason.map { isDisputed ? "\($0) (not signed by both sides)" : $0 }
     let idleness = lease.idleEndMs.map { "it is idle, and ends \(time.short(milliseconds: $0)) unless you use it" }
     let loss = lease.filesLostMs.map { "its files were lost, and it started empty \(time.short(milliseconds: $0))" }
     let all = [reason, pause(lease), idleness, loss].compactMap { $0 }

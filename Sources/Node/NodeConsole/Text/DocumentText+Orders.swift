@@ -131,7 +131,7 @@ extension DocumentText {
     case "fok": parts.append("filled completely at once, or not at all")
     default:
       let until = time.short(milliseconds: order.expiryMs)
-      if order.state == .open { parts.append("\(TerminalText.clean(order.timeInForce)): open until \(until)") }
+      if order.state == .open { parts.append("open until \(until)") }
     }
     return parts
   }
@@ -200,7 +200,8 @@ extension DocumentText {
     if let traded = order.gpusTraded, traded > 0, order.state == .cancelled || order.state == .expired {
       parts.append("\(traded) \(Self.traded(order))")
     }
-    if order.timeInForce != "gtc" { parts.append(TerminalText.clean(order.timeInForce)) }
+    let waits = ["gtc", "gtt"].contains(order.timeInForce)
+    if !waits { parts.append(TerminalText.clean(order.timeInForce)) }
     if order.postOnly { parts.append("post-only") }
     if order.side == .bid, order.minimumGpus < order.gpus {
       parts.append(order.apart == true ? "split apart" : "split")

@@ -68,14 +68,19 @@ struct OfferSearch {
       offers = await self.offers(limit: limit, without: [])
       await quote(Array(candidates(among: offers).prefix(Self.finalists)))
     }
-    return answer(among: offers)
+    return await answer(among: offers)
   }
 
-  private func answer(among offers: [OrderDocument]) -> PurchasePlans {
+  private func answer(among offers: [OrderDocument]) async -> PurchasePlans {
     var answer = PurchasePlans()
     answer.plans = plans
     answer.unusableProviders = passedOver.isEmpty ? nil : passedOver.count
     guard usablePlanCount == 0 else { return answer }
+    // By a wrong clock, every offer is in the future or its owner is silent.
+    if let obstacle = await node.read({ core, now in core.obstacle(now: now) }), case .clock = obstacle {
+      answer.reason = obstacle.description
+      return answer
+    }
     if quotedOffers.isEmpty {
       answer.hourlyMicrosAboveLimit = request.lowestHourlyMicros(
         among: offers, withinMs: withinMs, slotMs: slotMs, now: nowMs)

@@ -1,0 +1,45 @@
+import Foundation
+import NodeAPI
+import NodeConsole
+import NodeFiles
+import Programs
+
+/// The commands that exist only in the shell, as the console meets them.
+struct ConsoleShell: Sendable {
+  /// These use the console's node, and then return. The others set up, run or replace a node.
+  private static let runnable: Set<String> = [
+    "dashboard", "export", "job", "jobs", "launch", "open", "rent", "serve", "service", "services", "ssh",
+    "ssh-config", "statement", "token", "workspace", "workspaces",
+  ]
+
+  let directory: DataDirectory
+  /// Whether a person is typing. A script's input is not a child's to read.
+  let hasTerminal: Bool
+
+  func hasCommand(_ name: String) -> Bool {
+    P2PNode.commandNames.contains(name) && CommandCatalog.command(for: name) == nil
+  }
+
+  /// Runs a subcommand of `p2pnode`, or says what to type for it.
+  func run(_ words: [String]) async throws -> CommandResult {
+    guard hasTerminal, Self.runnable.contains(words[0]) else {
+      let line = [Program.ownPath, words[0], "--data", directory.path] + words.dropFirst()
+      throw JobError(
+        "\(words[0]) is a command of the shell. Type there: \(line.map(\.shellWord).joined(separator: " "))")
+    }
+    return try await runInForeground(Program.ownPath, words)
+  }
+
+  /// Runs a line of the shell, in which `p2pnode` is this program and means the console's node.
+  func run(script: String) async throws -> CommandResult { try await runInForeground("/bin/sh", ["-c", script]) }
+
+  private func runInForeground(_ path: String, _ arguments: [String]) async throws -> CommandResult {
+    var environment = ProcessInfo.processInfo.environment
+    let ownFolder = URL(fileURLWithPath: Program.ownPath).deletingLastPathComponent().path
+    environment["PATH"] = ([ownFolder] + [environment["PATH"]].compactMap(\.self)).joined(separator: ":")
+    environment["P2PNODE_DATA"] = URL(fileURLWithPath: directory.path).path
+    let streams = [STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO]
+    let child = try Program.spawn(path, arguments, streams: streams, environment: environment, inOwnGroup: false).get()
+    return CommandResult(isSuccess: await ProcessExit.of(child) == .status(0))
+  }
+}
