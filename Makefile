@@ -69,7 +69,6 @@ deb image tar wheel:
 
 # Running
 
-testnet: ARGS ?= --nodes 5 --replay 60
 testnet:
 	@scripts/setup
 	@scripts/testnet $(ARGS)

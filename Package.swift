@@ -218,10 +218,12 @@ let tools: [Target] = [
   .executableTarget(
     name: "Testnet",
     dependencies: [
-      "ArgumentParser", "Market", "MarketFiles", "NodeAPI", "NodeClient", "NodeProcesses", "Subprocess",
-      "WorkerProtocol",
+      "ArgumentParser", "Gossip", "Market", "MarketFiles", "NodeAPI", "NodeClient", "NodeConsole", "NodeCore",
+      "NodeCrypto", "NodeFiles", "NodeProcesses", "PlayedMembers", "Programs", "Settlement", "Store", "WorkerProtocol",
     ],
     path: "Testnet/Launcher"),
+  // Preloaded into the testnet's nodes, never linked.
+  .target(name: "CPartition", path: "Testnet/Partition"),
   .target(
     name: "PlayedMembers",
     dependencies: [
@@ -375,9 +377,9 @@ let tests: [Target] = [
     name: "ProcessTests",
     dependencies: [
       "Accounts", "Files", "Gossip", "Jobs", "Leases", "Logging", "Market", "NIOCore", "NIOPosix", "NodeAPI",
-      "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles", "NodeProcesses", "NodeServer", "OrderBook", "Profiles",
-      "Programs", "Records", "Relaying", "Settlement", "Store", "TestLength", "Transport", "Wire", "Worker",
-      "WorkerProtocol",
+      "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles", "NodeProcesses", "NodeServer", "OrderBook",
+      "PlayedMembers", "Profiles", "Programs", "Records", "Relaying", "Settlement", "Store", "TestLength", "Transport",
+      "Wire", "Worker", "WorkerProtocol",
     ],
     exclude: ["API", "Client"]),
 ]
@@ -389,6 +391,7 @@ let package = Package(
     .executable(name: "testnet", targets: ["Testnet"]),
     .executable(name: "torture", targets: ["Torture"]),
     .executable(name: "month", targets: ["MonthRehearsal"]),
+    .library(name: "partition", type: .dynamic, targets: ["CPartition"]),
     .library(name: "faults", type: .dynamic, targets: ["CFaults"]),
     .library(name: "fakenvml", type: .dynamic, targets: ["CFakeNVML"]),
     .executable(name: "benchmarks", targets: ["Benchmarks"]),
@@ -493,8 +496,8 @@ if let level = Context.environment["P2PNODE_OPTIMIZE"], let names = optimized[le
 // one target also selects a part.
 let testsOfTools: Set = ["BenchmarksTests", "TortureTests"]
 let parts: [String: Set<String>] = [
-  "testnet": ["P2PNode", "Testnet"],
-  "quick": Set(tests.filter(\.isTest).map(\.name) + ["CFakeNVML", "CFaults"]).subtracting(testsOfTools),
+  "testnet": ["CPartition", "P2PNode", "Testnet"],
+  "quick": Set(tests.filter(\.isTest).map(\.name) + ["CFakeNVML", "CFaults", "CPartition"]).subtracting(testsOfTools),
   "simulations": ["GossipTests", "LeasesTests", "NodeCoreTests", "SimulatorTests", "StandingTests"],
   "book": ["BookCheck", "OrderBookTests"],
   "core": [

@@ -9,44 +9,57 @@ final class Fleet: Sendable {
   private let installation: Installation
   private let genesis: Genesis
   private let directory: RunDirectory
-  private let count: Int
+  let cast: Cast
+  private let isLiving: Bool
   private let output: Narrator
   private let image: String?
-  private let offers: [[ReplayPlan.PlannedOffer]]
+  /// The machines of each provider.
+  let offers: [[ReplayPlan.PlannedOffer]]
   /// Nil without a chain.
   let treasury: Treasury?
+  let partition: Partition
   private let started = Mutex<[TestnetNode]>([])
   private let workers = Mutex<[WorkerProcess]>([])
 
   /// How long a node may take to find a peer, in seconds.
   static let peerSeconds: Int64 = 30
 
-  /// Without a chain, nobody pays. The replay would use up the usual credit, and a lease bought at the console would be
+  /// In a replay without a chain, nobody pays. It would use up the usual credit, and a lease bought at the console would be
   /// paused within minutes.
-  private static let playMoneySettings = [
+  private static let replaySettings: [String: String] = [
     "P2PNODE_PAY_OTHER": "nothing: the testnet's money is only counted",
     "P2PNODE_CREDIT_STRANGER": "1000000",
     "P2PNODE_CREDIT_KNOWN": "1000000",
   ]
+  /// The terms that `p2pnode provide` sets up.
+  private static let usualTerms: [String: String] = [
+    "P2PNODE_CREDIT_EARLY_END": "used",
+    "P2PNODE_CREDIT_STRANGERS": "100",
+  ]
+  private static let playMoney: [String: String] = [
+    "P2PNODE_PAY_OTHER": "play money: the testnet confirms any payment that you report"
+  ]
 
-  /// A fleet of `count` nodes that are not started yet.
+  /// A fleet whose nodes are not started yet.
   ///
   /// - Parameters:
   ///   - image: that of the providers' containers; nil when they deliver by hand.
-  ///   - offers: what they will offer together.
+  ///   - plan: says what they will offer together.
   init(
-    count: Int, installation: Installation, genesis: Genesis, directory: RunDirectory, output: Narrator,
-    image: String?, offers: [ReplayPlan.PlannedOffer], treasury: Treasury?
+    cast: Cast, installation: Installation, genesis: Genesis, directory: RunDirectory, output: Narrator,
+    image: String?, plan: ReplayPlan, treasury: Treasury?
   ) {
-    precondition(count >= 2, "a market of one")
+    precondition(cast.count >= 2, "a market of one")
     self.image = image
     self.treasury = treasury
-    self.offers = ReplayPlan.deal(offers, to: count / 2)
-    self.count = count
+    self.cast = cast
     self.installation = installation
     self.genesis = genesis
     self.directory = directory
     self.output = output
+    offers = ReplayPlan.deal(plan.offers, to: cast.providerCount)
+    isLiving = plan.demand != nil
+    partition = Partition(library: installation.partitionLibrary)
   }
 
   /// The nodes that were started, by number.
@@ -60,17 +73,43 @@ final class Fleet: Sendable {
 
   /// Starts all nodes, the first one first, and waits until each has a peer.
   ///
+  /// - Parameter isClosed: whether to keep away from a node that is already at the market's bootstrap address.
   /// - Returns: the address of the first node, and whether it is a bootstrap address of the genesis file.
-  func start() async throws -> (entrance: LoopbackPort, isBootstrap: Bool) {
-    let (entrance, isBootstrap) = try chooseEntrance()
-    let peer = isBootstrap ? nil : entrance
+  func start(isClosed: Bool) async throws -> (entrance: LoopbackPort, isBootstrap: Bool) {
     if image != nil { output.say("The providers check each GPU before they sell it.") }
     // Checking their GPUs takes the workers most of the start, so none of them waits for another.
-    let sockets = try await forEach(1...count) { try await self.prepare($0) }
-    try await start(1, listen: entrance.description, peer: peer, worker: sockets[1])
-    try await forEach(2...count) { try await self.start($0, listen: "127.0.0.1:0", peer: peer, worker: sockets[$0]) }
+    let sockets = try await forEach(1...cast.count) { try await self.prepare($0) }
+    let bootstrap = genesis.bootstrap.first.flatMap(LoopbackPort.init(address:))
+    let entrance = try await startFirst(at: bootstrap, isClosed: isClosed, worker: sockets[1])
+    try await forEach(2...cast.count) {
+      try await self.start($0, listen: "127.0.0.1:0", peers: [entrance], worker: sockets[$0])
+    }
     try await waitForPeers()
-    return (entrance, isBootstrap)
+    return (entrance, entrance == bootstrap)
+  }
+
+  /// Starts a node whose process has ended, and returns once it answers.
+  func restart(_ node: TestnetNode) async throws {
+    try node.restart(peers: nodes.filter { $0 !== node }.map(\.port))
+    try await node.wait { _ in true }
+  }
+
+  /// Starts the first node at the market's bootstrap address if it can: anybody with the genesis file then finds it.
+  private func startFirst(at bootstrap: LoopbackPort?, isClosed: Bool, worker: String?) async throws -> LoopbackPort {
+    if let bootstrap, bootstrap.isFree {
+      do {
+        return try await start(1, listen: bootstrap.description, peers: [], worker: worker).port
+      } catch TestnetError.died where !bootstrap.isFree {
+        // Another node has taken the port in the meantime.
+      }
+    }
+    let other = try Self.findFreePort()
+    if let bootstrap {
+      output.say("The network's bootstrap address \(bootstrap) is in use; the first node listens on \(other) instead.")
+    }
+    // A node that is given no peer dials the bootstrap addresses.
+    let peers = isClosed || bootstrap == nil ? [other] : []
+    return try await start(1, listen: other.description, peers: peers, worker: worker).port
   }
 
   /// Opening an identity takes a core and much memory for a moment, so this works on only a few nodes at a time.
@@ -119,17 +158,6 @@ final class Fleet: Sendable {
     }
   }
 
-  /// The genesis file's first bootstrap address, if this fleet can listen there: anybody with the file then finds it.
-  private func chooseEntrance() throws(TestnetError) -> (LoopbackPort, isBootstrap: Bool) {
-    guard let address = genesis.bootstrap.first, let port = LoopbackPort(address: address) else {
-      return (try Self.findFreePort(), false)
-    }
-    if port.isFree { return (port, true) }
-    let other = try Self.findFreePort()
-    output.say("The network's bootstrap address \(port) is in use; the first node listens on \(other) instead.")
-    return (other, false)
-  }
-
   private static func findFreePort() throws(TestnetError) -> LoopbackPort {
     do { return try LoopbackPort.findFree() } catch { throw .process(error) }
   }
@@ -137,8 +165,6 @@ final class Fleet: Sendable {
   private var environment: [String: String] {
     ProcessInfo.processInfo.environment.merging(["P2PNODE_PASSPHRASE": directory.passphrase]) { _, ours in ours }
   }
-
-  private func role(of number: Int) -> TestnetNode.Role { number <= count / 2 ? .provider : .renter }
 
   /// Creates a node's directory unless it was kept, and starts its worker.
   ///
@@ -150,26 +176,36 @@ final class Fleet: Sendable {
         networkFile: installation.networkFile, environment: environment)
     }
     try Task.checkCancellation()
-    guard role(of: number) == .provider else { return nil }
+    guard cast.role(of: number) == .provider else { return nil }
     return try await startWorker(of: number)
   }
 
-  private func start(_ number: Int, listen: String, peer: LoopbackPort?, worker: String?) async throws {
+  /// The settings that a node gets as variables, unless the user has set them.
+  private func settings(of number: Int) -> [String: String] {
+    guard isLiving else { return treasury == nil ? Self.replaySettings : [:] }
+    guard cast.role(of: number) == .provider else { return [:] }
+    var settings = Self.usualTerms.merging(treasury == nil ? Self.playMoney : [:]) { $1 }
+    settings["P2PNODE_PROFILE_NAME"] = cast.name(of: number)
+    return settings
+  }
+
+  private func start(_ number: Int, listen: String, peers: [LoopbackPort], worker: String?) async throws -> TestnetNode
+  {
     try Task.checkCancellation()
     let path = directory.nodeDirectory(number)
-    let role = role(of: number)
-    var environment = environment
-    try Treasury.configure(path, with: treasury?.settings(of: number, role: role) ?? [])
+    try Treasury.configure(path, with: treasury?.settings(of: number, role: cast.role(of: number)) ?? [])
+    var environment = environment.merging(settings(of: number)) { chosen, _ in chosen }
+    environment.merge(try partition.prepare(nodeDirectory: path)) { _, ours in ours }
     environment["P2PNODE_HTTP"] = "127.0.0.1:0"
-    if treasury == nil { environment.merge(Self.playMoneySettings) { chosen, _ in chosen } }
     environment["P2PNODE_WORKER"] = worker
     let node = try TestnetNode(
-      number: number, role: role, directory: path,
-      executable: installation.nodeExecutable, listen: listen, peer: peer, environment: environment)
+      number: number, cast: cast, directory: path, executable: installation.nodeExecutable, listen: listen,
+      peers: peers, worker: worker, environment: environment)
     started.withLock { $0.append(node) }
     let status: StatusDocument
     do {
-      status = try await node.waitUntilRunning()
+      // A kept provider may have been caught cheating.
+      status = try await node.wait { $0 == .running || $0 == .frozen }
     } catch {
       // A node that has ended need not be stopped; the error says how it ended.
       if node.exit != nil {
@@ -182,6 +218,7 @@ final class Fleet: Sendable {
         node: number, directory: path, network: status.network, allowed: genesis.networkID.hex)
     }
     try await treasury?.fund(node)
+    return node
   }
 
   /// Starts the worker of a provider.
@@ -190,13 +227,17 @@ final class Fleet: Sendable {
   private func startWorker(of number: Int) async throws -> String? {
     guard let image else { return nil }
     let path = directory.nodeDirectory(number)
-    let gpus = StandInGPUs.of(
-      offers[number - 1], node: number, genesis: genesis, kept: WorkerProcess.keptGPUs(in: path))
+    let kept = WorkerProcess.keptGPUs(in: path)
+    let machines = offers[number - 1]
+    let gpus =
+      isLiving
+      ? StandInGPUs.covering(machines, node: number, genesis: genesis, kept: kept)
+      : StandInGPUs.of(machines, node: number, genesis: genesis, kept: kept)
     do {
       let worker = try WorkerProcess(
         executable: installation.nodeExecutable, directory: path, image: image, gpus: gpus,
         // A process for each of hundreds of GPUs would show no more.
-        options: ["--idle", "sleep infinity"] + gpus.prefix(2).flatMap { ["--idle-gpu", $0.id] })
+        options: ["--idle", "sleep infinity"] + gpus.prefix(isLiving ? 1 : 2).flatMap { ["--idle-gpu", $0.id] })
       workers.withLock { $0.append(worker) }
       try await worker.start()
       return worker.socket

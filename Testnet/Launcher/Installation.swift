@@ -6,6 +6,8 @@ import MarketFiles
 struct Installation: Sendable {
   /// The node's executable, beside the launcher's own.
   let nodeExecutable: String
+  /// The library that cuts nodes off, beside it.
+  let partitionLibrary: String
   /// The genesis file.
   let networkFile: String
   /// The directory of the market data.
@@ -19,7 +21,8 @@ struct Installation: Sendable {
     ownExecutable = Self.findOwnExecutable()
     let binaries = URL(fileURLWithPath: ownExecutable).deletingLastPathComponent()
     nodeExecutable = binaries.appendingPathComponent("p2pnode").path
-    guard access(nodeExecutable, X_OK) == 0 else { throw .noExecutable(path: nodeExecutable) }
+    partitionLibrary = binaries.appendingPathComponent("libpartition.so").path
+    for path in [nodeExecutable, partitionLibrary] where access(path, X_OK) != 0 { throw .noExecutable(path: path) }
 
     var roots = [""]
     var directory = binaries

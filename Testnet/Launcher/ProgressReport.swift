@@ -29,24 +29,23 @@ struct ProgressReport: Sendable {
     }
   }
 
-  /// Reports each node that ends, until the task is cancelled.
+  /// Reports each node that ends without the testnet's doing, until the task is cancelled.
   ///
-  /// - Parameter passphraseFile: the file needed to start a node again by hand; nil when its directory is not kept.
-  func watchNodes(passphraseFile: String?) async {
-    var ended: Set<Int> = []
+  /// - Parameter restart: the command that starts a node again by hand.
+  func watchNodes(restart: @Sendable (TestnetNode) -> String) async {
+    var reported: Set<Int32> = []
     while !Task.isCancelled {
       for node in fleet.nodes {
-        guard let exit = node.exit, ended.insert(node.number).inserted else { continue }
-        let again = passphraseFile.map {
-          "; start it again: p2pnode run --data \(node.directory.shellWord) --passphrase-file \($0.shellWord)"
-        }
-        output.say("node \(node.number) ended with \(exit)\(again ?? ""); the end of \(node.log):\n\(node.logTail())")
+        guard let exit = node.unexpectedExit, reported.insert(node.processIdentifier).inserted else { continue }
+        let log = exit == .status(0) ? "" : "; the end of \(node.log):\n\(node.logTail())"
+        output.say("node \(node.number) ended with \(exit); start it again: \(restart(node))\(log)")
       }
-      try? await Task.sleep(for: .milliseconds(250))
+      try? await Task.sleep(for: .seconds(1))
     }
   }
 
   private func line() async -> String {
+    guard plan.demand == nil else { return "\(replay.offersPlaced) of \(plan.offers.count) machines are on sale." }
     let statuses = await withTaskGroup(of: StatusDocument?.self) { group in
       for node in fleet.nodes { group.addTask { try? await node.client.call(API.status) } }
       return await group.reduce(into: [StatusDocument]()) { if let status = $1 { $0.append(status) } }

@@ -31,6 +31,7 @@ final class Replay: Sendable {
   /// Gives each provider its standing offers.
   func placeOffers() async throws {
     try await deal(ReplayPlan.deal(plan.offers, to: fleet.providers.count), to: fleet.providers) { node, offers in
+      guard node.isHonest else { return }
       var policy = StandingRequest()
       (policy.offers, policy.powerPrice) = (offers.map(\.standing), "0.30; 22:00-06:00 0.18")
       try await Self.insist(on: "standing offers", at: node, seconds: Self.trialSeconds) {

@@ -67,6 +67,17 @@ struct ReplayPlan: Sendable {
   let cutJobs: Int
   /// The seed of the draws.
   let seed: UInt64
+  /// What keeps arriving in a living market, which has no ``bids``; nil in a replay.
+  let demand: Demand?
+
+  /// A plan for a living market, with one small machine for each provider. The data must have a job.
+  init(livingWithProviders count: Int, data: MarketData, genesis: Genesis, seed: UInt64) {
+    self.seed = seed
+    offers = Listings.machines(forProviders: count, among: data.offers).map(PlannedOffer.init)
+    bids = []
+    cutJobs = 0
+    demand = Demand(jobs: data.jobs, genesis: genesis, seed: seed)
+  }
 
   /// A plan to replay the first `replay` jobs, which the data must have.
   ///
@@ -80,6 +91,7 @@ struct ReplayPlan: Sendable {
   ) {
     precondition((0...data.jobs.count).contains(replay) && seconds >= 0, "a plan past the data")
     self.seed = seed
+    demand = nil
     offers = data.offers.map(PlannedOffer.init)
     let mix = ClassMix(offers: data.offers, genesis: genesis)
     let jobs = data.jobs.prefix(replay)

@@ -10,7 +10,7 @@ struct RunDirectory: Sendable {
   /// The passphrase of all its nodes.
   let passphrase: String
 
-  /// The file that holds the passphrase of kept nodes.
+  /// The file that holds the passphrase, with which a node can be started by hand.
   var passphraseFile: String { "\(path)/passphrase" }
 
   /// Creates the directory, or opens the kept one of a former run with its passphrase.
@@ -29,10 +29,6 @@ struct RunDirectory: Sendable {
       _ = try NodeSocket.path(inDataDirectory: Self.nodeDirectory(nodes, in: path))
     } catch {
       throw .socket(error)
-    }
-    guard isKept else {
-      passphrase = Self.randomPassphrase()
-      return
     }
     guard mkdir(path, 0o700) == 0 || errno == EEXIST else {
       throw .system("mkdir", path: path, reason: String(cString: strerror(errno)))

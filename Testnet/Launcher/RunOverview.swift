@@ -9,17 +9,27 @@ struct RunOverview {
 
   /// The screen that opens the console.
   func greeting(detailsFile: String) -> String {
-    let suggestions = ["book", run.plan.example, "leases", run.fleet.treasury == nil ? "receipts" : "wallet"]
+    let suggestions = ["nodes", "book", run.plan.example, run.fleet.treasury == nil ? "leases" : "wallet", "dashboard"]
     return """
 
-      A market of \(run.fleet.nodes.count) nodes is running, and you are one of its renters. The others are placing their bids. Try:
+      A market of \(run.fleet.nodes.count) nodes is running, and you are one of its renters.
+      Its GPUs are stand-ins, and its machines share this computer. Try:
 
       \(suggestions.compactMap(\.self).map { "  " + $0 }.joined(separator: "\n"))
 
-      For the other nodes and the dashboard, see \(detailsFile)
-      Type quit to stop the market.
+      docs/guides/TESTNET.md has a tour. To reach the nodes from a shell, see
+      \(detailsFile)
+      Type help for all commands, and quit to stop the market.
 
       """
+  }
+
+  /// The shell command that starts a node again.
+  func restartCommand(for node: TestnetNode) -> String {
+    let run = [run.installation.nodeExecutable, "run", "--data", node.directory]
+    let passphrase = ["--passphrase-file", self.run.directory.passphraseFile]
+    let worker = node.worker.map { ["--worker", $0] } ?? []
+    return (run + passphrase + ["--listen", node.port.description] + worker).map(\.shellWord).joined(separator: " ")
   }
 
   /// Each node, and the commands that use them.
@@ -27,7 +37,7 @@ struct RunOverview {
     let executable = run.installation.nodeExecutable.shellWord
     let nodes = run.fleet.nodes.map { node in
       "  node \(node.number)  \(node.role.rawValue)\(node.role == .renter ? "  " : "")"
-        + "  process \(node.processIdentifier)  \(node.directory)"
+        + "  process \(node.processIdentifier)  \(node.directory)  \(node.name)"
     }
     let example = run.fleet.providers.first?.directory ?? run.directory.path
     let peer = isBootstrap ? "" : " --peer \(entrance)"
@@ -48,12 +58,8 @@ struct RunOverview {
       ]
     }
     lines += chainLines
-    if run.directory.isKept {
-      lines += [
-        "The directories are kept. To restart a node later:",
-        "  \(executable) run --data \(example.shellWord) --passphrase-file \(run.directory.passphraseFile.shellWord)",
-      ]
-    }
+    lines.append("To start a node again that has stopped:")
+    lines += run.fleet.nodes.map { "  " + restartCommand(for: $0) }
     return lines.joined(separator: "\n")
   }
 

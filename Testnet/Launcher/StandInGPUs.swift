@@ -16,14 +16,30 @@ enum StandInGPUs {
   static func of(
     _ offers: [ReplayPlan.PlannedOffer], node: Int, genesis: Genesis, kept: [LeasedGPUDocument] = []
   ) -> [LeasedGPUDocument] {
+    adding(to: kept, for: offers, node: node, genesis: genesis) { sold, _ in sold + sparePerClass }
+  }
+
+  /// The same with one spare GPU, and with no more new ones than the kept ones make necessary.
+  static func covering(
+    _ offers: [ReplayPlan.PlannedOffer], node: Int, genesis: Genesis, kept: [LeasedGPUDocument] = []
+  ) -> [LeasedGPUDocument] {
+    adding(to: kept, for: offers, node: node, genesis: genesis) { sold, present in max(0, sold + 1 - present) }
+  }
+
+  /// - Parameter count: how many GPUs to add of a class that is sold.
+  private static func adding(
+    to kept: [LeasedGPUDocument], for offers: [ReplayPlan.PlannedOffer], node: Int, genesis: Genesis,
+    count: (_ sold: Int64, _ present: Int64) -> Int64
+  ) -> [LeasedGPUDocument] {
     let machines = offers.map(\.machine)
     return genesis.gpuClasses.reduce(into: kept) { gpus, gpuClass in
       let sold = machines.filter { $0.gpuClass == gpuClass.id }.reduce(0) { $0 + $1.gpus }
       guard sold > 0 else { return }
-      for _ in 0..<sold + sparePerClass {
+      let name = boardName(of: gpuClass)
+      let present = kept.count { $0.name == name && $0.memoryMib == gpuClass.vramMiB }
+      for _ in 0..<count(sold, Int64(present)) {
         gpus.append(
-          LeasedGPUDocument(
-            id: "stand-in-\(node)-\(gpus.count + 1)", name: boardName(of: gpuClass), memoryMib: gpuClass.vramMiB))
+          LeasedGPUDocument(id: "stand-in-\(node)-\(gpus.count + 1)", name: name, memoryMib: gpuClass.vramMiB))
       }
     }
   }

@@ -13,25 +13,34 @@ struct TestnetCommand: AsyncParsableCommand {
     abstract: "Start a local market: several nodes, real offers, and real jobs as bids.",
     discussion: """
       Half of the nodes are providers, which offer machines from real listings. The other half are renters, which \
-      place the first jobs of a real demand trace as bids. One slot of this network represents 900 s, and durations \
-      are scaled down to match. If this machine can run containers, providers run each lease in a \
-      container with simulated GPUs. During the replay, a console opens on a renter's node; without a terminal, the \
-      nodes run until SIGINT or SIGTERM. With --exit, the command waits until all trades are decided and all books \
-      are equal, prints a summary and stops the nodes. It exits with status 0 only if both sides of every trade hold \
-      its receipt.
+      bid for the jobs of a real demand trace. If this machine can run containers, providers run each lease in a \
+      container with simulated GPUs. A console opens on a renter's node; without a terminal, the nodes run until \
+      SIGINT or SIGTERM.
+
+      By default, each provider has one small machine, and bids keep arriving. With --replay, --seconds or --exit, \
+      the providers offer all listed machines instead, and the first jobs of the trace are replayed once. One slot \
+      then represents 900 s, and durations are scaled down to match. With --exit, the command waits until all \
+      trades are decided and all books are equal, prints a summary and stops the nodes. It exits with status 0 only \
+      if both sides of every trade hold its receipt.
       """)
 
-  @Option(help: ArgumentHelp("The number of nodes, 2 to 64.", valueName: "count"))
-  var nodes = 5
+  @Option(
+    name: .customLong("nodes"),
+    help: ArgumentHelp("The number of nodes, 2 to 64 (default: 10, or 5 in a replay).", valueName: "count"))
+  var statedNodes: Int?
 
-  @Option(help: ArgumentHelp("The number of jobs to replay as bids.", valueName: "count"))
-  var replay = 60
+  @Option(
+    name: .customLong("replay"),
+    help: ArgumentHelp("The number of jobs to replay as bids (default in a replay: 60).", valueName: "count"))
+  var statedReplay: Int?
 
   @Option(help: ArgumentHelp("The random seed (default: a random one, which is printed).", valueName: "number"))
   var seed: UInt64?
 
-  @Option(help: ArgumentHelp("How long the replay takes in seconds, 0 to 86400.", valueName: "seconds"))
-  var seconds: Int64 = 20
+  @Option(
+    name: .customLong("seconds"),
+    help: ArgumentHelp("How long the replay takes in seconds, 0 to 86400 (default: 20).", valueName: "seconds"))
+  var statedSeconds: Int64?
 
   @Flag(name: .customLong("exit"), help: "Wait until all nodes agree, print a summary and exit.")
   var exits = false
@@ -62,6 +71,11 @@ struct TestnetCommand: AsyncParsableCommand {
     help: ArgumentHelp("The directory of the market data (default: Testnet/data of the project).", valueName: "dir"),
     completion: .directory)
   var dataDirectory: String?
+
+  var isReplay: Bool { statedReplay != nil || statedSeconds != nil || exits }
+  var nodes: Int { statedNodes ?? (isReplay ? 5 : 10) }
+  var replay: Int { statedReplay ?? 60 }
+  var seconds: Int64 { statedSeconds ?? 20 }
 
   func validate() throws {
     guard (2...64).contains(nodes) else { throw ValidationError("--nodes is \(nodes); allowed: 2 to 64") }
@@ -111,8 +125,8 @@ struct TestnetCommand: AsyncParsableCommand {
     if directory.isKept { output.say("The passphrase of the nodes is in \(directory.passphraseFile).") }
     let treasury = hasChain ? try await Treasury(directory: directory) : nil
     let fleet = Fleet(
-      count: nodes, installation: installation, genesis: genesis, directory: directory, output: output,
-      image: image, offers: plan.offers, treasury: treasury)
+      cast: Cast(count: nodes), installation: installation, genesis: genesis, directory: directory, output: output,
+      image: image, plan: plan, treasury: treasury)
     let isTerminal = isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1
     let run = TestnetRun(
       installation: installation, genesis: genesis, plan: plan, directory: directory, fleet: fleet, output: output,
@@ -143,13 +157,16 @@ struct TestnetCommand: AsyncParsableCommand {
     installation: Installation, genesis: Genesis, isDelivered: Bool, output: Narrator
   ) throws -> ReplayPlan {
     let data = try installation.marketData(for: genesis)
-    guard replay <= data.jobs.count else {
+    let neededJobs = isReplay ? replay : 1
+    guard neededJobs <= data.jobs.count else {
       throw TestnetError.replay(
-        replay, available: data.jobs.count, path: "\(installation.dataDirectory)/\(MarketData.FileName.demand)")
+        neededJobs, available: data.jobs.count, path: "\(installation.dataDirectory)/\(MarketData.FileName.demand)")
     }
-    let plan = ReplayPlan(
-      data: data, genesis: genesis, replay: replay, seconds: seconds,
-      seed: seed ?? UInt64(UInt32.random(in: .min ... .max)), isDelivered: isDelivered)
+    let seed = seed ?? UInt64(UInt32.random(in: .min ... .max))
+    let plan =
+      isReplay
+      ? ReplayPlan(data: data, genesis: genesis, replay: replay, seconds: seconds, seed: seed, isDelivered: isDelivered)
+      : ReplayPlan(livingWithProviders: Cast(count: nodes).providerCount, data: data, genesis: genesis, seed: seed)
     let cut = plan.cutJobs == 0 ? "" : "; \(plan.cutJobs) of the jobs were shortened to 6 h"
     output.say("Seed \(plan.seed)\(cut).")
     return plan

@@ -6,7 +6,7 @@ import NodeProcesses
 
 /// Why a testnet cannot run.
 enum TestnetError: Error, CustomStringConvertible {
-  /// The node's executable is missing beside the launcher's.
+  /// The node's executable, or the library for partitions, is missing beside the launcher.
   case noExecutable(path: String)
   /// A file of the project was not found.
   case notFound(name: String, tried: [String], option: String)
@@ -46,13 +46,14 @@ enum TestnetError: Error, CustomStringConvertible {
   case inDoubt([String], seconds: Int64)
   /// The console did not start or failed.
   case console(reason: String)
+  /// One of the testnet's commands in the console cannot be carried out.
+  case command(String)
 
   /// What was wrong, with what value, and what is allowed.
   var description: String {
     switch self {
     case .noExecutable(let path):
-      "the executable \(path) does not exist; build it with: swift build --product p2pnode (add -c release for a "
-        + "release build)"
+      "\(path) does not exist; `make testnet` builds it"
     case .notFound(let name, let tried, let option):
       "\(name) was not found at \(tried.joined(separator: " or ")); specify its location with \(option)"
     case .system(let operation, let path, let reason): "\(operation) failed on \(path): \(reason)"
@@ -81,6 +82,7 @@ enum TestnetError: Error, CustomStringConvertible {
     case .inDoubt(let doubts, let seconds):
       "the nodes still disagree after \(seconds) s:" + doubts.map { "\n  \($0)" }.joined()
     case .console(let reason): "the console: \(reason)"
+    case .command(let reason): reason
     }
   }
 }

@@ -35,22 +35,27 @@ struct TestnetRun: Sendable {
   ///
   /// - Returns: the summary, when the ending asks for one.
   func run() async throws -> RunSummary? {
-    let (entrance, isBootstrap) = try await fleet.start()
+    let (entrance, isBootstrap) = try await fleet.start(isClosed: ending == .summary)
+    let overview = RunOverview(run: self, entrance: entrance, isBootstrap: isBootstrap)
     // The console's node starts without trades, so that its user sees only their own.
-    let sparesFirstRenter = ending == .console && fleet.renters.count > 1
+    let sparesFirstRenter = (ending == .console || plan.demand != nil) && fleet.renters.count > 1
     let bidders = Array(fleet.renters.dropFirst(sparesFirstRenter ? 1 : 0))
     let replay = Replay(plan: plan, fleet: fleet, bidders: bidders)
     let progress = ProgressReport(plan: plan, replay: replay, fleet: fleet, output: output)
     return try await withThrowingTaskGroup(of: Void.self) { group in
       defer { group.cancelAll() }
-      group.addTask { await progress.watchNodes(passphraseFile: directory.isKept ? directory.passphraseFile : nil) }
+      group.addTask { await progress.watchNodes { overview.restartCommand(for: $0) } }
       let summary = try await progress.reporting {
         try await replay.placeOffers()
         if ending != .console { try await replay.placeBids() }
         return ending == .summary ? try await converge(replay) : nil
       }
       if ending == .console { group.addTask { await placeBidsInBackground(replay) } }
-      if ending != .summary { try await stay(RunOverview(run: self, entrance: entrance, isBootstrap: isBootstrap)) }
+      if let demand = plan.demand {
+        let market = LivingMarket(fleet: fleet, machines: plan.offers.map(\.machine), bidders: bidders, demand: demand)
+        group.addTask { await market.run() }
+      }
+      if ending != .summary { try await stay(overview) }
       return summary
     }
   }
@@ -65,12 +70,14 @@ struct TestnetRun: Sendable {
   }
 
   private func stay(_ overview: RunOverview) async throws {
+    let detailsFile = "\(directory.path)/nodes.txt"
+    try (overview.details + "\n").write(toFile: detailsFile, atomically: true, encoding: .utf8)
     if ending == .console, let renter = fleet.renters.first {
-      let detailsFile = "\(directory.path)/nodes.txt"
-      try (overview.details + "\n").write(toFile: detailsFile, atomically: true, encoding: .utf8)
       Self.print(overview.greeting(detailsFile: detailsFile))
       trap.leaveInterruptsToChild()
-      try await ConsoleProcess.run(executable: installation.nodeExecutable, directory: renter.directory)
+      let sale = DoubleSale(fleet: fleet, genesis: genesis, passphrase: directory.passphrase)
+      let commands = NetworkCommands(fleet: fleet, doubleSale: sale, current: renter)
+      try await ConsoleProcess.run(executable: installation.nodeExecutable, in: directory.path, commands: commands)
     } else {
       Self.print("\n\(overview.details)\nThe nodes run until this process receives SIGINT or SIGTERM.")
       while true { try await Task.sleep(for: .seconds(3600)) }

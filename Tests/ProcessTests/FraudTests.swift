@@ -4,13 +4,23 @@ import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import PlayedMembers
 import Testing
+
+extension HostileMaker {
+  fileprivate func connect(to node: TestNode) async throws {
+    let address = try await node.address()
+    try await connect(to: try #require(PeerAddress(address)))
+  }
+}
 
 extension NodeProcessTests {
   @Suite("A provider that cheats two honest nodes", .serialized, .timeLimit(.minutes(5)))
   struct FraudTests {
     /// Two honest renters that are connected, and a hostile maker connected with both that has published an offer.
     private struct Scene {
+      static let price = Price(micros: 2_000_000)
+
       let renters: [TestNode]
       let ids: [NodeID]
       let maker: HostileMaker
@@ -27,7 +37,7 @@ extension NodeProcessTests {
         maker = HostileMaker(genesis: market.genesis)
         try await maker.connect(to: one)
         try await maker.connect(to: other)
-        first = maker.write([maker.offer(gpus: gpus)], after: nil)
+        first = maker.write([maker.offer(gpus: gpus, of: market.genesis.h100, at: Self.price)], after: nil)
         maker.push(first)
         for renter in renters {
           try await eventually("\(renter.name) sees the offer") {
@@ -176,7 +186,7 @@ extension NodeProcessTests {
         let renter = scene.renters[0]
         let silent = HostileMaker(genesis: market.genesis)
         try await silent.connect(to: renter)
-        let offered = silent.write([silent.offer(gpus: 4)], after: nil)
+        let offered = silent.write([silent.offer(gpus: 4, of: market.genesis.h100, at: Scene.price)], after: nil)
         silent.push(offered)
         try await eventually("the renter sees both offers") {
           try await renter.client.call(API.orders, query: ["scope": "all"]).count {

@@ -5,15 +5,14 @@ import NIOCore
 import NIOPosix
 import NodeCore
 import NodeCrypto
-import OrderBook
 import Settlement
 import Synchronization
 import Transport
 import Wire
 
 /// A provider that can write any feed, and send each node different entries, over real connections.
-final class HostileMaker: TransportDelegate {
-  let identity = Identity.generate()
+package final class HostileMaker: TransportDelegate {
+  package let identity: Identity
 
   private struct State {
     var connections: [NodeID: Connection] = [:]
@@ -25,12 +24,13 @@ final class HostileMaker: TransportDelegate {
   private let genesis: Genesis
   private let transport = Mutex<Transport?>(nil)
 
-  init(genesis: Genesis) { self.genesis = genesis }
+  package init(genesis: Genesis, identity: Identity = .generate()) {
+    self.genesis = genesis
+    self.identity = identity
+  }
 
   /// Connects to a node, and greets it like an honest newcomer.
-  func connect(to node: TestNode) async throws {
-    let address = try await node.address()
-    guard let target = PeerAddress(address) else { throw TimeoutError(description: "\(address) is no address") }
+  package func connect(to target: PeerAddress) async throws {
     let transport = transport.withLock { held in
       let open =
         held
@@ -42,26 +42,27 @@ final class HostileMaker: TransportDelegate {
     }
     let connection = try await transport.dial(host: target.host, port: Int(target.port))
     state.withLock { $0.connections[connection.remoteNode] = connection }
-    for message in LivePeer.greeting { send(message, to: connection.remoteNode) }
+    var hello = WireHello()
+    hello.protocol = GossipCore.protocolVersion
+    hello.features = PeerFeatures.bulletins.rawValue
+    send(.hello(hello), to: connection.remoteNode)
+    send(.neighbour(.with { $0.kind = .random }), to: connection.remoteNode)
   }
 
-  func shutdown() async { await transport.withLock { $0 }?.shutdown() }
+  package func shutdown() async { await transport.withLock { $0 }?.shutdown() }
 
   // MARK: Writing
 
-  /// An offer of H100s for one hour from the next slot on.
-  func offer(gpus: Int32) -> Operation {
-    let start = genesis.slot(startingFrom: .machine + 10_000)
+  /// An offer for one hour, which begins in about ten seconds.
+  package func offer(gpus: Int32, of gpuClass: GPUClassIndex, at price: Price) -> Operation {
+    let start = genesis.slot(startingFrom: .present + 10_000)
     let window = SlotRange(start: start, end: Slot(start.index + 3_600_000 / genesis.slotMilliseconds))
-    return .place(
-      .offer(
-        Offer(
-          gpuClass: genesis.h100, gpus: gpus, window: window, price: Price(micros: 2_000_000), minimumGPUs: 1,
-          minimumSlots: 1, attributes: Attributes(), expiry: genesis.start(of: window.end))))
+    let expiry = genesis.start(of: window.end)
+    return .place(.offer(Offer(gpuClass: gpuClass, gpus: gpus, window: window, price: price, expiry: expiry)))
   }
 
   /// Signs the entry that follows `head`.
-  func write(_ operations: [Operation], after head: Head?, at time: Timestamp = .machine) -> SignedEntry {
+  package func write(_ operations: [Operation], after head: Head?, at time: Timestamp = .present) -> SignedEntry {
     let codec = OperationCodec(genesis: genesis)
     return SignedEntry(
       after: head ?? .origin(of: genesis.networkID), time: time, payload: operations.flatMap { codec.encode($0) },
@@ -69,8 +70,8 @@ final class HostileMaker: TransportDelegate {
   }
 
   /// Accepts a trade in the entry that follows `head`, dated within the deadline however busy this machine is.
-  func accept(_ signed: Signed<Terms>, after head: Head) -> SignedEntry {
-    let time = min(.machine, signed.statement.deadline)
+  package func accept(_ signed: Signed<Terms>, after head: Head) -> SignedEntry {
+    let time = min(.present, signed.statement.deadline)
     let acceptance = Acceptance(
       trade: Blake2b.hash(signed.bytes), time: time, sequence: head.sequence + 1, previous: head.entry)
     let decision = acceptance.signed(by: identity, network: genesis.networkID)
@@ -78,7 +79,7 @@ final class HostileMaker: TransportDelegate {
   }
 
   /// A checkpoint in the entry that follows `head`, with the order in `first` as if nothing of it had been sold.
-  func restate(_ first: SignedEntry, after head: Head, sold: Int) throws -> SignedEntry {
+  package func restate(_ first: SignedEntry, after head: Head, sold: Int) throws -> SignedEntry {
     var counts = FeedCounts()
     counts.since = first.time
     (counts.accepts, counts.settled) = (sold, sold)
@@ -94,23 +95,25 @@ final class HostileMaker: TransportDelegate {
   }
 
   /// Sends an entry to the given nodes, or to all connected ones.
-  func push(_ entry: SignedEntry, to nodes: [NodeID]? = nil) {
-    for node in nodes ?? state.withLock({ $0.connections.keys.sorted() }) { send(HandMadePeer.push([entry]), to: node) }
+  package func push(_ entry: SignedEntry, to nodes: [NodeID]? = nil) {
+    for node in nodes ?? state.withLock({ $0.connections.keys.sorted() }) {
+      send(.push(.with { $0.entries = [entry.wire] }), to: node)
+    }
   }
 
-  private func send(_ message: HandMadePeer.Message, to node: NodeID) {
-    _ = state.withLock { $0.connections[node] }?.send(HandMadePeer.encoded(message), priority: .urgent)
+  private func send(_ message: WirePeerMessage.OneOf_Message, to node: NodeID) {
+    _ = state.withLock { $0.connections[node] }?.send(OutgoingMessage.encode(message), priority: .urgent)
   }
 
   // MARK: Listening
 
   /// The trades that takers have proposed to it, in the order of their arrival.
-  var proposals: [Signed<Terms>] { state.withLock { $0.proposals } }
+  package var proposals: [Signed<Terms>] { state.withLock { $0.proposals } }
 
-  func received(_ message: ByteBuffer, from connection: Connection) {
+  package func received(_ message: ByteBuffer, from connection: Connection) {
     defer { connection.consumed(message.readableBytes) }
     switch (try? WirePeerMessage.decode(Array(buffer: message)))?.message {
-    case .ping(let ping): send(HandMadePeer.pong(ping.id), to: connection.remoteNode)
+    case .ping(let ping): send(.pong(.with { $0.id = ping.id }), to: connection.remoteNode)
     case .push(let push): hear(push.entries)
     case .fetchAnswer(let answer): hear(answer.entries)
     default: break
@@ -138,13 +141,13 @@ final class HostileMaker: TransportDelegate {
     }
   }
 
-  func connected(_ connection: Connection) {}
+  package func connected(_ connection: Connection) {}
 
-  func writable(_ connection: Connection) {}
+  package func writable(_ connection: Connection) {}
 
-  func disconnected(_ connection: Connection, reason: DisconnectReason) {
+  package func disconnected(_ connection: Connection, reason: DisconnectReason) {
     state.withLock { $0.connections[connection.remoteNode] = nil }
   }
 
-  func handshakeFailed(_ failure: HandshakeFailure) {}
+  package func handshakeFailed(_ failure: HandshakeFailure) {}
 }
