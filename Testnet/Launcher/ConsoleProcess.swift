@@ -36,7 +36,9 @@ enum ConsoleProcess {
 
   private static func serve(_ commands: NetworkCommands, on socket: MessageSocket) async throws {
     var commands = commands
-    try socket.send(ConsoleHostMessage.Greeting(commands: NetworkCommands.all, node: place(of: commands.current)))
+    let names = commands.fleet.nodes.map(\.name)
+    let node = place(of: commands.current)
+    try socket.send(ConsoleHostMessage.Greeting(commands: NetworkCommands.all, nodeNames: names, node: node))
     while let words = try await socket.receive([String].self) {
       do {
         try await commands.run(words) { try? socket.send(ConsoleHostMessage.Reply.output($0)) }

@@ -10,7 +10,7 @@ import Store
 
 /// Makes a provider sell the same hours to two renters.
 ///
-/// `p2pnode` never does that. So the provider's node is stopped, and this program continues its feed with its key.
+/// `p2pnode` never does that. So the provider's node is killed, and this program continues its feed with its key.
 struct DoubleSale: Sendable {
   /// More than half of the offer's hour, so that the two leases have to overlap.
   private static let leaseMs: Int64 = 40 * 60_000
@@ -32,7 +32,8 @@ struct DoubleSale: Sendable {
     guard fleet.partition.side.isEmpty else { throw TestnetError.command("heal the partition first") }
     guard buyers.count == 2 else { throw TestnetError.command("that takes two other nodes that are running") }
 
-    if let complaint = await provider.stop() { throw TestnetError.command(complaint) }
+    // Without a goodbye, its peers do not notice the change of author.
+    await provider.kill()
     let (identity, head) = try keyAndFeedEnd(of: provider)
     let maker = HostileMaker(genesis: genesis, identity: identity)
     var failure: (any Error)?

@@ -26,7 +26,7 @@ struct NetworkCommands: Sendable {
   }
 
   /// An order that is on its way makes the books differ for a moment.
-  private static let glance: Duration = .seconds(1)
+  private static let glance: Duration = .seconds(5)
   private static let settling: Duration = .seconds(60)
 
   let fleet: Fleet
@@ -86,6 +86,10 @@ struct NetworkCommands: Sendable {
     let side = Set(nodes.map(\.number))
     guard side.count < fleet.nodes.count else {
       throw TestnetError.command("leave at least one node on the other side")
+    }
+    for node in fleet.nodes where node.exit != nil {
+      guard await node.answers() else { continue }
+      throw TestnetError.command("the node \(node.name) was started by hand; `stop` and `start` it here first")
     }
     try fleet.partition.cut(side, among: fleet.nodes)
     let names = fleet.nodes.filter { side.contains($0.number) }.map(\.name).joined(separator: ", ")

@@ -11,7 +11,7 @@ extension ContainerTests {
       var expected: [Substring] = []
     }
 
-    private static var prompt: Regex<(Substring, Substring, Substring)> { /([a-z]+>|lease-[^#]*#) ?(.*)/ }
+    private static var prompt: Regex<(Substring, Substring, Substring)> { /([a-z]+>|root@lease-[^#]*#) ?(.*)/ }
 
     @Test("each command of the guide prints what the guide shows")
     func tour() async throws {
@@ -51,23 +51,21 @@ extension ContainerTests {
     /// Types a command, and waits for its output and the next prompt.
     private func type(_ step: Step, in terminal: TerminalSession, lease: String) async throws -> String {
       let command = step.command.replacing("52c1", with: lease)
-      let expected = step.expected.map { $0.replacing("52c1", with: lease).trimmingCharacters(in: .whitespaces) }
+      let pieces = step.expected.map { $0.replacing("52c1", with: lease).trimmingCharacters(in: .whitespaces) }
+      let expected = pieces.filter { !$0.isEmpty }
       let mark = step.prompt.hasSuffix("#") ? "#" : step.prompt
       try await terminal.see("the prompt \(step.prompt)") { $0.last?.hasSuffix(mark) == true }
       // On an empty screen, all that appears belongs to this command.
-      try await terminal.press("C-l")
-      try await terminal.see("only the prompt") { $0.count == 1 }
-      try await terminal.type(command)
-      try await terminal.press("Enter")
-      if command.hasPrefix("offer") {
-        try await terminal.see("the question") { $0.last?.hasSuffix("[y/N]") == true }
-        try await terminal.type("y")
-        try await terminal.press("Enter")
+      try await eventually("the screen is cleared") {
+        try await terminal.press("C-l")
+        return try await terminal.screen().count == 1
       }
+      try await terminal.type(command)
+      try await terminal.see("the command") { $0.last?.hasSuffix(command) == true }
+      try await terminal.press("Enter")
       let screen = try await terminal.see("\(expected) after `\(command)`") { lines in
         let isDone = lines.last?.wholeMatch(of: Self.prompt)?.2.isEmpty == true
-        let hasRun = lines.count > 1 || lines.first?.hasSuffix(mark) == false
-        return isDone && hasRun && expected.allSatisfy(lines.joined(separator: "\n").contains)
+        return isDone && expected.allSatisfy(lines.joined(separator: "\n").contains)
       }
       let text = screen.joined(separator: "\n")
       #expect(!text.contains("error:"), "\(text)")

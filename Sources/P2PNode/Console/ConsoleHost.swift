@@ -6,6 +6,7 @@ import Synchronization
 /// The program that has started this console, and that adds commands to it.
 final class ConsoleHost: Sendable {
   private let commands: [ConsoleHostMessage.Command]
+  private let nodeNames: [String]
   private let socket: MessageSocket = MessageSocket(descriptor: ConsoleHostMessage.descriptor)
   private let currentNode: Mutex<ConsoleHostMessage.Node>
 
@@ -14,11 +15,17 @@ final class ConsoleHost: Sendable {
       throw JobError("--hosted is only for a program that starts the console, such as the testnet")
     }
     commands = greeting.commands
+    nodeNames = greeting.nodeNames
     currentNode = Mutex(greeting.node)
   }
 
   /// A command of the host can change it.
   var node: ConsoleHostMessage.Node { currentNode.withLock { $0 } }
+
+  /// Its commands, with the words that can follow each.
+  var completions: [String: [String]] {
+    Dictionary(commands.map { ($0.name, $0.usage == $0.name ? [] : nodeNames) }) { first, _ in first }
+  }
 
   func hasCommand(_ name: String) -> Bool { commands.contains { $0.name == name } }
 

@@ -74,8 +74,14 @@ struct ConsoleSession: Sendable {
     } catch {
       return interpreter.failure(problem: .badCommand("\(error)"))
     }
-    return await interpreter.run(line: line)
+    let result = await interpreter.run(line: line)
+    if let host, result.failure != nil, await !isNodeRunning() {
+      return .declined("error: the node \(host.node.name) is not running; type start, or use another node")
+    }
+    return result
   }
+
+  private func isNodeRunning() async -> Bool { (try? await interpreter.client.call(API.status)) != nil }
 
   private func help(_ words: [String]) async throws -> CommandResult {
     let topic = words.count == 2 ? words[1] : nil
@@ -84,7 +90,11 @@ struct ConsoleSession: Sendable {
     }
     if let topic, let shell, shell.hasCommand(topic) { return try await shell.run([topic, "--help"]) }
     var result = await interpreter.run(words)
-    if let host, words.count == 1 { result.output += "\n\n" + host.help(for: nil, colours: interpreter.colours) }
+    guard words.count == 1 else { return result }
+    if let shell, shell.hasTerminal { result.output += "\n\n" + Terminal.wrapped(shell.help, for: .output) }
+    if let host {
+      result.output += "\n\nFor the whole network:\n" + host.help(for: nil, colours: interpreter.colours)
+    }
     return result
   }
 
@@ -105,9 +115,11 @@ struct ConsoleSession: Sendable {
     async let orders = try? client.call(API.orders)
     async let leases = try? client.leases()
     async let network = try? interpreter.network()
-    let completion = CommandCompletion(
+    var completion = CommandCompletion(
       gpuClasses: await network?.gpuClasses.map(\.id) ?? [], orders: await orders ?? [],
       leases: await leases ?? [])
+    completion.otherCommands = host?.completions ?? [:]
+    for name in ConsoleShell.runnable { completion.otherCommands[name] = name == "ssh" ? completion.leases : [] }
     return await lines.next(prompt: prompt(await status), completion: completion)
   }
 

@@ -7,7 +7,7 @@ import Programs
 /// The commands that exist only in the shell, as the console meets them.
 struct ConsoleShell: Sendable {
   /// These use the console's node, and then return. The others set up, run or replace a node.
-  private static let runnable: Set<String> = [
+  static let runnable: [String] = [
     "dashboard", "export", "job", "jobs", "launch", "open", "rent", "serve", "service", "services", "ssh",
     "ssh-config", "statement", "token", "workspace", "workspaces",
   ]
@@ -15,6 +15,10 @@ struct ConsoleShell: Sendable {
   let directory: DataDirectory
   /// Whether a person is typing. A script's input is not a child's to read.
   let hasTerminal: Bool
+
+  var help: String {
+    "These work as in the shell: \(Self.runnable.joined(separator: ", ")). So does any line that starts with !."
+  }
 
   func hasCommand(_ name: String) -> Bool {
     P2PNode.commandNames.contains(name) && CommandCatalog.command(for: name) == nil

@@ -8,6 +8,8 @@ public struct CommandCompletion: Sendable {
   public var ownOrders: [String]
   /// The names of this node's leases that are not over.
   public var leases: [String]
+  /// The commands that the console takes besides its own, with the words that can follow each.
+  public var otherCommands: [String: [String]] = [:]
 
   /// Completion among the given classes, orders and leases.
   public init(gpuClasses: [String] = [], ownOrders: [String] = [], leases: [String] = []) {
@@ -64,7 +66,10 @@ public struct CommandCompletion: Sendable {
 
   /// The words that can follow `line`, whose words are complete.
   func words(after line: [String]) -> [String] {
-    guard let name = line.first else { return CommandCatalog.names }
+    guard let name = line.first else {
+      return CommandCatalog.names + Set(otherCommands.keys).subtracting(CommandCatalog.names).sorted()
+    }
+    if let arguments = otherCommands[name] { return arguments }
     guard let command = CommandCatalog.command(for: name) else { return [] }
     return command.complete(after: Array(line.dropFirst()), with: self)
   }

@@ -31,10 +31,13 @@ package enum ConsoleHostMessage {
   /// The host's first message.
   package struct Greeting: Codable, Sendable {
     package var commands: [Command]
+    /// What those commands take as arguments.
+    package var nodeNames: [String]
     package var node: Node
 
-    package init(commands: [Command], node: Node) {
+    package init(commands: [Command], nodeNames: [String], node: Node) {
       self.commands = commands
+      self.nodeNames = nodeNames
       self.node = node
     }
   }
