@@ -41,9 +41,12 @@ class Results:
     seconds: dict[str, float] = field(default_factory=dict)
     output: str = ""
 
+    def having(self, wanted: Outcome) -> list[str]:
+        return [test for test, outcome in self.outcomes.items() if outcome is wanted]
+
     @property
     def failures(self) -> list[str]:
-        return [test for test, outcome in self.outcomes.items() if outcome is Outcome.FAILED]
+        return self.having(Outcome.FAILED)
 
     @property
     def unusual_output(self) -> str:

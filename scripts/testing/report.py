@@ -32,6 +32,7 @@ class Report:
         self._lane_seconds: dict[Lane, float] = {}
         log.parent.mkdir(exist_ok=True)
         log.write_text("")
+        self._print(f"Running {test_count} of the tests.")
 
     @property
     def progress_interval_seconds(self) -> float:
@@ -39,8 +40,11 @@ class Report:
 
     @property
     def counts(self) -> Counter[Outcome]:
-        batches = [results for lane in Lane for results in self._results[lane]]
-        return Counter(outcome for results in batches for outcome in results.outcomes.values())
+        return Counter(outcome for results in self._all_results for outcome in results.outcomes.values())
+
+    @property
+    def _all_results(self) -> list[Results]:
+        return [results for lane in Lane for results in self._results[lane]]
 
     def note_start(self, name: str) -> None:
         with self._lock:
@@ -72,10 +76,12 @@ class Report:
     def show_summary(self, remarks: list[str]) -> None:
         for lane in self._lane_seconds:
             self._show_times(lane)
-        for lane in Lane:
-            for results in self._results[lane]:
-                if results.failures:
-                    self._print(f"\n== failed: {', '.join(results.failures)}\n{results.unusual_output}")
+        skipped = [test for results in self._all_results for test in results.having(Outcome.SKIPPED)]
+        if skipped:
+            self._print("\n== skipped; the log says why\n" + "\n".join(skipped))
+        for results in self._all_results:
+            if results.failures:
+                self._print(f"\n== failed: {', '.join(results.failures)}\n{results.unusual_output}")
         self._print(f"\nThe tests took {minutes(time.monotonic() - self._start)}. Their full output is in {self._log}.")
         for remark in remarks:
             self._print(remark)
