@@ -27,6 +27,7 @@ struct NetworkCommands: Sendable {
 
   /// An order that is on its way makes the books differ for a moment.
   private static let glance: Duration = .seconds(5)
+  private static let linking: Duration = .seconds(20)
   private static let settling: Duration = .seconds(60)
 
   let fleet: Fleet
@@ -91,6 +92,8 @@ struct NetworkCommands: Sendable {
       guard await node.answers() else { continue }
       throw TestnetError.command("the node \(node.name) was started by hand; `stop` and `start` it here first")
     }
+    // In a market's first moments, the nodes on one side may not have met yet.
+    if fleet.partition.side.isEmpty { _ = try await NodeTable.of(fleet, within: Self.linking, once: \.hasAllLinks) }
     try fleet.partition.cut(side, among: fleet.nodes)
     let names = fleet.nodes.filter { side.contains($0.number) }.map(\.name).joined(separator: ", ")
     return "Cut off from all others: \(names). To connect them again: heal"

@@ -12,6 +12,7 @@ struct NodeTable: Sendable {
   }
 
   private static let digestLength: Int = 10
+  private static let largestFullMesh: Int = 9
 
   private let rows: [Row]
 
@@ -47,6 +48,12 @@ struct NodeTable: Sendable {
       let areConnected = statuses.count < 2 || statuses.allSatisfy { $0.peers > 0 && $0.catchUp == nil }
       return areConnected && Set(statuses.map(\.bookDigest)).count <= 1
     }
+  }
+
+  /// Whether the running nodes all link to each other, or are too many to do so.
+  var hasAllLinks: Bool {
+    let statuses = rows.compactMap(\.status)
+    return statuses.count > Self.largestFullMesh || statuses.allSatisfy { $0.peers >= statuses.count - 1 }
   }
 
   var text: String {

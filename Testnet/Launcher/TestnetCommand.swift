@@ -26,7 +26,7 @@ struct TestnetCommand: AsyncParsableCommand {
 
   @Option(
     name: .customLong("nodes"),
-    help: ArgumentHelp("The number of nodes, 2 to 64 (default: 10, or 5 in a replay).", valueName: "count"))
+    help: ArgumentHelp("The number of nodes, 2 to 64 (default: 8, or 5 in a replay).", valueName: "count"))
   var statedNodes: Int?
 
   @Option(
@@ -73,7 +73,8 @@ struct TestnetCommand: AsyncParsableCommand {
   var dataDirectory: String?
 
   var isReplay: Bool { statedReplay != nil || statedSeconds != nil || exits }
-  var nodes: Int { statedNodes ?? (isReplay ? 5 : 10) }
+  /// Up to nine nodes all link to each other, so that the nodes on either side of any cut still have peers.
+  var nodes: Int { statedNodes ?? (isReplay ? 5 : 8) }
   var replay: Int { statedReplay ?? 60 }
   var seconds: Int64 { statedSeconds ?? 20 }
 
