@@ -35,8 +35,7 @@ export function classesPanel() {
       setAttribute(row, "href", link("market", id));
       setAttribute(row, "aria-current", id === state.gpuClass ? "true" : null);
       setText(name, id);
-      const showsLast = value?.value_micros === undefined && value?.last_price_micros !== undefined;
-      setText(index, showsLast ? `${price(value.last_price_micros)}*` : average(value?.value_micros));
+      setText(index, hasOnlyLastPrice(value) ? `${price(value.last_price_micros)}*` : average(value?.value_micros));
       setText(bid, price(summary.best_bid_micros));
       setText(ask, price(summary.best_offer_micros));
       setAttribute(row, "data-quiet", isQuiet(summary));
@@ -56,11 +55,18 @@ export function classesPanel() {
     // Most of the catalogue is not traded in any one market.
     rows(state.network?.has_catalogue ? shown.toSorted((a, b) => rank(a) - rank(b)) : shown);
     setAttribute(update, "hidden", !state.status?.unknown_classes && !state.status?.unknown_orders);
-    const lacksIndex = (value) => value.value_micros === undefined && value.last_price_micros !== undefined;
-    setAttribute(footnote, "hidden", ![...state.index.values()].some(lacksIndex));
+    setAttribute(footnote, "hidden", ![...state.index.values()].some(hasOnlyLastPrice));
     empty.update(shown.length === 0);
   };
   search.addEventListener("input", draw);
   onView("market", ["summaries", "index", "class", "network", "status"], draw);
   return element;
+}
+
+/**
+ * @param {object} [value] A class's index.
+ * @returns {boolean}
+ */
+function hasOnlyLastPrice(value) {
+  return value?.value_micros === undefined && value?.last_price_micros !== undefined;
 }
