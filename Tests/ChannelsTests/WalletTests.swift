@@ -59,7 +59,7 @@ struct WalletTests {
 
   @Test("without a plan the wallet locks nothing, and pays the exact debt after the lease")
   func unplanned() throws {
-    var rental = Rental(provider: provider, keys: [provider])
+    var rental = ProviderDues(provider: provider, keys: [provider])
     rental.terms = terms()
     rental.isConnected = true
     rental.isUnplanned = true

@@ -14,7 +14,7 @@ extension ContainerTests {
     func financing() async throws {
       let chain = try await LocalChain.forTest()
       let settings = chain.settings("poll: 1s")
-      try await Rental.with(price: 9, settings: chain.providerSettings, renterSettings: settings) { rental in
+      try await RentalScene.with(price: 9, settings: chain.providerSettings, renterSettings: settings) { rental in
         let deal = try await Financing(rental, on: chain, settings: settings)
         let share = try await deal.sellShare()
         let lease = try await deal.rent()
@@ -64,7 +64,7 @@ private struct Financing {
   static let loanMicros: Int64 = 10_000
   static let debtMicros: Int64 = 11_000
 
-  let rental: Rental
+  let rental: RentalScene
   let chain: LocalChain
   let lender: TestNode
   let buyer: TestNode
@@ -74,7 +74,7 @@ private struct Financing {
   /// What the investor gets of the provider's fee for a resale.
   static func shareOfFee(for micros: Int64) -> Int64 { (micros - afterFee(micros)) * 30 / 100 }
 
-  init(_ rental: Rental, on chain: LocalChain, settings: String) async throws {
+  init(_ rental: RentalScene, on chain: LocalChain, settings: String) async throws {
     self.rental = rental
     self.chain = chain
     lender = try rental.market.node("lender")

@@ -17,7 +17,7 @@ extension ContainerTests {
           "--idle-image", try await WorkerProcess.makeImage(), "--idle", "sleep 9999", "--idle-machine", "gpu2",
           "--image", Self.otherImage,
         ]
-        try await Rental.with(in: cluster, idle: idleWork) { rental in
+        try await RentalScene.with(in: cluster, idle: idleWork) { rental in
           #expect(try await rental.provider.command("standing", "all at 2").isSuccess)
           try await waitForOffers(of: [2, 2], in: rental)
           try await followOwner(in: cluster, rental)
@@ -60,18 +60,18 @@ extension ContainerTests {
       }
     }
 
-    private func waitForOffers(of sizes: [Int64], in rental: Rental) async throws {
+    private func waitForOffers(of sizes: [Int64], in rental: RentalScene) async throws {
       try await eventually("the offers are of \(sizes) GPUs", within: .seconds(120)) {
         try await rental.renter.client.call(API.classBook, query: ["gpu_class": "h100-sxm-80g", "limit": 10]).offers
           .map(\.gpus).sorted() == sizes
       }
     }
 
-    private func machines(in rental: Rental) async throws -> [ClusterMachineDocument] {
+    private func machines(in rental: RentalScene) async throws -> [ClusterMachineDocument] {
       try await rental.provider.client.call(API.standing).machines ?? []
     }
 
-    private func followOwner(in cluster: TestCluster, _ rental: Rental) async throws {
+    private func followOwner(in cluster: TestCluster, _ rental: RentalScene) async throws {
       let bid: OrderDocument = try await rental.renter.document("bid", "4 h100-sxm-80g at 2 for 1m ioc")
       #expect(bid.gpusTraded == 0, "two machines of two GPUs are no machine of four")
       try await eventually("one machine does idle work") { try await machines(in: rental).map(\.idle) == [0, 2] }
@@ -101,7 +101,7 @@ extension ContainerTests {
       try await waitForOffers(of: [2, 2], in: rental)
     }
 
-    private func checkGuards(in rental: Rental) async throws {
+    private func checkGuards(in rental: RentalScene) async throws {
       let rented = try await eventually("a GPU is rented") {
         try await rental.rent("H100", "--for", "20m") as LeaseDocument?
       }
@@ -122,7 +122,7 @@ extension ContainerTests {
       _ = try await rental.renter.client.call(API.endLease, lease.id, body: LeaseNote(note: nil))
     }
 
-    private func moveLaterLease(in cluster: TestCluster, _ rental: Rental) async throws {
+    private func moveLaterLease(in cluster: TestCluster, _ rental: RentalScene) async throws {
       // For a moment only gpu1 sells, so that is the machine of the lease.
       let worker = ["worker", "--storage", rental.worker.storage, "--machine", "gpu2"]
       #expect(try await NodeBinary.run(worker + ["--drain", "new fans"]).isSuccess)
@@ -158,7 +158,7 @@ extension ContainerTests {
         [ -e outputs/resumed ] || { touch outputs/resumed; sleep 9999; }
       """
 
-    private func runGroupJob(in cluster: TestCluster, _ rental: Rental) async throws {
+    private func runGroupJob(in cluster: TestCluster, _ rental: RentalScene) async throws {
       try await eventually("both machines are for sale", within: .seconds(120)) {
         let offers = try await rental.renter.client.call(
           API.classBook, query: ["gpu_class": "h100-sxm-80g", "limit": 10]

@@ -8,7 +8,7 @@ extension ContainerTests {
   struct DeliveryTests {
     @Test("what was bought is a machine with the GPUs, also after all processes were killed, until the renter ends it")
     func delivery() async throws {
-      try await Rental.with { rental in
+      try await RentalScene.with { rental in
         let (provider, renter) = (rental.provider, rental.renter)
         let quote: QuoteDocument = try await renter.document("quote", "1 h100-sxm-80g for 1h")
         #expect(quote.cheapest.pieces.map(\.delivery) == [.worker])
@@ -41,7 +41,7 @@ extension ContainerTests {
 
     @Test("a provider behind NAT delivers, the log outlives containers and lease, and a drained machine says why")
     func drained() async throws {
-      try await Rental.with(isProviderHidden: true) { rental in
+      try await RentalScene.with(isProviderHidden: true) { rental in
         let (renter, lease) = (rental.renter, try await rental.buy())
         for word in ["first", "second"] {
           #expect(try await renter.command("lease", lease.name, "command", "echo \(word)").isSuccess)
@@ -59,7 +59,7 @@ extension ContainerTests {
 
     @Test("the check can be repeated, and another card than was bought is reported to the provider")
     func check() async throws {
-      try await Rental.with { rental in
+      try await RentalScene.with { rental in
         let lease = try await rental.buy()
         _ = try await rental.shell(lease, "true")
         #expect(try await rental.renter.command("lease", lease.name, "check").output.contains("The check passed"))
@@ -75,7 +75,7 @@ extension ContainerTests {
 
     @Test("a lease keeps the profile of its trade, and less memory than that is a failure that both parties sign")
     func profile() async throws {
-      try await Rental.with(settings: "profile: {download_mbps: 900}") { rental in
+      try await RentalScene.with(settings: "profile: {download_mbps: 900}") { rental in
         let (provider, renter) = (rental.provider, rental.renter)
         _ = try await rental.buy()
         let lease = try await rental.lease(at: renter, "shown with its profile") { $0.machine != nil }
@@ -102,7 +102,7 @@ extension ContainerTests {
 
     @Test("in an extension the same container goes on, under the same name")
     func extending() async throws {
-      try await Rental.with { rental in
+      try await RentalScene.with { rental in
         let lease = try await rental.buy(for: "1m")
         _ = try await rental.shell(lease, "touch /dev/shm/memory")
         let extended = try await rental.renter.command("extend", lease.name, "by", "1h")

@@ -35,7 +35,7 @@ extension ContainerTests {
   struct EarlierFormatRentalTests {
     @Test("rent ends in a shell", arguments: earlierFormats)
     func renting(format: GenesisFormat) async throws {
-      try await Rental.with(format: format) { rental in
+      try await RentalScene.with(format: format) { rental in
         let lease = try await rental.rent("H100", "--for", "10m")
         #expect(try await rental.shell(lease, "echo $((6 * 7))") == "42\n")
       }

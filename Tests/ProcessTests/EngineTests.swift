@@ -9,15 +9,15 @@ extension ContainerTests {
   struct EngineTests {
     @Test(.enabled(if: TestLength.isFull))
     func podman() async throws {
-      try await Rental.with(rentAndUse)
+      try await RentalScene.with(rentAndUse)
     }
 
     @Test(.enabled(if: TestCluster.isWanted))
     func kubernetes() async throws {
-      try await TestCluster.with { cluster in try await Rental.with(in: cluster, rentAndUse) }
+      try await TestCluster.with { cluster in try await RentalScene.with(in: cluster, rentAndUse) }
     }
 
-    private func rentAndUse(_ rental: Rental) async throws {
+    private func rentAndUse(_ rental: RentalScene) async throws {
       let lease = try await rental.buy(for: "2m")
       try await checkMachine(lease, in: rental)
       try await copyFilesAndForwardPort(lease, in: rental)
@@ -50,7 +50,7 @@ extension ContainerTests {
         try await rental.shell(next, "! nvidia-smi 2> /dev/null && ! touch new 2> /dev/null && cat copied") == "sent\n")
     }
 
-    private func checkMachine(_ lease: LeaseDocument, in rental: Rental) async throws {
+    private func checkMachine(_ lease: LeaseDocument, in rental: RentalScene) async throws {
       let device = try #require(lease.devices.first)
       #expect(lease.devices.count == 1 && lease.checkMs != nil)
       #expect(try await rental.shell(lease, "nvidia-smi -L") == "GPU 0: \(device.name) (UUID: \(device.id))\n")
@@ -61,7 +61,7 @@ extension ContainerTests {
       #expect(try await rental.renter.client.call(API.leaseLoad, lease.id).map(\.id) == [device.id])
     }
 
-    private func copyFilesAndForwardPort(_ lease: LeaseDocument, in rental: Rental) async throws {
+    private func copyFilesAndForwardPort(_ lease: LeaseDocument, in rental: RentalScene) async throws {
       let folder = try TemporaryDirectory()
       let hosts = try await NodeBinary.run(["ssh-config", "--print", "--data", rental.renter.directory]).output
       let configuration = try folder.write(hosts.utf8, to: "config")
@@ -88,7 +88,7 @@ extension ContainerTests {
       try await eventually("the port answers") { try await TestPython.run(client, on: "").contains("sent") }
     }
 
-    private func changeImageAndCommand(_ lease: LeaseDocument, in rental: Rental) async throws {
+    private func changeImageAndCommand(_ lease: LeaseDocument, in rental: RentalScene) async throws {
       var setup = try #require(try await rental.renter.client.call(API.lease, lease.id).setup)
       setup.image = "localhost/none"
       setup.command = "echo \"started with $WORD\""
@@ -102,7 +102,7 @@ extension ContainerTests {
       #expect(try await rental.shell(lease, "cat copied") == "sent\n", "/workspace outlives the container")
     }
 
-    private func runJob(in rental: Rental) async throws {
+    private func runJob(in rental: RentalScene) async throws {
       let project = try Project(rental.renter)
       let launch = [NodeBinary.path, "launch", "task.yaml", "--step", "2m", "--yes", "--", "python train.py 2"]
       let result = try await project.run(launch)

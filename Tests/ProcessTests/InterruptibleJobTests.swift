@@ -18,7 +18,7 @@ extension ContainerTests {
 
     @Test("a job makes way for a firm sale and then for a power event, keeps its checkpoints, and nobody is blamed")
     func job() async throws {
-      try await Rental.with(standing: "all at 2 interruptible 1 notice 10s") { rental in
+      try await RentalScene.with(standing: "all at 2 interruptible 1 notice 10s") { rental in
         let provider = rental.provider
         let renter = rental.renter
         try await eventually("both tiers are on sale") {

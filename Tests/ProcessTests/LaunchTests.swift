@@ -13,7 +13,7 @@ extension ContainerTests {
       "a task outlives a restart of the renter and the loss of its machine, behind one address, and its result comes back"
     )
     func survives() async throws {
-      try await Rental.with { rental in
+      try await RentalScene.with { rental in
         try await rental.withSecondProvider { _ in
           let (renter, project, port) = (rental.renter, try Project(rental.renter), try LoopbackPort.findFree().port)
           func expectServer() async throws {
@@ -56,7 +56,7 @@ extension ContainerTests {
 
     @Test("an agent with one dollar gets its result though its provider fails, and is refused the second time")
     func agent() async throws {
-      try await Rental.with { rental in
+      try await RentalScene.with { rental in
         try await rental.withSecondProvider { _ in
           let project = try Project(rental.renter)
           let token = try await rental.renter.command("token", "create", "--spend", "1/day", "--name", "agent").output

@@ -9,7 +9,7 @@ extension ContainerTests {
   struct LedgerTests {
     @Test("a provider that strangers pay first gets its account back from the key alone, after a rotation")
     func payFirstAndRestore() async throws {
-      try await Rental.with(price: 36, settings: "credit: {stranger: 0, early_end: used}") { rental in
+      try await RentalScene.with(price: 36, settings: "credit: {stranger: 0, early_end: used}") { rental in
         let (provider, renter) = (rental.provider, rental.renter)
         try await eventually("the buyer is told to pay first") {
           let quote = try await renter.command("quote", "1 h100-sxm-80g for 10m").output
@@ -44,7 +44,7 @@ extension ContainerTests {
 
     @Test("a booking beyond the cover lapses, and a false report leaves a claim that the provider can waive")
     func lapseAndFalseReport() async throws {
-      try await Rental.with(price: 10, settings: "credit: {cover_within: 2s}") { rental in
+      try await RentalScene.with(price: 10, settings: "credit: {cover_within: 2s}") { rental in
         let (provider, renter) = (rental.provider, rental.renter)
         let booking = "2 h100-sxm-80g at 10 for 70m from +30m within 80m"
         try await eventually("the buyer is told") {

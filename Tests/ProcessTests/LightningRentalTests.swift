@@ -18,7 +18,7 @@ extension ContainerTests {
       let wallets = try await TestLightning()
       let trust = ["SSL_CERT_FILE": wallets.greeting.authority]
       let noCredit = Self.settings + "credit: {stranger: 0, early_end: used}\n"
-      try await Rental.with(price: 18, settings: noCredit, renterSettings: Self.settings, environment: trust) {
+      try await RentalScene.with(price: 18, settings: noCredit, renterSettings: Self.settings, environment: trust) {
         rental in
         let (provider, renter) = (rental.provider, rental.renter)
         try await connect(provider, to: wallets.greeting.provider)
@@ -71,7 +71,8 @@ extension ContainerTests {
       let trust = ["SSL_CERT_FILE": wallets.greeting.authority]
       let settings = "lightning: {rate: 100000, ahead: 30m}\n"
       let noCredit = settings + "credit: {stranger: 0}\n"
-      try await Rental.with(price: 18, settings: noCredit, renterSettings: settings, environment: trust) { rental in
+      try await RentalScene.with(price: 18, settings: noCredit, renterSettings: settings, environment: trust) {
+        rental in
         let renter = rental.renter
         try await connect(rental.provider, to: wallets.greeting.provider)
         try await connect(renter, to: wallets.greeting.renter)
@@ -106,7 +107,7 @@ extension ContainerTests {
     }
 
     /// The payments are in the account, and in a statement that a stranger can verify.
-    private func expectRecords(_ rental: Rental) async throws {
+    private func expectRecords(_ rental: RentalScene) async throws {
       let history = try await rental.provider.client.call(API.account, rental.renter.id())
       let line = try #require(history.lines.first { $0.kind == .payment })
       #expect(line.text.contains("sat by Lightning") && line.text.hasSuffix(" invoices"))

@@ -9,7 +9,7 @@ extension ContainerTests {
     /// Other tests share the processor, so the machine may well be late.
     @Test("its promise is in plans, its kernels find the renter's samples, and the signed result is evidence")
     func course() async throws {
-      try await Rental.with(renterSettings: "speed_test: stay", standing: "all at 2", isMeasured: true) { rental in
+      try await RentalScene.with(renterSettings: "speed_test: stay", standing: "all at 2", isMeasured: true) { rental in
         let renter = rental.renter
         let promised = try await eventually("the promise is known", within: .seconds(120)) {
           try await renter.client.call(API.medianSpeeds)["h100-sxm-80g"]

@@ -55,7 +55,7 @@ extension ContainerTests {
       "a lease is paused at its limit, paid on a chain and by hand, and both accounts are what the documents add up to")
     func paying() async throws {
       let chain = try await LocalChain.forTest(isPublic: false)
-      try await Rental.with(
+      try await RentalScene.with(
         price: 900,
         settings: shortCredit + "invoice: {name: Ärger & Co, tax_percent: 19}\npay:\n  other: cash\n"
           + chain.settingsForPayingByHand
@@ -114,7 +114,7 @@ extension ContainerTests {
       func settings(credit: String) -> String {
         "credit: {stranger: \(credit), known: \(credit), pause_after: 1s, end_after: 1s}\npay: {other: cash}\n"
       }
-      try await Rental.with(price: 36, settings: settings(credit: "20")) { rental in
+      try await RentalScene.with(price: 36, settings: settings(credit: "20")) { rental in
         let provider = rental.provider
         func waitForTrouble(_ text: String) async throws {
           try await eventually(text) { try await provider.client.call(API.status).trouble?.contains(text) == true }
@@ -135,7 +135,7 @@ extension ContainerTests {
 
     @Test("a renter that signs nothing is paused, and a provider's older or higher total is not signed")
     func hostile() async throws {
-      try await Rental.with(settings: shortCredit) { rental in
+      try await RentalScene.with(settings: shortCredit) { rental in
         let (provider, renter, lease) = (rental.provider, rental.renter, try await rental.buy())
         try await provider.account("a reading is agreed") { $0.agreed.soldMicros > 0 }
         try await renter.kill()

@@ -164,7 +164,7 @@ extension ContainerTests {
       try await renter.account("the payment is agreed") { $0.agreed.paidMicros == 8_000_000 }
     }
 
-    private func expectStatus(of rental: Rental, relay: TestNode, in lab: NATLab) async throws {
+    private func expectStatus(of rental: RentalScene, relay: TestNode, in lab: NATLab) async throws {
       let address = "\(lab.address(of: .server(0))):\(TestNode.labPort)"
       try await eventually("the server knows its address") {
         try await relay.client.call(API.status).reachability?.address == address

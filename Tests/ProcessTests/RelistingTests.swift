@@ -12,7 +12,7 @@ extension ContainerTests {
 
     @Test("an offer placed by hand is replaced once by one that has them, also across crashes")
     func byHand() async throws {
-      try await Rental.with { rental in
+      try await RentalScene.with { rental in
         let provider = rental.provider
         let original = try await openOffers(of: provider)[0]
         let lease = try await rental.buy()
@@ -45,7 +45,7 @@ extension ContainerTests {
 
     @Test("a standing offer sells them in one piece with the hours around them")
     func standing() async throws {
-      try await Rental.with(settings: "standing: [{price: 2}]\n", idle: ["--idle", "true"]) { rental in
+      try await RentalScene.with(settings: "standing: [{price: 2}]\n", idle: ["--idle", "true"]) { rental in
         let lease = try await rental.buy()
         #expect(try await rental.provider.command("end", lease.name).isSuccess)
         let _: OrderDocument = try await rental.renter.document("bid", "2 h100-sxm-80g at 2 for 90m within 2h")

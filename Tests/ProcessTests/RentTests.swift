@@ -9,7 +9,7 @@ extension ContainerTests {
   struct RentTests {
     @Test("rent starts the node, shows the price, buys only when it is told to, and opens a shell")
     func rent() async throws {
-      try await Rental.with { rental in
+      try await RentalScene.with { rental in
         let renter = rental.renter
         func rent(_ words: String, passphrase: [String: String] = TestNode.environment) async throws -> FinishedCommand
         {
@@ -40,7 +40,7 @@ extension ContainerTests {
 
     @Test("an image that cannot run is reported and costs nothing, and a steep rise in price is not paid unasked")
     func surprises() async throws {
-      try await Rental.with(settings: "credit: {early_end: used}\n") { rental in
+      try await RentalScene.with(settings: "credit: {early_end: used}\n") { rental in
         let renter = rental.renter
         let failed = try await renter.command("rent", "h100", "--image", "localhost/none", "--yes")
         #expect(failed.exit == .status(1) && failed.error.contains("localhost/none does not run here"), "\(failed)")
@@ -75,7 +75,7 @@ extension ContainerTests {
       "a program in the shell outlasts both nodes, and its workspace is resumed at another provider",
       .enabled(if: TerminalSession.obstacle == nil, "needs tmux"))
     func workspace() async throws {
-      try await Rental.with(settings: "credit: {early_end: used}\n") { rental in
+      try await RentalScene.with(settings: "credit: {early_end: used}\n") { rental in
         let renter = rental.renter
         let first = try await rental.rent("h100", "--workspace", "thesis")
         _ = try await rental.shell(first, "cd /workspace && python3 -m venv --without-pip env")
@@ -121,7 +121,7 @@ extension ContainerTests {
 
     @Test("a start command waits for the files, no upload breaks logins, and the workspace is backed up and deleted")
     func workspaceSafety() async throws {
-      try await Rental.with(settings: "credit: {early_end: used}\n") { rental in
+      try await RentalScene.with(settings: "credit: {early_end: used}\n") { rental in
         let renter = rental.renter
         let folder = WorkspaceFolder("thesis", in: DataDirectory(path: renter.directory))
         var request = PurchaseRequest(
@@ -180,7 +180,7 @@ extension ContainerTests {
 
     @Test("resuming first saves what a lease had when it ended without the renter's node")
     func resumeAfterAbsence() async throws {
-      try await Rental.with { rental in
+      try await RentalScene.with { rental in
         let first = try await rental.rent("h100", "--for", "10m", "--workspace", "thesis")
         _ = try await rental.shell(first, "echo unsaved > /workspace/result")
         try await rental.renter.kill()
@@ -207,7 +207,7 @@ extension ContainerTests {
 
     @Test("a renter that has only its key finds its machine unchanged, and attaches it to a workspace")
     func restoreFromKey() async throws {
-      try await Rental.with { rental in
+      try await RentalScene.with { rental in
         let renter = rental.renter
         let lease = try await rental.rent("h100", "--for", "10m", "--env", "EPOCHS=30")
         _ = try await rental.shell(lease, "echo work > /workspace/result; touch /installed")

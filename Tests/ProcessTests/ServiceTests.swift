@@ -19,7 +19,7 @@ extension ContainerTests {
 
     @Test("a service keeps its address through a restart, a good update, a bad one and a lost provider")
     func lifetime() async throws {
-      try await Rental.with { rental in
+      try await RentalScene.with { rental in
         try await rental.withSecondProvider { other in
           let renter = rental.renter
           let project = try Project(renter)

@@ -125,7 +125,8 @@ extension ContainerTests {
         }
       }
       let image = isImage ? ["--idle-image", try await WorkerProcess.makeImage()] : []
-      try await Rental.with(settings: "standing: [{price: 2}]\nidle: {earns: 0.5}\n", idle: work + image) { rental in
+      try await RentalScene.with(settings: "standing: [{price: 2}]\nidle: {earns: 0.5}\n", idle: work + image) {
+        rental in
         let provider = rental.provider
         try await eventually("both GPUs work") { running() == 2 }
         let lease = try await rental.buy()
@@ -162,7 +163,7 @@ extension ContainerTests {
   struct SingleGPUTests {
     @Test("only the lease on that GPU is interrupted, and the choice outlives a shorter event and a crash")
     func takeBack() async throws {
-      try await Rental.with(standing: "all at 2 interruptible 1") { rental in
+      try await RentalScene.with(standing: "all at 2 interruptible 1") { rental in
         let provider = rental.provider
         #expect(try await provider.command("shed", "gpu", "7").error.contains("allowed: 0, 1"))
         #expect(try await provider.command("shed", "gpu", "0").output.contains("You can use GPU 0 now."))
@@ -193,7 +194,7 @@ extension ContainerTests {
 
     @Test("the other GPU keeps selling while a firm lease still has the owner's")
     func takeBackRented() async throws {
-      try await Rental.with(standing: "all at 2") { rental in
+      try await RentalScene.with(standing: "all at 2") { rental in
         func rentGPU() async throws -> String {
           let id = try await eventually("a GPU is rented") { try await rental.rent("H100").id as String? }
           return try await rental.lease(at: rental.provider, "ready") { $0.id == id && $0.state == .ready }.devices[0]

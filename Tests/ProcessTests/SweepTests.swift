@@ -13,7 +13,7 @@ extension ContainerTests {
 
     @Test("queued jobs run their own files on one machine, buy nothing while they wait, and add up to the bill")
     func sweep() async throws {
-      try await Rental.with(price: 3, settings: "credit: {early_end: used}\n") { rental in
+      try await RentalScene.with(price: 3, settings: "credit: {early_end: used}\n") { rental in
         let renter = rental.renter
         let project = try Project(renter)
         var ids: [String] = []

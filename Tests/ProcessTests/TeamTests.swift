@@ -9,7 +9,7 @@ extension ContainerTests {
       .enabled(if: TestPython.isInstalled))
     func course() async throws {
       let settings = "http: 127.0.0.1:0\nhttp_names: [localhost:443]\nteam: {disk: 40m}"
-      try await Rental.with(
+      try await RentalScene.with(
         settings: "credit: {early_end: used}", renterSettings: settings, environment: ["SERVER_SECRET": "hunter2"],
         standing: "all at 2"
       ) { rental in

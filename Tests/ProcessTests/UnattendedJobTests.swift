@@ -14,7 +14,7 @@ extension ContainerTests {
 
     @Test("a job finishes while its renter's node is off and stops costing; its log, result and bill arrive later")
     func overnight() async throws {
-      try await Rental.with(price: 3, settings: "credit: {early_end: used, pause_after: 5s}\n") { rental in
+      try await RentalScene.with(price: 3, settings: "credit: {early_end: used, pause_after: 5s}\n") { rental in
         let renter = rental.renter
         let project = try Project(renter)
         let (id, plan) = try await project.detach("--verbose", "--for", "10m", "--step", "30s", "--", Self.overnight)
@@ -43,7 +43,7 @@ extension ContainerTests {
     @Test(
       "one machine serves a typo, a task that kills its container, buckets, and a task that saves when it is stopped")
     func tryingAgain() async throws {
-      try await Rental.with { rental in
+      try await RentalScene.with { rental in
         let project = try Project(rental.renter)
         let typo = try await project.launch("--", "touch ~/cached outputs/old; python trian.py")
         #expect(typo.exit == .status(2) && typo.output.contains("for a shell or your next launch"), "\(typo)")
@@ -84,7 +84,7 @@ extension ContainerTests {
       #expect(try await server.text(at: "runs/copy") == "ringsrings")
     }
 
-    private func stopGracefully(in project: Project, _ rental: Rental) async throws {
+    private func stopGracefully(in project: Project, _ rental: RentalScene) async throws {
       let saving = "trap 'sleep 1; echo saved > outputs/model; exit' TERM; echo waiting; sleep 999 & wait"
       let (id, _) = try await project.detach("--env", "WORD=shared", "--", saving)
       let job = try await project.job(id, "runs") { $0.state == .running }

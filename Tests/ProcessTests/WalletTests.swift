@@ -14,7 +14,8 @@ extension ContainerTests {
       "an agent without gas pays a stranger exactly the bill, and the rest comes back to the identity file alone")
     func agent() async throws {
       let chain = try await LocalChain.forTest()
-      try await Rental.with(price: 18, settings: chain.providerSettings, renterSettings: chain.settings()) { rental in
+      try await RentalScene.with(price: 18, settings: chain.providerSettings, renterSettings: chain.settings()) {
+        rental in
         let (provider, renter) = (rental.provider, rental.renter)
         try await chain.fund(provider, micros: 0)
         let address = try await chain.fund(renter, micros: 20_000_000, gas: false)
@@ -59,7 +60,7 @@ extension ContainerTests {
     }
 
     /// The payment is in the account with its claim, and in a statement that a stranger can verify.
-    private func expectRecords(of bill: Int64, _ rental: Rental) async throws {
+    private func expectRecords(of bill: Int64, _ rental: RentalScene) async throws {
       let renter = try rental.renter.id()
       let lines: [AccountLineDocument] = try await eventually("the claim is in the account") {
         let lines = try await rental.provider.client.call(API.account, renter).lines.filter { $0.kind == .voucher }

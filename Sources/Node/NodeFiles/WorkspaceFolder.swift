@@ -11,7 +11,7 @@ import Workspaces
 /// of its own, restores and saves it.
 package struct WorkspaceFolder: Sendable {
   /// The rental that the workspace belongs on. Only the node writes this.
-  package struct Rental: Codable, Sendable {
+  package struct Attachment: Codable, Sendable {
     /// The id of its first lease.
     package let lease: String
     let request: PurchaseRequest
@@ -49,7 +49,7 @@ package struct WorkspaceFolder: Sendable {
 
   // MARK: The rental
 
-  private var rentalFile: StateFile<Rental> {
+  private var rentalFile: StateFile<Attachment> {
     let advice = "The saved files are not affected. Copy newer ones from the lease, then remove this file"
     return StateFile(file("rental.json"), version: 1, onDamage: .refuse(advice: advice))
   }
@@ -74,7 +74,7 @@ package struct WorkspaceFolder: Sendable {
   package func attach(to lease: String, boughtWith request: PurchaseRequest, isInUse: Bool = false) throws {
     try Folder.create(path)
     for stale in KeeperRequest.allCases { try forget(stale) }
-    try rentalFile.save(Rental(lease: lease, request: request, isAdopted: isInUse ? true : nil))
+    try rentalFile.save(Attachment(lease: lease, request: request, isAdopted: isInUse ? true : nil))
     // A keeper gives up on a lease that a restored node does not know yet.
     if isInUse, try status()?.state == .stopped { try statusFile.remove() }
     try resume()

@@ -9,7 +9,7 @@ import Testing
 struct Homes {
   let lab: NATLab
   let server: TestNode
-  let rental: Rental
+  let rental: RentalScene
 
   var provider: TestNode { rental.provider }
   var renter: TestNode { rental.renter }
@@ -22,7 +22,7 @@ struct Homes {
       let worker = try WorkerProcess(
         executable: NodeBinary.path, directory: provider.directory, image: await WorkerProcess.makeImage(),
         gpus: WorkerProcess.standIns(2), options: ["--disk", "2"])
-      let rental = Rental(
+      let rental = RentalScene(
         market: market, provider: provider, renter: try market.node("renter"), worker: worker, price: 2)
       do {
         try await worker.start()

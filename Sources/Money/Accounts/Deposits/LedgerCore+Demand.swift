@@ -107,10 +107,10 @@ extension AccountCore {
   }
 
   /// What this node has to pay the other node of an account; nil if it has never bought from it.
-  fileprivate func rental(in account: Account) -> Rental? {
+  fileprivate func rental(in account: Account) -> ProviderDues? {
     let journal = account.journal
     let agreed = journal.agreed
-    var rental = Rental(provider: account.node, keys: account.keys)
+    var rental = ProviderDues(provider: account.node, keys: account.keys)
     rental.providerPaysGas = paysGas(account.node)
     let dues = dues(in: account)
     let debt = dues.payableMicros

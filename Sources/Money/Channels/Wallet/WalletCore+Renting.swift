@@ -62,7 +62,7 @@ extension WalletCore {
   public func lockedMicros(_ demand: WalletDemand) -> Int64 { outgoing.reduce(0) { $0 + $1.unspentMicros(demand) } }
 
   /// What the wallet does about the rental with a provider.
-  public func plan(for rental: Rental, _ demand: WalletDemand, now: Timestamp) -> DepositPlan {
+  public func plan(for rental: ProviderDues, _ demand: WalletDemand, now: Timestamp) -> DepositPlan {
     let cover = coverMicros(for: rental, demand)
     let shortfall = rental.requiredMicros - cover
     guard let wanted = wantedMicros(for: rental, shortfall: shortfall) else { return .covered }
@@ -84,7 +84,7 @@ extension WalletCore {
   /// How much the wallet may lock for the rental with a provider.
   ///
   /// - Parameter earlier: the same rental before the purchase; nil if there was none.
-  public func bounds(for rental: Rental, after earlier: Rental?, _ demand: WalletDemand) -> DepositBounds {
+  public func bounds(for rental: ProviderDues, after earlier: ProviderDues?, _ demand: WalletDemand) -> DepositBounds {
     let cover = coverMicros(for: rental, demand)
     let shortfall = rental.requiredMicros - cover
     // A deposit that earlier leases still need may go out first, and each deposit has a minimum.
@@ -97,7 +97,7 @@ extension WalletCore {
   }
 
   /// A provider takes vouchers from channels that it has acknowledged, and acknowledges those on its present terms.
-  private func coverMicros(for rental: Rental, _ demand: WalletDemand) -> Int64 {
+  private func coverMicros(for rental: ProviderDues, _ demand: WalletDemand) -> Int64 {
     let usable = channels(with: rental).filter { record in
       let isAcknowledged = demand.channels[record.channel.id]?.acknowledgedMicros ?? 0 > 0
       return !record.isRetired && (isAcknowledged || record.channel.terms == rental.terms)
@@ -106,7 +106,7 @@ extension WalletCore {
   }
 
   /// The deposit that makes up for a shortfall; nil if none is needed.
-  private func wantedMicros(for rental: Rental, shortfall: Int64) -> Int64? {
+  private func wantedMicros(for rental: ProviderDues, shortfall: Int64) -> Int64? {
     let purpose = rental.hasHoursAhead ? .rent : rental.purpose
     guard shortfall > (purpose == .payout ? typicalCostMicros : 0) else { return nil }
     // The provider also counts the free time before a window against the cover.
@@ -116,30 +116,30 @@ extension WalletCore {
     return max(shortfall + reserve, least)
   }
 
-  private func roomWithProvider(of rental: Rental, _ demand: WalletDemand) -> Int64 {
+  private func roomWithProvider(of rental: ProviderDues, _ demand: WalletDemand) -> Int64 {
     policy.maxPerProviderMicros - channels(with: rental).reduce(0) { $0 + $1.unspentMicros(demand) }
   }
 
-  private func roomInTotal(for rental: Rental, _ demand: WalletDemand) -> Int64 {
+  private func roomInTotal(for rental: ProviderDues, _ demand: WalletDemand) -> Int64 {
     policy.maxLockedMicros - lockedMicros(demand) - reservedMicros(besides: rental)
   }
 
-  private func spareMicros(for rental: Rental) -> Int64 {
+  private func spareMicros(for rental: ProviderDues) -> Int64 {
     let spare = (snapshot?.tokenMicros ?? 0) - reservedMicros(besides: rental)
     // What an odd deposit has left over is not worth a provider's gas.
     return needsSponsor && spare <= Self.largestOddMicros ? 0 : spare
   }
 
   /// What the other providers may still take.
-  private func reservedMicros(besides rental: Rental) -> Int64 {
+  private func reservedMicros(besides rental: ProviderDues) -> Int64 {
     authorizations.filter { !$0.channel.salt.hasProvider(among: rental.keys) }.reduce(0) { $0 + $1.micros }
   }
 
-  private func authorization(for rental: Rental) -> DepositAuthorization? {
+  private func authorization(for rental: ProviderDues) -> DepositAuthorization? {
     channels(with: rental).compactMap(\.authorization).first
   }
 
-  private func refusal(ofDepositFor rental: Rental, now: Timestamp) -> DepositRefusal? {
+  private func refusal(ofDepositFor rental: ProviderDues, now: Timestamp) -> DepositRefusal? {
     guard let terms = rental.terms, terms.asset == asset else { return .otherAsset }
     guard terms.noticeSeconds <= WalletPolicy.notices.upperBound else { return .longNotice }
     guard destination == nil else { return .withdrawing }
@@ -154,7 +154,7 @@ extension WalletCore {
     return obstacle.flatMap { now < $0.retryAt ? .blocked($0.cause) : nil }
   }
 
-  private func channels(with rental: Rental) -> [ChannelRecord] {
+  private func channels(with rental: ProviderDues) -> [ChannelRecord] {
     outgoing.filter { $0.channel.salt.hasProvider(among: rental.keys) }
   }
 
@@ -182,7 +182,7 @@ extension WalletCore {
     }
   }
 
-  private func depositMicros(for rental: Rental, _ demand: WalletDemand, now: Timestamp) -> Int64? {
+  private func depositMicros(for rental: ProviderDues, _ demand: WalletDemand, now: Timestamp) -> Int64? {
     // Without a plan it locks nothing, and pays the exact debt once the leases are over.
     guard !rental.isUnplanned || !rental.hasHoursAhead || rental.purpose == .price else { return nil }
     var attempt = rental

@@ -40,7 +40,7 @@ public struct WalletDemand: Sendable {
   /// When the node was last restored; zero if it never was.
   public var restoredAt = Timestamp.zero
   /// What is owed to providers or about to be, in ascending order of the providers.
-  public var rentals: [Rental] = []
+  public var rentals: [ProviderDues] = []
   /// The channels that have to be watched.
   public var channels: [ChannelID: ChannelUse] = [:]
   /// The deposits of renters for which this node pays the gas, in the order in which they were asked for.
@@ -56,7 +56,7 @@ public struct WalletDemand: Sendable {
   /// Adds hours that the node is about to buy.
   public mutating func add(_ purchase: Purchase) {
     if !rentals.contains(where: { $0.provider == purchase.provider }) {
-      rentals.append(Rental(provider: purchase.provider, keys: [purchase.provider]))
+      rentals.append(ProviderDues(provider: purchase.provider, keys: [purchase.provider]))
       rentals.sort { $0.provider < $1.provider }
     }
     for index in rentals.indices where rentals[index].provider == purchase.provider {
@@ -97,7 +97,7 @@ public struct Purchase: Hashable, Sendable {
 }
 
 /// What a node has to pay one provider, in micro-units.
-public struct Rental: Sendable {
+public struct ProviderDues: Sendable {
   /// What a debt is for.
   public enum Purpose: Sendable {
     /// Leases, of which there may soon be more.

@@ -47,7 +47,7 @@ package struct DepositPlanner: AutomaticPayment {
   }
 
   private func document(
-    for rental: Rental, after earlier: Rental?, _ demand: WalletDemand, in situation: PaymentSituation
+    for rental: ProviderDues, after earlier: ProviderDues?, _ demand: WalletDemand, in situation: PaymentSituation
   ) -> DepositDocument {
     let bounds = wallet.bounds(for: rental, after: earlier, demand)
     var document = DepositDocument(noticeMs: rental.terms?.noticeMilliseconds ?? 0)

@@ -5,7 +5,7 @@ import NodeProcesses
 import Testing
 
 /// A provider that offers the two GPUs of its worker, and a renter.
-struct Rental {
+struct RentalScene {
   let market: TestMarket
   let provider: TestNode
   let renter: TestNode
@@ -21,7 +21,7 @@ struct Rental {
     in cluster: TestCluster? = nil, isProviderHidden: Bool = false, price: Int = 2, settings: String = "",
     renterSettings: String = "", environment: [String: String] = [:], idle: [String] = [],
     format: GenesisFormat = .v3, standing: String? = nil, isMeasured: Bool = false,
-    _ body: (Rental) async throws -> Void
+    _ body: (RentalScene) async throws -> Void
   ) async throws {
     try await TestMarket.with(format: format) { market in
       let (provider, renter) = (try market.node("provider"), try market.node("renter"))
@@ -40,7 +40,7 @@ struct Rental {
             gpus: WorkerProcess.standIns(2), options: idle)
         }
       do {
-        let rental = Rental(market: market, provider: provider, renter: renter, worker: worker, price: price)
+        let rental = RentalScene(market: market, provider: provider, renter: renter, worker: worker, price: price)
         try await rental.start(isProviderHidden: isProviderHidden)
         if let standing {
           try #require(try await provider.command("standing", standing).isSuccess)
