@@ -48,7 +48,7 @@ extension FakeNode {
     case API.lease: return try await lease(id)
     case API.setUpLease: return try await setUp(id, body())
     case API.endLease: return try await end(id, note: (body() as LeaseNote).note)
-    case API.planEnding: return EndingPlan(for: try await lease(id), extensions: [])
+    case API.planEnding: return EndingPlan(for: try await lease(id), extensions: [], nowMs: 0)
     case API.reportLease: return try await report(id, note: (body() as LeaseNote).note ?? "")
     case API.checkLease: return try await check(lease: id)
     case API.leaseLoad: return try await load(ofLease: id)

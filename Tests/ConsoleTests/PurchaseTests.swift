@@ -67,17 +67,18 @@ struct PurchaseTests {
     #expect(!unknown.details.contains("cannot run a lease unattended"))
   }
 
-  @Test("an ending names each lease that has to be resold first")
+  @Test("an ending says how much paid time it forfeits, and which leases can be resold first")
   func resaleBeforeEnding() {
-    var first = FakeNode.lease(.ready)
+    var first = FakeNode.lease(.ready) { $0.owesRest = true }
     first.terms = plan().quote.terms
-    #expect(!EndingPlan(for: first, extensions: []).notes.joined().contains("resell"))
+    let nowMs = first.endMs - 49 * 60_000
+    #expect(EndingPlan(for: first, extensions: [], nowMs: nowMs).resalable == nil)
     first.terms?.resaleFeeBasisPoints = 100
     var next = first
-    next.host = LeaseDocument.hostPrefix + "cdcd"
-    next.owesRest = true
-    let notes = EndingPlan(for: first, extensions: [next]).notes.joined()
-    #expect(notes.contains("before you end the lease: `resell abab at PRICE` and `resell cdcd at PRICE`"))
+    (next.id, next.startMs, next.endMs) = ("cd", first.endMs, first.endMs + 70 * 60_000)
+    let ending = EndingPlan(for: first, extensions: [next], nowMs: nowMs)
+    #expect(ending.resalable == [first.id, "cd"])
+    #expect(ending.warnings.last == "Ending it forfeits 1h59m that you pay for.")
   }
 
   @Test("a wallet pays ahead by default only to a provider that returns advances", arguments: [true, false])
@@ -124,26 +125,25 @@ struct PurchaseTests {
     #expect(worse.map(isAllowed) == worse.map { _ in false })
   }
 
-  @Test("a shell is warned twice before its lease ends, unless the lease is extended")
+  @Test("a shell is warned twice before its rental ends, and again before the end of an extension")
   func endWarning() {
-    let lease = FakeNode.lease(.ready)
+    var rental = RentalDocument(of: FakeNode.lease(.ready), nowMs: 0)
     var warning = EndWarning { "p2pnode \($0)" }
-    let texts = [40, 5, 4, 1, 1].map { warning.take(for: lease, nowMs: lease.endMs - $0 * 60_000) }
+    let texts = [40, 5, 4, 1, 1].map { warning.take(for: rental, nowMs: rental.endMs - $0 * 60_000) }
     #expect(texts.map { $0 != nil } == [false, true, false, true, false])
     #expect(texts[1]?.hasSuffix("p2pnode extend abab by 1h") == true)
-    var other = EndWarning { $0 }
-    #expect(other.take(for: FakeNode.lease(.ready) { $0.extendedBy = "cd" }, nowMs: lease.endMs - 1000) == nil)
+    rental.endMs += hour
+    #expect(warning.take(for: rental, nowMs: rental.current.endMs - 1000) == nil)
+    #expect(warning.take(for: rental, nowMs: rental.endMs - 300_000) != nil)
   }
 
-  @Test("a shell is warned once of an interruption, even if the lease is extended")
+  @Test("a shell is warned once of an interruption")
   func interruptionWarning() {
-    let lease = FakeNode.lease(.ready) {
-      $0.extendedBy = "cd"
-      $0.interruptionMs = $0.startMs + 60_000
-    }
+    let lease = FakeNode.lease(.ready) { ($0.interruptionNoticeMs, $0.interruptionMs) = (60_000, $0.startMs + 60_000) }
+    let rental = RentalDocument(of: lease, nowMs: lease.startMs)
     var warning = EndWarning { $0 }
-    #expect(warning.take(for: lease, nowMs: lease.startMs)?.contains("stop in 1m") == true)
-    #expect(warning.take(for: lease, nowMs: lease.startMs + 2000) == nil)
+    #expect(warning.take(for: rental, nowMs: lease.startMs)?.contains("stop in 1m") == true)
+    #expect(warning.take(for: rental, nowMs: lease.startMs + 2000) == nil)
   }
 
   @Test("a plan shows the saving, the notice and the history, or a firm lease's wait")

@@ -19,7 +19,7 @@ struct PlainWordsTests {
         $0.ending = .init(timeMs: 0, by: party, fault: .renter, reason: .givenUp)
         $0.markIfCancelled()
       }
-      return text().lease(unused, login: "")
+      return text().rental(of: unused, login: "")
     }
     #expect(heading(endedBy: .renter).hasPrefix("lease 52c1 cancelled"))
     #expect(heading(endedBy: .provider).hasPrefix("lease 52c1 failed"))

@@ -122,7 +122,7 @@ actor LightRenter {
       link.ping()
       handle(.tick(connected: [provider]))
       guard second.isMultiple(of: Self.progressSeconds) else { continue }
-      for lease in ledger.leases.activeRentals(now: .present) {
+      for lease in ledger.leases.rentedMachines(now: .present) {
         Task { _ = try? await link.answers(.progress, of: lease.sale.trade) }
       }
     }

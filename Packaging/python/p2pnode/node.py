@@ -7,7 +7,7 @@ import shlex
 import subprocess
 from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Union
+from typing import TYPE_CHECKING, Any, Union
 
 from . import native, ssh
 from .errors import Refused
@@ -20,6 +20,14 @@ if TYPE_CHECKING:
 
 # A line for the shell, or a list of arguments.
 Command = Union[str, Sequence[object]]
+
+
+def _of_rental(team: TeamNode, path: str, earlier_path: str) -> Any:
+    """The answer about rentals. A node of an earlier version knows only leases."""
+    try:
+        return team.connection.call("GET", path)
+    except Refused:
+        return team.connection.call("GET", earlier_path)
 
 
 def shell_line(command: Command | None) -> str | None:
@@ -80,9 +88,9 @@ class Node:
         return Lease(self, team.run("rent", ["--yes", *option_words(options), *([gpu] if gpu else [])])["id"])
 
     def leases(self) -> list[Lease]:
-        """The token's leases that have not ended."""
-        documents = self._team.connection.call("GET", "leases")
-        return [Lease(self, lease["id"]) for lease in documents if lease["state"] not in ENDED_LEASE_STATES]
+        """The token's machines that have not ended, each once however often it was extended."""
+        rentals = _of_rental(self._team, "rentals", "leases")
+        return [Lease(self, rental["id"]) for rental in rentals if rental["state"] not in ENDED_LEASE_STATES]
 
     def job(self, id: str) -> Job:
         """A job that the token has launched earlier."""
@@ -145,7 +153,14 @@ class Lease:
         return f"Lease({self.id[:8]!r})"
 
     def status(self) -> Document:
-        document: Document = self._team.connection.call("GET", f"leases/{self.id}")
+        """The lease that has the machine now. After an extension has begun, that is the extension."""
+        document: Document = _of_rental(self._team, f"rentals/{self.id}", f"leases/{self.id}")
+        current: Document = document.get("current", document)
+        return current
+
+    def rental(self) -> Document:
+        """The machine with all of its extensions: its `end_ms`, its `cost_micros` and its `conditions`."""
+        document: Document = self._team.connection.call("GET", f"rentals/{self.id}")
         return document
 
     def run(self, command: Command) -> subprocess.CompletedProcess[bytes]:

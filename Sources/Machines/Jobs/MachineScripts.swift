@@ -60,14 +60,14 @@ package struct MachineScripts: Sendable {
       "status=$(cat \(memory)/status \(control)/status 2> /dev/null | head -n 1)" \\
       "started=$(cat \(control)/started 2> /dev/null)" \\
       "writable=$(yes_if test -w \(workspace))" \\
-      "marked=$(yes_if test "$\(TaskPlaces.markVariable)" = \((mark ?? "").shellWord))" \\
+      "marked=$(yes_if test "$\(LeaseSetupDocument.jobVariable)" = \((mark ?? "").shellWord))" \\
       "notice=$(yes_if test -f /run/p2pnode/lease/notice)" \\
       "draining=$(yes_if test -f \(NoticeFile.draining.path))" \\
       "rsync=$(PATH=\(TaskPlaces.tools):$PATH; yes_if command -v rsync)" \\
       "files=$(yes_if ls -d \(workspace)/.job-\(jobID)*)"
     if [ -f "$log" ]; then
       tail -c +\(offset + 1) "$log" | head -c \(Self.logBytes)
-    elif [ -w \(workspace) ] && [ "$\(TaskPlaces.markVariable)" = \((mark ?? "").shellWord) ]; then
+    elif [ -w \(workspace) ] && [ "$\(LeaseSetupDocument.jobVariable)" = \((mark ?? "").shellWord) ]; then
       cat /run/p2pnode/lease/notice 2> /dev/null
     fi
     true

@@ -4,8 +4,6 @@ import WorkerProtocol
 package struct TaskPlaces: Sendable {
   /// The variable that all of a task's processes inherit, with the attempt as its value.
   static let tagVariable = "P2PNODE_TASK"
-  /// The variable by which a container shows that it has the job's setup.
-  package static let markVariable = "P2PNODE_JOB"
   /// Where the worker puts an rsync for images that have none, or an old one.
   package static let tools = "/run/p2pnode/tools/bin"
 

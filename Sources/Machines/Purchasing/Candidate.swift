@@ -95,6 +95,11 @@ package struct Candidate: Sendable {
     return question
   }
 
+  /// For how long it is free from a moment on.
+  package func freeMs(from startMs: Int64) -> Int64 {
+    offer.freePeriods(gpus: kind.gpus, from: startMs).first?.lengthMs ?? 0
+  }
+
   /// The same with its plan; nil if the provider's profile has arrived and rules it out.
   package func quoted(_ plan: PurchasePlan, now: Int64) -> Candidate? {
     let quote = plan.quote

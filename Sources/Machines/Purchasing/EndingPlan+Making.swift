@@ -4,7 +4,7 @@ import NodeAPI
 /// The only place that explains what ending costs. The amounts are the ledger's.
 extension EndingPlan {
   /// - Parameter extensions: those that are not over.
-  package init(for lease: LeaseDocument, extensions: [LeaseDocument]) {
+  package init(for lease: LeaseDocument, extensions: [LeaseDocument], nowMs: Int64) {
     guard lease.role == .renter else {
       self.init(costMicros: 0, reason: .sold)
       notes = ["The renter pays only for the time used."]
@@ -33,15 +33,20 @@ extension EndingPlan {
     if !lease.allowsResale { alternatives.removeAll { $0 == .resell } }
     if lease.endWaitsUntilMs != nil { notes.append("It has not started yet, and ends as soon as it does.") }
     add(extensions)
-    let owedExtensions = extensions.filter { $0.owesRest == true && $0.allowsResale }
-    addResale(of: (alternatives.contains(.resell) ? [lease] : []) + owedExtensions)
+    let owed = ([lease] + extensions).filter { $0.owesRest == true && $0.problem == nil }
+    let resalableIDs = owed.filter(\.allowsResale).map(\.id)
+    resalable = resalableIDs.isEmpty ? nil : resalableIDs
+    let forfeitedMs = owed.map { $0.endMs - max($0.startMs, nowMs) }.reduce(0, +)
+    if forfeitedMs > 0 {
+      warnings.append("Ending it forfeits \(DurationText.brief(milliseconds: forfeitedMs)) that you pay for.")
+    }
   }
 
-  /// A lease that has ended cannot be resold, and each extension is a lease of its own.
-  private mutating func addResale(of leases: [LeaseDocument]) {
-    guard !leases.isEmpty else { return }
-    let commands = leases.map { "`resell \($0.name) at PRICE`" }.joined(separator: " and ")
-    notes.append("You can resell the hours that you owe, but only before you end the lease: \(commands).")
+  /// Makes it the plan for a rental that has had earlier leases, or has extensions.
+  package mutating func addTotal(micros: Int64, currency: String) {
+    costMicros = micros
+    if reason == .timeUsed { notes[0] = "You pay only for the time used." }
+    notes.append("With all of its extensions, the rental then costs \(Self.money(micros, currency)).")
   }
 
   private mutating func add(_ following: [LeaseDocument]) {

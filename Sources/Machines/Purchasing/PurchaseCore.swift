@@ -91,6 +91,8 @@ package struct PurchaseCore: Sendable {
   private var freshRequests: [PurchaseRequest] {
     var anywhere = order.request
     anywhere.avoidedProviders = (anywhere.avoidedProviders ?? []) + refusals.map(\.provider)
+    // More cover than at the time of the plan must not make the lease longer than was confirmed.
+    if anywhere.atMostMicros != nil { anywhere.atMostMicros = order.terms.totalMicros }
     let isPinned = order.request.extends != nil || order.request.provider != nil
     guard !isPinned else { return refusals.isEmpty ? [anywhere] : [] }
     var confirmed = anywhere

@@ -55,11 +55,16 @@ extension PurchasePlan {
 
   private func idleNote(limitMs: Int64) -> String {
     let limit = DurationText.format(milliseconds: limitMs)
-    let rule =
-      "The lease ends after \(limit) without a login, a tunnel or GPU load, but only while your node is on "
-      + "and the provider reports that load."
-    let savesMoney = terms.earlyEnd == .used && limitMs < terms.durationMs
-    return savesMoney ? rule : "\(rule) That saves nothing on these hours."
+    let saving = terms.earlyEnd == .used && limitMs < terms.durationMs ? "" : " That saves nothing on these hours."
+    guard quote.terms?.reportsActivity == true else {
+      return
+        "The lease ends after \(limit) without a login, a tunnel or GPU load. This provider reports no other work, "
+        + "and the limit does not apply while your computer sleeps.\(saving)"
+    }
+    let rule = "The lease ends after \(limit) without a login, traffic or work on the machine"
+    guard terms.unattendedMs > 0 else { return "\(rule).\(saving)" }
+    let absence = terms.earlyEnd == .used ? "also" : "but not"
+    return "\(rule), \(absence) while your computer sleeps.\(saving)"
   }
 
   private func endingNote(isBooking: Bool) -> String {

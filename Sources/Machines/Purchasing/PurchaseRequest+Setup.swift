@@ -12,6 +12,7 @@ package struct PurchaseRequestError: Error, CustomStringConvertible {
 extension PurchaseRequest {
   private static let mostKindsOfMachine = 256
   private static let longestWorkMs: Int64 = 3650 * 86_400_000
+  private static let mostMicros: Int64 = 1 << 50
   private static let mostDataBytes: Int64 = 1 << 50
 
   package var machineCount: Int64 { count ?? 1 }
@@ -28,9 +29,13 @@ extension PurchaseRequest {
       throw PurchaseRequestError("an extension keeps its lease's command, environment, group, idle limit and workspace")
     }
     guard workspace == nil || machineCount == 1 else { throw PurchaseRequestError("a workspace is for one machine") }
+    guard atMostMicros == nil || (extends == nil && machineCount == 1) else {
+      throw PurchaseRequestError("at_most_micros is for one new machine")
+    }
+    try require("at_most_micros", atMostMicros, in: 1...Self.mostMicros)
     try require("duration_ms", durationMs, in: 1...Self.longestWorkMs)
     try require("work_ms", workMs, in: 1...Self.longestWorkMs)
-    try require("stop_idle_ms", stopIdleMs, in: IdleWatch.limitsMs)
+    try require("stop_idle_ms", stopIdleMs, in: IdleLimit.allowedMs)
     try require("count", count, in: 1...OrderRequest.maximumMachines)
     try require("the number of machines", machines.map { Int64($0.count) }, in: 1...Int64(Self.mostKindsOfMachine))
     for (index, machine) in (machines ?? []).enumerated() {
@@ -50,6 +55,7 @@ extension PurchaseRequest {
   package func setup(ofChoice index: Int) -> LeaseSetupDocument {
     var setup = LeaseSetupDocument(image: machines?[index].image, command: command, environment: environment)
     setup.group = group
+    if let stopIdleMs { setup.idleLimitMs = stopIdleMs }
     return setup
   }
 
@@ -63,6 +69,8 @@ extension PurchaseRequest {
     request.environment = nil
     request.partialMarket = nil
     request.startsNow = nil
+    request.atMostMicros = nil
+    request.durationMs = forRanking.durationMs
     for index in (machines ?? []).indices { request.machines?[index].interruptible = nil }
     return request
   }

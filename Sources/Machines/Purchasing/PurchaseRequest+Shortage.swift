@@ -31,6 +31,10 @@ extension PurchaseRequest {
       let wait = DurationText.brief(milliseconds: soonestMs - now)
       return "no such machine is free for \(span) within the next day; the first one is free in \(wait)"
     }
+    guard startsNow != true || soonestMs - now <= 2 * slotMs else {
+      return
+        "no such machine is free now; the first one is free in \(DurationText.brief(milliseconds: soonestMs - now))"
+    }
     guard machineCount == 1 else {
       return "no provider has \(machineCount) such machines that are free at the same time and networked together"
     }

@@ -14,10 +14,13 @@ extension PurchaseTerms {
     // The confirmed deposit may have been made already, so another provider gets none.
     let lockableMicros = other.provider == provider ? lockedMicros : 0
     let isSameMachine = other.choice == choice && other.gpuClass == gpuClass && other.gpus == gpus
-    let isInTime = other.startMs - slipMs <= max(startMs, now) && other.durationMs >= durationMs
+    let endsNoEarlier = isOpenEnded == true && other.startMs + other.durationMs + slipMs >= startMs + durationMs
+    let isInTime = other.startMs - slipMs <= max(startMs, now) && (other.durationMs >= durationMs || endsNoEarlier)
     let isAffordable = other.totalMicros <= totalMicros && other.lockedMicros <= lockableMicros
     let endsAsCheaply = earlyEnd == .window || other.earlyEnd == .used
-    let runsAsLongAlone = unattendedMs == 0 || (other.unattendedMs > 0 && other.unattendedMs + slipMs >= unattendedMs)
+    let runsAsLongAlone =
+      unattendedMs == 0
+      || (other.unattendedMs > 0 && other.unattendedMs + slipMs >= min(unattendedMs, other.durationMs))
     let isAsFirm = other.interruptionNoticeMs ?? .max >= interruptionNoticeMs ?? .max
     return isSameMachine && isAsFirm && isInTime && isAffordable && endsAsCheaply && runsAsLongAlone
   }

@@ -22,3 +22,11 @@ public struct LeaseSetupDocument: Codable, Hashable, Sendable {
     self.keys = keys
   }
 }
+
+extension LeaseSetupDocument {
+  /// The variable by which a job marks its machines.
+  public static let jobVariable: String = "P2PNODE_JOB"
+
+  /// Whether a job or a service runs the lease.
+  public var isForJob: Bool { environment?[Self.jobVariable] != nil }
+}

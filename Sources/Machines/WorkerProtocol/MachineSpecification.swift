@@ -41,6 +41,8 @@ public struct MachineSpecification: Codable, Hashable, Sendable {
   public var fitsPackages: Bool?
   /// The processors' instruction set.
   public var architecture: ProcessorArchitecture?
+  /// `true` if the worker serves ``WorkerStream/Service/activity``; nil from one of an earlier version.
+  public var reportsActivity: Bool?
   /// What each measured GPU can promise, by its id.
   public var speeds: [String: MachineSpeed]?
 
@@ -48,6 +50,7 @@ public struct MachineSpecification: Codable, Hashable, Sendable {
   public init(perGpu: ResourcesDocument, maximumDiskBytes: Int64, images: [String] = []) {
     self.perGpu = perGpu
     self.maximumDiskBytes = maximumDiskBytes
+    reportsActivity = true
     self.images = images
   }
 }

@@ -16,6 +16,8 @@ public struct WorkerStream: Codable, Hashable, Sendable {
     case progress
     /// A line with `true` if the container has the file ``WorkerStream/doneMarker``, and `false` if not.
     case done
+    /// A ``ContainerActivity`` as a line.
+    case activity
   }
 
   /// The name of the file in `/workspace` by which a renter says that its work is done.

@@ -14,6 +14,8 @@ public struct NodeEvent: Equatable, Sendable {
     case owner(OwnerEventDocument)
     /// An own lease is new or changed.
     case lease(LeaseDocument)
+    /// An own rental is new or changed.
+    case rental(RentalDocument)
     /// An account is new or changed.
     case account(AccountDocument)
     /// A claim is new or changed.
@@ -38,6 +40,7 @@ extension NodeEvent {
     case .orders: news = .order(try NodeJSON.decode(OrderDocument.self, from: event.data.utf8))
     case .owners: news = .owner(try NodeJSON.decode(OwnerEventDocument.self, from: event.data.utf8))
     case .leases: news = .lease(try NodeJSON.decode(LeaseDocument.self, from: event.data.utf8))
+    case .rentals: news = .rental(try NodeJSON.decode(RentalDocument.self, from: event.data.utf8))
     case .accounts: news = .account(try NodeJSON.decode(AccountDocument.self, from: event.data.utf8))
     case .claims: news = .claim(try NodeJSON.decode(ClaimDocument.self, from: event.data.utf8))
     case let topic?: news = .other(topic)

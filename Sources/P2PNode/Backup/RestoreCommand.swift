@@ -108,7 +108,7 @@ struct RestoreCommand: ReportingCommand {
       try Terminal.say("You get no more reminders to set up a worker, unless your settings name one.")
       return
     }
-    let lease = try await data.client.call(API.lease, LeaseDocument.digits(of: typed))
+    let lease = try await data.client.leaseWithMachine(of: typed)
     try noteDismissal(of: lease.id)
     try Terminal.say("Lease \(lease.name) stays as it is, and you get no more reminders about its files.")
   }

@@ -22,7 +22,7 @@ struct ConnectCommand: AsyncParsableCommand {
     do {
       try refuseInheritedForwarding()
       // The socket for streams knows no tokens.
-      if data.client.token != nil { _ = try await data.client.call(API.lease, LeaseDocument.digits(of: lease)) }
+      if data.client.token != nil { _ = try await data.client.leaseWithMachine(of: lease) }
       let workspace = asKeeper ? nil : try await WorkspaceLogin(to: lease, in: data.directory)
       try await workspace?.waitForFiles()
       let troubleWarnings = workspace?.warnAboutTrouble()
@@ -89,7 +89,7 @@ struct ConnectCommand: AsyncParsableCommand {
       } catch {
         guard case NodeClientError.noStream = error else { throw error }
         // A lease that has just become ready may still have to download its image.
-        if hasWaited, (try? await client.call(API.lease, id))?.download == nil { throw error }
+        if hasWaited, (try? await client.leaseWithMachine(of: id))?.download == nil { throw error }
       }
       // It may not be ready yet, which the node's API explains.
       _ = try await LeaseEntry.wait(for: lease, client)

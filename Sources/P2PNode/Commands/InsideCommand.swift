@@ -30,6 +30,9 @@ struct InsideCommand: AsyncParsableCommand {
   @Flag(help: "Print what the GPUs are doing instead.")
   var load = false
 
+  @Flag(help: "Print what the programs in the container have done instead.")
+  var activity: Bool = false
+
   @Option(help: "Copy the programs that a lease needs below this folder instead, and print where they are.")
   var collectTools: String?
 
@@ -47,6 +50,7 @@ struct InsideCommand: AsyncParsableCommand {
     if let connect { return print(try InsideNetwork.probe(connect, port: port).rawValue) }
     if listen { return try InsideNetwork.listen(on: port) }
     if load { return try FileHandle.standardOutput.write(contentsOf: try await InsideView.load()) }
+    if activity { return try FileHandle.standardOutput.write(contentsOf: InsideView.activity()) }
     if speed { return try await InsideSpeed.serve() }
     if measure { return try FileHandle.standardOutput.write(contentsOf: InsideSpeed.measure()) }
     if cuda { return try CUDADriver.start() }

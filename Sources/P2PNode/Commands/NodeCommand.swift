@@ -10,6 +10,8 @@ protocol NodeCommand: AsyncParsableCommand {
   var line: NodeCommandLine { get }
   /// Words to insert between the command's name and the typed ones.
   var beginning: [String] { get }
+  /// Whether the user has agreed in advance to whatever the command would ask.
+  var isConfirmed: Bool { get }
 }
 
 /// The words of a command and the options that all these commands have.
@@ -31,6 +33,7 @@ extension NodeCommand {
   private static var patience: Duration { .seconds(10) }
 
   var beginning: [String] { [] }
+  var isConfirmed: Bool { false }
 
   static var configuration: CommandConfiguration {
     CommandConfiguration(
@@ -44,7 +47,7 @@ extension NodeCommand {
     let interpreter = CommandInterpreter(
       client: line.data.client, format: line.format, screen: Terminal.isInteractive ? TerminalScreen() : nil,
       readsStandardInput: true, patience: Self.patience,
-      question: Terminal.isInteractive && !line.output.isJSON ? TerminalQuestion.ask : nil,
+      question: Terminal.isInteractive && !line.output.isJSON && !isConfirmed ? TerminalQuestion.ask : nil,
       login: SSHHosts.login(by: line.data.directory), width: { Terminal.width })
     let result = await interpreter.run([Self.declaration.name] + beginning + words)
     try result.finish()
@@ -94,6 +97,18 @@ struct OfferCommand: NodeCommand {
   var fromHardware = false
   @OptionGroup var line: NodeCommandLine
   var beginning: [String] { fromHardware ? [HardwareOffer.word] : [] }
+}
+
+/// `p2pnode end`, which has a flag of its own.
+struct EndCommand: NodeCommand {
+  static let declaration: any CommandDeclaration = CommandCatalog["end"]
+
+  @Flag(name: [.short, .long], help: "Do not ask. Without a terminal, end never asks.")
+  var yes: Bool = false
+
+  @OptionGroup var line: NodeCommandLine
+
+  var isConfirmed: Bool { yes }
 }
 
 /// `p2pnode standing`, which has a flag of its own.

@@ -17,6 +17,7 @@ struct RentCommand: ReportingCommand {
       For a private image, add --env REGISTRY_USERNAME=NAME --env REGISTRY_PASSWORD. The provider can read both.
 
       Example: p2pnode rent 4090 --for 2h --workspace thesis
+      Example: p2pnode rent 4090 --at-most 20 --wait 6h
       Example: p2pnode rent H100:8 --for 30m --template jupyter
       """)
 
@@ -24,6 +25,8 @@ struct RentCommand: ReportingCommand {
   @Flag(name: .shortAndLong, help: "Buy the best plan without asking, also a replacement. See --max-price.") var yes =
     false
   @Flag(help: "With --yes, also accept a machine that is free only later.") var later: Bool = false
+  @Option(help: ArgumentHelp("If no such machine is free, wait up to this long for one.", valueName: "span"))
+  var wait: String?
   @Flag(help: "Only show the machines.") var dryRun = false
   @Flag(name: .shortAndLong, help: "Print the lease's name instead of opening a shell.") var detach = false
   @Flag(help: "Print the lease, or the plans of a dry run, as one JSON document. Open no shell.") var json = false
@@ -32,15 +35,19 @@ struct RentCommand: ReportingCommand {
 
   func perform() async throws {
     try SSHHosts.requireSSH()
+    let waitMs = try LaunchOptions.span(wait, "--wait")
+    guard !later || (wait == nil && options.atMost == nil) else {
+      throw JobError("--later books a machine, whereas --wait and --at-most take only one that is free")
+    }
     let workspace = try options.workspace.map(folder(ofWorkspace:))
     let hasStarted = try await BackgroundNode(directory: data.directory).ensureRunning(passphrase: passphrase.source)
     let hosts = try SSHHosts(data.directory)
     let client = hosts.client
     let network = try await client.call(API.network)
     var request = try options.request(classes: network.gpuClasses, resuming: workspace?.document.request)
-    if yes, !later { request.startsNow = true }
+    if (yes && !later) || waitMs != nil { request.startsNow = true }
 
-    var dialog = RentalDialog(request: request, client: client, network: network, isConfirmed: yes)
+    var dialog = RentalDialog(request: request, client: client, network: network, isConfirmed: yes, waitMs: waitMs)
     let plans = try await dialog.plans(patience: hasStarted ? BackgroundNode.discoveryTime : .zero)
     guard !dryRun else { return try show(plans, asJSON: json, dialog.text(of: plans)) }
     let lease = try await rent(from: plans, &dialog)
@@ -63,7 +70,7 @@ struct RentCommand: ReportingCommand {
 
   private func advice(for lease: LeaseDocument) -> String {
     let saving = options.workspace.map { "To save and stop: \(data.directory.typed("workspace \($0) stop"))" }
-    return saving ?? data.directory.endingAdvice(for: lease)
+    return saving ?? data.directory.endingAdvice(for: lease.name)
   }
 
   private func folder(ofWorkspace name: String) throws -> WorkspaceFolder {

@@ -119,8 +119,8 @@ struct TokenCommand: AsyncParsableCommand {
       let token = try await data.client.call(API.revokeToken, name)
       let jobs = try await data.client.call(API.jobs).visible(to: token.name).jobs
       let leasesOfJobs = Set(jobs.flatMap(\.leases))
-      let running = try await data.client.leases().filter { lease in
-        lease.token == token.name && !lease.isOver && !leasesOfJobs.contains(lease.id)
+      let running = try await data.client.rentals().filter { rental in
+        rental.token == token.name && !rental.isOver && !leasesOfJobs.contains(rental.current.id)
       }
       let reminders = running.map {
         "Its lease \($0.name) still costs money. To end it: \(data.directory.typed("end \($0.name)"))"

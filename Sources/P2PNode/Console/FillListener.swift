@@ -8,7 +8,7 @@ actor FillListener {
   private let feed: ConsoleFeed
   private var fills: FillNotices?
   private var owners = OwnerNotices()
-  private var leases = LeaseNotices(after: [])
+  private var rentals: RentalNotices = RentalNotices(after: [])
   private var accounts = AccountNotices(after: [])
   private var claims = ClaimNotices(after: [])
   /// What to listen to. A node refuses a topic that its version does not have.
@@ -43,7 +43,13 @@ actor FillListener {
     switch event.news {
     case .trade(let trade): await tell(trade)
     case .order(let order): feed.note(order)
-    case .lease(let lease): await tell(lease)
+    case .lease(let lease):
+      feed.note(lease)
+      // A node of an earlier version has no rentals.
+      if lease.rental == nil {
+        await tell(RentalDocument(of: lease, nowMs: CommandInterpreter.systemClock().milliseconds))
+      }
+    case .rental(let rental): await tell(rental)
     case .account(let account):
       guard let text = try? await interpreter.documentText() else { return }
       for line in accounts.news(account, text) { feed.post(line) }
@@ -57,7 +63,7 @@ actor FillListener {
     case .reset:
       // Events were missed, so all trades and leases are checked.
       for trade in (try? await interpreter.client.trades(.mine)) ?? [] { await tell(trade) }
-      for lease in (try? await interpreter.client.leases()) ?? [] { await tell(lease) }
+      for rental in (try? await interpreter.client.rentals()) ?? [] { await tell(rental) }
     case .other: break
     }
   }
@@ -67,17 +73,17 @@ actor FillListener {
     feed.post(await interpreter.fill(trade, text))
   }
 
-  private func tell(_ lease: LeaseDocument) async {
-    feed.note(lease)
-    guard leases.isNews(lease), let text = try? await interpreter.documentText() else { return }
-    feed.post(text.leaseNotice(lease, login: interpreter.login(lease)))
+  private func tell(_ rental: RentalDocument) async {
+    guard rentals.isNews(rental), let text = try? await interpreter.documentText() else { return }
+    feed.post(text.rentalNotice(rental, login: interpreter.login(rental)))
   }
 
   /// Trades that are settled when the console opens are not announced, nor are leases at the point where they are.
   private func begin() async throws(NodeClientError) {
     guard fills == nil else { return }
     fills = FillNotices(after: try await interpreter.client.trades(.mine))
-    leases = LeaseNotices(after: (try? await interpreter.client.leases()) ?? [])
+    rentals = RentalNotices(after: (try? await interpreter.client.rentals()) ?? [])
+    if (try? await interpreter.client.call(API.rentals, query: ["state": "failed"])) != nil { topics.append(.rentals) }
     guard let known = try? await interpreter.client.call(API.accounts) else { return }
     accounts = AccountNotices(after: known)
     topics.append(.accounts)

@@ -8,47 +8,78 @@ import WorkerProtocol
 
 /// What the node rents and lets.
 extension CommandInterpreter {
+  private static let endedRentalShownMs: Int64 = 3_600_000
+
   func perform(_ command: LeaseCommand, _ text: DocumentText) async throws -> CommandResult {
     switch command {
-    case .list(let isAll): show(try await leases(isAll: isAll)) { text.leases($0, isAll: isAll) }
-    case .show(let id): show(try await client.call(API.lease, id), text)
-    case .setUp(let id, let draft): try await setUp(id, draft, text)
-    case .log(let id): try await log(ofLease: id)
-    case .report(let id, let note): show(try await client.call(API.reportLease, id, body: LeaseNote(note: note)), text)
+    case .list(let isAll): try await leases(isAll: isAll, text)
+    case .show(let name): try await lease(named: name, text)
+    case .setUp(let name, let draft): try await setUp(name, draft, text)
+    case .log(let name): try await log(of: client.rental(named: name))
+    case .load(let name): show(try await client.call(API.leaseLoad, currentID(name)), text.load)
+    case .check(let name): try await check(name, text)
+    case .report(let name, let note):
+      try await show(client.call(API.reportLease, currentID(name), body: LeaseNote(note: note)), text)
     case .extend(let id, let span, let price): try await extend(id, by: span, at: price, text)
     case .end(let id, let note): try await end(id, note: note, text)
     }
   }
 
-  /// The leases whose window is not over, or all.
-  func leases(isAll: Bool) async throws -> [LeaseDocument] {
+  /// People see one row for each rental, and programs one element for each lease.
+  private func leases(isAll: Bool, _ text: DocumentText) async throws -> CommandResult {
     let now = now.milliseconds
-    return try await client.leases().filter { isAll || $0.endMs > now }
+    if case .json = format { return show(try await client.leases().filter { isAll || $0.endMs > now }) { _ in "" } }
+    // One that has ended early stays in sight for a while, so that its reason is seen.
+    let rentals = try await client.rentals().filter { rental in
+      isAll || !rental.isOver || min(rental.current.endMs, rental.endMs + Self.endedRentalShownMs) > now
+    }
+    return show(rentals) { text.rentals($0, isAll: isAll) }
   }
 
-  /// One lease, and how to use it.
-  func show(_ lease: LeaseDocument, _ text: DocumentText) -> CommandResult {
-    show(lease) { text.lease($0, login: login($0)) }
+  private func lease(named name: String, _ text: DocumentText) async throws -> CommandResult {
+    if case .json = format { return try await show(client.call(API.lease, name), text) }
+    return show(try await client.rental(named: name)) { text.rental($0, login: login($0)) }
+  }
+
+  /// A lease for programs, and its whole rental for people.
+  func show(_ lease: LeaseDocument, _ text: DocumentText) async throws -> CommandResult {
+    if case .json = format { return show(lease) { _ in "" } }
+    return try await self.lease(named: lease.id, text)
+  }
+
+  /// The command that opens a shell in a rental.
+  func login(_ rental: RentalDocument) -> String {
+    var named = rental.current
+    named.host = rental.host
+    return login(named)
+  }
+
+  private func currentID(_ name: String) async throws -> String { try await client.rental(named: name).current.id }
+
+  private func check(_ name: String, _ text: DocumentText) async throws -> CommandResult {
+    let found = try await client.call(API.checkLease, currentID(name))
+    return show(found, isSuccess: found.problem == nil, text.check)
   }
 
   /// Changes what a lease runs; what the line does not state stays.
-  func setUp(_ id: String, _ draft: SetupDraft, _ text: DocumentText) async throws -> CommandResult {
-    let lease = try await client.call(API.lease, id)
+  func setUp(_ name: String, _ draft: SetupDraft, _ text: DocumentText) async throws -> CommandResult {
+    let rental = try await client.rental(named: name)
+    let lease = try await client.openLease(named: name, in: rental)
     let software = try SoftwareTable.load()
     let setup = draft.applied(to: lease.setup ?? LeaseSetupDocument(), software: software)
     var warnings: [String] = []
     if let image = draft.template?.image(in: software), setup.image == image.name {
       warnings = try await self.warnings(about: image, on: lease)
     }
-    let result = show(try await client.call(API.setUpLease, lease.id, body: setup), text)
-    if draft.becomesUnattended { warnings += try await self.warnings(aboutLeaving: lease, text) }
+    let result = try await show(client.call(API.setUpLease, lease.id, body: setup), text)
+    if draft.becomesUnattended { warnings += try await self.warnings(aboutLeaving: rental, text) }
     return result.with(labelled(warnings))
   }
 
   /// What a renter entrusts to the provider of an unattended lease, and whether its cover lasts.
-  private func warnings(aboutLeaving lease: LeaseDocument, _ text: DocumentText) async throws -> [String] {
-    let extensionsMicros = try await client.extensions(of: lease).map(\.totalMicros).reduce(0, +)
-    let micros = lease.totalMicros - (lease.reading?.agreedMicros ?? 0) + extensionsMicros
+  private func warnings(aboutLeaving rental: RentalDocument, _ text: DocumentText) async throws -> [String] {
+    let lease = rental.current
+    let micros = rental.maximumMicros - rental.billedMicros + rental.claimedMicros
     var warnings = [
       "You agree to pay up to \(text.cost(micros)) for time in which your node cannot check the machine. "
         + "A dishonest provider can keep all that you pay in advance."
@@ -83,18 +114,19 @@ extension CommandInterpreter {
   func extend(
     _ id: String, by milliseconds: Int64, at priceMicros: Int64?, _ text: DocumentText
   ) async throws -> CommandResult {
-    let named = try await client.call(API.lease, id)
-    let lease = try await client.extensions(of: named).last ?? named
+    let rental = try await client.rental(named: id)
+    var lease = rental.current
+    if let last = rental.upcoming.last { lease = try await client.call(API.lease, last) }
     guard lease.role == .renter, !lease.isOver else {
       let what = lease.isOver ? "it has ended" : "you are its provider"
-      return .declined("Lease \(lease.name) cannot be extended: \(what).")
+      return .declined("Lease \(rental.name) cannot be extended: \(what).")
     }
     var request = PurchaseRequest(extending: lease.id, durationMs: milliseconds)
     request.priceMicros = priceMicros
     let found = try await client.plans(for: request)
     guard let plan = found.plans.first else { return .declined(notExtended(found.reason)) }
     if let question {
-      guard await question("\(plan.details)\nExtend lease \(named.name) \(plan.summary(text))?") else {
+      guard await question("\(plan.details)\nExtend lease \(rental.name) \(plan.summary(text))?") else {
         return .declined("The lease was not extended.")
       }
     } else if priceMicros == nil, Billing.isSteepRise(from: lease.priceMicros, to: plan.terms.priceMicros) {
@@ -107,7 +139,7 @@ extension CommandInterpreter {
     guard let bought = outcome.leases.first, let bid = bought.bid else { return .declined(notExtended(outcome.reason)) }
     let end = text.time.short(milliseconds: bought.endMs)
     let result = show(try await client.call(API.order, bid)) { _ in
-      "Lease \(named.name) now runs until \(end), for \(text.cost(bought.totalMicros)) more. "
+      "Lease \(rental.name) now runs until \(end), for \(text.cost(bought.totalMicros)) more. "
         + "Your programs keep running, and you log in as before."
     }
     return result.with(question == nil ? labelled(plan.warnings) : [])
@@ -118,9 +150,14 @@ extension CommandInterpreter {
   }
 
   /// The end of what the start command has written, which a program of the renter's or of its image wrote.
-  func log(ofLease id: String) async throws -> CommandResult {
-    show(try await client.text(API.leaseLog, id)) { log in
-      guard !log.isEmpty else { return "The start command has no output yet." }
+  private func log(of rental: RentalDocument) async throws -> CommandResult {
+    let setup = rental.current.setup
+    let silence =
+      setup != nil && setup?.command == nil
+      ? "Nothing was started. To run a command: p2pnode lease \(rental.name) command 'COMMAND'"
+      : "The start command has no output yet."
+    return show(try await client.text(API.leaseLog, rental.current.id)) { log in
+      guard !log.isEmpty else { return silence }
       let lines = log.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
       // The output ends with a line break of its own.
       return lines.prefix(lines.last == "" ? lines.count - 1 : lines.count).map { line in

@@ -32,11 +32,13 @@ extension CommandInterpreter {
     let lease = try await client.call(API.lease, id)
     let claimed = lease.reading?.claimedMicros ?? 0
     if let question, claimed > 0,
-      await !question("\(text.lease(lease, login: login(lease)))\nAgree to pay the unconfirmed amount?")
+      await !question(
+        "\(text.rental(RentalDocument(of: lease, nowMs: now.milliseconds), login: login(lease)))\nAgree to pay the unconfirmed amount?"
+      )
     {
       return .declined("Nothing was signed.")
     }
-    return show(try await client.call(API.signLease, lease.id, body: SignRequest(claimedMicros: claimed)), text)
+    return try await show(client.call(API.signLease, lease.id, body: SignRequest(claimedMicros: claimed)), text)
   }
 
   private func connectLightning(rate: String?, _ text: DocumentText) async throws -> CommandResult {

@@ -27,22 +27,61 @@ extension CommandInterpreter {
     return show(portfolio) { "\(text.portfolio($0))\n\(IdentifierPrefix.short(profile.node)) \(line)." }
   }
 
-  private func grant(_ request: ClaimRequest, _ text: DocumentText) async throws -> CommandResult {
-    let namesOnlyPrice =
-      request.kind == .resale && request.gpus == nil && request.startMs == nil && request.endMs == nil
-    if namesOnlyPrice, let lease = request.lease {
-      let onSale = try await openResales(of: lease).filter { $0.hours?.soldGpuSeconds != $0.hours?.gpuSeconds }
-      let reprice = ClaimInstructionRequest(.reprice, askMicros: request.askMicros)
-      if !onSale.isEmpty { return try await instruct(all: onSale, reprice, text) }
+  /// A claim is on one lease, so a resale of an extended rental makes several.
+  private func grant(_ asked: ClaimRequest, _ text: DocumentText) async throws -> CommandResult {
+    var requests = try await requests(for: asked)
+    var repriced: [ClaimDocument] = []
+    let namesOnlyPrice = asked.kind == .resale && asked.gpus == nil && asked.startMs == nil && asked.endMs == nil
+    if namesOnlyPrice, let name = asked.lease {
+      repriced = try await openResales(of: name).filter { $0.hours?.soldGpuSeconds != $0.hours?.gpuSeconds }
+      requests.removeAll { request in repriced.contains { $0.hours?.lease == request.lease } }
     }
-    if let question {
-      let preview = try await client.call(API.grantClaim, body: request.asDryRun)
-      let verb = request.kind == .resale ? "Put it on sale" : "Offer this \(request.kind.rawValue)"
-      guard await question(([text.facts(of: preview)] + preview.warnings + ["\(verb)?"]).joined(separator: "\n")) else {
+    if !repriced.isEmpty { requests = await grantable(requests).map(\.request) }
+    if let question, !requests.isEmpty {
+      var lines: [String] = []
+      for request in requests {
+        let preview = try await client.call(API.grantClaim, body: request.asDryRun)
+        lines += [text.facts(of: preview)] + preview.warnings
+      }
+      let verb = asked.kind == .resale ? "Put it on sale" : "Offer this \(asked.kind.rawValue)"
+      guard await question((lines + ["\(verb)?"]).joined(separator: "\n")) else {
         return .declined("Nothing was offered.")
       }
     }
-    return show(try await client.call(API.grantClaim, body: request), text.claim)
+    var granted: [ClaimDocument] = []
+    for request in requests { granted.append(try await client.call(API.grantClaim, body: request)) }
+    guard repriced.isEmpty else {
+      return try await instruct(
+        all: repriced + granted, ClaimInstructionRequest(.reprice, askMicros: asked.askMicros), text)
+    }
+    // Programs get one claim, as they do for a rental without extensions.
+    return show(granted[0]) { _ in granted.map(text.claim).joined(separator: "\n\n") }
+  }
+
+  /// One request for each open lease that has some of the hours. A pledge secures one loan, so it takes only the first.
+  ///
+  /// - Returns: at least one, so that the node says why nothing can be granted.
+  private func requests(for asked: ClaimRequest) async throws -> [ClaimRequest] {
+    guard let name = asked.lease else { return [asked] }
+    let all = try await client.rental(named: name).openLeases(named: name).map { id in
+      var request = asked
+      request.lease = id
+      return request
+    }
+    guard all.count > 1 else { return all.isEmpty ? [asked] : all }
+    let possible = await grantable(all).map(\.request)
+    return possible.isEmpty ? [all[0]] : Array(possible.prefix(asked.kind == .resale ? possible.count : 1))
+  }
+
+  /// Those of the requests that the node would grant, and what each would come to.
+  private func grantable(_ requests: [ClaimRequest]) async -> [(request: ClaimRequest, preview: ClaimDocument)] {
+    var found: [(request: ClaimRequest, preview: ClaimDocument)] = []
+    for request in requests {
+      if let preview = try? await client.call(API.grantClaim, body: request.asDryRun) {
+        found.append((request, preview))
+      }
+    }
+    return found
   }
 
   private func stopReselling(_ lease: String, _ text: DocumentText) async throws -> CommandResult {
@@ -54,9 +93,12 @@ extension CommandInterpreter {
     return try await instruct(all: onSale, ClaimInstructionRequest(.withdraw), text)
   }
 
-  private func openResales(of lease: String) async throws -> [ClaimDocument] {
-    let id = try await client.call(API.lease, lease).id
-    return try await client.call(API.claims).filter { $0.hours?.lease == id && $0.actions.contains(.reprice) }
+  /// Hours stay on sale after their lease has been ended.
+  private func openResales(of name: String) async throws -> [ClaimDocument] {
+    let ids = try await client.rental(named: name).leases(from: name)
+    return try await client.call(API.claims).filter { claim in
+      claim.hours.map { ids.contains($0.lease) } == true && claim.actions.contains(.reprice)
+    }
   }
 
   private func instruct(all claims: [ClaimDocument], _ request: ClaimInstructionRequest, _ text: DocumentText)
@@ -97,12 +139,16 @@ extension CommandInterpreter {
     }
   }
 
-  /// The resale of a lease's free hours that would make up for what ending it costs; nil if there can be none.
-  func resale(insteadOfEnding lease: LeaseDocument) async -> (request: ClaimRequest, preview: ClaimDocument)? {
-    var request = ClaimRequest(.resale)
-    request.lease = lease.id
-    request.askMicros = lease.priceMicros
-    return (try? await client.call(API.grantClaim, body: request.asDryRun)).map { (request, $0) }
+  /// The resales of leases' free hours, at the prices that they were bought for.
+  func resales(of ids: [String]) async -> [(request: ClaimRequest, preview: ClaimDocument)] {
+    var requests: [ClaimRequest] = []
+    for id in ids {
+      var request = ClaimRequest(.resale)
+      request.lease = id
+      request.askMicros = try? await client.call(API.lease, id).priceMicros
+      requests.append(request)
+    }
+    return await grantable(requests)
   }
 
   private func prove(_ subject: EvidenceSubject, to file: String?) async throws -> CommandResult {

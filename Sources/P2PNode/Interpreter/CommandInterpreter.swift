@@ -178,7 +178,7 @@ struct CommandInterpreter: Sendable {
     var dependent: [String]
     do {
       orders = try await client.call(API.orders)
-      let leases = try await client.leases()
+      let leases = try await client.rentals().map(\.current)
       let workspaces = try await client.ifSupported(API.workspaces) ?? []
       let services = try await client.ifSupported(API.services)?.services ?? []
       dependent = DocumentText.leftBehind(orders: [], leases: leases, workspaces: workspaces, services: services)

@@ -40,6 +40,10 @@ extension PurchasePlan {
   func summary(_ words: DocumentText) -> String {
     let span = DurationText.format(milliseconds: terms.durationMs)
     let start = words.time.short(milliseconds: terms.startMs)
+    guard terms.isOpenEnded != true else {
+      let end = words.time.short(milliseconds: terms.startMs + terms.durationMs)
+      return "until you end it, or \(end) at the latest, for at most \(words.cost(terms.totalMicros))"
+    }
     return "from \(start) for \(span), at a total of \(words.cost(terms.totalMicros))"
   }
 

@@ -13,13 +13,18 @@ struct RentalDialog {
     let plan: PurchasePlan
   }
 
+  private static let waitingPause: Duration = .seconds(5)
+
   private let client: NodeClient
   private let network: NetworkDocument
   /// Whether the user has agreed to the best plan in advance.
   private let isConfirmed: Bool
+  /// Until when the user waits for a machine to become free; nil if not at all.
+  private let waitDeadline: ContinuousClock.Instant?
   private var attempts: RentalAttempts
 
-  init(request: PurchaseRequest, client: NodeClient, network: NetworkDocument, isConfirmed: Bool) {
+  init(request: PurchaseRequest, client: NodeClient, network: NetworkDocument, isConfirmed: Bool, waitMs: Int64?) {
+    waitDeadline = waitMs.map { .now + .milliseconds($0) }
     self.client = client
     self.network = network
     self.isConfirmed = isConfirmed
@@ -31,6 +36,7 @@ struct RentalDialog {
 
   /// - Parameter patience: how long to look for a machine. A node that has just started has yet to learn the book.
   func plans(patience: Duration) async throws -> PurchasePlans {
+    if let waitDeadline { return try await plans(waitingUntil: waitDeadline) }
     let deadline = ContinuousClock.now + patience
     while true {
       let found = try await CatchUpWait.retrying(dialingTime: deadline - .now) {
@@ -42,16 +48,53 @@ struct RentalDialog {
     }
   }
 
+  /// Looks again and again until a machine is free, and rings the terminal's bell when one is.
+  private func plans(waitingUntil deadline: ContinuousClock.Instant) async throws -> PurchasePlans {
+    var isTold = false
+    while true {
+      let reason: String
+      do {
+        let found = try await CatchUpWait.retrying(dialingTime: deadline - .now) {
+          try await client.plans(for: attempts.request)
+        }
+        guard found.plans.isEmpty else {
+          if isTold { Terminal.write("A machine is free.\(Terminal.isInteractive ? "\u{7}" : "")", to: .error) }
+          return found
+        }
+        reason = TerminalText.clean(found.reason ?? "nothing is available").trimmingCharacters(in: ["."])
+      } catch let error as NodeClientError where error.isPassing {
+        reason = "your node does not answer"
+      }
+      guard ContinuousClock.now < deadline else {
+        throw JobError("no machine became free in time: \(reason)")
+      }
+      if !exchange(&isTold, with: true) {
+        let end = words.time.short(milliseconds: nowMs + Int64((deadline - .now) / .milliseconds(1)))
+        Terminal.write("Waiting for a machine until \(end), because \(reason). Ctrl-C stops waiting.", to: .error)
+      }
+      try await Task.sleep(for: min(Self.waitingPause, deadline - .now))
+    }
+  }
+
   private func explain(_ shortage: PurchasePlans) async throws -> String {
     var anyTime = attempts.request
-    guard anyTime.startsNow.take() == true, let booking = try await client.plans(for: anyTime).plans.first else {
+    guard anyTime.atMostMicros == nil, anyTime.startsNow.take() == true,
+      let booking = try await client.plans(for: anyTime).plans.first
+    else {
       return shortage.failure
     }
-    return "no such machine is free now. To book one \(booking.summary(words)), add --later."
+    return
+      "no such machine is free now. To book one \(booking.summary(words)), add --later. To wait for one, add --wait 6h."
   }
 
   /// The machines, and what to know about the first one.
-  func text(of found: PurchasePlans) -> String { found.table(words) + "\n" + found.plans[0].details }
+  func text(of found: PurchasePlans) -> String { found.table(words) + "\n" + details(of: found.plans[0]) }
+
+  private func details(of plan: PurchasePlan) -> String {
+    guard plan.terms.isOpenEnded == true else { return plan.details }
+    return "The machine is yours until \(words.time.short(milliseconds: plan.terms.startMs + plan.terms.durationMs)).\n"
+      + plan.details
+  }
 
   mutating func rent(from first: PurchasePlans) async throws -> Purchase {
     var found = first
@@ -137,8 +180,7 @@ struct RentalDialog {
   }
 
   private func choose(among plans: [PurchasePlan]) async throws -> PurchasePlan {
-    let declined = JobError("nothing was rented. To rent without being asked, add --yes.")
-    guard Terminal.isInteractive else { throw declined }
+    guard Terminal.isInteractive else { throw JobError("nothing was rented. To rent without being asked, add --yes.") }
     var index = 0
     while true {
       let choices = plans.count > 1 ? "y/N, or another number" : "y/N"
@@ -146,10 +188,10 @@ struct RentalDialog {
       let answer = await TerminalQuestion.line("Rent \(which) \(plans[index].summary(words))? [\(choices)]") ?? ""
       if TerminalQuestion.isYes(answer) { return plans[index] }
       guard let number = Int(answer.filter { !$0.isWhitespace }), (1...plans.count).contains(number) else {
-        throw declined
+        throw JobError("nothing was rented")
       }
       index = number - 1
-      Terminal.write(plans[index].details, to: .error)
+      Terminal.write(details(of: plans[index]), to: .error)
     }
   }
 }

@@ -3,15 +3,25 @@ import Foundation
 import Jobs
 import NodeAPI
 import Purchasing
+import WorkerProtocol
 
 /// The options of `rent` that say what to rent.
 struct RentalOptions: ParsableArguments {
+  private static let usualIdleLimitMs: Int64 = 1_800_000
+  /// Further ahead than any provider sells.
+  private static let longestOpenEndedMs: Int64 = 365 * 86_400_000
+
   @Argument(
     help: ArgumentHelp(
       "A GPU such as 4090, H100:8 or 40GB+, or several with commas between them (default: any).", valueName: "gpu"))
   var gpuWords: [String] = []
   @Option(help: ArgumentHelp("The number of GPUs (default: 1).", valueName: "count")) var gpus: String?
-  @Option(name: .customLong("for"), help: ArgumentHelp("For how long.", valueName: "span")) var duration = "1h"
+  @Option(name: .customLong("for"), help: ArgumentHelp("For how long (default: 1h).", valueName: "span"))
+  var duration: String?
+  @Option(
+    help: ArgumentHelp(
+      "Rent without choosing an end: until you end it, it is idle, or it has cost this much.", valueName: "amount"))
+  var atMost: String?
   @Option(
     help: ArgumentHelp(
       "Restore these files to /workspace, and keep saving them on this computer. The GPU and the image default to "
@@ -31,7 +41,10 @@ struct RentalOptions: ParsableArguments {
   @OptionGroup var speed: SpeedOptions
   @Option(help: ArgumentHelp("Prefer machines in or near it, such as EU or FR.", valueName: "region")) var near: String?
   @Option(help: ArgumentHelp("Rent only from this provider.", valueName: "id")) var provider: String?
-  @Option(help: ArgumentHelp("End the lease after this long without a login, a tunnel or GPU load.", valueName: "span"))
+  @Option(
+    help: ArgumentHelp(
+      "End the lease after this long without a login, traffic or work, or `never` (default: 30m with --at-most).",
+      valueName: "span"))
   var stopIdle: String?
   @Flag(help: "Pause the lease while your node is off, so that you pay only for time that it has checked.")
   var attended = false
@@ -54,9 +67,17 @@ struct RentalOptions: ParsableArguments {
     request.command = template == nil && image == nil ? former?.command : template?.command()
     request.environment = variables.isEmpty ? nil : variables
     request.workspace = workspace
-    request.stopIdleMs = try LaunchOptions.span(stopIdle, "--stop-idle", atLeast: IdleWatch.limitsMs.lowerBound / 1000)
+    request.atMostMicros = try atMost.map { try LaunchOptions.amount($0, "--at-most") }
+    if atMost != nil, duration == nil { request.durationMs = Self.longestOpenEndedMs }
+    request.stopIdleMs = try idleLimitMs()
     request.partialMarket = partialMarket ? true : nil
     return request
+  }
+
+  private func idleLimitMs() throws -> Int64? {
+    guard stopIdle != "never" else { return nil }
+    let typed = try LaunchOptions.span(stopIdle, "--stop-idle", atLeast: IdleLimit.allowedMs.lowerBound / 1000)
+    return typed ?? (atMost == nil ? nil : Self.usualIdleLimitMs)
   }
 
   /// The rental as a task of one step, so that its options are read like a job's.
@@ -68,8 +89,8 @@ struct RentalOptions: ParsableArguments {
     var options = try LaunchOptions.parse([])
     options.classes = typed == nil ? former?.gpuClasses.joined(separator: ",") : typed?.model
     options.gpus = gpus ?? (typed?.count ?? former?.gpus).map { "\($0)" }
-    options.work = duration
-    options.step = duration
+    options.work = duration ?? "1h"
+    options.step = options.work
     options.template = keepsImage ? former?.template : template
     options.image = keepsImage && options.template == nil ? former?.image : image
     options.env = env

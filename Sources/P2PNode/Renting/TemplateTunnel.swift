@@ -4,6 +4,7 @@ import Foundation
 import Market
 import NodeAPI
 import NodeClient
+import NodeConsole
 import NodeFiles
 import Programs
 
@@ -29,7 +30,7 @@ struct TemplateTunnel {
     self.hosts = hosts
     self.template = template
     remotePort = port
-    folder = TunnelFolder(of: lease.id, in: hosts.directory)
+    folder = TunnelFolder(of: lease.rental ?? lease.id, in: hosts.directory)
   }
 
   /// Waits until the server listens, prints its address, and forwards it. If the tunnel is open, only prints the address.
@@ -98,10 +99,14 @@ struct TemplateTunnel {
       formerLog = former
       let isCurrent = log != former.text || former.since.duration(to: .now) > Self.restartTime
       let hasEnded = log.split(whereSeparator: \.isNewline).last?.contains("[the start command has ended") == true
-      guard !current.isOver, !(hasEnded && isCurrent) else {
-        let state = current.isOver ? "the lease is over" : "you still have the lease"
+      guard !current.isOver else {
+        let words = DocumentText(network: try await client.call(API.network), now: CommandInterpreter.systemClock())
+        throw JobError(EndWarning.afterEnd(of: try await client.rental(named: current.id), words))
+      }
+      guard !(hasEnded && isCurrent) else {
         throw JobError(
-          "\(template.rawValue) failed to start, and \(state). To see why: p2pnode lease \(lease.name) log")
+          "\(template.rawValue) failed to start, and you still have the lease. To see why: p2pnode lease \(lease.name) log"
+        )
       }
       try await Task.sleep(for: .seconds(1))
     }
@@ -125,7 +130,7 @@ struct OpenCommand: ReportingCommand {
     try SSHHosts.requireSSH()
     if Terminal.isInteractive { try await BackgroundNode(directory: data.directory).ensureRunning() }
     let hosts = try SSHHosts(data.directory)
-    let found = try await hosts.client.call(API.lease, LeaseDocument.digits(of: lease))
+    let found = try await hosts.client.rental(named: lease).current
     try await TemplateTunnel(to: found, hosts).run()
   }
 }

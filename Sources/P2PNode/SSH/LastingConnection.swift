@@ -86,7 +86,8 @@ struct LastingConnection {
         guard !current.isOver else {
           let words = DocumentText(
             network: try await hosts.client.call(API.network), now: CommandInterpreter.systemClock())
-          Terminal.write(TerminalText.clean(EndWarning.afterEnd(of: current, time: words.time)), to: .error)
+          let rental = try await hosts.client.rental(named: current.id)
+          Terminal.write(EndWarning.afterEnd(of: rental, words), to: .error)
           return nil
         }
         if let problem = current.path?.problem, exchange(&toldProblem, with: problem) != problem {

@@ -35,19 +35,19 @@ extension SSHHosts {
 
   /// Leaving a shell is easily taken for the end of the rental. A node that cannot be asked must not hide ssh's status.
   private func remindThatLeaseContinues(_ first: LeaseDocument, advice: String?) async {
-    guard let lease = try? await client.leaseWithMachine(of: first.id), !lease.isOver, lease.isEnding != true else {
+    guard let rental = try? await client.rental(named: first.id), !rental.isOver, rental.current.isEnding != true else {
       return
     }
-    let ending = advice ?? directory.endingAdvice(for: lease)
-    Terminal.write("Lease \(lease.name) is still running, and you still pay for it. \(ending)", to: .error)
+    let ending = advice ?? directory.endingAdvice(for: rental.name)
+    Terminal.write("Lease \(rental.name) is still running, and you still pay for it. \(ending)", to: .error)
   }
 
   private func greeting(for lease: LeaseDocument, _ advice: String?) async throws -> String {
-    let endMs = try await client.extensions(of: lease).last?.endMs ?? lease.endMs
+    let rental = try await client.rental(named: lease.id)
     let words = DocumentText(network: try await client.call(API.network), now: CommandInterpreter.systemClock())
     let lines = [
-      "Lease \(lease.name) runs until \(words.time.short(milliseconds: endMs)).",
-      "For another shell, or to return to this one: \(directory.typed("ssh \(lease.name)"))",
+      "Lease \(rental.name) runs until \(words.time.short(milliseconds: rental.endMs)).",
+      "For another shell, or to return to this one: \(directory.typed("ssh \(rental.name)"))",
       advice,
     ]
     return lines.compactMap { $0 }.joined(separator: "\n")
@@ -76,5 +76,5 @@ extension SSHHosts {
 }
 
 extension DataDirectory {
-  func endingAdvice(for lease: LeaseDocument) -> String { "To end it: \(typed("end \(lease.name)"))" }
+  func endingAdvice(for name: String) -> String { "To end it: \(typed("end \(name)"))" }
 }

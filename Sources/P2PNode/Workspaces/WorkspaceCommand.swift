@@ -96,7 +96,7 @@ struct WorkspaceCommand: ReportingCommand {
     guard WorkspaceFolder.isName(name) else {
       throw JobError("the workspace", is: name, allowed: WorkspaceFolder.allowedNames)
     }
-    let lease = try await data.client.call(API.lease, LeaseDocument.digits(of: typed))
+    let lease = try await data.client.leaseWithMachine(of: typed)
     _ = try await data.client.call(API.attachWorkspace, name, body: AttachRequest(lease: lease.id))
   }
 

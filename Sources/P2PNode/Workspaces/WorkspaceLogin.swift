@@ -23,9 +23,11 @@ struct WorkspaceLogin: Sendable {
     }
     guard !active.isEmpty else { return nil }
     let client = NodeClient(dataDirectory: directory.path)
-    known = try await client.leaseWithMachine(of: LeaseDocument.digits(of: name))
-    let id = known.id
-    guard let found = active.first(where: { [$0.status.lease, $0.status.rental].contains(id) }) else { return nil }
+    known = try await client.leaseWithMachine(of: name)
+    let ids = [known.id, known.rental]
+    guard let found = active.first(where: { ids.contains($0.status.lease) || ids.contains($0.status.rental) }) else {
+      return nil
+    }
     self.client = client
     folder = found.folder
   }

@@ -17,6 +17,8 @@ public struct ProfileTerms: Hashable, Sendable {
     case pauseRestarts
     /// A renter's leases can form a group whose machines reach each other.
     case connectsLeases
+    /// It reports what a container's programs do, and ends an idle lease whose renter is away.
+    case reportsActivity
   }
 
   /// The bit after those of ``PaymentKind``. Released nodes skip it, whereas they would refuse a new field.

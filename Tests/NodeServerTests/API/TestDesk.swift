@@ -1,5 +1,6 @@
 import NodeAPI
 import NodeCrypto
+import Purchasing
 import Synchronization
 import WorkerProtocol
 
@@ -39,6 +40,10 @@ final class TestDesk: LeaseDesk {
 
   func end(_ lease: TradeID, note: String, keepsExtensions: Bool) async throws(LeaseRefusal) -> LeaseDocument {
     try change(lease) { ($0.state, $0.reason) = (.ended, note) }
+  }
+
+  func endingPlan(from lease: TradeID, countsEarlierLeases: Bool) async -> EndingPlan? {
+    await leases(matching: lease.hex).first.map { EndingPlan(for: $0, extensions: [], nowMs: $0.startMs) }
   }
 
   func log(of lease: TradeID, limit: Int) async throws(LeaseRefusal) -> [UInt8] {

@@ -62,10 +62,10 @@ struct JobContext: Sendable {
     setup.image = machine.resources.image
     var variables = present.environment ?? [:]
     // Another variable would restart a container that the job has taken over.
-    if variables[TaskPlaces.markVariable] != mark, let registryLogin {
+    if variables[LeaseSetupDocument.jobVariable] != mark, let registryLogin {
       variables.merge(registryLogin.environment) { $1 }
     }
-    variables[TaskPlaces.markVariable] = mark
+    variables[LeaseSetupDocument.jobVariable] = mark
     setup.environment = variables.merging(job.lifeCycle.containerVariables) { $1 }
     setup.group = job.groupName
     return setup

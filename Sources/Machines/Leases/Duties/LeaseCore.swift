@@ -151,9 +151,9 @@ public struct LeaseCore: Sendable {
       if held[trade] == nil { earlyUsage[trade] = usage }
       held[trade]?.takeUsage(usage, signer)
       return [trade]
-    case .done(let trade):
+    case .done(let trade, let note):
       let trades = chainBackwards(from: trade)
-      for trade in trades { held[trade]?.endBecauseDone(signer, now: now) }
+      for trade in trades { held[trade]?.endBecauseDone(note: note, signer, now: now) }
       return trades
     case .looked(let trade, let outcome):
       held[trade]?.looked(outcome, rules, now: now)
@@ -284,12 +284,6 @@ public struct LeaseCore: Sendable {
     return former.sale.canGoOn(in: lease.sale) ? former : nil
   }
 
-  /// The sale of a lease, followed by those that it extends, from the latest to the first.
-  public func salesOfMachine(upTo trade: TradeID) -> [Sale] {
-    guard let lease = held[trade] else { return [] }
-    return sequence(first: lease, next: extended).map(\.sale)
-  }
-
   private func extendsAcceptedLease(_ lease: Lease) -> Bool {
     sequence(first: lease, next: extended).dropFirst().contains(where: \.record.isAccepted)
   }
@@ -389,7 +383,7 @@ extension LeaseCore {
 
   /// The rented leases that are being prepared or used, in the order of their starts. An extension is left out until the
   /// machine has passed to it.
-  public func activeRentals(now: Timestamp) -> [LeaseView] {
+  public func rentedMachines(now: Timestamp) -> [LeaseView] {
     inOrder(index.openRentals).compactMap(lease).filter { lease in
       let awaitsMachine = lease.record.setup?.setup.continues != nil && now < lease.sale.terms.start
       return !awaitsMachine && !lease.state(now: now).isOver
@@ -402,6 +396,12 @@ extension LeaseCore {
       held[trade].map { !$0.hasFailed && sale.canGoOn(in: $0.sale) } ?? false
     }
     return candidates.min().flatMap(lease)
+  }
+
+  /// Whether a lease has ended, and its files can be fetched because no extension has taken them over.
+  public func keepsFiles(of lease: LeaseView, now: Timestamp) -> Bool {
+    guard case .ended = lease.state(now: now), now < lease.fetchEnd else { return false }
+    return lease.record.hasEnd || successor(of: lease.sale) == nil
   }
 
   /// The leases whose machines could continue in a sale, ascending.

@@ -42,8 +42,8 @@ public enum LeaseEvent: Sendable {
   case voided(TradeID, VoidReason)
   /// The worker says for how long a lease's machine has been there.
   case metered(TradeID, Usage)
-  /// The worker says that the renter of an unattended lease has marked its work as done.
-  case done(TradeID)
+  /// The worker says that the renter of an unattended lease has marked its work as done, or has left it idle.
+  case done(TradeID, note: String = "the renter's work is done")
   /// The look at a rented machine has ended.
   case looked(TradeID, EntryOutcome)
   /// The provider's worker has reported on a rented lease's container; nil when it was asked and did not.

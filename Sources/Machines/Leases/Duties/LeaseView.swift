@@ -113,10 +113,14 @@ public struct LeaseView: Sendable {
 
   /// Of a renter: the most that it can cost without the owner's consent; nil once no more readings are expected.
   public func costCeilingMicros(now: Timestamp) -> Int64? {
-    let awaitsClaims = now < sale.terms.end && !(sale.withheld.isEmpty && lease.consigned.isEmpty)
-    guard state(now: now).isOver, !awaitsClaims else { return sale.terms.total.micros }
+    guard state(now: now).isOver, !awaitsClaims(now: now) else { return sale.terms.total.micros }
     let awaitsReading = now < fetchEnd || lease.hasUrgentNews || lease.owedRest > 0
     return awaitsReading ? sale.micros(gpuSeconds: lease.ceiling(at: sale.terms.end)) : nil
+  }
+
+  /// Whether hours that are resold, pledged or on sale may still be charged.
+  public func awaitsClaims(now: Timestamp) -> Bool {
+    now < sale.terms.end && !(sale.withheld.isEmpty && lease.consigned.isEmpty)
   }
 
   /// Whether this node was restored, and has not heard from the other since.

@@ -37,8 +37,8 @@ extension Lease {
   }
 
   /// Of a provider: ends the lease on behalf of its absent renter, who owes nothing for the rest.
-  mutating func endBecauseDone(_ signer: LeaseSigner, now: Timestamp) {
+  mutating func endBecauseDone(note: String, _ signer: LeaseSigner, now: Timestamp) {
     guard own == .provider, record.isUnattended else { return }
-    end(.givenUp, fault: .renter, note: "the renter's work is done", on: .request, signer, now: now)
+    end(.givenUp, fault: .renter, note: note, on: .request, signer, now: now)
   }
 }

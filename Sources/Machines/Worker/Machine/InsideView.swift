@@ -34,6 +34,9 @@ public enum InsideView {
   /// What the GPUs are doing, and how many programs were killed for lack of memory.
   public static func load() async throws -> [UInt8] { try WorkerJSON.line(await InsideLoad.read()) }
 
+  /// The answer of the service `activity`.
+  public static func activity() throws -> [UInt8] { try WorkerJSON.line(ContainerActivity.read()) }
+
   /// Copies the programs that a lease needs into a new folder below `folder`.
   ///
   /// - Parameter program: the path of `p2pnode`.

@@ -34,6 +34,9 @@ struct LeaseServices {
     case (.speed, _?):
       connection.put(WorkerAnswer())
       join(runner.inside("--speed"))
+    case (.activity, _?):
+      connection.put(WorkerAnswer())
+      join(runner.inside("--activity"))
     case (.log, _?): serveLog()
     case (.done, _?): serveDone()
     }

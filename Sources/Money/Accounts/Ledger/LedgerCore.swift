@@ -38,6 +38,7 @@ public struct LedgerCore: Sendable {
   var ungreeted: [NodeID: Timestamp] = [:]
   /// Whether the stored leases have been taken up. Until then nothing is decided about claims on them.
   var hasStarted = false
+  var rentals: RentalIndex = RentalIndex()
   var registry: ClaimRegistry
   var activity = Activity<TradeID>()
   var profiles: TradeProfiles
@@ -76,6 +77,15 @@ public struct LedgerCore: Sendable {
     startingTrades = trades + recovered.filter { !inFeeds.contains($0.sale.trade) }.map { ($0.sale, $0.receipt) }
     for (sale, receipt) in startingTrades {
       accounts.absorb(Charge(sale, receipt: receipt, record: stored.leases[sale.trade]?.record), now: now)
+    }
+    let continuing = startingTrades.compactMap { sale, _ in
+      stored.leases[sale.trade].flatMap {
+        $0.record.setup?.setup.continues == nil ? nil : (sale: sale, record: $0.record)
+      }
+    }
+    // The earliest first, so that each one only has to be appended.
+    for (sale, record) in continuing.sorted(by: { $0.sale.terms.start < $1.sale.terms.start }) {
+      joinRental(sale, record: record)
     }
     for (node, stage, restoreTime) in stored.recoveries where restoreTime == stored.restore?.time {
       accounts.ensureAccount(with: node)
@@ -217,7 +227,12 @@ public struct LedgerCore: Sendable {
   mutating func post(_ event: LeaseEvent, now: Timestamp, into effects: inout [LedgerEffect]) {
     var produced: [LeaseEffect] = []
     let trades = leases.handle(event, now: now, into: &produced)
-    let extended = trades.compactMap { leases.lease($0)?.record.setup?.setup.continues }
+    var extended: [TradeID] = []
+    for trade in trades {
+      guard let lease = leases.lease(trade), let former = lease.record.setup?.setup.continues else { continue }
+      extended.append(former)
+      joinRental(lease.sale, record: lease.record)
+    }
     activity.noteChange(of: trades + extended)
     var bookings: [Booking] = []
     for effect in produced {

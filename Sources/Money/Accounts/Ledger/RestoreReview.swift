@@ -43,7 +43,7 @@ public struct RestoreReview {
   public var rentals: [EarlierRental] {
     leases.leasesInUse.compactMap { lease in
       guard lease.own == .renter, lease.record.isAccepted, hasFiles(lease) else { return nil }
-      let sales = leases.salesOfMachine(upTo: lease.sale.trade)
+      let sales = ledger.sales(inRentalOf: lease.sale)
       guard sales.contains(where: ledger.predatesRestore) else { return nil }
       return EarlierRental(lease: lease, trades: Set(sales.map(\.trade)))
     }
@@ -61,6 +61,6 @@ public struct RestoreReview {
 public struct EarlierRental: Sendable {
   /// The lease that has the machine now.
   public let lease: LeaseView
-  /// That lease and those that it extends. A workspace or job may know the machine by any of them.
+  /// The leases of its rental. A workspace or job may know the machine by any of them.
   public let trades: Set<TradeID>
 }

@@ -25,7 +25,9 @@ extension LedgerCore {
       return PurchaseCost(micros: isForgotten ? billed : terms.total.micros, isFinal: isForgotten)
     }
     guard let ceiling = lease.costCeilingMicros(now: now) else { return PurchaseCost(micros: billed, isFinal: true) }
-    return PurchaseCost(micros: max(billed, ceiling), isFinal: false)
+    // A budget shows the same figure as the rental, but keeps following it for as long as a reading can still come.
+    let isBilled = hasLastBill(lease, now: now) && !lease.awaitsClaims(now: now)
+    return PurchaseCost(micros: isBilled ? billed : max(billed, ceiling), isFinal: false)
   }
 
   /// What a rented lease costs if it goes no further: the cost of ending it now, and in the end its bill.
@@ -36,11 +38,13 @@ extension LedgerCore {
       let withheldMicros = journal.withheldMicros[lease.sale.trade] ?? 0
       return PurchaseCost(micros: lease.micros(ifEndedAt: now) + withheldMicros, isFinal: false)
     }
-    guard lease.isFinished(rules, now: now), !lease.lacksLastReading(now: now),
-      let charge = journal.charges[lease.sale.trade]
-    else {
+    guard hasLastBill(lease, now: now), let charge = journal.charges[lease.sale.trade] else {
       return cost(ofPurchase: terms, now: now)
     }
     return PurchaseCost(micros: journal.cost(of: charge) + journal.claim(for: charge), isFinal: true)
+  }
+
+  private func hasLastBill(_ lease: LeaseView, now: Timestamp) -> Bool {
+    lease.isFinished(rules, now: now) && !lease.lacksLastReading(now: now)
   }
 }

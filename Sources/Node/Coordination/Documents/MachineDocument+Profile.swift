@@ -46,6 +46,7 @@ extension ProviderTermsDocument {
     takesPledges = terms.resale?.takesPledges
     pauseRestarts = terms.traits.contains(.pauseRestarts) ? true : nil
     connectsLeases = terms.traits.contains(.connectsLeases) ? true : nil
+    reportsActivity = terms.traits.contains(.reportsActivity) ? true : nil
     unattendedKeepMs = terms.unattendedKeepMilliseconds
   }
 }

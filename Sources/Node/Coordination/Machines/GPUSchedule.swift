@@ -31,7 +31,7 @@ package struct GPUSchedule: Sendable {
   package init(_ ledger: LedgerCore, own: NodeID, machine: WorkerMachine, wanted: Set<String>?, now: Timestamp) {
     let sold = ledger.liveSales.filter { $0.terms.provider == own }
     self.init(
-      sold.compactMap { Booking($0, in: ledger.leases, now: now) }, idsByClass: machine.idsByClass, wanted: wanted)
+      sold.compactMap { Booking($0, in: ledger, now: now) }, idsByClass: machine.idsByClass, wanted: wanted)
   }
 
   /// The leases that have one of the owner's GPUs.
@@ -100,8 +100,9 @@ package struct GPUSchedule: Sendable {
 
 extension GPUSchedule.Booking {
   /// Nil if the lease is over. An interruptible one counts as getting its notice now.
-  fileprivate init?(_ sale: Sale, in leases: LeaseCore, now: Timestamp) {
+  fileprivate init?(_ sale: Sale, in ledger: LedgerCore, now: Timestamp) {
     let terms = sale.terms
+    let leases = ledger.leases
     let lease = leases.lease(sale.trade)
     let noticeEnd = lease?.record.noticePeriod?.until ?? terms.notice.map { now + $0.milliseconds }
     // A renter may be let in early.
@@ -109,7 +110,8 @@ extension GPUSchedule.Booking {
     let start = hasEntered ? now : max(now, terms.start)
     let end = min(terms.end, noticeEnd ?? terms.end)
     guard start < end, lease?.state(now: now).isOver != true else { return nil }
-    let readies = leases.salesOfMachine(upTo: sale.trade).lazy.compactMap { leases.lease($0.trade)?.record.ready }
+    let latestFirst = ledger.sales(inRentalOf: sale).reversed().drop { $0.trade != sale.trade }
+    let readies = latestFirst.lazy.compactMap { leases.lease($0.trade)?.record.ready }
     self.init(
       trade: sale.trade, gpuClass: terms.gpuClass, gpus: Int(terms.gpus), times: start..<end,
       isFirm: terms.tier == .firm,

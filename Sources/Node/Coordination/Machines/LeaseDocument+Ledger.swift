@@ -18,6 +18,9 @@ extension LeaseDocument {
       endMs: terms.end.milliseconds, priceMicros: terms.price.micros, totalMicros: terms.total.micros,
       currency: terms.currency)
     bid = terms.bid.hex
+    let first = ledger.sales(inRentalOf: sale)[0]
+    rental = first.trade.hex
+    if first.trade != sale.trade { rentalBid = first.terms.bid.hex }
     predatesRestore = ledger.predatesRestore(sale) ? true : nil
     interruptionNoticeMs = terms.notice?.milliseconds
     let profile = ledger.profile(of: sale.trade)?.profile
@@ -45,7 +48,7 @@ extension LeaseDocument {
     extendedBy = ledger.leases.successor(of: lease.sale)?.sale.trade.hex
     reading = ReadingDocument(lease, claimedMicros: ledger.claim(for: lease), isOver: isOver)
     setup = lease.record.setup.map { LeaseSetupDocument($0.setup) }
-    if state == .ended, now < lease.fetchEnd, extendedBy == nil || lease.record.hasEnd {
+    if ledger.leases.keepsFiles(of: lease, now: now) {
       if lease.areFilesGone { areFilesGone = true } else { fetchEndMs = lease.fetchEnd.milliseconds }
     }
     guard role == .renter else { return }

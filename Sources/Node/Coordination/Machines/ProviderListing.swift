@@ -52,6 +52,7 @@ package struct ProviderListing: Sendable {
     change.name = declared.name
     if machine.isKnown || !policy.hasWorker {
       change.traits = machine.cluster == nil ? [] : [.pauseRestarts, .connectsLeases]
+      if machine.reportsActivity { change.traits?.insert(.reportsActivity) }
     }
     guard change != last else { return nil }
     last = change

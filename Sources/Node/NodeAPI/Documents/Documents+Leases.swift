@@ -55,6 +55,10 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var host: String
   /// The id of the bid that has bought it.
   public var bid: String?
+  /// The id of its rental, which is that of the rental's first lease.
+  public var rental: String?
+  /// Of an extension: the id of the bid that has begun its rental.
+  public var rentalBid: String?
   /// The name of the API token that has placed that bid.
   public var token: String?
   /// This node's part.
@@ -195,14 +199,14 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   /// Whether the lease is over.
   public var isOver: Bool { state == .ended || state == .failed }
 
+  /// Whether the provider of a rented lease that should be usable does not answer.
+  public var isSilent: Bool { role == .renter && state == .ready && path?.kind == .unreachable }
+
   /// What it costs if it ends now. A node of an earlier version states only the whole price.
   package var microsIfEnded: Int64 { costMicros ?? totalMicros }
 
   /// When its machine stops, unless more time is bought; nil if it continues in an extension.
   public var stopMs: Int64? { extendedBy == nil ? min(endMs, interruptionMs ?? .max) : interruptionMs }
-
-  /// The id of the extension that has taken over its machine; nil if none has.
-  public var successorWithMachine: String? { isOver && fetchEndMs == nil ? extendedBy : nil }
 
   /// How long before its end a user is told that a lease ends, in milliseconds.
   public static let noticeMs: Int64 = 600_000

@@ -14,6 +14,8 @@ public enum EventTopic: String, CaseIterable, Sendable {
   case owners
   /// This node's leases.
   case leases
+  /// This node's rentals.
+  case rentals
   /// This node's accounts.
   case accounts
   /// The resales, shares and pledges in which this node has a part.

@@ -1,4 +1,5 @@
-/// What ending a lease and its extensions now would cost and affect: the answer of `GET /v1/leases/{id}/end`.
+/// What ending a lease and its extensions now would cost and affect: the answer of `GET /v1/leases/{id}/end`
+/// and `GET /v1/rentals/{id}/end`.
 public struct EndingPlan: Codable, Hashable, Sendable {
   /// The rule that sets the cost.
   public enum Reason: String, OpenEnum {
@@ -19,7 +20,7 @@ public struct EndingPlan: Codable, Hashable, Sendable {
     case resell, unknown
   }
 
-  /// The most that the lease and its extensions cost in all, in micro-units.
+  /// The most that the lease and its extensions cost in all, in micro-units. For a rental, earlier leases count too.
   public var costMicros: Int64
   /// Why.
   public var reason: Reason
@@ -27,6 +28,8 @@ public struct EndingPlan: Codable, Hashable, Sendable {
   public var alternatives: [Alternative] = []
   /// The ids of the extensions that end too.
   public var extensions: [String] = []
+  /// The ids of the leases whose remaining hours are owed and can be resold before the end; nil for none.
+  public var resalable: [String]?
   /// The workspace that is saved first.
   public var workspace: String?
   /// The job that loses its machine.

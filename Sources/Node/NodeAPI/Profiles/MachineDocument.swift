@@ -90,6 +90,8 @@ public struct ProviderTermsDocument: Codable, Hashable, Sendable {
   public var pauseRestarts: Bool?
   /// `true` if it sells several machines that reach each other.
   public var connectsLeases: Bool?
+  /// `true` if it reports all work on a machine, and applies an idle limit while the renter's node is off.
+  public var reportsActivity: Bool?
   /// For how long it keeps `/workspace` after the end of an unattended lease; nil if it runs no lease unattended.
   public var unattendedKeepMs: Int64?
 

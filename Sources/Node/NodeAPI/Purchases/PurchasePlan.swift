@@ -24,6 +24,8 @@ public struct PurchaseTerms: Codable, Hashable, Sendable {
   public var unattendedMs: Int64 = 0
   /// The notice before an interruption; nil for a firm lease.
   public var interruptionNoticeMs: Int64?
+  /// `true` if the length follows from a budget. The end is then confirmed, and a later start shortens the lease.
+  public var isOpenEnded: Bool?
 
   /// The terms of a quote.
   public init(_ quote: QuoteDocument.Piece, choice: Int) {

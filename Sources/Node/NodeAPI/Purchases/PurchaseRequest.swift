@@ -8,6 +8,9 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   public var extends: String?
   /// How much time to buy. A provider's shortest lease may be longer.
   public var durationMs: Int64
+  /// The most that the rental may cost, in micro-units. It then starts now at a provider that bills by use, and is as long
+  /// as this amount, the free hours, the renter's cover and ``durationMs`` allow.
+  public var atMostMicros: Int64?
   /// How many machines, all from one provider; nil for one.
   public var count: Int64?
   /// How long the whole work takes, if more time will be bought later. It affects only the ranking.
@@ -37,7 +40,7 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   public var group: String?
   /// The name of the workspace to restore on the machine and to save from it.
   public var workspace: String?
-  /// After how long without a login, a tunnel or GPU load the node ends the lease.
+  /// After how long without a login, traffic or work the lease ends.
   public var stopIdleMs: Int64?
   /// `true` chooses among the offers that have arrived while the node is catching up, instead of waiting for all.
   public var partialMarket: Bool?

@@ -39,6 +39,11 @@ public struct WorkspaceDocument: Codable, Hashable, Sendable {
     self.state = state
     self.path = path
   }
+
+  /// Whether it is on a rental's machine, or is being saved from it.
+  public func isActive(in rental: RentalDocument) -> Bool {
+    state != .stopped && lease.map(rental.leases.contains) == true
+  }
 }
 
 /// The body of `POST /v1/workspaces/{name}/attach`.

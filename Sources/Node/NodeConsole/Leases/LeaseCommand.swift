@@ -11,6 +11,10 @@ public enum LeaseCommand: Hashable, Sendable {
   case setUp(lease: String, SetupDraft)
   /// `lease LEASE log`.
   case log(String)
+  /// `lease LEASE load`.
+  case load(String)
+  /// `lease LEASE check`.
+  case check(String)
   /// `lease LEASE report TEXT`.
   case report(lease: String, note: String)
   /// `extend LEASE by DURATION`, with or without a price.
@@ -31,8 +35,9 @@ struct LeasesDeclaration: CommandDeclaration {
   let usage = "leases [all]"
   let summary = "List the machines you rent or rent out."
   let details = """
-    Lists current and upcoming leases. With all, it also lists those that ended in
-    the last week. To open a shell, run `p2pnode ssh LEASE`.
+    Lists each current and upcoming machine once, however often it was extended.
+    With all, it also lists those that ended in the last week. With --json, each
+    extension is an element of its own. To open a shell, run `p2pnode ssh LEASE`.
 
     Example: leases
     Example: leases all
@@ -86,8 +91,8 @@ struct LeaseDeclaration: CommandDeclaration {
     _ = reader.accept(action.rawValue)
     switch action {
     case .log: return .lease(.log(id))
-    case .load: return .call(API.leaseLoad, id) { $0.load($1) }
-    case .check: return .call(API.checkLease, id, succeeds: { $0.problem == nil }, render: { $0.check($1) })
+    case .load: return .lease(.load(id))
+    case .check: return .lease(.check(id))
     case .sign: return .money(.sign(lease: id))
     case .report:
       guard let note = reader.rest() else {
@@ -183,8 +188,9 @@ struct EndDeclaration: CommandDeclaration {
   let details = """
     \(leaseIDHelp)
     Everything on the machine stops, and you lose the remaining time, including
-    your extensions of the lease. A workspace is saved first, and a job stops.
-    NOTE tells the other party why.
+    all extensions. A workspace is saved first, and a job stops. The name of an
+    extension that has not begun cancels only that one and those after it. NOTE
+    tells the other party why.
 
     A firm booking that has not started still costs its whole price.
     If you have to pay for the remaining hours anyway, you can resell them. In a

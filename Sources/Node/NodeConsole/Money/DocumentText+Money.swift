@@ -201,40 +201,6 @@ extension DocumentText {
     return render(table, notes: [legend])
   }
 
-  /// The rows of `lease ID` about its meter.
-  func meter(_ reading: ReadingDocument) -> [(String, String)] {
-    var rows = [("charged", "\(cost(reading.agreedMicros)) for \(gpuHours(reading.gpuSeconds)) GPU-hours")]
-    if reading.claimedMicros > 0 { rows.append(("unconfirmed", "\(cost(reading.claimedMicros)) more")) }
-    guard let source = reading.source else { return rows }
-    let memory = MemoryText.format(mebibytes: reading.memoryMib ?? 0)
-    return rows + [
-      (source, "\(reading.loadPercent ?? 0) % load, \((reading.joules ?? 0) / 3600) Wh, \(memory) at most")
-    ]
-  }
-
-  /// What is about to stop for money, and what helps.
-  func pause(_ lease: LeaseDocument) -> String? {
-    let objection = lease.reading?.objection.map {
-      "\($0); to accept the charge for that time: lease \(lease.name) sign"
-    }
-    if let deadline = lease.coverDeadlineMs {
-      let lapse = "the booking will be cancelled \(time.short(milliseconds: deadline))"
-      return lease.role == .provider
-        ? "\(lapse) unless its renter pays"
-        : "\(lapse) unless you pay for it: pay \(Self.short(lease.counterparty)) AMOUNT"
-    }
-    guard let deadline = lease.reading?.deadlineMs else { return objection }
-    let moment = time.short(milliseconds: lease.state == .paused ? min(deadline, lease.endMs) : deadline)
-    let what = lease.state == .paused ? "it will be ended \(moment)" : "it may be paused as early as \(moment)"
-    guard lease.reading?.pauseReason == .credit else {
-      guard lease.path?.carriesShells != false else { return "\(what) unless the two nodes can connect again" }
-      return "\(what): \(objection ?? "the renter has not signed for its usage")"
-    }
-    if let problem = lease.reading?.paymentProblem { return "\(what) unless it is paid. \(problem)" }
-    return lease.role == .provider
-      ? "\(what) unless its renter pays" : "\(what) unless you pay: pay \(Self.short(lease.counterparty))"
-  }
-
   func cell(_ micros: Int64, _ style: TextStyle = .plain) -> TextTable.Cell {
     .init(Decimal.format(micros: micros), micros == 0 ? .dim : style)
   }

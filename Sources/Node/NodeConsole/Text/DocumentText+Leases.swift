@@ -4,62 +4,92 @@ import WorkerProtocol
 
 /// What a node rents and lets.
 extension DocumentText {
-  /// The list that `leases` shows: those in use, then the others, each with the latest first. Without tokens, at most
-  /// 80 columns wide.
-  public func leases(_ leases: [LeaseDocument], isAll: Bool) -> String {
-    guard !leases.isEmpty else {
+  /// The list that `leases` shows: the rentals in use, then the others, each with the latest first. Without tokens, at
+  /// most 80 columns wide.
+  public func rentals(_ rentals: [RentalDocument], isAll: Bool) -> String {
+    guard !rentals.isEmpty else {
       return isAll
         ? "You have no leases yet. To rent a machine, run `p2pnode rent`."
         : "You have no active leases. Run `leases all` to include those that have ended."
     }
-    let hasTokens = leases.contains { $0.token != nil }
+    let hasTokens = rentals.contains { $0.token != nil }
     let columns: [TextTable.Column] = ["LEASE", "STATE", "YOU", "CLASS", .init("GPUS", .right), "FROM", "TO"]
     var table = TextTable(columns + (hasTokens ? ["TOKEN"] : []))
-    func isInUse(_ lease: LeaseDocument) -> Bool { !lease.isOver && lease.state != .scheduled }
-    let latest = leases.sorted { $0.startMs < $1.startMs }.reversed()
-    for lease in latest.filter(isInUse) + latest.filter({ !isInUse($0) }) {
+    func isInUse(_ rental: RentalDocument) -> Bool { !rental.isOver && rental.state != .scheduled }
+    let latest = rentals.sorted { $0.startMs < $1.startMs }.reversed()
+    for rental in latest.filter(isInUse) + latest.filter({ !isInUse($0) }) {
+      let lease = rental.current
       let cells: [TextTable.Cell] = [
-        .init(lease.name, .cyan), .init(lease.stateText, stateStyle(of: lease)), .init(Self.verb(lease)),
-        .init(lease.gpuClass), .init(lease.gpus), .init(time.short(milliseconds: lease.startMs)),
-        .init(time.short(milliseconds: lease.shownEndMs)),
+        .init(rental.name, .cyan), .init(lease.stateText, stateStyle(of: lease)), .init(Self.verb(lease)),
+        .init(lease.gpuClass), .init(lease.gpus), .init(time.short(milliseconds: rental.startMs)),
+        .init(time.short(milliseconds: rental.endMs)),
       ]
-      table.append(cells + (hasTokens ? [.init(lease.token ?? "")] : []))
+      table.append(cells + (hasTokens ? [.init(rental.token ?? "")] : []))
     }
-    let notes = leases.flatMap { lease in
-      [reason(lease), lease.download?.text, lease.imageProblem, problem(lease)].compactMap { $0 }.map {
-        TerminalText.clean("\(lease.name): \($0)")
-      }
+    let notes = rentals.flatMap { rental in
+      rental.conditions.filter { !rental.isOver || $0.severity != .info }.map { "\(rental.name): \(words($0))" }
     }
-    let interruptible = leases.filter { $0.interruptionNoticeMs != nil && !$0.isOver }.map(\.name)
-    let tiers = interruptible.isEmpty ? [] : ["Interruptible: \(interruptible.joined(separator: ", "))"]
-    let extensions = leases.filter { !$0.isOver }.compactMap { lease in
-      lease.extendedBy.map { "\(lease.name) is extended by \($0.prefix(lease.name.count))" }
-    }
-    let pathProblems = Set(leases.filter { !$0.isOver }.compactMap { $0.path?.problem })
-    return render(table, notes: tiers + extensions + notes + pathProblems.sorted().map(TerminalText.clean))
+    return render(table, notes: notes)
   }
 
-  /// One lease.
+  /// One rental.
   ///
   /// - Parameter login: the command that opens a shell in it.
-  public func lease(_ lease: LeaseDocument, login: String) -> String {
-    let other =
-      "\(lease.role == .provider ? "rented to" : "rented from") \(IdentifierPrefix.short(lease.counterparty, named: lease.providerName))"
-    var rows: [(String, String)] = [
-      ("from", time.short(milliseconds: lease.startMs)),
-      ("to", "\(time.short(milliseconds: lease.shownEndMs))\(left(lease))"),
-    ]
-    if let noticeMs = lease.interruptionNoticeMs {
-      rows.append(("interruptible", "with \(DurationText.format(milliseconds: noticeMs)) of notice"))
+  public func rental(_ rental: RentalDocument, login: String) -> String {
+    let lease = rental.current
+    let party = IdentifierPrefix.short(lease.counterparty, named: lease.providerName)
+    let other = "\(lease.role == .provider ? "rented to" : "rented from") \(party)"
+    var table = TextTable(["", ""])
+    for (name, value) in timeRows(rental) + machineRows(lease) + meter(rental) { table.append(name, value) }
+    for (name, value) in lease.setup.map(Self.rows) ?? [] { table.append(name, value) }
+    let total = (rental.isOver && rental.isCostFinal != true ? "at most " : "") + cost(rental.maximumMicros)
+    var lines = ["\(heading(rental)), \(TerminalText.clean(other)), \(total)"]
+    lines += rental.conditions.map(wordsWithAdvice)
+    lines.append(render(table))
+    if lease.role != .provider, !lease.isOver, lease.state != .paused, lease.state != .withheld, lease.stages != [] {
+      lines.append(use(lease, login: login))
     }
-    if let stopMs = lease.interruptionMs { rows.append(("notice until", time.short(milliseconds: stopMs))) }
-    if let ending = lease.ending { rows.append(("ended early", time.short(milliseconds: ending.timeMs))) }
-    if let limitMs = lease.stopIdleMs {
+    if rental.isOver, lease.role == .renter, lease.byHand != true { lines.append("This rental has cost \(total).") }
+    return lines.joined(separator: "\n")
+  }
+
+  /// What is new of a rental, in one line.
+  public func rentalNotice(_ rental: RentalDocument, login: String) -> String {
+    let news = rental.conditions.filter { rental.isOver || $0.severity != .info }.map(wordsWithAdvice)
+    let isUsable = news.isEmpty && !rental.isOver && rental.current.role != .provider
+    let sentences = isUsable ? [use(rental.current, login: login)] : news
+    return heading(rental) + (sentences.isEmpty ? "" : ". ") + sentences.joined(separator: " ")
+  }
+
+  /// A condition with its moment in local time, safe to print.
+  public func words(_ condition: RentalCondition) -> String {
+    TerminalText.clean(condition.text(formatting: time.short))
+  }
+
+  /// The same, followed by the command that helps.
+  public func wordsWithAdvice(_ condition: RentalCondition) -> String {
+    words(condition) + (condition.advice.map { " " + TerminalText.clean($0) } ?? "")
+  }
+
+  private func timeRows(_ rental: RentalDocument) -> [(String, String)] {
+    let leftMs = rental.endMs - max(time.now.milliseconds, rental.startMs)
+    let left = rental.isOver || leftMs <= 0 ? "" : ", \(DurationText.brief(milliseconds: leftMs)) left"
+    let extensions = rental.extensions == 0 ? "" : ", extended \(Self.times(rental.extensions))"
+    var rows = [
+      ("from", time.short(milliseconds: rental.startMs)),
+      ("to", time.short(milliseconds: rental.endMs) + left + extensions),
+    ]
+    if let limitMs = rental.current.stopIdleMs {
       rows.append(("ends if idle", "for \(DurationText.format(milliseconds: limitMs))"))
     }
-    if let next = lease.extendedBy { rows.append(("extended", "by lease \(Self.short(next))")) }
-    if let stages = lease.stages { rows += stages.isEmpty ? [("kept", "nothing")] : stages.map { ("kept", block($0)) } }
-    rows += lease.devices.map { ("GPU", Self.words($0)) }
+    guard let stages = rental.current.stages else { return rows }
+    return rows + (stages.isEmpty ? [("kept", "nothing")] : stages.map { ("kept", block($0)) })
+  }
+
+  private static func times(_ count: Int) -> String { count == 1 ? "once" : count == 2 ? "twice" : "\(count) times" }
+
+  private func machineRows(_ lease: LeaseDocument) -> [(String, String)] {
+    var rows = lease.devices.map { ("GPU", Self.words($0)) }
     if let promised = lease.machine { rows.append(("machine", machine(promised))) }
     if let limits = lease.machine?.limits?.summary { rows.append(("limits", limits)) }
     if let stated = lease.terms { rows.append(("terms", terms(stated))) }
@@ -72,43 +102,20 @@ extension DocumentText {
     }
     if let reasons = lease.speed?.throttlingText { rows.append(("throttled by", reasons)) }
     if let path = lease.path { rows.append(("path", path.relayText ?? path.kind.rawValue)) }
-    if let reading = lease.reading { rows += meter(reading) }
-    if lease.isOver, lease.reading == nil, let micros = lease.costMicros { rows.append(("cost", cost(micros))) }
-    if let setup = lease.setup { rows += Self.rows(setup) }
-    if lease.setup?.unattended == true { rows.append(("unattended", "runs while the renter's node is off")) }
-    var table = TextTable(["", ""])
-    for (name, value) in rows { table.append(name, value) }
-    let total = (lease.ending == nil ? "" : "booked for ") + cost(lease.totalMicros)
-    var lines = ["\(heading(lease)), \(TerminalText.clean(other)), \(total)"]
-    let notes = [
-      reason(lease), lease.path?.problem, lease.download?.text, lease.imageProblem, lease.outOfMemoryText,
-      lease.isOffline == true ? "The machine has lost its internet access." : nil,
-      problem(lease),
-    ]
-    lines += notes.compactMap { $0 }.map(TerminalText.clean)
-    lines.append(render(table))
-    if lease.role != .provider, !lease.isOver, lease.state != .paused, lease.state != .withheld, lease.stages != [] {
-      lines.append(use(lease, login: login))
-    }
-    if let line = fetching(lease) { lines.append(line) }
-    return lines.joined(separator: "\n")
+    return rows
   }
 
-  /// What is new of a lease, in one line.
-  public func leaseNotice(_ lease: LeaseDocument, login: String) -> String {
-    var line = heading(lease)
-    if lease.endsSoon == true, lease.reading?.deadlineMs == nil {
-      let verb = lease.interruptionMs == nil ? "ends" : "is interrupted"
-      line += ", and \(verb) \(time.short(milliseconds: lease.stopMs ?? lease.endMs))"
-      if lease.role != .provider { line += ": copy any files that you want to keep" }
-    } else if let reason = reason(lease, isNews: true) {
-      line += ": \(TerminalText.clean(reason))"
-    } else if lease.role == .provider, !lease.isOver, let problem = problem(lease) {
-      line += "; \(TerminalText.clean(problem))"
-    } else if lease.role != .provider, !lease.isOver {
-      line += ". \(use(lease, login: login))"
-    }
-    return [line, fetching(lease)].compactMap { $0 }.joined(separator: ". ")
+  private func meter(_ rental: RentalDocument) -> [(String, String)] {
+    let reading = rental.current.reading
+    guard reading != nil || rental.billedMicros > 0 else { return [] }
+    let agreed = cost(rental.billedMicros - rental.claimedMicros)
+    var rows = [("charged", "\(agreed) for \(gpuHours(rental.gpuSeconds)) GPU-hours")]
+    if rental.claimedMicros > 0 { rows.append(("unconfirmed", "\(cost(rental.claimedMicros)) more")) }
+    guard let reading, let source = reading.source else { return rows }
+    let memory = MemoryText.format(mebibytes: reading.memoryMib ?? 0)
+    return rows + [
+      (source, "\(reading.loadPercent ?? 0) % load, \((reading.joules ?? 0) / 3600) Wh, \(memory) at most")
+    ]
   }
 
   /// What a repeated check has found.
@@ -131,12 +138,6 @@ extension DocumentText {
     "\(gpu.name), \(MemoryText.format(mebibytes: gpu.memoryMib)), \(gpu.id)"
   }
 
-  private func fetching(_ lease: LeaseDocument) -> String? {
-    guard lease.role != .provider else { return nil }
-    guard lease.areFilesGone != true else { return "The provider has removed /workspace." }
-    return lease.fetchEndMs.map { "You can download /workspace until \(time.short(milliseconds: $0))." }
-  }
-
   /// How to use a lease that this node rents.
   ///
   /// - Parameter login: the command that opens a shell in it.
@@ -146,31 +147,10 @@ extension DocumentText {
     return "Use it\(isLater ? " from \(time.short(milliseconds: lease.startMs)) on" : ""): \(TerminalText.clean(login))"
   }
 
-  private func heading(_ lease: LeaseDocument) -> String {
-    "lease \(style(lease.name, .cyan)) \(style(lease.stateText, stateStyle(of: lease))): "
+  private func heading(_ rental: RentalDocument) -> String {
+    let lease = rental.current
+    return "lease \(style(rental.name, .cyan)) \(style(lease.stateText, stateStyle(of: lease))): "
       + "\(lease.gpus) x \(TerminalText.clean(lease.gpuClass))"
-  }
-
-  /// Why a lease is over or what it waits for, and whether the other party says the same.
-  ///
-  /// - Parameter isNews: whether it has just happened, so that the other party has had no time to sign.
-  private func reason(_ lease: LeaseDocument, isNews: Bool = false) -> String? {
-    let isDisputed = lease.isAgreed == false && !isNews
-    let reason = lease.reason.map { isDisputed ? "\($0) (not signed by both sides)" : $0 }
-    let idleness = lease.idleEndMs.map { "it is idle, and ends \(time.short(milliseconds: $0)) unless you use it" }
-    let loss = lease.filesLostMs.map { "its files were lost, and it started empty \(time.short(milliseconds: $0))" }
-    let all = [reason, pause(lease), idleness, loss].compactMap { $0 }
-    return all.isEmpty ? nil : all.joined(separator: "; ")
-  }
-
-  /// What the renter says to be wrong with the machine.
-  private func problem(_ lease: LeaseDocument) -> String? {
-    lease.problem.map { lease.role == .provider ? "its renter reports: \($0)" : "you have reported: \($0)" }
-  }
-
-  private func left(_ lease: LeaseDocument) -> String {
-    let left = (lease.stopMs ?? lease.endMs) - max(time.now.milliseconds, lease.startMs)
-    return lease.isOver || left <= 0 ? "" : ", \(DurationText.brief(milliseconds: left)) left"
   }
 
   /// What runs. Of variables only the names are shown, since their values may be secrets.
@@ -183,6 +163,7 @@ extension DocumentText {
         "keys",
         keys.isEmpty ? "none: nobody can log in" : keys.map { $0.isEmpty ? "unnamed" : $0 }.joined(separator: ", ")
       ),
+      ("unattended", setup.unattended == true ? "runs while the renter's node is off" : ""),
     ].filter { !$0.1.isEmpty }
   }
 
@@ -199,9 +180,6 @@ extension DocumentText {
 }
 
 extension LeaseDocument {
-  fileprivate var shownEndMs: Int64 { isOver ? endMs : min(endMs, interruptionMs ?? .max) }
-  fileprivate var isSilent: Bool { role == .renter && state == .ready && path?.kind == .unreachable }
-
   fileprivate var stateText: String {
     if isSilent { return "unreachable" }
     return isCancelled == true ? "cancelled" : state.rawValue

@@ -49,6 +49,7 @@ struct Features {
     all = [
       leases, ledger, wallet, lightning, payments, relays, standing.supply, standing, notices, tokens, portfolio,
       market, orders, paths, spending,
+      RentalFeature(leases: leases),
       PortMappingFeature(context, relays: relays),
       try await PurchaseFeature(orders: orders, payments: payments),
       EvidenceFeature(portfolio: portfolio),

@@ -37,6 +37,7 @@ struct Audit {
     for row in world.honestOwners.flatMap(\.disk.rows) { papers.read(row, now: world.time) { _ in } }
     DeliveryAudit(world: world).check(papers)
     PaymentAudit(world: world).check(papers)
+    RentalAudit(world: world).checkBills(papers)
     world.lightning.map(LightningAudit.init)?.check(papers)
     RevenueAudit(world: world, papers: papers).check()
   }

@@ -63,6 +63,7 @@ public enum Rule: String, CaseIterable, Sendable {
   case dailyLimit = "6: no node pays more by Lightning than its daily limit"
   case jobBudget = "6: no job spends more than its budget"
   case jobLimit = "6: no more jobs of a sweep run than it allows"
+  case rentalCost = "4: a rental costs what the ledger has charged for its leases"
   case jobCost = "4: jobs report what their leases have cost"
   case replicaPrice = "6: no replica costs more than a quarter above its plan"
   case purchaseRecorded = "6: a job's file has all that the job buys"
@@ -74,6 +75,7 @@ public enum Rule: String, CaseIterable, Sendable {
 
   case stopStops = "8: nothing is bought after a stop"
   case stopEnds = "8: what is stopped ends, and gives back its machines"
+  case rentalEnds = "8: any name of a rental ends all that follows it, and nothing before"
   case trueStatus = "8: what a status shows is true"
   case pauseBlamed = "8: no provider is reported for a lack of credit"
 

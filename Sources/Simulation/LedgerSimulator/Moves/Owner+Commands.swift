@@ -55,7 +55,7 @@ extension Owner {
     if self === deal.renter, !isRepeated {
       deal.givenBackAt = world.time
       let document = LeaseDocument(deal.sale, role: .renter, host: "", in: node.ledger, now: world.time)
-      deal.endingPlan = EndingPlan(for: document, extensions: [])
+      deal.endingPlan = EndingPlan(for: document, extensions: [], nowMs: world.time.milliseconds)
     }
     node.post(.lease(.givenUp(deal.trade, note: "")))
   }

@@ -2,6 +2,7 @@ import Accounts
 import Coordination
 import Leases
 import Market
+import NodeAPI
 import NodeCore
 
 /// What honest renters do.
@@ -13,10 +14,12 @@ struct RentingMoves {
   var all: [Move] {
     [
       Move("rent", nil, weight: 12, "POST orders") { rent() },
-      Move("launch", .unattended, weight: 3, "PUT leases/{id}/setup") { rent(then: leaveUnattended) },
+      Move("launch", .unattended, weight: 3, "PUT leases/{id}/setup", "PUT rentals/{id}/setup") {
+        rent(then: leaveUnattended)
+      },
       Move("extend", nil, play: extend),
       Move("change a bid", nil, "PATCH orders/{id}", "DELETE orders/{id}", play: changeBid),
-      Move("end", .ending, weight: 3, "POST leases/{id}/end", play: end),
+      Move("end", .ending, weight: 3, "POST leases/{id}/end", "POST rentals/{id}/end", play: end),
       Move("report", .ending, "POST leases/{id}/report", "POST leases/{id}/check", play: report),
       Move("sign", .correction, "POST leases/{id}/sign", play: sign),
     ]
@@ -67,7 +70,22 @@ struct RentingMoves {
 
   private func end() {
     guard let deal = world.pickLease() else { return }
-    (world.happens(oneIn: 3) ? deal.provider : deal.renter).end(deal)
+    guard !world.happens(oneIn: 3) else { return deal.provider.end(deal) }
+    let names = deal.renter.node?.purchases.rental(of: deal).leases.compactMap(world.deal(named:)) ?? []
+    // A job ends its leases one by one, and a person ends a whole rental under any of its names.
+    guard names.count > 1, !world.happens(oneIn: 4), let named = world.pick(names) else { return deal.renter.end(deal) }
+    endRental(named: named)
+  }
+
+  private func endRental(named: Deal) {
+    let renter = named.renter
+    guard let node = renter.node else { return }
+    let open = world.deals.filter { $0.renter === renter && renter.openLease($0)?.hasPendingEnd == false }
+    let affected = node.purchases.rental(of: named).openLeases(named: named.trade.hex).compactMap(world.deal(named:))
+    let isPledged = affected.compactMap(renter.openLease).contains { node.ledger.pledge(blockingEndOf: $0) != nil }
+    guard !isPledged else { return }
+    affected.reversed().forEach(renter.end)
+    RentalAudit(world: world).checkEnding(under: named, openBefore: open)
   }
 
   private func report() {

@@ -63,8 +63,17 @@ final class PurchaseDriver {
     return LeaseDocument(deal.sale, role: .renter, host: host, in: node.ledger, now: world.time)
   }
 
+  func rental(of deal: Deal) -> RentalDocument {
+    let role: LeaseDocument.Role = deal.renter === owner ? .renter : .provider
+    let rental = node.ledger.rental(of: deal.sale, now: world.time)
+    return RentalDocument(rental, host: "", in: node.ledger, now: world.time) {
+      LeaseDocument($0, role: role, host: "", in: node.ledger, now: world.time)
+    }
+  }
+
   func leaseWithMachine(of id: String) -> LeaseDocument? {
-    lease(id).flatMap { $0.successorWithMachine.map(leaseWithMachine) ?? $0 }
+    guard let sale = world.deal(named: id)?.sale else { return nil }
+    return lease(node.ledger.rental(of: sale, now: world.time).lease(reachedAs: sale.trade).trade.hex)
   }
 
   /// The first setup of a new lease. It also attaches the lease's workspace.

@@ -110,10 +110,8 @@ final class JobDriver {
     case .roundTrips(let providers): return .roundTrips(Dictionary(providers.map { ($0, 10) }) { $1 })
     case .plans(let request): return .plans(try plans(for: request))
     case .setUp(let lease, let setup):
-      var next: String? = lease
-      while let id = next {
+      for id in try node().purchases.rental(of: openDeal(lease)).openLeases(named: lease) {
         try node().post(.lease(.setUp(Setup(openDeal(id).trade, setup, problem: ""))))
-        next = try document(of: id).extendedBy
       }
       return .lease(try document(of: lease))
     case .report(let lease, _):

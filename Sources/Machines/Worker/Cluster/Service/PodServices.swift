@@ -26,6 +26,7 @@ struct PodServices: Sendable {
     case (.ssh, _?): try await serveShell()
     case (.check, let live?): try await serveCheck(live)
     case (.speed, _?): try await join(["--speed"])
+    case (.activity, _?): try await join(["--activity"])
     case (.log, let live?): try await serveLog(live)
     case (.done, _?): try await answer(with: try await insideLoad().isDone == true)
     }

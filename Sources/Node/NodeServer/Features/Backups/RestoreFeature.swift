@@ -48,7 +48,7 @@ struct RestoreFeature: NodeFeature, NoticeSource {
   @LedgerActor private func admitNewKey() async throws {
     let now = context.clock.now
     guard review(at: now).wasFromKey, review(at: now).isRecent else { return }
-    for lease in leases.core.activeRentals(now: now) where ledger.predatesRestore(lease.sale) {
+    for lease in leases.core.rentedMachines(now: now) where ledger.predatesRestore(lease.sale) {
       guard let signed = lease.record.setup, let key = try leases.keys.authorized().first,
         !signed.setup.keys.contains(key)
       else { continue }

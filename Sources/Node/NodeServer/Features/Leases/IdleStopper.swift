@@ -1,3 +1,4 @@
+import Accounts
 import Leases
 import Logging
 import Market
@@ -7,56 +8,93 @@ import NodeCrypto
 import Purchasing
 import WorkerProtocol
 
-/// Ends the rentals that have been idle for as long as their renter allows.
+/// Ends the rentals that have been idle for as long as their renter allows. The renter's node does that, because it can
+/// save the workspace first. While it is off, the provider's node applies the same rule.
 @LedgerActor
 final class IdleStopper {
+  /// An ssh connection that is open, or that no observation has counted yet.
+  private struct Connection {
+    let rental: TradeID
+    let channel: any Channel
+    /// Whether it saves a workspace.
+    let isBackground: Bool
+  }
+
   private unowned let leases: LeaseRuntime
+  /// By the rental's id.
   private var watches: [TradeID: IdleWatch] = [:]
-  /// The logins and tunnels that are open, or that no observation has counted yet.
-  private var connections: [(sale: Sale, channel: any Channel)] = []
+  private var connections: [Connection] = []
   private let observations = LeaseTasks()
 
   init(leases: LeaseRuntime) { self.leases = leases }
 
-  func warnedEndMs(of trade: TradeID) -> Int64? { watches[trade]?.warnedEndMs }
-
-  var warnings: [Notice] {
-    watches.filter { $1.warnedEndMs != nil }.keys.sorted().map { trade in
-      let message = "Lease \(trade.short()) is idle, and ends within minutes. To keep it: p2pnode ssh \(trade.short())"
-      return Notice(.leaseIdle, subject: trade.hex, message, lease: trade)
-    }
+  func warnedEndMs(of sale: Sale) -> Int64? {
+    sale.terms.buyer == leases.own ? watches[rentalID(of: sale)]?.warnedEndMs : nil
   }
 
-  func noteConnection(_ channel: any Channel, to lease: String) {
-    let sales = leases.sales.matching(LeaseDocument.digits(of: lease).lowercased())
-    connections += sales.map { ($0, channel) }
+  func noteConnection(_ channel: any Channel, to lease: String, isBackground: Bool) {
+    let sales = leases.leases(reachedAs: LeaseDocument.digits(of: lease).lowercased())
+    connections += sales.map { Connection(rental: rentalID(of: $0), channel: channel, isBackground: isBackground) }
   }
 
+  /// Looks at each rented machine that has a limit.
   func observeAll() {
     let now = leases.clock.now
-    let watched = leases.core.activeRentals(now: now).filter { $0.idleLimitMilliseconds != nil }
-    let former = exchange(&watches, with: [:])
-    for lease in watched {
-      let trade = lease.sale.trade
-      let known = former[trade] ?? lease.record.setup?.setup.continues.flatMap { former[$0] }
-      watches[trade] = known ?? lease.idleLimitMilliseconds.map { IdleWatch(limitMs: $0, now: now.milliseconds) }
-      observations.start(for: trade) { await self.observe(trade) }
+    if !watches.isEmpty {
+      let live = Set(leases.ledger.core.liveSales.map(rentalID))
+      watches = watches.filter { live.contains($0.key) }
     }
-    connections = connections.map { (leases.current($0.sale), $0.channel) }
-    connections.removeAll { !$0.channel.isActive && watches[$0.sale.trade] == nil }
+    for lease in leases.core.rentedMachines(now: now) {
+      guard let limitMs = lease.idleLimitMilliseconds ?? limitInSetup(of: lease) else { continue }
+      let rental = rentalID(of: lease.sale)
+      if watches[rental] == nil { watches[rental] = IdleWatch(limitMs: limitMs, now: now.milliseconds) }
+      observations.start(for: rental) { await self.endIfIdle(lease) }
+    }
+    connections.removeAll { !$0.channel.isActive && watches[$0.rental] == nil }
   }
 
-  private func observe(_ trade: TradeID) async {
-    // A machine that does not answer counts as busy, and so does one that waits for its image.
-    let loads = (try? await leases.load(of: trade)) ?? []
-    let isDownloading = leases.core.lease(trade)?.progress?.download != nil
-    let isConnected = connections.contains { $0.sale.trade == trade }
-    connections.removeAll { $0.sale.trade == trade && !$0.channel.isActive }
-    watches[trade]?.observe(
-      isConnected: isConnected, loadPercents: isDownloading ? [] : loads.map(\.loadPercent),
-      now: leases.clock.now.milliseconds)
-    guard watches[trade]?.isDue == true, !leases.ender.isEnding(trade) else { return }
-    leases.logger.notice("ending an idle lease", metadata: ["lease": "\(trade.short())"])
-    await leases.ender.end(trade, note: "it was idle", keepsExtensions: false)
+  /// Looks at a sold machine, once for each reading that its renter is not there to sign.
+  func observeForAbsentRenter(_ sale: Sale) async {
+    guard let lease = leases.core.lease(sale.trade), let limitMs = limitInSetup(of: lease) else { return }
+    let rental = rentalID(of: sale)
+    if watches[rental] == nil {
+      let intervalMs = max(IdleWatch.intervalMs, leases.core.rules.readingMilliseconds)
+      watches[rental] = IdleWatch(limitMs: limitMs, intervalMs: intervalMs, now: leases.clock.now.milliseconds)
+    }
+    if await isDue(lease) { leases.handle(.done(sale.trade, note: IdleLimit.endNote)) }
   }
+
+  private func endIfIdle(_ lease: LeaseView) async {
+    let trade = lease.sale.trade
+    guard await isDue(lease), !leases.ender.isEnding(trade) else { return }
+    leases.logger.notice("ending an idle lease", metadata: ["lease": "\(trade.short())"])
+    await leases.ender.end(trade, note: IdleLimit.endNote, keepsExtensions: false)
+  }
+
+  /// Makes one observation.
+  private func isDue(_ lease: LeaseView) async -> Bool {
+    let sale = lease.sale
+    let rental = rentalID(of: sale)
+    // A machine that does not answer counts as busy, and so does one that waits for its image.
+    let loads = (try? await leases.load(of: sale.trade)) ?? []
+    let isDownloading = leases.core.lease(sale.trade)?.progress?.download != nil
+    let terms = leases.ledger.core.profile(of: sale.trade)?.profile.terms
+    let reportsActivity = lease.own == .provider || terms?.traits.contains(.reportsActivity) == true
+    let isAsked = reportsActivity && !loads.isEmpty && !isDownloading
+    let activity = isAsked ? try? await leases.ask(.activity, of: sale, for: ContainerActivity.self) : nil
+
+    let seen = connections.filter { $0.rental == rental }
+    connections.removeAll { $0.rental == rental && !$0.channel.isActive }
+    watches[rental]?.observe(
+      reportsActivity ? .activity(activity) : .connections(isOpen: seen.contains { !$0.isBackground }),
+      loadPercents: isDownloading ? [] : loads.map(\.loadPercent), wasSaving: seen.contains(where: \.isBackground),
+      now: leases.clock.now.milliseconds)
+    return watches[rental]?.isDue == true
+  }
+
+  private func limitInSetup(of lease: LeaseView) -> Int64? {
+    lease.record.setup.flatMap { LeaseSetupDocument($0.setup).idleLimitMs }
+  }
+
+  private func rentalID(of sale: Sale) -> TradeID { leases.ledger.core.sales(inRentalOf: sale)[0].trade }
 }

@@ -19,6 +19,11 @@ protocol LeaseDesk: Sendable {
   ///   - keepsExtensions: whether a renter's extensions of it stay booked.
   func end(_ lease: TradeID, note: String, keepsExtensions: Bool) async throws(LeaseRefusal) -> LeaseDocument
 
+  /// What ending a lease and its extensions now would cost; nil for an unknown lease.
+  ///
+  /// - Parameter countsEarlierLeases: whether the cost is that of the whole rental, if all of it would end.
+  func endingPlan(from lease: TradeID, countsEarlierLeases: Bool) async -> EndingPlan?
+
   /// The last bytes that the start command has written, at most `limit`; also after the lease.
   func log(of lease: TradeID, limit: Int) async throws(LeaseRefusal) -> [UInt8]
 

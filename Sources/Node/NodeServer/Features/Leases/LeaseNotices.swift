@@ -60,16 +60,18 @@ final class LeaseNotices: NoticeSource {
 
     let accounts = ledger.core.accounts
     let latestPayment = ledger.settings.confirmCommand == nil ? nil : now - Self.confirmationMilliseconds
-    findings.problems = machine.problems + leases.idleStopper.warnings
-    findings.problems += core.activeRentals(now: now).flatMap {
-      [$0.lostFilesNotice, $0.offlineNotice].compactMap(\.self)
+    findings.problems = machine.problems
+    let rentals = leases.rentalDocuments(of: core.rentedMachines(now: now).map(\.sale))
+    for rental in rentals {
+      findings.problems += rental.conditions.compactMap(rental.lastingNotice)
+      if let notice = rental.endingNotice { findings.events.append((notice, now)) }
     }
     findings.problems += sold.compactMap { $0.conflictNotice(with: maintenance(of: $0.trade), now: now) }
     if let specification = machine.specification {
       findings.problems += sold.compactMap { $0.shortfallNotice(on: specification) }
     }
     if let streak = sold.failureStreakNotice(now: now) { findings.problems.append(streak) }
-    let pathNotices = pathNotices(now: now)
+    let pathNotices = pathNotices(for: rentals, now: now)
     findings.problems += pathNotices
     // A renter that cannot get through is not to blame for a pause.
     let excused = Set(pathNotices.map(\.counterparty))
@@ -82,13 +84,13 @@ final class LeaseNotices: NoticeSource {
   }
 
   /// One for each node with which a lease is in use, and the path has a problem.
-  private func pathNotices(now: Timestamp) -> [Notice] {
+  private func pathNotices(for rentals: [RentalDocument], now: Timestamp) -> [Notice] {
     core.counterparties.compactMap { node in
       guard let path = leases.paths.document(of: node), let problem = path.problem,
         core.hasOpenLease(with: node, now: now)
       else { return nil }
-      let rental = core.activeRentals(now: now).first { $0.sale.terms.provider == node }
-      let silence = path.kind == .unreachable ? rental?.silenceText : nil
+      let rental = rentals.first { $0.current.counterparty == node.hex }
+      let silence = rental?[.silent].flatMap { rental?.message(about: $0) }
       var notice = Notice(.path, subject: node.hex, silence ?? problem, counterparty: node)
       notice.revision = path.kind.rawValue
       return notice
@@ -119,35 +121,34 @@ final class LeaseNotices: NoticeSource {
   }
 }
 
-extension LeaseView {
-  fileprivate var lostFilesNotice: Notice? {
-    guard let filesLostAt else { return nil }
-    let name = sale.trade.short()
-    let message =
-      "The provider of lease \(name) has lost its files, and the machine has started empty. A workspace returns to "
-      + "its last save. You can keep the lease, or leave with `p2pnode end \(name)` and owe nothing for the rest."
-    var notice = Notice(
-      .filesLost, subject: sale.trade.hex, message, lease: sale.trade, counterparty: sale.terms.provider)
-    notice.revision = "\(filesLostAt.milliseconds)"
+extension RentalDocument {
+  /// The notice for a condition that lasts; nil for those that the owner is not told about, or is told in another way.
+  fileprivate func lastingNotice(about condition: RentalCondition) -> Notice? {
+    let kinds: [RentalCondition.Kind: Notice.Kind] = [.idle: .leaseIdle, .filesLost: .filesLost, .offline: .path]
+    guard let kind = kinds[condition.kind] else { return nil }
+    var notice = notice(kind, subject: current.id, about: condition)
+    if condition.kind == .filesLost { notice.revision = "\(condition.timeMs ?? 0)" }
     return notice
   }
 
-  /// What a provider that does not answer means for its renter.
-  fileprivate var silenceText: String {
-    let name = sale.trade.short()
-    return "The machine of lease \(name) does not answer. Time in which it is off is not billed. "
-      + "For details, run `p2pnode lease \(name)`."
+  /// An extension moves the end, which is then announced again.
+  fileprivate var endingNotice: Notice? {
+    self[.endsSoon].map { notice(.leaseEnding, subject: "\(id) \(endMs)", about: $0) }
   }
 
-  fileprivate var offlineNotice: Notice? {
-    guard progress?.isOffline == true else { return nil }
-    let name = sale.trade.short()
-    let message =
-      "Lease \(name) has lost its internet access, and its provider has been told. It keeps running and is billed. "
-      + "To leave, run `p2pnode end \(name)`."
-    return Notice(.path, subject: sale.trade.hex, message, lease: sale.trade, counterparty: sale.terms.provider)
+  fileprivate func message(about condition: RentalCondition) -> String {
+    let text = condition.text { Timestamp(milliseconds: $0).utcMinute }
+    return ["Lease \(name):", text, condition.advice].compactMap(\.self).joined(separator: " ")
   }
 
+  private func notice(_ kind: Notice.Kind, subject: String, about condition: RentalCondition) -> Notice {
+    Notice(
+      kind, subject: subject, message(about: condition), lease: TradeID(hex: current.id),
+      counterparty: NodeID(hex: current.counterparty))
+  }
+}
+
+extension LeaseView {
   fileprivate var abandonmentNotice: Notice {
     let provider = sale.terms.provider
     let message =

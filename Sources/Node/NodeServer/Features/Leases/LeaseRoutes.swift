@@ -18,18 +18,9 @@ struct LeaseRoutes: Sendable {
   func addRoutes(to routes: inout Routes) {
     routes.add(API.leases) { request in try await leases(request) }
     routes.add(API.lease) { request in try await lease(request) }
-    routes.add(API.setUpLease) { request in
-      let lease = try await identifier(request)
-      let setup = try await request.body()
-      do throws(LeaseSetupError) { try setup.check() } catch { throw Problem.badRequest("\(error)") }
-      return try await desk.setUp(lease, setup)
-    }
-    routes.add(API.endLease) { request in
-      let lease = try await identifier(request)
-      let body = try await checkedBody(of: request)
-      return try await desk.end(lease, note: body.note ?? "", keepsExtensions: body.keepsExtensions == true)
-    }
-    routes.add(API.planEnding) { try await planEnding(of: lease($0), id: identifier($0)) }
+    routes.add(API.setUpLease) { try await setUp(identifier($0), as: $0.body()) }
+    routes.add(API.endLease) { try await end(identifier($0), as: $0) }
+    routes.add(API.planEnding) { try await planEnding(from: identifier($0), countsEarlierLeases: false) }
     routes.add(API.reportLease) { request in
       let lease = try await identifier(request)
       let note = try await checkedBody(of: request).note ?? ""
@@ -45,11 +36,21 @@ struct LeaseRoutes: Sendable {
     routes.addResponse(API.leaseLog) { try await .log(desk.log(of: identifier($0), limit: $0.logBytes())) }
   }
 
-  private func planEnding(of lease: LeaseDocument, id: TradeID) async throws -> EndingPlan {
+  func setUp(_ lease: TradeID, as setup: LeaseSetupDocument) async throws -> LeaseDocument {
+    do throws(LeaseSetupError) { try setup.check() } catch { throw Problem.badRequest("\(error)") }
+    return try await desk.setUp(lease, setup)
+  }
+
+  func end(_ lease: TradeID, as request: RouteRequest<LeaseNote>) async throws -> LeaseDocument {
+    let body = try await checkedBody(of: request)
+    return try await desk.end(lease, note: body.note ?? "", keepsExtensions: body.keepsExtensions == true)
+  }
+
+  func planEnding(from id: TradeID, countsEarlierLeases: Bool) async throws -> EndingPlan {
+    guard let lease = await desk.leases(matching: id.hex).first,
+      let priced = await desk.endingPlan(from: id, countsEarlierLeases: countsEarlierLeases)
+    else { throw LeaseRefusal.unknown(id) }
     guard !lease.isOver else { throw LeaseRefusal.over(id) }
-    var chain = [lease]
-    while let id = chain.last?.extendedBy, let next = await desk.leases(matching: id).first { chain.append(next) }
-    let priced = EndingPlan(for: lease, extensions: chain.dropFirst().filter { !$0.isOver })
     guard lease.role == .renter else { return priced }
     let seesWorkspaces = Caller.token == nil
     return try await NIOThreadPool.singleton.runIfActive {
@@ -71,7 +72,7 @@ struct LeaseRoutes: Sendable {
     guard lease.role == .renter, !lease.isOver, lease.setup.flatMap(LeaseTemplate.init(of:)) != nil else {
       throw LeaseRefusal.notNow("lease \(lease.name) does not run a template with a server for you")
     }
-    let folder = TunnelFolder(of: lease.id, in: directory)
+    let folder = TunnelFolder(of: lease.rental ?? lease.id, in: directory)
     return try await NIOThreadPool.singleton.runIfActive {
       if let problem = try folder.takeProblem() { throw LeaseRefusal.notNow(problem) }
       try folder.process.start()
@@ -83,7 +84,7 @@ struct LeaseRoutes: Sendable {
   private func leases(_ request: RouteRequest<some Any>) async throws -> [LeaseDocument] {
     let states = try request.words("state", among: LeaseDocument.State.knownCases.map(\.rawValue))
     let limit = try request.number("limit", allowed: 1...ListPage.maximumLimit) ?? ListPage.defaultLimit
-    var leases = await desk.documents(nowMs: clock.now.milliseconds).filter { tokens.isVisible(order: $0.bid) }
+    var leases = await desk.documents(nowMs: clock.now.milliseconds).filter(tokens.isVisible)
     if let before = request.query("before") {
       guard TradeID(hex: before) != nil else {
         throw Problem.badRequest("before is \"\(before.excerpt)\"; allowed: the id of a lease, 64 hexadecimal digits")
@@ -113,7 +114,7 @@ struct LeaseRoutes: Sendable {
   private func identifier(_ request: RouteRequest<some Any>, among leases: [LeaseDocument]) throws -> TradeID {
     let text = try request.parameter("id").lowercased()
     if let id = TradeID(hex: text), Caller.token == nil { return id }
-    let visible = leases.filter { tokens.isVisible(order: $0.bid) }.compactMap { TradeID(hex: $0.id) }
+    let visible = leases.filter(tokens.isVisible).compactMap { TradeID(hex: $0.id) }
     return try IdentifierQuery("lease", text).only(among: visible, hint: "`leases` lists them")
   }
 

@@ -9,6 +9,9 @@ import WorkerProtocol
 
 /// Looking at a leased machine: whether it is what was bought, and how busy it is.
 extension LeaseRuntime {
+  /// What the report of a failed check begins with. A later pass withdraws such a report, but none that a person wrote.
+  private static let failedCheckNote: String = "a check failed: "
+
   /// Checks the machine that a ready describes.
   func check(_ ready: Ready) {
     guard let lease = core.lease(ready.trade) else { return }
@@ -66,7 +69,14 @@ extension LeaseRuntime {
     case .broken(let what): document = LeaseCheckDocument(problem: what)
     case .unreachable, nil: throw .notNow("the machine of lease \(trade.short()) is not responding; try again")
     }
-    if let problem = document.problem { _ = try await report(trade, note: "a check failed: \(problem)") }
+    let hasFailedBefore = lease.record.setup?.setup.problem.hasPrefix(Self.failedCheckNote) == true
+    // A pass in which a busy GPU was spared the speed test says nothing about an earlier miss.
+    let isCleared = lease.record.speedReport?.isFailure != true || document.speed?.verdict == .passed
+    if let problem = document.problem {
+      _ = try await report(trade, note: Self.failedCheckNote + problem)
+    } else if hasFailedBefore, isCleared {
+      _ = try await report(trade, note: "")
+    }
     return document
   }
 
@@ -112,13 +122,14 @@ extension LeaseRuntime {
     }
   }
 
-  /// Asks this node's worker whether the renter of a sold lease has marked its work as done.
+  /// Asks this node's worker whether the renter of a sold lease has marked its work as done, or left it idle.
   func askWhetherDone(_ trade: TradeID) {
     guard let sale = sales[trade] else { return }
     Task {
       // The next reading brings the question again.
       let isDone = try? await ask(.done, of: sale, for: Bool.self)
-      if isDone == true { handle(.done(trade)) }
+      if isDone == true { return handle(.done(trade)) }
+      await idleStopper.observeForAbsentRenter(sale)
     }
   }
 

@@ -30,11 +30,13 @@ extension LeaseRuntime: LeaseDesk {
     // The renter does not see the wait for a workspace, and losing it would restart the container.
     let presentCommand = core.lease(lease)?.record.setup.flatMap { LeaseSetupDocument($0.setup).command }
     if setup.command == presentCommand.map(RestoreMarker.ungated) { setup.command = presentCommand }
+    let present = core.lease(lease)?.record.setup?.setup
+    // Without it, the provider would let an idle machine run for as long as this node is off.
+    if let limit = present.flatMap({ LeaseSetupDocument($0).idleLimitMs }) { setup.idleLimitMs = limit }
     try Self.checkSize(of: setup)
     // A provider of an earlier version would take a setup with a field that it does not know for a forgery.
     let terms = ledger.core.profile(of: lease)?.profile.terms
     // A restore can lose the profile, but the provider has taken the present setup.
-    let present = core.lease(lease)?.record.setup?.setup
     guard setup.unattended != true || present?.isUnattended == true || terms?.unattendedKeepMilliseconds != nil else {
       throw .notNow("the provider of lease \(lease.short()) does not run leases unattended, so keep your node running")
     }
@@ -45,10 +47,8 @@ extension LeaseRuntime: LeaseDesk {
     }
     return try change(lease, by: .renter) {
       // Also for its extensions, or the container would go back to the old setup when they begin.
-      var next = core.lease(lease)
-      while let known = next {
+      for known in openLeases(from: lease) {
         handle(.setUp(Setup(known.sale.trade, setup, problem: known.record.setup?.setup.problem ?? "")))
-        next = core.successor(of: known.sale)
       }
     }
   }
@@ -61,24 +61,24 @@ extension LeaseRuntime: LeaseDesk {
   }
 
   func end(_ lease: TradeID, note: String, keepsExtensions: Bool) async throws(LeaseRefusal) -> LeaseDocument {
-    try checkEnd(of: lease, keepsExtensions: keepsExtensions)
+    _ = try openLease(lease, of: nil)
+    try leasesToEnd(with: lease, keepsExtensions: keepsExtensions)
     await ender.end(lease, note: note, keepsExtensions: keepsExtensions)
     return try document(of: lease)
   }
 
-  /// - Returns: the leases to end. The last comes first, so that none takes over the container in between.
+  /// The last comes first, so that none takes over the container in between. The named lease may be over by now.
   @discardableResult
-  func checkEnd(of trade: TradeID, keepsExtensions: Bool) throws(LeaseRefusal) -> [TradeID] {
-    let lease = try openLease(trade, of: nil)
-    let endsAlone = keepsExtensions || lease.own == .provider
-    let chain = endsAlone ? [lease] : Array(sequence(first: lease) { self.core.successor(of: $0.sale) })
-    for link in chain {
-      guard let pledge = ledger.core.pledge(blockingEndOf: link)?.id else { continue }
+  func leasesToEnd(with trade: TradeID, keepsExtensions: Bool) throws(LeaseRefusal) -> [TradeID] {
+    let endsAlone = keepsExtensions || core.lease(trade)?.own == .provider
+    let affected = openLeases(from: trade).filter { !endsAlone || $0.sale.trade == trade }
+    for lease in affected {
+      guard let pledge = ledger.core.pledge(blockingEndOf: lease)?.id else { continue }
+      let name = lease.sale.trade.short()
       throw .notNow(
-        "lease \(link.sale.trade.short()) cannot be ended because some of its hours are pledged; see `claim \(pledge.short())`"
-      )
+        "lease \(name) cannot be ended because some of its hours are pledged; see `claim \(pledge.short())`")
     }
-    return chain.reversed().map(\.sale.trade)
+    return affected.reversed().map(\.sale.trade)
   }
 
   func sign(_ trade: TradeID, upTo micros: Int64) async throws(LeaseRefusal) -> LeaseDocument {
@@ -172,7 +172,7 @@ extension LeaseRuntime: LeaseDesk {
     }
     document.markIfCancelled()
     if ender.isEnding(sale.trade) { document.isEnding = true }
-    if !state.isOver { document.idleEndMs = idleStopper.warnedEndMs(of: sale.trade) }
+    if !state.isOver { document.idleEndMs = idleStopper.warnedEndMs(of: sale) }
     let lightning = ledger.core.accounts.lightningStatus
     document.reading?.explainPause(of: lease, by: lightning, now: now)
     document.coverDeadlineMs = state.isOver ? nil : lease.manualCoverDeadline(lightning, now: now)?.milliseconds
@@ -180,13 +180,6 @@ extension LeaseRuntime: LeaseDesk {
     if !isProvider, let command = document.setup?.command { document.setup?.command = RestoreMarker.ungated(command) }
     if let problem = lease.record.setup?.setup.problem, !problem.isEmpty { document.problem = problem }
     return document
-  }
-
-  /// The name of a lease for ssh: as many digits of its id as tell it from the others, and four at least.
-  private func host(of trade: TradeID) -> String {
-    let id = trade.hex
-    let shared = sales.neighbours(of: trade).map { id.commonPrefix(with: $0.hex).count }.max() ?? 0
-    return LeaseDocument.hostPrefix + id.prefix(max(4, shared + 1))
   }
 
   /// What a lease waits for, for people.

@@ -20,11 +20,13 @@ nonisolated extension LeaseRuntime: NodeFeature {
     MetricDefinition("p2pnode_worker_connected", .gauge, "Whether the node is connected to a worker"),
   ]
 
+  var routes: LeaseRoutes { LeaseRoutes(desk: self, tokens: tokens, clock: clock, directory: context.directory) }
+
   func addRoutes(to routes: inout Routes) {
-    let leaseRoutes = LeaseRoutes(desk: self, tokens: tokens, clock: clock, directory: context.directory)
+    let leaseRoutes = self.routes
     leaseRoutes.addRoutes(to: &routes)
     routes.addResponse(API.leaseShell) { request in
-      let lease = try await leaseRoutes.identifier(request).hex
+      let lease = try await RentalFeature(leases: self).lease(toEnterBy: request).hex
       return try await request.webSocket { try await self.openShell(in: lease, for: request.context.channel) }
     }
     routes.add(API.templates) { [node] _ in
@@ -35,7 +37,7 @@ nonisolated extension LeaseRuntime: NodeFeature {
   }
 
   private func openShell(in lease: String, for client: any Channel) async throws -> any Channel {
-    await idleStopper.noteConnection(client, to: lease)
+    await idleStopper.noteConnection(client, to: lease, isBackground: false)
     do {
       return try await opener.open(.ssh, of: lease, on: client.eventLoop)
     } catch {
@@ -79,7 +81,7 @@ nonisolated extension LeaseRuntime: NodeFeature {
     }
     let path = try NodeSocket.streamPath(inDataDirectory: context.directory.path)
     var socket = await StreamSocket(path: path, opener: opener, logger: logger)
-    socket.noteLogin = { await self.idleStopper.noteConnection($0, to: $1) }
+    socket.noteConnection = { await self.idleStopper.noteConnection($0, to: $1, isBackground: $2) }
     try await socket.run()
     _ = await (worker, progress, idling)
   }

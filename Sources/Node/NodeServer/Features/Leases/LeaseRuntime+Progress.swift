@@ -39,7 +39,7 @@ extension LeaseRuntime {
     var schedules: [TradeID: ProgressSchedule] = [:]
     let questions = LeaseTasks()
     while (try? await Task.sleep(for: .seconds(1))) != nil {
-      let leases = core.activeRentals(now: clock.now)
+      let leases = core.rentedMachines(now: clock.now)
       let trades = Set(leases.map(\.sale.trade))
       schedules = schedules.filter { trades.contains($0.key) }
       for lease in leases {

@@ -1,3 +1,4 @@
+import Accounts
 import Coordination
 import Foundation
 import Gossip
@@ -104,26 +105,27 @@ extension LeaseRuntime: LeaseGate {
 extension LeaseRuntime: LeaseLocator {
   func route(to lease: String) async throws -> LeaseRoute {
     let digits = LeaseDocument.digits(of: lease).lowercased()
-    let found = sales.matching(digits).filter { core.lease($0.trade)?.own == .renter }
+    let found = leases(reachedAs: digits)
     guard let sale = found.first, found.count == 1, !digits.isEmpty else {
       throw StreamError.refused(
         found.count > 1
           ? "\(found.count) leases start with \(digits); type more digits"
           : "no rented lease with a machine matches \(digits.isEmpty ? "\"\"" : digits); `leases` lists your leases")
     }
-    return await route(to: current(sale))
+    return await route(to: sale)
   }
 
   nonisolated func noteEntry(into lease: TradeID, _ outcome: EntryOutcome) {
     ledger.post(.lease(.entered(lease, outcome)))
   }
 
-  /// The lease itself or, once it is over, the extension that has taken over its machine.
-  func current(_ sale: Sale) -> Sale {
-    guard clock.now >= sale.terms.end,
-      let next = core.successor(of: sale)
-    else { return sale }
-    return current(next.sale)
+  /// The rented leases that a stream under a name could be for. Checks need an open lease itself, even before its start.
+  func leases(reachedAs digits: String) -> [Sale] {
+    ledger.core.sales(named: digits).compactMap { named in
+      let isOpen = core.lease(named.trade)?.state(now: clock.now).isOver == false
+      let reached = isOpen ? named : rental(of: named).lease(reachedAs: named.trade).sale
+      return core.lease(reached.trade)?.own == .renter ? reached : nil
+    }
   }
 
   private func route(to sale: Sale) async -> LeaseRoute {
@@ -141,7 +143,7 @@ extension LeaseRuntime: LeaseLocator {
 
   /// Whether a lease's files have to be fetched now or never.
   private func isEnding(_ sale: Sale) async -> Bool {
-    let isNearEnd = core.successor(of: sale) == nil && sale.terms.end - clock.now < Self.lastSaveMilliseconds
+    let isNearEnd = rental(of: sale).end - clock.now < Self.lastSaveMilliseconds
     if isNearEnd || core.lease(sale.trade)?.endTime != nil { return true }
     // The workspaces report a folder that cannot be read.
     let isStopping = try? await NIOThreadPool.singleton.runIfActive { [directory = context.directory] in

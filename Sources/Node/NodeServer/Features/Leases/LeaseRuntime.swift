@@ -43,6 +43,7 @@ final class LeaseRuntime {
     networkFile: NetworkFileServer(file: node.genesis.file, clock: clock), logger: logger)
 
   private(set) lazy var ender = LeaseEnder(leases: self)
+  private(set) lazy var relistings = Relistings(node: node)
   private(set) lazy var idleStopper = IdleStopper(leases: self)
 
   var core: LeaseCore { ledger.core.leases }
@@ -135,6 +136,11 @@ final class LeaseRuntime {
   nonisolated func waitWhileMachineIsUndecided() async {
     guard worker != nil else { return }
     await machineChanges.waitUntil(atMost: Self.offerPatience) { await machine.health?.isUndecided != true }
+  }
+
+  /// Waits a moment for hours that this node has just given back, since a purchase should find them.
+  func waitForRelistings(of classes: Set<String>) async {
+    await relistings.wait(forClasses: classes, leadMs: core.rules.immediateMilliseconds)
   }
 
   /// Gives the core an event.

@@ -175,5 +175,5 @@ extension [SoldLease] {
 
 extension Timestamp {
   /// Such as `2026-11-24 14:00 UTC`.
-  fileprivate var utcMinute: String { UTCText.format(self).prefix(16).replacing("T", with: " ") + " UTC" }
+  var utcMinute: String { UTCText.format(self).prefix(16).replacing("T", with: " ") + " UTC" }
 }

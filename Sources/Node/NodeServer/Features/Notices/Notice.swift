@@ -9,6 +9,7 @@ struct Notice: Equatable, Sendable {
   enum Kind: String, CaseIterable, Codable, Sendable {
     case sale
     case leaseFailed = "lease_failed"
+    case leaseEnding = "lease_ending"
     case speed
     case claim
     case advance
@@ -41,7 +42,7 @@ struct Notice: Equatable, Sendable {
     case restore
 
     /// Whether it is a problem that lasts, and so is trouble in `status`.
-    var isTrouble: Bool { ![.sale, .leaseFailed, .speed, .claim, .advance, .test].contains(self) }
+    var isTrouble: Bool { ![.sale, .leaseFailed, .leaseEnding, .speed, .claim, .advance, .test].contains(self) }
   }
 
   /// Identifies a notice, so that it is announced once.
@@ -91,7 +92,7 @@ struct Notice: Equatable, Sendable {
   var kind: Kind { key.kind }
 
   var logLevel: Logger.Level {
-    state == .resolved || [.sale, .claim, .advance, .test].contains(kind) ? .notice : .warning
+    state == .resolved || [.sale, .leaseEnding, .claim, .advance, .test].contains(kind) ? .notice : .warning
   }
 
   /// - Parameter skipped: how many earlier notices of the kind a rate limit has left out.

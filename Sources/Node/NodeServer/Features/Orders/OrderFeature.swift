@@ -112,6 +112,7 @@ struct OrderFeature: NodeFeature {
     id: OrderID, doubts: DocumentBuilder.Doubts?
   ) {
     let (lease, token) = (try await extendedLease(of: asked), Caller.token)
+    if asked.side == .bid, lease == nil { await leases.waitForRelistings(of: Set(asked.gpuClasses)) }
     let ticket = key?.digest.hex ?? Hex.encode(Sodium.randomBytes(count: 16))
     defer { spending.release(ticket) }
     var found = DocumentBuilder.Doubts()
@@ -187,7 +188,7 @@ struct OrderFeature: NodeFeature {
   /// The lease that a bid extends; nil for none.
   private func extendedLease(of request: OrderRequest) async throws -> TradeID? {
     guard let text = request.extends, text != OrderRequest.newMachine else { return nil }
-    let lease = await leases.leases(matching: text).first { $0.id == text && tokens.isVisible(order: $0.bid) }
+    let lease = await leases.leases(matching: text).first { $0.id == text && tokens.isVisible($0) }
     guard let lease, lease.role == .renter, request.side == .bid else {
       throw Problem.badRequest(
         "extends is \"\(text.excerpt)\", but it must be the id of a lease that this node rents, and only a bid can "

@@ -18,6 +18,8 @@ struct OfferSearch {
   private static let mostFetchedProfiles: Int = 8
   private static let firstOffersPerClass: Int = 1000
 
+  private let asked: PurchaseRequest
+  /// The same, as offers are chosen and ranked.
   private let request: PurchaseRequest
   private let planner: PurchasePlanner
   private let progress: Progress
@@ -32,7 +34,8 @@ struct OfferSearch {
   private var isOverSpendingLimit: Bool = false
 
   init(for request: PurchaseRequest, planner: PurchasePlanner, progress: @escaping Progress) {
-    self.request = request
+    asked = request
+    self.request = request.forRanking
     self.planner = planner
     self.progress = progress
   }
@@ -113,7 +116,7 @@ struct OfferSearch {
 
   private mutating func quote(_ candidates: [Candidate]) async {
     quotedOffers.formUnion(candidates.map(\.offer.id))
-    quoted += await planner.quote(candidates, for: request)
+    quoted += await planner.quote(candidates, for: asked)
     // A quote can start a slot later than its offer.
     plans = request.plans(of: quoted).filter { $0.terms.startMs - nowMs - slotMs <= withinMs }
     guard quotedOffers.count >= Self.usualQuotes, let cheapest = plans.map(\.terms.totalMicros).min() else { return }

@@ -1,3 +1,4 @@
+import Accounts
 import Market
 import NodeAPI
 import NodeCore
@@ -23,6 +24,7 @@ struct PurchasePlanner: Sendable {
     let workspace = try await unusedWorkspace(of: asked)
     let isExtension = asked.extends != nil
     if !isExtension { try await quotes.gate.waitForWholeBook(unless: asked.partialMarket) }
+    await leases.waitForRelistings(of: Set((asked.machines ?? []).flatMap(\.gpuClasses)))
     let gaps = await gapsInBook()
     var warnings = await warnings(about: workspace)
     if !isExtension { warnings += gaps }
@@ -78,14 +80,16 @@ struct PurchasePlanner: Sendable {
     guard workspace.state != .unknown else {
       throw Problem.notNow("The workspace is damaged", "workspace \(name): \(workspace.problem ?? "")")
     }
-    if workspace.state != .stopped, let id = workspace.lease, let lease = await leases.leases(matching: id).first,
-      !lease.isOver || (lease.extendedBy != nil && lease.ending == nil)
-    {
+    if workspace.state != .stopped, let rental = await rental(withLease: workspace.lease), !rental.isOver {
       throw Problem.notNow(
         "The workspace is in use",
-        "workspace \(name) is on lease \(lease.name); connect to that lease, or stop the workspace first")
+        "workspace \(name) is on lease \(rental.name); connect to that lease, or stop the workspace first")
     }
     return workspace
+  }
+
+  @LedgerActor private func rental(withLease id: String?) -> RentalDocument? {
+    id.flatMap { leases.ledger.core.sales(named: $0).first }.map(leases.rentalDocument)
   }
 
   /// A quote for one machine as a plan for all of them.
@@ -134,11 +138,28 @@ struct PurchasePlanner: Sendable {
     if request.machineCount > 1 { piece.priceMicros = candidate.offer.priceMicros }
     let isUnattended = request.allowsUnattended(on: piece)
     var plan = await plan(piece, choice: candidate.choice, for: request, isUnattended: isUnattended)
+    let freeMs = candidate.freeMs(from: piece.startMs)
+    if let span = request.span(like: plan, freeMs: freeMs, slotMs: genesis.slotMilliseconds) {
+      if let resized = await quote(candidate, from: piece.startMs, lasting: span.milliseconds) {
+        plan = await self.plan(resized, choice: candidate.choice, for: request, isUnattended: isUnattended)
+      }
+      plan.explain(span)
+    }
     // With a path, a relay has said whether the provider is there.
     if piece.path == nil, await mayHaveDied(piece.provider) {
       plan.obstacle = "Provider \(IdentifierPrefix.short(piece.provider)) does not answer."
     }
     return candidate.quoted(plan, now: nowMs)
+  }
+
+  private func quote(_ candidate: Candidate, from startMs: Int64, lasting durationMs: Int64) async -> QuoteDocument
+    .Piece?
+  {
+    var question = candidate.question
+    question.startMs = startMs
+    question.withinMs = durationMs + genesis.slotMilliseconds
+    question.durationMs = durationMs
+    return try? await quotes.quote(question).soonest.pieces.first
   }
 
   /// Whether a provider has not answered the quote's call. Its last heartbeat can be minutes old, and so proves little.
@@ -151,7 +172,7 @@ struct PurchasePlanner: Sendable {
 
   private func extensionPlans(for request: PurchaseRequest) async throws -> PurchasePlans {
     let id = request.extends ?? ""
-    let found = await leases.leases(matching: id).first { $0.id == id && leases.tokens.isVisible(order: $0.bid) }
+    let found = await leases.leases(matching: id).first { $0.id == id && leases.tokens.isVisible($0) }
     guard let lease = found, lease.role == .renter else {
       throw Problem.badRequest("extends is \"\(id.excerpt)\"; allowed: the id of a lease that this node rents")
     }

@@ -160,17 +160,20 @@ final class TokenBook: TokenAuthority {
     return all.sorted { $0.timeMs < $1.timeMs }
   }
 
+  /// The token that has placed a bid; nil for the owner.
+  func name(ofBid bid: String?) -> String? { store.withLock { $0.owners[bid ?? ""] } }
+
   /// A lease with the name of its token.
   func marked(_ lease: LeaseDocument) -> LeaseDocument {
     var marked = lease
-    marked.token = store.withLock { $0.owners[lease.bid ?? ""] }
+    marked.token = name(ofBid: lease.bid)
     return marked
   }
 
   /// An order with the name of its token.
   func marked(_ order: OrderDocument) -> OrderDocument {
     var order = order
-    order.token = store.withLock { $0.owners[order.id] }
+    order.token = name(ofBid: order.id)
     return order
   }
 
@@ -193,10 +196,11 @@ final class TokenBook: TokenAuthority {
     return token.rules.name
   }
 
-  /// Whether the present request may see an order and the leases that it has bought.
-  func isVisible(order: String?) -> Bool {
-    Caller.token.map { name in store.withLock { $0.owners[order ?? ""] } == name } ?? true
-  }
+  /// Whether the present request may see an order.
+  func isVisible(order: String?) -> Bool { Caller.token.map { name(ofBid: order) == $0 } ?? true }
+
+  /// A token sees the leases that it has bought, and all leases of the rentals that it has begun.
+  func isVisible(_ lease: LeaseDocument) -> Bool { isVisible(order: lease.bid) || isVisible(order: lease.rentalBid) }
 
   /// Takes the most that a bid can cost out of a token's budget.
   func reserve(_ command: OrderCommand, ticket: String, for name: String) async throws(Problem) {

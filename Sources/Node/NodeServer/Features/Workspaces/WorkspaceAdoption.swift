@@ -5,38 +5,35 @@ import WorkerProtocol
 
 /// Gives a workspace to a machine that is already rented.
 struct WorkspaceAdoption: Sendable {
-  /// The machine's leases, the first one first.
-  private let chain: [LeaseDocument]
-  private let openLeases: Set<String>
+  private let rental: RentalDocument
+  private let openRentals: [RentalDocument]
 
-  init(of id: String, among leases: [LeaseDocument]) throws {
-    guard let named = leases.first(where: { $0.id == id && $0.role == .renter }) else {
+  init(of id: String, among rentals: [RentalDocument]) throws {
+    guard let named = rentals.first(where: { $0.leases.contains(id) && $0.current.role == .renter }) else {
       throw Problem.notFound("you have rented no lease \(id.excerpt); `leases` lists your leases")
     }
-    let earlier = sequence(first: named) { next in leases.first { $0.extendedBy == next.id } }
-    let later = sequence(first: named) { former in leases.first { $0.id == former.extendedBy } }
-    chain = earlier.reversed() + later.dropFirst()
-    openLeases = Set(leases.filter { !$0.isOver }.map(\.id))
-    guard named.byHand != true, chain.contains(where: { !$0.isOver || $0.fetchEndMs != nil }) else {
+    rental = named
+    openRentals = rentals.filter { !$0.isOver }
+    guard named.current.byHand != true, !named.isOver || named.current.fetchEndMs != nil else {
       throw Self.refusal("lease \(named.name) has no files that your node can reach")
     }
   }
 
   func attach(_ folder: WorkspaceFolder) throws -> WorkspaceDocument {
     let active = try WorkspaceFolder.all(in: folder.directory).map(\.document).filter { $0.state != .stopped }
-    if let holder = active.first(where: { workspace in chain.contains { $0.id == workspace.lease } }) {
+    if let holder = active.first(where: { $0.isActive(in: rental) }) {
       guard holder.name == folder.name else { throw Self.refusal("that machine has workspace \(holder.name) already") }
       return holder
     }
-    if active.contains(where: { $0.name == folder.name && $0.lease.map(openLeases.contains) == true }) {
+    if let own = active.first(where: { $0.name == folder.name }), openRentals.contains(where: own.isActive) {
       throw Self.refusal("workspace \(folder.name) is on another machine; stop it first, or choose a new name")
     }
-    try folder.attach(to: chain[0].id, boughtWith: resumingRequest(for: folder.name), isInUse: true)
+    try folder.attach(to: rental.id, boughtWith: resumingRequest(for: folder.name), isInUse: true)
     return folder.document
   }
 
   private func resumingRequest(for workspace: String) -> PurchaseRequest {
-    let lease = chain[0]
+    let lease = rental.current
     var machine = MachineRequest(gpuClasses: [lease.gpuClass], gpus: lease.gpus)
     machine.image = lease.setup?.image
     var request = PurchaseRequest(machines: [machine], durationMs: lease.endMs - lease.startMs)

@@ -18,7 +18,8 @@ struct WorkspaceFeature: NodeFeature, NoticeSource {
       guard WorkspaceFolder.isName(name) else {
         throw Problem.badRequest("the name is \"\(name.excerpt)\"; allowed: \(WorkspaceFolder.allowedNames)")
       }
-      let adoption = try await WorkspaceAdoption(of: request.body().lease, among: leases.leases(matching: ""))
+      let rentals = await LedgerActor.run { leases.rentalDocuments(of: leases.sales.matching("")) }
+      let adoption = try await WorkspaceAdoption(of: request.body().lease, among: rentals)
       return try await NIOThreadPool.singleton.runIfActive { try adoption.attach(WorkspaceFolder(name, in: directory)) }
     }
     routes.add(API.stopWorkspace) { request in

@@ -15,8 +15,8 @@ struct StreamSocket: Service {
   let path: String
   let opener: StreamOpener
   let logger: Logger
-  /// Gets each ssh connection that a person may be behind, with the name of its lease.
-  var noteLogin: @Sendable (any Channel, String) async -> Void = { _, _ in }
+  /// Gets each ssh connection, the name of its lease, and whether it is known that no person is behind it.
+  var noteConnection: @Sendable (any Channel, String, Bool) async -> Void = { _, _, _ in }
 
   /// Serves until the node stops. Streams that are open then end with the transport.
   func run() async throws {
@@ -56,7 +56,7 @@ struct StreamSocket: Service {
       let stream: any Channel
       do {
         let question = try await program.line(WorkerStream.self, within: Self.questionSeconds)
-        if question.service == .ssh, question.isBackground != true { await noteLogin(program, question.lease) }
+        if question.service == .ssh { await noteConnection(program, question.lease, question.isBackground == true) }
         stream = try await opener.open(question.service, of: question.lease, on: program.eventLoop)
       } catch {
         logger.debug("could not open a stream for a local program", metadata: ["why": "\(error)"])

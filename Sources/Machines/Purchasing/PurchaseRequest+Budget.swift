@@ -1,0 +1,74 @@
+import Market
+import NodeAPI
+
+/// A rental without a chosen end. It is one lease that is as long as its budget allows, and is ended early. Extending it
+/// step by step would lose the machine to a sleeping laptop, or to a rival's booking.
+extension PurchaseRequest {
+  /// Machines are compared for this much time.
+  private static let rankedMs: Int64 = 3_600_000
+
+  /// The request by which offers are chosen and ranked.
+  package var forRanking: PurchaseRequest {
+    guard atMostMicros != nil else { return self }
+    var request = self
+    request.durationMs = min(durationMs, Self.rankedMs)
+    // A booking costs its whole price until it starts.
+    request.startsNow = true
+    return request
+  }
+
+  /// How much time to buy on a machine, and what limits it; nil without a budget.
+  ///
+  /// - Parameters:
+  ///   - step: the plan for the time by which it was ranked.
+  ///   - freeMs: for how long the machine is free from that plan's start.
+  package func span(like step: PurchasePlan, freeMs: Int64, slotMs: Int64) -> BudgetSpan? {
+    guard let atMostMicros else { return nil }
+    func boughtMs(with micros: Int64) -> Int64 { Billing.milliseconds(boughtWith: micros, at: step.hourlyMicros) }
+    let spans = [
+      BudgetSpan(milliseconds: durationMs.roundedUp(to: slotMs), limit: .duration),
+      BudgetSpan(milliseconds: boughtMs(with: atMostMicros), limit: .budget),
+      // The start may move while the renter confirms.
+      BudgetSpan(milliseconds: max(step.terms.durationMs, freeMs - 2 * slotMs), limit: .freeHours),
+      // With even less cover, the plan has the usual warning.
+      BudgetSpan(milliseconds: max(step.terms.durationMs, boughtMs(with: step.payableMicros)), limit: .cover),
+    ]
+    let shortest = spans.dropFirst().reduce(spans[0]) { $1.milliseconds < $0.milliseconds ? $1 : $0 }
+    return BudgetSpan(milliseconds: shortest.milliseconds / slotMs * slotMs, limit: shortest.limit)
+  }
+}
+
+/// The length of a rental that has a budget instead of an end.
+package struct BudgetSpan: Hashable, Sendable {
+  package enum Limit: Sendable {
+    case duration, budget, freeHours, cover
+  }
+
+  package let milliseconds: Int64
+  package let limit: Limit
+}
+
+extension PurchasePlan {
+  /// Says what ends a rental with a budget, or why this machine cannot be rented that way.
+  package mutating func explain(_ span: BudgetSpan) {
+    let provider = IdentifierPrefix.short(terms.provider)
+    terms.isOpenEnded = true
+    guard terms.earlyEnd == .used else {
+      obstacle = "Provider \(provider) charges for all booked hours, so rent there for a fixed time."
+      return
+    }
+    guard terms.durationMs == span.milliseconds else {
+      obstacle = "Provider \(provider) sells no lease that is short enough for your limit."
+      return
+    }
+    let cause =
+      switch span.limit {
+      case .duration: "you have asked for no more"
+      case .budget: "by then it has cost your limit"
+      case .freeHours: "the provider's free hours end then"
+      case .cover: "your credit and payments at this provider cover no more"
+      }
+    let length = DurationText.format(milliseconds: terms.durationMs)
+    notes.insert("It runs until you end it, but for at most \(length), because \(cause).", at: 0)
+  }
+}

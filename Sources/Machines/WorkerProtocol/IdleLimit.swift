@@ -1,0 +1,41 @@
+/// How a lease asks its provider to end it when it is idle while the renter's node is off.
+public enum IdleLimit {
+  /// The allowed limits, in milliseconds.
+  public static let allowedMs: ClosedRange<Int64> = 60_000...30 * 86_400_000
+  /// The note with which either party ends an idle lease.
+  public static let endNote: String = "it was idle"
+  /// The variable in a lease's setup that has the limit in milliseconds. Providers of earlier versions ignore it.
+  static let variable: String = "P2PNODE_STOP_IDLE_MS"
+}
+
+extension LeaseSetupDocument {
+  /// After how long without use the lease is to end; nil if it has no valid limit.
+  public var idleLimitMs: Int64? {
+    get {
+      let limitMs = environment?[IdleLimit.variable].flatMap { Int64($0) }
+      return limitMs.flatMap { IdleLimit.allowedMs.contains($0) ? $0 : nil }
+    }
+    set {
+      var variables = environment ?? [:]
+      variables[IdleLimit.variable] = newValue.map { "\($0)" }
+      environment = variables.isEmpty ? nil : variables
+    }
+  }
+}
+
+/// What the programs in a container have done since it started. Only the change between two readings means anything.
+public struct ContainerActivity: Codable, Hashable, Sendable {
+  /// The shells, commands and copies that are open over ssh. A tunnel is none.
+  public var logins: Int64 = 0
+  /// Processor time, in milliseconds.
+  public var processorMs: Int64 = 0
+  /// What they have read from and written to disks.
+  public var diskBytes: Int64 = 0
+  /// What they have exchanged with other machines.
+  public var networkBytes: Int64 = 0
+  /// What has passed through the ssh server, including tunnels.
+  public var sshBytes: Int64 = 0
+
+  /// No activity.
+  public init() {}
+}

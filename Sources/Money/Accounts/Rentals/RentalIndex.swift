@@ -1,0 +1,37 @@
+import Leases
+import Market
+import NodeCrypto
+import Settlement
+
+/// Which leases belong to one rental. Leases are forgotten after a week, but a rental can run for longer, so this
+/// index forgets nothing. It is rebuilt from the stored leases at each start.
+struct RentalIndex: Sendable {
+  /// The leases of the rentals that have been extended.
+  private(set) var trades: SortedTrades = SortedTrades()
+  /// The id of each such lease's rental, which is that of its first lease.
+  private var rentalIDs: [TradeID: TradeID] = [:]
+  /// The leases of each rental, in the order of their starts.
+  private var salesByRental: [TradeID: [Sale]] = [:]
+
+  func rentalID(of trade: TradeID) -> TradeID { rentalIDs[trade] ?? trade }
+
+  /// The leases of a lease's rental; nil if it has never been extended.
+  func sales(with trade: TradeID) -> [Sale]? { salesByRental[rentalID(of: trade)] }
+
+  /// Adds an extension to the rental of the lease that it continues. After a restore, it may bring extensions of its own.
+  mutating func join(_ next: Sale, after former: Sale) {
+    guard rentalID(of: next.trade) == next.trade, former.canGoOn(in: next) else { return }
+    let rental = rentalID(of: former.trade)
+    let joining = salesByRental.removeValue(forKey: next.trade) ?? [next]
+    var sales = salesByRental.removeValue(forKey: rental) ?? [former]
+    for sale in joining {
+      let earlier = sales.lastIndex { ($0.terms.start, $0.trade) < (sale.terms.start, sale.trade) }
+      sales.insert(sale, at: (earlier ?? 0) + 1)
+    }
+    salesByRental[rental] = sales
+    for sale in [former] + joining {
+      rentalIDs[sale.trade] = rental
+      trades.insert(sale.trade)
+    }
+  }
+}

@@ -1,0 +1,33 @@
+import Accounts
+import Leases
+import Market
+import NodeAPI
+import NodeCrypto
+import Settlement
+
+extension RentalDocument {
+  /// - Parameter document: makes the document of one of its leases.
+  package init(_ rental: Rental, host: String, in ledger: LedgerCore, now: Timestamp, document: (Sale) -> LeaseDocument)
+  {
+    self.init(of: document(rental.current.sale))
+    self.host = host
+    id = rental.first.trade.hex
+    leases = rental.parts.filter { ledger.sales[$0.trade] != nil }.map(\.trade.hex)
+    upcoming = rental.upcoming.map(\.trade.hex)
+    extensions = rental.parts.dropFirst().count { !$0.hasFailed }
+    startMs = rental.first.sale.terms.start.milliseconds
+    endMs = rental.end.milliseconds
+    billedMicros = rental.bill.billedMicros
+    claimedMicros = rental.bill.claimedMicros
+    gpuSeconds = rental.bill.gpuSeconds
+    costMicros = rental.bill.costMicros
+    maximumMicros = rental.bill.maximumMicros
+    isCostFinal = rental.bill.isFinal ? true : nil
+
+    var wording = RentalConditions(of: self, nowMs: now.milliseconds)
+    wording.strandedFiles = rental.strandedFiles.map { document($0.sale) }
+    wording.failedExtension = rental.failedExtension.map { document($0.sale) }
+    wording.restartMs = rental.restart?.sale.terms.start.milliseconds
+    conditions = wording.all
+  }
+}
