@@ -51,6 +51,7 @@ struct LeaseCommandTests {
 
   @Test("a check that finds a problem fails, and the load is shown for each GPU")
   func looking() async {
+    give(FakeNode.lease(.ready))
     let check = await interpreter().run(line: "lease abab check")
     #expect(!check.isSuccess && check.output.hasSuffix("1 GPUs; bought: 4"))
     #expect(await interpreter().run(line: "lease abab load").output.hasSuffix("GPU-1  87 %"))
@@ -61,7 +62,7 @@ struct LeaseCommandTests {
     give(FakeNode.lease(.ready))
     #expect(!(await interpreter { _ in false }.run(line: "end abab")).isSuccess)
     #expect(!node.requests.contains { $0.hasPrefix("end") })
-    #expect(await interpreter { $0.contains("End it?") }.run(line: "end abab it broke").output.contains("it broke"))
+    #expect(await interpreter { $0.contains("End it?") }.run(line: "end abab it broke").output.contains("It broke"))
     #expect(await interpreter().run(line: "end abab").isSuccess)
   }
 
@@ -87,6 +88,7 @@ struct LeaseCommandTests {
 
   @Test("the log keeps its lines, and nothing in it moves the cursor")
   func log() async {
+    give(FakeNode.lease(.ready))
     #expect(await interpreter().run(line: "lease abab log").output == "epoch  1\n\u{FFFD}[31mred")
   }
 

@@ -15,13 +15,13 @@ extension ContainerTests {
         let secret = try await renter.client.call(API.createToken, body: TokenRequest(spendMicros: 20_000_000)).secret
         func member(_ words: String...) async throws -> FinishedCommand {
           let result = try await NodeBinary.run(
-            words + ["--data", renter.directory], environment: ["P2PNODE_TOKEN": secret ?? ""])
-          guard result.isSuccess else { throw UnexpectedResult(command: words, result: result) }
+            [words[0], "--data", renter.directory] + words.dropFirst(), environment: ["P2PNODE_TOKEN": secret ?? ""])
+          guard result.exit == .status(0) else { throw UnexpectedResult(command: words, result: result) }
           return result
         }
         let name = try await member("rent", "h100", "--for", "30s", "--yes", "--detach").output
           .trimmingCharacters(in: .newlines)
-        try #require(try await renter.command("extend", name, "5m").isSuccess)
+        try #require(try await renter.command("extend", name, "5m").exit == .status(0))
         _ = try await member("extend", name, "5m")
         _ = try await member("extend", name, "5m")
         let booked = try await renter.client.call(API.rental, name)
@@ -68,7 +68,7 @@ extension ContainerTests {
         #expect(refused.error.contains("no machine became free in time: no such machine is free now"), "\(refused)")
 
         async let waiting = scene.rent("h100", "--at-most", "1", "--stop-idle", "1m", "--wait", "2m")
-        try #require(try await renter.command("end", blocker.name).isSuccess)
+        try #require(try await renter.command("end", blocker.name).exit == .status(0))
         let lease = try await waiting
         #expect(lease.totalMicros == 1_000_000 && lease.endMs - lease.startMs == 1_800_000)
         let plan = try await renter.command("rent", "h100", "--at-most", "100", "--dry-run").output
@@ -90,7 +90,7 @@ extension ContainerTests {
     private func checkActivity(of lease: LeaseDocument, in scene: RentalScene) async throws {
       let tools = "/run/p2pnode/tools"
       let read = "\(tools)/ld.so --library-path \(tools)/lib \(tools)/p2pnode inside --activity"
-      let work = "dd if=/dev/urandom of=/workspace/data bs=1M count=30 2> /dev/null; head -c 9000 /dev/zero >&2"
+      let work = "dd if=/dev/urandom of=/workspace/data bs=1M count=30 2> /dev/null; head -c 9000 /dev/zero"
       let before: ContainerActivity = try WorkerJSON.decode(from: Array(await scene.shell(lease, read).utf8))
       _ = try await scene.shell(lease, work)
       let after: ContainerActivity = try WorkerJSON.decode(from: Array(await scene.shell(lease, read).utf8))

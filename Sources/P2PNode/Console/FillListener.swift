@@ -47,7 +47,7 @@ actor FillListener {
       feed.note(lease)
       // A node of an earlier version has no rentals.
       if lease.rental == nil {
-        await tell(RentalDocument(of: lease, nowMs: CommandInterpreter.systemClock().milliseconds))
+        await tell(RentalDocument(of: lease, nowMs: interpreter.now.milliseconds))
       }
     case .rental(let rental): await tell(rental)
     case .account(let account):

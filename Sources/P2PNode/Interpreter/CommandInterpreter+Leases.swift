@@ -44,7 +44,10 @@ extension CommandInterpreter {
   /// A lease for programs, and its whole rental for people.
   func show(_ lease: LeaseDocument, _ text: DocumentText) async throws -> CommandResult {
     if case .json = format { return show(lease) { _ in "" } }
-    return try await self.lease(named: lease.id, text)
+    let rental =
+      try await lease.rental == nil
+      ? RentalDocument(of: lease, nowMs: now.milliseconds) : client.rental(named: lease.id)
+    return show(rental) { text.rental($0, login: login($0)) }
   }
 
   /// The command that opens a shell in a rental.

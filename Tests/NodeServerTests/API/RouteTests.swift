@@ -64,7 +64,8 @@ struct RouteTests {
       "POST purchases/plan", "POST purchases", "GET speeds", "GET templates", "GET leases/:id/load",
       "POST leases/:id/check", "GET leases/:id/ssh", "GET jobs", "POST jobs/:id/stop", "GET jobs/:id/log",
       "GET jobs/:id/results", "GET jobs/:id/result", "POST commands", "POST commands/:id", "DELETE commands/:id",
-      "PUT commands/:id/upload",
+      "PUT commands/:id/upload", "GET rentals", "GET rentals/:id", "GET rentals/:id/login", "PUT rentals/:id/setup",
+      "GET rentals/:id/end", "POST rentals/:id/end",
     ]
     #expect(open.sorted() == expected.sorted())
   }

@@ -13,6 +13,8 @@ package struct ProviderListing: Sendable {
     package var terms: ProfileTerms
     /// Nil while the worker has not said what it runs. The profile then keeps what it has.
     package var traits: Set<ProfileTerms.Trait>?
+    /// Nil keeps what the profile says, since a worker tells this only after its trial lease.
+    package var reportsActivity: Bool?
     /// Whether the node is known to sell. One that only rents publishes no terms.
     var isProvider: Bool
     var name: String?
@@ -23,7 +25,8 @@ package struct ProviderListing: Sendable {
       guard isProvider || profile.terms != nil else { return }
       let formerTraits = profile.terms?.traits ?? []
       profile.terms = terms
-      profile.terms?.traits = traits ?? formerTraits
+      profile.terms?.traits = (traits ?? formerTraits).subtracting([.reportsActivity])
+      if reportsActivity ?? formerTraits.contains(.reportsActivity) { profile.terms?.traits.insert(.reportsActivity) }
     }
   }
 
@@ -52,8 +55,8 @@ package struct ProviderListing: Sendable {
     change.name = declared.name
     if machine.isKnown || !policy.hasWorker {
       change.traits = machine.cluster == nil ? [] : [.pauseRestarts, .connectsLeases]
-      if machine.reportsActivity { change.traits?.insert(.reportsActivity) }
     }
+    change.reportsActivity = machine.reportsActivity
     guard change != last else { return nil }
     last = change
     return change

@@ -37,10 +37,10 @@ package struct WorkerMachine: Sendable {
   /// What leases on a single machine get. It outlasts a restart of the worker, which reports it only after its first
   /// check.
   package private(set) var specification: MachineSpecification?
-  /// Whether the worker says what the programs in a container do. The worker of a cluster does that for all its machines.
-  package var reportsActivity: Bool {
-    let specifications = cluster?.values.map(\.status.specification) ?? [specification]
-    return specifications.contains { $0?.reportsActivity == true }
+  /// Whether the worker says what the programs in a container do; nil until it has described a machine.
+  package var reportsActivity: Bool? {
+    let described = cluster?.values.compactMap(\.status.specification).first ?? specification
+    return described.map { $0.reportsActivity == true }
   }
   /// Whether the worker is too old to report a specification.
   private(set) var isUnmeasured = false
