@@ -21,6 +21,17 @@ struct ProviderTextTests {
     return row.split(separator: /\s{2,}/).map(String.init)
   }
 
+  @Test("a provider's own instructions are called an arrangement")
+  func arrangement() {
+    let offer = orderDocument {
+      $0.machine = machine
+      $0.terms = terms
+      $0.terms?.payments = ["other"]
+    }
+    let shown = narrow.book(BookDocument(gpuClass: "h100-sxm-80g", offers: [offer], bids: []))
+    #expect(shown.contains("accepts payment by arrangement"))
+  }
+
   @Test("a book marks declared and unknown figures, and names providers without a profile")
   func book() {
     let known = orderDocument {

@@ -202,6 +202,8 @@ extension NodeProcessTests {
           try await payer.document("pay", payee.id(), "10", "by", "bank") as BillDocument
         }
         #expect(bill.sent == "10.00 USD" && bill.destination?.contains(iban) == true)
+        let printed = try await payer.command("pay", payee.id(), "10", "by", "bank").output
+        #expect(printed.contains("10.00 by bank") && !printed.contains("or by"), "\(printed)")
         try await payer.pay(bill, to: payee)
         try await payer.account("it is final") { $0.agreed.netMicros == 10_000_000 }
       }

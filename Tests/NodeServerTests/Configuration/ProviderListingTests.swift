@@ -59,6 +59,16 @@ struct ProviderListingTests {
     #expect(published.measured == [.cores, .memory, .disk, .driver] && published.images == Self.specification.images)
   }
 
+  @Test("a bank account in the market's currency is listed as bank")
+  mutating func bankTransfer() {
+    var transfer = PaymentMethod(.other, address: "routing 021000021, account 1234567", currency: "USD")
+    transfer.holder = "Example Inc"
+    policy.methods = [transfer]
+    report(.ready, Self.specification)
+    publish()
+    #expect(profile.terms?.paymentKinds == [.bank])
+  }
+
   @Test("a restart of the worker or of the node changes nothing")
   mutating func restarts() throws {
     report(.ready, Self.specification)

@@ -39,6 +39,21 @@ public struct PaymentMethod: Hashable, Sendable {
   /// Whether the money goes to a bank account, in whichever currency.
   public var isBankTransfer: Bool { kind == .bank || (kind == .other && !holder.isEmpty) }
 
+  /// The IBAN of the bank account, without spaces; nil for an account without one, and for any other method.
+  public var iban: String? {
+    guard isBankTransfer, let iban = Self.apparentIBAN(in: address) else { return nil }
+    return Self.isAddress(iban, of: .bank) ? iban : nil
+  }
+
+  /// The IBAN that a description of an account consists of, without spaces. Its check digits may be wrong.
+  public static func apparentIBAN(in text: String) -> String? {
+    let match = text.uppercased().wholeMatch(of: /(?:IBAN +)?([A-Z]{2}[0-9]{2}[A-Z0-9 ]+)/)
+    return match.map { String($0.1).filter { !$0.isWhitespace } }
+  }
+
+  /// Whether both methods name the same IBAN, in whichever currencies.
+  public func hasSameIBAN(as other: PaymentMethod) -> Bool { iban != nil && iban == other.iban }
+
   /// Everything that decides where the money goes and what it is.
   public var destination: String {
     kind == .token

@@ -30,6 +30,7 @@ extension AccountCore {
     document.doubt = doubt(about: node)?.text(about: node)
     guard let stated = conditions(of: node) else { return document }
     document.ways = stated.methods.map { "\($0.kind)" }
+    document.methods = PaymentChoices(stated.methods, currency: currency).names
     document.name = stated.business.name.isEmpty ? nil : stated.business.name
     var credit = CreditDocument(
       limitMicros: stated.limitMicros, pauseAfterMs: stated.pauseAfterMilliseconds,

@@ -80,7 +80,7 @@ package struct ProviderListing: Sendable {
     let hasCredit = strangers == .any
     return ProfileTerms(
       requiresCover: !hasCredit, creditMicros: hasCredit ? policy.strangerMicros : 0, earlyEnd: policy.earlyEnd,
-      paymentKinds: Set(policy.methods.map { ProfileTerms.PaymentKind($0.kind) }))
+      paymentKinds: Set(policy.methods.map { ProfileTerms.PaymentKind($0) }))
   }
 }
 
@@ -111,13 +111,13 @@ extension MachineProfile {
 }
 
 extension ProfileTerms.PaymentKind {
-  fileprivate init(_ kind: PaymentMethod.Kind) {
-    switch kind {
+  fileprivate init(_ method: PaymentMethod) {
+    switch method.kind {
     case .bitcoin: self = .bitcoin
     case .lightning: self = .lightning
     case .token: self = .token
     case .bank: self = .bank
-    case .other: self = .other
+    case .other: self = method.isBankTransfer ? .bank : .other
     }
   }
 }

@@ -16,6 +16,8 @@ public struct AccountDocument: Codable, Hashable, Sendable {
   public var credit: CreditDocument?
   /// The ways in which it takes money; nil until it has said so.
   public var ways: [String]?
+  /// The same for a payer to choose from: a bank account is listed once, as `bank`.
+  public var methods: [String]?
   /// Whether this node makes new sales to it.
   public var sells: Bool
   /// Whether this node makes new purchases from it.

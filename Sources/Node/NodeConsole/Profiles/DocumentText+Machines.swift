@@ -36,7 +36,8 @@ extension DocumentText {
     if let fee = terms.resaleFeeBasisPoints {
       parts.append("allows resale for a fee of \(Decimal.percent(basisPoints: fee))")
     }
-    if !terms.payments.isEmpty { parts.append("accepts " + terms.payments.joined(separator: ", ")) }
+    let payments = terms.payments.map { $0 == "other" ? "payment by arrangement" : $0 }
+    if !payments.isEmpty { parts.append("accepts " + payments.joined(separator: ", ")) }
     return parts.joined(separator: "; ")
   }
 }

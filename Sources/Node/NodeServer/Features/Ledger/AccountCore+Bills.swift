@@ -8,11 +8,11 @@ import Records
 /// The payer's side: from a request to a payment, and to the bill that shows how to make it.
 extension AccountCore {
   func bill(_ payee: NodeID, _ request: PaymentRequest, now: Timestamp) throws -> BillDocument {
-    let offered = conditions(of: payee)?.methods ?? []
+    let choices = PaymentChoices(conditions(of: payee)?.methods ?? [], currency: currency)
     let used = methodsUsed(toPay: payee)
     var completed = request
     completed.amountMicros = try request.amountMicros ?? amountOwed(to: payee, now: now)
-    completed.way = request.way ?? preferredMethod(among: offered, lastUsed: used.last).map { "\($0.kind)" }
+    completed.way = request.way ?? choices.preferredMethod(lastUsed: used.last).map(choices.name(of:))
 
     // Cash has no fractions of a cent either. What goes by bank or token is rounded in its own currency.
     let isByHand = completed.way == nil || completed.way == "\(PaymentMethod.Kind.other)"
@@ -22,12 +22,11 @@ extension AccountCore {
     let payment = try payment(with: payee, completed, now: now)
     completed.amountMicros = payment.micros
     completed.reference = payment.reference
-    completed.way = payment.method.map { "\($0.kind)" } ?? completed.way
+    completed.way = payment.method.map(choices.name(of:)) ?? completed.way
     completed.address = payment.method?.address
     completed.rateMicros = payment.method?.rate?.micros
     completed.rateSource = payment.method?.rate?.source
-    var bill = BillDocument(
-      node: payee.hex, payment: completed, amountMicros: payment.micros, ways: offered.map { "\($0.kind)" })
+    var bill = BillDocument(node: payee.hex, payment: completed, amountMicros: payment.micros, ways: choices.names)
     guard let method = payment.method else { return bill }
 
     if let fault = method.addressFault {
@@ -40,7 +39,8 @@ extension AccountCore {
     if let date = method.rate?.staleDate(now: now) {
       bill.warnings = ["The rate is from \(date) and may be out of date. Check it before you pay."]
     }
-    let isKnownDestination = request.address != nil || used.contains { $0.destination == method.destination }
+    let wasPaidBefore = used.contains { $0.destination == method.destination || $0.hasSameIBAN(as: method) }
+    let isKnownDestination = request.address != nil || wasPaidBefore
     if let last = used.last, !isKnownDestination {
       bill.formerDestination = last.destination
     } else {
@@ -74,8 +74,9 @@ extension AccountCore {
     }
 
     let stated = conditions(of: other)
-    guard let stated, var method = chosenMethod(among: stated.methods, by: request) else {
-      let names = (stated?.methods ?? []).map { "\($0.kind)" }.joined(separator: ", ")
+    let choices = PaymentChoices(stated?.methods ?? [], currency: currency)
+    guard let stated, var method = choices.method(named: name, hasRate: request.rateMicros != nil) else {
+      let names = choices.names.joined(separator: ", ")
       guard !names.isEmpty else { throw Problem.badRequest("\(other.short()) has not set up any payment method") }
       throw Problem.badRequest("the payment method is \"\(name.excerpt)\"; allowed: \(names)")
     }
@@ -110,24 +111,6 @@ extension AccountCore {
     let outgoing = payments.filter { !journal.isIncoming($0) && $0.kind != .correction && $0.paymentHash == nil }
     return outgoing.sorted { $0.time < $1.time }.compactMap(\.method)
   }
-
-  /// The method for a request that names none. One with a wrong address comes last, so that the bill can say so.
-  private func preferredMethod(among offered: [PaymentMethod], lastUsed: PaymentMethod?) -> PaymentMethod? {
-    let usable = offered.filter { $0.addressFault == nil }
-    if let asBefore = usable.first(where: { $0.kind == lastUsed?.kind }) { return asBefore }
-    let priced = usable.first(where: isPriced)
-    return priced ?? usable.first ?? offered.first
-  }
-
-  /// The method that a request names. `bank` also means an account that is not in euros, if only that can be billed.
-  private func chosenMethod(among offered: [PaymentMethod], by request: PaymentRequest) -> PaymentMethod? {
-    let named = offered.first { "\($0.kind)" == request.way }
-    if let named, isPriced(named) || request.rateMicros != nil { return named }
-    guard request.way == "\(PaymentMethod.Kind.bank)" else { return named }
-    return offered.first { $0.isBankTransfer && isPriced($0) } ?? named
-  }
-
-  private func isPriced(_ method: PaymentMethod) -> Bool { method.rate != nil || method.currency == currency }
 
   /// The payee's rate, unless the request states another.
   private func rate(of method: PaymentMethod, _ request: PaymentRequest) throws -> Rate {

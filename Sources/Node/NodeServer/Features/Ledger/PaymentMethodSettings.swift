@@ -35,8 +35,7 @@ struct PaymentMethodSettings {
 
   /// Any line describes an account, but one that looks like an IBAN needs the right check digits.
   private static func account(_ text: String) -> String? {
-    let iban = text.uppercased().wholeMatch(of: /(?:IBAN +)?([A-Z]{2}[0-9]{2}[A-Z0-9 ]+)/).map { String($0.1) }
-    guard iban.map({ address($0, of: .bank) != nil }) ?? true else { return nil }
+    if let iban = PaymentMethod.apparentIBAN(in: text), !PaymentMethod.isAddress(iban, of: .bank) { return nil }
     return address(text, of: .other)
   }
 

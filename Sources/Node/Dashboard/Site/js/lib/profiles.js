@@ -48,7 +48,7 @@ export function providerTermsText(terms, currency) {
     micros(terms.credit_micros) > 0n ? `${formatMicros(terms.credit_micros)} ${currency} credit` : "no credit",
     terms.requires_cover && `the whole lease must be covered by credit or paid in advance${terms.takes_lightning ? ", except with Lightning" : ""}`,
     EARLY_ENDS[terms.early_end],
-    terms.payments.length > 0 && `accepts ${terms.payments.join(", ")}`,
+    terms.payments.length > 0 && `accepts ${terms.payments.map((name) => (name === "other" ? "payment by arrangement" : name)).join(", ")}`,
     terms.deposit_chain && `takes deposits on ${terms.deposit_chain}`,
     terms.takes_lightning && "takes Lightning as you go",
     terms.unattended_keep_ms && `keeps the files of an unattended lease for ${duration(terms.unattended_keep_ms)}`,

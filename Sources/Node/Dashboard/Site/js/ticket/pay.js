@@ -21,9 +21,9 @@ async function fetchBill(path, request) {
 }
 
 /** Asks how much to pay and by which method, then shows the bill. */
-export async function pay({ node, currency, ways = [] }, suggestedMicros) {
+export async function pay({ node, currency, methods = [] }, suggestedMicros) {
   const [amount, rate, source] = [number({ value: suggestedMicros && centsText(suggestedMicros) }), number(), word({ maxlength: 80 })];
-  const way = select([["", "Default"], ...ways.map((name) => [name, name])]);
+  const way = select([["", "Default"], ...methods.map((name) => [name, name])]);
   const title = `Pay ${shortID(node)}`;
   const path = `accounts/${node}/bill`;
   let bill = await ask({
