@@ -176,6 +176,7 @@ struct IssuingTests {
     let longest = String(repeating: "x", count: InvoiceParty.maximumTextBytes)
     let details = BusinessDetails(name: longest, address: longest, country: Country("DE"), taxID: longest)
     seller.settings.seller = details
+    seller.bankAccount = BankAccount(.details(longest), holder: String(longest.prefix(70)))
     seller.settings.note = String(repeating: "x", count: Invoice.maximumNoteBytes)
     seller.customer = Customer(node: seller.customer.node, stated: details)
     for index in Int64(0)..<5000 { seller.sell(seconds: 900, at: 2_000_000 + index % 1200 * 1000) }
@@ -183,7 +184,7 @@ struct IssuingTests {
     for _ in 0..<300 { seller.adjust(by: 1_234_567, description: description) }
 
     let invoices = try seller.issue()
-    #expect(invoices.flatMap(\.lines).count == 1500)
+    #expect(invoices.flatMap(\.itemLines).count == 1500)
     #expect(invoices.map(\.number.sequence) == [1, 2, 3, 4, 5, 6])
     #expect(invoices.allSatisfy { $0.encoded().count <= 40_000 })
     #expect(abs(seller.invoicedCents * 10_000 - seller.sales.map(\.micros).reduce(0, +)) <= 10_000)

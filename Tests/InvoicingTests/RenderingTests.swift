@@ -74,6 +74,8 @@ struct RenderingTests {
       #expect(report.terms["BT-44"] == document.customer.name.replacing("\u{FFFF}", with: "\u{FFFD}"))
       #expect(report.terms["BT-109"] == "\(document.net)")
       #expect(report.terms["BT-112"] == "\(document.total)")
+      #expect(report.terms["BT-114"] == document.rounding?.description)
+      #expect(report.terms["BT-83"] == document.bankAccount.map { _ in "\(document.number)" })
       #expect(report.terms["BT-115"] == "\(document.due)")
     }
     #expect(reports[documents.count].violations.contains { $0.contains("BR-CO-15") })
@@ -83,7 +85,8 @@ struct RenderingTests {
     var seller = TestSeller()
     let details = BusinessDetails(name: hostileText, address: hostileText, country: Country("DE"), taxID: hostileText)
     seller.customer = Customer(node: seller.customer.node, stated: details)
-    seller.adjust(by: 1_000_000, description: hostileText)
+    seller.bankAccount = BankAccount(.details(hostileText), holder: hostileText)
+    seller.adjust(by: 590_000, description: hostileText)
     return try seller.issueOne()
   }
 
@@ -104,6 +107,7 @@ struct RenderingTests {
     var documents: [Invoice] = []
     for vary in variations {
       var seller = TestSeller()
+      seller.bankAccount = TestSeller.account
       vary(&seller)
       seller.sell(seconds: 1, at: 2_000_000)
       seller.sell(seconds: 123_457, at: 2_345_678, gpuClass: "a100")

@@ -8,11 +8,13 @@ struct TestSeller {
   static let october = month("2026-10")
   static let november = month("2026-11")
   static let december = month("2026-12")
+  static let account: BankAccount = BankAccount(.iban("DE89370400440532013000"), holder: "Rechenwerk GmbH")
 
   var settings = InvoiceSettings()
   var node = key(0x11)
   var customer = TestSeller.customer(in: "DE", taxID: "DE811907980")
   var currency = "USD"
+  var bankAccount: BankAccount?
   var otherSeries: Set<String> = []
   var today = december.firstDay.adding(days: 4)
   var sales: [BillableItem] = []
@@ -42,7 +44,7 @@ struct TestSeller {
   }
 
   /// The sum of the issued totals, with credit notes subtracted.
-  var invoicedCents: Int64 { issued.reduce(0) { $0 + $1.kind.sign * $1.total.count } }
+  var invoicedCents: Int64 { issued.reduce(0) { $0 + $1.kind.sign * $1.roundedTotal.count } }
 
   mutating func sell(seconds: Int64, at priceMicros: Int64, in month: Month = november, gpuClass: String = "h100") {
     let price = Price(micros: priceMicros)
@@ -79,7 +81,7 @@ struct TestSeller {
 
   private func issuer() throws -> InvoiceIssuer {
     try InvoiceIssuer(
-      settings: settings, seller: node, customer: customer, currency: currency, history: history,
-      otherSeries: otherSeries, today: today)
+      settings: settings, seller: node, customer: customer, currency: currency, bankAccount: bankAccount,
+      history: history, otherSeries: otherSeries, today: today)
   }
 }

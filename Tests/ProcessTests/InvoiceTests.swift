@@ -7,6 +7,8 @@ import Testing
 /// A German seller without a worker, and a French business that has bought from it and admitted a debt of 11.90 USD.
 private struct SellerAndCustomer {
   static let sellerSettings = """
+    pay:
+      transfer: {account: IBAN DE89 3704 0044 0532 0130 00, holder: Rechenwerk GmbH}
     invoice:
       name: Rechenwerk GmbH
       address: Hafenstraße 1, Hamburg
@@ -118,6 +120,7 @@ extension NodeProcessTests {
         #expect(invoice.amounts.totalCents == 1190 && invoice.amounts.taxCents == 0)
         let files = try await pair.files(at: pair.seller)
         #expect(files.count == 2 && files.allSatisfy { $0.contains("Reverse charge") && $0.contains("&lt;Fils&gt;") })
+        #expect(files.allSatisfy { $0.contains(">DE89370400440532013000<") })
 
         try await pair.waitUntilCustomerHas(1)
         #expect(try await pair.files(at: pair.customer) == files)

@@ -92,8 +92,8 @@ extension AccountCore {
       // The record also has the invoices that are still being written, whose numbers are taken.
       let issuer = try InvoiceIssuer(
         settings: policy.invoicing, seller: own, customer: customer(node), currency: currency,
-        history: history(of: account.record.invoices, by: .own), otherSeries: otherSeries,
-        today: CalendarDate(of: now))
+        bankAccount: bankAccountForInvoices, history: history(of: account.record.invoices, by: .own),
+        otherSeries: otherSeries, today: CalendarDate(of: now))
       switch order {
       case .month(let month, let mode):
         return try issuer.invoices(for: month, sales: billableItems(of: node), mode: mode)
@@ -111,6 +111,13 @@ extension AccountCore {
       accounts[node]?.add(.invoice(invoice.signed(by: identity, network: network)), isOwn: true)
     }
     proceed(node, now: now, into: &effects)
+  }
+
+  /// An invoice is in the market's currency, so an account that takes it comes first.
+  private var bankAccountForInvoices: BankAccount? {
+    let transfers = policy.methods.filter(\.isBankTransfer)
+    guard let method = transfers.first(where: { $0.currency == currency }) ?? transfers.first else { return nil }
+    return BankAccount(method.iban.map { .iban($0) } ?? .details(method.address), holder: method.holder)
   }
 
   private func side(of invoice: Invoice) -> AccountSide { ownKeys.contains(invoice.seller.node) ? .own : .other }

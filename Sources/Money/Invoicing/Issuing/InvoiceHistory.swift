@@ -67,9 +67,27 @@ public struct InvoiceHistory: Sendable {
   /// The billed amounts minus the totals that they were rounded to, in micro-units. The next document makes up for it.
   var roundingCarryMicros: Int64 {
     let carry = invoices.reduce(Int128(0)) { carry, invoice in
-      carry + Int128(invoice.kind.sign) * (Int128(invoice.ledgerMicros) - invoice.total.micros)
+      carry + Int128(invoice.kind.sign) * (Int128(invoice.ledgerMicros) - invoice.roundedTotal.micros)
     }
     return Int64(clamping: carry)
+  }
+
+  /// The part of the billed amounts that is neither paid nor credited, in micro-units. Payments settle what was billed
+  /// earlier first.
+  ///
+  /// - Parameter paidMicros: what the customer has paid of the sales on each line.
+  func openMicros(paid paidMicros: [LineKey: Int128]) -> Int64 {
+    var billedMicros: [LineKey: Int128] = [:]
+    for invoice in invoices {
+      for line in invoice.lines {
+        billedMicros[LineKey(month: line.month, item: line.item), default: 0] +=
+          Int128(invoice.kind.sign * line.ledgerMicros)
+      }
+    }
+    let open = billedMicros.reduce(Int128(0)) { sum, billed in
+      sum + billed.value - min(max(0, billed.value), paidMicros[billed.key] ?? 0)
+    }
+    return Int64(clamping: open)
   }
 
   /// The number after the last one; nil if a new series has to begin.

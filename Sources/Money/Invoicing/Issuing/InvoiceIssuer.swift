@@ -18,23 +18,25 @@ public struct InvoiceIssuer: Sendable {
   private let seller: NodeID
   private let customer: Customer
   private let currency: String
+  private let bankAccount: BankAccount?
   private let today: CalendarDate
   private let firstNumber: InvoiceNumber
   private var history: InvoiceHistory
-  /// What the customer has not paid of the sales on each line.
-  private var dueMicros: [LineKey: Int128] = [:]
+  /// What the customer has paid of the sales on each line.
+  private var paidMicros: [LineKey: Int128] = [:]
 
   /// An issuer that continues a customer's history.
   ///
   /// - Parameters:
   ///   - seller: the seller's present key, which will sign the documents.
   ///   - currency: the market's currency.
+  ///   - bankAccount: the seller's account, for the invoices that have an amount due.
   ///   - history: everything that the seller has issued to this customer, under any of their keys.
   ///   - otherSeries: the number series of the seller's other customers, which a new series must differ from.
   /// - Throws: if the history has a gap, or a date after today.
   public init(
-    settings: InvoiceSettings, seller: NodeID, customer: Customer, currency: String, history: InvoiceHistory,
-    otherSeries: Set<String>, today: CalendarDate
+    settings: InvoiceSettings, seller: NodeID, customer: Customer, currency: String, bankAccount: BankAccount? = nil,
+    history: InvoiceHistory, otherSeries: Set<String>, today: CalendarDate
   ) throws(InvoicingError) {
     if let gap = history.firstGap { throw .missingInvoice(gap) }
     if let latest = history.invoices.last?.issueDate, latest > today {
@@ -44,6 +46,7 @@ public struct InvoiceIssuer: Sendable {
     self.seller = seller
     self.customer = customer
     self.currency = currency
+    self.bankAccount = bankAccount
     self.history = history
     self.today = today
 
@@ -70,8 +73,8 @@ public struct InvoiceIssuer: Sendable {
       item.month == month || (item.month < month && invoicedMonths.contains(item.month))
     }
     var issuer = self
-    for sale in sales {
-      issuer.dueMicros[LineKey(month: sale.month, item: sale.item), default: 0] += Int128(sale.dueMicros)
+    for sale in sales where sale.micros > sale.dueMicros {
+      issuer.paidMicros[LineKey(month: sale.month, item: sale.item), default: 0] += Int128(sale.micros - sale.dueMicros)
     }
     try issuer.bill(items.filter { $0.micros > 0 }, in: month)
     try issuer.credit(items.filter { $0.micros < 0 }, in: month)
@@ -130,15 +133,6 @@ public struct InvoiceIssuer: Sendable {
     }
   }
 
-  /// Payments settle what was billed earlier first, so whatever is unpaid of a line is due on this invoice.
-  private func paidPart(of invoice: Invoice) -> Cents {
-    let paidMicros = invoice.lines.reduce(Int64(0)) { sum, line in
-      let due = dueMicros[LineKey(month: line.month, item: line.item)] ?? 0
-      return sum + max(0, line.ledgerMicros - Int64(clamping: due))
-    }
-    return Cents(invoice.total.count.scaled(by: paidMicros, over: invoice.ledgerMicros))
-  }
-
   /// A document without lines that follows the present settings.
   private func draft(_ kind: Invoice.Kind, for month: Month) throws(InvoicingError) -> Invoice {
     let sellerParty = try settings.sellerParty(node: seller)
@@ -163,9 +157,46 @@ public struct InvoiceIssuer: Sendable {
   private func successor(of earlier: Invoice) -> Invoice {
     var document = earlier
     document.prepaid = nil
+    document.annotate(rounding: earlier.rounding, bankAccount: nil)
     document.seller.node = seller
     document.customer.node = customer.node
     return document
+  }
+
+  // MARK: Amounts
+
+  /// The document with its net amounts, and with what it asks the customer to pay.
+  ///
+  /// `pay` rounds a debt up to cents. The amount due is chosen so that all open documents together ask for the same.
+  private func priced(_ draft: Invoice) throws(InvoicingError) -> Invoice {
+    let ledgerMicros = try draft.lines.checkedLedgerMicros()
+    var extended = history
+    extended.append(draft)
+    let openBefore = history.openMicros(paid: paidMicros)
+    let openAfter = extended.openMicros(paid: paidMicros)
+
+    let change = Cents(roundingUp: openAfter) - amountAsked(forOpen: openBefore)
+    let due = Cents(openAfter == openBefore ? 0 : max(0, draft.kind.sign * change.count))
+    let hasPayment = draft.kind == .invoice && openAfter - openBefore < ledgerMicros
+    let billed = Cents(roundingUp: ledgerMicros + history.roundingCarryMicros)
+    let wantedTotal = hasPayment ? max(due, billed) : due
+
+    var document = draft
+    document.lines = try draft.lines.priced(tax: draft.tax, total: wantedTotal)
+    // A paid invoice has no rounding, so that released nodes show it as paid in full too.
+    let prepaid = due.count == 0 ? document.total : wantedTotal - due
+    let asksForPayment = draft.kind == .invoice && due.count > 0
+    document.annotate(rounding: due + prepaid - document.total, bankAccount: asksForPayment ? bankAccount : nil)
+    document.prepaid = prepaid
+    return document
+  }
+
+  /// What the documents so far still ask for, given the part of their amounts that is open.
+  private func amountAsked(forOpen openMicros: Int64) -> Cents {
+    let asked = Cents((openMicros - history.roundingCarryMicros).scaled(by: 1, over: Cents.microsPerCent))
+    guard !paidMicros.isEmpty else { return asked }
+    // A wallet pays exact amounts, which settles a document without what was added to round it.
+    return openMicros == 0 ? Cents(0) : min(asked, Cents(roundingUp: openMicros))
   }
 
   // MARK: Numbering
@@ -174,10 +205,8 @@ public struct InvoiceIssuer: Sendable {
   private mutating func append(_ items: [BillableItem], to template: Invoice) throws(InvoicingError) {
     for lines in items.map(InvoiceLine.init(billing:)).batched() {
       var document = template
-      let carryMicros = template.kind.sign * history.roundingCarryMicros
-      document.lines = try lines.priced(tax: template.tax, carryMicros: carryMicros)
-      if document.kind == .invoice { document.prepaid = paidPart(of: document) }
-      try append(document)
+      document.lines = lines
+      try append(priced(document))
     }
   }
 

@@ -16,19 +16,20 @@ extension InvoiceLine {
 }
 
 extension [InvoiceLine] {
-  /// The room for lines in one document. All other fields together take less than 3,000 bytes.
-  private static var maximumBytes: Int { Invoice.maximumBytes - 3000 }
+  /// The room for lines in one document. All other fields and the added lines together take less than 3,600 bytes.
+  private static var maximumBytes: Int { Invoice.maximumBytes - 3600 }
   /// What a line's tag, length and net amount add to its encoding, at most.
   private static var overheadBytes: Int { 10 }
 
-  /// The lines in batches that each fit in one document, along with a line for the prepaid amount.
+  /// The lines in batches that each fit in one document, along with the lines that say how to pay.
   func batched() -> [[InvoiceLine]] {
     var batches: [[InvoiceLine]] = []
     var batch: [InvoiceLine] = []
     var batchBytes = 0
     for line in self {
       let lineBytes = line.wire.encoded().count + Self.overheadBytes
-      let isFull = batch.count == Invoice.maximumLines - 1 || batchBytes + lineBytes > Self.maximumBytes
+      let hasMostLines = batch.count == Invoice.maximumLines - Invoice.maximumAddedLines
+      let isFull = hasMostLines || batchBytes + lineBytes > Self.maximumBytes
       if isFull, !batch.isEmpty {
         batches.append(batch)
         batch = []
@@ -40,17 +41,23 @@ extension [InvoiceLine] {
     return batch.isEmpty ? batches : batches + [batch]
   }
 
-  /// The lines with net amounts that, with tax added, come as close as possible to what the lines bill plus a carry.
-  ///
-  /// Prices include tax, but EN 16931 derives the tax from the net total. One more cent of net adds one or two cents to
-  /// the total, so some totals cannot be reached, and the nearest one is at most a cent away.
-  func priced(tax: TaxTreatment, carryMicros: Int64) throws(InvoicingError) -> [InvoiceLine] {
+  /// What the lines bill together, in micro-units with tax.
+  func checkedLedgerMicros() throws(InvoicingError) -> Int64 {
     let sum = reduce(Int128(0)) { $0 + Int128($1.ledgerMicros) }
     guard let ledgerMicros = Int64(exactly: sum), ledgerMicros <= Invoice.maximumMicros else {
       let allowed = "at most \(Decimal.format(micros: Invoice.maximumMicros))"
       throw .invalid(.field("the total", value: Decimal.format(micros: sum), allowed: allowed))
     }
-    let netTotal = Self.netTotal(nearest: Swift.max(0, ledgerMicros + carryMicros), tax: tax)
+    return ledgerMicros
+  }
+
+  /// The lines with net amounts that, with tax added, come as close as possible to a total.
+  ///
+  /// Prices include tax, but EN 16931 derives the tax from the net total. One more cent of net adds one or two cents to
+  /// the total, so some totals cannot be reached, and the nearest one is at most a cent away.
+  func priced(tax: TaxTreatment, total: Cents) throws(InvoicingError) -> [InvoiceLine] {
+    let ledgerMicros = try checkedLedgerMicros()
+    let netTotal = Self.netTotal(nearest: Int64(clamping: total.micros), tax: tax)
 
     // Rounding the running sum, not each line, makes the lines add up to the net total exactly.
     var runningMicros: Int64 = 0

@@ -1,7 +1,7 @@
 import Market
 
 /// An amount in hundredths of a currency's unit, as invoices state it.
-public struct Cents: Hashable, Sendable, CustomStringConvertible {
+public struct Cents: Hashable, Comparable, Sendable, CustomStringConvertible {
   static let microsPerCent: Int64 = 10_000
 
   /// The number of cents.
@@ -9,12 +9,23 @@ public struct Cents: Hashable, Sendable, CustomStringConvertible {
 
   init(_ count: Int64) { self.count = count }
 
+  /// Rounds away from zero, as bills and balances do.
+  init(roundingUp micros: Int64) {
+    let (whole, fraction) = micros.quotientAndRemainder(dividingBy: Self.microsPerCent)
+    count = whole + fraction.signum()
+  }
+
   /// The amount with exactly two decimals, such as `12.50`.
   public var description: String { Decimal.format(micros: micros) }
 
   var micros: Int128 { Int128(count) * Int128(Self.microsPerCent) }
 
   static func + (left: Self, right: Self) -> Self { Cents(left.count + right.count) }
+
+  static func - (left: Self, right: Self) -> Self { Cents(left.count - right.count) }
+
+  /// The smaller amount comes first.
+  public static func < (left: Self, right: Self) -> Bool { left.count < right.count }
 }
 
 extension Int64 {

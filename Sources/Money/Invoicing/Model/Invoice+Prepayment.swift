@@ -34,7 +34,7 @@ extension Invoice {
   }
 
   /// What was left to pay when the document was issued.
-  public var due: Cents { Cents(total.count - (prepaid?.count ?? 0)) }
+  public var due: Cents { roundedTotal - (prepaid ?? Cents(0)) }
 
   /// The note without the prepaid amount.
   var sellersNote: String {

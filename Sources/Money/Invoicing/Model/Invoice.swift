@@ -82,7 +82,9 @@ public struct Invoice: Signable {
   public var taxAmount: Cents { tax.amount(on: net) }
   /// The total with tax.
   public var total: Cents { net + taxAmount }
-  /// The part of the account that it bills, in micro-units with tax. ``total`` is this amount, rounded.
+  /// The total with its ``rounding``.
+  public var roundedTotal: Cents { total + (rounding ?? Cents(0)) }
+  /// The part of the account that it bills, in micro-units with tax. ``roundedTotal`` is this amount, rounded.
   public var ledgerMicros: Int64 { lines.reduce(0) { $0 + $1.ledgerMicros } }
 
   /// Whether it reverses an earlier document in full.

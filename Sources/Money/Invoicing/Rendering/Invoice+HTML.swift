@@ -36,6 +36,7 @@ extension Invoice {
       Markup("h1", text: title), Markup("div", ["class": "parties"], children: parties), factsTable, linesTable,
       totalsTable,
     ]
+    if let bankAccount { sections.append(paymentTable(for: bankAccount)) }
     sections += remarks.compactMap { $0 }.map { Markup("p", text: $0) }
     sections.append(footer)
     return """
@@ -79,7 +80,7 @@ extension Invoice {
 
   private var linesTable: Markup {
     let headings = ["Description", "Month", "Quantity", "Net unit price", "VAT", "Net (\(currency))"]
-    let rows = lines.map { line in
+    let rows = itemLines.map { line in
       let measure = line.measure(tax: tax)
       let quantity = measure.unit == .gpuHour ? "\(measure.quantity) GPU-h" : measure.quantity
       let cells = [line.itemName, "\(line.month)", quantity, measure.netUnitPrice, rateText, "\(line.net)"]
@@ -95,16 +96,31 @@ extension Invoice {
     let nationalTax = exchangeRate.map { rate in
       Self.labeledRow("VAT in \(rate.currency)", "\(rate.convert(taxAmount)) \(rate.currency)")
     }
+    let totalLabel = kind == .invoice || rounding != nil ? "Total" : "Total credited"
+    let dueLabel = kind == .invoice ? "Amount due" : "Amount credited"
+    let showsDue = prepaid != nil || rounding != nil
     return Markup(
       "table", ["class": "totals"],
       children: [
         Self.labeledRow("Net total", "\(net) \(currency)"),
         Self.labeledRow(taxLabel, "\(taxAmount) \(currency)"),
-        Self.labeledRow(kind == .invoice ? "Total" : "Total credited", "\(total) \(currency)", ["class": "total"]),
+        Self.labeledRow(totalLabel, "\(total) \(currency)", ["class": "total"]),
+        rounding.map { Self.labeledRow("Rounding", "\($0) \(currency)") },
         prepaid.map { Self.labeledRow("Already paid", "\($0) \(currency)") },
-        prepaid == nil ? nil : Self.labeledRow("Amount due", "\(due) \(currency)", ["class": "total"]),
+        showsDue ? Self.labeledRow(dueLabel, "\(due) \(currency)", ["class": "total"]) : nil,
         nationalTax,
       ])
+  }
+
+  private func paymentTable(for account: BankAccount) -> Markup {
+    let accountRow =
+      switch account.identifier {
+      case .iban(let iban): Self.labeledRow("Pay to IBAN", iban)
+      case .details(let details): Self.labeledRow("Pay to", details)
+      }
+    let holderRow = Self.labeledRow("Account holder", account.holder)
+    let referenceRow = Self.labeledRow("Payment reference", "\(number)")
+    return Markup("table", ["class": "facts"], children: [accountRow, holderRow, referenceRow])
   }
 
   private var footer: Markup {

@@ -29,7 +29,7 @@ extension Invoice {
 
   var paymentTermsText: String {
     switch kind {
-    case .invoice where prepaid == total: "Paid in full."
+    case .invoice where prepaid == roundedTotal: "Paid in full."
     case .invoice where prepaid != nil: "The amount due is payable by \(dueDate)."
     case .invoice: "Payable by \(dueDate). Payments already made to your account with the seller count toward it."
     case .creditNote: "The total is credited to your account with the seller."

@@ -13,7 +13,7 @@ extension Invoice {
       "xmlns:qdt": "urn:un:unece:uncefact:data:standard:QualifiedDataType:100",
     ]
     let guideline = ram("GuidelineSpecifiedDocumentContextParameter", [ram("ID", "urn:cen.eu:en16931:2017")])
-    let lineItems = lines.enumerated().map { lineItem($1, position: $0 + 1) }
+    let lineItems = itemLines.enumerated().map { lineItem($1, position: $0 + 1) }
     let root = Markup(
       "rsm:CrossIndustryInvoice", namespaces,
       children: [
@@ -93,14 +93,28 @@ extension Invoice {
     return ram(
       "ApplicableHeaderTradeSettlement",
       [
+        bankAccount == nil ? nil : ram("PaymentReference", "\(number)"),
         exchangeRate.map { ram("TaxCurrencyCode", $0.currency) },
         ram("InvoiceCurrencyCode", currency),
+        bankAccount.map(paymentMeans),
         taxBreakdown,
         billingPeriod(period),
         ram("SpecifiedTradePaymentTerms", [ram("Description", paymentTermsText), dueDateElement]),
         totals,
         relation.map { precedingInvoice($0.reference) },
       ])
+  }
+
+  private func paymentMeans(for account: BankAccount) -> Markup {
+    let holder = account.holder.isBlank ? nil : ram("AccountName", account.holder)
+    let fields: [Markup?] =
+      switch account.identifier {
+      case .iban(let iban): [ram("IBANID", iban), holder]
+      case .details(let details): [holder, ram("ProprietaryID", details)]
+      }
+    // UNTDID 4461: a credit transfer.
+    let typeCode = ram("TypeCode", "30")
+    return ram("SpecifiedTradeSettlementPaymentMeans", [typeCode, ram("PayeePartyCreditorFinancialAccount", fields)])
   }
 
   private var taxBreakdown: Markup {
@@ -131,6 +145,7 @@ extension Invoice {
         ram("TaxBasisTotalAmount", "\(net)"),
         Markup("ram:TaxTotalAmount", ["currencyID": currency], text: "\(taxAmount)"),
         nationalTax,
+        rounding.map { ram("RoundingAmount", "\($0)") },
         ram("GrandTotalAmount", "\(total)"),
         prepaid.map { ram("TotalPrepaidAmount", "\($0)") },
         ram("DuePayableAmount", "\(due)"),

@@ -16,7 +16,7 @@ public struct SalesInvoiceDocument: Codable, Hashable, Sendable {
     case received
   }
 
-  /// The figures of a document. They are never negative.
+  /// The figures of a document. Only the rounding can be negative.
   public struct Amounts: Codable, Hashable, Sendable {
     /// The currency's code.
     public var currency: String
@@ -26,6 +26,8 @@ public struct SalesInvoiceDocument: Codable, Hashable, Sendable {
     public var taxCents: Int64
     /// The total with tax.
     public var totalCents: Int64
+    /// The cent that is added to the total, or taken off, to give what is owed; nil if the total is that.
+    public var roundingCents: Int64?
     /// The part of the account that the document bills, before rounding.
     public var ledgerMicros: Int64
 

@@ -12,7 +12,7 @@ extension DocumentText {
     let uses = Dictionary(grouping: invoices, by: \.placeInSeries)
     for invoice in invoices {
       let party = "\(invoice.direction == .issued ? "to" : "from") \(invoice.name.prefix(24))"
-      let amounts = [invoice.amounts.netCents, invoice.amounts.taxCents, invoice.amounts.totalCents]
+      let amounts = [invoice.amounts.netCents, invoice.amounts.taxCents, invoice.roundedTotalCents]
       let sign: Int64 = invoice.kind == .invoice ? 1 : -1
       var row: [TextTable.Cell] = [.init(invoice.number, .cyan), .init(Self.short(invoice.id))]
       row += [.init(invoice.issueDate), .init(invoice.month), .init(party)]
@@ -55,7 +55,7 @@ extension DocumentText {
 
   /// The question that a person answers before an invoice is cancelled.
   public func cancellationQuestion(_ invoice: SalesInvoiceDocument) -> String {
-    let total = "\(Self.decimal(cents: invoice.amounts.totalCents)) \(invoice.amounts.currency)"
+    let total = "\(Self.decimal(cents: invoice.roundedTotalCents)) \(invoice.amounts.currency)"
     return TerminalText.clean("Cancel \(invoice.number) to \(invoice.name), for \(total)?")
   }
 
@@ -65,6 +65,8 @@ extension DocumentText {
 extension SalesInvoiceDocument {
   /// The same for two documents only if their seller has lost the first one and issued its number again.
   fileprivate var placeInSeries: [String] { [direction.rawValue, node, number] }
+
+  fileprivate var roundedTotalCents: Int64 { amounts.totalCents + (amounts.roundingCents ?? 0) }
 
   fileprivate var remark: String? {
     if isCancelled { return "cancelled" }

@@ -13,9 +13,10 @@ struct FiledInvoice: Sendable {
   let isCancelled: Bool
 
   var document: SalesInvoiceDocument {
-    let amounts = SalesInvoiceDocument.Amounts(
+    var amounts = SalesInvoiceDocument.Amounts(
       currency: invoice.currency, netCents: invoice.net.count, taxCents: invoice.taxAmount.count,
       totalCents: invoice.total.count, ledgerMicros: invoice.ledgerMicros)
+    amounts.roundingCents = invoice.rounding?.count
     let otherParty = seller == .own ? invoice.customer : invoice.seller
     var document = SalesInvoiceDocument(
       id: id.hex, number: "\(invoice.number)", kind: invoice.kind == .invoice ? .invoice : .creditNote,

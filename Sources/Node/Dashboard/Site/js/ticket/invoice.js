@@ -17,7 +17,8 @@ const MICROS_PER_CENT = 10000n;
 /** The total with its currency. A credit note's is negative. */
 export function totalText({ kind, amounts }) {
   const sign = kind === "invoice" ? 1n : -1n;
-  return `${formatMicros(sign * micros(amounts.total_cents) * MICROS_PER_CENT)} ${amounts.currency}`;
+  const cents = micros(amounts.total_cents) + micros(amounts.rounding_cents ?? 0);
+  return `${formatMicros(sign * cents * MICROS_PER_CENT)} ${amounts.currency}`;
 }
 
 /** Saves an invoice as `html` or `xml`. */
