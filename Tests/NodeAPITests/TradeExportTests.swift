@@ -157,6 +157,39 @@ struct TradeExportTests {
     ])
   func quoting(value: String, field: String) { #expect(IssuedText.csvField(value) == field) }
 
+  /// A purchase by a token that ended after ten minutes, and a later one that is not metered.
+  private func chargedExport() throws -> TradeExport {
+    var export = export([try receipt(noon), try receipt(noon + 1)], of: Self.buyer.nodeID)
+    let charge = ChargeDocument(
+      trade: export.trades[0].trade, chargedMicros: 1_400_000, deliveredGpuSeconds: 2400,
+      endedMs: (noon + 600_000).milliseconds)
+    export.add([charge])
+    export.trades[0].token = "vision"
+    export.trades[0].tokenCostMicros = 1_400_000
+    return export
+  }
+
+  @Test("the charge, the time delivered and the real end follow the token's columns")
+  func chargeColumns() throws {
+    let lines = try chargedExport().csv(isGerman: true).split(separator: "\n")
+    #expect(lines[0].hasSuffix(";month;token;token_cost;charged;delivered_gpu_seconds;ended"))
+    #expect(lines[1].hasSuffix(";2026-11;vision;1,40;1,40;2400;2026-11-23T12:10:00.000Z"))
+    #expect(lines[2].hasSuffix(";2026-11;;;;;"))
+  }
+
+  @Test("each row of an export is verified, and one that differs from its receipt is invalid")
+  func verifying() throws {
+    var export = try chargedExport()
+    func verdicts() throws -> [Bool] {
+      try ReceiptVerdict.check(file: NodeJSON.text(export, layout: .pretty).utf8).map(\.valid)
+    }
+    #expect(try verdicts() == [true, true])
+    export.trades[1].totalMicros += 1
+    #expect(try verdicts() == [true, false])
+    export.trades[0].receipt.makerSignature = export.trades[1].receipt.makerSignature
+    #expect(try verdicts() == [false, false])
+  }
+
   @Test("an export reads back as JSON")
   func json() throws {
     let export = export([try receipt(noon)], from: noon)

@@ -1,4 +1,5 @@
 import Foundation
+import NodeAPI
 import NodeClient
 import Testing
 
@@ -72,6 +73,34 @@ extension NodeProcessTests {
       }
     }
 
+    @Test(
+      "a year later, the export has the account's charges for leases that ended early, also offline",
+      arguments: ["provider", "renter"])
+    func exportsCharges(_ name: String) async throws {
+      try await TestMarket.with { market in
+        let released = try await ReleasedNode(name, of: .ofD9244673, in: market)
+        let node = released.node
+        func verifiedRows(of export: FinishedCommand) async throws -> [TradeExport.Row] {
+          #expect(try await node.command("verify", "-", input: export.output).isSuccess)
+          return try NodeJSON.decode(TradeExport.self, from: export.output.utf8).trades
+        }
+        try released.launch(daysLater: 365)
+        try await released.expectSameAnswers()
+        let account = try #require(try await node.client.call(API.accounts).first)
+        let rows = try await verifiedRows(of: node.command("export", "--format", "json"))
+        #expect(try await node.stop() == .status(0))
+
+        let chargedMicros = rows.compactMap(\.chargedMicros).reduce(0, +)
+        #expect(chargedMicros == abs(account.agreed.netMicros + account.claimed.netMicros))
+        let endedEarly = try #require(rows.first { $0.trade.hasPrefix("a1ad") })
+        #expect(try #require(endedEarly.chargedMicros) < endedEarly.totalMicros)
+        #expect(try #require(endedEarly.deliveredGpuSeconds) < endedEarly.gpuSeconds)
+        #expect(try #require(endedEarly.endedMs) < endedEarly.endMs)
+        let offlineRows = try await verifiedRows(of: node.command("export", "--format", "json", "--offline"))
+        #expect(offlineRows.map(\.chargedMicros) == rows.map(\.chargedMicros))
+      }
+    }
+
     /// After a year, a node may forget what has ended. The last start shows what that has left on its disk.
     private func expectSameForAYear(at released: ReleasedNode, as release: ReleasedFixtures) async throws {
       for days: Int64 in [0, 365, 366] {
@@ -99,8 +128,12 @@ extension NodeProcessTests {
       func export(_ format: String) async throws -> String {
         try await node.command("export", "--to", "2027-01-01T00:00Z", "--format", format).output
       }
-      #expect(try await export("csv") == release.text("printed/trades.csv"))
-      #expect(try await export("csv-de") == release.text("printed/trades-de.csv"))
+      for (format, file, separator) in [("csv", "trades.csv", ","), ("csv-de", "trades-de.csv", ";")] {
+        let rows = try await export(format).split(separator: "\n")
+        let releasedRows = try release.text("printed/\(file)").split(separator: "\n")
+        #expect(rows.count == releasedRows.count)
+        #expect(zip(rows, releasedRows).allSatisfy { $0.hasPrefix($1 + separator) })
+      }
       let released = try JSONValue(parsing: release.text("printed/trades.json"))
       #expect(try await JSONValue(parsing: export("json")).changes(since: released, at: "trades") == [])
     }

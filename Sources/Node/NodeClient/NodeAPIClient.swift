@@ -67,7 +67,12 @@ extension NodeAPIClient {
     try await allPages(of: API.receipts, scope: scope, id: \.decoded.trade)
   }
 
-  /// Reads a list that only grows at its end, from the newest page backwards.
+  /// The charges for all leases.
+  public func charges() async throws(NodeClientError) -> [ChargeDocument] {
+    try await allPages(of: API.charges, scope: nil, id: \.trade)
+  }
+
+  /// Reads a list that keeps its items and their order, from the last page backwards.
   private func allPages<Document: Decodable>(
     of route: APIRoute<NoBody, [Document]>, scope: ListScope?, id: (Document) -> String
   ) async throws(NodeClientError) -> [Document] {

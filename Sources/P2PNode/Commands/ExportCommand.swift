@@ -4,13 +4,16 @@ import NodeAPI
 import NodeClient
 import NodeConsole
 
-/// `p2pnode export`: the node's settled trades and their receipts, for bookkeeping.
+/// `p2pnode export`: the node's settled trades, with their charges and receipts.
 struct ExportCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "export", abstract: "Export your trades and receipts for bookkeeping.",
+    commandName: "export", abstract: "Export your trades with their charges and receipts.",
     usage:
       "p2pnode export [--from <time>] [--to <time>] [--format csv|csv-de|json] [--offline | --tokens] [--data <dir>]",
     discussion: """
+      The columns total, gpu_seconds and end say what was booked, and charged, delivered_gpu_seconds and ended what \
+      came of it. For a month's accounts with tax, payments and corrections, use `p2pnode statement`.
+
       A trade is dated when it became final: when the maker accepted it or, for a purchase from several offers, when \
       the taker confirmed it.
 

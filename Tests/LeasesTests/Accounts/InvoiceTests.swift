@@ -168,6 +168,15 @@ struct InvoiceTests {
     }
   }
 
+  @Test("a lease that costs its whole window has delivered only the time until its end")
+  func delivered() {
+    let sale = makeSale(minutes: 120)
+    var record = Charge.lease(sale, agreed: 120).record
+    record.insert(sale.end(by: .renter, at: start + 30 * minute))
+    #expect(Charge(sale, receipt: Self.lease.receipt, record: record).deliveredGPUSeconds == 2 * 30 * 60)
+    #expect(Charge.lease(sale, agreed: 10, billed: 15).deliveredGPUSeconds == 2 * 15 * 60)
+  }
+
   @Test("a lease that was given back has earned everything by its end, and nothing in the rest of its window")
   func givenBack() {
     let sale = makeSale(minutes: 3 * 24 * 60)

@@ -111,7 +111,7 @@ def main():
     bill = node.ask(f"/v1/accounts/{other}/bill", "POST", {"amount_micros": 1})
     node.ask(f"/v1/accounts/{other}/payments", "POST", bill["payment"])
     for path in ("accounts", f"accounts/{other}", f"records/{other}", f"profiles/{other}", "earnings",
-                 "invoices/2026-12", "sales-invoices"):
+                 "invoices/2026-12", "sales-invoices", "charges"):
         node.ask(f"/v1/{path}")
     tomorrow = node.ask("/v1/status")["time_ms"] + 86_400_000
     share = {"kind": "share", "node": other, "basis_points": 3000, "end_ms": tomorrow, "cap_micros": 5}

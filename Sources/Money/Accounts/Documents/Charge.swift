@@ -51,7 +51,11 @@ public final class Charge: Sendable {
   /// The moment under which it is booked: the last one of its window, so that no late reading moves it to another month.
   public var time: Timestamp { sale.terms.end - 1 }
   /// When its machine stopped, according to the documents.
-  var stopTime: Timestamp { record.ends.map(\.end.time).min() ?? sale.terms.end }
+  public var stopTime: Timestamp { record.ends.map(\.end.time).min() ?? sale.terms.end }
+  /// The metered GPU time up to ``stopTime``. If an early end costs the whole window, the last reading counts beyond it.
+  public var deliveredGPUSeconds: Int64 {
+    min(record.reading?.gpuSeconds ?? 0, sale.gpuSeconds(from: sale.terms.start, to: stopTime))
+  }
 
   /// The end that is held against a party. A renter that gives a lease back pays for it, and breaks nothing.
   public func blame(of party: Party) -> SignedEnd? {

@@ -35,6 +35,9 @@ extension AccountCore {
   /// The trades with all owners, in any order.
   public var charges: [Charge] { accounts.values.flatMap(\.journal.charges.values) }
 
+  /// The journals of all accounts, in any order.
+  public var journals: [Journal] { accounts.values.map(\.journal) }
+
   /// What a node has stated to this one.
   public func conditions(of node: NodeID) -> Conditions? {
     let key = presentKey(of: node)

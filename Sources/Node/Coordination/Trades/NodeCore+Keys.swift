@@ -21,7 +21,8 @@ extension NodeCore {
     return handovers(of: peer) + [.received(message, from: peer)]
   }
 
-  private func handovers(of key: NodeID) -> [LedgerEvent] {
+  /// What the ledger has to be told to keep one account for all keys of an owner.
+  package func handovers(of key: NodeID) -> [LedgerEvent] {
     // A restored node may know only an owner's latest key, and would refuse what the earlier ones have signed.
     let succession = predecessors(of: key).reversed() + succession(from: key)
     // Straight to the latest key. An account that has just taken over another cannot be handed on until it is stored,

@@ -44,20 +44,32 @@ public struct ReceiptVerdict: Codable, Hashable, Sendable {
     }
   }
 
-  /// Checks one JSON document, the receipt at `position` of a file. A document that does not decode is not valid.
+  /// Checks one JSON document, the receipt or the row of an export at `position` of a file. A document that does not
+  /// decode is not valid.
   public init(file: String? = nil, position: Int, checking bytes: ArraySlice<UInt8>) {
     self.file = file
     receipt = position
     valid = false
     let document: ReceiptDocument
+    var row: TradeExport.Row?
     do throws(NodeJSONError) {
       document = try NodeJSON.decode(from: bytes)
     } catch {
-      self.error = error.description
-      return
+      row = try? NodeJSON.decode(TradeExport.Row.self, from: bytes)
+      guard let row else {
+        self.error = error.description
+        return
+      }
+      document = row.receipt
     }
     do throws(ReceiptFileError) {
-      trade = try document.verify().trade.hex
+      let verified = try document.verify()
+      // A row is computed from its receipt, which is safe only once that is verified.
+      if let row, !row.matchesReceipt {
+        error = "the exported row does not match its receipt"
+        return
+      }
+      trade = verified.trade.hex
       decoded = document.decoded
       valid = true
     } catch {
@@ -87,7 +99,8 @@ public struct ReceiptVerdict: Codable, Hashable, Sendable {
     try documents(in: Array(file)).enumerated().map { ReceiptVerdict(position: $0.offset + 1, checking: $0.element) }
   }
 
-  /// The documents of a file, each still to be decoded: those of a list, or the only one. O(bytes).
+  /// The documents of a file, each still to be decoded: those of a list, the rows of an export, or the only one.
+  /// O(bytes).
   ///
   /// - Parameters:
   ///   - file: the file as it was saved, which ``PlainText`` reads.
@@ -114,6 +127,9 @@ public struct ReceiptVerdict: Codable, Hashable, Sendable {
         guard file[(index + 1)...].allSatisfy(isBlank), !elements.contains(where: { $0.allSatisfy(isBlank) }) else {
           throw .notJSON
         }
+        if !isList, let rows = elements.lazy.compactMap(exportedRows).first {
+          return try documents(in: Array(rows), atMost: limit)
+        }
         return try checkLengths(of: isList ? elements : [file[...]])
       case UInt8(ascii: "["), UInt8(ascii: "{"): depth += 1
       case UInt8(ascii: "]"), UInt8(ascii: "}"): depth -= 1
@@ -128,6 +144,13 @@ public struct ReceiptVerdict: Codable, Hashable, Sendable {
       index += 1
     }
     throw .notJSON
+  }
+
+  /// The list in a member of an object, if that member is ``TradeExport/trades``.
+  private static func exportedRows(in member: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
+    guard let list = member.firstIndex(of: UInt8(ascii: "[")) else { return nil }
+    let key = member[..<list].lazy.filter { !isBlank($0) }
+    return key.elementsEqual("\"trades\":".utf8) ? member[list...] : nil
   }
 
   private static func checkLengths(of documents: [ArraySlice<UInt8>]) throws(NodeJSONError) -> [ArraySlice<UInt8>] {

@@ -44,6 +44,23 @@ public struct TradeExport: Codable, Hashable, Sendable {
     public var token: String?
     /// What the bid has cost that token. Of a bid with several trades, only the first has it.
     public var tokenCostMicros: Int64?
+    /// What the lease has cost so far, in micro-units; nil for a trade that is not metered.
+    public var chargedMicros: Int64?
+    /// GPUs times the seconds that were delivered; nil for a trade that is not metered.
+    public var deliveredGpuSeconds: Int64?
+    /// When the lease really ended; nil until then, and for a trade that is not metered.
+    public var endedMs: Int64?
+
+    /// Whether it says what its receipt says. A receipt proves nothing about the token and the charge.
+    var matchesReceipt: Bool {
+      var expected = Row(receipt, isProvider: role == .provider)
+      expected.token = token
+      expected.tokenCostMicros = tokenCostMicros
+      expected.chargedMicros = chargedMicros
+      expected.deliveredGpuSeconds = deliveredGpuSeconds
+      expected.endedMs = endedMs
+      return self == expected
+    }
 
     init(_ receipt: ReceiptDocument, isProvider: Bool) {
       let lease = receipt.decoded
@@ -99,6 +116,17 @@ public struct TradeExport: Codable, Hashable, Sendable {
     }.sorted { ($0.finalMs, $0.trade) < ($1.finalMs, $1.trade) }
   }
 
+  /// Notes what the trades have cost and delivered.
+  public mutating func add(_ charges: [ChargeDocument]) {
+    let byTrade = Dictionary(charges.map { ($0.trade, $0) }) { first, _ in first }
+    for (index, row) in trades.enumerated() {
+      guard let charge = byTrade[row.trade] else { continue }
+      trades[index].chargedMicros = charge.chargedMicros
+      trades[index].deliveredGpuSeconds = charge.deliveredGpuSeconds
+      trades[index].endedMs = charge.endedMs
+    }
+  }
+
   /// Notes which tokens have bought the trades.
   public mutating func attribute(to purchases: [TokenPurchaseDocument]) {
     let byBid = Dictionary(purchases.map { ($0.bid, $0) }) { first, _ in first }
@@ -110,8 +138,8 @@ public struct TradeExport: Codable, Hashable, Sendable {
   }
 
   /// The rows as comma-separated values (RFC 4180, but with lines that end in a line feed alone), after a line of
-  /// names. Moments are in UTC (ISO 8601), amounts in whole units of the currency; the signed parts of the receipt come
-  /// last, before the month. The fields of the purchase and its confirmation are empty for a trade that is not part of one.
+  /// names. Moments are in UTC (ISO 8601), amounts in whole units of the currency; new columns go last, so that the
+  /// others keep their positions. The fields of the purchase and its confirmation are empty for a trade that is not part of one.
   ///
   /// - Parameter isGerman: with semicolons and decimal commas, for a spreadsheet with German settings.
   public func csv(isGerman: Bool = false) -> String {
@@ -139,6 +167,13 @@ public struct TradeExport: Codable, Hashable, Sendable {
       let tokenCells = trades.map { [$0.token ?? "", $0.tokenCostMicros.map(amount) ?? ""] }
       table = zip(table, [["token", "token_cost"]] + tokenCells).map { $0 + $1 }
     }
+    let chargeCells = trades.map { row -> [String] in
+      let charged = row.chargedMicros.map(amount)
+      let delivered = row.deliveredGpuSeconds.map { "\($0)" }
+      let ended = row.endedMs.map { UTCText.format(Timestamp(milliseconds: $0)) }
+      return [charged ?? "", delivered ?? "", ended ?? ""]
+    }
+    table = zip(table, [["charged", "delivered_gpu_seconds", "ended"]] + chargeCells).map { $0 + $1 }
     return table.map {
       $0.map { IssuedText.csvField($0, separators: separator) }.joined(separator: separator)
     }

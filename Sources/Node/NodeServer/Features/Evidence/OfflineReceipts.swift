@@ -1,4 +1,7 @@
+import Accounts
+import Coordination
 import Foundation
+import Leases
 import Logging
 import Market
 import NodeAPI
@@ -8,12 +11,34 @@ import NodeFiles
 import Settlement
 import Store
 
-/// Reads the receipts of a stopped node from its store. That needs no passphrase, because nothing is signed.
-package enum OfflineReceipts {
-  /// The receipts of the trades in which the node of `dataDirectory` is a party, in the order of their acceptance.
-  ///
-  /// - Returns: the receipts, and the keys of the node, the newest first.
-  package static func read(dataDirectory path: String) throws -> (receipts: [ReceiptDocument], keys: [NodeID]) {
+/// The receipts of a stopped node, from its store. Reading them needs no passphrase, because nothing is signed.
+package struct OfflineReceipts {
+  /// The receipts of the trades in which the node is a party, in the order of their acceptance.
+  package let receipts: [ReceiptDocument]
+  /// The keys of the node, the newest first.
+  package let keys: [NodeID]
+  private let core: NodeCore
+  private let trades: [Trade]
+  private let ledgerRows: [StoredRow]
+
+  /// The charges that the node would report if it ran.
+  package func charges(now: Timestamp) -> [ChargeDocument] {
+    let sales = trades.compactMap { trade in trade.receipt.map { (sale: Sale(trade.terms, memoryMiB: 0), receipt: $0) }
+    }
+    // The effects are dropped, so any key will do, with the node's own as its predecessors.
+    var ledger = LedgerCore(
+      identity: .generate(), formerKeys: keys, network: core.genesis.networkID, currency: core.genesis.currency,
+      policy: MoneyPolicy(), rows: ledgerRows, trades: sales, now: now)
+    var effects: [LedgerEffect] = []
+    // A correction under a later key can settle what was claimed under an earlier one.
+    for handover in ledger.accounts.watchedKeys.flatMap(core.handovers(of:)) {
+      ledger.handle(handover, now: now, into: &effects)
+    }
+    return ledger.accounts.chargeDocuments(now: now)
+  }
+
+  /// Reads the store in a data directory.
+  package static func read(dataDirectory path: String) throws -> OfflineReceipts {
     // SQLite writes beside a store that it reads, and so does the lock.
     guard access(path, W_OK) != 0, access(path, R_OK | X_OK) == 0 else { return try read(writable: path) }
     let copy = FileManager.default.temporaryDirectory.appendingPathComponent("p2pnode-\(UUID().uuidString)").path
@@ -22,7 +47,7 @@ package enum OfflineReceipts {
     return try read(writable: copy)
   }
 
-  private static func read(writable path: String) throws -> (receipts: [ReceiptDocument], keys: [NodeID]) {
+  private static func read(writable path: String) throws -> OfflineReceipts {
     let directory = DataDirectory(path: path)
     // Refuses another user's directory before anything is written to it.
     _ = try IdentityFile.nodeID(inDirectory: path)
@@ -39,6 +64,9 @@ package enum OfflineReceipts {
     try store.restore(
       into: &core, now: .maximum, cutsDamage: false, logger: Logger(label: "receipts") { _ in SwiftLogNoOpLogHandler() }
     )
+    let ledgerRows = try store.ledgerRows().compactMap { row in
+      StoredRow.Kind(rawValue: row.kind).map { StoredRow($0, key: row.key, bytes: row.bytes) }
+    }
     try store.close()
     let own = core.ledger.sorted.filter {
       $0.state == .settled && (names.contains($0.terms.provider) || names.contains($0.terms.buyer))
@@ -47,6 +75,6 @@ package enum OfflineReceipts {
       (left.acceptance?.statement.time ?? .zero) < (right.acceptance?.statement.time ?? .zero)
     }
     let receipts = try inOrder.compactMap { try $0.receipt.map { try ReceiptDocument($0, network: genesis.networkID) } }
-    return (receipts, names)
+    return OfflineReceipts(receipts: receipts, keys: names, core: core, trades: inOrder, ledgerRows: ledgerRows)
   }
 }

@@ -16,6 +16,19 @@ extension AccountCore {
     }
   }
 
+  /// The charges for all leases, in the order of their ids. A trade that is delivered by hand has none.
+  func chargeDocuments(now: Timestamp) -> [ChargeDocument] {
+    let documents = journals.flatMap { journal in
+      journal.charges.values.filter(\.isLease).map { charge in
+        let hasEnded = charge.record.hasEnd || charge.stopTime <= now
+        return ChargeDocument(
+          trade: charge.sale.trade.hex, chargedMicros: journal.cost(of: charge) + journal.claim(for: charge),
+          deliveredGpuSeconds: charge.deliveredGPUSeconds, endedMs: hasEnded ? charge.stopTime.milliseconds : nil)
+      }
+    }
+    return documents.sorted { $0.trade < $1.trade }
+  }
+
   func statusDocument(now: Timestamp) -> LedgerStatusDocument {
     var document = LedgerStatusDocument(
       strangerCostMicros: strangerBudget.spentMicros, strangerLimitMicros: strangerBudget.limitMicros,

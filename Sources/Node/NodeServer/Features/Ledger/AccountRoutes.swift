@@ -30,6 +30,10 @@ struct AccountRoutes: Sendable {
     routes.add(API.acceptBalance) { try await ledger.acceptBalance(with: counterparty($0)) }
     routes.add(API.confirmPayment) { try await ledger.answer(payment($0), wasReceived: true) }
     routes.add(API.declinePayment) { try await ledger.answer(payment($0), wasReceived: false) }
+    routes.add(API.charges) { request in
+      let accounts = await ledger.snapshot
+      return try request.page(of: accounts.chargeDocuments(now: ledger.clock.now), id: \.trade)
+    }
     routes.add(API.earnings) { _ in
       let (log, accounts) = await LedgerActor.run { (ledger.service, ledger.core.accounts) }
       let income = Income(of: accounts)

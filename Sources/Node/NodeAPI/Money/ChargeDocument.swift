@@ -1,0 +1,24 @@
+/// What a lease has cost according to the accounts, which keep it for good: the element of `GET /v1/charges`.
+public struct ChargeDocument: Codable, Hashable, Sendable {
+  /// The trade's id.
+  public var trade: String
+  /// What the provider has billed so far and not waived, whether or not the renter has signed it.
+  public var chargedMicros: Int64
+  /// GPUs times the seconds that were metered before the lease ended.
+  public var deliveredGpuSeconds: Int64
+  /// When the lease ended; nil until then.
+  public var endedMs: Int64?
+
+  /// A charge with all of its fields.
+  public init(trade: String, chargedMicros: Int64, deliveredGpuSeconds: Int64, endedMs: Int64?) {
+    self.trade = trade
+    self.chargedMicros = chargedMicros
+    self.deliveredGpuSeconds = deliveredGpuSeconds
+    self.endedMs = endedMs
+  }
+}
+
+extension API {
+  /// The charge for every lease that the node has sold or bought, in the order of their ids.
+  public static let charges: APIRoute<NoBody, [ChargeDocument]> = APIRoute(.get, "charges")
+}
