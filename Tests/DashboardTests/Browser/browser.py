@@ -12,6 +12,19 @@ GROUPS = {
     "Trade": ["market", "orders", "portfolio"], "Money": ["money", "wallet", "receipts"], "Node": ["node", "network"]}
 VIEWS = [view for views in GROUPS.values() for view in views]
 PATIENCE_MS = 30_000
+# An init script for a user who looks elsewhere and allows notifications, which it collects in `notifications`.
+NOTIFICATIONS = """
+document.hasFocus = () => false;
+window.notifications = [];
+window.Notification = class {
+  static permission = "granted";
+  constructor(title) {
+    this.title = title;
+    notifications.push(this);
+  }
+  close() {}
+};
+"""
 
 expect.set_options(timeout=PATIENCE_MS)
 

@@ -4,13 +4,8 @@ import re
 
 from playwright.sync_api import expect
 
-from browser import VIEWS, Visitor, panel, show
+from browser import NOTIFICATIONS, VIEWS, Visitor, panel, show
 from nodes import CLASS
-
-ELSEWHERE = """
-document.hasFocus = () => false;
-window.Notification = class { static permission = "granted"; constructor(text) { window.told = text; } };
-"""
 
 
 def daily(stage):
@@ -24,7 +19,7 @@ def daily(stage):
     for micros in 11, 12:
         place(stage.renter, "bid", micros, requirements={"regions": ["EU-FI"]})
     visitor = Visitor(stage.browser, 1280, 720)
-    visitor.context.add_init_script(ELSEWHERE)
+    visitor.context.add_init_script(NOTIFICATIONS)
     page = visitor.page(stage.renter.market_link)
     name, dialog = stage.renter.get("status")["node"][:8], page.get_by_role("dialog").last
     expect(page).to_have_title(re.compile(f"^{name} "))
@@ -52,7 +47,7 @@ def daily(stage):
 
     place(stage.renter, "bid", 1_071_500)
     expect(page).to_have_title(re.compile(rf"^\(1\) {name}"))
-    assert page.evaluate("told") == f"Bought 1 × {CLASS}"
+    assert page.evaluate("notifications.at(-1).title") == f"Bought 1 × {CLASS}"
     # The title changes before the list is drawn, when the first row is still an earlier scenario's trade.
     expect(panel(page, "My trades").locator("tbody tr").first).to_contain_text("1.0715")
     panel(page, "My trades").get_by_role("button").first.press("Enter")

@@ -10,7 +10,7 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
-from browser import Visitor, panel
+from browser import NOTIFICATIONS, Visitor, panel
 from nodes import GENESIS, Node, eventually, market
 from playwright.sync_api import Page, expect
 
@@ -50,6 +50,7 @@ def journeys(stage) -> None:
         cleanup.callback(provider.kill)
         cleanup.callback(renter.kill)
         visitors = [Visitor(stage.browser, 1280, 720), Visitor(stage.browser, 375, 720)]
+        visitors[1].context.add_init_script(NOTIFICATIONS)
         selling = visitors[0].page(provider.link)
         renting = visitors[1].page(renter.link)
         # One IBAN is wrong on purpose, and a load may be asked for just as the container restarts or ends.
@@ -165,9 +166,14 @@ def extend_and_stop(page: Page, node: Node, home: Path) -> None:
     assert extension["end_ms"] == first["end_ms"] + 3_600_000, extension
 
     card.get_by_role("button", name="Resell").click()
+    expect(dialog.get_by_role("option")).to_have_count(2)
+    dialog.get_by_role("button", name="Continue").click()
     dialog.get_by_role("button", name="Review").click()
     expect(dialog.get_by_role("button", name="Put on sale")).to_be_visible()
     page.keyboard.press("Escape")
+
+    news = page.evaluate("notifications.map(({ title }) => title)")
+    assert news == [f"Bought 1 × {first['gpu_class']}", f"{first['host']} is ready"], news
 
     page.get_by_role("button", name="Stop thesis").click()
     expect(dialog).to_contain_text("The hours that extend it end too")

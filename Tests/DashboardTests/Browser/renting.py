@@ -1,8 +1,11 @@
 """The scenarios of the views Machines, Leases and Jobs that need no containers."""
 
 import re
+import time
+from datetime import datetime, timezone
 
 from browser import Visitor, panel, show
+from financing import HOLDING
 from nodes import CLASS, eventually
 from playwright.sync_api import Route, expect
 
@@ -51,61 +54,76 @@ def machines(stage) -> None:
     page.route("**/v1/purchases", lose_first_answer)
     dialog.get_by_label("Template").select_option("default")
     confirm.click()
-    expect(page.get_by_role("article").filter(has_text="2 × A100")).to_contain_text("of 4.94 booked")
+    expect(page.get_by_role("article").filter(has_text="2 × A100")).to_contain_text("of at most 4.94 USD")
     bought = eventually("the lease exists", lambda: [
         lease for lease in stage.renter.get("leases") if lease["price_micros"] == 1_234_567])
     assert lost and len(bought) == 1, bought
     visitor.close()
 
 
-def canned_lease(node, **fields) -> dict:
-    """A lease that has run for ten minutes."""
-    start = node.get("status")["time_ms"] - 600_000
+def canned_rental(name: str = "52c1", **fields) -> dict:
+    """A rental of one lease, which has these fields and has run for ten minutes."""
+    start = time.time_ns() // 1_000_000 - 600_000
     devices = [{"id": f"GPU-{number}", "name": "NVIDIA H100 80GB HBM3", "memory_mib": 81559} for number in (1, 2)]
-    return {
-        "id": "52c1" * 16, "host": "lease-52c1", "role": "renter", "counterparty": "ab" * 32, "state": "ready",
+    lease = {
+        "id": name * 16, "host": f"lease-{name}", "role": "renter", "counterparty": "ab" * 32, "state": "ready",
         "gpu_class": CLASS, "gpus": 2, "start_ms": start, "end_ms": start + 2 * HOUR_MS, "price_micros": 2_100_000,
         "total_micros": 8_400_000, "ready_ms": start, "currency": "USD", "devices": devices,
-        "setup": {"keys": ["ssh-ed25519 AAAA"], "unattended": True},
-        "reading": {"agreed_micros": 690_000, "claimed_micros": 1, "gpu_seconds": 1183}, **fields}
+        "setup": {"keys": ["ssh-ed25519 AAAA"], "unattended": True}, **fields}
+    return {
+        **{key: lease[key] for key in ("id", "host", "state", "start_ms", "end_ms")},
+        "current": lease, "leases": [lease["id"]], "upcoming": [], "extensions": 0, "conditions": [],
+        "billed_micros": 690_001, "claimed_micros": 1, "cost_micros": 690_001, "maximum_micros": 8_400_000}
+
+
+def condition(kind: str, text: str, time_ms: int = 0, **fields) -> dict:
+    """A warning whose text has its moment in the place of `{}`."""
+    moment = datetime.fromtimestamp(time_ms // 1000, timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
+    return {"kind": kind, "severity": "warning", "text": text.format(moment), "time_ms": time_ms, **fields}
 
 
 def leases(stage) -> None:
     """A lease shows its cost and command, gets a template, and is ended. The node's answers are replaced."""
     visitor = Visitor(stage.browser)
     visitor.context.grant_permissions(["clipboard-read", "clipboard-write"])
-    lease = canned_lease(stage.renter)
-    rented_out = canned_lease(
-        stage.renter, id="7c" * 32, host="lease-7c7c", role="provider", counterparty="cd" * 32, problem="GPU 2 is slow")
+    rental = canned_rental()
+    lease = rental["current"]
+    rented_out = canned_rental("7c7c", role="provider", counterparty="cd" * 32)
+    rented_out["conditions"] = [condition("reported", "Its renter reports: <b>slow</b>.")]
+    log = ""
     ended = []
 
     def answer(route: Route) -> None:
         request = route.request
         if request.method == "PUT":
             lease["setup"] = request.post_data_json
-            route.fulfill(json=lease)
+            route.fulfill(json=rental)
         elif request.method == "POST":
             ended.append((request.url.rsplit("/v1/", 1)[1], request.post_data_json))
-            lease.update(state="ended", reason="given up by the renter", is_agreed=True)
-            route.fulfill(json=lease)
+            lease.update(state="ended")
+            fetching = condition("files", "Your files stay until {}.", lease["end_ms"], advice="To fetch them: tar")
+            rental.update(state="ended", is_cost_final=True, conditions=[fetching])
+            route.fulfill(json=rental)
         elif request.url.endswith("/end"):
             route.fulfill(json={"warnings": ["You still pay the full 8.40 USD."], "notes": []})
         elif request.url.endswith("/load"):
             route.fulfill(json=[{"id": "GPU-1", "load_percent": 87}, {"id": "GPU-2", "load_percent": 0}])
         elif request.url.endswith("/log"):
-            route.fulfill(body="<b>epoch 1</b>", content_type="text/plain")
+            route.fulfill(body=log, content_type="text/plain")
         else:
-            route.fulfill(json=[lease, rented_out])
+            route.fulfill(json=[rental, rented_out])
 
-    visitor.context.route(re.compile("/v1/leases"), answer)
+    visitor.context.route(re.compile("/v1/(rentals|leases/.*/lo)"), answer)
     page = visitor.page(stage.renter.link)
     page.keyboard.press("3")
     card = page.get_by_role("article", name="lease-52c1")
     dialog = page.get_by_role("dialog")
-    for text in "1 h 49 min left", "2 × NVIDIA H100 80GB HBM3, 80 GiB", "GPU load 87%, 0%", "0.70 USD":
+    for text in "1 h 49 min left", "2 × NVIDIA H100 80GB HBM3, 80 GiB", "GPU load 87%, 0%", "0.69 USD so far":
         expect(card).to_contain_text(text)
-    expect(panel(page, "Rented out")).to_contain_text(re.compile("The renter reports: GPU 2 is slow.*cdcdcdcd"))
+    expect(panel(page, "Rented out")).to_contain_text(re.compile("<b>slow</b>.*0.69 USD.*8.40 USD.*cdcdcdcd"))
     card.get_by_role("button", name="Log").click()
+    expect(dialog).to_contain_text("Nothing was started.")
+    log = "<b>epoch 1</b>"
     expect(dialog).to_contain_text("<b>epoch 1</b>")
     page.keyboard.press("Escape")
     card.get_by_role("button", name="Copy").first.click()
@@ -123,6 +141,10 @@ def leases(stage) -> None:
     setup = lease["setup"]
     assert address == f"http://localhost:8888/lab?token={setup['environment']['JUPYTER_TOKEN']}", address
     assert setup["keys"] and setup["unattended"] and "jupyter lab" in setup["command"], setup
+    log = ""
+    card.get_by_role("button", name="Log").click()
+    expect(dialog).to_contain_text("The start command has no output yet.")
+    page.keyboard.press("Escape")
 
     card.get_by_role("button", name="End", exact=True).click()
     expect(dialog).to_contain_text("You still pay the full 8.40 USD.")
@@ -131,9 +153,61 @@ def leases(stage) -> None:
     card.get_by_role("button", name="End", exact=True).click()
     dialog.get_by_label("Message").fill("done early")
     dialog.get_by_role("button", name="End lease").click()
-    expect(card).to_contain_text("Given up by the renter")
+    expect(card).to_contain_text(re.compile(r"Your files stay until [^Z]*\d\d:\d\d\. To fetch them: tar.*0\.70 USD"))
     expect(card.locator(".rental-actions").get_by_role("button")).to_have_text(["Log"])
-    assert ended == [(f"leases/{lease['id']}/end", {"note": "done early"})], ended
+    assert ended == [(f"rentals/{lease['id']}/end", {"note": "done early"})], ended
+    visitor.context.unroute_all(behavior="wait")
+    visitor.close()
+
+
+def extended(stage) -> None:
+    """An extended rental is one card with one bill, and ended ones are folded. The node's answers are replaced."""
+    first, current, last = "52c1" * 16, "e1" * 32, "e2" * 32
+    rental = canned_rental(id=current, host="lease-e1e1")
+    rental.update(
+        id=first, host="lease-52c1", leases=[first, current, last], upcoming=[last], extensions=2,
+        end_ms=rental["end_ms"] + 3 * HOUR_MS, billed_micros=9_110_001, claimed_micros=20_000,
+        maximum_micros=29_400_001)
+    # They were booked for longer, and have all ended within the last hour.
+    over = [canned_rental(f"{number:04x}", state="ended") for number in range(23)]
+    for number, one in enumerate(over):
+        one["end_ms"] = one["start_ms"] + number
+    answers = {
+        "rentals$": [*over, rental],
+        f"rentals/{first}/end": {"warnings": [], "notes": [], "resalable": [current, last]},
+        f"leases/{current}/load": [],
+        "holdings": [{**HOLDING, "lease": lease} for lease in (last, "ff" * 32, current)],
+        "workspaces": [{"name": "thesis", "state": "running", "lease": current, "path": "/thesis"}],
+        "purchases/plan": {"plans": [], "skipped": [], "reason": "sold out"},
+    }
+    visitor = Visitor(stage.browser, 375, 720)
+    for path, document in answers.items():
+        visitor.context.route(re.compile(f"/v1/{path}"), lambda route, _, json=document: route.fulfill(json=json))
+    page = visitor.page(f"{stage.renter.link}#/leases")
+    card = page.get_by_role("article", name="lease-52c1")
+    dialog = page.get_by_role("dialog")
+
+    expect(page.get_by_role("heading", level=2)).to_contain_text(["Your leases", "Workspaces", "Ended leases"])
+    expect(page.get_by_role("article")).to_contain_text(["lease-52c1", "lease-0016"])
+    expect(page.get_by_role("article")).to_have_count(2)
+    for text in "extended", "9.10 USD so far", "of at most 29.41 USD", "0.02 USD more", "Workspace thesis":
+        expect(card).to_contain_text(text)
+    expect(card).not_to_contain_text("lease-e1e1")
+    page.get_by_role("button", name="Show 22 earlier leases").click()
+    expect(page.get_by_role("article")).to_have_count(24)
+
+    card.get_by_role("button", name="End", exact=True).click()
+    expect(dialog).to_contain_text(re.compile("You give up2 GPUs for 4 h.*only before you end the lease"))
+    page.keyboard.press("Escape")
+    with page.expect_request("**/v1/purchases/plan") as planned:
+        card.get_by_role("button", name="Extend").click()
+    assert planned.value.post_data_json["extends"] == last, planned.value.post_data
+    page.keyboard.press("Escape")
+    card.get_by_role("button", name="Resell").click()
+    expect(dialog.get_by_role("option")).to_have_count(2)
+    dialog.get_by_label("Hours").select_option(index=1)
+    dialog.get_by_role("button", name="Continue").click()
+    expect(dialog).to_contain_text(f"Resell lease {last[:8]}")
     visitor.context.unroute_all(behavior="wait")
     visitor.close()
 
@@ -179,10 +253,10 @@ def jobs(stage) -> None:
 
 def crowd(stage) -> None:
     """With 1,000 offers and 4,000 leases, which are canned answers, lists stay short and are searched in full."""
-    template = canned_lease(stage.renter, state="paused")
-    all_leases = [
-        {**template, "id": f"{number:04x}" * 16, "host": f"lease-{number:04x}",
-         "role": "renter" if number % 2 else "provider"} for number in range(4000)]
+    rentals = [
+        canned_rental(f"{number:04x}", state="paused", role="renter" if number % 2 else "provider")
+        for number in range(4000)]
+    template = rentals[0]
     offers = [{
         "id": f"{number:04x}" * 16, "owner": f"{number:04x}" * 16, "side": "offer", "state": "open", "own": False,
         "gpu_classes": [CLASS], "gpus": 8, "gpus_left": 8, "minimum_gpus": 1, "price_micros": 3_000_000 - number * 1000,
@@ -190,7 +264,7 @@ def crowd(stage) -> None:
         "machine": {"gpus": 1, "memory_mib": 300_000 if number == 0 else 1000, "images": [], "measured": []},
         "owner_record": {"settled": number, "expiries": 0, "proofs": 0}} for number in range(1000)]
     answers = {
-        r"/v1/leases\?": all_leases,
+        r"/v1/rentals$": rentals,
         r"/v1/book$": [{"gpu_class": CLASS, "offers": 1000, "gpus_offered": 8000, "bids": 0, "gpus_wanted": 0}],
         r"/v1/book\?": {"gpu_class": CLASS, "offers": offers, "bids": []},
     }

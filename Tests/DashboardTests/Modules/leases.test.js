@@ -1,8 +1,8 @@
 import { mark } from "/js/core/frames.js";
 import { state } from "/js/core/state.js";
 import { takeEvent } from "/js/core/sync.js";
-import { deviceNames, inOrder, isCurrent, leaseNote, leaseState, summary, timeLeft } from "/js/lib/leases.js";
-import { HOUR, MINUTE } from "/js/lib/time.js";
+import { billOf, conditionText, deviceNames, inOrder, summary, timeLeft, whatEnds } from "/js/lib/leases.js";
+import { HOUR, MINUTE, clock } from "/js/lib/time.js";
 import { leasesView } from "/js/views/leases.js";
 import { equal, holds, test } from "./harness.js";
 
@@ -14,32 +14,35 @@ const lease = (id, fields = {}) => ({
   currency: "USD", ...fields,
 });
 
-test("a lease's state has its reason, and says when only one side claims it", () => {
-  equal([
-    { state: "ready" }, { state: "preparing", reason: "its GPUs are not free yet" },
-    { state: "failed", reason: "the renter did not come", is_agreed: false },
-    { state: "ended", reason: "given up", is_agreed: true }, { state: "paused" }, { state: "scheduled", by_hand: true },
-  ].map(leaseState), [
-    "ready", "preparing: its GPUs are not free yet", "failed: the renter did not come (not signed by both sides)",
-    "ended: given up", "paused",
-    "scheduled: the provider hands over this machine manually",
-  ]);
+const rental = (current, fields = {}) => ({
+  id: current.id, host: current.host, state: current.state, start_ms: current.start_ms, end_ms: current.end_ms, current,
+  leases: [current.id], upcoming: [], extensions: 0, conditions: [], billed_micros: 0, claimed_micros: 0, cost_micros: 0,
+  maximum_micros: current.total_micros, ...fields,
 });
 
-test("a lease's note has its download and its killed programs", () => {
-  const download = { image: "big:1", received_bytes: 1_500_000_000, elapsed_ms: 2 * MINUTE, is_overdue: false };
-  equal(leaseNote(lease("a", { download }), START), "Downloading big:1: 1.5 GB in 2 min, 12.5 MB/s");
-  equal(leaseNote(lease("a", { out_of_memory_kills: 1, memory_limit_bytes: 64e9 }), START),
-    "1 program was killed because the lease ran out of its 64.0 GB of RAM");
+test("a condition has its moment in local time, and keeps a time that it quotes", () => {
+  const text = "It failed (down since 2026-11-26T09:00:00Z), so it stops 2026-11-26T13:00:00Z.";
+  equal(conditionText({ text, time_ms: START }, START), `It failed (down since 2026-11-26T09:00:00Z), so it stops ${clock(START)}.`);
+  equal(conditionText({ text }, START), text);
 });
 
-test("the time of a lease is told until it begins or ends, to the minute", () => {
-  const scheduled = lease("a", { state: "scheduled" });
+test("a bill is rounded up, keeps unsigned charges apart, and is a bound until it is final", () => {
+  const amounts = { billed_micros: 310_002, claimed_micros: 100_001, cost_micros: 400_001 };
+  equal(billOf(rental(lease("a"), amounts)),
+    { charged: "0.22 USD", unconfirmed: "0.11 USD more is unconfirmed", total: "at most 0.70 USD" });
+  const totalOnceOver = (fields) => billOf(rental(lease("a", { state: "ended" }), { ...amounts, ...fields })).total;
+  equal([{}, { is_cost_final: true }].map(totalOnceOver), ["at most 0.41 USD", "0.41 USD"]);
+});
+
+test("the time of a rental is told until it begins or ends, to the minute", () => {
+  const ready = rental(lease("a"));
+  const extended = rental(lease("a", { state: "scheduled" }), { end_ms: START + 5 * HOUR });
   equal([
-    timeLeft(scheduled, START - 90 * MINUTE), timeLeft(lease("a"), START - 5 * MINUTE),
-    timeLeft(lease("a"), START + 61 * MINUTE + 1), timeLeft(lease("a"), START + 2 * HOUR - 1),
-    timeLeft(lease("a"), START + 2 * HOUR), timeLeft(lease("a", { state: "failed" }), START),
-  ], ["starts in 1 h 30 min", "2 h 5 min left", "58 min left", "less than a minute left", "ending now", ""]);
+    timeLeft(extended, START - 90 * MINUTE), timeLeft(extended, START), timeLeft(ready, START - 5 * MINUTE),
+    timeLeft(ready, START + 61 * MINUTE + 1), timeLeft(ready, START + 2 * HOUR - 1),
+    timeLeft(ready, START + 2 * HOUR), timeLeft(rental(lease("a", { state: "failed" })), START),
+  ], ["starts in 1 h 30 min", "5 h left", "2 h 5 min left", "58 min left", "less than a minute left", "ending now", ""]);
+  equal([START - HOUR, START + HOUR].map((now) => whatEnds(extended, now)), ["1 GPU for 5 h", "1 GPU for 4 h"]);
 });
 
 test("GPUs are named as their driver names them, equal ones together", () => {
@@ -61,43 +64,42 @@ test("leases that can be used come first, and those that are over last, the late
   equal(inOrder([ahead("a", 2, 3), ahead("b", 1, 9)]).map(({ id }) => id).join(""), "ba");
 });
 
-test("a failed lease stays in sight until an hour after its window", () => {
-  const failed = lease("a", { state: "failed" });
-  const last = failed.end_ms + HOUR;
-  equal([isCurrent(failed, START), isCurrent(failed, last - 1), isCurrent(failed, last)],
-    [true, true, false]);
-});
-
-test("an event changes a lease in the page, and text from others stays text", async () => {
-  const { leases, view, sshCommand } = state;
+test("an event changes a rental in the page or joins two, and text from others stays text", async () => {
+  const { rentals, view, sshCommand } = state;
   const element = leasesView();
   const drawn = async () => {
-    // A change of leases alone may be drawn after a pause.
+    // A change of rentals alone may be drawn after a pause.
     mark("second");
     for (let frame = 0; frame < 2; frame += 1) await new Promise(requestAnimationFrame);
     return element.textContent;
   };
+  const send = (changed) => takeEvent({ type: "rentals", data: JSON.stringify(changed) });
   try {
     state.view = "leases";
-    state.leases = new Map();
+    state.rentals = new Map();
     state.sshCommand = "p2pnode ssh";
     const [start, end] = [Date.now() - HOUR, Date.now() + HOUR];
     const preparing = lease("52c1", { state: "preparing", start_ms: start, end_ms: end });
-    takeEvent({ type: "leases", data: JSON.stringify(preparing) });
+    send(rental(preparing));
     holds(!(await drawn()).includes("p2pnode ssh lease-52c1"), "the line is shown before the machine is ready");
     holds((await drawn()).includes("Machineunknown"), "a lease without a profile is not shown as unknown");
     const machine = { gpus: 4, millicores: 32_000, images: [], measured: ["cores"] };
-    takeEvent({ type: "leases", data: JSON.stringify({ ...preparing, state: "ready", machine }) });
+    send(rental({ ...preparing, state: "ready", machine }));
     holds((await drawn()).includes("32 cores (measured)"), "the machine is missing");
     holds((await drawn()).includes("p2pnode ssh lease-52c1"), "the line is missing");
+    send(rental(lease("e1e1", { state: "scheduled" })));
+    holds((await drawn()).includes("lease-e1e1"), "the second rental is missing");
+    send(rental(preparing, { leases: ["52c1", "e1e1"] }));
+    holds(!(await drawn()).includes("lease-e1e1"), "an extension is still shown as a rental");
     const reason = "<img src=x onerror=alert(1)>";
-    takeEvent({ type: "leases", data: JSON.stringify({ ...preparing, state: "failed", reason, is_agreed: false }) });
+    const conditions = [{ kind: "ended", severity: "problem", text: reason, advice: reason }];
+    send(rental({ ...preparing, state: "failed" }, { conditions }));
     const text = await drawn();
-    holds(text.includes(`${reason} (not signed by both sides)`), `the reason is missing in: ${text}`);
+    holds(text.includes(`${reason} ${reason}`), `the reason or the advice is missing in: ${text}`);
     holds(element.querySelector(".connection").hidden, "the line is still there");
     equal(element.querySelectorAll("img").length, 0, "the number of images");
   } finally {
-    Object.assign(state, { leases, view, sshCommand });
-    mark("leases", "view");
+    Object.assign(state, { rentals, view, sshCommand });
+    mark("rentals", "view");
   }
 });

@@ -1,4 +1,3 @@
-import { rentalsOf } from "/js/lib/extensions.js";
 import { NO_FILTERS, freePeriod, gpuName, listingsOf, reliabilityText } from "/js/lib/listings.js";
 import { centsText, hourlyText } from "/js/lib/money.js";
 import { isUnlisted, tasksOf } from "/js/lib/provider.js";
@@ -72,16 +71,6 @@ test("reliability is the node's figure, unless fraud is proven", () => {
 test("amounts to pay are rounded up to cents, and prices keep a third decimal", () => {
   equal([0, 1, 10_000, 8_400_001].map(centsText), ["0.00", "0.01", "0.01", "8.41"]);
   equal([2_100_000, 346_700].map(hourlyText), ["2.10", "0.347"]);
-});
-
-test("a lease and its extensions are one rental, unless it was ended early", () => {
-  const lease = (id, state, cost, fields) => ({
-    id, state, total_micros: 10, reading: { agreed_micros: cost, claimed_micros: 0 }, ...fields,
-  });
-  const rentals = (leases) => rentalsOf(leases).map((one) => [one.lease.id, one.last.id, one.costMicros, one.totalMicros]);
-  const later = [lease("b", "ready", 4, { extended_by: "c" }), lease("c", "scheduled", 0)];
-  equal(rentals([...later, lease("a", "ended", 9, { extended_by: "b" })]), [["b", "c", 13n, 29n]]);
-  equal(rentals([...later, lease("a", "ended", 9, { extended_by: "b", ending: {} })]), [["b", "c", 4n, 20n], ["a", "a", 9n, 9n]]);
 });
 
 test("variables are read line by line, and anything else is refused", () => {

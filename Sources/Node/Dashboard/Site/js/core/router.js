@@ -22,7 +22,7 @@ export const views = groups.flatMap(([, members]) => members);
 export const viewName = (view) => views.find(([id]) => id === view)[1];
 
 /** Whether the node has what a view shows. */
-export const isServed = (view) => view !== "leases" || state.leases !== null;
+export const isServed = (view) => view !== "leases" || state.rentals !== null;
 
 /** The address of a view. */
 export const link = (view, argument = "") => `#/${view}${argument ? "/" + encodeURIComponent(argument) : ""}`;

@@ -30,7 +30,7 @@ export function bar() {
     h("nav", { class: "groups", "aria-label": "Sections" }, groupLinks),
     h("nav", { class: "views", "aria-label": "Views" }, links),
     h("div", { class: "bar-end" }, news(), phase, node, time, theme, keys));
-  onFrame(["view", "leases"], () => {
+  onFrame(["view", "rentals"], () => {
     const [group, members] = groups.find(([, candidates]) => candidates.some(([id]) => id === state.view));
     for (const one of groupLinks) setAttribute(one, "aria-current", one.dataset.group === group ? "true" : null);
     for (const one of links) {

@@ -18,7 +18,7 @@ import { Book } from "../lib/book.js";
  * | `competition` | `competition` | the node's own `profile` and `record`, and the `books` of its classes |
  * | `candles`, `series` | `candles` | trades and index of the selected class, by interval |
  * | `orders`, `trades` | `orders`, `trades` | own orders; own trades and recent ones of others |
- * | `leases` | `leases` | what this node rents and lets; null when it knows no leases |
+ * | `rentals` | `rentals` | the machines that this node rents and rents out; null when it knows no leases |
  * | `accounts` | `accounts` | what is owed and paid, by counterparty |
  * | `standing`, `shedReports` | `standing` | the machine's week, and its power events |
  * | `wallet` | `wallet` | balances, channels and transactions; null until its view is opened |
@@ -53,7 +53,7 @@ export const state = {
   series: [],
   orders: new Map(),
   trades: new Map(),
-  leases: new Map(),
+  rentals: new Map(),
   accounts: new Map(),
   receipts: [],
   peers: [],
@@ -71,6 +71,15 @@ export const state = {
 
 /** The node's time now. */
 export const now = () => Date.now() + state.clockSkew;
+
+/** @returns {import("../lib/leases.js").Rental[]} */
+export const allRentals = () => [...state.rentals?.values() ?? []];
+
+/**
+ * @param {string} leaseID
+ * @returns {import("../lib/leases.js").Rental|undefined}
+ */
+export const rentalOf = (leaseID) => state.rentals?.get(leaseID) ?? allRentals().find(({ leases }) => leases.includes(leaseID));
 
 /** The currency's code. */
 export const currency = () => state.network?.currency ?? "";

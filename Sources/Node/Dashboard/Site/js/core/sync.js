@@ -14,7 +14,7 @@ import { Stream } from "./stream.js";
 const BOOK_LIMIT = 10_000;
 /** How many trades of others are kept. */
 const OTHERS_TRADES = 5000;
-/** How many own trades, leases and receipts are fetched, the latest ones. */
+/** How many own trades and receipts are fetched, the latest ones. */
 const OWN_TRADES = 10_000;
 /** How many of the cheapest offers a provider compares its own with. */
 const COMPETING_OFFERS = 200;
@@ -23,7 +23,7 @@ export const CANDLES = 160;
 
 /** The shortest time between two fetches of a topic after events, in milliseconds. */
 const PACE = {
-  summaries: 2000, book: 2000, index: 3000, candles: 1500, leases: 500, receipts: 1500, peers: 1000, proofs: 1000,
+  summaries: 2000, book: 2000, index: 3000, candles: 1500, rentals: 500, receipts: 1500, peers: 1000, proofs: 1000,
   standing: 3000, wallet: 2000, holdings: 2000, offers: 2000, jobs: 2000, provider: 5000, workspaces: 1000,
   competition: 30_000,
 };
@@ -38,6 +38,10 @@ const MINUTE_MS = 60_000;
 
 /** Adding up the earnings takes every lease, so they are fetched again only after an account has changed. */
 let areEarningsStale = true;
+
+/** Sends `change`, with rentals as its `detail`, as soon as they arrive. A hidden page gets no frames, and its timers are slow. */
+export const rentalEvents = new EventTarget();
+const announce = (rentals) => rentalEvents.dispatchEvent(new CustomEvent("change", { detail: rentals }));
 
 const fetches = {
   network: async () => {
@@ -109,12 +113,14 @@ const fetches = {
     state.trades = new Map([...all, ...mine].map((trade) => [trade.id, trade]));
     forgetTrades();
   },
-  leases: async () => {
+  rentals: async () => {
     try {
-      state.leases = new Map((await get("leases", { limit: OWN_TRADES })).map((lease) => [lease.id, lease]));
+      const rentals = await get("rentals");
+      state.rentals = new Map(rentals.map((rental) => [rental.id, rental]));
+      announce(rentals);
     } catch (error) {
       if (!(error instanceof Refusal && error.status === 404)) throw error;
-      state.leases = null;
+      state.rentals = null;
     }
   },
   accounts: async () => {
@@ -201,7 +207,7 @@ function take(topic, change) {
 async function refreshAll() {
   if (!state.network) await refresh("network");
   const topics = [
-    "status", "orders", "trades", "leases", "accounts", "summaries", "index", "receipts", "peers", "proofs", "renting",
+    "status", "orders", "trades", "rentals", "accounts", "summaries", "index", "receipts", "peers", "proofs", "renting",
   ];
   if (state.view === "machines") topics.push("offers");
   if (state.view === "portfolio") topics.push("portfolio");
@@ -268,11 +274,16 @@ const handlers = {
     if (trade.gpu_class === state.gpuClass) refreshSoon("candles");
     if (trade.role === "observer") return;
     refreshSoon("receipts");
-    refreshSoon("leases");
+    refreshSoon("rentals");
   },
   orders: (order) => take("orders", () => state.orders.set(order.id, order)),
-  leases: (lease) => {
-    take("leases", () => state.leases?.set(lease.id, lease));
+  rentals: (rental) => {
+    take("rentals", () => {
+      // The node sends no removal for a rental that has turned out to be an extension of this one.
+      for (const id of rental.leases) state.rentals?.delete(id);
+      state.rentals?.set(rental.id, rental);
+      announce([rental]);
+    });
     if (state.view === "portfolio") refreshSoon("holdings");
   },
   accounts: (account) => {
@@ -358,10 +369,19 @@ export function start() {
     for (const topic of ["book", "index", "candles"]) refresh(topic);
     if (state.view === "machines") refresh("offers");
   }, MINUTE_MS);
+  // One tab stays connected for the notifications. The lock passes to another tab when that one is closed.
+  let holdsLock = false;
   let unseen = 0;
-  document.addEventListener("visibilitychange", () => {
+  const followVisibility = () => {
     clearTimeout(unseen);
-    if (document.hidden) unseen = setTimeout(() => stream.close(), UNSEEN_MS);
+    const isNotifying = holdsLock && globalThis.Notification?.permission === "granted";
+    if (document.hidden && !isNotifying) unseen = setTimeout(() => stream.close(), UNSEEN_MS);
     else if (!stream.current) stream.open();
+  };
+  document.addEventListener("visibilitychange", followVisibility);
+  navigator.locks?.request("notifications", () => {
+    holdsLock = true;
+    followVisibility();
+    return new Promise(() => {});
   });
 }

@@ -1,8 +1,12 @@
-// Leases in words: how far each has come, how long it lasts, and which GPUs it has.
+// Rentals and their leases in words: how far each has come, how long it lasts, and which GPUs it has.
 
-import { blockText } from "./claims.js";
-import { bytes, plural, shortID } from "./text.js";
-import { HOUR, MINUTE, duration, moment } from "./time.js";
+import { centsText, micros } from "./money.js";
+import { plural, shortID } from "./text.js";
+import { MINUTE, duration, moment } from "./time.js";
+
+/** @typedef {object} Rental A lease and its extensions, which are one machine: an element of `GET /v1/rentals`. */
+
+const RFC_3339 = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
 
 const states = {
   scheduled: "scheduled", preparing: "preparing", ready: "ready", paused: "paused", ended: "ended", failed: "failed",
@@ -12,11 +16,14 @@ const states = {
 /** The states of leases that are not over, the nearest to use first. */
 const OPEN = ["ready", "paused", "withheld", "preparing", "scheduled"];
 
-/** Whether a lease can no longer be used. */
+/** Whether a lease or a rental can no longer be used. */
 export const isOver = ({ state }) => state === "ended" || state === "failed";
 
-/** Whether a lease is of interest now. One that is over stays in sight for a while, so that its reason is seen. */
-export const isCurrent = (lease, now) => !isOver(lease) || lease.end_ms > now - HOUR;
+/**
+ * @param {Rental} rental
+ * @returns {object} Its current lease, under the name that the renter knows.
+ */
+export const namedLease = ({ current, host }) => ({ ...current, host });
 
 /** Whether the provider of a rented lease that should be usable does not answer. */
 export const isSilent = ({ role, state, path }) => role === "renter" && state === "ready" && path?.kind === "unreachable";
@@ -27,23 +34,62 @@ export function stateName(lease) {
   return isSilent(lease) ? "unreachable" : states[lease.state] ?? lease.state;
 }
 
-/** Why a lease is in its state; "" without a reason. A reason that only one side has signed is marked. */
-export function leaseReason({ reason, is_agreed: isAgreed, by_hand: isByHand }) {
-  if (!reason) return isByHand ? "the provider hands over this machine manually" : "";
-  return `${reason}${isAgreed === false ? " (not signed by both sides)" : ""}`;
+/**
+ * @param {Rental} rental
+ * @param {string} kind
+ * @returns {object|undefined}
+ */
+export const conditionOf = ({ conditions }, kind) => conditions.find((condition) => condition.kind === kind);
+
+/**
+ * @param {{text: string, time_ms?: number}} condition
+ * @param {number} now
+ * @returns {string} Its text, with its moment in local time. A time that the text only quotes stays as it is.
+ */
+export function conditionText({ text, time_ms: timeMs }, now) {
+  const isOwnMoment = (written) => Math.abs(Date.parse(written) - timeMs) < 1000;
+  return text.replace(RFC_3339, (written) => (isOwnMoment(written) ? moment(timeMs, now) : written));
 }
 
-/** A lease's state, and the reason if there is one. */
-export const leaseState = (lease) => [stateName(lease), leaseReason(lease)].filter(Boolean).join(": ");
+/**
+ * @param {Rental} rental
+ * @param {number} now
+ * @returns {string} Its name, its state and its conditions, in one line.
+ */
+export function rentalText({ host, current, conditions }, now) {
+  const sentences = conditions.map((condition) => conditionText(condition, now));
+  return [`${host}: ${stateName(current)}.`, ...sentences].join(" ");
+}
 
-/** How long until a lease begins or ends, to the minute; "" for one that is over. */
-export function timeLeft(lease, now) {
-  if (isOver(lease)) return "";
-  const isAhead = lease.state === "scheduled" && lease.start_ms > now;
-  const rest = (isAhead ? lease.start_ms : lease.interruption_ms ?? lease.end_ms) - now;
+/**
+ * @param {Rental} rental
+ * @returns {{charged: string, unconfirmed: string, total: string}} The figures that `p2pnode lease` prints.
+ *   `unconfirmed` is "" if the renter has signed for everything.
+ */
+export function billOf(rental) {
+  const money = (amount) => `${centsText(amount)} ${rental.current.currency}`;
+  const claimed = micros(rental.claimed_micros);
+  const total = money(isOver(rental) ? rental.cost_micros : rental.maximum_micros);
+  return {
+    charged: money(micros(rental.billed_micros) - claimed),
+    unconfirmed: claimed > 0n ? `${money(claimed)} more is unconfirmed` : "",
+    total: isOver(rental) && rental.is_cost_final ? total : `at most ${total}`,
+  };
+}
+
+/**
+ * @param {number} ms
+ * @returns {string}
+ */
+const wholeMinutes = (ms) => (ms < MINUTE ? "less than a minute" : duration(Math.floor(ms / MINUTE) * MINUTE));
+
+/** How long until a rental begins or ends, to the minute; "" for one that is over. */
+export function timeLeft(rental, now) {
+  if (isOver(rental)) return "";
+  const isAhead = rental.state === "scheduled" && rental.current.start_ms > now;
+  const rest = (isAhead ? rental.current.start_ms : rental.end_ms) - now;
   if (rest <= 0) return "ending now";
-  const text = rest < MINUTE ? "less than a minute" : duration(Math.floor(rest / MINUTE) * MINUTE);
-  return isAhead ? `starts in ${text}` : `${text} left`;
+  return isAhead ? `starts in ${wholeMinutes(rest)}` : `${wholeMinutes(rest)} left`;
 }
 
 /** The GPUs as their driver names them: "2 × NVIDIA H100 80GB HBM3, 80 GiB"; "" when they are not known. */
@@ -66,64 +112,18 @@ export function summary(leases) {
     .map((state) => `${byState.get(state).length} ${state}`).join(", ");
 }
 
-/** What ending a lease stops: "2 GPUs, 1 h 20 min left". */
-export const whatEnds = (lease, now) => [plural(lease.gpus, "GPU"), timeLeft(lease, now)].filter(Boolean).join(", ");
+/** What ending a rental gives up: "2 GPUs for 1 h 20 min". */
+export function whatEnds(rental, now) {
+  const { gpus, start_ms: startMs } = rental.current;
+  const rest = `${plural(gpus, "GPU")} for ${wholeMinutes(rental.end_ms - Math.max(startMs, now))}`;
+  // A rental's end is that of its machine, so it leaves out hours that follow a break.
+  return conditionOf(rental, "starts_empty") && rental.upcoming.length > 0 ? `${rest}, and any hours booked after that` : rest;
+}
 
 /** How busy the GPUs are: "GPU load 87%, 90%". */
 export function loadText(gpus) {
   const known = gpus.filter(({ load_percent: percent }) => percent !== undefined);
   return `GPU load ${known.map(({ load_percent: percent }) => `${percent}%`).join(", ") || "not measured"}`;
-}
-
-/** What else there is to know of a lease's state; "" for nothing. */
-export function leaseNote(lease, now) {
-  const isRenter = lease.role === "renter";
-  const left = Math.floor((lease.fetch_end_ms - now) / MINUTE) * MINUTE;
-  return [
-    interruptionNote(lease, now),
-    pauseNote(lease, now),
-    lease.is_ending && !isOver(lease) && "Ending",
-    lease.idle_end_ms && "It is idle, and ends within minutes unless you use it",
-    lease.files_lost_ms && "Its files were lost, and it has started empty",
-    lease.are_files_gone && "The provider has removed /workspace",
-    lease.is_offline && "The machine has lost its internet access",
-    isSilent(lease) ? "The machine does not answer. Time in which it is off is not billed" : lease.path?.problem?.replace(/\.$/, ""),
-    lease.download && downloadNote(lease.download),
-    lease.image_problem && `Your image is not running: ${lease.image_problem}`,
-    lease.out_of_memory_kills && memoryNote(lease),
-    lease.reading?.objection && `Not signed: ${lease.reading.objection}`,
-    lease.problem && `${isRenter ? "You reported" : "The renter reports"}: ${lease.problem}`,
-    lease.stages && `Not resold or pledged: ${lease.stages.map((stage) => blockText(stage, now)).join("; ") || "nothing"}`,
-    !isRenter && lease.extended_by && `Continues as lease-${lease.extended_by.slice(0, 4)}`,
-    isRenter && left > 0 && `You can download /workspace for another ${duration(left)}`,
-  ].filter(Boolean).join(". ");
-}
-
-function interruptionNote(lease, now) {
-  if (!lease.interruption_notice_ms || isOver(lease)) return "";
-  if (!lease.interruption_ms) return `Interruptible after a notice of ${duration(lease.interruption_notice_ms)}`;
-  return `Interrupted: the machine stops at ${moment(lease.interruption_ms, now)}, and is free of charge until then`;
-}
-
-function downloadNote({ image, received_bytes: received, elapsed_ms: elapsed, is_overdue: isOverdue }) {
-  const rate = received / Math.max(1, elapsed / 1000);
-  const progress = `Downloading ${image}: ${bytes(received)} in ${duration(elapsed)}, ${bytes(rate)}/s`;
-  return isOverdue ? `${progress}; the download has stalled or is taking too long` : progress;
-}
-
-function memoryNote({ out_of_memory_kills: kills, memory_limit_bytes: limit }) {
-  const memory = limit ? `its ${bytes(limit)} of RAM` : "RAM";
-  return `${plural(kills, "program was", "programs were")} killed because the lease ran out of ${memory}`;
-}
-
-function pauseNote({ state, role, reading, path, cover_deadline_ms: lapse }, now) {
-  if (lapse) return `Will be cancelled at ${moment(lapse, now)} unless ${role === "renter" ? "you pay under Money" : "the renter pays"}`;
-  if (!reading?.deadline_ms) return "";
-  const remedy = path?.kind === "blocked" ? "the two nodes can connect again"
-    : reading.pause_reason !== "credit" ? "the renter's node signs the meter readings"
-    : reading.payment_problem ? `it is paid. ${reading.payment_problem}`
-    : role === "renter" ? "you pay under Money" : "the renter pays";
-  return `${state === "paused" ? "Ends at" : "May be paused from"} ${moment(reading.deadline_ms, now)} unless ${remedy}`;
 }
 
 const outlooks = {

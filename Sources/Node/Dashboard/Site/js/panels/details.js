@@ -3,9 +3,9 @@
 import { get } from "../core/api.js";
 import { h, setChildren } from "../core/dom.js";
 import { link } from "../core/router.js";
-import { currency, now, state } from "../core/state.js";
+import { currency, now, rentalOf, state } from "../core/state.js";
 import { balanceText } from "../lib/accounts.js";
-import { leaseState } from "../lib/leases.js";
+import { rentalText } from "../lib/leases.js";
 import { roundMicros } from "../lib/money.js";
 import { RECORD_CAUTION, machineText, offerFacts, providerTermsText, recordText } from "../lib/profiles.js";
 import { gpuHours, shortID, words } from "../lib/text.js";
@@ -38,14 +38,16 @@ const kinds = {
     ];
   },
   async trade(id) {
-    const [trade, lease] = [await get(`trades/${id}`), state.leases?.get(id)];
+    const trade = await get(`trades/${id}`);
+    const rental = rentalOf(id);
+    const lease = rental?.current;
     const receipt = trade.state === "settled" && await get(`receipts/${id}`);
     return [
       ["Summary", `${trade.gpus} × ${trade.gpu_class}, ${trade.state}`, "strong"], ["Hours", hoursText(trade)],
       ["Total", `${roundMicros(trade.total_micros)} ${currency()}, at ${price(trade.price_micros)}`],
       ["Provider", idButton("node", trade.provider)], ["Offer", idButton("order", trade.offer)],
       ["Buyer", idButton("node", trade.buyer)], ["Bid", idButton("order", trade.bid)],
-      lease && ["Lease", h("a", { href: link("leases"), text: `${lease.host}: ${leaseState(lease)}` })],
+      lease && ["Lease", h("a", { href: link("leases"), text: rentalText(rental, now()) })],
       lease && ["Machine", machineText(lease.machine)], lease && ["Terms", providerTermsText(lease.terms, currency())],
       receipt && ["Receipt", button("Download", null, () => download(`receipt-${shortID(id, 12)}.json`, receipt))],
     ];

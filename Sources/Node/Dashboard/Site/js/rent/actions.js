@@ -1,33 +1,46 @@
-// What a renter can do with a lease besides extending it: resell it, report a problem, and end it.
+// What a renter can do with a rental besides extending it: resell it, report a problem, and end it.
 
 import { get, post } from "../core/api.js";
 import { h } from "../core/dom.js";
 import { now } from "../core/state.js";
 import { refresh } from "../core/sync.js";
-import { hasFreeHours } from "../lib/claims.js";
+import { blockText, hasFreeHours } from "../lib/claims.js";
 import { whatEnds } from "../lib/leases.js";
 import { resell } from "../portfolio/granting.js";
 import { ask, explainQuestion, facts } from "../ticket/dialog.js";
-import { field, word } from "../ticket/fields.js";
+import { field, select, word } from "../ticket/fields.js";
 
 /** The longest note to the provider, in characters. */
 const NOTE_LENGTH = 256;
 
 /**
- * @param {object} lease
+ * Each lease of a rental is resold by itself, so the renter chooses one if there are several.
+ *
+ * @param {import("../lib/leases.js").Rental} rental
  * @returns {Promise<void>}
  */
-export async function resellLease(lease) {
-  const refuse = (text) => ask({ title: `Cannot resell ${lease.host}`, body: [h("p", { text })] });
-  let holding;
+export async function resellRental({ host, current, upcoming }) {
+  const refuse = (text) => ask({ title: `Cannot resell ${host}`, body: [h("p", { text })] });
+  let holdings;
   try {
-    holding = (await get("holdings")).find((one) => one.lease === lease.id);
+    const all = await get("holdings");
+    holdings = [current.id, ...upcoming].flatMap((id) => all.filter(({ lease }) => lease === id));
   } catch (error) {
     return refuse(explainQuestion(error));
   }
-  if (holding && holding.fee_basis_points === undefined) return refuse("This provider does not resell hours.");
-  if (!holding || !hasFreeHours(holding)) return refuse("It has no remaining hours that are not already on sale or pledged.");
-  return resell(holding);
+  const free = holdings.filter(hasFreeHours);
+  if (free.length === 0) {
+    const isRefused = holdings.some((holding) => holding.fee_basis_points === undefined);
+    return refuse(isRefused ? "This provider does not resell hours." : "It has no remaining hours that are not already on sale or pledged.");
+  }
+  if (holdings.length === 1) return resell(free[0]);
+  const menu = select(free.map(({ block }, index) => [index, blockText(block, now())]));
+  const chosen = await ask({
+    title: `Resell ${host}`, action: "Continue",
+    body: [field("Hours", menu, "The lease and each extension are put on sale separately.")],
+    run: () => free[menu.value],
+  });
+  if (chosen) await resell(chosen);
 }
 
 /**
@@ -45,35 +58,36 @@ export function reportProblem(lease) {
 
 /**
  * @param {string} leaseID
- * @returns {Promise<HTMLElement[]>} The node's plan for ending the lease, or why there is none.
+ * @returns {Promise<HTMLElement[]>} The node's plan for ending the lease's rental, or why there is none.
  */
 export async function endingPlan(leaseID) {
   try {
-    const { warnings, notes } = await get(`leases/${leaseID}/end`);
-    return [...warnings.map((text) => h("p", { class: "warning", text })), ...notes.map((text) => h("p", { text }))];
+    const { warnings, notes, resalable } = await get(`rentals/${leaseID}/end`);
+    const resale = resalable ? ["You can resell the hours that you still owe, but only before you end the lease. To do so, go back and press Resell."] : [];
+    return [...warnings.map((text) => h("p", { class: "warning", text })), ...[...resale, ...notes].map((text) => h("p", { text }))];
   } catch (error) {
     return [h("p", { class: "problem", text: `The cost is not known. ${explainQuestion(error)}` })];
   }
 }
 
 /**
- * @param {import("../lib/extensions.js").Rental} rental
+ * @param {import("../lib/leases.js").Rental} rental
  * @returns {Promise<?object>}
  */
-export async function endLease({ lease }) {
-  const plan = await endingPlan(lease.id);
+export async function endRental(rental) {
+  const plan = await endingPlan(rental.id);
   const note = word({ maxlength: NOTE_LENGTH });
   return ask({
-    title: `End ${lease.host}?`, action: "End lease", kind: "danger", startsOnBack: true,
+    title: `End ${rental.host}?`, action: "End lease", kind: "danger", startsOnBack: true,
     body: [
-      facts([["You give up", whatEnds(lease, now())]]),
+      facts([["You give up", whatEnds(rental, now())]]),
       ...plan,
-      h("p", { text: "Your programs stop and the container is deleted. You can download /workspace for another hour." }),
+      h("p", { text: "Your programs stop and the container is deleted. The ended lease shows how long your files stay." }),
       field("Message to the provider (optional)", note),
     ],
     run: async () => {
-      const answer = await post(`leases/${lease.id}/end`, { note: note.value.trim() || undefined });
-      refresh("leases");
+      const answer = await post(`rentals/${rental.id}/end`, { note: note.value.trim() || undefined });
+      refresh("rentals");
       return answer;
     },
   });

@@ -2,14 +2,16 @@
 
 import { h, setAttribute, setText } from "../core/dom.js";
 import { now, state } from "../core/state.js";
-import { deviceNames, isOver, leaseNote, leaseReason, stateName, timeLeft } from "../lib/leases.js";
-import { centsText, hourlyText, micros } from "../lib/money.js";
+import { blockText } from "../lib/claims.js";
+import { billOf, conditionOf, deviceNames, isOver, namedLease, stateName, timeLeft } from "../lib/leases.js";
+import { hourlyText, micros } from "../lib/money.js";
 import { machineText } from "../lib/profiles.js";
 import { verdictText } from "../lib/speeds.js";
-import { span } from "../lib/time.js";
+import { duration, span } from "../lib/time.js";
 import { showLog } from "../panels/log.js";
 import { setID, setProvider } from "../panels/ui.js";
-import { endLease, reportProblem, resellLease } from "./actions.js";
+import { endRental, reportProblem, resellRental } from "./actions.js";
+import { conditionList } from "./conditions.js";
 import { connectionPanel } from "./connection.js";
 import { loadWatcher } from "./load.js";
 import { gpusText } from "./names.js";
@@ -20,30 +22,55 @@ import { openJupyter, runsJupyter } from "./tunnel.js";
 const isOpen = (lease) => !isOver(lease);
 const hasContainer = (lease) => isOpen(lease) && !lease.by_hand;
 
-/** The buttons of a card. `run` takes the rental. */
+/** The buttons of a card. `applies` takes the current lease and the rental, and `run` the rental. */
 const ACTIONS = [
   {
     text: "JupyterLab",
     kind: "primary",
     applies: (lease) => lease.state === "ready" && runsJupyter(lease),
-    run: ({ lease }) => openJupyter(lease),
+    run: (rental) => openJupyter(namedLease(rental)),
   },
   { text: "Find another machine", applies: (lease) => lease.state === "failed", run: () => location.assign("#/machines") },
+  // The node gives advice about a pause only if a payment would help.
+  { text: "Pay", applies: (_, rental) => Boolean(conditionOf(rental, "paused")?.advice), run: () => location.assign("#/money") },
   { text: "Extend", applies: isOpen, run: extend },
-  { text: "Change image", applies: (lease) => isOpen(lease) && Boolean(lease.setup), run: ({ lease }) => changeImage(lease) },
+  { text: "Change image", applies: (lease) => isOpen(lease) && Boolean(lease.setup), run: changeImage },
   {
     text: "Log",
     applies: (lease) => Boolean(lease.ready_ms),
-    run: ({ lease }) => showLog(`Log of ${lease.host}`, `leases/${lease.id}/log`, "The start command has no output yet."),
+    run: ({ host, current }) => showLog(`Log of ${host}`, `leases/${current.id}/log`, emptyLogText(current)),
   },
   {
     text: "Resell",
     applies: (lease) => hasContainer(lease) && !lease.interruption_notice_ms,
-    run: ({ lease }) => resellLease(lease),
+    run: resellRental,
   },
-  { text: "Report", applies: hasContainer, run: ({ lease }) => reportProblem(lease) },
-  { text: "End", kind: "danger", applies: hasContainer, run: endLease },
+  { text: "Report", applies: hasContainer, run: (rental) => reportProblem(namedLease(rental)) },
+  { text: "End", kind: "danger", applies: hasContainer, run: endRental },
 ];
+
+/**
+ * @param {object} lease
+ * @returns {string}
+ */
+function emptyLogText(lease) {
+  if (!lease.setup || lease.setup.command) return "The start command has no output yet.";
+  return isOver(lease) ? "Nothing was started." : "Nothing was started. To set a start command, press Change image.";
+}
+
+/**
+ * @param {import("../lib/leases.js").Rental} rental
+ * @returns {string} Its hours, and what else limits them.
+ */
+function periodText(rental) {
+  const { stop_idle_ms: idleMs, stages } = rental.current;
+  const keptHours = stages?.map((stage) => blockText(stage, now())).join("; ");
+  return [
+    span(rental.start_ms, rental.end_ms, now()) + (rental.extensions > 0 ? ", extended" : ""),
+    idleMs && !isOver(rental) && `Ends if idle for ${duration(idleMs)}`,
+    stages && `Not resold or pledged: ${keptHours || "nothing"}`,
+  ].filter(Boolean).join(". ");
+}
 
 /**
  * @param {string} label
@@ -62,8 +89,8 @@ export function rentalCard() {
   const name = h("span");
   const workspace = h("span", { class: "note" });
   const status = h("span", { class: "pill" });
-  const note = h("p", { class: "rental-note" });
-  const [time, cost, image, machine, provider] = ["Time", "Cost so far", "Image", "Machine", "Provider"].map(fact);
+  const conditions = conditionList();
+  const [time, cost, image, machine, provider] = ["Time", "Cost", "Image", "Machine", "Provider"].map(fact);
   const load = h("small");
   machine.detail.after(load);
   const showLoad = loadWatcher(load);
@@ -71,30 +98,32 @@ export function rentalCard() {
   const buttons = ACTIONS.map(({ text, kind, run }) => h("button", { type: "button", class: kind, text, onclick: () => run(current) }));
   const card = h("article", { class: "rental" },
     h("header", {}, title, name, workspace, status, h("div", { class: "rental-actions" }, buttons)),
-    note,
+    conditions,
     h("dl", { class: "rental-facts" }, [time, cost, image, machine, provider].map(({ element }) => element)),
     connection);
 
   card.update = (rental) => {
     current = rental;
-    const { lease, last } = rental;
+    const lease = namedLease(rental);
+    const bill = billOf(rental);
     const hourly = `${hourlyText(micros(lease.price_micros) * BigInt(lease.gpus))} per hour`;
-    const notes = [leaseReason(lease), leaseNote(lease, now())].filter(Boolean).join(". ");
     setAttribute(card, "aria-label", lease.host);
     setText(title, gpusText(lease.gpus, lease.gpu_class));
-    setID(name, lease.id, "trade");
+    setID(name, rental.id, "trade");
     setText(name.firstChild, lease.host);
-    const kept = state.workspaces.find((one) => one.lease === lease.id);
+    const kept = state.workspaces.find((one) => rental.leases.includes(one.lease));
     setText(workspace, kept ? `Workspace ${kept.name}` : "");
     setText(status, stateName(lease));
     setAttribute(status, "data-state", stateName(lease));
-    setText(note, notes.charAt(0).toUpperCase() + notes.slice(1));
+    conditions.update(rental);
 
-    setText(time.value, timeLeft({ ...lease, end_ms: last.end_ms }, now()));
-    setAttribute(time.value, "data-soon", last.ends_soon);
-    setText(time.detail, span(lease.start_ms, last.end_ms, now()) + (last === lease ? "" : ", extended"));
-    setText(cost.value, lease.by_hand ? "Not metered" : `${centsText(rental.costMicros)} ${lease.currency}`);
-    setText(cost.detail, isOver(lease) ? hourly : `of ${centsText(rental.totalMicros)} booked, at ${hourly}`);
+    setText(time.value, timeLeft(rental, now()));
+    setAttribute(time.value, "data-soon", Boolean(conditionOf(rental, "ends_soon")));
+    setText(time.detail, periodText(rental));
+    const amount = isOver(rental) ? bill.total : `${bill.charged} so far`;
+    const outlook = [`of ${bill.total}, at ${hourly}`, bill.unconfirmed].filter(Boolean).join("; ");
+    setText(cost.value, lease.by_hand ? "Not metered" : amount);
+    setText(cost.detail, isOver(rental) ? hourly : outlook);
     setText(image.value, imageText(lease.image_problem ? undefined : lease.setup));
     setText(machine.value, machineText(lease.machine));
     setText(machine.detail, [deviceNames(lease.devices), verdictText(lease)].filter(Boolean).join("; "));
@@ -102,7 +131,7 @@ export function rentalCard() {
     showLoad(lease);
     setProvider(provider.value, lease.counterparty, lease.provider_name);
     connection.update(lease);
-    ACTIONS.forEach(({ applies }, index) => setAttribute(buttons[index], "hidden", !applies(lease)));
+    ACTIONS.forEach(({ applies }, index) => setAttribute(buttons[index], "hidden", !applies(lease, rental)));
   };
   return card;
 }

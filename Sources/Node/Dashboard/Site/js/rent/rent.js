@@ -1,9 +1,10 @@
-// Renting a machine from the list, resuming a workspace, and extending a lease.
+// Renting a machine from the list, resuming a workspace, and extending a rental.
 
 import { h } from "../core/dom.js";
 import { go } from "../core/router.js";
-import { now, state } from "../core/state.js";
+import { now, rentalOf, state } from "../core/state.js";
 import { refresh } from "../core/sync.js";
+import { conditionOf } from "../lib/leases.js";
 import { gpuName } from "../lib/listings.js";
 import { isInterruptible } from "../lib/terms.js";
 import { HOUR, MINUTE, duration, moment } from "../lib/time.js";
@@ -123,17 +124,20 @@ export async function resume({ name, request }) {
 }
 
 /**
- * Asks for how long, and buys the hours that follow a lease.
+ * Asks for how long, and buys the hours that follow a rental.
  *
- * @param {import("../lib/extensions.js").Rental} rental
+ * @param {import("../lib/leases.js").Rental} rental
  * @returns {Promise<?object>} The extension.
  */
-export function extend({ lease, last }) {
+export function extend(rental) {
+  // A notification may be clicked long after it was shown, and the rental may change while the dialog is open.
+  const latest = () => rentalOf(rental.id) ?? rental;
   const length = durationField("Extend by", HOUR);
   return checkout({
-    title: `Extend ${lease.host}`,
+    title: `Extend ${rental.host}`,
     action: "Extend",
     fields: [length.element, h("p", { text: "The machine keeps running, with all its files and programs." })],
-    question: () => ({ extends: last.id, duration_ms: length.read() }),
+    question: () => ({ extends: latest().upcoming.at(-1) ?? latest().current.id, duration_ms: length.read() }),
+    warnings: () => (conditionOf(latest(), "idle") ? ["More hours do not keep an idle machine running. To keep it, use it."] : []),
   });
 }

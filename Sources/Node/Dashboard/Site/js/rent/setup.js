@@ -2,7 +2,7 @@
 
 import { put } from "../core/api.js";
 import { h, setAttribute } from "../core/dom.js";
-import { state } from "../core/state.js";
+import { rentalOf, state } from "../core/state.js";
 import { refresh } from "../core/sync.js";
 import { ask } from "../ticket/dialog.js";
 import { field, select, word } from "../ticket/fields.js";
@@ -138,19 +138,19 @@ export function setupFields(gpuClass, present) {
 /**
  * Asks for another template or image, and applies it.
  *
- * @param {object} lease
+ * @param {import("../lib/leases.js").Rental} rental
  * @returns {Promise<void>}
  */
-export function changeImage(lease) {
+export function changeImage({ id, host, current: lease }) {
   const fields = setupFields(lease.gpu_class, lease.setup);
   return ask({
-    title: `Change the image of ${lease.host}`, action: "Apply", startsOnBack: true,
+    title: `Change the image of ${host}`, action: "Apply", startsOnBack: true,
     body: [fields.element, h("p", { text: "A change restarts the container. Only /workspace and your home directory are kept." })],
     doubts: () => fields.warnings(lease.machine?.driver),
     run: async () => {
       // The ssh keys and the other settings stay as they are.
-      await put(`leases/${lease.id}/setup`, { ...state.leases.get(lease.id).setup, ...fields.read() });
-      await refresh("leases");
+      await put(`rentals/${id}/setup`, { ...rentalOf(id).current.setup, ...fields.read() });
+      await refresh("rentals");
     },
   });
 }

@@ -4,11 +4,11 @@
 import { h, setChildren, setText } from "../core/dom.js";
 import { idempotencyKey, postWithKey } from "../core/api.js";
 import { onFrame } from "../core/frames.js";
-import { currency, now, state } from "../core/state.js";
+import { currency, now, rentalOf, state } from "../core/state.js";
 import { refresh } from "../core/sync.js";
 import { doubtGPUs, doubtPrice } from "../lib/doubts.js";
 import { centsText, decimalsOf, formatMicros, micros, total } from "../lib/money.js";
-import { leaseState } from "../lib/leases.js";
+import { rentalText } from "../lib/leases.js";
 import { outcomeOf } from "../lib/outcome.js";
 import { hasWorker } from "../lib/provider.js";
 import { inSlots } from "../lib/slots.js";
@@ -56,11 +56,11 @@ export async function confirmPlace(request) {
     },
     done: (answer, entitle) => {
       const element = h("div", { class: "dialog-body", "aria-live": "polite" });
-      stop = onFrame(["orders", "trades", "leases"], () => {
+      stop = onFrame(["orders", "trades", "rentals"], () => {
         entitle(showOutcome(element, state.orders.get(answer.id) ?? answer));
       });
       const all = answer.gpus_on_offer;
-      const [view, name] = !isBid ? ["capacity", "Capacity"] : state.leases ? ["leases", "Leases"]
+      const [view, name] = !isBid ? ["capacity", "Capacity"] : state.rentals ? ["leases", "Leases"]
         : ["receipts", "Receipts"];
       return [element, all && h("p", { text: `You now have ${all} GPUs of this class on offer for that time.` }),
         h("p", { class: "note" }, `${isBid ? "Bid" : "Offer"} ${shortID(answer.id)} is placed. You can find it under `,
@@ -100,28 +100,30 @@ function lastPrice(gpuClass) {
   return last?.price_micros;
 }
 
+const LISTED_TRADES = 12;
+
 /** Shows what has become of an order, and returns that as a title. */
 function showOutcome(element, order) {
   const { title, sentences, trades } = outcomeOf(order, state.trades.values(), currency(), now());
-  const leases = new Map(order.side === "bid" ? state.leases : null);
-  const key = [...sentences, ...trades.map(({ id }) => id + (leases.has(id) ? leaseState(leases.get(id)) : ""))].join();
+  const rentals = trades.slice(0, LISTED_TRADES).map(({ id }) => (order.side === "bid" ? rentalOf(id) : undefined));
+  const key = [...sentences, ...trades.map(({ id }) => id), ...rentals.map((rental) => rental && rentalText(rental, now()))].join();
   if (element.key !== key) {
     element.key = key;
     setChildren(element, [
       ...sentences.map((text) => h("p", { class: "lead", text })),
-      h("ul", {}, trades.slice(0, 12).map((trade) => h("li", {},
+      h("ul", {}, trades.slice(0, LISTED_TRADES).map((trade, index) => h("li", {},
         `${trade.gpus} × ${trade.gpu_class}, ${span(trade.start_ms, trade.end_ms, now())}, at `
-          + price(trade.price_micros), machineOf(leases.get(trade.id))))),
+          + price(trade.price_micros), machineOf(rentals[index])))),
     ]);
   }
   return title;
 }
 
 /** How to use what was bought, or how far it is from that. */
-function machineOf(lease) {
-  if (!lease) return null;
-  return h("div", {}, lease.state === "ready" && state.sshCommand ? ["Connect: ", copyLine(sshCommand(lease))]
-    : `${lease.host} is ${leaseState(lease)}`);
+function machineOf(rental) {
+  if (!rental) return null;
+  return h("div", {}, rental.state === "ready" && state.sshCommand ? ["Connect: ", copyLine(sshCommand(rental))]
+    : rentalText(rental, now()));
 }
 
 /** How an offer stands against the book. */

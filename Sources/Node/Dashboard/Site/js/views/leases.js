@@ -3,69 +3,80 @@
 import { h, keyedRows, setAttribute, setText } from "../core/dom.js";
 import { mark } from "../core/frames.js";
 import { link } from "../core/router.js";
-import { now, state } from "../core/state.js";
-import { rentalsOf } from "../lib/extensions.js";
-import { inOrder, isCurrent, summary } from "../lib/leases.js";
+import { allRentals, now } from "../core/state.js";
+import { inOrder, isOver, summary } from "../lib/leases.js";
 import { count, plural } from "../lib/text.js";
+import { HOUR } from "../lib/time.js";
 import { finder } from "../panels/finder.js";
 import { emptyLine, onView, panel } from "../panels/ui.js";
 import { rentalCard } from "../rent/card.js";
 import { workspacesPanel } from "../rent/workspaces.js";
 import { rentedOutTable } from "../sell/rentedOut.js";
-import { segments } from "../ticket/fields.js";
+
+const isRented = ({ current }) => current.role === "renter";
+const isRentedOut = ({ current }) => current.role === "provider";
+const isRunning = (rental) => isRented(rental) && !isOver(rental);
+const hasEnded = (rental) => isRented(rental) && isOver(rental);
 
 export function leasesView() {
-  const [rented, rentedOut] = [rentedPanel(), rentedOutPanel("leases")];
-  onView("leases", ["leases"], () => {
-    const roles = new Set([...state.leases?.values() ?? []].map(({ role }) => role));
-    setAttribute(rented, "hidden", roles.has("provider") && !roles.has("renter"));
-    setAttribute(rentedOut, "hidden", !roles.has("provider"));
+  const running = rentalsPanel({
+    view: "leases", title: "Your leases", emptyText: "You are not renting any machines.", list: cardList(), includes: isRunning,
   });
-  return h("div", { class: "stack page" }, rented, workspacesPanel(), rentedOut);
-}
-
-function rentedPanel() {
-  const cards = h("div");
-  cards.show = keyedRows(cards, ({ lease }) => lease.id, rentalCard);
-  const element = leasesPanel({
-    view: "leases", role: "renter", title: "Your leases", emptyText: "You are not renting any machines.", list: cards,
-    itemsOf: rentalsOf, leaseOf: ({ lease }) => lease,
-  });
-  element.append(h("p", { class: "note footnote" }, h("a", { href: link("machines"), text: "Rent a machine" }),
+  running.append(h("p", { class: "note footnote" }, h("a", { href: link("machines"), text: "Rent a machine" }),
     ". To use scp, rsync or an editor with your leases, run ", h("code", { text: "p2pnode ssh-config" }), " once."));
-  return element;
+  const rentedOut = rentedOutPanel("leases");
+  const ended = rentalsPanel({
+    view: "leases", title: "Ended leases", emptyText: "None has ended in the last hour.", list: cardList(), includes: hasEnded,
+    usual: "Latest first",
+  });
+  onView("leases", ["rentals"], () => {
+    const rentals = allRentals();
+    setAttribute(running, "hidden", rentals.some(isRentedOut) && !rentals.some(isRented));
+    setAttribute(rentedOut, "hidden", !rentals.some(isRentedOut));
+    setAttribute(ended, "hidden", !rentals.some(hasEnded));
+  });
+  return h("div", { class: "stack page" }, running, workspacesPanel(), rentedOut, ended);
 }
 
-/** The leases that this node provides, as a panel of `view`. */
-export const rentedOutPanel = (view) => leasesPanel({
-  view, role: "provider", title: "Rented out", emptyText: "None of your GPUs are rented right now.", list: rentedOutTable(),
-  itemsOf: (leases) => leases, leaseOf: (lease) => lease,
+/** @returns {HTMLElement} With `show(rentals)`. */
+function cardList() {
+  const cards = h("div");
+  cards.show = keyedRows(cards, ({ id }) => id, rentalCard);
+  return cards;
+}
+
+/** The machines that this node provides, as a panel of `view`. */
+export const rentedOutPanel = (view) => rentalsPanel({
+  view, title: "Rented out", emptyText: "None of your GPUs are rented right now.", list: rentedOutTable(), includes: isRentedOut,
 });
 
-/** The leases in which this node has one of the two roles. `list.show` takes what `itemsOf` makes of them. */
-function leasesPanel({ view, role, title, emptyText, list, itemsOf, leaseOf }) {
-  let filter = "current";
-  const find = finder(title.toLowerCase(), () => mark("leases"), { usual: "Running first", terms: leaseOf });
-  const choice = segments(title, [["current", "Current"], ["all", "All"]], filter, (value) => {
-    filter = value;
-    mark("leases");
-  });
-  const empty = emptyLine("leases", emptyText);
+/** The rentals that `includes` accepts. Those that are over are folded, unless the user searches. */
+function rentalsPanel({ view, title, emptyText, list, includes, usual = "Running first" }) {
+  let isUnfolded = false;
+  const find = finder(title.toLowerCase(), () => mark("rentals"), { usual, terms: ({ current }) => current });
+  const fold = h("button", { type: "button", class: "more-rows", onclick: () => {
+    isUnfolded = !isUnfolded;
+    mark("rentals");
+  } });
+  const empty = emptyLine("rentals", emptyText);
   const total = h("span", { class: "note", role: "status" });
-  const element = panel(title, { tools: [total, find.tools, choice] }, list, empty, find.more);
-  onView(view, ["leases", "second", "network", "renting"], () => {
-    const own = itemsOf(inOrder([...state.leases?.values() ?? []].filter((lease) => lease.role === role)));
-    list.show(find.page(filter === "current" ? own.filter((item) => isCurrent(leaseOf(item), now())) : own));
+  const element = panel(title, { tools: [total, find.tools] }, list, empty, find.more, fold);
+  onView(view, ["rentals", "second", "network", "renting"], () => {
+    const own = inOrder(allRentals().filter(includes));
+    // The last one to end stays in sight for a while, so that its reason and its cost are seen.
+    const lastEnded = own.find(isOver);
+    const inSight = own.filter((rental) => !isOver(rental) || (rental === lastEnded && rental.end_ms > now() - HOUR));
+    const foldedCount = own.length - inSight.length;
+    list.show(find.page(isUnfolded || find.isSearching ? own : inSight));
     const wanted = find.found;
     setAttribute(list, "hidden", wanted.length === 0);
-    for (const tool of [...find.tools, choice]) setAttribute(tool, "hidden", own.length === 0);
+    for (const tool of find.tools) setAttribute(tool, "hidden", own.length === 0);
+    setAttribute(fold, "hidden", foldedCount === 0 || find.isSearching);
+    setText(fold, `${isUnfolded ? "Hide" : "Show"} ${plural(foldedCount, "earlier lease")}`);
     empty.update(wanted.length === 0);
-    if (wanted.length === 0 && own.length > 0) {
-      setText(empty, `${emptyText} ${plural(own.length, "lease has", "leases have")} ended.`);
-    }
     if (find.isSearching) setText(empty, "No leases match your search.");
-    setText(total, summary(own.map(leaseOf)));
+    setText(total, summary(own.map(({ current }) => current)));
     setText(element.heading, `${title}${wanted.length ? ` (${count(wanted.length)})` : ""}`);
-  }, ["leases"]);
+  }, ["rentals"]);
   return element;
 }

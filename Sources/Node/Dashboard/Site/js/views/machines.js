@@ -3,7 +3,7 @@
 import { h, keyedRows, setAttribute, setChildren, setText } from "../core/dom.js";
 import { mark } from "../core/frames.js";
 import { link } from "../core/router.js";
-import { currency, now, state } from "../core/state.js";
+import { allRentals, currency, now, state } from "../core/state.js";
 import { isSilent } from "../lib/leases.js";
 import { NO_FILTERS, SORT_ORDERS, failedLast, failureText, listingsOf, reliabilityText } from "../lib/listings.js";
 import { hourlyText } from "../lib/money.js";
@@ -150,7 +150,7 @@ export function machinesView() {
   onView("machines", ["offers", "filters", "network", "status"], () => {
     const isLoaded = state.network !== null && state.loaded.has("offers");
     // A lease notices that its machine is off some minutes before the market does.
-    const silent = new Set([...state.leases?.values() ?? []].filter(isSilent).map((lease) => lease.counterparty));
+    const silent = new Set(allRentals().map(({ current }) => current).filter(isSilent).map((lease) => lease.counterparty));
     const offers = [...state.offers.values()].filter((offer) => !silent.has(offer.owner));
     const find = (wanted) => (isLoaded ? listingsOf(offers, state.network, wanted, now()) : []);
     const all = find({ ...NO_FILTERS, interruptible: true });

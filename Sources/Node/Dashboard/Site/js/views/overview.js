@@ -3,7 +3,8 @@
 import { earningsChart } from "../charts/earnings.js";
 import { h, setAttribute } from "../core/dom.js";
 import { link, viewName } from "../core/router.js";
-import { currency, now, state } from "../core/state.js";
+import { allRentals, currency, now, state } from "../core/state.js";
+import { namedLease } from "../lib/leases.js";
 import { micros, roundMicros, upToCents } from "../lib/money.js";
 import { canBePaid, hasWorker, tasksOf } from "../lib/provider.js";
 import { count } from "../lib/text.js";
@@ -68,10 +69,10 @@ export function overviewView() {
     h("div", { class: "halves" }, panel("Earnings by day", {}, earningsChart()), competitionPanel()),
     rentedOutPanel("overview"), machinesPanel("overview"), gpus);
 
-  onView("overview", ["standing", "provider", "status", "leases", "accounts", "network"], () => {
+  onView("overview", ["standing", "provider", "status", "rentals", "accounts", "network"], () => {
     const { status, standing, provider } = state;
     const isLoaded = Boolean(status && standing && provider);
-    const leases = [...state.leases?.values() ?? []].filter((lease) => lease.role === "provider");
+    const leases = allRentals().map(namedLease).filter((lease) => lease.role === "provider");
     const hasGPUs = isLoaded && (hasWorker(standing) || standing.offers.length + standing.classes.length > 0);
     const isProvider = hasGPUs || (isLoaded && leases.length > 0);
     loading[0].update(!isLoaded);
@@ -83,6 +84,6 @@ export function overviewView() {
     tiles.show(figures());
     const isPayable = canBePaid(provider.paymentMethods, provider.wallet);
     tasks.show(tasksOf({ status, standing, leases, accounts: [...state.accounts.values()], isPayable }));
-  }, ["leases", "accounts"]);
+  }, ["rentals", "accounts"]);
   return h("div", { class: "stack page" }, loading, invitation, business);
 }
