@@ -147,6 +147,7 @@ private final class Connection: ChannelInboundHandler {
     case .load: try send(gpus.map { GPULoadDocument(id: $0.id, loadPercent: 100) }, on: channel)
     case .progress: try send(LeaseProgress(), on: channel)
     case .done: try send(false, on: channel)
+    case .activity: try send(ContainerActivity(), on: channel)
     // The number of the container's start. Its log stays empty.
     case .log: try send(1, on: channel)
     case .ssh, .speed: channel.close(promise: nil)

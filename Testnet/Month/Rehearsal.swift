@@ -26,7 +26,7 @@ struct Rehearsal {
     var generator = SplitMix64(seed: seed)
     var stories: [any Story] = [
       ShareStory(), LongRentalStory(), BookingStory(), WorkspaceStory(), JobStory(), BidStory(), ServiceStory(),
-      EndingStory(), BillingStory(), RestoreStory(),
+      EndingStory(), ForgottenRentalStory(), ExtendedRentalStory(), BillingStory(), RestoreStory(),
     ]
     if let only { stories.removeAll { "\(type(of: $0))" != only } }
     try require(!stories.isEmpty, "there is no such story")

@@ -161,7 +161,7 @@ struct TradeExportTests {
   private func chargedExport() throws -> TradeExport {
     var export = export([try receipt(noon), try receipt(noon + 1)], of: Self.buyer.nodeID)
     let charge = ChargeDocument(
-      trade: export.trades[0].trade, chargedMicros: 1_400_000, deliveredGpuSeconds: 2400,
+      trade: export.trades[0].trade, rental: "52c1", chargedMicros: 1_400_000, deliveredGpuSeconds: 2400,
       endedMs: (noon + 600_000).milliseconds)
     export.add([charge])
     export.trades[0].token = "vision"
@@ -172,9 +172,9 @@ struct TradeExportTests {
   @Test("the charge, the time delivered and the real end follow the token's columns")
   func chargeColumns() throws {
     let lines = try chargedExport().csv(isGerman: true).split(separator: "\n")
-    #expect(lines[0].hasSuffix(";month;token;token_cost;charged;delivered_gpu_seconds;ended"))
-    #expect(lines[1].hasSuffix(";2026-11;vision;1,40;1,40;2400;2026-11-23T12:10:00.000Z"))
-    #expect(lines[2].hasSuffix(";2026-11;;;;;"))
+    #expect(lines[0].hasSuffix(";month;token;token_cost;charged;delivered_gpu_seconds;ended;rental"))
+    #expect(lines[1].hasSuffix(";2026-11;vision;1,40;1,40;2400;2026-11-23T12:10:00.000Z;52c1"))
+    #expect(lines[2].hasSuffix(";2026-11;;;;;;"))
   }
 
   @Test("each row of an export is verified, and one that differs from its receipt is invalid")

@@ -206,6 +206,9 @@ extension NodeProcessTests {
         #expect(printed.contains("10.00 by bank") && !printed.contains("or by"), "\(printed)")
         try await payer.pay(bill, to: payee)
         try await payer.account("it is final") { $0.agreed.netMicros == 10_000_000 }
+
+        let line = try #require(try await payer.client.call(API.account, payee.id()).lines.first)
+        #expect(line.text.hasSuffix("10.00 USD by bank"))
       }
     }
 

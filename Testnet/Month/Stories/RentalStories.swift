@@ -27,6 +27,80 @@ struct LongRentalStory: Story {
   }
 }
 
+/// A rental is extended ten times over nine days, so that its node has forgotten the first lease when that name ends it.
+struct ExtendedRentalStory: Story {
+  let days: [Int] = Array(13...22)
+  private let challenge: Challenge = Challenge()
+  private var name: String = ""
+
+  mutating func play(day: Int, in town: Town) async throws {
+    let laptop = town.laptop
+    if day == days.first {
+      name = try await laptop.type("rent H100 --for 4h --provider \(town.garage.id) --yes --detach")
+      try await challenge.solve(in: name, from: laptop)
+      // More than a stranger's credit.
+      try await laptop.pay(20_000_000, to: town.garage)
+    }
+    try await challenge.findAnswer(in: name, from: laptop)
+    try await laptop.type("extend \(name) by 24h")
+    guard day == days.last else { return }
+    try await patiently { [name] in
+      let text = try await laptop.type("lease \(name)")
+      try require(text.contains("extended 10 times"), "the rental is not whole:\n\(text)")
+    }
+    let ended = try await laptop.type("end \(name)")
+    try await patiently { [name] in try await Self.compareCosts(of: name, shownByEnd: ended, in: town) }
+  }
+
+  private static func compareCosts(of name: String, shownByEnd ended: String, in town: Town) async throws {
+    let rows = try await exportedLeases(of: name, by: town.laptop)
+    let micros = rows.compactMap(\.chargedMicros).reduce(0, +)
+    try require(rows.count == 11 && rows.allSatisfy { $0.endedMs != nil }, "not all eleven leases have ended")
+    try require(
+      (25_900_000...26_000_000).contains(micros), "216 hours at 0.12 have cost \(Decimal.format(micros: micros))")
+
+    let sold = try await exportedLeases(of: name, by: town.garage).compactMap(\.chargedMicros).reduce(0, +)
+    try require(sold == micros, "the garage has exported \(sold) micro-units, and the laptop \(micros)")
+    let trades = Set(rows.map(\.trade))
+    let lines = try await town.laptop.ask(AccountHistoryDocument.self, "accounts \(town.garage.id)").lines
+    let posted = -lines.filter { trades.contains($0.id) }.map(\.amountMicros).reduce(0, +)
+    try require(posted == micros, "the account has \(posted) micro-units, and the export \(micros)")
+    let cost = "\(CostText.format(micros: micros)) USD"
+    for text in [ended, try await town.laptop.type("lease \(name)"), try await town.garage.type("lease \(name)")] {
+      try require(text.contains(cost), "this does not say \(cost):\n\(text)")
+    }
+  }
+
+  private static func exportedLeases(of name: String, by computer: Computer) async throws -> [TradeExport.Row] {
+    let export = try NodeJSON.decode(TradeExport.self, from: await computer.type("export --format json").utf8)
+    return export.trades.filter { $0.rental?.hasPrefix(name) == true }
+  }
+}
+
+/// A rental with a budget stops by itself when it is forgotten, although its renter's node is off.
+struct ForgottenRentalStory: Story {
+  let days: [Int] = [12]
+
+  func play(day: Int, in town: Town) async throws {
+    let laptop = town.laptop
+    let name = try await laptop.type("rent H100 --at-most 5 --stop-idle 1m --provider \(town.garage.id) --yes --detach")
+    try await laptop.type("ssh \(name) true")
+    try await laptop.pullPlug()
+    try await patiently {
+      // The provider looks once with each reading.
+      try town.clock.skip(to: town.clock.now + 20_000)
+      let text = try await town.garage.type("lease \(name)")
+      try require(text.contains("ended because it was idle"), "it still runs:\n\(text)")
+    }
+    try await laptop.switchOn()
+    try await laptop.waitUntilOnline()
+    try await patiently {
+      let lease = try await laptop.ask(LeaseDocument.self, "lease \(name)")
+      try require(lease.isOver && lease.costMicros ?? .max < 50_000, "lease \(name) has not ended cheaply")
+    }
+  }
+}
+
 /// Hours that were booked three weeks ahead give a shell.
 struct BookingStory: Story {
   let days: [Int] = [3, 24]

@@ -128,6 +128,9 @@ public struct Journal: Sendable {
     max(0, unwaivedClaim(for: charge) - settled[charge.sale.trade, default: 0])
   }
 
+  /// All that a lease has been billed, whether or not its renter has signed for it. Every figure for a lease is this one.
+  public func bill(for charge: Charge) -> Int64 { cost(of: charge) + claim(for: charge) }
+
   /// What this node claims for the leases that it has sold and that are not over.
   var claimsOfRunningSales: Int64 {
     unsigned.compactMap { charges[$0] }.filter { isSold($0) && !isOver($0) }.sum(claim(for:))

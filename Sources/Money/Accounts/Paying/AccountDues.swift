@@ -105,7 +105,7 @@ struct AccountDues {
     let affected = journal.charges.values.filter { charge in
       !journal.isSold(charge) && charge.stopTime > restore.backupTime && charge.sale.terms.start < restore.time
     }
-    return affected.sum { max(0, $0.sale.terms.total.micros - journal.cost(of: $0) - journal.claim(for: $0)) }
+    return affected.sum { max(0, $0.sale.terms.total.micros - journal.bill(for: $0)) }
   }
 
   /// The part of a voucher that a restored node has signed without a receipt, and that the provider will never accept.

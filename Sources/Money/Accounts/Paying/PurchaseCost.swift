@@ -20,7 +20,7 @@ extension LedgerCore {
     guard let charge = journal.charges[trade], charge.isLease, accounts.doubt(about: terms.provider) == nil else {
       return PurchaseCost(micros: terms.total.micros, isFinal: isForgotten)
     }
-    let billed = journal.cost(of: charge) + journal.claim(for: charge)
+    let billed = journal.bill(for: charge)
     guard let lease = leases.lease(trade) else {
       return PurchaseCost(micros: isForgotten ? billed : terms.total.micros, isFinal: isForgotten)
     }
@@ -41,7 +41,7 @@ extension LedgerCore {
     guard hasLastBill(lease, now: now), let charge = journal.charges[lease.sale.trade] else {
       return cost(ofPurchase: terms, now: now)
     }
-    return PurchaseCost(micros: journal.cost(of: charge) + journal.claim(for: charge), isFinal: true)
+    return PurchaseCost(micros: journal.bill(for: charge), isFinal: true)
   }
 
   private func hasLastBill(_ lease: LeaseView, now: Timestamp) -> Bool {

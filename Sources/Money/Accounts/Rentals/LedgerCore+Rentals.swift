@@ -20,6 +20,9 @@ extension LedgerCore {
     return Rental(parts: parts, bill: bill)
   }
 
+  /// The id of the rental of each lease that was extended or is an extension.
+  public var rentalIDs: [TradeID: TradeID] { rentals.rentalIDs }
+
   /// The leases of a lease's rental, in the order of their starts.
   public func sales(inRentalOf sale: Sale) -> [Sale] { rentals.sales(with: sale.trade) ?? [sale] }
 
@@ -69,7 +72,7 @@ extension LedgerCore {
     let terms = part.sale.terms
     let charge = journal.charges[part.trade]
     let claimedMicros = charge.map(journal.claim(for:)) ?? 0
-    let billedMicros = (charge.map(journal.cost(of:)) ?? 0) + claimedMicros
+    let billedMicros = charge.map(journal.bill(for:)) ?? 0
     let cost: PurchaseCost
     if accounts.ownKeys.contains(terms.provider) {
       let isMetered = part.lease != nil || charge?.isLease == true

@@ -9,7 +9,7 @@ struct RentalIndex: Sendable {
   /// The leases of the rentals that have been extended.
   private(set) var trades: SortedTrades = SortedTrades()
   /// The id of each such lease's rental, which is that of its first lease.
-  private var rentalIDs: [TradeID: TradeID] = [:]
+  private(set) var rentalIDs: [TradeID: TradeID] = [:]
   /// The leases of each rental, in the order of their starts.
   private var salesByRental: [TradeID: [Sale]] = [:]
 

@@ -2,6 +2,8 @@
 public struct ChargeDocument: Codable, Hashable, Sendable {
   /// The trade's id.
   public var trade: String
+  /// The id of its rental.
+  public var rental: String
   /// What the provider has billed so far and not waived, whether or not the renter has signed it.
   public var chargedMicros: Int64
   /// GPUs times the seconds that were metered before the lease ended.
@@ -10,8 +12,9 @@ public struct ChargeDocument: Codable, Hashable, Sendable {
   public var endedMs: Int64?
 
   /// A charge with all of its fields.
-  public init(trade: String, chargedMicros: Int64, deliveredGpuSeconds: Int64, endedMs: Int64?) {
+  public init(trade: String, rental: String, chargedMicros: Int64, deliveredGpuSeconds: Int64, endedMs: Int64?) {
     self.trade = trade
+    self.rental = rental
     self.chargedMicros = chargedMicros
     self.deliveredGpuSeconds = deliveredGpuSeconds
     self.endedMs = endedMs

@@ -50,6 +50,8 @@ public struct TradeExport: Codable, Hashable, Sendable {
     public var deliveredGpuSeconds: Int64?
     /// When the lease really ended; nil until then, and for a trade that is not metered.
     public var endedMs: Int64?
+    /// The id of its rental, which a lease shares with its extensions.
+    public var rental: String?
 
     /// Whether it says what its receipt says. A receipt proves nothing about the token and the charge.
     var matchesReceipt: Bool {
@@ -59,6 +61,7 @@ public struct TradeExport: Codable, Hashable, Sendable {
       expected.chargedMicros = chargedMicros
       expected.deliveredGpuSeconds = deliveredGpuSeconds
       expected.endedMs = endedMs
+      expected.rental = rental
       return self == expected
     }
 
@@ -124,6 +127,7 @@ public struct TradeExport: Codable, Hashable, Sendable {
       trades[index].chargedMicros = charge.chargedMicros
       trades[index].deliveredGpuSeconds = charge.deliveredGpuSeconds
       trades[index].endedMs = charge.endedMs
+      trades[index].rental = charge.rental
     }
   }
 
@@ -171,9 +175,9 @@ public struct TradeExport: Codable, Hashable, Sendable {
       let charged = row.chargedMicros.map(amount)
       let delivered = row.deliveredGpuSeconds.map { "\($0)" }
       let ended = row.endedMs.map { UTCText.format(Timestamp(milliseconds: $0)) }
-      return [charged ?? "", delivered ?? "", ended ?? ""]
+      return [charged ?? "", delivered ?? "", ended ?? "", row.rental ?? ""]
     }
-    table = zip(table, [["charged", "delivered_gpu_seconds", "ended"]] + chargeCells).map { $0 + $1 }
+    table = zip(table, [["charged", "delivered_gpu_seconds", "ended", "rental"]] + chargeCells).map { $0 + $1 }
     return table.map {
       $0.map { IssuedText.csvField($0, separators: separator) }.joined(separator: separator)
     }

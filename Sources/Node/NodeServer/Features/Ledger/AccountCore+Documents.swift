@@ -17,12 +17,13 @@ extension AccountCore {
   }
 
   /// The charges for all leases, in the order of their ids. A trade that is delivered by hand has none.
-  func chargeDocuments(now: Timestamp) -> [ChargeDocument] {
+  func chargeDocuments(rentalIDs: [TradeID: TradeID], now: Timestamp) -> [ChargeDocument] {
     let documents = journals.flatMap { journal in
       journal.charges.values.filter(\.isLease).map { charge in
         let hasEnded = charge.record.hasEnd || charge.stopTime <= now
         return ChargeDocument(
-          trade: charge.sale.trade.hex, chargedMicros: journal.cost(of: charge) + journal.claim(for: charge),
+          trade: charge.sale.trade.hex, rental: (rentalIDs[charge.sale.trade] ?? charge.sale.trade).hex,
+          chargedMicros: journal.bill(for: charge),
           deliveredGpuSeconds: charge.deliveredGPUSeconds, endedMs: hasEnded ? charge.stopTime.milliseconds : nil)
       }
     }
@@ -131,7 +132,8 @@ extension AccountCore {
     var line = AccountLineDocument(
       id: payment.id.hex, kind: .init(payment.kind), state: .init(name: "\(signed.state)"),
       timeMs: payment.time.milliseconds,
-      amountMicros: ownKeys.contains(payment.payer) ? payment.micros : -payment.micros, text: payment.text)
+      amountMicros: ownKeys.contains(payment.payer) ? payment.micros : -payment.micros,
+      text: payment.textWithBankWording)
     line.reference = payment.reference
     guard signed.state == .claimed, !ownKeys.contains(payment.author) else { return line }
     guard payment.paymentHash == nil else {

@@ -31,8 +31,8 @@ struct AccountRoutes: Sendable {
     routes.add(API.confirmPayment) { try await ledger.answer(payment($0), wasReceived: true) }
     routes.add(API.declinePayment) { try await ledger.answer(payment($0), wasReceived: false) }
     routes.add(API.charges) { request in
-      let accounts = await ledger.snapshot
-      return try request.page(of: accounts.chargeDocuments(now: ledger.clock.now), id: \.trade)
+      let (accounts, rentalIDs) = await LedgerActor.run { (ledger.core.accounts, ledger.core.rentalIDs) }
+      return try request.page(of: accounts.chargeDocuments(rentalIDs: rentalIDs, now: ledger.clock.now), id: \.trade)
     }
     routes.add(API.earnings) { _ in
       let (log, accounts) = await LedgerActor.run { (ledger.service, ledger.core.accounts) }
