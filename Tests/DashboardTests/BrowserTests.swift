@@ -34,7 +34,7 @@ struct BrowserTests {
 /// The functions of `Browser/scenarios.py`, with what they check.
 enum Scenario: String, CaseIterable, Sendable, CustomTestStringConvertible {
   case modules, trade, forward, change, once, keyboard, peers, leases, money, load, phone, reconnect, restart, daily,
-    standing, wallet, portfolio, machines, extended, notifications, jobs, crowd, journeys
+    standing, wallet, portfolio, machines, budget, extended, notifications, jobs, crowd, journeys
 
   static let withoutContainers = allCases.filter { $0 != .journeys }
 
@@ -50,6 +50,7 @@ enum Scenario: String, CaseIterable, Sendable, CustomTestStringConvertible {
     case .peers: "a peer with another book stands out"
     case .leases: "a lease shows its cost and its ssh command, gets a template, and is ended after a confirmation"
     case .machines: "a machine is found with filters, and rented once although an answer is lost"
+    case .budget: "a rental without an end needs a budget, and gets an idle limit"
     case .extended: "an extended rental is one card with one bill, and ended rentals are folded below the workspaces"
     case .notifications: "a hidden tab announces each end once, and its notification leads to Extend"
     case .jobs: "a job shows its cost and its log, and is stopped"

@@ -38,7 +38,8 @@ def worker(binary: str, directory: Path, image: str) -> Iterator[Path]:
 
 
 def journeys(stage) -> None:
-    """A provider starts selling and sees the sale. A renter rents, connects, extends, stops and resumes."""
+    """A provider starts selling and sees the sale. A renter rents, connects, extends, stops, and resumes with a
+    budget."""
     binary = stage.provider.binary
     image = subprocess.check_output([ROOT / "scripts/testnet-image"], text=True).strip()
     with contextlib.ExitStack() as cleanup:
@@ -46,7 +47,8 @@ def journeys(stage) -> None:
         directory = Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="p2p page ")))
         storage = Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="p2p-page-")))
         socket = cleanup.enter_context(worker(binary, storage, image))
-        provider, renter = market(binary, directory, provider_config=f"worker: {socket}", network=NETWORK)
+        config = f"worker: {socket}\ncredit: {{early_end: used}}"
+        provider, renter = market(binary, directory, provider_config=config, network=NETWORK)
         cleanup.callback(provider.kill)
         cleanup.callback(renter.kill)
         visitors = [Visitor(stage.browser, 1280, 720), Visitor(stage.browser, 375, 720)]
@@ -180,9 +182,20 @@ def extend_and_stop(page: Page, node: Node, home: Path) -> None:
     dialog.get_by_role("button", name="Save and stop").click()
     page.get_by_role("button", name="Resume thesis").click()
     assert all("ending" in lease for lease in node.get("leases")), "the extension has not ended"
+    dialog.get_by_label("Until I stop it").check()
+    dialog.get_by_label("Most to spend").fill("8")
+    expect(dialog).to_contain_text(re.compile(r"Until you stop it, or .* at the latest.*At most[78]\.\d\d USD"))
     dialog.get_by_role("button", name="Rent", exact=True).click()
     # Unlike a check of its visibility, this shows the dialog's error when it fails.
     expect(dialog).to_have_text([])
     expect(panel(page, "Workspaces")).to_contain_text("running")
     expect(card.locator(".pill")).to_have_text("ready")
     assert shell(page, home, "cat /workspace/note") == "hello from the page\n"
+    expect(card).to_contain_text(re.compile(r"Ends if idle for 30 min.*of at most [78]\.\d\d USD"))
+
+    def agrees_with_command() -> bool:
+        printed = subprocess.check_output([node.binary, "lease", first["host"], "--data", node.directory], text=True)
+        cost = re.search(r"This rental has cost (.+ USD)", printed)[1]
+        return cost in page.get_by_role("article", name=first["host"]).inner_text()
+
+    eventually("the page and `p2pnode lease` state the same cost", agrees_with_command)

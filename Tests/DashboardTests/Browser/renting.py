@@ -2,7 +2,7 @@
 
 import re
 import time
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 from browser import Visitor, panel, show
 from financing import HOLDING
@@ -61,6 +61,37 @@ def machines(stage) -> None:
     visitor.close()
 
 
+def budget(stage) -> None:
+    """A rental without an end needs a budget, gets an idle limit, and is refused by a provider that bills all hours."""
+    visitor = Visitor(stage.browser, 375, 720)
+    page = visitor.page(stage.renter.link)
+    stage.provider.post("orders", {
+        "side": "offer", "gpu_classes": ["rtx4090-24g"], "gpus": 1, "price_micros": 400_000,
+        "duration_ms": 24 * HOUR_MS})
+    page.get_by_role("button", name="Rent 1 × RTX 4090").click()
+    dialog = page.get_by_role("dialog")
+    confirm = dialog.get_by_role("button", name="Rent", exact=True)
+    open_ended = dialog.get_by_label("Until I stop it")
+    idle = dialog.get_by_label("Stop when idle")
+
+    open_ended.check()
+    expect(dialog).to_contain_text("Enter the most that you want to spend.")
+    expect(confirm).to_be_disabled()
+    expect(idle).to_have_value(str(HOUR_MS // 2))
+    open_ended.uncheck()
+    expect(idle).to_have_value("0")
+    idle.select_option("After 4 h")
+    open_ended.check()
+    with page.expect_request(lambda request: "at_most_micros" in (request.post_data or "")) as planned:
+        dialog.get_by_label("Most to spend").fill("1.20")
+    expect(dialog).to_contain_text("charges for all booked hours")
+    expect(confirm).to_be_disabled()
+    request = planned.value.post_data_json
+    limits = [request[name] for name in ("at_most_micros", "duration_ms", "stop_idle_ms")]
+    assert limits == [1_200_000, 365 * 24 * HOUR_MS, 4 * HOUR_MS], request
+    visitor.close()
+
+
 def canned_rental(name: str = "52c1", **fields) -> dict:
     """A rental of one lease, which has these fields and has run for ten minutes."""
     start = time.time_ns() // 1_000_000 - 600_000
@@ -78,7 +109,7 @@ def canned_rental(name: str = "52c1", **fields) -> dict:
 
 def condition(kind: str, text: str, time_ms: int = 0, **fields) -> dict:
     """A warning whose text has its moment in the place of `{}`."""
-    moment = datetime.fromtimestamp(time_ms // 1000, timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
+    moment = datetime.fromtimestamp(time_ms // 1000, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
     return {"kind": kind, "severity": "warning", "text": text.format(moment), "time_ms": time_ms, **fields}
 
 

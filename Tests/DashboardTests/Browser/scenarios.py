@@ -14,7 +14,7 @@ from journeys import journeys
 from notifying import notifications
 from owning import standing
 from paying import money
-from renting import crowd, extended, jobs, leases, machines
+from renting import budget, crowd, extended, jobs, leases, machines
 from wallets import wallet
 
 
@@ -392,4 +392,4 @@ def restart(stage):
 
 ALL = [
     modules, trade, forward, change, once, keyboard, peers, leases, money, load, phone, reconnect, restart, daily,
-    standing, wallet, portfolio, machines, extended, notifications, jobs, crowd, journeys]
+    standing, wallet, portfolio, machines, budget, extended, notifications, jobs, crowd, journeys]

@@ -6,7 +6,7 @@ import { currency, now } from "../core/state.js";
 import { centsText, hourlyText } from "../lib/money.js";
 import { machineText, providerText } from "../lib/profiles.js";
 import { sentence } from "../lib/text.js";
-import { DAY, HOUR, MINUTE, duration, span } from "../lib/time.js";
+import { DAY, HOUR, MINUTE, duration, moment, span } from "../lib/time.js";
 import { button } from "../panels/ui.js";
 import { UNITS } from "../ticket/controls.js";
 import { ask, explainQuestion, facts } from "../ticket/dialog.js";
@@ -63,14 +63,15 @@ function summaryOf({ plan, skipped, warnings, problem }) {
   if (problem) return [h("p", { class: "problem", text: withoutPayCommand(problem) }), payButton(skipped)];
   if (!plan) return [h("p", { class: "note", text: "Getting the price…" })];
   const { terms, quote } = plan;
-  const runs = span(terms.start_ms, terms.start_ms + terms.duration_ms, now());
+  const endMs = terms.start_ms + terms.duration_ms;
+  const runs = terms.is_open_ended ? `Until you stop it, or ${moment(endMs, now())} at the latest` : span(terms.start_ms, endMs, now());
   return [
     facts([
       ["GPUs", `${gpusText(terms.gpus, terms.gpu_class)} from ${providerText(terms.provider, quote.provider_name)}`],
       quote.machine && ["Machine", machineText(quote.machine)],
       ["Runs", `${runs} (${duration(terms.duration_ms)})`],
       ["Price", `${hourlyText(plan.hourly_micros)} ${currency()} per hour`],
-      ["Total", `${centsText(terms.total_micros)} ${currency()}`, "total"],
+      [terms.is_open_ended ? "At most" : "Total", `${centsText(terms.total_micros)} ${currency()}`, "total"],
     ]),
     ...plan.notes.map((text) => h("p", { class: "note", text })),
     ...[...plan.warnings, ...warnings].map((text) => h("p", { class: "warning", text: sentence(withoutPayCommand(text)) })),

@@ -7,9 +7,10 @@ import { refresh } from "../core/sync.js";
 import { conditionOf } from "../lib/leases.js";
 import { gpuName } from "../lib/listings.js";
 import { isInterruptible } from "../lib/terms.js";
-import { HOUR, MINUTE, duration, moment } from "../lib/time.js";
+import { HOUR, duration, moment } from "../lib/time.js";
 import { field, select, word } from "../ticket/fields.js";
 import { checkout, durationField } from "./checkout.js";
+import { lengthFields } from "./length.js";
 import { setupFields, templateOf } from "./setup.js";
 
 /**
@@ -22,17 +23,6 @@ function gpuCountMenu({ offer, gpus, maximumGPUs }) {
   const menu = select(counts.map((count) => [count, String(count)]));
   menu.value = counts.find((count) => count >= gpus) ?? counts.at(-1);
   return menu;
-}
-
-/**
- * @param {number} [initialMs]
- * @returns {{element: HTMLElement, read: function(): (number|undefined)}}
- */
-function idleField(initialMs = 0) {
-  const limits = [...new Set([0, 30 * MINUTE, HOUR, 4 * HOUR, initialMs])];
-  const menu = select(limits.map((limitMs) => [limitMs, limitMs ? `After ${duration(limitMs)}` : "Never"]));
-  menu.value = String(initialMs);
-  return { element: field("Stop when idle", menu), read: () => Number(menu.value) || undefined };
 }
 
 /**
@@ -65,24 +55,22 @@ export async function rent(listing, wantedMs) {
   const { offer, gpuClass } = listing;
   const shortestMs = offer.minimum_ms ?? 0;
   const gpus = gpuCountMenu(listing);
-  const length = durationField("Duration", Math.max(shortestMs, Math.min(wantedMs || HOUR, listing.endMs - listing.startMs)));
+  const length = lengthFields(Math.max(shortestMs, Math.min(wantedMs || HOUR, listing.endMs - listing.startMs)));
   const setup = setupFields(gpuClass.id);
   const workspace = word({ maxlength: 64 });
-  const idle = idleField();
 
   const question = () => {
-    const lengthMs = length.read();
-    if (lengthMs < shortestMs) throw new Error(`This provider's shortest lease is ${duration(shortestMs)}.`);
+    const limits = length.read();
+    if (limits.duration_ms < shortestMs) throw new Error(`This provider's shortest lease is ${duration(shortestMs)}.`);
     const name = workspace.value.trim() || undefined;
     const machine = { gpu_classes: [gpuClass.id], gpus: Number(gpus.value), interruptible: isInterruptible(offer) };
     return {
       ...running(machine, setup.read()),
-      duration_ms: lengthMs,
+      ...limits,
       provider: offer.owner,
       price_micros: offer.price_micros,
       region: offer.attributes?.region,
       workspace: name,
-      stop_idle_ms: idle.read(),
       // A workspace is copied over ssh.
       by_hand: name === undefined,
     };
@@ -91,10 +79,10 @@ export async function rent(listing, wantedMs) {
     title: `Rent ${gpuName(gpuClass)}`,
     action: "Rent",
     fields: [
-      h("div", { class: "form-grid" }, field("GPUs", gpus), length.element),
+      field("GPUs", gpus),
+      length.element,
       setup.element,
       field("Workspace (optional)", workspace, "A name under which your node saves the files, so that you can resume on any machine."),
-      idle.element,
     ],
     question,
     warnings: startWarnings,
@@ -110,14 +98,13 @@ export async function rent(listing, wantedMs) {
  */
 export async function resume({ name, request }) {
   const [machine] = request.machines;
-  const length = durationField("Duration", request.duration_ms);
+  const length = lengthFields(request.duration_ms, request.stop_idle_ms);
   const setup = setupFields(machine.gpu_classes[0], { image: machine.image, command: request.command });
-  const idle = idleField(request.stop_idle_ms);
   await checkout({
     title: `Resume ${name}`,
     action: "Rent",
-    fields: [length.element, setup.element, idle.element],
-    question: () => ({ ...request, ...running(machine, setup.read()), duration_ms: length.read(), stop_idle_ms: idle.read() }),
+    fields: [length.element, setup.element],
+    question: () => ({ ...request, ...running(machine, setup.read()), ...length.read() }),
     warnings: startWarnings,
   });
   await refresh("workspaces");

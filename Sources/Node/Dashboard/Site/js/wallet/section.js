@@ -1,6 +1,7 @@
 // A part of a view that is drawn again only when its data changes.
 
 import { h, setChildren } from "../core/dom.js";
+import { encode } from "../lib/json.js";
 
 /**
  * An element with `show(data)`, which fills it with `draw(data)`. Unchanged data leaves it alone, so that polling does
@@ -10,7 +11,8 @@ export function section(attributes, draw) {
   const element = h("div", attributes);
   let shown = null;
   element.show = (data) => {
-    const fingerprint = JSON.stringify(data);
+    // The data may be undefined, or have amounts as BigInt.
+    const fingerprint = encode({ data });
     if (fingerprint === shown) return;
     shown = fingerprint;
     setChildren(element, draw(data));
