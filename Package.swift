@@ -354,7 +354,7 @@ let tests: [Target] = [
     dependencies: [
       "Accounts", "Coordination", "Files", "Gossip", "Invoicing", "Leases", "Logging", "Market", "Metrics", "NIOCore",
       "NIOPosix", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles", "NodeMetrics", "NodeServer",
-      "Profiles", "Records", "Relaying", "Settlement", "Store", "Transport", "WorkerProtocol",
+      "Profiles", "Purchasing", "Records", "Relaying", "Settlement", "Store", "Transport", "WorkerProtocol",
     ]),
   .testTarget(name: "DashboardTests", dependencies: ["Dashboard"], exclude: ["Browser", "Modules"]),
   .testTarget(

@@ -14,7 +14,9 @@ extension EndingPlan {
     let cost = Self.money(costMicros, lease.currency)
     switch reason {
     case .wholeWindow:
-      warnings = ["You still owe the full price of \(cost), unless the machine has failed and you report that first."]
+      warnings = [
+        "You still owe the full price of \(cost) for this lease, unless the machine has failed and you report that first."
+      ]
       alternatives = [.resell]
     case .booking:
       warnings = ["Cancelling it before it starts costs \(cost)."]
@@ -46,7 +48,8 @@ extension EndingPlan {
   package mutating func addTotal(micros: Int64, currency: String) {
     costMicros = micros
     if reason == .timeUsed { notes[0] = "You pay only for the time used." }
-    notes.append("With all of its extensions, the rental then costs \(Self.money(micros, currency)).")
+    let total = "With all of its extensions, the rental costs \(Self.money(micros, currency)) if you end it now."
+    if warnings.isEmpty { notes.append(total) } else { warnings.insert(total, at: 0) }
   }
 
   private mutating func add(_ following: [LeaseDocument]) {

@@ -21,6 +21,11 @@ extension PurchaseRequest {
       return "the cheapest such machine costs \(cheapest) \(currency) an hour, which is more than your limit"
     }
 
+    let billsByUse = affordable.contains { $0.offer.tier == .interruptible || $0.offer.terms?.earlyEnd != .wholeWindow }
+    guard atMostMicros == nil || billsByUse else {
+      return "the providers of such machines charge for all booked hours, so rent there for a fixed time"
+    }
+
     let periods = affordable.flatMap { $0.offer.freePeriods(gpus: $0.kind.gpus, from: now.roundedUp(to: slotMs)) }
     let span = DurationText.format(milliseconds: durationMs)
     guard let soonestMs = periods.filter({ $0.lengthMs >= durationMs }).map(\.startMs).min() else {

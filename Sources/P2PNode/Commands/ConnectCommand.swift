@@ -79,11 +79,11 @@ struct ConnectCommand: AsyncParsableCommand {
 
   private func openStream() async throws -> Int32 {
     let client = data.client
-    let id = LeaseDocument.digits(of: lease)
+    var id = LeaseDocument.digits(of: lease)
     var hasWaited = false
     while true {
       do {
-        return try await onOwnThread {
+        return try await onOwnThread { [id] in
           try LeaseStream.open(lease: id, dataDirectory: client.dataDirectory, service: .ssh, isBackground: asKeeper)
         }
       } catch {
@@ -91,8 +91,8 @@ struct ConnectCommand: AsyncParsableCommand {
         // A lease that has just become ready may still have to download its image.
         if hasWaited, (try? await client.leaseWithMachine(of: id))?.download == nil { throw error }
       }
-      // It may not be ready yet, which the node's API explains.
-      _ = try await LeaseEntry.wait(for: lease, client)
+      // It may not be ready yet, which the node's API explains. Or it is an extension, and an earlier lease has the machine.
+      id = try await LeaseEntry.wait(for: lease, client).id
       hasWaited = true
     }
   }

@@ -76,8 +76,11 @@ struct RentalOptions: ParsableArguments {
 
   private func idleLimitMs() throws -> Int64? {
     guard stopIdle != "never" else { return nil }
-    let typed = try LaunchOptions.span(stopIdle, "--stop-idle", atLeast: IdleLimit.allowedMs.lowerBound / 1000)
-    return typed ?? (atMost == nil ? nil : Self.usualIdleLimitMs)
+    guard let stopIdle else { return atMost == nil ? nil : Self.usualIdleLimitMs }
+    guard let limitMs = try? LaunchOptions.span(stopIdle, "--stop-idle"), IdleLimit.allowedMs.contains(limitMs) else {
+      throw JobError("--stop-idle", is: stopIdle, allowed: "1m to 30d, or never")
+    }
+    return limitMs
   }
 
   /// The rental as a task of one step, so that its options are read like a job's.

@@ -60,7 +60,7 @@ extension LedgerCore {
       return Rental.Part(sale: sale, lease: nil, end: end, isOpen: now < end, hasFailed: hasFailed, keepsFiles: false)
     }
     let state = lease.state(now: now)
-    let hasFailed = if case .failed = state { true } else { false }
+    let hasFailed = state.isOver && !lease.record.isAccepted
     // Such an extension only waits for the moment at which ending it is free.
     let isCancelled = isExtension && lease.hasPendingEnd
     return Rental.Part(

@@ -155,7 +155,9 @@ extension DocumentText {
 
   /// What runs. Of variables only the names are shown, since their values may be secrets.
   private static func rows(_ setup: LeaseSetupDocument) -> [(String, String)] {
-    let names = (setup.environment ?? [:]).keys.sorted().joined(separator: ", ")
+    var own = setup
+    own.idleLimitMs = nil
+    let names = (own.environment ?? [:]).keys.sorted().joined(separator: ", ")
     let keys = setup.keys.map { $0.split(separator: " ").dropFirst(2).joined(separator: " ") }
     return [
       ("image", setup.image ?? "the provider's default"), ("command", setup.command ?? ""), ("env", names),

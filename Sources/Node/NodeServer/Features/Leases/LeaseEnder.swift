@@ -17,23 +17,25 @@ final class LeaseEnder {
 
   private unowned let leases: LeaseRuntime
   /// A lease is listed once for each request.
-  private var underWay: [TradeID] = []
+  private var underWay: [(trade: TradeID, note: String)] = []
 
   init(leases: LeaseRuntime) { self.leases = leases }
 
-  func isEnding(_ trade: TradeID) -> Bool { underWay.contains(trade) }
+  func isEnding(_ trade: TradeID) -> Bool { underWay.contains { $0.trade == trade } }
 
   func end(_ trade: TradeID, note: String, keepsExtensions: Bool) async {
     let changes = leases.ledger.changes
-    let earlierCount = underWay.count { $0 == trade }
-    underWay.append(trade)
+    let earlier = underWay.filter { $0.trade == trade }
+    // A workspace's keeper completes an ending without knowing its reason.
+    let note = note.isEmpty ? earlier.first?.note ?? "" : note
+    underWay.append((trade, note))
     Task { [leases] in
       await carryOut(trade, note: note, keepsExtensions: keepsExtensions)
-      if let index = underWay.firstIndex(of: trade) { underWay.remove(at: index) }
+      if let index = underWay.lastIndex(where: { $0.trade == trade }) { underWay.remove(at: index) }
       leases.ledger.changes.signal()
     }
     await changes.waitUntil(atMost: Self.requestTimeout) { @Sendable in
-      await self.underWay.count { $0 == trade } <= earlierCount
+      await self.underWay.count { $0.trade == trade } <= earlier.count
     }
   }
 

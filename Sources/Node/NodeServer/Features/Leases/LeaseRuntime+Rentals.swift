@@ -44,6 +44,12 @@ extension LeaseRuntime {
     if countsEarlierLeases, lease.role == .renter, rental.current.trade == trade, rental.parts.count > 1 {
       plan.addTotal(micros: rental.bill.costMicros, currency: lease.currency)
     }
+    let owesRest = ([lease] + extensions).contains { $0.owesRest == true }
+    if owesRest, ledger.core.accounts.document(of: sale.terms.provider).lackingCoverMicros > 0 {
+      plan.warnings.append(
+        "Your credit does not cover all that you have booked there, so the provider may pause your other leases until you pay."
+      )
+    }
     return plan
   }
 

@@ -25,7 +25,9 @@ struct PurchaseFeature: NodeFeature {
     let searches = RunningSearches(planner: planner)
     routes.add(API.planPurchase) { call in
       let reportsProgress = call.http.headers[.prefer] == API.progressPreference
-      return try await searches.plans(for: permitted(call.body()), reportsProgress: reportsProgress)
+      let request = try await permitted(call.body())
+      try await checkTokenCovers(request.atMostMicros)
+      return try await searches.plans(for: request, reportsProgress: reportsProgress)
     }
     routes.add(API.purchase) { call in
       var order = try await call.body()
@@ -44,6 +46,16 @@ struct PurchaseFeature: NodeFeature {
 
   func run() async throws {
     await Periodic.run(every: .seconds(600)) { await setups.forgetExpired() }
+  }
+
+  /// The bid would be refused too, but perhaps only after hours of waiting for a machine.
+  private func checkTokenCovers(_ budgetMicros: Int64?) async throws {
+    guard let budgetMicros, let name = Caller.token,
+      let leftMicros = await leases.tokens.documents().first(where: { $0.name == name })?.leftMicros,
+      leftMicros < budgetMicros
+    else { return }
+    let left = "\(Decimal.format(micros: leftMicros)) \(leases.node.genesis.currency)"
+    throw Problem.token(name, "has only \(left) left, so set a limit of at most that")
   }
 
   /// A request that is valid, and limited to what the caller's token may buy.
