@@ -34,7 +34,7 @@ struct RentalAudit {
       for owner in [renter, provider] {
         guard let node = owner.node else { preconditionFailure("a node is down") }
         // A restore can lose the setups of leases that are over. What is left of the rental must still add up.
-        let known = owner.restoredAt == nil ? papers : owner.papers
+        let known = owner.restoredAt == nil ? papers : papersOnDisk(of: owner)
         let firsts = deals.map { history(of: $0) { known.leases[$0] }.last }
         for (deal, first) in zip(deals, firsts) {
           let members = zip(deals, firsts).filter { $1 === first }.map(\.0)
@@ -42,6 +42,12 @@ struct RentalAudit {
         }
       }
     }
+  }
+
+  private func papersOnDisk(of owner: Owner) -> Papers {
+    var papers = Papers()
+    for row in owner.disk.rows { papers.read(row, now: world.time) { _ in } }
+    return papers
   }
 
   private func checkBill(of rental: RentalDocument, as members: [Deal], _ papers: Papers, shownBy owner: Owner) {
