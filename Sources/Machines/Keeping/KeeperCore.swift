@@ -8,6 +8,7 @@ import Running
 /// | from | when | to |
 /// |---|---|---|
 /// | waiting | the lease is ready | restoring |
+/// | restoring | a kept disk may have unsaved work | restoring, after a rescue of that work |
 /// | restoring | the transfer ends | running, or waiting if the machine still lacks the files |
 /// | running | a save is due or requested | saving |
 /// | running | an extension is waiting for a new container | waiting |
@@ -65,6 +66,7 @@ package struct KeeperCore: RunnerCore {
     case .lease(let lease?):
       status.lease = lease.id
       status.noteLoss(on: lease)
+      if let setup = lease.setup { status.program = WorkspaceStatus.Program(setup) }
       lookPause = Pause(from: now, for: Self.quietPauseMs)
       if hasLeft(lease) { finish(lease, now: now, into: &effects) } else { tend(lease, now: now, into: &effects) }
       storeStatus(into: &effects)
@@ -73,7 +75,8 @@ package struct KeeperCore: RunnerCore {
       stop(problem: "the node no longer knows its last lease", into: &effects)
     case .nodeStopped:
       isNodeStopped = true
-    case .transferred(let transfer, let lease, let outcome, let durationMs):
+    case .transferred(let transfer, let lease, let outcome, let durationMs, let leftOut):
+      status.leftOut = leftOut ?? status.leftOut
       conclude(transfer, with: lease, outcome, durationMs: durationMs, now: now, into: &effects)
     case .endRefused(let reason):
       status.problem = reason
@@ -187,6 +190,9 @@ package struct KeeperCore: RunnerCore {
       status.isEmptied = true
       status.noteRefill()
       return begin(.refill, with: lease, into: &effects)
+    case (_, .unsavedWork):
+      status.isAdopted = true
+      return begin(.rescue, with: lease, into: &effects)
     case (.rescue, .done) where !hasLeft(lease):
       return begin(.refill, with: lease, into: &effects)
     case (.refill, .done):
@@ -194,7 +200,7 @@ package struct KeeperCore: RunnerCore {
       status.state = .running
       return begin(.save, with: lease, into: &effects)
     case (_, .done):
-      noteSuccess(durationMs: durationMs, now: now)
+      noteSuccess(savingMs: transfer == .restore ? 0 : durationMs, now: now)
       if transfer == .restore, mayHaveRun(lease, before: now.assumedNodeMs - durationMs) { transferPause = Pause() }
     case (_, .unmarked):
       noteFailure(of: transfer, "the machine has lost the restored files", now: now)
@@ -219,9 +225,9 @@ package struct KeeperCore: RunnerCore {
     return isExtension || lease.readyMs.map { timeMs - $0 > Self.promptRestoreMs } == true
   }
 
-  private mutating func noteSuccess(durationMs: Int64, now: ComputerTime) {
-    // Transfers take at most a fifth of the time.
-    let pauseMs = max(Self.savePauseMs, 4 * durationMs)
+  private mutating func noteSuccess(savingMs: Int64, now: ComputerTime) {
+    // Saves take at most a fifth of the time. A slow restore says nothing about them.
+    let pauseMs = max(Self.savePauseMs, 4 * savingMs)
     transferPause = Pause(from: now, for: pauseMs)
     status.isRestored = true
     status.isEmptied = nil

@@ -20,6 +20,8 @@ package enum WorkspaceTransfer: Equatable, Sendable {
     case done
     /// The machine has no ``RestoreMarker``.
     case unmarked
+    /// The machine has a kept disk, with work of an earlier rental that may never have been saved.
+    case unsavedWork
     case failed(String)
   }
 }
@@ -32,8 +34,9 @@ package enum KeeperEvent: RunnerEvent {
   /// The lease that has the machine now; nil if the node does not know it.
   case lease(LeaseDocument?)
   case nodeStopped
-  /// The duration leaves out the time for which the computer slept.
-  case transferred(WorkspaceTransfer, LeaseDocument, WorkspaceTransfer.Outcome, durationMs: Int64)
+  /// The duration leaves out the time for which the computer slept. Only a finished save says what it has left out.
+  case transferred(
+    WorkspaceTransfer, LeaseDocument, WorkspaceTransfer.Outcome, durationMs: Int64, leftOut: [LeftOutDocument]? = nil)
   case endRefused(String)
   case failed(KeeperEffect, reason: String)
 }

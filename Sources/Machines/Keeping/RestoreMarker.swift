@@ -2,6 +2,10 @@
 package struct RestoreMarker: Sendable {
   private static let gateComment = "# p2pnode: wait for the workspace"
 
+  /// Matches the name of every rental's marker.
+  package static let pattern: String = ".p2pnode-restored-*"
+
+  package let name: String
   /// This one outlives the container, and can be seen after the lease's end.
   package let path: String
   /// This one survives whatever the renter does to `/workspace`.
@@ -9,7 +13,7 @@ package struct RestoreMarker: Sendable {
 
   /// - Parameter rental: the id of the rental's first lease.
   package init(rental: String) {
-    let name = ".p2pnode-restored-\(rental.prefix(16))"
+    name = ".p2pnode-restored-\(rental.prefix(16))"
     path = "/workspace/\(name)"
     sparePath = "/\(name)"
   }

@@ -1,8 +1,20 @@
 import NodeAPI
 import Running
+import WorkerProtocol
 
 /// How far a workspace's keeper has got with one rental.
 package struct WorkspaceStatus: Codable, Equatable, Sendable {
+  /// What the machine runs, and so what the next one starts with.
+  package struct Program: Codable, Equatable, Sendable {
+    package let image: String?
+    package let command: String?
+
+    init(_ setup: LeaseSetupDocument) {
+      image = setup.image
+      command = setup.command.map(RestoreMarker.ungated)
+    }
+  }
+
   /// One failure is usual after a laptop wakes up, and the retry follows within seconds.
   static let alarmingFailures = 2
 
@@ -21,6 +33,10 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
   package var failures: Int?
   /// When saving has fallen behind, unless a save has finished by then.
   package var overdueMs: ComputerTime?
+  /// Nil until the keeper has seen the lease's setup.
+  package var program: Program?
+  /// What the last save has left out.
+  package var leftOut: [LeftOutDocument]?
   /// The latest loss of the machine's files that the keeper has seen.
   private var filesLostMs: Int64?
   /// `true` from a loss of the machine's files until they are known to be back.
@@ -36,6 +52,7 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
     self.init(rental: rental)
     self.isAdopted = isAdopted
     guard let stored else { return }
+    leftOut = stored.leftOut
     if stored.rental == rental {
       self = stored
     } else if stored.mayHaveHadWork, let problem = stored.problem {

@@ -46,7 +46,13 @@ package struct Candidate: Sendable {
     machine.distance = Placement.Distance(from: request.near, to: offer.attributes?.region)
     machine.hasImage =
       kind.image.map(figures.images.contains) ?? true
-      || leases.contains { $0.counterparty == offer.owner && !$0.isOver && $0.setup?.image == kind.image }
+      || leases.contains { $0.counterparty == offer.owner && $0.state != .failed && $0.setup?.image == kind.image }
+    let disks = kind.resumption.disks.filter {
+      $0.provider == offer.owner && $0.gpus == kind.gpus && $0.keptUntilMs > period.startMs
+    }
+    machine.hasDownloads = !disks.isEmpty
+    machine.hasFiles = disks.contains(where: \.isCurrent)
+    machine.downloadMbps = figures.downloadMbps
     machine.kept = offer.ownerRecord.settled
     machine.broken = offer.ownerRecord.weightedFailures
     if offer.tier == .interruptible {
@@ -128,6 +134,10 @@ package struct Candidate: Sendable {
     plan.freeMs = machine.freeMs
     plan.preparationMs = placement.preparationMs(on: machine)
     plan.expectedMicros = Billing.micros(hourly: machine.hourlyMicros, for: placement.boughtMs(on: machine))
+    plan.uploadBytes = placement.uploadBytes(to: machine)
+    plan.downloadBytes = placement.downloadBytes(on: machine)
+    plan.hasKeptDisk = machine.hasDownloads ? true : nil
+    if let note = plan.preparationNote(needsImage: !machine.hasImage) { plan.notes.insert(note, at: 0) }
     plan.warnings = warnings + plan.warnings
     if plan.quote.machine == nil, offer.machine != nil { plan.quote.machine = figures }
     return plan

@@ -10,7 +10,8 @@ extension MachineRequest {
   /// What follows from the data and the image's name. A driver runs the programs of any CUDA with the same major version.
   private var impliedDemand: MachineDemand {
     var demand = MachineDemand()
-    demand.diskMib = dataBytes.flatMap { $0 >= Self.negligibleBytes ? MemoryText.mebibytes(bytes: $0) : nil }
+    let bytes = (dataBytes ?? 0) + resumption.downloadBytes
+    demand.diskMib = bytes >= Self.negligibleBytes ? MemoryText.mebibytes(bytes: bytes) : nil
     demand.cuda = image.flatMap(CUDAImage.cudaMajor).map { DriverVersion(numbers: [$0]) }
     return demand
   }

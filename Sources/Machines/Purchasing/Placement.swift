@@ -1,6 +1,8 @@
+import NodeAPI
+
 /// Which machine gets a piece of work done for the least, when time and risk count as well as the price.
 ///
-/// The speed between a renter and a machine is not known in advance, so the figures below are assumptions.
+/// Where no speed has been measured, the figures below are assumptions.
 package struct Placement {
   /// How far a machine is from where the renter wants it.
   package enum Distance: Int, Sendable {
@@ -28,6 +30,11 @@ package struct Placement {
     package var stepMs: Int64
     package var distance = Distance.near
     package var hasImage = true
+    /// Whether it has a kept disk with the workspace's downloads, and whether that also has the latest files.
+    package var hasDownloads: Bool = false
+    package var hasFiles: Bool = false
+    /// What its provider states, in Mbit/s.
+    package var downloadMbps: Int64?
     /// Trades and leases in which its provider has kept its word, and those in which it has not.
     package var kept = 0, broken = 0
     /// Zero for firm hours.
@@ -43,16 +50,25 @@ package struct Placement {
 
   /// How much is bought at a time, unless the renter says otherwise.
   package static let usualStepMs: Int64 = 1_800_000
-  private static let imageMs: Int64 = 300_000
+  /// The size of a usual image with CUDA.
+  private static let imageBytes: Int64 = 7_500_000_000
+  private static let usualDownloadMbps: Int64 = 200
+  /// Nobody can check a provider's figure, and few hubs send faster.
+  private static let highestDownloadMbps: Int64 = 1000
   /// The work that a change of machines loses.
   package static let lostMs: Int64 = 600_000
 
   private let workMs: Int64
   private let dataBytes: Int64
+  private let resumption: Resumption
+  private let buysWholeSteps: Bool
 
-  package init(workMs: Int64, dataBytes: Int64) {
+  /// - Parameter buysWholeSteps: false for a rental, which loses the time of its preparation but buys no second step.
+  package init(workMs: Int64, dataBytes: Int64, resumption: Resumption = Resumption(), buysWholeSteps: Bool = true) {
     self.workMs = workMs
     self.dataBytes = dataBytes
+    self.resumption = resumption
+    self.buysWholeSteps = buysWholeSteps
   }
 
   /// The rate to expect after so many interruptions in so much rented time. Without a history it is two a day.
@@ -60,14 +76,24 @@ package struct Placement {
     Double(count + 1) / (Double(rentedMs) / 3_600_000 + 12)
   }
 
-  /// The time for fetching the image and sending the data, in whole minutes.
+  /// What the renter's computer has to send.
+  package func uploadBytes(to machine: Machine) -> Int64 { machine.hasFiles ? 0 : dataBytes }
+
+  /// What the machine has to fetch again, apart from its image.
+  package func downloadBytes(on machine: Machine) -> Int64 { machine.hasDownloads ? 0 : resumption.downloadBytes }
+
+  /// The time for fetching the image and the downloads and for sending the data, in whole minutes.
   package func preparationMs(on machine: Machine) -> Int64 {
-    (machine.hasImage ? 0 : Self.imageMs) + dataBytes / machine.distance.bytesPerMillisecond / 60_000 * 60_000
+    let megabits = min(max(1, machine.downloadMbps ?? Self.usualDownloadMbps), Self.highestDownloadMbps)
+    let fetchedBytes = (machine.hasImage ? 0 : Self.imageBytes) + downloadBytes(on: machine)
+    let sentPerMs = resumption.bytesPerSecond.map { max(1, $0 / 1000) } ?? machine.distance.bytesPerMillisecond
+    return (fetchedBytes / (megabits * 125) + uploadBytes(to: machine) / sentPerMs) / 60_000 * 60_000
   }
 
-  /// The time that is bought: whole steps.
+  /// The time that is paid for.
   package func boughtMs(on machine: Machine) -> Int64 {
-    (preparationMs(on: machine) + workMs).roundedUp(to: machine.stepMs)
+    let neededMs = preparationMs(on: machine) + workMs
+    return buysWholeSteps ? neededMs.roundedUp(to: machine.stepMs) : max(neededMs, machine.stepMs)
   }
 
   /// The indices of the machines, the best first. An hour of waiting counts as an hour of the cheapest machine.
@@ -78,7 +104,9 @@ package struct Placement {
       // A provider without a record is taken to fail one time in ten.
       let failures = Double(machine.broken + 1) / Double(machine.kept + machine.broken + 10)
       let interruptions = machine.interruptionsPerHour * Double(bought) / 3_600_000
-      let lost = (failures + interruptions + (machine.freeMs < bought ? 1 : 0)) * Double(preparation + Self.lostMs)
+      let lost =
+        (failures + interruptions + (machine.freeMs < (buysWholeSteps ? bought : workMs) ? 1 : 0))
+        * Double(preparation + Self.lostMs)
       let price = Double(machine.hourlyMicros) * (1 + machine.distance.surcharge)
       return price * (Double(bought) + lost) + waiting * (Double(machine.waitMs + preparation) + lost)
     }

@@ -47,6 +47,20 @@ extension PurchasePlan {
   /// What the renter's wallet has available for this provider; nil if no wallet would pay.
   package var walletMicros: Int64? { quote.isPaidByWallet ? quote.deposit?.availableMicros : nil }
 
+  /// What has to happen before the machine is usable; nil if that is next to nothing.
+  func preparationNote(needsImage: Bool) -> String? {
+    let sent = uploadBytes.flatMap { $0 < Self.notableBytes ? nil : "your computer sends \(byteCount($0))" }
+    let fetched = downloadBytes.flatMap { $0 < Self.notableBytes ? nil : "your tools download \(byteCount($0)) again" }
+    let steps = [needsImage ? "it fetches the image" : nil, sent, fetched].compactMap(\.self)
+    let disk = hasKeptDisk == true ? "The provider should still have your disk, with its downloads." : nil
+    let wait = preparationMs == 0 ? "under a minute" : "about \(DurationText.brief(milliseconds: preparationMs))"
+    let work = steps.isEmpty ? nil : "It takes \(wait) to be usable: \(steps.joined(separator: ", and "))."
+    let sentences = [disk, work].compactMap(\.self)
+    return sentences.isEmpty ? nil : sentences.joined(separator: " ")
+  }
+
+  private static let notableBytes: Int64 = 1_000_000
+
   private var providerName: String { IdentifierPrefix.short(terms.provider) }
 
   private var admission: AdmissionDocument {
@@ -146,4 +160,12 @@ extension PurchasePlan {
 extension PurchaseRequest {
   /// Whether the renter lets a new lease from this provider run while its node is off.
   package func allowsUnattended(on piece: QuoteDocument.Piece) -> Bool { unattended ?? !piece.keepsAdvance }
+}
+
+extension PurchasePlans {
+  /// The plan to buy without asking. A kept disk is not promised, so only a person may pay much more for one.
+  package var planForScripts: PurchasePlan? {
+    guard let best = plans.first, best.hasKeptDisk == true else { return plans.first }
+    return plans.first { Billing.isSteepRise(from: $0.hourlyMicros, to: best.hourlyMicros) } ?? best
+  }
 }

@@ -3,7 +3,9 @@ import NodeAPI
 /// Which offers a purchase considers, and in which order.
 extension PurchaseRequest {
   private var placement: Placement {
-    Placement(workMs: workMs ?? durationMs, dataBytes: (machines?.first?.dataBytes ?? 0) * machineCount)
+    Placement(
+      workMs: workMs ?? durationMs, dataBytes: (machines?.first?.dataBytes ?? 0) * machineCount,
+      resumption: machines?.first?.resumption ?? Resumption(), buysWholeSteps: workMs != nil)
   }
 
   /// The best offer of each provider, class and tier, the best first.

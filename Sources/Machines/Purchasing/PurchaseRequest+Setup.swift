@@ -28,6 +28,9 @@ extension PurchaseRequest {
     guard extends == nil || !hasSetup else {
       throw PurchaseRequestError("an extension keeps its lease's command, environment, group, idle limit and workspace")
     }
+    guard environment?[KeptDisk.variable] == nil else {
+      throw PurchaseRequestError("only your node can set \(KeptDisk.variable)")
+    }
     guard workspace == nil || machineCount == 1 else { throw PurchaseRequestError("a workspace is for one machine") }
     guard atMostMicros == nil || (extends == nil && machineCount == 1) else {
       throw PurchaseRequestError("at_most_micros is for one new machine")

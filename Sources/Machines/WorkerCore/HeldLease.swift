@@ -16,6 +16,15 @@ package struct HeldLease: Codable, Hashable, Sendable {
   /// When it started again without its files; nil if it never has.
   package var filesLostMs: Int64?
 
+  /// The size that its disk was promised when it was made. The disk never grows.
+  package var promisedDiskBytes: Int64?
+
+  /// Whether it has an earlier rental's disk, and its renter has yet to accept the machine.
+  package var isOnKeptDisk: Bool { lease.resumes != nil && folder != nil && folder != lease.lease }
+
+  /// Whether its disk is large enough for a later lease. A provider's promise varies a little with its free space.
+  func hasRoom(for later: WorkerLease) -> Bool { promisedDiskBytes ?? 0 >= (later.minimumDiskBytes ?? 0) / 50 * 49 }
+
   /// The name of its folder and its container.
   package var id: String { folder ?? lease.lease }
 

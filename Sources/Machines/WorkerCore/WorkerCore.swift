@@ -11,7 +11,7 @@ import WorkerProtocol
 /// | running | `prepare` with another setup or a pause; its container has ended | starting |
 /// | starting, running | `stop`; its time is over; a GPU is missing for too long; the machine is drained; aborted | wiping |
 /// | wiping | wiped | closed, or nothing if `/workspace` is not to be fetched |
-/// | closed | `prepare` of the same lease, or of one after it | starting |
+/// | closed | `prepare` of the same lease, of one after it, or of one that resumes it | starting |
 /// | closed | the time to fetch is over; a lease needs the room | wiping |
 ///
 /// A lease holds its GPUs until its container is gone. One that has a successor is not wiped: the successor takes it over.
@@ -169,9 +169,8 @@ package struct WorkerCore: Sendable {
     }
     if let drainRefusal { return drainRefusal }
     let known = entry(of: lease.lease) ?? lease.after.flatMap(entry)
-    guard let known, known.phase != .closed else {
-      return place(lease, inFolder: known?.held.id, now: now, into: &effects)
-    }
+    guard let known else { return placeNew(lease, now: now, into: &effects) }
+    guard known.phase != .closed else { return place(lease, inFolder: known.held.id, now: now, into: &effects) }
     if known.isOver { return .busy(reason: "what ran before is being wiped") }
     if known.lease == lease.lease {
       change(known, to: lease, into: &effects)
@@ -180,6 +179,16 @@ package struct WorkerCore: Sendable {
     guard known.held.gpus.count == lease.gpus else { return .failed(reason: "the lease before it has other GPUs") }
     if known.held.next != lease { keep(lease, after: known.held.id, into: &effects) }
     return nil
+  }
+
+  /// Starts a lease on a kept disk if there is a suitable one, and otherwise on a new one.
+  private mutating func placeNew(_ lease: WorkerLease, now: Int64, into effects: inout [WorkerEffect]) -> LeaseOutcome?
+  {
+    let kept = (lease.resumes ?? []).compactMap(entry).first {
+      $0.held.fetchEndMs != nil && $0.held.hasRoom(for: lease)
+    }
+    if let kept, kept.phase != .closed { return .busy(reason: "its earlier disk is being closed") }
+    return place(lease, inFolder: kept?.held.id, now: now, into: &effects)
   }
 
   /// Chooses GPUs for a lease that has none, and starts it.
@@ -199,6 +208,7 @@ package struct WorkerCore: Sendable {
     }
     var held = HeldLease(lease: lease, gpus: GPUPlacement.choose(Int(lease.gpus), from: free).map(\.document))
     held.folder = folder
+    held.promisedDiskBytes = leases[id]?.held.promisedDiskBytes ?? lease.minimumDiskBytes
     // The node has just supplied what the unreadable record said.
     let wasUnreadable = machine.unreadable.contains { $0.id == id }
     machine.unreadable.removeAll { $0.id == id }

@@ -15,11 +15,7 @@ extension LeaseSetupDocument {
       let limitMs = environment?[IdleLimit.variable].flatMap { Int64($0) }
       return limitMs.flatMap { IdleLimit.allowedMs.contains($0) ? $0 : nil }
     }
-    set {
-      var variables = environment ?? [:]
-      variables[IdleLimit.variable] = newValue.map { "\($0)" }
-      environment = variables.isEmpty ? nil : variables
-    }
+    set { setVariable(IdleLimit.variable, to: newValue.map { "\($0)" }) }
   }
 }
 

@@ -43,6 +43,10 @@ public struct MachineSpecification: Codable, Hashable, Sendable {
   public var architecture: ProcessorArchitecture?
   /// `true` if the worker serves ``WorkerStream/Service/activity``; nil from one of an earlier version.
   public var reportsActivity: Bool?
+  /// `true` if the worker gives a ``KeptDisk`` to a later lease.
+  public var keepsDisks: Bool?
+  /// The speed at which it has downloaded images, in Mbit/s; nil before the first large one.
+  public var downloadMbps: UInt32?
   /// What each measured GPU can promise, by its id.
   public var speeds: [String: MachineSpeed]?
 

@@ -85,6 +85,8 @@ public struct WorkerLease: Codable, Hashable, Sendable {
   public var setup: LeaseSetupDocument
   /// The id of the lease whose container and files this one takes over; nil for a new start.
   public var after: String?
+  /// The ended leases whose ``KeptDisk`` it may get, the best first; nil once its renter has accepted the machine.
+  public var resumes: [String]?
   /// For how many milliseconds after its end the renter can fetch `/workspace`; nil when it is wiped at once.
   public var fetchMs: Int64?
   /// `true` while its processes are to be frozen.

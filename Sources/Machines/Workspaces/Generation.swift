@@ -1,6 +1,7 @@
 /// An earlier state of a mirror's files. Its folder is named after it.
 package struct Generation: Hashable, Sendable {
   private static let pinnedSuffix = "-kept"
+  private static let permanentSuffix: String = "-whole"
   private static let hourMs: Int64 = 3_600_000
   private static let pinnedLifeMs: Int64 = 7 * 86_400_000
   /// How many pinned generations are kept whatever their age, and for how many hours another one is kept.
@@ -11,23 +12,30 @@ package struct Generation: Hashable, Sendable {
   /// Whether a machine started from it, it has local edits, or the next save was much smaller. No machine can push such a
   /// state out.
   package let isPinned: Bool
+  /// Whether it has files of a kind that is no longer saved. Only the owner removes such a state.
+  package let isPermanent: Bool
 
-  package init(replacedMs: Int64, isPinned: Bool) {
+  package init(replacedMs: Int64, isPinned: Bool, isPermanent: Bool = false) {
+    self.isPermanent = isPermanent
     self.replacedMs = replacedMs
     self.isPinned = isPinned
   }
 
   init?(name: String) {
-    let isPinned = name.hasSuffix(Self.pinnedSuffix)
-    guard let replacedMs = Int64(name.dropLast(isPinned ? Self.pinnedSuffix.count : 0)) else { return nil }
-    self.init(replacedMs: replacedMs, isPinned: isPinned)
+    let digits = name.prefix(while: \.isNumber)
+    let suffix = String(name.dropFirst(digits.count))
+    guard let replacedMs = Int64(digits), ["", Self.pinnedSuffix, Self.permanentSuffix].contains(suffix) else {
+      return nil
+    }
+    self.init(
+      replacedMs: replacedMs, isPinned: suffix == Self.pinnedSuffix, isPermanent: suffix == Self.permanentSuffix)
   }
 
-  var name: String { "\(replacedMs)\(isPinned ? Self.pinnedSuffix : "")" }
+  var name: String { "\(replacedMs)\(isPermanent ? Self.permanentSuffix : isPinned ? Self.pinnedSuffix : "")" }
 
   /// The generations that are no longer kept.
   package static func expired(among all: [Generation], nowMs: Int64) -> [Generation] {
-    let newestFirst = all.sorted { $0.replacedMs > $1.replacedMs }
+    let newestFirst = all.filter { !$0.isPermanent }.sorted { $0.replacedMs > $1.replacedMs }
     let pinned = newestFirst.filter(\.isPinned)
     var hours: Set<Int64> = []
     let hourly = newestFirst.filter { !$0.isPinned && hours.insert($0.replacedMs / hourMs).inserted }

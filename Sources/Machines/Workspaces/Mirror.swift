@@ -18,6 +18,13 @@ package struct Mirror: Sendable {
     fileprivate var editedGeneration: String?
     package fileprivate(set) var savedMs: Int64?
     package fileprivate(set) var bytes: Int64?
+    /// The markers of the latest machines that have had their last save.
+    var endedMachines: [String]?
+    fileprivate var restoredBytesPerSecond: Int64?
+    fileprivate var savedBytesPerSecond: Int64?
+
+    /// How fast the next restore may be. Many lines send more slowly than they receive, so a restore is the better guide.
+    package var bytesPerSecond: Int64? { restoredBytesPerSecond ?? savedBytesPerSecond }
   }
 
   /// What a restore does with the files that the machine has.
@@ -33,7 +40,7 @@ package struct Mirror: Sendable {
   /// The folder with the present files.
   package let files: String
   /// The folder for everything else, on the same file system.
-  private let records: String
+  let records: String
 
   package init(files: String, records: String) {
     self.files = files
@@ -45,7 +52,7 @@ package struct Mirror: Sendable {
   private var interrupted: String { records + "/interrupted" }
   private var complete: String { records + "/complete" }
   /// Without the record, the next save merges and pins, which loses nothing.
-  private var recordFile: StateFile<Record> {
+  var recordFile: StateFile<Record> {
     StateFile(records + "/mirror.json", version: 1, onDamage: .setAside { _ in })
   }
 
@@ -67,6 +74,9 @@ package struct Mirror: Sendable {
   /// The progress of the restore or save that writes this log.
   package static func percent(in log: String) -> Int? { Transfer.percent(in: log) }
 
+  /// How long it may still take.
+  package static func remainingMs(in log: String) -> Int64? { Transfer.remainingMs(in: log) }
+
   // MARK: Restoring and saving
 
   /// - Parameter log: the file that gets rsync's progress.
@@ -74,8 +84,11 @@ package struct Mirror: Sendable {
     try await locked(LOCK_EX) { try prepareFiles() }
     try await locked(LOCK_SH) {
       let sent = try await fingerprint(of: files)
-      try await Transfer(remote: remote, log: log).send(files, manner)
+      let duration = try await SuspendingClock().measure {
+        try await Transfer(remote: remote, log: log).send(files, manner)
+      }
       var record = try record()
+      if let speed = Transfer.bytesPerSecond(in: log, duration: duration) { record.restoredBytesPerSecond = speed }
       record.fingerprint = sent
       record.editedGeneration = nil
       record.writer = remote.marker
@@ -98,10 +111,12 @@ package struct Mirror: Sendable {
         try move(incoming, to: interrupted)
       }
       let bases = [interrupted, files].filter(exists)
+      let start = SuspendingClock.now
       let bytes = try await Transfer(remote: remote, log: log)
         .receive(into: incoming, bases: bases, requiresMarker: requiresMarker)
 
       var record = try record()
+      if let speed = Transfer.bytesPerSecond(in: log, duration: .now - start) { record.savedBytesPerSecond = speed }
       let isLastWriter = record.writer == remote.marker
       let isOnlyWriter = requiresMarker && isLastWriter
       if !isOnlyWriter { try await addPresentFiles(replacingOlderOnes: !isLastWriter) }
@@ -112,12 +127,15 @@ package struct Mirror: Sendable {
       let hasShrunk = isOnlyWriter && bytes < (record.bytes ?? 0) / 2
       let isRescue = isLastWriter && !requiresMarker
       let isPinned = record.isStartingPoint || hasShrunk || isRescue || !isUnchanged
-      let generation = Generation(replacedMs: nowMs, isPinned: isPinned)
+      let dropsUnsaved = try await matches(of: remote.unsaved, in: files) != matches(of: remote.unsaved, in: incoming)
+      let generation = Generation(replacedMs: nowMs, isPinned: isPinned, isPermanent: dropsUnsaved)
       try replaceFiles(keepingThemAs: generation)
-      let wasEdited = !isUnchanged && record.fingerprint != nil
-      record = Record(
-        writer: isOnlyWriter ? remote.marker : nil, fingerprint: received,
-        editedGeneration: wasEdited ? generation.name : record.editedGeneration, savedMs: nowMs, bytes: bytes)
+      if !isUnchanged, record.fingerprint != nil { record.editedGeneration = generation.name }
+      record.writer = isOnlyWriter ? remote.marker : nil
+      record.isStartingPoint = false
+      record.fingerprint = received
+      record.savedMs = nowMs
+      record.bytes = bytes
       try recordFile.save(record)
 
       let expired = Generation.expired(among: try generations(), nowMs: nowMs).map(path(of:))
@@ -133,6 +151,13 @@ package struct Mirror: Sendable {
       replacingOlderOnes
       ? ["cp", "-alu", "--remove-destination"] : ["rsync", "--archive", "--ignore-existing", "--link-dest=\(files)"]
     _ = try await BackgroundProgram.run(words + [files + "/.", incoming])
+  }
+
+  /// The paths below a folder that match some of rsync's patterns.
+  private func matches(of patterns: [String], in folder: String) async throws -> [UInt8] {
+    guard !patterns.isEmpty else { return [] }
+    let script = #"cd "$0" && for pattern; do for path in .$pattern; do [ ! -e "$path" ] || echo "$path"; done; done"#
+    return try await BackgroundProgram.run(["sh", "-c", script, folder] + patterns)
   }
 
   private func fingerprint(of folder: String) async throws -> String {
@@ -151,7 +176,7 @@ package struct Mirror: Sendable {
   }
 
   /// Finishes a replacement that a crash has interrupted, or creates the folder for a new mirror.
-  private func prepareFiles() throws {
+  func prepareFiles() throws {
     if exists(complete) {
       if exists(files) { try Program.remove(incoming) }
       try move(complete, to: exists(files) ? incoming : files)
@@ -172,7 +197,7 @@ package struct Mirror: Sendable {
   }
 
   /// Several jobs can use one mirror, each from a process of its own.
-  private func locked(_ operation: Int32, _ body: () async throws -> Void) async throws {
+  func locked(_ operation: Int32, _ body: () async throws -> Void) async throws {
     try Folder.create(records)
     let path = records + "/mirror.lock"
     let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)

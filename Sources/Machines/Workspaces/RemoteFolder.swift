@@ -1,3 +1,5 @@
+import Programs
+
 /// A folder on a rented machine, which a mirror is restored to and saved from.
 package struct RemoteFolder: Sendable {
   /// What the machine prints when it lacks the marker.
@@ -19,6 +21,12 @@ package struct RemoteFolder: Sendable {
   package var snapshotsDatabases = false
   /// rsync's patterns for what is neither saved nor restored.
   package var excluded: [String] = []
+  /// Patterns for what is not saved, but is restored if the mirror has it. They begin with a slash, and are safe in a shell.
+  package var unsaved: [String] = []
+  /// Where a save reads the files, if that is not ``path``.
+  package var savedPath: String?
+  /// A pattern for the markers of earlier machines with the same disk, which a restore removes.
+  package var earlierMarkers: String?
   /// The most that one save may write to this computer; nil for all but the last gigabyte.
   package var maximumBytes: Int64?
 
@@ -32,10 +40,24 @@ package struct RemoteFolder: Sendable {
   }
 
   var location: String { "\(host):\(path)/" }
+  var savedLocation: String { "\(host):\(savedPath ?? path)/" }
+
+  /// What a command prints on the machine.
+  package func output(of command: String) async throws(MirrorError) -> String {
+    do {
+      return String(
+        decoding: try await BackgroundProgram.run(words(running: command), within: .seconds(300)), as: UTF8.self)
+    } catch {
+      throw .failed(error.firstMessage)
+    }
+  }
+
+  func words(running command: String) -> [String] { ["sh", "-c", #"exec \#(shell) \#(host) "$0""#, command] }
 
   /// Receives the files and then writes the marker. The worker recognizes a copy by a command that ends in `rsync`.
   var restoringCommand: String {
-    #"marking_rsync() { \#(rsync) "$@" && : > \#(marker) && { \#(renewMarkers) }; }; marking_rsync"#
+    let removal = earlierMarkers.map { #"for m in \#($0); do [ "$m" = \#(marker) ] || rm -f "$m"; done; "# } ?? ""
+    return #"marking_rsync() { \#(rsync) "$@" && : > \#(marker) && { \#(removal)\#(renewMarkers) }; }; marking_rsync"#
   }
 
   /// Commands that let only a machine without the marker continue.

@@ -6,6 +6,7 @@ struct Transfer: Sendable {
   /// rsync's exit status when a file has vanished during the copy, as temporary ones do.
   private static let vanishedStatus: Int32 = 24
   private static let spareBytes: Int64 = 1_000_000_000
+  private static let leastTimedBytes: Int64 = 10_000_000
   private static let noRoom = "this computer has no room for the files"
   private static let tooMuch = "the machine sent more than its disk holds"
 
@@ -52,7 +53,8 @@ struct Transfer: Sendable {
     let rsync = snapshots?.command(around: remote.rsync, in: remote.path) ?? remote.rsync
     var arguments = [safeModes, "--rsync-path", (requiresMarker ? remote.requiringMarker : "") + rsync]
     if let snapshots { arguments.append("--include=/\(snapshots.folderName)") }
-    arguments += exclusions + bases.map { "--link-dest=\($0)" } + [remote.location, folder + "/"]
+    arguments += exclusions + remote.unsaved.map { "--exclude=\($0)" }
+    arguments += bases.map { "--link-dest=\($0)" } + [remote.savedLocation, folder + "/"]
     do {
       try await run(arguments) {
         let free = Self.freeBytes(at: parent)
@@ -84,6 +86,19 @@ struct Transfer: Sendable {
   /// The progress of the transfer that writes this log.
   static func percent(in log: String) -> Int? {
     tail(of: log).matches(of: #/ ([0-9]{1,3})% /#).last.flatMap { Int($0.1) }
+  }
+
+  /// rsync's estimate of the time left. A line that ends a file has the elapsed time in that place.
+  static func remainingMs(in log: String) -> Int64? {
+    let estimates = tail(of: log).matches(of: #/B\/s +([0-9]{1,4}):([0-9]{2}):([0-9]{2})(?! \(xfr)/#)
+    guard let (_, hours, minutes, seconds) = estimates.last?.output else { return nil }
+    return [hours, minutes, seconds].reduce(0) { $0 * 60 + (Int64($1) ?? 0) } * 1000
+  }
+
+  /// The speed of the transfer that has written this log; nil if it was too small to tell.
+  static func bytesPerSecond(in log: String, duration: Duration) -> Int64? {
+    let bytes = tail(of: log).matches(of: #/([0-9]{1,15}) +[0-9]{1,3}% /#).last.flatMap { Int64($0.1) } ?? 0
+    return bytes < leastTimedBytes ? nil : max(1, Int64(Double(bytes) / max(0.001, duration / .seconds(1))))
   }
 
   private static func tail(of path: String) -> String {

@@ -3,6 +3,7 @@ import Foundation
 import Keeping
 import Market
 import NodeAPI
+import NodeCrypto
 import Programs
 import Store
 import Workspaces
@@ -17,11 +18,15 @@ package struct WorkspaceFolder: Sendable {
     let request: PurchaseRequest
     /// `true` if its machine was in use before.
     var isAdopted: Bool?
+    /// From which the keys of its kept disks are derived; nil in older files.
+    var diskSecret: String?
   }
 
   package static let parent = "workspaces"
   /// What a backup needs of a workspace's folder.
-  package static let lastingEntries = ["files", "history", "complete", "mirror.json", "rental.json", "status.json"]
+  package static let lastingEntries = [
+    "files", "history", "complete", "mirror.json", "rental.json", "status.json", "saving.json",
+  ]
   package static let allowedNames = "at most 64 letters, digits, dots, hyphens and underscores"
   private static let outdatedProblem = "its folder cannot be written, probably because your disk is full"
 
@@ -74,10 +79,17 @@ package struct WorkspaceFolder: Sendable {
   package func attach(to lease: String, boughtWith request: PurchaseRequest, isInUse: Bool = false) throws {
     try Folder.create(path)
     for stale in KeeperRequest.allCases { try forget(stale) }
-    try rentalFile.save(Attachment(lease: lease, request: request, isAdopted: isInUse ? true : nil))
+    // A new secret costs only the disks that were kept so far.
+    let secret = (try? rentalFile.load()?.diskSecret) ?? Hex.encode(Sodium.randomBytes(count: 32))
+    try rentalFile.save(Attachment(lease: lease, request: request, isAdopted: isInUse ? true : nil, diskSecret: secret))
     // A keeper gives up on a lease that a restored node does not know yet.
     if isInUse, try status()?.state == .stopped { try statusFile.remove() }
     try resume()
+  }
+
+  /// The key of its kept disk at a provider; nil before its first rental.
+  package func diskKey(at provider: String) throws -> String? {
+    try rentalFile.load()?.diskSecret.map { (Blake2b.hash(Array(($0 + provider).utf8)) as Digest).short(32) }
   }
 
   /// Starts the keeper, unless it runs or has nothing to do.
@@ -96,6 +108,26 @@ package struct WorkspaceFolder: Sendable {
     try Program.remove(doomed)
     guard rename(path, doomed) == 0 else { throw FileError.unwritable(path: path, errno: errno) }
     try Program.remove(doomed)
+  }
+
+  // MARK: What is saved
+
+  private struct Saving: Codable {
+    var also: [LeftOutDocument.Kind]
+  }
+
+  private var savingFile: StateFile<Saving> {
+    StateFile(
+      file("saving.json"), version: 1,
+      onDamage: .refuse(advice: "Choose again with: p2pnode workspace \(name) --save KINDS"))
+  }
+
+  /// The kinds of files that are saved although they are usually left out.
+  package func alsoSaved() throws -> [LeftOutDocument.Kind] { try savingFile.load()?.also ?? [] }
+
+  package func setAlsoSaved(_ kinds: [LeftOutDocument.Kind]) throws {
+    try WholeFile.remove(savingFile.path)
+    if !kinds.isEmpty { try savingFile.save(Saving(also: kinds)) }
   }
 
   // MARK: Requests
@@ -127,12 +159,17 @@ package struct WorkspaceFolder: Sendable {
       let state = statusFile.isOutdated ? .unknown : status.state
       document.state = isStopping && status.state != .stopped ? .stopping : state
       document.lease = status.lease
+      if let program = status.program { document.request?.run(program) }
+      let saved = try alsoSaved()
+      document.alsoSaves = saved.isEmpty ? nil : saved
+      document.leftOut = status.leftOut?.filter { !saved.contains($0.kind) }
       document.problem = status.problem ?? status.trouble(now: .now)
       if state == .unknown { document.problem = Self.outdatedProblem }
       let edits = try mirror.displacedEdits().map { "files were edited here while it ran, and are now only in \($0)" }
       let warnings = [status.warning, edits].compactMap { $0 }
       document.warning = warnings.isEmpty ? nil : warnings.joined(separator: "; ")
       document.percent = Mirror.percent(in: file("progress"))
+      document.remainingMs = Mirror.remainingMs(in: file("progress"))
     } catch {
       document.state = .unknown
       document.problem = "\(error)"
@@ -160,5 +197,16 @@ package struct WorkspaceFolder: Sendable {
     guard var known = try status(), known.state == .stopped, known.failures != nil else { return }
     known.failures = nil
     try statusFile.save(known)
+  }
+}
+
+extension PurchaseRequest {
+  /// Replaces the image and the command that it was first made with.
+  fileprivate mutating func run(_ program: WorkspaceStatus.Program) {
+    command = program.command
+    for index in (machines ?? []).indices where machines?[index].image != program.image {
+      machines?[index].image = program.image
+      machines?[index].template = nil
+    }
   }
 }

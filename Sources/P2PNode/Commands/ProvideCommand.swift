@@ -36,6 +36,8 @@ struct ProvideCommand: ReportingCommand {
 
   @Flag(inversion: .prefixedNo, help: "Ask your router to open the node's port, by UPnP or NAT-PMP (default: ask you).")
   var openPort: Bool?
+  @Flag(help: "Download the templates' images ahead of time, so that renters start sooner (default: ask you).")
+  var templateImages: Bool = false
   @Flag(name: .shortAndLong, help: "Ask nothing, and accept each suggestion, including packages and the price.")
   var yes = false
   @Flag(help: "Add the worker options after -- to the saved ones.") var add: Bool = false
@@ -53,7 +55,7 @@ struct ProvideCommand: ReportingCommand {
   func validate() throws {
     let hasOffer = !price.isEmpty || interruptible.isGiven || sale.isGiven || name != nil
     let hasTerms = credit != nil || billing != nil || payment.isGiven
-    let hasSettings = hasOffer || hasTerms || openPort != nil || !workerOptions.isEmpty
+    let hasSettings = hasOffer || hasTerms || openPort != nil || templateImages || !workerOptions.isEmpty
     if add, workerOptions.isEmpty { throw ValidationError("--add needs worker options after --.") }
     if undo, hasSettings { throw ValidationError("--undo cannot be combined with options that set the machine up.") }
   }
@@ -65,13 +67,26 @@ struct ProvideCommand: ReportingCommand {
     }
     let dialog = SetupDialog(acceptsDefaults: yes)
     let node = try ProviderNode.find(named: data.named)
-    let worker = try ProviderWorker(options: workerOptions, isAddition: add)
+    var worker = try ProviderWorker(options: workerOptions, isAddition: add)
+    if !undo, try await wantsTemplateImages(for: worker, on: node, dialog) {
+      worker = try worker.keepingTemplateImages()
+    }
     let services = try node.services(worker: worker)
     if undo {
       try await ProviderRemoval(node: node, services: services, dialog: dialog).run(passphrase: passphrase.source)
     } else {
       try await setUp(node, worker, services, dialog)
     }
+  }
+
+  /// They take tens of gigabytes, so --yes alone does not download them, and only a new provider is asked.
+  private func wantsTemplateImages(for worker: ProviderWorker, on node: ProviderNode, _ dialog: SetupDialog)
+    async throws
+    -> Bool
+  {
+    guard !templateImages, !yes, try !node.isProviding, worker.usesDefaultImage else { return templateImages }
+    dialog.say("Renters prefer machines that have their image already. The templates' images take tens of gigabytes.")
+    return await dialog.confirm("Download them in the background?")
   }
 
   private func setUp(

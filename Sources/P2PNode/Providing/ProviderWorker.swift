@@ -45,6 +45,21 @@ struct ProviderWorker {
     }
   }
 
+  /// Whether its owner has left the choice of images to it.
+  var usesDefaultImage: Bool { command.options.image.isEmpty && command.options.standIn == nil }
+
+  /// The same worker, which also keeps the templates' images downloaded.
+  func keepingTemplateImages() throws -> ProviderWorker {
+    let software = try SoftwareTable.load()
+    // The first image is the default one.
+    let names =
+      (command.options.image.isEmpty ? [software.defaultImage] : [])
+      + LeaseTemplate.allCases.map { $0.image(in: software).name }
+    let added = WorkerOptionList(names.flatMap { ["--image", $0] })
+    return try ProviderWorker(
+      options: WorkerOptionList(options).words(adding: added), isAddition: isAddition && dropped.isEmpty)
+  }
+
   var socket: String { command.socket }
   /// Where a worker that is no service writes its log.
   var log: String { storage + "/worker.log" }

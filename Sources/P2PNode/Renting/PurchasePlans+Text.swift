@@ -20,7 +20,7 @@ extension PurchasePlans {
   func table(_ words: DocumentText) -> String {
     let columns: [TextTable.Column] = [
       .init("#"), .init("GPUS"), .init("CORES", .right), .init("RAM", .right), .init("DISK", .right), .init("REGION"),
-      .init("FROM"), .init("PER HOUR", .decimal), .init("TOTAL", .decimal), .init("PROVIDER"),
+      .init("FROM"), .init("SETUP", .right), .init("PER HOUR", .decimal), .init("TOTAL", .decimal), .init("PROVIDER"),
     ]
     var table = TextTable(columns, spare: ["PROVIDER", "REGION", "CORES", "DISK"])
     for (index, plan) in plans.enumerated() { table.append((["\(index + 1)"] + plan.cells(words)).map { .init($0) }) }
@@ -50,13 +50,19 @@ extension PurchasePlan {
   /// The notes and the warnings, one on each line.
   var details: String { (notes + warnings).map(TerminalText.clean).joined(separator: "\n") }
 
+  /// Nil if nothing has to be sent or fetched, which leaves the column out unless another plan needs it.
+  private var setupText: String? {
+    guard preparationMs == 0 else { return DurationText.brief(milliseconds: preparationMs) }
+    return hasKeptDisk == true ? "kept" : nil
+  }
+
   fileprivate func cells(_ words: DocumentText) -> [String] {
     let machine = quote.machine
     let tier = quote.interruptible == nil ? "" : ", interruptible"
     let texts = [
       "\(terms.gpus) x \(terms.gpuClass)\(tier)", machine?.text(of: .cores).map { String($0.prefix { $0 != " " }) },
       machine?.memoryMib.map(MachineDocument.size), machine?.diskMib.map(MachineDocument.size), region,
-      words.time.short(milliseconds: terms.startMs), Decimal.format(micros: hourlyMicros),
+      words.time.short(milliseconds: terms.startMs), setupText, Decimal.format(micros: hourlyMicros),
       CostText.format(micros: terms.totalMicros), IdentifierPrefix.short(terms.provider, named: quote.providerName),
     ]
     return texts.map { $0 ?? "" }

@@ -100,7 +100,12 @@ struct RentalDialog {
     var found = first
     while true {
       Terminal.write(text(of: found), to: .error)
-      let plan = isConfirmed ? found.plans[0] : try await choose(among: found.plans)
+      let plan = isConfirmed ? found.planForScripts ?? found.plans[0] : try await choose(among: found.plans)
+      if isConfirmed, plan != found.plans[0] {
+        let provider = IdentifierPrefix.short(plan.terms.provider)
+        let reason = "Your disk's provider costs over a quarter more, so --yes takes \(provider) instead."
+        Terminal.write("\(reason)\n\(details(of: plan))", to: .error)
+      }
       let start = ContinuousClock.now
       let outcome = try await buy(plan)
       if let lease = outcome.leases.first { return Purchase(lease: lease, plan: plan) }

@@ -48,7 +48,10 @@ struct WorkspaceCommand: ReportingCommand {
       attach LEASE saves a machine that you have already rented to this workspace, now and from then on.
       delete removes a stopped workspace's files and their history from this computer.
 
+      Downloaded models and packages, stored logins and the trash are not saved, unless you name them with --save.
+
       Example: p2pnode workspace thesis stop
+      Example: p2pnode workspace thesis --save downloads,logins
       """)
 
   enum Action: String, CaseIterable, ExpressibleByArgument {
@@ -63,6 +66,12 @@ struct WorkspaceCommand: ReportingCommand {
   @Argument(help: "The workspace's name.") var name: String
   @Argument(help: "What to do.") var action = Action.show
   @Argument(help: "With attach, the lease.") var lease: String?
+  @Option(
+    name: .customLong("save"),
+    help: ArgumentHelp(
+      "From now on, also save these: downloads, logins or trash, with commas between them, or none.", valueName: "kinds"
+    ))
+  var savedKinds: String?
   @Flag(name: .shortAndLong, help: "Do not ask before stopping or deleting.") var yes = false
   @Flag(help: "Print the workspace as one JSON document.") var json = false
 
@@ -77,6 +86,7 @@ struct WorkspaceCommand: ReportingCommand {
     guard let folder = try WorkspaceFolder.all(in: data.directory).first(where: { $0.name == name }) else {
       throw JobError("the workspace", is: name, allowed: "one that `p2pnode workspaces` lists")
     }
+    if let savedKinds { try folder.setAlsoSaved(Self.kinds(savedKinds)) }
     switch action {
     case .keep: return try await WorkspaceKeeper.run(folder)
     case .show: break
@@ -86,10 +96,21 @@ struct WorkspaceCommand: ReportingCommand {
     }
     let workspace = folder.document
     var places = ["Files: \(workspace.path)"] + workspace.history.map { "Earlier: \($0)" }
+    if let kinds = workspace.alsoSaves { places.append("Also saved: \(kinds.map(\.rawValue).joined(separator: ", "))") }
+    if action != .stop, let leftOut = workspace.leftOutText { places.append(leftOut) }
     if workspace.state == .stopped {
       places.append("To resume it: " + data.directory.typed("rent --workspace \(name)"))
     }
     try show(workspace, asJSON: json, ([WorkspacesCommand.table([workspace])] + places).joined(separator: "\n"))
+  }
+
+  private static func kinds(_ text: String) throws -> [LeftOutDocument.Kind] {
+    guard text != "none" else { return [] }
+    let kinds = text.split(separator: ",").map { LeftOutDocument.Kind(name: String($0)) }
+    guard !kinds.isEmpty, !kinds.contains(.unknown) else {
+      throw JobError("--save", is: text, allowed: "downloads, logins or trash, with commas between them, or none")
+    }
+    return LeftOutDocument.Kind.knownCases.filter(kinds.contains)
   }
 
   private func attach(to typed: String) async throws {
@@ -109,7 +130,11 @@ struct WorkspaceCommand: ReportingCommand {
 
   private func stop(_ folder: WorkspaceFolder) async throws {
     guard let lease = try await runningLease(of: folder) else { return try folder.dismissTrouble() }
-    if !lease.isOver { try await confirm(data.client.endingPlan(for: lease)) }
+    if !lease.isOver {
+      var plan = try await data.client.endingPlan(for: lease)
+      plan.warnings += await losses(of: folder, on: lease)
+      try await confirm(plan)
+    }
     try folder.ask(to: .stop)
     let workspace = try await WorkspaceProgress.follow(folder) { $0.state != .stopping }
     guard let problem = workspace.problem else { return }
@@ -117,12 +142,27 @@ struct WorkspaceCommand: ReportingCommand {
     throw JobError("workspace \(name): \(problem).\(workspace.state == .stopped ? "" : advice)")
   }
 
+  /// What the machine has that the last save will not take. A machine that does not answer is the save's to report.
+  private func losses(of folder: WorkspaceFolder, on lease: LeaseDocument) async -> [String] {
+    var workspace = folder.document
+    guard lease.state == .ready, lease.download == nil, let status = try? folder.status(), status.isRestored else {
+      return []
+    }
+    let machine = WorkspaceMachine(folder: folder, lease: lease, marker: RestoreMarker(rental: status.rental))
+    async let strayFiles = try? machine.strayFilesText()
+    if let survey = try? await machine.survey() {
+      workspace.leftOut = survey.leftOut(saving: workspace.alsoSaves ?? [])
+    }
+    return [await strayFiles, workspace.leftOutText].compactMap(\.self)
+  }
+
   private func confirm(_ plan: EndingPlan) async throws {
     guard Terminal.isInteractive, !yes, !json else {
       for warning in plan.warnings { Terminal.write("warning: \(TerminalText.clean(warning))", to: .error) }
       return
     }
-    let question = "Your programs will stop. \(plan.text) Stop workspace \(name)?"
+    let lines = ["Your programs will stop."] + plan.warnings + plan.notes + ["Stop workspace \(name)?"]
+    let question = lines.map(TerminalText.clean).joined(separator: "\n")
     guard await TerminalQuestion.ask(question) else { throw JobError("the workspace was not stopped") }
   }
 

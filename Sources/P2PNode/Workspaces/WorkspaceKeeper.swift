@@ -1,5 +1,4 @@
 import Foundation
-import Jobs
 import Keeping
 import NodeAPI
 import NodeClient
@@ -72,42 +71,28 @@ actor WorkspaceKeeper: Runner {
   // MARK: Transfers
 
   private func run(_ transfer: WorkspaceTransfer, with lease: LeaseDocument) async -> KeeperEvent {
-    let remote = remote(on: lease)
+    let machine = WorkspaceMachine(folder: folder, lease: lease, marker: marker)
     let log = folder.file("progress")
     defer { unlink(log) }
     let start = SuspendingClock.now
     var outcome = WorkspaceTransfer.Outcome.done
+    var leftOut: [LeftOutDocument]?
     do {
       switch transfer {
-      case .restore: try await folder.mirror.restore(to: remote, .once, log: log)
-      case .refill: try await folder.mirror.restore(to: remote, .keepingNewer, log: log)
-      case .save: try await folder.mirror.save(from: remote, log: log)
-      case .rescue: try await folder.mirror.save(from: remote, requiresMarker: false, log: log)
+      case .restore: outcome = try await machine.restore(log: log) ? .done : .unsavedWork
+      case .refill: try await folder.mirror.restore(to: machine.remote, .keepingNewer, log: log)
+      case .save, .rescue: leftOut = try await machine.save(requiresMarker: transfer == .save, log: log)
       }
     } catch {
       outcome = error as? MirrorError == .emptied ? .unmarked : .failed(await cause(of: error, on: lease))
     }
     let durationMs = Int64(start.duration(to: .now) / .milliseconds(1))
-    return .transferred(transfer, lease, outcome, durationMs: durationMs)
+    return .transferred(transfer, lease, outcome, durationMs: durationMs, leftOut: leftOut)
   }
 
   /// When the path fails, rsync sees only a closed connection.
   private func cause(of error: any Error, on lease: LeaseDocument) async -> String {
     let reason = try? await client.call(API.lease, lease.id).path?.reason
     return reason ?? "\(error)"
-  }
-
-  private func remote(on lease: LeaseDocument) -> RemoteFolder {
-    var remote = RemoteFolder(
-      shell: SSHHosts.command(readingOnly: folder.file("ssh_config")),
-      host: LeaseDocument.hostPrefix + lease.id.prefix(16), rsync: TaskPlaces.rsync, path: "/workspace",
-      marker: marker.path)
-    remote.spareMarker = marker.sparePath
-    remote.excluded = ["/.ssh/authorized_keys", "/.p2pnode-*", "/lost+found"]
-    // Nothing writes after the end.
-    remote.snapshotsDatabases = !lease.isOver
-    // The image's own files lie beneath /workspace, and do not count against the disk.
-    remote.maximumBytes = lease.machine?.diskMib.map { Int64(clamping: Int128($0) << 21) }
-    return remote
   }
 }

@@ -1,10 +1,14 @@
 import Foundation
+import Market
 import NodeAPI
 import NodeFiles
 
 /// Shows what a workspace's keeper is doing while a command waits for it.
 struct WorkspaceProgress {
+  private static let longTransferMs: Int64 = 30_000
+
   private var shown: String?
+  private var loggedTenth: Int?
 
   /// Waits until the workspace is as wanted.
   @discardableResult
@@ -35,7 +39,12 @@ struct WorkspaceProgress {
 
   private mutating func show(_ workspace: WorkspaceDocument) {
     guard [.restoring, .saving, .stopping].contains(workspace.state) else { return }
-    let percent = isTerminal ? workspace.percent.map { ": \($0) %" } ?? "" : ""
+    // A log gets a line for each tenth of a long transfer.
+    let isLong = workspace.remainingMs ?? 0 >= Self.longTransferMs
+    let tenth = workspace.percent.map { $0 / 10 }
+    guard isTerminal || shown == nil || (isLong && exchange(&loggedTenth, with: tenth) != tenth) else { return }
+    let left = workspace.remainingMs.map { ", about \(DurationText.brief(milliseconds: max(1000, $0))) left" } ?? ""
+    let percent = isTerminal || isLong ? workspace.percent.map { ": \($0) %\(left)" } ?? "" : ""
     let line = "\(workspace.state == .restoring ? "Restoring" : "Saving") workspace \(workspace.name)\(percent)"
     guard line != shown else { return }
     shown = line

@@ -11,6 +11,7 @@ public enum Occurrence: CaseIterable, Sendable {
   case sponsoredDeposit, pathBlocked, pathFailure, interruption
   case lightningPayment, lightningRefund, lateSettlement, killedWhilePaying, resolvedByOwner
   case jobSucceeded, jobTookOver, jobCostChecked, jobResumed, replicaReady, workspaceResumed, workspaceAttached
+  case keptDiskResumed, keptDiskRescued, keptDiskEvicted
   case runnerKilled, runnerDiskFull, runnerFileDamaged
 }
 

@@ -19,6 +19,8 @@ public struct ProfileTerms: Hashable, Sendable {
     case connectsLeases
     /// It reports what a container's programs do, and ends an idle lease whose renter is away.
     case reportsActivity
+    /// It gives the disk of an ended lease to the same workspace's next one.
+    case keepsDisks
   }
 
   /// The bit after those of ``PaymentKind``. Released nodes skip it, whereas they would refuse a new field.

@@ -404,6 +404,16 @@ extension LeaseCore {
     return lease.record.hasEnd || successor(of: lease.sale) == nil
   }
 
+  /// The same renter's leases whose disks a new machine could get, the latest first. Nothing else has a claim on those
+  /// disks, so no renter can take the files from a lease of its own and blame the provider.
+  public func formerLeases(withDisksFor sale: Sale, now: Timestamp) -> [LeaseView] {
+    let ended = index.inUse[sale.terms.buyer].compactMap(lease).filter { lease in
+      let isOver = lease.state(now: now).isOver && now < lease.fetchEnd && successor(of: lease.sale) == nil
+      return isOver && lease.own == .provider && lease.sale.terms.gpus == sale.terms.gpus
+    }
+    return ended.sorted { ($0.fetchEnd, $0.sale.trade) > ($1.fetchEnd, $1.sale.trade) }
+  }
+
   /// The leases whose machines could continue in a sale, ascending.
   public func extendableLeases(into sale: Sale) -> [LeaseView] {
     index.byEnd[sale.terms.start].sorted().compactMap(lease).filter {

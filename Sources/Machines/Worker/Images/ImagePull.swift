@@ -22,6 +22,7 @@ final class ImagePull: Sendable {
     var fileBytes: [String: Int64] = [:]
     var freeBytes: Int64 = 0
     var lastActivity = ContinuousClock.now
+    var lastArrival: ContinuousClock.Instant = .now
     var result: Result<Void, StorageError>?
 
     var receivedBytes: Int64 { fileBytes.values.reduce(0, +) }
@@ -42,6 +43,9 @@ final class ImagePull: Sendable {
     let seconds = (ContinuousClock.now - start).components.seconds
     return ImageDownload(image: image, receivedBytes: state.withLock { $0.receivedBytes }, seconds: seconds)
   }
+
+  /// From its start until the last bytes arrived, and so without the unpacking after that.
+  var receivingTime: Duration { state.withLock { $0.lastArrival } - start }
 
   /// Nil while the download runs.
   var result: Result<Void, StorageError>? { state.withLock { $0.result } }
@@ -98,6 +102,7 @@ final class ImagePull: Sendable {
     return state.withLock { state in
       let bytesBefore = state.receivedBytes
       state.fileBytes.merge(sizes, uniquingKeysWith: max)
+      if state.receivedBytes > bytesBefore { state.lastArrival = .now }
       // Unpacking shows only in the free space. Small changes are other programs' logs.
       let hasUnpacked = abs(freeBytes - state.freeBytes) > 100_000_000
       if hasUnpacked { state.freeBytes = freeBytes }

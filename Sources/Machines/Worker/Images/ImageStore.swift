@@ -33,6 +33,7 @@ final class ImageStore: Sendable {
   /// How often the background download retries an image that is still missing. It does not notice a moved tag.
   private static let prefetchInterval = Duration.seconds(1800)
 
+  let speeds: DownloadSpeeds
   private let settings: WorkerSettings
   private let engine: any ContainerEngine
   /// The images that the provider has named, which are never removed.
@@ -48,6 +49,7 @@ final class ImageStore: Sendable {
     engine = settings.containers
     own = settings.images.map(ImageName.canonical)
     file = StateFile(settings.storage + "/fetched-images.json", version: 1, onDamage: .setAside(warn: log))
+    speeds = try DownloadSpeeds(in: settings.storage, log: log)
     cache = Mutex(try file.load() ?? ImageCache())
     try Program.remove(settings.storage + "/downloads")
   }
@@ -174,6 +176,9 @@ final class ImageStore: Sendable {
     try pull.run(with: engine, staging: staging, retries: retries) { self.remove(beyond: 0) > 0 }
     guard let details = try engine.inspect(image: image) else { throw StorageError("the engine has lost it") }
     if former == nil { log("the image \(image) is ready: \(details.bytes / 1_000_000) MB") }
+    do { try speeds.note(bytes: pull.progress.receivedBytes, in: pull.receivingTime) } catch {
+      log("the download speed was not recorded: \(error)")
+    }
     guard pull.login == nil else { return try forgetThatIsPublic(image) }
     state.withLock { state in
       state.confirmed = state.confirmed.filter { .now < $0.value + Self.freshness }

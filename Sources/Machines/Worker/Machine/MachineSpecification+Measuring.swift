@@ -26,6 +26,8 @@ extension MachineSpecification {
     guard inventory.mostForRent > 0, let disk = try? DiskBudget(settings) else { return nil }
     self.init(gpus: inventory.mostForRent, of: .read(), disk: disk, settings: settings)
     images = surroundings.images.readyImages()
+    keepsDisks = true
+    downloadMbps = surroundings.images.speeds.megabitsPerSecond
     limits = settings.currentLimits
     architecture = .current
     // The inventory has the first GPU's driver, which says nothing about GPUs of another maker.

@@ -39,6 +39,7 @@ extension LeaseRunner {
     if isNew { container.home = image.home(in: imageFiles) }
 
     let forRent = gpusForRent(including: gpus)
+    if purpose == .lease, isNew { try disk.reserveBlocks() }
     try disk.attach(
       bytes: purpose == .trial
         ? Self.trialDiskBytes
@@ -49,7 +50,8 @@ extension LeaseRunner {
     if isNew { try Program.remove(folder.changes) }
     if purpose == .fetching { try disk.keepChangesInMemory() }
     try disk.mountRoot(on: imageFiles)
-    let layers = ["/workspace", container.home].compactMap { $0 }
+    // After the end the image is the provider's, whose files must not pass for the renter's.
+    let layers = purpose == .fetching ? [] : ["/workspace", container.home].compactMap { $0 }
     try disk.mountWorkspace(
       on: layers.filter { ImageDetails.isPlainFolder($0, in: imageFiles) }.map { imageFiles + $0 })
 
@@ -179,7 +181,9 @@ extension LeaseRunner {
   private func workspaceMounts(home: String?, isReadOnly: Bool) -> [ContainerPlan.Mount] {
     let own = ContainerPlan.Mount(source: folder.files, target: ContainerFiles.folder)
     let targets = ["/workspace", home].compactMap { $0 }
-    return [own] + targets.map { ContainerPlan.Mount(source: folder.workspace, target: $0, isReadOnly: isReadOnly) }
+    let written = ContainerPlan.Mount(source: folder.workspaceChanges, target: KeptDisk.ownFilesPath, isReadOnly: true)
+    return [own, written]
+      + targets.map { ContainerPlan.Mount(source: folder.workspace, target: $0, isReadOnly: isReadOnly) }
   }
 
   private func systemFiles(share: ResourceShare, nameServers: [String], addresses: ChangingAddresses) throws

@@ -68,6 +68,7 @@ extension LeaseRunner {
       let isMapped = surroundings.settings.supportsUserNamespaces && surroundings.namespaces.areProven
       try surroundings.namespaces.assignIDs(to: folder, isMapped: isMapped)
     }
+    if hasFiles, held.isOnKeptDisk { try KeptFiles(folder: folder).handOver() }
     func start(_ container: MadeContainer) throws {
       try launch(container, for: .lease, on: gpus, minimumDiskBytes: held.lease.minimumDiskBytes, cancellation)
     }
@@ -78,7 +79,7 @@ extension LeaseRunner {
         throw error
       }
       let problem = "The image \(image) does not run here: \(error)."
-      guard hasFiles else { throw StartFailure.badImage(problem) }
+      guard hasFiles, !held.isOnKeptDisk else { throw StartFailure.badImage(problem) }
       // A renter who mistypes another image keeps the lease and its files.
       try engine.remove(name)
       let notice = "\(problem) This is \(own)."

@@ -32,6 +32,22 @@ struct KeptFiles {
     try Self.remove(in: folder.workspaceChanges, allBut: paths)
   }
 
+  /// Prepares the files for a new rental of the same workspace.
+  func handOver() throws {
+    let disk = LeaseDisk(folder: folder)
+    try disk.detachRoot()
+    try disk.reserveBlocks()
+    try disk.attach(bytes: disk.bytes ?? 0)
+    disk.release()
+    // It would end the new lease as soon as the renter's node is off.
+    try Program.remove("\(folder.workspaceChanges)/\(WorkerStream.doneMarker)")
+    let marker = "\(folder.workspaceChanges)/\(KeptDisk.marker)"
+    try Program.remove(marker)
+    guard mknod(marker, S_IFREG | 0o644, 0) == 0 else { throw StorageError(errno: errno, marker) }
+    try folder.ids?.own(marker)
+    try WholeFile.remove(reducedMark)
+  }
+
   private static func remove(in folder: String, allBut paths: [ArraySlice<Substring>]) throws {
     guard !paths.contains(where: \.isEmpty), type(of: folder) == S_IFDIR else { return }
     for name in try Folder.names(in: folder) {

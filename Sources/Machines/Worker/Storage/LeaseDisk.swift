@@ -23,6 +23,20 @@ struct LeaseDisk: Sendable {
     try folder.ids?.own(folder.workspaceChanges)
   }
 
+  /// Takes the blocks again that ``shrink()`` has given back, so that the lease can fill its disk.
+  func reserveBlocks() throws {
+    guard let bytes, folder.allocatedBytes < bytes else { return }
+    let missingBytes = bytes - folder.allocatedBytes
+    let file = open(folder.diskImage, O_RDWR | O_CLOEXEC)
+    guard file >= 0 else { throw StorageError(errno: errno, folder.diskImage) }
+    defer { close(file) }
+    // A failed attempt keeps what it has taken, and would leave the machine without any free space.
+    let problem =
+      try DiskSpace(at: folder.storage).freeBytes < missingBytes ? ENOSPC : posix_fallocate(file, 0, off_t(bytes))
+    if problem == ENOSPC { throw StartFailure.noDiskSpace(try DiskShortage(of: missingBytes, in: folder.storage)) }
+    guard problem == 0 else { throw StorageError(errno: problem, folder.diskImage) }
+  }
+
   /// The size of the file that holds the file system; nil when there is none.
   var bytes: Int64? {
     var status = stat()

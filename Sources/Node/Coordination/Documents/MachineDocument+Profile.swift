@@ -47,6 +47,7 @@ extension ProviderTermsDocument {
     pauseRestarts = terms.traits.contains(.pauseRestarts) ? true : nil
     connectsLeases = terms.traits.contains(.connectsLeases) ? true : nil
     reportsActivity = terms.traits.contains(.reportsActivity) ? true : nil
+    keepsDisks = terms.traits.contains(.keepsDisks) ? true : nil
     unattendedKeepMs = terms.unattendedKeepMilliseconds
   }
 }

@@ -13,11 +13,14 @@ package struct ProviderListing: Sendable {
     package var terms: ProfileTerms
     /// Nil while the worker has not said what it runs. The profile then keeps what it has.
     package var traits: Set<ProfileTerms.Trait>?
-    /// Nil keeps what the profile says, since a worker tells this only after its trial lease.
-    package var reportsActivity: Bool?
+    /// The traits that depend on the worker's version, which it shows only after its trial lease. The profile keeps what
+    /// it has of those that are missing.
+    package var abilities: [ProfileTerms.Trait: Bool] = [:]
     /// Whether the node is known to sell. One that only rents publishes no terms.
     var isProvider: Bool
     var name: String?
+
+    private static let possibleAbilities: Set<ProfileTerms.Trait> = [.reportsActivity, .keepsDisks]
 
     package func apply(to profile: inout Profile) {
       profile.name = name
@@ -25,8 +28,8 @@ package struct ProviderListing: Sendable {
       guard isProvider || profile.terms != nil else { return }
       let formerTraits = profile.terms?.traits ?? []
       profile.terms = terms
-      profile.terms?.traits = (traits ?? formerTraits).subtracting([.reportsActivity])
-      if reportsActivity ?? formerTraits.contains(.reportsActivity) { profile.terms?.traits.insert(.reportsActivity) }
+      let presentAbilities = Self.possibleAbilities.filter { abilities[$0] ?? formerTraits.contains($0) }
+      profile.terms?.traits = (traits ?? formerTraits).subtracting(Self.possibleAbilities).union(presentAbilities)
     }
   }
 
@@ -56,7 +59,10 @@ package struct ProviderListing: Sendable {
     if machine.isKnown || !policy.hasWorker {
       change.traits = machine.cluster == nil ? [] : [.pauseRestarts, .connectsLeases]
     }
-    change.reportsActivity = machine.reportsActivity
+    if let specification = machine.anySpecification {
+      change.abilities[.reportsActivity] = specification.reportsActivity == true
+      change.abilities[.keepsDisks] = specification.keepsDisks == true && machine.cluster == nil
+    }
     guard change != last else { return nil }
     last = change
     return change
@@ -97,6 +103,10 @@ extension MachineProfile {
     measure(.disk, \.diskMiBPerGPU, amount(diskMiB))
     measure(.driver, \.driver, version(perGPU.driver))
     measure(.cuda, \.cuda, version(perGPU.cuda))
+    // A registry may be slower than the line, so the owner's own figure stays if it is higher.
+    if specification.downloadMbps ?? 0 > downloadMbps ?? 0 {
+      measure(.bandwidth, \.downloadMbps, specification.downloadMbps)
+    }
     images = specification.images
     limits = specification.limits
     architecture = specification.architecture

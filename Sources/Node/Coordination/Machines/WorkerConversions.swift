@@ -117,6 +117,12 @@ extension LeaseCore {
     let hasRun = [view, former.flatMap(self.lease)].contains { $0?.record.isAccepted == true }
     lease.hasFiles = hasRun ? true : nil
     lease.minimumDiskBytes = view?.promise.diskBytes
+    lease.renter = sale.terms.buyer.hex
+    if let key = lease.setup.diskKey, !hasRun, setup.continues == nil {
+      let formers = formerLeases(withDisksFor: sale, now: now)
+      let matching = formers.filter { $0.record.setup.flatMap { LeaseSetupDocument($0.setup).diskKey } == key }
+      lease.resumes = matching.isEmpty ? nil : matching.map(\.sale.trade.hex)
+    }
     return lease
   }
 }

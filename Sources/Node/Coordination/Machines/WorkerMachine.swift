@@ -37,10 +37,9 @@ package struct WorkerMachine: Sendable {
   /// What leases on a single machine get. It outlasts a restart of the worker, which reports it only after its first
   /// check.
   package private(set) var specification: MachineSpecification?
-  /// Whether the worker says what the programs in a container do; nil until it has described a machine.
-  package var reportsActivity: Bool? {
-    let described = cluster?.values.compactMap(\.status.specification).first ?? specification
-    return described.map { $0.reportsActivity == true }
+  /// One that shows what the worker can do; nil until it has described a machine.
+  package var anySpecification: MachineSpecification? {
+    cluster?.values.compactMap(\.status.specification).first ?? specification
   }
   /// Whether the worker is too old to report a specification.
   private(set) var isUnmeasured = false

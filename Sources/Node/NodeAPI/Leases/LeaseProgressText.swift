@@ -25,7 +25,7 @@ extension LeaseDocument {
 }
 
 /// A size in decimal units, rounded down to a tenth.
-func byteCount(_ bytes: Int64) -> String {
+package func byteCount(_ bytes: Int64) -> String {
   let units: [(name: String, bytes: Int64)] = [("GB", 1_000_000_000), ("MB", 1_000_000), ("kB", 1000)]
   guard let unit = units.first(where: { bytes >= $0.bytes }) else { return "\(bytes) B" }
   let tenths = bytes / (unit.bytes / 10)

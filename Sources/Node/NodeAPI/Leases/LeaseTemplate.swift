@@ -35,7 +35,12 @@ public enum LeaseTemplate: String, CaseIterable, Codable, Sendable {
 
   /// vLLM exits unless a model's whole context fits, and a worker sells a GPU of which a tenth is in use.
   private var defaultOptions: KeyValuePairs<String, String> {
-    self == .vllm ? ["--max-model-len": "auto", "--gpu-memory-utilization": "0.9"] : [:]
+    switch self {
+    case .vllm: ["--max-model-len": "auto", "--gpu-memory-utilization": "0.9"]
+    // A deleted model would keep its space on the disk.
+    case .jupyter: ["--FileContentsManager.delete_to_trash": "False"]
+    case .pytorch, .cuda: [:]
+    }
   }
 
   private var server: String? {

@@ -92,6 +92,8 @@ public struct ProviderTermsDocument: Codable, Hashable, Sendable {
   public var connectsLeases: Bool?
   /// `true` if it reports all work on a machine, and applies an idle limit while the renter's node is off.
   public var reportsActivity: Bool?
+  /// `true` if it gives the disk of an ended lease to the same workspace's next one.
+  public var keepsDisks: Bool?
   /// For how long it keeps `/workspace` after the end of an unattended lease; nil if it runs no lease unattended.
   public var unattendedKeepMs: Int64?
 

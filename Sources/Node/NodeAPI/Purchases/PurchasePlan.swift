@@ -56,8 +56,14 @@ public struct PurchasePlan: Codable, Hashable, Sendable {
   public var hourlyMicros: Int64
   /// For how long the machines are free from the start on.
   public var freeMs: Int64
-  /// The expected time for fetching the image and sending the data.
+  /// The expected time from the start until the machine has its image, the data and a workspace's downloads.
   public var preparationMs: Int64 = 0
+  /// What the renter's computer has to send.
+  public var uploadBytes: Int64?
+  /// What a workspace has left out, and the machine will probably download again.
+  public var downloadBytes: Int64?
+  /// `true` if the provider should still have the workspace's disk. That is not promised.
+  public var hasKeptDisk: Bool?
   /// What the whole work is expected to cost, in micro-units.
   public var expectedMicros: Int64
   /// How much the renter's credit, advance payments and wallet can cover with this provider, in micro-units.

@@ -82,6 +82,8 @@ public struct MachineRequest: Codable, Hashable, Sendable {
   public var interruptible: Bool?
   /// What the images need. It is not sent: the node plans with its own table.
   package var software = SoftwareTable()
+  /// What its workspace brings. It is not sent either.
+  package var resumption: Resumption = Resumption()
 
   private enum CodingKeys: String, CodingKey {
     case gpuClasses, gpus, hourlyMicros, image, template, required, preferred, dataBytes, rank, interruptible

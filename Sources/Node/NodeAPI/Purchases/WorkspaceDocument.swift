@@ -24,11 +24,18 @@ public struct WorkspaceDocument: Codable, Hashable, Sendable {
   public var bytes: Int64?
   /// The progress of the current restore or save.
   public var percent: Int?
+  /// How long that may still take.
+  public var remainingMs: Int64?
+  /// What the last save has left out.
+  public var leftOut: [LeftOutDocument]?
+  /// The kinds of files that its owner has chosen to save too.
+  public var alsoSaves: [LeftOutDocument.Kind]?
   /// Why the last restore or save has failed; nil if it has not.
   public var problem: String?
   /// Which changes of the rental before this one could not be saved; nil if all were.
   public var warning: String?
-  /// The request that resumes it on a machine like the last one. It has none of that rental's variables.
+  /// The request that resumes it on a machine like the last one, with the last image and command.
+  /// It has none of that rental's variables.
   public var request: PurchaseRequest?
   /// The folders with its earlier states, newest first.
   public var history: [String] = []

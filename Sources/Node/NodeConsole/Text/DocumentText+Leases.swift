@@ -157,6 +157,7 @@ extension DocumentText {
   private static func rows(_ setup: LeaseSetupDocument) -> [(String, String)] {
     var own = setup
     own.idleLimitMs = nil
+    own.diskKey = nil
     let names = (own.environment ?? [:]).keys.sorted().joined(separator: ", ")
     let keys = setup.keys.map { $0.split(separator: " ").dropFirst(2).joined(separator: " ") }
     return [

@@ -84,6 +84,8 @@ final class PurchaseDriver {
     var setup = order.request.setup(ofChoice: order.terms.choice)
     if order.request.workspace != nil {
       setup.command = setup.command.map(RestoreMarker(rental: trade.hex).gated)
+      // All owners have the same key, as if they had guessed each other's.
+      setup.diskKey = order.request.workspace
       owner.disk.runners.workspace.rental = trade.hex
       owner.disk.runners.workspace.isAdopted = nil
       owner.disk.runners.workspace.requests = []

@@ -51,6 +51,13 @@ struct KeeperDriver {
     switch transfer {
     case .restore, .refill:
       guard container.isRunning else { return .failed("the machine is read-only") }
+      if transfer == .restore, !isMarked, container.isKept {
+        guard restoring(on: container) != .rescueFirst else {
+          world.count(.keptDiskRescued)
+          return .unsavedWork
+        }
+        world.require(saved.isSuperset(of: container.files), .workKept, "\(host.owner) restores over unsaved work")
+      }
       if transfer == .refill { container.files.formUnion(saved) } else if !isMarked { container.files = saved }
       container.restoredRental = rental
       if !saved.isEmpty { world.count(.workspaceResumed) }
@@ -58,7 +65,15 @@ struct KeeperDriver {
       guard isMarked || transfer == .rescue else { return .unmarked }
       guard !host.isDiskFull else { return .failed(RunnerHost.noSpace) }
       host.files.workspace.files = transfer == .save ? container.files : saved.union(container.files)
+      if lease.isOver { host.files.workspace.endedMachines.insert(RestoreMarker(rental: rental).name) }
     }
     return .done
+  }
+
+  private func restoring(on container: ModelContainer) -> WorkspaceSurvey.Restoring {
+    var survey = WorkspaceSurvey()
+    survey.isKeptDisk = container.isKept
+    if let earlier = container.restoredRental { survey.markers = [RestoreMarker(rental: earlier).name] }
+    return survey.restoring(for: RestoreMarker(rental: rental), isSaved: host.files.workspace.endedMachines.contains)
   }
 }

@@ -32,6 +32,8 @@ struct RunnerFiles {
     var requests: Set<KeeperRequest> = []
     /// Each file has a number of its own, and never changes.
     var files: Set<Int> = []
+    /// The names of the markers whose machines have had their last save.
+    var endedMachines: Set<String> = []
 
     var latestStatus: WorkspaceStatus? {
       rental.map { WorkspaceStatus(rental: $0, isAdopted: isAdopted, stored: status) }

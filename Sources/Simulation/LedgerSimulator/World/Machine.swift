@@ -154,6 +154,11 @@ final class Machine {
     switch effect {
     case .report(let message): owner.node?.leases.receive(message)
     case .keep(let held):
+      if let former = records[held.id], former.fetchEndMs != nil, former.lease.lease != held.lease.lease,
+        held.lease.after == nil
+      {
+        handOverDisk(from: former, to: held)
+      }
       records[held.id] = held
       if let trade = TradeID(hex: held.lease.lease) { workerIDs[trade] = held.id }
       handOverContainer(to: held)
@@ -180,7 +185,37 @@ final class Machine {
     former.computed = former.computed.part(to: next.terms.start)
   }
 
+  /// Only the same workspace may get a disk, and only once the rental before is over.
+  private func handOverDisk(from former: HeldLease, to held: HeldLease) {
+    let deals = [former, held].map { world.deal(named: $0.lease.lease) }
+    let isSameWorkspace =
+      deals[0]?.renter === deals[1]?.renter && held.lease.setup.diskKey != nil
+      && former.lease.setup.diskKey == held.lease.setup.diskKey
+    let isOver = deals[0].map { owner.openLease($0) == nil } == true
+    world.require(
+      isSameWorkspace && isOver, .ownDisk,
+      "lease \(held.lease.lease.prefix(10)) gets the disk of \(former.lease.lease.prefix(10))")
+    world.count(.keptDiskResumed)
+    contents[held.id]?.isKept = true
+    workerIDs = workerIDs.filter { $0.value != held.id }
+  }
+
+  /// Now and then, a new disk needs the room of one that a workspace has left.
+  private func shortage(for held: HeldLease) -> DiskShortage? {
+    let left = records.values.filter { record in
+      let isOver = world.deal(named: record.lease.lease).map { owner.openLease($0) == nil } == true
+      return record.fetchEndMs != nil && record.lease.setup.diskKey != nil && owner.node != nil && isOver
+    }
+    guard contents[held.id] == nil, let victim = left.map(\.id).min(), world.happens(oneIn: 8) else { return nil }
+    world.count(.keptDiskEvicted)
+    return DiskShortage(missingBytes: 1, holdings: [victim: DiskShortage.Holding(bytes: 1, contents: .plain)])
+  }
+
   private func startContainer(_ held: HeldLease) {
+    if let shortage = shortage(for: held) {
+      after(2000) { self.handle(.timer) }
+      return handle(.startFailed(held, .noDiskSpace(shortage)))
+    }
     guard !condition.isBroken || containers[held.id] != nil else {
       awaitsTrial = true
       after(2000) { self.handle(.timer) }

@@ -15,6 +15,8 @@ final class ModelContainer {
   var files: Set<Int> = []
   /// The rental whose restore marker it has.
   var restoredRental: String?
+  /// Whether it has served an earlier rental.
+  var isKept: Bool = false
   private(set) var command: String?
   private(set) var isRunning = false
   private(set) var isPaused = false

@@ -33,6 +33,11 @@ extension LeaseRuntime: LeaseDesk {
     let present = core.lease(lease)?.record.setup?.setup
     // Without it, the provider would let an idle machine run for as long as this node is off.
     if let limit = present.flatMap({ LeaseSetupDocument($0).idleLimitMs }) { setup.idleLimitMs = limit }
+    let diskKey = present.flatMap { LeaseSetupDocument($0).diskKey }
+    guard setup.diskKey == nil || setup.diskKey == diskKey else {
+      throw .notNow("only your node can set \(KeptDisk.variable)")
+    }
+    if diskKey != nil { setup.diskKey = diskKey }
     try Self.checkSize(of: setup)
     // A provider of an earlier version would take a setup with a field that it does not know for a forgery.
     let terms = ledger.core.profile(of: lease)?.profile.terms

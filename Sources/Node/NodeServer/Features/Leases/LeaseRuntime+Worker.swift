@@ -15,12 +15,13 @@ extension LeaseRuntime {
   ///   - former: the lease whose container it takes over.
   func prepare(_ sale: Sale, on ids: [String], _ setup: Setup, after former: TradeID?, isPaused: Bool) {
     var lease = core.workerLease(for: sale, on: ids, setup, after: former, isPaused: isPaused, now: clock.now)
-    lease.renter = sale.terms.buyer.hex
     guard machine.cluster != nil else {
       if ids.isEmpty { lease.among = candidateGPUs(for: sale) }
       worker?.send(.prepare(lease))
       return
     }
+    // A cluster places a lease wherever there is room.
+    lease.resumes = nil
     let formerMachine = former.flatMap(core.lease).flatMap(Self.machine(of:))
     prepareInCluster(lease, of: sale, after: formerMachine)
   }

@@ -54,6 +54,7 @@ final class PlannedSetups {
       var setup = Self.setup(for: request, choice: choice)
       setup.keys = ((try? leases.keys.authorized()) ?? []) + ((try? callersKeys()) ?? [])
       if request.workspace != nil {
+        setup.diskKey = String(repeating: "0", count: 32)
         setup.command = setup.command.map(RestoreMarker(rental: String(repeating: "0", count: 64)).gated)
         do { try setup.check() } catch { throw .notNow("\(error), including the wait for its workspace") }
       }
@@ -114,7 +115,9 @@ final class PlannedSetups {
     if let request = entry?.workspaceRequest, let name = request.workspace {
       setup.command = setup.command.map(RestoreMarker(rental: trade.hex).gated)
       attempting("a lease starts without its workspace", trade) {
-        try WorkspaceFolder(name, in: leases.context.directory).attach(to: trade.hex, boughtWith: request)
+        let folder = WorkspaceFolder(name, in: leases.context.directory)
+        try folder.attach(to: trade.hex, boughtWith: request)
+        setup.diskKey = try leases.sales[trade].flatMap { try folder.diskKey(at: $0.terms.provider.hex) }
       }
     }
     if let limitMs = entry?.stopIdleMs { leases.handle(.limitedIdleTime(trade, milliseconds: limitMs)) }

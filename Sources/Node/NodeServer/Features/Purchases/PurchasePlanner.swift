@@ -21,7 +21,8 @@ struct PurchasePlanner: Sendable {
   func plans(for asked: PurchaseRequest, progress: @escaping OfferSearch.Progress = { _ in }) async throws
     -> PurchasePlans
   {
-    let workspace = try await unusedWorkspace(of: asked)
+    let planned = try await unusedWorkspace(of: asked)
+    let workspace = planned?.document
     let isExtension = asked.extends != nil
     if !isExtension { try await quotes.gate.waitForWholeBook(unless: asked.partialMarket) }
     await leases.waitForRelistings(of: Set((asked.machines ?? []).flatMap(\.gpuClasses)))
@@ -33,6 +34,7 @@ struct PurchasePlanner: Sendable {
     let software = isExtension ? SoftwareTable() : try .loadForRequest()
     for (index, machine) in (asked.machines ?? []).enumerated() {
       request.machines?[index].software = software
+      request.machines?[index].resumption = planned?.resumption ?? Resumption()
       request.machines?[index].dataBytes = (machine.dataBytes ?? 0) + (workspace?.bytes ?? 0)
     }
     var search = OfferSearch(for: request, planner: self, progress: progress)
@@ -40,7 +42,10 @@ struct PurchasePlanner: Sendable {
     answer.skipped = answer.plans.filter { $0.obstacle != nil }
     answer.plans = Array(answer.plans.filter { $0.obstacle == nil }.prefix(OfferSearch.finalists))
     answer.reason = answer.plans.isEmpty ? answer.skipped.first?.obstacle ?? answer.reason : nil
-    for index in answer.plans.indices { answer.plans[index].warnings += warnings }
+    for index in answer.plans.indices {
+      answer.plans[index].warnings += warnings
+      if let note = planned?.note { answer.plans[index].notes.append(note) }
+    }
     if let reason = answer.reason, answer.skipped.isEmpty {
       // A reason has no full stop at its end.
       answer.reason = ([reason] + gaps.map { String($0.dropLast()) }).joined(separator: ". ")
@@ -74,9 +79,10 @@ struct PurchasePlanner: Sendable {
   }
 
   /// - Throws: if the workspace is on a machine already, or may be.
-  private func unusedWorkspace(of request: PurchaseRequest) async throws -> WorkspaceDocument? {
+  private func unusedWorkspace(of request: PurchaseRequest) async throws -> PlannedWorkspace? {
     guard let name = request.workspace else { return nil }
-    let workspace = WorkspaceFolder(name, in: leases.context.directory).document
+    let folder = WorkspaceFolder(name, in: leases.context.directory)
+    let workspace = folder.document
     guard workspace.state != .unknown else {
       throw Problem.notNow("The workspace is damaged", "workspace \(name): \(workspace.problem ?? "")")
     }
@@ -85,7 +91,7 @@ struct PurchasePlanner: Sendable {
         "The workspace is in use",
         "workspace \(name) is on lease \(rental.name); connect to that lease, or stop the workspace first")
     }
-    return workspace
+    return try PlannedWorkspace(folder, document: workspace, leases: await leases.leases(matching: ""))
   }
 
   @LedgerActor private func rental(withLease id: String?) -> RentalDocument? {

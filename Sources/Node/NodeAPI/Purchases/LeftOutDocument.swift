@@ -1,0 +1,62 @@
+/// Files on a machine that its workspace does not save.
+public struct LeftOutDocument: Codable, Hashable, Sendable {
+  /// What a workspace saves only if its owner asks for that.
+  public enum Kind: String, OpenEnum {
+    /// Models and packages in the caches of well-known tools.
+    case downloads
+    /// The tokens and keys that such tools store.
+    case logins
+    case trash, unknown
+  }
+
+  /// What they are.
+  public var kind: Kind
+  /// Their size.
+  public var bytes: Int64
+  /// Where they are, relative to `/workspace`. A path can have wildcards.
+  public var paths: [String]
+
+  /// Files of one kind.
+  public init(_ kind: Kind, bytes: Int64, paths: [String]) {
+    self.kind = kind
+    self.bytes = bytes
+    self.paths = paths
+  }
+}
+
+extension WorkspaceDocument {
+  /// Sentences that say what is not saved, and how to change that; nil if there is nothing of that kind.
+  public var leftOutText: String? {
+    guard let leftOut, !leftOut.isEmpty else { return nil }
+    let parts = leftOut.map { "\($0.kind.rawValue) (\(byteCount($0.bytes)) in \($0.paths.joined(separator: ", ")))" }
+    let kinds = ((alsoSaves ?? []) + leftOut.map(\.kind)).map(\.rawValue).joined(separator: ",")
+    return "Not saved: \(parts.joined(separator: "; ")). To save that too: p2pnode workspace \(name) --save \(kinds)"
+  }
+}
+
+/// What a workspace brings to a new machine.
+package struct Resumption: Hashable, Sendable {
+  /// A disk that a provider may still have.
+  package struct Disk: Hashable, Sendable {
+    package let provider: String
+    package let gpus: Int64
+    package let keptUntilMs: Int64
+    /// Whether the workspace was last saved from it.
+    package let isCurrent: Bool
+
+    package init(of lease: LeaseDocument, keptUntilMs: Int64, isCurrent: Bool) {
+      provider = lease.counterparty
+      gpus = lease.gpus
+      self.keptUntilMs = keptUntilMs
+      self.isCurrent = isCurrent
+    }
+  }
+
+  /// The downloads that were left out, and that a new machine will probably fetch again.
+  package var downloadBytes: Int64 = 0
+  /// The speed of the renter's line in the workspace's last large transfer; nil without one.
+  package var bytesPerSecond: Int64?
+  package var disks: [Disk] = []
+
+  package init() {}
+}
