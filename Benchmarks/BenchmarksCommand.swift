@@ -23,7 +23,7 @@ enum BenchmarksCommand {
   @MainActor
   static func report(_ options: Options, progress: Progress) async throws -> Report {
     #if !NODE_BENCHMARKS
-      let missing = ["node", "market", "streams", "serve", "speed", "team"]
+      let missing = ["node", "market", "streams", "resume", "serve", "speed", "team"]
       if missing.contains(where: options.selection.includes(section:)) { throw MissingSection() }
     #endif
     var rows: [Row] = []
@@ -41,7 +41,8 @@ enum BenchmarksCommand {
     #if NODE_BENCHMARKS
       sections += [
         NodeSection(options: options), MarketSection(options: options), StreamsSection(options: options),
-        ServeSection(options: options), SpeedSection(options: options), TeamSection(options: options),
+        ResumeSection(options: options), ServeSection(options: options), SpeedSection(options: options),
+        TeamSection(options: options),
       ]
     #endif
     return sections

@@ -31,7 +31,7 @@ struct Options: Sendable {
   static let help = """
     usage: make bench ARGS="OPTIONS"
 
-      --only NAME,...   measure these sections (book, replay, verify, node, market, streams, serve, speed, team) or
+      --only NAME,...   measure these sections (book, replay, verify, node, market, streams, resume, serve, speed, team) or
                         workloads (book/rectangle) and nothing else; without it: book, node, streams, serve, team, and
                         of market reference, unusable, race and server
       --replay          the same as --only replay: the real offers and a week of the real demand
@@ -105,7 +105,8 @@ struct Selection: Hashable, Sendable {
   static let known: [(section: String, workloads: [String])] = [
     ("book", BookSection.workloads), ("replay", []), ("verify", []),
     ("node", ["ingest", "settle", "trades", "backlog", "growth", "history", "idle", "cluster", "few-renters"]),
-    ("market", ["reference", "released", "traffic", "unusable", "race", "server"]), ("streams", []), ("serve", []),
+    ("market", ["reference", "released", "traffic", "unusable", "race", "server"]), ("streams", []), ("resume", []),
+    ("serve", []),
     ("speed", ["stand-ins", "near", "far"]), ("team", []),
   ]
 
@@ -119,7 +120,8 @@ struct Selection: Hashable, Sendable {
   /// What is measured when nothing is selected.
   init() {
     names = [
-      "book", "node", "market/reference", "market/unusable", "market/race", "market/server", "streams", "serve", "team",
+      "book", "node", "market/reference", "market/unusable", "market/race", "market/server", "streams", "resume",
+      "serve", "team",
     ]
   }
 

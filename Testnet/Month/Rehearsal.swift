@@ -25,7 +25,8 @@ struct Rehearsal {
   func play(only: String?) async throws {
     var generator = SplitMix64(seed: seed)
     var stories: [any Story] = [
-      ShareStory(), LongRentalStory(), BookingStory(), WorkspaceStory(), JobStory(), BidStory(), ServiceStory(),
+      ShareStory(), LongRentalStory(), BookingStory(), WorkspaceStory(), KeptDiskStory(), JobStory(), BidStory(),
+      ServiceStory(),
       EndingStory(), ForgottenRentalStory(), ExtendedRentalStory(), BillingStory(), RestoreStory(),
     ]
     if let only { stories.removeAll { "\(type(of: $0))" != only } }

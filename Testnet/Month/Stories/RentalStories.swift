@@ -151,6 +151,31 @@ struct EndingStory: Story {
   }
 }
 
+/// A workspace gets its disk back with its model, and still has its own files once the provider has dropped that disk.
+struct KeptDiskStory: Story {
+  private static let blobs: String = "/workspace/.cache/huggingface/hub/models--town--model/blobs"
+
+  let days: [Int] = [8, 26]
+  private let challenge: Challenge = Challenge()
+
+  func play(day: Int, in town: Town) async throws {
+    let laptop = town.laptop
+    let rent = try await "rent H100 --for 1h --workspace art --provider \(town.garage.id) --yes --detach"
+    let isFirstDay = day == days.first
+    if isFirstDay {
+      let first = try await laptop.type(rent)
+      try await challenge.solve(in: first, from: laptop)
+      try await laptop.type("ssh \(first)", "mkdir -p \(Self.blobs) && echo weights > \(Self.blobs)/1")
+      try await laptop.type("workspace art stop")
+    }
+    let lease = try await laptop.type(rent)
+    try await challenge.findAnswer(in: lease, from: laptop)
+    let model = try await laptop.type("ssh \(lease)", "cat \(Self.blobs)/1 2> /dev/null || echo gone")
+    try require(model.contains(isFirstDay ? "weights" : "gone"), "the machine says of the model: \(model)")
+    try await laptop.type("workspace art stop")
+  }
+}
+
 /// Files follow their owner from one rental to the next, weeks apart.
 struct WorkspaceStory: Story {
   let days: [Int] = [1, 16, 34]
