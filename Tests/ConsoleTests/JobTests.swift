@@ -23,6 +23,22 @@ struct JobTests {
     #expect(winners == [1, 0, 0, 0, 0, 0])
   }
 
+  @Test("a kept disk is worth the time that it saves, and not a second rental")
+  func keptDisk() {
+    var resumption = Resumption()
+    resumption.downloadBytes = 20_000_000_000
+    let placement = Placement(workMs: 2 * hour, dataBytes: 0, resumption: resumption, buysWholeSteps: false)
+    var cold = Placement.Machine(hourlyMicros: 1_000_000, waitMs: 0, freeMs: 9 * hour, stepMs: 2 * hour)
+    cold.downloadMbps = 500
+    #expect(placement.preparationMs(on: cold) == 300_000)
+    let winners = [1_050_000, 1_150_000].map { (price: Int64) in
+      var warm = Placement.Machine(hourlyMicros: price, waitMs: 0, freeMs: 9 * hour, stepMs: 2 * hour)
+      warm.hasDownloads = true
+      return placement.ranking([cold, warm])[0]
+    }
+    #expect(winners == [1, 0])
+  }
+
   @Test(
     "steps never add up to more than the budget, and leave less than a slot of it",
     arguments: [1, 333_333, 2_100_001] as [Int64])

@@ -51,6 +51,43 @@ struct MirrorTests {
     #expect(found.split(separator: "\n") == ["hard", "python", "run", "/usr/bin/python3", "750 2"])
   }
 
+  @Test("downloads that an earlier version has saved are restored, and then stay in the history for good")
+  func formerlySaved() async throws {
+    try await restore(to: "first")
+    try await shell("mkdir first/hub; echo weights > first/hub/model")
+    try await save(from: "first")
+    var remote = machine("second")
+    remote.unsaved = ["/hub"]
+    try await mirror.restore(to: remote, .once, log: folder.path + "/log")
+    for round in 1...3 {
+      try await shell("echo \(round) > second/notes")
+      try await mirror.save(from: remote, log: folder.path + "/log")
+    }
+    let found = try await shell("ls saved/files; cat second/hub/model saved/history/*-whole/hub/model")
+    #expect(found == "notes\nweights\nweights\n")
+    let whole = Generation(replacedMs: 0, isPinned: false, isPermanent: true)
+    let later = (1...9).map { Generation(replacedMs: $0 * 86_400_000, isPinned: true) }
+    #expect(!Generation.expired(among: [whole] + later, nowMs: 400 * 86_400_000).contains(whole))
+  }
+
+  @Test("a kept disk loses what was deleted elsewhere, and keeps what was never saved")
+  func keptDisk() async throws {
+    var first = machine("first")
+    first.unsaved = ["/cache/model"]
+    try await restore(to: "first")
+    try await shell("cd first; mkdir cache old; touch cache/model cache/index 'old/a b' notes")
+    try await mirror.save(from: first, log: folder.path + "/log")
+    #expect(!mirror.hasLastSave(ofMachine: "first"))
+    try await mirror.noteLastSave(ofMachine: "first")
+    try await restore(to: "second")
+    try await shell("rm -r second/cache second/old")
+    try await save(from: "second")
+
+    #expect(mirror.hasLastSave(ofMachine: "first"))
+    try await mirror.removeDeletedFiles(from: first, sinceMachine: "first")
+    #expect(try await shell("cd first; find . -mindepth 1 | sort") == "./cache\n./cache/model\n./notes\n")
+  }
+
   @Test("a sparse file takes no space for its holes")
   func sparse() async throws {
     try await restore(to: "first")

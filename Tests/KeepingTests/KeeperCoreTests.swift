@@ -22,6 +22,24 @@ struct KeeperCoreTests {
     #expect(keeper.transfers.count == 26 && keeper.stored.state == .stopped && keeper.stored.problem == nil)
   }
 
+  @Test("a slow restore does not delay the first save")
+  func slowRestore() {
+    var keeper = SimulatedKeeper()
+    keeper.restoreMs = 30 * SimulatedKeeper.minute
+    keeper.run(seconds: 6 * 60)
+    #expect(keeper.transfers == [.restore, .save])
+  }
+
+  @Test("unsaved work on a kept disk is saved before anything is restored, wherever the keeper dies", arguments: 1...20)
+  func keptDisk(effectsUntilCrash: Int) {
+    var keeper = SimulatedKeeper()
+    keeper.hasUnsavedDisk = true
+    keeper.machineEpoch = 1001
+    keeper.effectsUntilCrash = effectsUntilCrash
+    keeper.run(seconds: 30)
+    #expect(keeper.stored.state == .running && keeper.savedEpoch == 1001 && keeper.machineEpoch == 1001)
+  }
+
   @Test("a keeper that starts with a damaged status saves the work on the machine at once")
   func damagedStatus() {
     var keeper = running()

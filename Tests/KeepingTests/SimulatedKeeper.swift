@@ -15,6 +15,9 @@ struct SimulatedKeeper {
   var hasMarker = false
   var transferFailure: String?
   var isDiskFull = false
+  /// Whether the machine has an earlier rental's disk, whose last save has failed.
+  var hasUnsavedDisk = false
+  var restoreMs: Int64 = 0
   /// After so many more effects, the keeper is killed and another starts.
   var effectsUntilCrash: Int?
   private(set) var time: Int64 = 0
@@ -77,7 +80,7 @@ struct SimulatedKeeper {
       stored = status
     case .transfer(let transfer, let lease):
       transfers.append(transfer)
-      return .transferred(transfer, lease, outcome(of: transfer), durationMs: 0)
+      return .transferred(transfer, lease, outcome(of: transfer), durationMs: transfer == .restore ? restoreMs : 0)
     case .endLease: endLease()
     case .forget(let request): requests.remove(request)
     }
@@ -87,6 +90,7 @@ struct SimulatedKeeper {
   private mutating func outcome(of transfer: WorkspaceTransfer) -> WorkspaceTransfer.Outcome {
     if let transferFailure { return .failed(transferFailure) }
     switch transfer {
+    case .restore where hasUnsavedDisk && !hasMarker: return .unsavedWork
     case .restore: if !hasMarker { machineEpoch = savedEpoch }
     case .refill: machineEpoch = max(machineEpoch, savedEpoch)
     case .save, .rescue:

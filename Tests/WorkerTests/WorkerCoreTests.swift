@@ -129,6 +129,26 @@ struct WorkerCoreTests {
     #expect(machine.core.entry(of: "aaaaaaaa") == nil)
   }
 
+  @Test("a lease gets the kept disk that it names, unless that is gone or smaller than its promise")
+  func resuming() throws {
+    func folder(resuming former: String, minimumDiskBytes: Int64? = nil) throws -> String? {
+      var machine = try Self.closed()
+      var lease = Self.lease("bbbbbbbb", gpus: 4)
+      lease.resumes = [former]
+      lease.minimumDiskBytes = minimumDiskBytes
+      guard case .start(let held) = machine(.command(.prepare(lease))).last else { return nil }
+      return held.id
+    }
+    #expect(try folder(resuming: "aaaaaaaa") == "aaaaaaaa")
+    #expect(try folder(resuming: "cccccccc") == "bbbbbbbb")
+    #expect(try folder(resuming: "aaaaaaaa", minimumDiskBytes: 1 << 30) == "bbbbbbbb")
+
+    var machine = try Machine.running(Self.lease())
+    var intruder = Self.lease("bbbbbbbb")
+    intruder.resumes = ["aaaaaaaa"]
+    #expect(machine(.command(.prepare(intruder))).last == .start(Self.held(intruder, 2)), "that lease still runs")
+  }
+
   @Test("files that nobody has fetched give way to a lease that has no room")
   func room() throws {
     var machine = try Self.closed()
