@@ -358,7 +358,8 @@ public nonisolated struct WireProfileTerms: Sendable {
   /// Clears the value of `resale`. Subsequent reads from it will return its default value.
   public mutating func clearResale() {self._resale = nil}
 
-  /// bits from the lowest: a pause restarts the container, leases can form groups
+  /// Bits from the lowest: a pause restarts the container, leases can form groups, activity is reported,
+  /// kept disks are given back.
   public var traits: UInt32 = 0
 
   /// how long the files of an unattended lease are kept; 0: no lease runs unattended
