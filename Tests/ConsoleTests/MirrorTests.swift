@@ -86,6 +86,11 @@ struct MirrorTests {
     #expect(mirror.hasLastSave(ofMachine: "first"))
     try await mirror.removeDeletedFiles(from: first, sinceMachine: "first")
     #expect(try await shell("cd first; find . -mindepth 1 | sort") == "./cache\n./cache/model\n./notes\n")
+
+    try await shell("rm -r saved/files")
+    #expect(!mirror.hasLastSave(ofMachine: "first"), "the kept disk now has the only copy")
+    try await restore(to: "third")
+    #expect(!mirror.hasLastSave(ofMachine: "first"))
   }
 
   @Test("a sparse file takes no space for its holes")

@@ -31,6 +31,8 @@ extension ContainerTests {
         #expect(warnings.contains("/opt/out (1 file)") && warnings.contains(/Not saved: downloads \(.*; logins \(/))
         let files = renter.directory + "/workspaces/art/files/"
         #expect([Self.model, ".cache/huggingface/token"].allSatisfy { access(files + $0, F_OK) != 0 })
+        let late = try await renter.command("workspace", "art", "--save", "downloads")
+        #expect(late.output.contains("Not saved: downloads"), "a stopped workspace fetches nothing: \(late)")
 
         let other = try await scene.rent("h100", "--workspace", "other")
         #expect(try await scene.shell(other, "ls /workspace; test ! -e /workspace/\(Self.model)") == "")
@@ -45,6 +47,8 @@ extension ContainerTests {
         let second = try await scene.rent("--workspace", "art")
         let found = try await scene.shell(second, "cd /workspace && ls && cat notes \(Self.model)")
         #expect(found == "notes\nedited\nweights\n")
+        #expect(try await renter.command("end", second.name).error.contains("Not saved: logins"))
+        #expect(access(files + Self.model, F_OK) == 0)
       }
     }
   }

@@ -192,6 +192,7 @@ package struct KeeperCore: RunnerCore {
       return begin(.refill, with: lease, into: &effects)
     case (_, .unsavedWork):
       status.isAdopted = true
+      status.noteMerge()
       return begin(.rescue, with: lease, into: &effects)
     case (.rescue, .done) where !hasLeft(lease):
       return begin(.refill, with: lease, into: &effects)

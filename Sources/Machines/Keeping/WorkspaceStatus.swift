@@ -95,10 +95,18 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
 
   package var warnsOfRefill: Bool { warning?.contains(refillWarning) == true }
 
-  /// Adds to an earlier warning, which is about other changes.
-  mutating func noteRefill() {
-    guard !warnsOfRefill else { return }
-    warning = [warning, refillWarning].compactMap(\.self).joined(separator: "; ")
+  mutating func noteRefill() { addWarning(refillWarning) }
+
+  mutating func noteMerge() {
+    addWarning(
+      "unsaved work from a kept disk was merged in, so deleted files may be back, and replaced ones end in .before-restore"
+    )
+  }
+
+  /// An earlier warning stays, since it is about other changes.
+  private mutating func addWarning(_ text: String) {
+    guard warning?.contains(text) != true else { return }
+    warning = [warning, text].compactMap(\.self).joined(separator: "; ")
   }
 
   /// Why files are at risk; nil if they are not.

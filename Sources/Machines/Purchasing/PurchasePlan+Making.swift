@@ -52,7 +52,7 @@ extension PurchasePlan {
     let sent = uploadBytes.flatMap { $0 < Self.notableBytes ? nil : "your computer sends \(byteCount($0))" }
     let fetched = downloadBytes.flatMap { $0 < Self.notableBytes ? nil : "your tools download \(byteCount($0)) again" }
     let steps = [needsImage ? "it fetches the image" : nil, sent, fetched].compactMap(\.self)
-    let disk = hasKeptDisk == true ? "The provider should still have your disk, with its downloads." : nil
+    let disk = hasKeptDisk == true ? "The provider should still have your disk." : nil
     let wait = preparationMs == 0 ? "under a minute" : "about \(DurationText.brief(milliseconds: preparationMs))"
     let work = steps.isEmpty ? nil : "It takes \(wait) to be usable: \(steps.joined(separator: ", and "))."
     let sentences = [disk, work].compactMap(\.self)

@@ -9,7 +9,7 @@ extension Mirror {
   /// More rentals than end in the days for which disks are kept.
   private static let rememberedMachines: Int = 32
 
-  private var listsFolder: String { records + "/ended" }
+  var listsFolder: String { records + "/ended" }
 
   /// Notes that the present files include all that a machine will ever write.
   ///
@@ -32,7 +32,8 @@ extension Mirror {
 
   /// Whether all of a machine's work has been saved. The record goes into backups with the files, and the lists do not.
   package func hasLastSave(ofMachine marker: String) -> Bool {
-    (try? record().endedMachines?.contains(marker)) == true && access("\(listsFolder)/\(marker)", R_OK) == 0
+    let isIntact = access(files, R_OK) == 0 && access("\(listsFolder)/\(marker)", R_OK) == 0
+    return isIntact && (try? record().endedMachines?.contains(marker)) == true
   }
 
   /// Removes from a kept disk what the mirror has lost since that disk's last save.

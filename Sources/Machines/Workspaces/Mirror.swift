@@ -181,6 +181,8 @@ package struct Mirror: Sendable {
       if exists(files) { try Program.remove(incoming) }
       try move(complete, to: exists(files) ? incoming : files)
     }
+    // Files that were lost here have not been deleted, and a kept disk may have the only copy.
+    if !exists(files) { try Program.remove(listsFolder) }
     try Folder.create(files)
     // The machine's folder gets this mode, and its ssh server refuses a home that others can write to.
     chmod(files, 0o755)

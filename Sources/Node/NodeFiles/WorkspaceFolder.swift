@@ -162,7 +162,7 @@ package struct WorkspaceFolder: Sendable {
       if let program = status.program { document.request?.run(program) }
       let saved = try alsoSaved()
       document.alsoSaves = saved.isEmpty ? nil : saved
-      document.leftOut = status.leftOut?.filter { !saved.contains($0.kind) }
+      document.leftOut = status.leftOut
       document.problem = status.problem ?? status.trouble(now: .now)
       if state == .unknown { document.problem = Self.outdatedProblem }
       let edits = try mirror.displacedEdits().map { "files were edited here while it ran, and are now only in \($0)" }

@@ -48,7 +48,7 @@ extension NodeCommand {
       client: line.data.client, format: line.format, screen: Terminal.isInteractive ? TerminalScreen() : nil,
       readsStandardInput: true, patience: Self.patience,
       question: Terminal.isInteractive && !line.output.isJSON && !isConfirmed ? TerminalQuestion.ask : nil,
-      login: SSHHosts.login(by: line.data.directory), width: { Terminal.width })
+      login: SSHHosts.login(by: line.data.directory), directory: line.data.directory, width: { Terminal.width })
     let result = await interpreter.run([Self.declaration.name] + beginning + words)
     try result.finish()
   }

@@ -70,6 +70,7 @@ struct ProvideCommand: ReportingCommand {
     var worker = try ProviderWorker(options: workerOptions, isAddition: add)
     if !undo, try await wantsTemplateImages(for: worker, on: node, dialog) {
       worker = try worker.keepingTemplateImages()
+      dialog.say("The worker will download the templates' images in the background, and log its progress.")
     }
     let services = try node.services(worker: worker)
     if undo {

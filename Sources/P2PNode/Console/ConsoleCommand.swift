@@ -45,7 +45,7 @@ struct ConsoleCommand: AsyncParsableCommand {
       client: NodeClient(dataDirectory: directory.path), format: format,
       screen: Terminal.isInteractive ? TerminalScreen() : nil,
       question: Terminal.isInteractive && !isJSON ? TerminalQuestion.ask : nil,
-      login: SSHHosts.login(by: directory), width: { Terminal.width })
+      login: SSHHosts.login(by: directory), directory: directory, width: { Terminal.width })
     if host != nil { interpreter.login = { "ssh \($0.name)" } }
     let shell = ConsoleShell(directory: directory, hasTerminal: Terminal.isInteractive && !isJSON)
     return ConsoleSession(interpreter: interpreter, feed: feed, shell: shell, host: host) { stream, text in

@@ -2,6 +2,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
+import NodeFiles
 
 /// `end`: shows the node's plan, and follows the node while it carries that out.
 extension CommandInterpreter {
@@ -9,7 +10,10 @@ extension CommandInterpreter {
   func end(_ name: String, note: String?, _ text: DocumentText) async throws -> CommandResult {
     let rental = try await client.rental(named: name)
     let lease = try await client.openLease(named: name, in: rental)
-    let plan = try await client.endingPlan(for: lease)
+    var plan = try await client.endingPlan(for: lease)
+    if let workspace = plan.workspace, let directory {
+      plan.warnings += await WorkspaceFolder(workspace, in: directory).losses(on: lease)
+    }
     var warnings = question == nil ? plan.warnings : []
     if let question {
       let loss = "\(text.rental(rental, login: login(rental)))\n\(Self.loss(byEnding: lease, of: rental))"

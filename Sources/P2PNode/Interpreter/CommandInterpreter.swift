@@ -43,6 +43,8 @@ struct CommandInterpreter: Sendable {
   var probe: @Sendable () async -> HardwareReport = { await HardwareProbe.read() }
   /// The command that opens a shell in a lease.
   var login: @Sendable (LeaseDocument) -> String = { "p2pnode ssh \($0.name)" }
+  /// The node's directory, in which its workspaces are; nil if the node is elsewhere.
+  var directory: DataDirectory?
   /// The terminal's columns; nil without one.
   var width: @Sendable () -> Int? = { nil }
   /// The network, which never changes, after the first request for it.

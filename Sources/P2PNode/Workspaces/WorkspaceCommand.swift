@@ -132,7 +132,7 @@ struct WorkspaceCommand: ReportingCommand {
     guard let lease = try await runningLease(of: folder) else { return try folder.dismissTrouble() }
     if !lease.isOver {
       var plan = try await data.client.endingPlan(for: lease)
-      plan.warnings += await losses(of: folder, on: lease)
+      plan.warnings += await folder.losses(on: lease)
       try await confirm(plan)
     }
     try folder.ask(to: .stop)
@@ -140,20 +140,6 @@ struct WorkspaceCommand: ReportingCommand {
     guard let problem = workspace.problem else { return }
     let advice = " The lease is still running. To end it anyway: " + data.directory.typed("end \(lease.name)")
     throw JobError("workspace \(name): \(problem).\(workspace.state == .stopped ? "" : advice)")
-  }
-
-  /// What the machine has that the last save will not take. A machine that does not answer is the save's to report.
-  private func losses(of folder: WorkspaceFolder, on lease: LeaseDocument) async -> [String] {
-    var workspace = folder.document
-    guard lease.state == .ready, lease.download == nil, let status = try? folder.status(), status.isRestored else {
-      return []
-    }
-    let machine = WorkspaceMachine(folder: folder, lease: lease, marker: RestoreMarker(rental: status.rental))
-    async let strayFiles = try? machine.strayFilesText()
-    if let survey = try? await machine.survey() {
-      workspace.leftOut = survey.leftOut(saving: workspace.alsoSaves ?? [])
-    }
-    return [await strayFiles, workspace.leftOutText].compactMap(\.self)
   }
 
   private func confirm(_ plan: EndingPlan) async throws {

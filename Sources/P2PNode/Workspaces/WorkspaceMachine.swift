@@ -78,3 +78,17 @@ struct WorkspaceMachine {
       "These folders have new files, which will be lost unless you move them to /workspace: \(names.joined(separator: ", "))."
   }
 }
+
+extension WorkspaceFolder {
+  /// What the machine has that the last save will not take. A machine that does not answer is the save's to report.
+  func losses(on lease: LeaseDocument) async -> [String] {
+    guard lease.state == .ready, lease.download == nil, let status = try? status(), status.isRestored else { return [] }
+    let machine = WorkspaceMachine(folder: self, lease: lease, marker: RestoreMarker(rental: status.rental))
+    async let strayFiles = try? machine.strayFilesText()
+    var workspace = document
+    if let survey = try? await machine.survey() {
+      workspace.leftOut = survey.leftOut(saving: workspace.alsoSaves ?? [])
+    }
+    return [await strayFiles, workspace.leftOutText].compactMap(\.self)
+  }
+}

@@ -29,8 +29,18 @@ extension WorkspaceDocument {
   public var leftOutText: String? {
     guard let leftOut, !leftOut.isEmpty else { return nil }
     let parts = leftOut.map { "\($0.kind.rawValue) (\(byteCount($0.bytes)) in \($0.paths.joined(separator: ", ")))" }
-    let kinds = ((alsoSaves ?? []) + leftOut.map(\.kind)).map(\.rawValue).joined(separator: ",")
-    return "Not saved: \(parts.joined(separator: "; ")). To save that too: p2pnode workspace \(name) --save \(kinds)"
+    let chosen = alsoSaves ?? []
+    let kinds = LeftOutDocument.Kind.knownCases.filter { chosen.contains($0) || leftOut.map(\.kind).contains($0) }
+    let command = "p2pnode workspace \(name) --save \(kinds.map(\.rawValue).joined(separator: ","))"
+    let isChosen = leftOut.allSatisfy { chosen.contains($0.kind) }
+    let remedy =
+      switch (isChosen, state == .stopped) {
+      case (true, false): "The next save takes that too."
+      case (false, false): "To save that too: \(command)"
+      case (true, true): "To save that, resume the workspace while its provider still has the disk."
+      case (false, true): "To save that too, resume it on its kept disk after: \(command)"
+      }
+    return "Not saved: \(parts.joined(separator: "; ")). \(remedy)"
   }
 }
 
