@@ -21,6 +21,58 @@ struct ProxyAccessTests {
     }
   }
 
+  @Test("a browser logs in with the key, and other sites cannot use its login")
+  func login() async throws {
+    try await Stage.with(["a"], key: "secret") { stage in
+      let page = try await stage.request("GET /", headers: "accept: text/html\r\n").read(until: "invalid_api_key")
+      #expect(page.contains("www-authenticate: Basic "))
+      // "me:wrong" and "me:secret".
+      let wrong = try await stage.request("GET /", headers: "authorization: Basic bWU6d3Jvbmc=\r\n")
+      #expect(await wrong.read(until: "invalid_api_key").contains("www-authenticate: Bearer\r\n"))
+      let login = "authorization: Basic bWU6c2VjcmV0\r\n"
+      let foreign = [
+        "origin: http://other.example", "origin: null", "referer: http://test.example/test",
+        "sec-fetch-site: same-site",
+      ]
+      for header in foreign {
+        let client = try await stage.request("POST /orders", headers: "\(login)accept: text/html\r\n\(header)\r\n")
+        #expect(await client.read(until: "foreign_login").hasPrefix("HTTP/1.1 403"), "\(header)")
+      }
+      let link = "accept: text/html\r\nsec-fetch-site: cross-site"
+      for (line, header) in [("POST /orders", "origin: http://test"), ("GET /", link)] {
+        let client = try await stage.request(line, headers: "\(login)\(header)\r\n")
+        let server = try await stage.next().peer
+        #expect(await !server.read(until: "\r\n\r\n").contains("authorization"))
+        server.send(Self.done)
+        await client.read(until: "done")
+      }
+    }
+  }
+
+  @Test("a server that answers only localhost gets advice, and then works without opening the service")
+  func localServer() async throws {
+    try await Stage.with(["a"], key: "secret") { stage in
+      let headers = "origin: https://app.example\r\nx-api-key: secret\r\n"
+      let refused = try await stage.request("POST /api/chat", headers: headers)
+      try await stage.next().peer.send("HTTP/1.1 403 Forbidden\r\ncontent-length: 0\r\n\r\n")
+      await refused.read(until: "\r\n\r\n")
+      #expect(try await stage.proxy.traffic().replicas[0].lastError?.contains("--as-localhost") == true)
+
+      var options = ProxyOptions()
+      options.posesAsLocalhost = true
+      try await stage.route(to: ["a"], options: options)
+      let client = try await stage.request("POST /api/chat", headers: headers)
+      let server = try await stage.next().peer
+      let forwarded = await server.read(until: "\r\n\r\n")
+      for line in ["host: localhost", "origin: http://localhost", "x-forwarded-host: test"] {
+        #expect(forwarded.contains("\r\n\(line)\r\n"))
+      }
+      server.send("HTTP/1.1 200 OK\r\naccess-control-allow-origin: http://localhost\r\ncontent-length: 4\r\n\r\ndone")
+      #expect(await client.read(until: "done").contains("access-control-allow-origin: https://app.example\r\n"))
+      #expect(try await stage.request("POST /api/chat").read(until: "invalid_api_key").hasPrefix("HTTP/1.1 401"))
+    }
+  }
+
   @Test("a server gets its own key, from the client or else from its probe")
   func serverKey() async throws {
     try await Stage.with(["a"], key: "secret") { stage in

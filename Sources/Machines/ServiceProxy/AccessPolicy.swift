@@ -1,3 +1,4 @@
+import Foundation
 import NIOCore
 import NIOHTTP1
 
@@ -32,15 +33,44 @@ struct AccessPolicy {
     // A header with anything else is meant for the server.
     var forwarded = request
     for name in Self.keyHeaders {
-      let others = request.headers[name].filter { !isKey(String($0.split(separator: " ").last ?? "")) }
+      let others = request.headers[name].filter { !isKey(Self.key(in: $0)) }
       forwarded.headers.remove(name: name)
       forwarded.headers.add(contentsOf: others.map { (name, $0) })
     }
-    return forwarded.headers.count < request.headers.count ? .forward(forwarded) : .refuse(.invalidKey)
+    guard forwarded.headers.count < request.headers.count else { return .refuse(.invalidKey) }
+    let isLoggedIn = request.headers["authorization"].contains { Self.password(in: $0).map(isKey) == true }
+    return isLoggedIn && Self.isMadeByOtherSite(request) ? .refuse(.foreignLogin) : .forward(forwarded)
   }
 
   /// Whether a web page that has sent this request may read the answer.
   func sharesAnswer(to request: HTTPRequestHead) -> Bool { isKey != nil && request.headers.contains(name: "origin") }
+
+  // MARK: With a key
+
+  private static func key(in header: String) -> String {
+    password(in: header) ?? String(header.split(separator: " ").last ?? "")
+  }
+
+  /// The password of a browser's login, whatever the user's name (RFC 7617).
+  private static func password(in header: String) -> String? {
+    let words = header.split(separator: " ")
+    guard words.count == 2, words[0].lowercased() == "basic", let login = Data(base64Encoded: String(words[1])),
+      let colon = login.firstIndex(of: UInt8(ascii: ":"))
+    else { return nil }
+    return String(decoding: login[(colon + 1)...], as: UTF8.self)
+  }
+
+  /// A browser sends its login with every request to the service, also with those that other sites' pages make.
+  private static func isMadeByOtherSite(_ request: HTTPRequestHead) -> Bool {
+    let headers = request.headers
+    // Following a link is the user's own doing.
+    if request.isNavigation, !headers.contains(name: "origin") { return false }
+    if let site = headers.first(name: "sec-fetch-site") { return site != "same-origin" && site != "none" }
+    // Browsers send that header only over TLS or to loopback.
+    guard let page = headers.first(name: "origin") ?? headers.first(name: "referer") else { return false }
+    let authority = page.split(separator: "/").dropFirst().first?.lowercased()
+    return authority != headers.first(name: "host")?.lowercased()
+  }
 
   // MARK: Without a key
 
@@ -68,4 +98,9 @@ struct AccessPolicy {
   }
 
   private static func isAddress(_ host: String) -> Bool { (try? SocketAddress(ipAddress: host, port: 0)) != nil }
+}
+
+extension HTTPRequestHead {
+  /// Whether a browser asks for a page to show.
+  var isNavigation: Bool { method == .GET && headers["accept"].contains { $0.contains("text/html") } }
 }

@@ -25,6 +25,8 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
   private var keepsAlive = false
   /// Whether a web page may read the present answer.
   private var sharesAnswer = false
+  /// How the client is asked for the key. Only a browser is asked for a password, which makes it show its dialog.
+  private var challenge: String = "Bearer"
   private var deadline: Scheduled<Void>?
 
   init(_ channel: any Channel, pool: ReplicaPool, access: AccessPolicy, codec: HTTPCodec) {
@@ -80,6 +82,7 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
     case (.reading(let head), .end):
       var forwarded = ForwardedRequest(head, body: body)
       forwarded.hasServiceKey = access.isKey != nil
+      if pool.options.posesAsLocalhost == true { forwarded.poseAsLocalhost() }
       let request = OpenRequest(forwarded, version: head.version, client: self, pool: pool)
       state = .answering(request)
       setDeadline(in: nil)
@@ -93,6 +96,7 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
     // The answers to a client that keeps asking without reading would pile up in memory.
     guard channel.isWritable else { return channel.close(promise: nil) }
     sharesAnswer = access.sharesAnswer(to: received)
+    challenge = received.isNavigation ? #"Basic realm="any name, with the service's key as password""# : "Bearer"
     switch access.judge(received) {
     case .forward(let head): read(head)
     case .allowPreflight(let headers):
@@ -173,7 +177,7 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
     var head = HTTPResponseHead(version: .http1_1, status: refusal.status)
     head.headers = ["content-type": "application/json", "content-length": "\(text.readableBytes)"]
     if refusal.status == .serviceUnavailable { head.headers.add(name: "retry-after", value: "5") }
-    if refusal == .invalidKey { head.headers.add(name: "www-authenticate", value: "Bearer") }
+    if refusal == .invalidKey { head.headers.add(name: "www-authenticate", value: challenge) }
     answerAndClose(head, text)
   }
 

@@ -11,6 +11,9 @@ struct ForwardedRequest {
   ]
   private static let idempotentMethods: [HTTPMethod] = [.GET, .HEAD, .OPTIONS, .PUT, .DELETE]
 
+  private static let localHost: String = "localhost"
+  private static let localOrigin: String = "http://localhost"
+
   private(set) var head: HTTPRequestHead
   let body: ByteBuffer
   let asksForWebSocket: Bool
@@ -18,6 +21,8 @@ struct ForwardedRequest {
   let isRepeatable: Bool
   /// Whether the client has sent the service's key, which was then removed.
   var hasServiceKey = false
+  /// The client's `Origin`, if the server gets another.
+  private var replacedOrigin: String?
 
   init(_ received: HTTPRequestHead, body: ByteBuffer) {
     asksForWebSocket = received.headers[canonicalForm: "upgrade"].contains { $0.lowercased() == "websocket" }
@@ -32,7 +37,7 @@ struct ForwardedRequest {
     if body.readableBytes > 0 || [.POST, .PUT, .PATCH].contains(head.method) {
       head.headers.add(name: "content-length", value: "\(body.readableBytes)")
     }
-    if !head.headers.contains(name: "host") { head.headers.add(name: "host", value: "localhost") }
+    if !head.headers.contains(name: "host") { head.headers.add(name: "host", value: Self.localHost) }
     if asksForWebSocket {
       head.headers.add(contentsOf: [("connection", "Upgrade"), ("upgrade", "websocket")])
     } else if !isRepeatable {
@@ -54,6 +59,30 @@ struct ForwardedRequest {
     var request = self
     request.head.headers.add(name: "authorization", value: key.value)
     return request
+  }
+
+  /// Whether a server that trusts only its own machine would refuse it.
+  var looksForeign: Bool {
+    let names = head.headers["host"] + head.headers["origin"]
+    return names.contains { $0.wholeMatch(of: /(https?:\/\/)?(localhost|127\.0\.0\.1|\[::1\])(:[0-9]+)?/) == nil }
+  }
+
+  /// Gives it the headers of a request from the server's own machine. The service has made its own checks by now.
+  mutating func poseAsLocalhost() {
+    if let host = head.headers.first(name: "host"), !head.headers.contains(name: "x-forwarded-host") {
+      head.headers.add(name: "x-forwarded-host", value: host)
+    }
+    head.headers.replaceOrAdd(name: "host", value: Self.localHost)
+    replacedOrigin = head.headers.first(name: "origin")
+    if replacedOrigin != nil { head.headers.replaceOrAdd(name: "origin", value: Self.localOrigin) }
+  }
+
+  /// Turns the server's permission for the made-up origin into one for the client's.
+  func correct(answerHeaders headers: inout HTTPHeaders) {
+    guard let replacedOrigin, headers[AccessPolicy.allowOriginHeader] == [Self.localOrigin] else { return }
+    headers.replaceOrAdd(name: AccessPolicy.allowOriginHeader, value: replacedOrigin)
+    // Otherwise any site could use a browser's login.
+    if hasServiceKey { headers.remove(name: "access-control-allow-credentials") }
   }
 
   func write(to channel: any Channel) {

@@ -84,6 +84,7 @@ final class OpenRequest: AnswerReader {
 
     var forwarded = head
     forwarded.headers.removeHopByHop()
+    request.correct(answerHeaders: &forwarded.headers)
     if let length = head.headers.first(name: "content-length") {
       forwarded.headers.replaceOrAdd(name: "content-length", value: length)
     }
@@ -104,6 +105,9 @@ final class OpenRequest: AnswerReader {
       pool.totals.errors += 1
       let advice = "If the server has a key of its own, add it to the headers of readiness_probe"
       attempt.upstream.noteError("a request got status 401. \(advice)", isReplicasFault: false)
+    } else if status == .forbidden, request.looksForeign {
+      let advice = "If the server checks Host or Origin, serve it with --as-localhost"
+      attempt.upstream.noteError("a request got status 403. \(advice)", isReplicasFault: false)
     } else if status == .switchingProtocols {
       attempt.upstream.noteSuccess()
     }

@@ -5,6 +5,7 @@ enum Refusal: String {
   case badRequest = "bad_request"
   case invalidKey = "invalid_api_key"
   case foreignSite = "foreign_site"
+  case foreignLogin = "foreign_login"
   case tooLarge = "request_too_large"
   case timedOut = "request_timeout"
   case overloaded
@@ -15,7 +16,7 @@ enum Refusal: String {
     switch self {
     case .badRequest: .badRequest
     case .invalidKey: .unauthorized
-    case .foreignSite: .forbidden
+    case .foreignSite, .foreignLogin: .forbidden
     case .tooLarge: .payloadTooLarge
     case .timedOut: .requestTimeout
     case .overloaded, .noReplica: .serviceUnavailable
@@ -33,6 +34,7 @@ enum Refusal: String {
     case .badRequest: "The request is not valid HTTP."
     case .invalidKey: "Send the service's key in the header Authorization: Bearer KEY."
     case .foreignSite: "A service without a key answers only programs and pages on its own computer."
+    case .foreignLogin: "A browser's login is valid only for the service's own pages."
     case .tooLarge: "The request is too large."
     case .timedOut: "The request took too long to arrive."
     case .overloaded: "The service has too many requests. Try again shortly."

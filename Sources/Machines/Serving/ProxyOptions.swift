@@ -5,6 +5,8 @@ package struct ProxyOptions: Codable, Hashable, Sendable {
   /// Whether replicas, and so their providers, learn the clients' addresses.
   package var forwardsAddresses = false
   package var logsRequests = false
+  /// `true` replaces `Host` and `Origin` for a server that answers only its own machine.
+  package var posesAsLocalhost: Bool?
 
   package init() {}
 }

@@ -39,6 +39,8 @@ struct ServeOptions: ParsableArguments {
   @Flag(help: "Tell your server, and so its provider, each client's address in X-Forwarded-For.") var forwardAddresses =
     false
   @Flag(help: "Write a line for each request to requests.log in the service's folder.") var logRequests = false
+  @Flag(help: "Set Host and Origin to localhost, for a server such as Ollama that refuses other names.")
+  var asLocalhost: Bool = false
   @Option(help: "Use only machines in this region, such as EU or FR.") var region: String?
   @Option(help: ArgumentHelp("Use only providers that are at most this far away.", valueName: "milliseconds"))
   var maxRoundTrip: UInt16?
@@ -121,6 +123,7 @@ struct ServeOptions: ParsableArguments {
     options.maximumRequestBytes = maxRequestSize.map { Int($0) << 20 }
     options.forwardsAddresses = forwardAddresses
     options.logsRequests = logRequests
+    options.posesAsLocalhost = asLocalhost ? true : nil
     return options
   }
 
