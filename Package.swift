@@ -126,7 +126,7 @@ let money = group(
 let machines = group(
   "Machines",
   [
-    .target(name: "Leases", dependencies: ["Market", "NodeCrypto", "Records", "Settlement", "Wire"]),
+    .target(name: "Leases", dependencies: ["Market", "NodeCrypto", "Records", "Settlement", "Wire", "WorkerProtocol"]),
     .target(name: "GPUChecks", dependencies: ["Market"]),
     .target(name: "WorkerProtocol", dependencies: ["Market"]),
     .target(name: "WorkerCore", dependencies: ["WorkerProtocol"]),

@@ -102,6 +102,51 @@ extension ContainerTests {
       }
     }
 
+    @Test("a service sleeps without a lease, and twenty requests wake it with one, on its kept disk")
+    func sleeping() async throws {
+      try await RentalScene.with(settings: "credit: {early_end: used}\n", standing: "all at 2") { rental in
+        let renter = rental.renter
+        let project = try Project(renter)
+        let port = try LoopbackPort.findFree().port
+        defer { killRunner(of: renter) }
+        func status() async throws -> ServiceDocument {
+          try #require(try await renter.client.call(API.services).services.first)
+        }
+        let server = "cd /workspace && echo start >> starts && python -m http.server -b 127.0.0.1 8080"
+        let options = ["--name", "chat", "--replicas", "0-1", "--sleep-after", "5s", "--at-most", "20/day"]
+        let address = ["--port", "8080", "--listen", "\(port)"]
+        let started = try await project.run([NodeBinary.path, "serve", "--yes"] + options + address + ["--", server])
+        try #require(started.exit == .status(0), "\(started)")
+        try await eventually("it sleeps without a lease", within: .seconds(120)) {
+          let service = try await status()
+          return try await renter.client.leases().allSatisfy(\.isOver) && service.replicas.isEmpty
+        }
+        let asleep = try await status()
+        #expect(asleep.state == .asleep && asleep.warnings.isEmpty && asleep.wantedReplicas == 0)
+        let unchanged = try await project.run(
+          [NodeBinary.path, "serve", "--yes"] + options + address + ["--", server])
+        #expect(unchanged.output.contains("asleep"), "\(unchanged)")
+        let former = try await renter.client.leases()
+        #expect(former.allSatisfy { $0.fetchEndMs ?? 0 > $0.startMs + 12 * 3_600_000 }, "its disk is kept for a day")
+
+        let clients = """
+          from concurrent.futures import ThreadPoolExecutor
+          from urllib.request import urlopen
+          print(urlopen('http://127.0.0.1:\(port)/').read().decode())
+          ask = lambda _: urlopen('http://127.0.0.1:\(port)/starts').read().decode()
+          print(set(ThreadPoolExecutor(20).map(ask, range(20))))
+          """
+        let answers = try await TestPython.run(clients, on: "")
+        #expect(answers.split(separator: "\n") == [#"{"status":"asleep"}"#, #"{'start\nstart\n'}"#])
+        #expect(try await renter.client.leases().count == former.count + 1)
+        try await eventually("it shows the wake-up") {
+          try await renter.command("service", "chat").output.contains("The last wake-up took")
+        }
+        _ = try await renter.command("service", "chat", "stop")
+        try await eventually("it has stopped", within: .seconds(120)) { try await status().state == .stopped }
+      }
+    }
+
     private func isRunner(_ process: Int32, of renter: TestNode) -> Bool {
       let words = (try? String(contentsOfFile: "/proc/\(process)/cmdline", encoding: .utf8)) ?? ""
       return words.contains("service\0chat\0run") && words.contains(renter.directory)

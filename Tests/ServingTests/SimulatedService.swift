@@ -38,8 +38,7 @@ struct SimulatedService {
     let budget = ServiceBudget(micros: dailyBudget * 1_000_000, periodMs: Self.day)
     service = Service(name: "chat", host: "127.0.0.1", port: 8000, budget: budget, currency: "USD")
     var scaling = ScalingPolicy()
-    scaling.minimum = replicas.lowerBound
-    scaling.maximum = replicas.upperBound
+    scaling.setCounts(minimum: replicas.lowerBound, maximum: replicas.upperBound)
     scaling.targetRate = 1
     scaling.firmCount = firmCount
     self.scaling = scaling
@@ -82,13 +81,14 @@ struct SimulatedService {
     return true
   }
 
-  private mutating func tick() {
+  mutating func tick() {
     time += Self.tickMs
     var observations: [String: Replica.Observation] = [:]
     for replica in fleet.replicas { observations[replica.job] = observe(replica) }
     var situation = Fleet.Situation(leftMicros: leftMicros, timeMs: .init(milliseconds: time))
     situation.observations = observations
     situation.rate = rate
+    situation.isInUse = rate > 0
     fleet.step(service, in: situation, newJob: "\(time)")
   }
 

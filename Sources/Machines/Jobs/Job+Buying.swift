@@ -126,6 +126,11 @@ extension Job {
     request.near = task.near
     request.partialMarket = task.partialMarket
     request.region = replica?.region
+    if let replica, replica.sleeps == true {
+      request.billedByUse = true
+      // Another version has other files. A group's machines could not tell their disks apart.
+      request.keptDisk = task.machineCount == 1 ? "version \(replica.version)" : nil
+    }
     request.avoidedProviders = avoided.sorted()
     // The job authorizes that itself, after its trial period.
     request.unattended = false

@@ -101,6 +101,14 @@ package struct MachineScripts: Sendable {
       """
   }
 
+  /// Deletes the logs and variables that the replicas before this one have left on a kept disk.
+  package func forgetEarlierJobs() -> String {
+    """
+    \(Self.preamble)
+    for folder in \(workspace)/.job-*; do case $folder in */.job-\(jobID)*) ;; *) rm -rf "$folder" ;; esac; done
+    """
+  }
+
   /// Makes each bucket appear at its target. What the image has there is moved aside, as a mount would hide it.
   package func link(_ buckets: [Bucket], home: String) -> String {
     let commands = buckets.map { bucket in

@@ -14,6 +14,8 @@ package struct ReplicaRole: Codable, Hashable, Sendable {
   /// The region that the offer must state.
   package var region: String?
   package var maximumRoundTripMs: Int64?
+  /// `true` if its service ends it when there are no requests, and wants its disk for the next one.
+  package var sleeps: Bool?
 
   package init(service: String, version: Int, port: Int) {
     self.service = service
@@ -21,18 +23,18 @@ package struct ReplicaRole: Codable, Hashable, Sendable {
     self.port = port
   }
 
-  /// The plans to try, in order: away from the other replicas, then near, then as they were ranked.
+  /// The plans to try, in order: away from the other replicas, then on a kept disk, then near, then as they were ranked.
   ///
   /// - Parameters:
   ///   - roundTrips: in milliseconds, by provider. Those that have not answered are left out.
   ///   - taken: the provider of each other replica.
   package func ranking(_ plans: [PurchasePlan], roundTrips: [String: Int64], taken: [String]) -> [PurchasePlan] {
     let shortestMs = roundTrips.values.min() ?? 0
-    let ranked = plans.enumerated().compactMap { rank, plan -> (key: (Int, Int64, Int), plan: PurchasePlan)? in
+    let ranked = plans.enumerated().compactMap { rank, plan -> (key: (Int, Int, Int64, Int), plan: PurchasePlan)? in
       let provider = plan.terms.provider
       guard let roundTripMs = roundTrips[provider], roundTripMs <= maximumRoundTripMs ?? .max else { return nil }
       let neighbours = taken.count { $0 == provider }
-      return ((neighbours, (roundTripMs - shortestMs) / Self.nearnessMs, rank), plan)
+      return ((neighbours, plan.hasKeptDisk == true ? 0 : 1, (roundTripMs - shortestMs) / Self.nearnessMs, rank), plan)
     }
     return ranked.sorted { $0.key < $1.key }.map(\.plan)
   }

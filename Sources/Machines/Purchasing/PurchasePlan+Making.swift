@@ -100,6 +100,9 @@ extension PurchasePlan {
       let wait = DurationText.format(milliseconds: waitMs)
       return "Provider \(providerName) may need \(wait) to free its GPUs, so rent them for longer than that."
     }
+    guard !request.needsBillingByUse || terms.earlyEnd == .used else {
+      return "Provider \(providerName) charges for all booked hours, \(request.wholeWindowAdvice)."
+    }
     guard request.machineCount == 1 || quote.terms?.connectsLeases == true else {
       guard quote.terms != nil else { return "Your node does not know the terms of provider \(providerName)." }
       return "Provider \(providerName) does not connect its machines with each other."

@@ -7,6 +7,14 @@ extension PurchaseRequest {
   /// Machines are compared for this much time.
   private static let rankedMs: Int64 = 3_600_000
 
+  /// Whether its end is open, so that booked hours must not cost anything by themselves.
+  var needsBillingByUse: Bool { atMostMicros != nil || billedByUse == true }
+
+  /// What follows for it from a provider that bills otherwise.
+  var wholeWindowAdvice: String {
+    atMostMicros == nil ? "so stopping early would save nothing" : "so rent there for a fixed time"
+  }
+
   /// The request by which offers are chosen and ranked.
   package var forRanking: PurchaseRequest {
     guard atMostMicros != nil else { return self }
@@ -53,10 +61,7 @@ extension PurchasePlan {
   package mutating func explain(_ span: BudgetSpan) {
     let provider = IdentifierPrefix.short(terms.provider)
     terms.isOpenEnded = true
-    guard terms.earlyEnd == .used else {
-      obstacle = "Provider \(provider) charges for all booked hours, so rent there for a fixed time."
-      return
-    }
+    guard terms.earlyEnd == .used else { return }
     guard terms.durationMs == span.milliseconds else {
       obstacle = "Provider \(provider) sells no lease that is short enough for your limit."
       return

@@ -32,6 +32,9 @@ extension PurchaseRequest {
       throw PurchaseRequestError("only your node can set \(KeptDisk.variable)")
     }
     guard workspace == nil || machineCount == 1 else { throw PurchaseRequestError("a workspace is for one machine") }
+    guard keptDisk == nil || (extends == nil && workspace == nil && machineCount == 1) else {
+      throw PurchaseRequestError("kept_disk is for one new machine without a workspace")
+    }
     guard atMostMicros == nil || (extends == nil && machineCount == 1) else {
       throw PurchaseRequestError("at_most_micros is for one new machine")
     }

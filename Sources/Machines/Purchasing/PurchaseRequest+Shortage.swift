@@ -22,8 +22,8 @@ extension PurchaseRequest {
     }
 
     let billsByUse = affordable.contains { $0.offer.tier == .interruptible || $0.offer.terms?.earlyEnd != .wholeWindow }
-    guard atMostMicros == nil || billsByUse else {
-      return "the providers of such machines charge for all booked hours, so rent there for a fixed time"
+    guard !needsBillingByUse || billsByUse else {
+      return "the providers of such machines charge for all booked hours, \(wholeWindowAdvice)"
     }
 
     let periods = affordable.flatMap { $0.offer.freePeriods(gpus: $0.kind.gpus, from: now.roundedUp(to: slotMs)) }

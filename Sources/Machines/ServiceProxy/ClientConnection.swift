@@ -132,6 +132,7 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
   }
 
   private func endRequest(_ next: State) {
+    if case .answering(let request) = state { request.endUse() }
     pool.requestBytes -= body.readableBytes
     body = ByteBuffer()
     state = next
@@ -179,6 +180,12 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
     if refusal.status == .serviceUnavailable { head.headers.add(name: "retry-after", value: "5") }
     if refusal == .invalidKey { head.headers.add(name: "www-authenticate", value: challenge) }
     answerAndClose(head, text)
+  }
+
+  func answer(with status: StatusAnswers.Answer, hasBody: Bool) {
+    var head = HTTPResponseHead(version: .http1_1, status: .ok)
+    head.headers = ["content-type": status.contentType, "content-length": "\(status.body.readableBytes)"]
+    answerAndClose(head, hasBody ? status.body : ByteBuffer())
   }
 
   private func answerAndClose(_ head: HTTPResponseHead, _ text: ByteBuffer) {

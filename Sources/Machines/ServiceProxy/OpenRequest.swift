@@ -14,6 +14,10 @@ final class OpenRequest: AnswerReader {
   private var waitingDeadline: Scheduled<Void>?
   /// The replica's head, once the client has got it.
   private var answer: HTTPResponseHead?
+  /// The answer so far, if it is kept for the time when the service sleeps.
+  private var recording: StatusAnswers.Answer?
+  /// Whether it keeps the service awake.
+  private var isUse: Bool = false
 
   init(_ request: ForwardedRequest, version: HTTPVersion, client: ClientConnection, pool: ReplicaPool) {
     self.request = request
@@ -21,6 +25,18 @@ final class OpenRequest: AnswerReader {
     self.client = client
     self.pool = pool
     pool.totals.requests += 1
+    if !pool.statusAnswers.covers(request.head) { beginUse() }
+  }
+
+  private func beginUse() {
+    if !isUse { pool.beginUse() }
+    isUse = true
+  }
+
+  /// The client has its answer, or has left.
+  func endUse() {
+    if isUse { pool.endUse() }
+    isUse = false
   }
 
   // MARK: Sending
@@ -37,9 +53,14 @@ final class OpenRequest: AnswerReader {
   }
 
   private func wait() {
+    if let status = pool.statusAnswers.answer(to: request.head) {
+      pool.log(request.head, from: client.channel, outcome: "200 asleep")
+      return client.answer(with: status, hasBody: request.head.method != .HEAD)
+    }
+    beginUse()
     guard pool.enqueue(self) else { return fail(.overloaded) }
     guard waitingDeadline == nil else { return }
-    waitingDeadline = pool.loop.assumeIsolated().scheduleTask(in: pool.limits.waitingTime) { self.fail(.noReplica) }
+    waitingDeadline = pool.loop.assumeIsolated().scheduleTask(in: pool.waitingTime) { self.fail(.noReplica) }
   }
 
   /// Lets go of the replica, which tells its server to stop working on the request.
@@ -67,7 +88,10 @@ final class OpenRequest: AnswerReader {
     attempt.upstream.noteActivity()
     switch part {
     case .head(let head): begin(head, in: attempt)
-    case .body(let bytes): client.write(.body(.byteBuffer(bytes)))
+    case .body(let bytes):
+      recording?.body.writeImmutableBuffer(bytes)
+      if recording?.body.readableBytes ?? 0 > StatusAnswers.maximumBytes { recording = nil }
+      client.write(.body(.byteBuffer(bytes)))
     case .end: end(attempt)
     }
   }
@@ -78,6 +102,7 @@ final class OpenRequest: AnswerReader {
     let isSwitching = head.status == .switchingProtocols
     guard !isSwitching || request.asksForWebSocket else { return replicaFailed() }
     answer = head
+    recording = pool.statusAnswers.recording(head, to: request.head)
     attempt.upstream.note(latency: pool.loop.now - attempt.startTime)
     judge(head.status, of: attempt)
     guard !isSwitching else { return client.write(.head(head)) }
@@ -127,6 +152,7 @@ final class OpenRequest: AnswerReader {
 
   private func complete() {
     if let answer, answer.status.code < 500 { attempt?.upstream.noteSuccess() }
+    if let recording { pool.statusAnswers.keep(recording, to: request.head) }
     cancel()
     client.endAnswer()
   }

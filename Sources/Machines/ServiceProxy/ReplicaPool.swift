@@ -13,7 +13,10 @@ final class ReplicaPool {
   /// The size of all requests that are kept.
   var requestBytes = 0
   var totals = Traffic()
-  var options = ProxyOptions()
+  var options = ProxyOptions() {
+    didSet { if options.sleeping != statusAnswers.sleeping { statusAnswers = StatusAnswers(for: options.sleeping) } }
+  }
+  var statusAnswers: StatusAnswers = StatusAnswers(for: nil)
   private var logLines: [String] = []
   private var upstreams: [Upstream] = []
   private var waiting: [OpenRequest] = []
@@ -25,6 +28,9 @@ final class ReplicaPool {
 
   var maximumRequestBytes: Int { options.maximumRequestBytes ?? limits.requestBytes }
   var maximumTotalBytes: Int { max(limits.totalRequestBytes, 2 * (options.maximumRequestBytes ?? 0)) }
+
+  /// How long a request waits for a replica.
+  var waitingTime: TimeAmount { options.sleeping == nil ? limits.waitingTime : limits.wakingTime }
 
   /// Whether a replica could take the requests of those that fail them.
   var hasSoundReplica: Bool { upstreams.contains { $0.isAvailable && !$0.isFailing } }
@@ -65,6 +71,13 @@ final class ReplicaPool {
   func takeLog() -> [String] {
     defer { logLines = [] }
     return logLines
+  }
+
+  func beginUse() { totals.openUses = (totals.openUses ?? 0) + 1 }
+
+  func endUse() {
+    totals.openUses = (totals.openUses ?? 0) - 1
+    totals.finishedUses = (totals.finishedUses ?? 0) + 1
   }
 
   /// - Returns: false if too many requests are waiting.

@@ -100,6 +100,8 @@ package struct ProxyLimits: Sendable {
   /// How many requests may wait while no replica is ready, and for how long.
   package var waitingRequests = 512
   package var waitingTime = TimeAmount.seconds(30)
+  /// For how long they may wait if the service sleeps.
+  package var wakingTime: TimeAmount = .minutes(10)
   /// How long a client may take to send its next request, or leave its answer unread.
   package var clientTime = TimeAmount.seconds(120)
   /// How long a server on a live machine may work on requests without answering anything.

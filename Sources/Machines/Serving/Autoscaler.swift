@@ -3,9 +3,13 @@ import Running
 /// How many replicas a service should have.
 package struct ScalingPolicy: Codable, Hashable, Sendable {
   package static let replicaCounts = 1...64
+  package static let usualSleepAfterMs: Int64 = 900_000
 
+  /// While the service is awake.
   package var minimum = 1
   package var maximum = 1
+  /// After how long without requests it has no replicas at all; nil if it never sleeps.
+  package var sleepAfterMs: Int64?
   /// How many replicas of an interruptible task get firm hours; nil for none.
   package var firmCount: Int?
   /// The requests per second that one replica should get; nil if the count is fixed.
@@ -16,6 +20,13 @@ package struct ScalingPolicy: Codable, Hashable, Sendable {
   package var downscaleDelayMs: Int64 = 1_200_000
 
   package init() {}
+
+  /// Sets the range of replicas as it is stated, where a minimum of 0 lets the service sleep.
+  package mutating func setCounts(minimum: Int, maximum: Int) {
+    self.minimum = max(1, minimum)
+    self.maximum = maximum
+    sleepAfterMs = minimum == 0 ? sleepAfterMs ?? Self.usualSleepAfterMs : nil
+  }
 }
 
 /// Follows the load with a number of replicas, and ignores short peaks and lulls.

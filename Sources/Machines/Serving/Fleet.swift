@@ -11,6 +11,8 @@ package struct Fleet: Codable, Hashable, Sendable {
     package var observations: [String: Replica.Observation] = [:]
     /// The requests per second.
     package var rate = 0.0
+    /// Whether a request that needs a replica is open, or has been since the last step.
+    package var isInUse: Bool = false
     /// What the budget allows now.
     package var leftMicros: Int64
     package let timeMs: ComputerTime
@@ -47,6 +49,8 @@ package struct Fleet: Codable, Hashable, Sendable {
   package private(set) var rejections: [Rejection] = []
   /// The latest version that has been ready.
   package private(set) var provenVersion: Int?
+  /// Nil for a service that never sleeps.
+  package private(set) var dormancy: Dormancy?
   private var autoscaler = Autoscaler()
   /// The version of which replicas are being started, and how many of those have failed in a row.
   private var triedVersion = 0
@@ -55,7 +59,7 @@ package struct Fleet: Codable, Hashable, Sendable {
 
   package init() {}
 
-  package var wantedCount: Int { autoscaler.count }
+  package var wantedCount: Int { dormancy?.isAsleep == true ? 0 : autoscaler.count }
 
   /// Whether a job still serves, or has requests to finish.
   package func needs(job: String) -> Bool { replicas.contains { $0.job == job && $0.phase != .stopping } }
@@ -86,6 +90,7 @@ package struct Fleet: Codable, Hashable, Sendable {
     let hourlyMicros = replicas.map { situation[$0].hourlyMicros }.filter { $0 > 0 }.max() ?? target.hourlyMicros
     let affordable = service.budget.affordableCount(hourlyMicros: hourlyMicros)
     autoscaler.follow(rate: situation.rate, affordable: affordable, target.scaling, now: now)
+    followUse(of: target, in: situation)
     retireSurplus(besides: target, in: situation)
 
     let isAffordable = situation.leftMicros >= Billing.micros(hourly: hourlyMicros, for: target.task.stepMs)
@@ -192,6 +197,30 @@ package struct Fleet: Codable, Hashable, Sendable {
     nextLaunchMs = .zero
   }
 
+  // MARK: Sleeping
+
+  private mutating func followUse(of target: Service.Version, in situation: Situation) {
+    let now = situation.timeMs
+    guard let quietMs = target.scaling.sleepAfterMs else {
+      dormancy = nil
+      return
+    }
+    var next = dormancy ?? Dormancy()
+    // A request can arrive just as the service falls asleep, and draining would cut a long stream.
+    for index in replicas.indices where next.isAsleep && situation.isInUse && replicas[index].phase == .draining {
+      replicas[index].enter(.ready, now: now)
+    }
+    let isNeeded = situation.isInUse || provenVersion != target.number
+    next.follow(isNeeded: isNeeded, replicas: replicas, after: quietMs, now: now)
+    dormancy = next
+    if next.isAsleep { retireAll(now: now) }
+  }
+
+  /// Whether the next replica should wait for the last one's disk, which it can get only once that lease has ended.
+  private func awaitsDisk(now: ComputerTime) -> Bool {
+    dormancy?.isWaking == true && replicas.contains { $0.phase == .stopping && now - $0.sinceMs < Self.replacementMs }
+  }
+
   // MARK: The number of replicas
 
   /// The indices of the replicas that serve or will, and need no replacement.
@@ -213,7 +242,7 @@ package struct Fleet: Codable, Hashable, Sendable {
 
   private func needsReplica(of target: Service.Version, in situation: Situation) -> Bool {
     // One purchase at a time, so that each knows the providers of the others.
-    guard !replicas.contains(where: { $0.phase == .waiting }) else { return false }
+    guard !replicas.contains(where: { $0.phase == .waiting }), !awaitsDisk(now: situation.timeMs) else { return false }
     let dependable = dependable(in: situation)
     let currentCount = dependable.count { replicas[$0].version == target.number }
     let isLacking = currentCount < wantedCount || lacksFirmReplica(of: target, in: situation)

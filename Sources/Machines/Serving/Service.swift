@@ -57,7 +57,7 @@ package struct Service: Codable, Hashable, Sendable {
     package func runsTheSame(as other: Version) -> Bool {
       let hasSameRole =
         role.port == other.role.port && role.region == other.role.region
-        && role.maximumRoundTripMs == other.role.maximumRoundTripMs
+        && role.maximumRoundTripMs == other.role.maximumRoundTripMs && role.sleeps == other.role.sleeps
       return inputsHash != nil && inputsHash == other.inputsHash && task == other.task && probe == other.probe
         && hasSameRole
     }

@@ -23,6 +23,7 @@ package struct ServiceCore: RunnerCore {
   private var funds: (timeMs: ComputerTime, funds: ServiceFunds)?
   private var providers: [String] = []
   private var samples: [(timeMs: ComputerTime, requests: Int)] = []
+  private var finishedUses: Int?
   /// Why effects have failed since the last observation.
   private var failures: [String] = []
   private var journal = ServiceJournal()
@@ -70,6 +71,7 @@ package struct ServiceCore: RunnerCore {
     let jobs = state.fleet.replicas.compactMap { seen.job($0.job) }
     providers = Set(jobs.compactMap(\.provider)).sorted()
     let situation = situation(seen, now: now)
+    finishedUses = seen.traffic.finishedUses
     advanceFleet(in: situation, seen: seen)
 
     let isStopping = seen.isStopRequested || state.failure != nil
@@ -80,7 +82,7 @@ package struct ServiceCore: RunnerCore {
     if state.updatedMs.map({ abs(now - $0) >= ServiceState.refreshMs }) ?? true { state.updatedMs = now }
 
     if !isListening, !isStopping { effects.append(.listen(service)) }
-    effects.append(.route(routes, service.options ?? ProxyOptions()))
+    effects.append(.route(routes, proxyOptions))
     if state != storedState { effects.append(.store(state)) }
     if isStopping, !seen.isStopRequested { effects.append(.requestStop) }
     effects += state.fleet.replicas.compactMap { jobEffect(for: $0, seen: seen) }
@@ -113,6 +115,7 @@ package struct ServiceCore: RunnerCore {
 
   private func situation(_ seen: ServiceObservation, now: ComputerTime) -> Fleet.Situation {
     var situation = Fleet.Situation(leftMicros: funds?.funds.leftMicros ?? 0, timeMs: now)
+    situation.isInUse = seen.traffic.openUses ?? 0 > 0 || seen.traffic.finishedUses ?? 0 > finishedUses ?? 0
     if let first = samples.first, now > first.timeMs {
       situation.rate = Double(seen.traffic.requests - first.requests) * 1000 / Double(now - first.timeMs)
     }
@@ -134,6 +137,13 @@ package struct ServiceCore: RunnerCore {
   }
 
   // MARK: Effects
+
+  private var proxyOptions: ProxyOptions {
+    var options = service.options ?? ProxyOptions()
+    guard let target = state.fleet.target(of: service), target.scaling.sleepAfterMs != nil else { return options }
+    options.sleeping = ProxyOptions.Sleeping(version: state.fleet.provenVersion ?? 0, probePath: target.probe.path)
+    return options
+  }
 
   private var routes: [ReplicaRoute] {
     state.fleet.replicas.compactMap { replica in

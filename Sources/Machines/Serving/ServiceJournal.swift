@@ -17,7 +17,10 @@ struct ServiceJournal: Sendable {
   {
     var lines: [String] = []
     let formerCount = former.fleet.wantedCount
-    if formerCount > 0, state.fleet.wantedCount != formerCount {
+    let isAsleep = state.fleet.dormancy?.isAsleep == true
+    if isAsleep != (former.fleet.dormancy?.isAsleep == true) {
+      lines.append(isAsleep ? "falling asleep, since there have been no requests" : "waking up")
+    } else if formerCount > 0, state.fleet.wantedCount != formerCount {
       let tenths = Int((rate * 10).rounded())
       let load = "\(tenths / 10).\(tenths % 10)"
       lines.append("scaling from \(formerCount) to \(state.fleet.wantedCount), at \(load) requests a second")

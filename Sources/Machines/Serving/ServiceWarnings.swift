@@ -37,7 +37,8 @@ struct ServiceWarnings {
   private var outageWarning: String? {
     let paused = jobs.filter { $0.state == .paused }.map(\.id)
     let mayServe = fleet.replicas.contains { [.ready, .unresponsive].contains($0.phase) && !paused.contains($0.job) }
-    return fleet.provenVersion == nil || mayServe ? nil : "No replica is ready."
+    let isResting = fleet.dormancy?.isAsleep == true || fleet.dormancy?.isWaking == true
+    return fleet.provenVersion == nil || mayServe || isResting ? nil : "No replica is ready."
   }
 
   private var consentWarning: String? {

@@ -30,6 +30,9 @@ package struct Traffic: Codable, Hashable, Sendable {
   package var errors = 0
   /// How often one was repeated at another replica.
   package var retries = 0
+  /// The requests that would wake a sleeping service: how many have finished, and how many are open. Nil in older files.
+  package var finishedUses: Int?
+  package var openUses: Int?
 
   package init() {}
 

@@ -1,7 +1,7 @@
 /// How a new lease gets the disk that its provider has kept from an earlier one.
 ///
-/// Both leases have the same renter, and the same key in their setups. The key is a secret of one workspace at one
-/// provider, because all tokens and workspaces of a node rent under the same id.
+/// Both leases have the same renter, and the same key in their setups. The renter's node derives the key for one
+/// workspace or token, because all of those rent under the same id.
 public enum KeptDisk {
   /// The file in `/workspace` by which a worker says that the disk has served an earlier rental.
   public static let marker: String = ".p2pnode-kept"
@@ -12,7 +12,7 @@ public enum KeptDisk {
 }
 
 extension LeaseSetupDocument {
-  /// The key of its ``KeptDisk``; nil for a lease without a workspace.
+  /// The key of its ``KeptDisk``; nil if no later lease is to get it.
   public var diskKey: String? {
     get { environment?[KeptDisk.variable] }
     set { setVariable(KeptDisk.variable, to: newValue) }

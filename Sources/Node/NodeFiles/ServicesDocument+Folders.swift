@@ -27,7 +27,10 @@ extension ServiceDocument {
     let known = try folder.state()
     self.init(name: service.name, url: service.url, state: .starting)
     version = known.fleet.target(of: service)?.number
-    wantedReplicas = folder.isToStop ? 0 : max(known.fleet.wantedCount, service.versions.last?.scaling.minimum ?? 0)
+    let isAsleep = known.fleet.dormancy?.isAsleep == true
+    lastWakeUpMs = known.fleet.dormancy?.lastWakeUpMs
+    wantedReplicas =
+      folder.isToStop || isAsleep ? 0 : max(known.fleet.wantedCount, service.versions.last?.scaling.minimum ?? 0)
     replicas = isDone ? [] : known.fleet.replicas.map { ReplicaDocument($0, known, in: folder.directory) }
     requests = known.traffic.requests
     errors = known.traffic.errors
@@ -44,6 +47,10 @@ extension ServiceDocument {
     } else if folder.isToStop {
       let finalState: State = known.failure == nil ? .stopped : .failed
       state = isDone ? finalState : .stopping
+    } else if isAsleep {
+      state = .asleep
+    } else if known.fleet.dormancy?.isWaking == true {
+      state = .waking
     } else if readyReplicas.contains(where: { $0.version != version }) {
       state = .updating
     } else if known.fleet.provenVersion != nil {

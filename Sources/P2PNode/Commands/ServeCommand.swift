@@ -74,6 +74,7 @@ struct ServeCommand: ReportingCommand {
     guard try folder.service().versions.last?.number == version else {
       throw JobError("a later update has replaced it")
     }
+    if state.fleet.dormancy?.isAsleep == true, state.fleet.provenVersion == version { return true }
     let serving = state.fleet.replicas.filter { $0.phase == .ready }
     let isStarting = state.fleet.replicas.contains { $0.phase == .starting }
     let lacksMachine = state.fleet.lacksMachine(now: .now) && !isStarting

@@ -34,6 +34,7 @@ extension JobShell {
     let home = try await home()
     let inheritance = machine.hasRun ? nil : machine.inheritance
     try await run(scripts.prepare(after: inheritance))
+    if job.replica?.sleeps == true { try await run(scripts.forgetEarlierJobs()) }
     if let earlier = inheritance?.job {
       try await removeUploads(of: JobFolder(earlier, in: folder.directory), home: home)
     }

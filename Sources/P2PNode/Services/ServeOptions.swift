@@ -17,10 +17,16 @@ struct ServeOptions: ParsableArguments {
   @Option(help: "The service's name (default: the task's, or default).") var name: String?
   @Option(help: ArgumentHelp("Serve this Hugging Face model with vLLM, instead of a task.", valueName: "name"))
   var model: String?
-  @Option(help: ArgumentHelp("The number of replicas, or a range such as 2-5 (default: 1).", valueName: "count"))
+  @Option(
+    help: ArgumentHelp(
+      "The number of replicas, or a range such as 2-5, or 0-1 to sleep (default: 1).", valueName: "count"))
   var replicas: String?
   @Option(help: ArgumentHelp("With a range: the requests per second for each replica.", valueName: "rate"))
   var qps: Double?
+  @Option(
+    help: ArgumentHelp(
+      "With a minimum of 0: the time without requests until it sleeps (default: 15m).", valueName: "span"))
+  var sleepAfter: String?
   @Option(help: ArgumentHelp("The budget, such as 50/day. A new service needs one.", valueName: "amount/period"))
   var atMost: String?
   @Option(help: ArgumentHelp("The service's address (default: 127.0.0.1:8000).", valueName: "[ip:]port"))
@@ -149,6 +155,7 @@ struct ServeOptions: ParsableArguments {
       throw JobError("--firm-replicas needs --interruptible; without that, all replicas are firm")
     }
     let policy = try scaling(over: draft.service.scaling ?? latest?.scaling ?? ScalingPolicy())
+    role.sleeps = policy.sleepAfterMs == nil ? nil : true
     var version = Service.Version(task: task, role: role, probe: try readinessProbe(of: draft), scaling: policy)
     version.inputsHash = draft.inputsHash
     return version
@@ -197,13 +204,19 @@ struct ServeOptions: ParsableArguments {
   private func scaling(over stated: ScalingPolicy) throws -> ScalingPolicy {
     var policy = stated
     if let replicas {
-      let counts = replicas.components(separatedBy: "-").map { Int($0) ?? 0 }
-      guard counts.count <= 2, counts.allSatisfy(ScalingPolicy.replicaCounts.contains) else {
-        let allowed = "1 to \(ScalingPolicy.replicaCounts.upperBound), or a range such as 2-5"
+      let counts = replicas.components(separatedBy: "-").map { Int($0) ?? -1 }
+      let maximum = counts[counts.count - 1]
+      guard counts.count <= 2, counts[0] >= 0, ScalingPolicy.replicaCounts.contains(maximum) else {
+        let allowed = "1 to \(ScalingPolicy.replicaCounts.upperBound), or a range such as 0-1 or 2-5"
         throw JobError("--replicas", is: replicas, allowed: allowed)
       }
-      policy.minimum = counts[0]
-      policy.maximum = counts[counts.count - 1]
+      policy.setCounts(minimum: counts[0], maximum: maximum)
+    }
+    if let quietMs = try LaunchOptions.span(sleepAfter, "--sleep-after") {
+      guard policy.sleepAfterMs != nil else {
+        throw JobError("--sleep-after needs a minimum of 0, as in --replicas 0-1")
+      }
+      policy.sleepAfterMs = quietMs
     }
     policy.targetRate = qps ?? policy.targetRate
     guard policy.minimum <= policy.maximum else { throw JobError("the minimum number of replicas exceeds the maximum") }

@@ -12,7 +12,9 @@ extension ServiceDocument {
 
   /// Its address and how it is doing, in one line.
   var summary: String {
-    guard ![.stopping, .stopped, .failed, .unknown].contains(state) else { return "\(url)   \(state.rawValue)" }
+    guard ![.asleep, .waking, .stopping, .stopped, .failed, .unknown].contains(state) else {
+      return "\(url)   \(state.rawValue)"
+    }
     let roundTrips = readyReplicas.compactMap(\.roundTripMs).sorted().map(String.init)
     let first = roundTrips.dropLast().joined(separator: ", ")
     let distance = roundTrips.last.map { ", \(first.isEmpty ? "" : first + " and ")\($0) ms away" } ?? ""
@@ -36,7 +38,10 @@ extension ServiceDocument {
     let traffic = "\(counted(requests, "request")), \(counted(errors, "error"))"
     let totals = "\(traffic); \(money(spentMicros)) spent in all, at most \(budgetText)"
     let problems = replicas.compactMap { replica in replica.problem.map { "Replica \(replica.job): \($0)." } }
-    return ([summary] + rows + [totals] + (problems + warnings).map(TerminalText.clean)).joined(separator: "\n")
+    let wakeUp =
+      lastWakeUpMs.map { ["The last wake-up took \(DurationText.brief(milliseconds: max(1000, $0)))."] } ?? []
+    return ([summary] + rows + [totals] + wakeUp + (problems + warnings).map(TerminalText.clean)).joined(
+      separator: "\n")
   }
 
   static func table(_ services: [ServiceDocument]) -> String {

@@ -10,13 +10,17 @@ extension ServicePlan {
     let access = service.keyHash == nil ? "without a key" : "with a key"
     let heading = "\(isUpdate ? "updates" : "serves ")  \(service.name) at \(service.url), \(access)"
     let period = DurationText.format(milliseconds: service.budget.periodMs)
-    let cost = "costs    about \(money(periodMicros)) in \(period), at most \(money(service.budget.micros))"
+    let usual =
+      sleeps
+      ? "\(money(hourlyMicros)) an hour while awake, and in \(period)" : "about \(money(periodMicros)) in \(period),"
+    let cost = "costs    \(usual) at most \(money(service.budget.micros))"
     let kept = ["The task has not changed, so its replicas keep running."]
     let lines =
       [heading, countRow, cost] + priceRow + firmRow + (keepsReplicas ? kept : machineRows + warnings) + budgetWarnings
     return lines.map(TerminalText.clean).joined(separator: "\n")
   }
 
+  private var sleeps: Bool { version.scaling.sleepAfterMs != nil }
   private var periodMicros: Int64 { Billing.micros(hourly: hourlyMicros, for: service.budget.periodMs) }
 
   private var priceRow: [String] {
@@ -35,7 +39,8 @@ extension ServicePlan {
     let scaling = version.scaling
     let growth =
       scaling.maximum > scaling.minimum ? ", and up to \(scaling.maximum) under load if the budget allows" : ""
-    return "replicas \(scaling.minimum)\(growth)"
+    let sleep = scaling.sleepAfterMs.map { "; none after \(DurationText.format(milliseconds: $0)) without requests" }
+    return "replicas \(scaling.minimum)\(growth)\(sleep ?? "")"
   }
 
   private var machineRows: [String] {
@@ -86,7 +91,8 @@ extension ServicePlan {
     guard periodMicros > service.budget.micros else { return [] }
     let stepMs = version.task.stepMs
     let lastingMs = Billing.milliseconds(boughtWith: service.budget.micros, at: hourlyMicros) / stepMs * stepMs
-    return ["The budget lasts about \(DurationText.brief(milliseconds: lastingMs)). The replicas stop after that."]
+    let lasting = DurationText.brief(milliseconds: lastingMs) + (sleeps ? " awake" : "")
+    return ["The budget lasts about \(lasting). The replicas stop after that."]
   }
 
   private func paymentWarnings(about plan: PurchasePlan) -> [String] {

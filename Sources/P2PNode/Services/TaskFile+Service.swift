@@ -68,8 +68,9 @@ extension TaskFile {
     if readsSpotFields { known.append(Self.firmCountField) }
     let fields = try section(node, "replica_policy", known: known, needless: Self.needlessInPolicy)
     var policy = ScalingPolicy()
-    policy.minimum = try fields["min_replicas"].map { try replicaCount($0, "min_replicas") } ?? policy.minimum
-    policy.maximum = try fields["max_replicas"].map { try replicaCount($0, "max_replicas") } ?? policy.minimum
+    let minimum = try fields["min_replicas"].map { $0.int == 0 ? 0 : try replicaCount($0, "min_replicas") } ?? 1
+    let maximum = try fields["max_replicas"].map { try replicaCount($0, "max_replicas") } ?? max(1, minimum)
+    policy.setCounts(minimum: minimum, maximum: maximum)
     policy.targetRate = try fields["target_qps_per_replica"].map { node in
       try value(node, "target_qps_per_replica", allowed: "a number") { Double($0) }
     }

@@ -7,6 +7,8 @@ public struct Promise: Hashable, Sendable {
   public var superseded: [LeaseResources]
   /// For how many milliseconds after its end the files of an unattended lease are kept.
   public var keptMilliseconds: Int64 = 0
+  /// Whether that also holds for a lease whose disk has a key.
+  public var keepsDisks: Bool = false
   /// What ending early costs.
   public var earlyEnd: EarlyEndTerm?
 

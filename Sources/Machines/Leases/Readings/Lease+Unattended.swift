@@ -1,4 +1,5 @@
 import Market
+import WorkerProtocol
 
 /// A lease that its renter has authorized to run while its node is off.
 ///
@@ -23,7 +24,9 @@ extension Lease {
 
   /// For how many milliseconds after the end the renter can fetch `/workspace`.
   func fetchMilliseconds(_ rules: LeaseRules) -> Int64 {
-    max(rules.fetchMilliseconds, record.isUnattended ? promise.keptMilliseconds : 0)
+    let hasDiskKey = record.setup?.setup.environment.contains { $0.name == KeptDisk.variable } == true
+    let isKeptLonger = record.isUnattended || (hasDiskKey && promise.keepsDisks)
+    return max(rules.fetchMilliseconds, isKeptLonger ? promise.keptMilliseconds : 0)
   }
 
   /// Of a provider that bills by use: asks with each reading whether the work of an absent renter is done.

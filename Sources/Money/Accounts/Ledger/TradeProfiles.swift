@@ -34,6 +34,7 @@ struct TradeProfiles: Sendable {
     else { return nil }
     var promise = Promise(first, superseded: Array(resources.dropFirst()))
     promise.keptMilliseconds = self[sale.trade]?.profile.terms?.unattendedKeepMilliseconds ?? 0
+    promise.keepsDisks = self[sale.trade]?.profile.terms?.traits.contains(.keepsDisks) == true
     promise.earlyEnd = self[sale.trade]?.profile.terms?.earlyEnd
     return promise
   }

@@ -13,7 +13,7 @@ public struct ServicesDocument: Codable, Hashable, Sendable {
 public struct ServiceDocument: Codable, Hashable, Sendable {
   /// Where it is in its life.
   public enum State: String, OpenEnum {
-    case starting, updating, ready, degraded, stopping, stopped, failed, unknown
+    case starting, updating, ready, degraded, asleep, waking, stopping, stopped, failed, unknown
   }
 
   /// The service's name.
@@ -32,6 +32,8 @@ public struct ServiceDocument: Codable, Hashable, Sendable {
   public var requests = 0
   /// Those that got no answer, a broken one or a status of 500 or more.
   public var errors = 0
+  /// How long it last took to wake up; nil if it never has.
+  public var lastWakeUpMs: Int64?
   /// The currency of the amounts.
   public var currency = ""
   /// What its jobs have cost in all.

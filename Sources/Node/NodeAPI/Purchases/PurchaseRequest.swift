@@ -40,6 +40,10 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   public var group: String?
   /// The name of the workspace to restore on the machine and to save from it.
   public var workspace: String?
+  /// A name for the machine's disk. The same caller's next purchase with that name gets it back, if it is still there.
+  public var keptDisk: String?
+  /// `true` accepts only providers that charge for the time used when a lease ends early.
+  public var billedByUse: Bool?
   /// After how long without a login, traffic or work the lease ends.
   public var stopIdleMs: Int64?
   /// `true` chooses among the offers that have arrived while the node is catching up, instead of waiting for all.

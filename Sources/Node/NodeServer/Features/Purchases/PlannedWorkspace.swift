@@ -1,7 +1,6 @@
 import Market
 import NodeAPI
 import NodeFiles
-import WorkerProtocol
 
 /// What a workspace means for the plans of a rental.
 struct PlannedWorkspace: Sendable {
@@ -14,12 +13,7 @@ struct PlannedWorkspace: Sendable {
     var resumption = Resumption()
     resumption.downloadBytes = document.leftOut?.first { $0.kind == .downloads }?.bytes ?? 0
     resumption.bytesPerSecond = try folder.mirror.record().bytesPerSecond
-    for lease in leases where lease.terms?.keepsDisks == true {
-      guard let untilMs = lease.fetchEndMs, let key = lease.setup?.diskKey,
-        try key == folder.diskKey(at: lease.counterparty)
-      else { continue }
-      resumption.disks.append(Resumption.Disk(of: lease, keptUntilMs: untilMs, isCurrent: lease.id == document.lease))
-    }
+    try resumption.addDisks(of: leases, current: document.lease, key: folder.diskKey)
     self.resumption = resumption
   }
 

@@ -29,12 +29,14 @@ struct PurchasePlanner: Sendable {
     let gaps = await gapsInBook()
     var warnings = await warnings(about: workspace)
     if !isExtension { warnings += gaps }
+    var resumption = planned?.resumption ?? Resumption()
+    if let key = asked.diskKey { resumption.addDisks(of: await leases.leases(matching: ""), current: nil) { _ in key } }
     var request = asked
     // A mistake in the table must not cost a renter its machine.
     let software = isExtension ? SoftwareTable() : try .loadForRequest()
     for (index, machine) in (asked.machines ?? []).enumerated() {
       request.machines?[index].software = software
-      request.machines?[index].resumption = planned?.resumption ?? Resumption()
+      request.machines?[index].resumption = resumption
       request.machines?[index].dataBytes = (machine.dataBytes ?? 0) + (workspace?.bytes ?? 0)
     }
     var search = OfferSearch(for: request, planner: self, progress: progress)
