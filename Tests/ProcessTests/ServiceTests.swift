@@ -142,6 +142,10 @@ extension ContainerTests {
         try await eventually("it shows the wake-up") {
           try await renter.command("service", "chat").output.contains("The last wake-up took")
         }
+        _ = try await renter.command("service", "chat", "budget", "0.5/day")
+        try await eventually("it says that it cannot wake") {
+          try await status().warnings.contains { $0.contains("one --step costs") }
+        }
         _ = try await renter.command("service", "chat", "stop")
         try await eventually("it has stopped", within: .seconds(120)) { try await status().state == .stopped }
       }

@@ -64,6 +64,11 @@ struct SleepTests {
       #expect(try await stage.request("GET /v1/models", headers: key).read(until: "qwen3").hasPrefix("HTTP/1.1 200"))
       #expect(try await stage.request("GET /health", headers: key).read(until: "asleep").hasPrefix("HTTP/1.1 200"))
       #expect(try await stage.request("POST /v1/completions").read(until: "invalid_api").hasPrefix("HTTP/1.1 401"))
+      options.cannotWake = true
+      try await stage.route(to: [], options: options)
+      #expect(try await stage.request("GET /health", headers: key).read(until: "no_replica").hasPrefix("HTTP/1.1 503"))
+      options.cannotWake = nil
+      try await stage.route(to: [], options: options)
       let idle = try await stage.proxy.traffic()
       #expect(idle.openUses == nil && idle.finishedUses == nil)
 

@@ -12,7 +12,7 @@ extension PurchaseRequest {
 
   /// What follows for it from a provider that bills otherwise.
   var wholeWindowAdvice: String {
-    atMostMicros == nil ? "so stopping early would save nothing" : "so rent there for a fixed time"
+    atMostMicros == nil ? "so sleeping or stopping early would save nothing" : "so rent there for a fixed time"
   }
 
   /// The request by which offers are chosen and ranked.

@@ -32,7 +32,7 @@ enum Refusal: String {
   private var message: String {
     switch self {
     case .badRequest: "The request is not valid HTTP."
-    case .invalidKey: "Send the service's key in the header Authorization: Bearer KEY."
+    case .invalidKey: "Send the service's key in the header Authorization: Bearer KEY, or as a browser's password."
     case .foreignSite: "A service without a key answers only programs and pages on its own computer."
     case .foreignLogin: "A browser's login is valid only for the service's own pages."
     case .tooLarge: "The request is too large."

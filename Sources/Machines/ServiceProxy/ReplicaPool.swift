@@ -30,7 +30,9 @@ final class ReplicaPool {
   var maximumTotalBytes: Int { max(limits.totalRequestBytes, 2 * (options.maximumRequestBytes ?? 0)) }
 
   /// How long a request waits for a replica.
-  var waitingTime: TimeAmount { options.sleeping == nil ? limits.waitingTime : limits.wakingTime }
+  var waitingTime: TimeAmount {
+    options.sleeping == nil || options.cannotWake == true ? limits.waitingTime : limits.wakingTime
+  }
 
   /// Whether a replica could take the requests of those that fail them.
   var hasSoundReplica: Bool { upstreams.contains { $0.isAvailable && !$0.isFailing } }

@@ -20,6 +20,8 @@ package struct ProxyOptions: Codable, Hashable, Sendable {
   package var posesAsLocalhost: Bool?
   /// The core sets this from the version that runs.
   package var sleeping: Sleeping?
+  /// `true` while it could not get a replica for a request, because it lacks its node, money or a machine.
+  package var cannotWake: Bool?
 
   package init() {}
 }

@@ -33,6 +33,9 @@ package struct Service: Codable, Hashable, Sendable {
       return confirmedMicros > 0 ? Billing.highestPrice(after: confirmedMicros) : nil
     }
 
+    /// What a replica is expected to need of the budget before it starts.
+    package var stepMicros: Int64 { Billing.micros(hourly: hourlyMicros, for: task.stepMs) }
+
     /// How many replicas get firm hours although the task accepts interruptible ones.
     package var firmCount: Int { task.acceptsInterruptions ? scaling.firmCount ?? 0 : 0 }
 

@@ -63,7 +63,11 @@ struct ServiceWarnings {
     let hourlyMicros = jobs.compactMap(\.machines.last?.hourlyMicros).suffix(fleet.wantedCount).reduce(0, +)
     let lacksReplicas = fleet.replicas.count { !$0.isRetired } < fleet.wantedCount
     let remedy = "To raise it: p2pnode service \(service.name) budget AMOUNT/PERIOD"
-    if lacksReplicas, leftMicros < Billing.micros(hourly: target.hourlyMicros, for: target.task.stepMs) {
+    if service.budget.micros < target.stepMicros {
+      let step = "\(Decimal.format(micros: target.stepMicros)) \(service.currency)"
+      return "No replica can start, because one --step costs \(step), which is more than the budget. \(remedy)"
+    }
+    if lacksReplicas, leftMicros < target.stepMicros {
       return "The budget is used up. Replicas start again as earlier purchases leave its period. \(remedy)"
     }
     guard service.budget.runsOutSoon(leftMicros: leftMicros, hourlyMicros: hourlyMicros) else { return nil }

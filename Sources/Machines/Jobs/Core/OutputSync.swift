@@ -55,6 +55,8 @@ struct OutputSync: Sendable {
 
   /// What to say about files that the task has written and that are not downloaded; nil if there are none.
   static func strayFileNotice(_ listing: WorkResult, _ context: JobContext) -> String? {
+    // Those of a sleeping service are its downloads, which are meant to stay on the disk.
+    guard context.job.replica?.sleeps != true else { return nil }
     guard case .strayFiles(let names) = listing, !names.isEmpty, let host = context.machine.leases.first?.host else {
       return nil
     }
