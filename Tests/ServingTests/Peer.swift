@@ -137,7 +137,7 @@ final class Stage: Sendable {
   /// Only the probes of the frozen replica time out, so that a busy machine fails no other.
   func route(
     to names: [String], draining: String? = nil, frozen: String? = nil, probeHeaders: [ReadinessProbe.Header] = [],
-    options: ProxyOptions = ProxyOptions()
+    options: ProxyOptions = ProxyOptions(), waking: WakingTerms? = nil
   ) async throws {
     let routes = names.map { name in
       var probe = ReadinessProbe()
@@ -148,7 +148,7 @@ final class Stage: Sendable {
         name: name, socket: "\(folder)/\(name)", machineSocket: "\(folder)/machine", probe: probe,
         isDraining: name == draining)
     }
-    try await proxy.route(to: routes, options: options)
+    try await proxy.route(to: routes, options: options, waking: waking)
   }
 
   func wait(until holds: (Traffic) -> Bool) async throws {

@@ -68,7 +68,7 @@ private struct ServiceStage {
       return .funds(ServiceFunds(token: token, credit: CreditOutlook()))
     case .observe(let ids): return .observed(observe(ids))
     case .listen: return canListen ? .listening : .failed(effect, reason: "the port is taken")
-    case .route(let routes, _): self.routes = routes
+    case .route(let routes, _, _): self.routes = routes
     case .store(let state):
       guard !isDiskFull else { return .failed(effect, reason: "no space") }
       stored = state

@@ -48,13 +48,13 @@ struct SimulatedService {
   var ready: [Replica] { fleet.replicas.filter { $0.phase == .ready } }
   var hasFailed: Bool { fleet.target(of: service) == nil }
 
-  mutating func update(to server: Server) {
+  mutating func update(to server: Server, scaling other: ScalingPolicy? = nil) {
     let role = ReplicaRole(service: service.name, version: service.versions.count + 1, port: 80)
     var probe = ReadinessProbe()
     probe.waitsForDownloads = server == .stallsAfterAnHour
     var task = JobTask()
     task.resources[0].interruptible = scaling.firmCount != nil
-    var version = Service.Version(task: task, role: role, probe: probe, scaling: scaling)
+    var version = Service.Version(task: task, role: role, probe: probe, scaling: other ?? scaling)
     version.hourlyMicros = Self.hourlyMicros
     service.versions.append(version)
     servers[version.number] = server

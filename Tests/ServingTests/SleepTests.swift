@@ -47,40 +47,45 @@ struct SleepTests {
     #expect(service.fleet.provenVersion == (works ? 2 : 1) && service.machines.isEmpty && !service.hasFailed)
   }
 
+  @Test("it sleeps on after a rejected update to a version that never sleeps")
+  func rejectedFixedCount() {
+    var service = asleep()
+    service.update(to: .exits, scaling: ScalingPolicy())
+    service.run(minutes: 5)
+    #expect(service.fleet.rejections.count == 1 && service.launchCount == 2)
+    #expect(service.fleet.dormancy?.isAsleep == true && service.machines.isEmpty)
+  }
+
   @Test("only real requests with the key wake it, and they wait for their answers")
   func requests() async throws {
     var limits = ProxyLimits()
     limits.waitingTime = .zero
     try await Stage.with(["a"], limits: limits, key: "secret") { stage in
       let key = "x-api-key: secret\r\n"
-      var options = ProxyOptions()
-      options.sleeping = ProxyOptions.Sleeping(version: 1, probePath: "/health")
-      try await stage.route(to: ["a"], options: options)
+      let terms = WakingTerms(version: 1, probePath: "/health", canWake: true)
+      try await stage.route(to: ["a"], waking: terms)
       let listing = try await stage.request("GET /v1/models", headers: key)
       try await stage.next().peer.send("HTTP/1.1 200 OK\r\ncontent-length: 5\r\n\r\nqwen3")
       await listing.read(until: "qwen3")
 
-      try await stage.route(to: [], options: options)
+      try await stage.route(to: [], waking: terms)
       #expect(try await stage.request("GET /v1/models", headers: key).read(until: "qwen3").hasPrefix("HTTP/1.1 200"))
       #expect(try await stage.request("GET /health", headers: key).read(until: "asleep").hasPrefix("HTTP/1.1 200"))
       #expect(try await stage.request("POST /v1/completions").read(until: "invalid_api").hasPrefix("HTTP/1.1 401"))
-      options.cannotWake = true
-      try await stage.route(to: [], options: options)
+      try await stage.route(to: [], waking: WakingTerms(version: 1, probePath: "/health", canWake: false))
       #expect(try await stage.request("GET /health", headers: key).read(until: "no_replica").hasPrefix("HTTP/1.1 503"))
-      options.cannotWake = nil
-      try await stage.route(to: [], options: options)
+      try await stage.route(to: [], waking: terms)
       let idle = try await stage.proxy.traffic()
       #expect(idle.openUses == nil && idle.finishedUses == nil)
 
       let client = try await stage.request("POST /v1/completions", headers: key)
       try await stage.wait { $0.openUses == 1 }
-      try await stage.route(to: ["a"], options: options)
+      try await stage.route(to: ["a"], waking: terms)
       try await stage.next().peer.send("HTTP/1.1 200 OK\r\ncontent-length: 4\r\n\r\ndone")
       #expect(await client.read(until: "done").hasPrefix("HTTP/1.1 200"))
       try await stage.wait { $0.openUses == 0 && $0.finishedUses == 1 }
 
-      options.sleeping = ProxyOptions.Sleeping(version: 2, probePath: "/health")
-      try await stage.route(to: [], options: options)
+      try await stage.route(to: [], waking: WakingTerms(version: 2, probePath: "/health", canWake: true))
       let next = try await stage.request("GET /v1/models", headers: key)
       try await stage.wait { $0.openUses == 1 }
       next.close()

@@ -54,7 +54,7 @@ final class OpenRequest: AnswerReader {
 
   private func wait() {
     // A monitor has to see the outage.
-    if !isUse, pool.options.cannotWake == true { return fail(.noReplica) }
+    if !isUse, pool.waking?.canWake == false { return fail(.noReplica) }
     if let status = pool.statusAnswers.answer(to: request.head) {
       pool.log(request.head, from: client.channel, outcome: "200 asleep")
       return client.answer(with: status, hasBody: request.head.method != .HEAD)

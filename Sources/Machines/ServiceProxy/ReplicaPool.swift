@@ -13,10 +13,14 @@ final class ReplicaPool {
   /// The size of all requests that are kept.
   var requestBytes = 0
   var totals = Traffic()
-  var options = ProxyOptions() {
-    didSet { if options.sleeping != statusAnswers.sleeping { statusAnswers = StatusAnswers(for: options.sleeping) } }
+  var options = ProxyOptions()
+  var waking: WakingTerms? {
+    didSet {
+      guard waking?.version != oldValue?.version || waking?.probePath != oldValue?.probePath else { return }
+      statusAnswers = StatusAnswers(probePath: waking?.probePath)
+    }
   }
-  var statusAnswers: StatusAnswers = StatusAnswers(for: nil)
+  var statusAnswers: StatusAnswers = StatusAnswers(probePath: nil)
   private var logLines: [String] = []
   private var upstreams: [Upstream] = []
   private var waiting: [OpenRequest] = []
@@ -31,7 +35,7 @@ final class ReplicaPool {
 
   /// How long a request waits for a replica.
   var waitingTime: TimeAmount {
-    options.sleeping == nil || options.cannotWake == true ? limits.waitingTime : limits.wakingTime
+    waking?.canWake == true ? limits.wakingTime : limits.waitingTime
   }
 
   /// Whether a replica could take the requests of those that fail them.

@@ -71,9 +71,12 @@ package struct ServiceProxy: Sendable {
   package var port: Int { listener.localAddress?.port ?? 0 }
 
   /// Replaces the list of replicas. The requests of one that is no longer listed are repeated or broken off.
-  package func route(to routes: [Route], options: ProxyOptions = ProxyOptions()) async throws {
+  package func route(to routes: [Route], options: ProxyOptions = ProxyOptions(), waking: WakingTerms? = nil)
+    async throws
+  {
     try await listener.eventLoop.submit {
       pool.value.options = options
+      pool.value.waking = waking
       pool.value.update(routes)
     }.get()
   }

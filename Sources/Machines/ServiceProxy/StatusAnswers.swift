@@ -1,6 +1,5 @@
 import NIOCore
 import NIOHTTP1
-import Serving
 
 /// Answers the questions that monitors and chat programs keep asking, so that they do not keep a service awake.
 struct StatusAnswers {
@@ -14,16 +13,16 @@ struct StatusAnswers {
   private static let modelPaths: Set<String> = ["/v1/models", "/api/tags"]
 
   /// Nil for a service that never sleeps.
-  let sleeping: ProxyOptions.Sleeping?
+  private let probePath: String?
   private var latest: [String: Answer] = [:]
 
-  init(for sleeping: ProxyOptions.Sleeping?) { self.sleeping = sleeping }
+  init(probePath: String?) { self.probePath = probePath }
 
   /// Whether a request only asks how the service is doing. A person who opens the probe's page wants to use it.
   func covers(_ request: HTTPRequestHead) -> Bool {
-    guard let sleeping, request.method == .GET || request.method == .HEAD else { return false }
+    guard let probePath, request.method == .GET || request.method == .HEAD else { return false }
     guard !request.isNavigation, !request.headers.contains(name: "upgrade") else { return false }
-    return request.uri == sleeping.probePath || Self.modelPaths.contains(request.uri)
+    return request.uri == probePath || Self.modelPaths.contains(request.uri)
   }
 
   /// Nil if only a replica can answer.

@@ -12,6 +12,9 @@ package struct Dormancy: Codable, Hashable, Sendable {
   /// Whether it has been woken, and has no ready replica yet.
   package var isWaking: Bool { wakingSinceMs != nil }
 
+  /// Lets a version that never sleeps start. The quiet time goes on, so a rejected update ends in sleep again.
+  mutating func wakeForUpdate() { isAsleep = false }
+
   /// - Parameter isNeeded: whether it has requests, or a version that no replica has proven.
   mutating func follow(isNeeded: Bool, replicas: [Replica], after quietMs: Int64, now: ComputerTime) {
     if isAsleep, isNeeded {

@@ -36,6 +36,8 @@ package struct Fleet: Codable, Hashable, Sendable {
   private static let replacementMs: Int64 = 20_000
   /// It is stopped later than its job gives up a silent machine, because the job also reports the provider.
   private static let abandonmentMs: Int64 = 90_000
+  /// How long a wake-up waits for the last lease to end. After that, a new disk is the quicker way.
+  private static let diskWaitMs: Int64 = 20_000
   private static let stableMs: Int64 = 600_000
   /// So many machines may fail before a version has ever been ready.
   private static let mostFalseStarts = 3
@@ -77,6 +79,16 @@ package struct Fleet: Codable, Hashable, Sendable {
     }
   }
 
+  /// Whether the budget has room for another replica's first step.
+  func canAffordStep(of target: Service.Version, in situation: Situation) -> Bool {
+    situation.leftMicros >= Billing.micros(hourly: hourlyMicros(of: target, in: situation), for: target.task.stepMs)
+  }
+
+  /// What the next replica is expected to cost.
+  private func hourlyMicros(of target: Service.Version, in situation: Situation) -> Int64 {
+    replicas.map { situation[$0].hourlyMicros }.filter { $0 > 0 }.max() ?? target.hourlyMicros
+  }
+
   /// - Parameter newJob: the id for a replica, if one is added.
   package mutating func step(_ service: Service, in situation: Situation, newJob: String) {
     let now = situation.timeMs
@@ -87,13 +99,12 @@ package struct Fleet: Codable, Hashable, Sendable {
       forgetFailures()
     }
 
-    let hourlyMicros = replicas.map { situation[$0].hourlyMicros }.filter { $0 > 0 }.max() ?? target.hourlyMicros
-    let affordable = service.budget.affordableCount(hourlyMicros: hourlyMicros)
+    let affordable = service.budget.affordableCount(hourlyMicros: hourlyMicros(of: target, in: situation))
     autoscaler.follow(rate: situation.rate, affordable: affordable, target.scaling, now: now)
     followUse(of: target, in: situation)
     retireSurplus(besides: target, in: situation)
 
-    let isAffordable = situation.leftMicros >= Billing.micros(hourly: hourlyMicros, for: target.task.stepMs)
+    let isAffordable = canAffordStep(of: target, in: situation)
     guard isAffordable, now >= nextLaunchMs, needsReplica(of: target, in: situation) else { return }
     var replica = Replica(job: newJob, version: target.number, now: now)
     if lacksFirmReplica(of: target, in: situation) { replica.isFirm = true }
@@ -202,7 +213,9 @@ package struct Fleet: Codable, Hashable, Sendable {
   private mutating func followUse(of target: Service.Version, in situation: Situation) {
     let now = situation.timeMs
     guard let quietMs = target.scaling.sleepAfterMs else {
-      dormancy = nil
+      // The version that sleeps takes over again if this one is rejected.
+      if provenVersion == target.number { dormancy = nil }
+      dormancy?.wakeForUpdate()
       return
     }
     var next = dormancy ?? Dormancy()
@@ -218,7 +231,7 @@ package struct Fleet: Codable, Hashable, Sendable {
 
   /// Whether the next replica should wait for the last one's disk, which it can get only once that lease has ended.
   private func awaitsDisk(now: ComputerTime) -> Bool {
-    dormancy?.isWaking == true && replicas.contains { $0.phase == .stopping && now - $0.sinceMs < Self.replacementMs }
+    dormancy?.isWaking == true && replicas.contains { $0.phase == .stopping && now - $0.sinceMs < Self.diskWaitMs }
   }
 
   // MARK: The number of replicas

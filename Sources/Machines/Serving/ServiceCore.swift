@@ -82,7 +82,7 @@ package struct ServiceCore: RunnerCore {
     if state.updatedMs.map({ abs(now - $0) >= ServiceState.refreshMs }) ?? true { state.updatedMs = now }
 
     if !isListening, !isStopping { effects.append(.listen(service)) }
-    effects.append(.route(routes, proxyOptions(in: situation)))
+    effects.append(.route(routes, service.options ?? ProxyOptions(), wakingTerms(in: situation)))
     if state != storedState { effects.append(.store(state)) }
     if isStopping, !seen.isStopRequested { effects.append(.requestStop) }
     effects += state.fleet.replicas.compactMap { jobEffect(for: $0, seen: seen) }
@@ -138,14 +138,13 @@ package struct ServiceCore: RunnerCore {
 
   // MARK: Effects
 
-  private func proxyOptions(in situation: Fleet.Situation) -> ProxyOptions {
-    var options = service.options ?? ProxyOptions()
-    guard let target = state.fleet.target(of: service), target.scaling.sleepAfterMs != nil else { return options }
-    options.sleeping = ProxyOptions.Sleeping(version: state.fleet.provenVersion ?? 0, probePath: target.probe.path)
+  private func wakingTerms(in situation: Fleet.Situation) -> WakingTerms? {
+    let fleet = state.fleet
+    guard let target = fleet.target(of: service), target.scaling.sleepAfterMs != nil else { return nil }
     // A replica's step counts against the budget until its lease has ended.
-    let lacksMoney = state.fleet.replicas.isEmpty && situation.leftMicros < target.stepMicros
-    if lacksMoney || funds == nil || state.fleet.lacksMachine(now: situation.timeMs) { options.cannotWake = true }
-    return options
+    let lacksMoney = fleet.replicas.isEmpty && !fleet.canAffordStep(of: target, in: situation)
+    let canWake = !lacksMoney && funds != nil && !fleet.lacksMachine(now: situation.timeMs)
+    return WakingTerms(version: fleet.provenVersion ?? 0, probePath: target.probe.path, canWake: canWake)
   }
 
   private var routes: [ReplicaRoute] {

@@ -47,7 +47,8 @@ package enum ServiceEffect: Equatable, RunnerEffect {
   case readFunds(token: String, providers: [String])
   case observe(jobs: [String])
   case listen(Service)
-  case route([ReplicaRoute], ProxyOptions)
+  /// The terms are nil for a service that never sleeps.
+  case route([ReplicaRoute], ProxyOptions, WakingTerms?)
   case measureRoundTrips(providers: [String])
   case store(ServiceState)
   case launch(job: String, Service.Version, of: Service, createdMs: Int64)

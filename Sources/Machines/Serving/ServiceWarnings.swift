@@ -11,8 +11,7 @@ struct ServiceWarnings {
   private let jobs: [Job]
   private let credit: CreditOutlook
   private let traffic: Traffic
-  private let leftMicros: Int64
-  private let now: ComputerTime
+  private let situation: Fleet.Situation
 
   init(
     _ service: Service, _ fleet: Fleet, jobs: [Job], credit: CreditOutlook, traffic: Traffic,
@@ -23,8 +22,7 @@ struct ServiceWarnings {
     self.jobs = jobs
     self.credit = credit
     self.traffic = traffic
-    leftMicros = situation.leftMicros
-    now = situation.timeMs
+    self.situation = situation
   }
 
   var all: [String] {
@@ -46,7 +44,7 @@ struct ServiceWarnings {
   }
 
   private var shortageWarning: String? {
-    guard fleet.lacksMachine(now: now) else { return nil }
+    guard fleet.lacksMachine(now: situation.timeMs) else { return nil }
     if let buyer = jobs.first(where: { $0.state == .buying && $0.isBuying }) {
       return "A replica is waiting for its purchase. See why with: p2pnode job \(buyer.id)"
     }
@@ -67,10 +65,10 @@ struct ServiceWarnings {
       let step = "\(Decimal.format(micros: target.stepMicros)) \(service.currency)"
       return "No replica can start, because one --step costs \(step), which is more than the budget. \(remedy)"
     }
-    if lacksReplicas, leftMicros < target.stepMicros {
+    if lacksReplicas, !fleet.canAffordStep(of: target, in: situation) {
       return "The budget is used up. Replicas start again as earlier purchases leave its period. \(remedy)"
     }
-    guard service.budget.runsOutSoon(leftMicros: leftMicros, hourlyMicros: hourlyMicros) else { return nil }
+    guard service.budget.runsOutSoon(leftMicros: situation.leftMicros, hourlyMicros: hourlyMicros) else { return nil }
     return "At the present cost, the budget runs out within two hours, and the replicas stop. \(remedy)"
   }
 

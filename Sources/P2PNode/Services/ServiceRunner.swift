@@ -37,8 +37,8 @@ actor ServiceRunner: Runner {
     case .listen(let service):
       proxy = try await Self.listen(for: service)
       return .listening
-    case .route(let routes, let options):
-      try await proxy?.route(to: routes.map(route), options: options)
+    case .route(let routes, let options, let waking):
+      try await proxy?.route(to: routes.map(route), options: options, waking: waking)
       if let lines = try await proxy?.takeRequestLog() { try folder.logRequests(lines) }
     case .measureRoundTrips(let providers): return .roundTrips(try await owner.roundTrips(to: providers))
     case .store(let state):

@@ -33,7 +33,7 @@ final class ServiceDriver {
     case .readFunds(let token, _): return .funds(funds(of: token))
     case .observe(let jobs): return .observed(observe(jobs))
     case .listen: return .listening
-    case .route(let next, _): routes = next
+    case .route(let next, _, _): routes = next
     case .measureRoundTrips: world.count(.replicaReady)
     case .store(let state):
       host.files.service?.state = state
