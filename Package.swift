@@ -332,7 +332,7 @@ let tests: [Target] = [
     ]),
   .testTarget(
     name: "ServingTests", dependencies: ["Jobs", "Market", "NIOCore", "NIOPosix", "NodeAPI", "ServiceProxy", "Serving"]),
-  .testTarget(name: "JobsTests", dependencies: ["Jobs", "NodeAPI"]),
+  .testTarget(name: "JobsTests", dependencies: ["Jobs", "Market", "NodeAPI"]),
   .testTarget(name: "KeepingTests", dependencies: ["Keeping", "Market", "NodeAPI"]),
   .testTarget(name: "ProgramsTests", dependencies: ["Programs"]),
   .testTarget(name: "HardwareTests", dependencies: ["Hardware"]),

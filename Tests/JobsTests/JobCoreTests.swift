@@ -124,6 +124,21 @@ struct JobCoreTests {
     }
   }
 
+  @Test("the only provider gets three more tries after missing its speed test, and the job says when")
+  func slowProvider() {
+    var rig = JobRig()
+    rig.prices = ["aaaa": 1_000_000]
+    rig.slowProviders = ["aaaa"]
+    rig.run(seconds: 240)
+    #expect(rig.leases.count == 1 && rig.stored.note.contains("aaaa was too slow, and gets another try at"))
+    var recovering = rig
+    recovering.slowProviders = []
+    recovering.run(seconds: 120)
+    #expect(recovering.leases.count == 2 && recovering.stored.state == .running)
+    rig.run(seconds: 1800)
+    #expect(rig.leases.count == 4 && rig.stored.note.hasSuffix("It does not return to aaaa"))
+  }
+
   @Test("no provider is blamed for a sleeping laptop, a stopped node, a pause or resold hours")
   func excuses() {
     var rig = JobRig.running()

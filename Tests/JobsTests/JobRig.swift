@@ -1,4 +1,5 @@
 import Jobs
+import Market
 import NodeAPI
 
 /// A job's core with a folder, a node and machines that a test controls, in virtual time.
@@ -9,6 +10,7 @@ struct JobRig {
   var prices: [String: Int64] = ["aaaa": 1_000_000, "bbbb": 1_100_000]
   var silentProviders: Set<String> = []
   var decliningProviders: Set<String> = []
+  var slowProviders: Set<String> = []
   var leases: [LeaseDocument] = []
   /// By rank, once the task has been started on the present machines.
   var phases: [Int: TaskPhase] = [:]
@@ -163,11 +165,16 @@ struct JobRig {
     guard order.isWithdrawn != true, !decliningProviders.contains(terms.provider) else {
       return PurchaseOutcome(.failed)
     }
-    let bought = (0..<stored.task.machineCount).map { rank in
+    var bought = (0..<stored.task.machineCount).map { rank in
       LeaseDocument(
         id: "\(leases.count + rank)", host: "lease", role: .renter, counterparty: terms.provider, state: .ready,
         gpuClass: "h100", gpus: 1, startMs: terms.startMs, endMs: terms.startMs + terms.durationMs,
         priceMicros: terms.priceMicros, totalMicros: terms.totalMicros, currency: "USD")
+    }
+    for index in bought.indices where slowProviders.contains(terms.provider) {
+      bought[index].state = .failed
+      bought[index].ending = .init(timeMs: time, by: .renter, fault: .provider, reason: .givenUp)
+      bought[index].speed = SpeedReport(.missed)
     }
     leases += bought
     return PurchaseOutcome(.bought, leases: bought)

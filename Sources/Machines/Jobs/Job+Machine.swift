@@ -61,6 +61,8 @@ extension Job {
     package var leftMs: Int64?
     /// What was wrong with it. The time after it was left is not owed then.
     package var problem: String?
+    /// Whether its provider gets another try, although the machine has missed its speed test.
+    var isPardoned: Bool?
     /// Whether it was lost because this node was off.
     package var wasRenterAbsent: Bool?
     /// Whether the task has left its disk full.

@@ -9,11 +9,6 @@ package struct Job: Codable, Hashable, Sendable {
     package var isOver: Bool { [.succeeded, .failed, .stopped].contains(self) }
   }
 
-  /// So many times a provider with a cluster may fail the job, since it has other machines. Any other may once.
-  private static let mostFailuresOfCluster = 3
-  /// How often a provider may interrupt a job before the work there has made up for the move.
-  private static let mostEarlyInterruptions = 3
-
   /// So many machines may fail before the task has started on them.
   package static let mostFalseStarts = 3
 
@@ -88,17 +83,4 @@ package struct Job: Codable, Hashable, Sendable {
 
   /// The expected work that is left. A task that takes longer continues step by step.
   package var workLeftMs: Int64 { max(task.workMs - workDoneMs, min(task.workMs, task.stepMs)) }
-
-  /// The providers that have failed it, or keep interrupting it.
-  package var avoided: Set<String> {
-    let failed = machines.filter {
-      $0.problem != nil || !$0.hasRun && $0.wasRenterAbsent != true && $0.interruptionMs == nil
-    }
-    let providers = Dictionary(grouping: failed.compactMap(\.leases.first), by: \.counterparty).filter { _, leases in
-      leases[0].terms?.connectsLeases != true || leases.count >= Self.mostFailuresOfCluster
-    }
-    let cutShort = machines.filter { $0.interruptionMs != nil && $0.usedMs < Placement.lostMs }
-    let interrupters = Dictionary(grouping: cutShort.compactMap(\.leases.first), by: \.counterparty)
-    return Set(providers.keys).union(interrupters.filter { $1.count >= Self.mostEarlyInterruptions }.keys)
-  }
 }

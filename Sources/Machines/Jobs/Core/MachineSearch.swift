@@ -122,6 +122,7 @@ struct MachineSearch: Sendable {
       let candidates = job.candidates(among: found.plans, in: queue, now: context.timeMs)
       if try buy(among: job.lifeCycle.ranking(candidates, in: queue, context), &context) { return true }
       if attempts.isEmpty { context.tell(shortageNote(found, context), .buying, because: .noMachine) }
+      context.job.pardonSlowProvider(now: context.timeMs)
     } catch let failure as CallFailure where failure.kind == .catchingUp {
       context.tell("waiting for the node to catch up with the market, which costs nothing", .buying)
     }
@@ -186,7 +187,16 @@ struct MachineSearch: Sendable {
         "waiting for a machine within the price limit; a free one costs \(context.price(hourlyMicros: hourlyMicros))"
     }
     let reason = found.skipped.first?.obstacle.map { " (\($0))" } ?? ""
-    return "waiting for a free machine, which costs nothing\(reason)"
+    return "waiting for a free machine, which costs nothing\(reason)\(avoidanceNote(context))"
+  }
+
+  private func avoidanceNote(_ context: JobContext) -> String {
+    if let pardon = context.job.nextPardon {
+      let provider = IdentifierPrefix.short(pardon.provider)
+      return ". Provider \(provider) was too slow, and gets another try at \(context.time(pardon.timeMs))"
+    }
+    let names = context.job.avoided.sorted().map(IdentifierPrefix.short)
+    return names.isEmpty ? "" : ". It does not return to \(names.joined(separator: ", "))"
   }
 }
 
