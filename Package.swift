@@ -30,7 +30,7 @@ let topLevel: [Target] = [
       "NodeClient",
       "NodeConsole", "NodeCrypto", "NodeFiles", "NodeServer", "Programs", "Purchasing", "Running", "ServiceProxy",
       "Serving",
-      "Settlement", "Standing", "Store", "WalletConnect", "Worker", "WorkerProtocol", "Workspaces", "Yams",
+      "Settlement", "Standing", "Store", "TaskFiles", "WalletConnect", "Worker", "WorkerProtocol", "Workspaces",
     ]),
 ]
 
@@ -58,6 +58,7 @@ let systemLibraries = group(
       name: "CPortMapping", linkerSettings: [.linkedLibrary(":libminiupnpc.a"), .linkedLibrary(":libnatpmp.a")]),
     .target(name: "Files", dependencies: []),
     .target(name: "Programs", dependencies: ["CLinux"]),
+    .target(name: "YAMLErrors", dependencies: ["Yams"]),
   ])
 
 /// Messages, and the connections that carry them.
@@ -135,6 +136,9 @@ let machines = group(
     .target(
       name: "Jobs", dependencies: ["Market", "NodeAPI", "NodeCrypto", "Purchasing", "Running", "WorkerProtocol"]),
     .target(name: "Serving", dependencies: ["Jobs", "Market", "NodeAPI", "Purchasing", "Running"]),
+    .target(
+      name: "TaskFiles",
+      dependencies: ["Jobs", "Market", "NodeAPI", "Serving", "WorkerProtocol", "YAMLErrors", "Yams"]),
     .target(name: "Keeping", dependencies: ["NodeAPI", "Running", "WorkerProtocol"]),
     .target(name: "ServiceProxy", dependencies: ["NIOCore", "NIOHTTP1", "NIOPosix", "Serving"]),
     .target(name: "Workspaces", dependencies: ["Files", "Programs"]),
@@ -165,7 +169,7 @@ let node = group(
       name: "NodeFiles",
       dependencies: [
         "CVersion", "Files", "Gossip", "Jobs", "Keeping", "Market", "NodeAPI", "NodeCrypto", "Programs", "Running",
-        "Serving", "Store", "WorkerProtocol", "Workspaces", "Yams",
+        "Serving", "Store", "WorkerProtocol", "Workspaces",
       ]),
     // Named NodeMetrics because a module named Metrics would clash with swift-metrics's.
     .target(name: "NodeMetrics", dependencies: ["CoreMetrics"]),
@@ -181,7 +185,7 @@ let node = group(
         "NodeFiles", "NodeMetrics",
         "OrderBook", "PriceFiles", "Profiles", "Programs", "Purchasing", "Records", "Relaying", "ServiceLifecycle",
         "Settlement", "Standing", "Store", "Supplying", "Transport", "UnixSignals", "WalletConnect", "WorkerProtocol",
-        "Yams",
+        "YAMLErrors", "Yams",
       ]),
   ])
 
@@ -347,7 +351,7 @@ let tests: [Target] = [
     name: "ConsoleTests",
     dependencies: [
       "Jobs", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto",
-      "NodeFiles", "P2PNode", "Programs", "Purchasing", "WorkerProtocol", "Workspaces",
+      "NodeFiles", "P2PNode", "Programs", "Purchasing", "TaskFiles", "WorkerProtocol", "Workspaces",
     ]),
   .testTarget(
     name: "NodeServerTests",

@@ -5,6 +5,7 @@ import Purchasing
 import Testing
 
 @testable import P2PNode
+@testable import TaskFiles
 
 @Suite("Commands and a node that is catching up")
 struct CatchUpWaitTests {

@@ -6,6 +6,7 @@ import Purchasing
 import Testing
 
 @testable import P2PNode
+@testable import TaskFiles
 
 @Suite("Which machines a job takes")
 struct JobMachineTests {

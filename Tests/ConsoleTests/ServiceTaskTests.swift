@@ -3,6 +3,7 @@ import NodeAPI
 import Testing
 
 @testable import P2PNode
+@testable import TaskFiles
 
 @Suite("A service's task")
 struct ServiceTaskTests {
@@ -37,6 +38,6 @@ struct ServiceTaskTests {
       "{readiness_probe: {timeout_seconds: .inf}}", "{replica: 2}", "3",
     ])
   func refusals(section: String) {
-    #expect(throws: JobError.self) { try read("service: \(section)") }
+    #expect(throws: TaskFileError.self) { try read("service: \(section)") }
   }
 }

@@ -3,6 +3,7 @@ import Jobs
 import Testing
 
 @testable import P2PNode
+@testable import TaskFiles
 
 extension TaskFileTests {
   @Test("buckets and volumes are read in all their forms")

@@ -5,6 +5,7 @@ import NodeAPI
 import Testing
 
 @testable import P2PNode
+@testable import TaskFiles
 
 @Suite("Tasks as SkyPilot has them")
 struct TaskFileTests {

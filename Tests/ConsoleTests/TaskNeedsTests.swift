@@ -7,6 +7,7 @@ import Testing
 import WorkerProtocol
 
 @testable import P2PNode
+@testable import TaskFiles
 
 @Suite("What a SkyPilot task expects")
 struct TaskNeedsTests {

@@ -7,6 +7,7 @@ import Purchasing
 import Testing
 
 @testable import P2PNode
+@testable import TaskFiles
 
 @Suite("A task on its machine", .serialized, .timeLimit(.minutes(5)))
 struct TaskScriptTests {
@@ -147,7 +148,10 @@ struct TaskScriptTests {
       })
     file.task.run = "true"
     func resources(_ words: String...) throws -> JobTask.Resources {
-      try LaunchOptions.parse(words).task(from: file, environment: [:]).0.resources[0]
+      let options = try LaunchOptions.parse(words)
+      var prepared = file
+      if let template = try options.loadTemplate(classes: file.classes) { prepared.prepare(with: template) }
+      return try options.task(from: prepared, environment: [:]).0.resources[0]
     }
     let offered = ["550.54", "570.86", nil].map {
       MachineDocument(gpus: 1, perGPU: nil, offeredDriver: $0, isProbed: false)

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import P2PNode
+@testable import TaskFiles
 
 @Suite("Names and tasks as people type them")
 struct TypedNamesTests {
@@ -27,7 +28,7 @@ struct TypedNamesTests {
   @Test("an error in a task that is indented with non-breaking spaces names them")
   func pastedTask() {
     var file = TaskFile(classes: [])
-    let error = #expect(throws: JobError.self) { try file.read(Array("envs:\n\u{A0}\u{A0}SEED: 1\n".utf8)) }
+    let error = #expect(throws: TaskFileError.self) { try file.read(Array("envs:\n\u{A0}\u{A0}SEED: 1\n".utf8)) }
     #expect(error?.description.contains("Line 2 has a non-breaking space") == true)
   }
 }

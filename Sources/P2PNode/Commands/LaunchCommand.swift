@@ -6,6 +6,7 @@ import NodeAPI
 import NodeClient
 import NodeConsole
 import NodeFiles
+import TaskFiles
 
 /// `p2pnode launch`: from a task to its result.
 struct LaunchCommand: ReportingCommand {

@@ -4,6 +4,7 @@ import Foundation
 import NodeAPI
 import NodeFiles
 import Serving
+import TaskFiles
 
 /// `p2pnode serve`: from a task to an address that answers.
 struct ServeCommand: ReportingCommand {

@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import TaskFiles
 
 /// A `.env` file: lines of `NAME=VALUE`, with comments, quotes and an optional `export`.
 enum EnvironmentFile {

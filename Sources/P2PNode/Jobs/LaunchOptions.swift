@@ -4,6 +4,7 @@ import Jobs
 import Market
 import NodeAPI
 import NodeFiles
+import TaskFiles
 import WorkerProtocol
 
 extension LeaseTemplate: ExpressibleByArgument {}

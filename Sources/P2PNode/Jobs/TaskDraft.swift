@@ -8,6 +8,7 @@ import NodeCrypto
 import NodeFiles
 import Programs
 import Serving
+import TaskFiles
 
 /// A task from its file and the options of `launch`, checked as far as that is possible without a machine.
 struct TaskDraft {

@@ -3,6 +3,7 @@ import Jobs
 import NodeCrypto
 import NodeFiles
 import Programs
+import TaskFiles
 
 /// Finds what a task reads from elsewhere before anything is bought: its repository and its buckets.
 struct TaskSources {
@@ -128,12 +129,5 @@ struct TaskSources {
     throw JobError(
       "\(bucket.url) contains \(ByteText.format(bucket.bytes)), but \(UserHome.cache) only has room for "
         + "\(ByteText.format(freeBytes)). Use --direct-buckets to let the machine download it directly.")
-  }
-}
-
-extension String {
-  /// The text with the values of `$NAME` and `${NAME}`. An unknown name stays as it is.
-  func filled(with variables: [String: String]) -> String {
-    replacing(/\$\{?(\w+)\}?/) { variables[String($0.1)] ?? String($0.0) }
   }
 }

@@ -3,6 +3,7 @@ import Foundation
 import Jobs
 import NodeAPI
 import Purchasing
+import TaskFiles
 import WorkerProtocol
 
 /// The options of `rent` that say what to rent.

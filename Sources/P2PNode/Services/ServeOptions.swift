@@ -5,6 +5,7 @@ import Market
 import NodeAPI
 import NodeClient
 import Serving
+import TaskFiles
 
 /// What can be said of a service beside its task's file, and wins over that.
 struct ServeOptions: ParsableArguments {

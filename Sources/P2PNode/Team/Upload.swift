@@ -5,6 +5,7 @@ import Market
 import NodeAPI
 import NodeFiles
 import Programs
+import TaskFiles
 import Workspaces
 
 /// The sources of a task that a ``RemoteUser`` has sent.

@@ -4,6 +4,7 @@ import Foundation
 import Market
 import NodeAPI
 import NodeFiles
+import YAMLErrors
 import Yams
 
 /// `config.yaml` of a data directory: its values, and the line of each key.

@@ -1,6 +1,7 @@
 import Configuration
 import NodeAPI
 import NodeFiles
+import YAMLErrors
 
 /// The sources of a value; the first one that has it counts.
 package enum ConfigurationLayer: String, Sendable {

@@ -3,10 +3,12 @@ import Serving
 import Yams
 
 /// What SkyPilot's `service` section says.
-struct ServiceSection {
-  var probe = ReadinessProbe()
-  var scaling: ScalingPolicy?
-  var port: Int?
+package struct ServiceSection {
+  package var probe = ReadinessProbe()
+  package var scaling: ScalingPolicy?
+  package var port: Int?
+
+  package init() {}
 }
 
 extension TaskFile {
@@ -15,13 +17,13 @@ extension TaskFile {
     firmCountField, "dynamic_ondemand_fallback", "spot_placer", "num_overprovision",
   ]
 
-  mutating func readService() throws -> ServiceSection {
+  package mutating func readService() throws -> ServiceSection {
     var service = ServiceSection()
     guard let serviceNode else { return service }
     ignored.remove("service")
     // Ignoring `tls` would send in the clear what its author wanted to be encrypted.
     guard serviceNode["tls"] == nil else {
-      throw JobError(
+      throw TaskFileError(
         "service.tls is not supported. Remove it, and put a reverse proxy with TLS in front of the service")
     }
     let fields = try section(
@@ -30,7 +32,7 @@ extension TaskFile {
     if let node = fields["readiness_probe"] { service.probe = try readProbe(node) }
     if let node = fields["replica_policy"] { service.scaling = try readPolicy(node) }
     if let node = fields["replicas"] {
-      guard fields["replica_policy"] == nil else { throw JobError("service has both replicas and replica_policy") }
+      guard fields["replica_policy"] == nil else { throw TaskFileError("service has both replicas and replica_policy") }
       var fixed = ScalingPolicy()
       fixed.minimum = try replicaCount(node, "replicas")
       fixed.maximum = fixed.minimum

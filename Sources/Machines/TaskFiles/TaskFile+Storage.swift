@@ -5,16 +5,16 @@ import Yams
 /// The sections `file_mounts` and `volumes` of a task.
 extension TaskFile {
   /// A bucket or a volume, as the file names it. Variables in it have not been filled in.
-  struct Storage: Equatable {
-    enum Place: Equatable {
+  package struct Storage: Equatable {
+    package enum Place: Equatable {
       case url(String)
       /// One that SkyPilot would create in whichever cloud it runs on.
       case named(String)
     }
 
-    let target: String
-    let place: Place
-    let isWritable: Bool
+    package let target: String
+    package let place: Place
+    package let isWritable: Bool
   }
 
   /// A local path or a bucket's URL. Which of the two it is may depend on a variable.
@@ -73,7 +73,7 @@ extension TaskFile {
   }
 
   /// Sorts the sources that have variables into local paths and buckets.
-  mutating func resolveSources(with values: [String: String]) {
+  package mutating func resolveSources(with values: [String: String]) {
     for source in variableSources { add(source, meaning: source.text.filled(with: values)) }
     variableSources = []
   }

@@ -1,18 +1,18 @@
 import Foundation
 import Jobs
 import NodeAPI
-import NodeFiles
+import YAMLErrors
 import Yams
 
 /// A task in SkyPilot's YAML.
-struct TaskFile {
+package struct TaskFile {
   /// A `workdir` that is a git repository.
-  struct Repository: Equatable {
-    let url: String
-    let reference: String?
+  package struct Repository: Equatable {
+    package let url: String
+    package let reference: String?
   }
 
-  static let maximumBytes = 256 << 10
+  package static let maximumBytes = 256 << 10
   private static let fields = [
     "name", "resources", "workdir", "file_mounts", "volumes", "envs", "secrets", "setup", "run", "num_nodes", "outputs",
     "near", "service",
@@ -23,36 +23,36 @@ struct TaskFile {
     "volume_mounts", "_metadata",
   ]
 
-  let classes: [NetworkDocument.GPUClassDocument]
+  package let classes: [NetworkDocument.GPUClassDocument]
   /// Whether the market has interruptible hours. Elsewhere the fields for spot instances are ignored.
-  var readsSpotFields = false
-  var task = JobTask()
+  package var readsSpotFields = false
+  package var task = JobTask()
   /// `envs` and `secrets`; nil where the file leaves the value to whoever launches it.
-  var variables: [String: String?] = [:]
-  var repository: Repository?
+  package var variables: [String: String?] = [:]
+  package var repository: Repository?
   /// The `service` section, which only `serve` reads.
   var serviceNode: Node?
-  var storages: [Storage] = []
+  package var storages: [Storage] = []
   /// The sources that wait for the values of their variables.
   var variableSources: [Source] = []
   /// What has no meaning here.
-  var ignored: Set<String> = []
+  package var ignored: Set<String> = []
   /// The accelerators that it names, as it writes them.
-  var accelerators: [String] = []
+  package var accelerators: [String] = []
   /// Sentences about what is done differently than the file says.
-  var warnings: [String] = []
+  package var warnings: [String] = []
 
   /// A task that takes one GPU of any class.
-  init(classes: [NetworkDocument.GPUClassDocument]) {
+  package init(classes: [NetworkDocument.GPUClassDocument]) {
     self.classes = classes
     task.resources[0].gpuClasses = classes.map(\.id)
   }
 
-  mutating func read(_ bytes: [UInt8]) throws {
+  package mutating func read(_ bytes: [UInt8]) throws {
     let yaml = String(decoding: PlainText.utf8(bytes), as: UTF8.self)
     do { try readFields(of: Self.root(of: yaml)) } catch {
       guard let hint = YAMLErrorText.hint(for: yaml) else { throw error }
-      throw JobError("\(error) (\(hint))")
+      throw TaskFileError("\(error) (\(hint))")
     }
   }
 
@@ -88,13 +88,13 @@ struct TaskFile {
   private static func root(of yaml: String) throws -> Node {
     // A few lines of aliases can stand for gigabytes.
     let aliases = yaml.contains(/&\w/) ? yaml.matches(of: /[:,?\[{-]\s*\*\w/).count : 0
-    guard aliases <= 24 else { throw JobError("the task has too many YAML aliases (\(aliases)): the limit is 24") }
+    guard aliases <= 24 else { throw TaskFileError("the task has too many YAML aliases (\(aliases)): the limit is 24") }
     var documents: [Node] = []
     do {
       let parser = try Parser(yaml: yaml)
       while let document = try parser.nextRoot() { documents.append(document) }
     } catch {
-      throw JobError("the task is not valid YAML: \(YAMLErrorText.format(error))")
+      throw TaskFileError("the task is not valid YAML: \(YAMLErrorText.format(error))")
     }
     documents.removeAll { $0.null != nil }
     // A pipeline begins with a document that only has its name.
@@ -104,7 +104,7 @@ struct TaskFile {
       documents.removeFirst()
     }
     guard documents.count <= 1 else {
-      throw JobError(
+      throw TaskFileError(
         "the file is a pipeline of \(documents.count) tasks. Put each in a file of its own, and launch them in turn.")
     }
     return documents.first ?? ""
@@ -140,7 +140,9 @@ struct TaskFile {
   // MARK: YAML
 
   mutating func skip(_ key: String, needless: [String], known: [String]) throws {
-    guard needless.contains(key) else { throw JobError("a field", is: key, allowed: known.joined(separator: ", ")) }
+    guard needless.contains(key) else {
+      throw TaskFileError("a field", is: key, allowed: known.joined(separator: ", "))
+    }
     ignored.insert(key)
   }
 
@@ -172,8 +174,8 @@ struct TaskFile {
     return value
   }
 
-  func refusal(_ node: Node, _ name: String, allowed: String) -> JobError {
-    JobError(
+  func refusal(_ node: Node, _ name: String, allowed: String) -> TaskFileError {
+    TaskFileError(
       name + (node.mark.map { " in line \($0.line)" } ?? ""), is: node.scalar?.string ?? "a list or a section",
       allowed: allowed)
   }
