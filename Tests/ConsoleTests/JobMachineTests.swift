@@ -15,7 +15,9 @@ struct JobMachineTests {
   private func task(_ resources: String, _ options: String...) throws -> JobTask {
     var file = TaskFile(classes: FakeNode.network.gpuClasses)
     try file.read(Array("resources: {\(resources)}\nrun: date".utf8))
-    return try LaunchOptions.parse(options).task(from: file, environment: [:]).0
+    let launch = try LaunchOptions.parse(options)
+    if let template = try launch.loadTemplate(classes: file.classes) { file.prepare(with: template) }
+    return try launch.task(from: file, environment: [:]).0
   }
 
   /// An offer with 4 cores, 32 GB of RAM and this much disk for each GPU; nil for a provider without a profile.
@@ -90,7 +92,7 @@ struct JobMachineTests {
     let known = Array(offers.dropFirst())
     let reason = try request(for: task("disk_size: 2TB")).shortage(among: known, slotMs: 1000, currency: "USD", now: 0)
     #expect(reason.hasSuffix("1 GPU in one machine, at least 2000 GB disk, but the best on offer is 1000 GB disk"))
-    #expect(throws: JobError.self) { try task("", "--ram", "64") }
+    #expect(throws: JobError.self) { try task("", "--ram", "64x") }
   }
 
   @Test("a purchase that finds nothing names the first requirement that no offer meets")

@@ -52,7 +52,7 @@ struct MachineDemandTests {
   }
 
   @Test(
-    "a value without a meaning is refused", arguments: ["ram 64", "disk 0g", "cores 1.5", "bandwidth 1g", "cuda new"])
+    "a value without a meaning is refused", arguments: ["ram 64x", "disk 0g", "cores 1.5", "bandwidth 1g", "cuda new"])
   func badValue(words: String) {
     #expect(message("bid 1 h100-sxm-80g at 2 for 1h \(words)").contains("; allowed: "))
   }

@@ -62,21 +62,7 @@ struct LaunchOptions: ParsableArguments {
       valueName: "version"))
   var python: String?
   @Flag(help: "Launch a task even if it seems to need what no machine here has.") var unchecked = false
-  @Option(help: ArgumentHelp("The minimum driver version, such as 570.", valueName: "version"))
-  var driver: String?
-  @Option(help: ArgumentHelp("The CUDA version that the driver must support, such as 12.8.", valueName: "version"))
-  var cuda: String?
-  @Option(help: ArgumentHelp("The minimum number of CPU cores, for all GPUs together.", valueName: "count")) var cores:
-    String?
-  @Option(help: ArgumentHelp("The minimum RAM for all GPUs together, such as 64g.", valueName: "size"))
-  var ram: String?
-  @Option(help: ArgumentHelp("The minimum disk space for all GPUs together, such as 256g.", valueName: "size"))
-  var disk: String?
-  @Option(help: ArgumentHelp("The provider's minimum download speed, in Mbit/s.", valueName: "speed"))
-  var bandwidth: String?
-  @OptionGroup var speed: SpeedOptions
-  @Flag(name: [.customLong("measured"), .long], help: "Accept only measured figures, not declared ones.")
-  var probed = false
+  @OptionGroup var machine: MachineOptions
   @Option(
     help: ArgumentHelp("A path to download, relative to the working directory (default: outputs).", valueName: "path"))
   var outputs: [String] = []
@@ -193,10 +179,10 @@ struct LaunchOptions: ParsableArguments {
     one.ports = Set(samePorts).subtracting(mapped.map(\.remote)).sorted()
     one.mappedPorts = mapped.isEmpty ? nil : mapped
     try LeaseSetupDocument(image: one.image).check()
-    one.required = try demand()
-    if cores != nil { one.millicores = nil }
-    if ram != nil { one.memoryBytes = nil }
-    if disk != nil { one.diskBytes = 0 }
+    one.required = try machine.demand()
+    if machine.cores != nil { one.millicores = nil }
+    if machine.ram != nil { one.memoryBytes = nil }
+    if machine.disk != nil { one.diskBytes = 0 }
 
     guard request?.model == nil || classes == nil else {
       throw JobError("--gpus and --class both name a model; use one of them")
@@ -220,22 +206,6 @@ struct LaunchOptions: ParsableArguments {
       throw JobError("--serve", is: text, allowed: "a port, or LOCAL:REMOTE such as 8080:80")
     }
     return JobTask.PortForward(local: local, remote: remote)
-  }
-
-  /// What the options require of a machine.
-  private func demand() throws -> MachineDemand {
-    let values: KeyValuePairs<MachineDemand.Figure, String?> = [
-      .cores: cores, .memory: ram, .disk: disk, .bandwidth: bandwidth, .driver: driver, .cuda: cuda,
-    ]
-    var all = MachineDemand()
-    all.isMeasuredOnly = probed
-    for case (let figure, let text?) in values.map({ ($0, $1) }) + speed.values {
-      guard let one = MachineDemand(figure, atLeast: text) else {
-        throw JobError("--\(figure.word)", is: text, allowed: figure.allowed)
-      }
-      all = all.combined(with: one)
-    }
-    return all
   }
 
   /// The kinds of machines with a template's image, without the GPUs that it does not support.

@@ -42,21 +42,30 @@ enum MCPTool: String, CaseIterable {
         ("at_most", "number", "The job's budget; twice the expected cost by default."),
         ("image", "string", "A container image."), ("near", "string", "A region to prefer, such as EU."),
         ("template", "string", "Instead of an image: pytorch, cuda, vllm or jupyter. Skips machines with old drivers."),
-        ("cores", "integer", "The minimum number of CPU cores, for all GPUs together."),
-        ("ram", "string", "The minimum RAM for all GPUs together, such as 64g."),
-        ("disk", "string", "The minimum disk space for all GPUs together, such as 256g."),
-        ("bandwidth", "integer", "The provider's minimum download speed, in Mbit/s."),
-        ("compute", "number", "The minimum promised compute of each GPU, in Gop/s."),
-        ("driver", "string", "The minimum driver version, such as 570."),
-        ("cuda", "string", "The CUDA version that the driver must support, such as 12.8."),
-        ("probed", "boolean", "Whether these figures must be measured, not declared by the provider."),
+        ("probed", "boolean", "Whether the required figures must be measured, not declared by the provider."),
         ("interruptible", "boolean", "Also accept cheaper hours that the provider can take back after a notice."),
         ("outputs", "string", "The file or folder to download; outputs by default."),
-      ]
+      ] + MachineDemand.Figure.allCases.map(Self.parameter(requiring:))
     case .status: [job, ("wait_seconds", "integer", "How long to wait for the job to end, at most 50.")]
     case .results: [job, ("file", "string", "One of the listed names.")]
     case .logs, .stop: [job]
     }
+  }
+
+  private static func parameter(requiring figure: MachineDemand.Figure) -> Parameter {
+    let requirement = figure.requirement
+    let type =
+      switch requirement.kind {
+      case .count: "integer"
+      case .amount: "number"
+      case .size, .version: "string"
+      }
+    return (requirement.word.replacing("-", with: "_"), type, requirement.help)
+  }
+
+  /// The option of `launch` that a parameter stands for.
+  private static func option(for parameter: String) -> String {
+    "--" + (["gpu_class": "class", "duration": "for"][parameter] ?? parameter.replacing("_", with: "-"))
   }
 
   /// The tool as `tools/list` describes it.
@@ -108,9 +117,8 @@ enum MCPTool: String, CaseIterable {
       }
       let isProbed = try takeFlag("probed")
       let isInterruptible = try takeFlag("interruptible")
-      var options = try LaunchOptions.parse(
-        arguments.map { "--\(["gpu_class": "class", "duration": "for", "at_most": "at-most"][$0] ?? $0)=\($1)" })
-      options.probed = isProbed
+      var options = try LaunchOptions.parse(arguments.map { "\(Self.option(for: $0))=\($1)" })
+      options.machine.probed = isProbed
       options.interruptible = isInterruptible
       let plan = try await LaunchPlan(
         yaml: yaml.map { Array($0.utf8) }, command: command, options, client, for: .agent)

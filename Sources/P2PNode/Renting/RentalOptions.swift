@@ -37,9 +37,7 @@ struct RentalOptions: ParsableArguments {
     help: ArgumentHelp(
       "An environment variable. Without a value, it is copied from this shell.", valueName: "name[=value]"))
   var env: [String] = []
-  @Option(help: ArgumentHelp("The minimum RAM, such as 64g.", valueName: "size")) var ram: String?
-  @Option(help: ArgumentHelp("The minimum disk space, such as 256g.", valueName: "size")) var disk: String?
-  @OptionGroup var speed: SpeedOptions
+  @OptionGroup var requirements: MachineOptions
   @Option(help: ArgumentHelp("Prefer machines in or near it, such as EU or FR.", valueName: "region")) var near: String?
   @Option(help: ArgumentHelp("Rent only from this provider.", valueName: "id")) var provider: String?
   @Option(
@@ -98,16 +96,11 @@ struct RentalOptions: ParsableArguments {
     options.template = keepsImage ? former?.template : template
     options.image = keepsImage && options.template == nil ? former?.image : image
     options.env = env
-    options.ram = ram.map(Self.withUnit)
-    options.disk = disk.map(Self.withUnit)
-    options.speed = speed
+    options.machine = requirements
     options.near = near
     options.interruptible = interruptible
     var file = TaskFile(classes: classes)
     file.task.resources[0].hourlyMicros = try maxPrice.map { try LaunchOptions.amount($0, "--max-price") }
     return try options.task(from: file, environment: UsersComputer.environment(for: env))
   }
-
-  /// Marketplaces state sizes in gigabytes, so people type them without a unit.
-  private static func withUnit(_ size: String) -> String { Int(size) == nil ? size : size + "g" }
 }

@@ -55,8 +55,7 @@ struct ServeOptions: ParsableArguments {
   @Option(name: .customLong("class"), help: "Acceptable GPU classes or models, separated by commas (default: any).")
   var classes: String?
   @Option(help: "The container image (default: the provider's).") var image: String?
-  @Option(help: ArgumentHelp("The minimum disk space, such as 200g (default: what --model needs).", valueName: "size"))
-  var disk: String?
+  @OptionGroup var machine: MachineOptions
   @Option(help: ArgumentHelp("How long your server may take to start (default: 20m).", valueName: "span"))
   var startWithin: String?
   @Option(help: ArgumentHelp("How much time to buy at once (default: 30m).", valueName: "span")) var step: String?
@@ -109,7 +108,7 @@ struct ServeOptions: ParsableArguments {
     options.classes = classes
     options.image = image
     options.step = step
-    options.disk = disk
+    options.machine = machine
     options.env = env
     options.envFile = envFile
     options.unchecked = unchecked

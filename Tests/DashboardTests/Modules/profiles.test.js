@@ -32,12 +32,11 @@ test("a record shows broken leases as failures to deliver, and no lost races", (
 });
 
 test("the ticket requires figures, and says that the list of providers is fixed", () => {
-  const { request, errors } = toRequest({ ...draft, cores: "16", ramGB: "64", cuda: "12.8", measuredOnly: true }, network, 0);
+  const { request, errors } = toRequest({ ...draft, atLeast: { cores: "16", ram: "64g" }, measuredOnly: true }, network, 0);
   equal(errors, {});
-  equal(request.requirements, { minimum_cores: 16, minimum_memory_mib: 61_036, minimum_cuda: "12.8", probed_only: true });
+  equal(request.requirements, { at_least: { cores: "16", ram: "64g" }, probed_only: true });
   const { Machine: text } = Object.fromEntries(termsOf({ ...request, start_ms: 0, end_ms: 7_200_000 }, network, 0));
-  holds(text.startsWith("at least 16 cores, 64 GB RAM, CUDA 12.8") && text.includes("even if others appear later"), text);
-  equal(Object.keys(toRequest({ ...draft, diskGB: "1t", driver: "new" }, network, 0).errors), ["diskGB", "driver"]);
+  holds(text.startsWith("at least cores 16, ram 64g") && text.includes("even if others appear later"), text);
 });
 
 test("a quote shows each piece's machine and terms as text", () => {

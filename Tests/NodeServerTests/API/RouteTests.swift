@@ -61,7 +61,7 @@ struct RouteTests {
       "GET network", "GET book", "GET depth", "GET index", "GET candles", "POST quote", "GET tokens", "POST orders",
       "GET orders/:id", "GET leases", "GET leases/:id", "GET leases/:id/log", "PUT leases/:id/setup",
       "POST leases/:id/report", "POST leases/:id/end", "GET leases/:id/end", "GET profiles/:node", "POST ping",
-      "POST purchases/plan", "POST purchases", "GET speeds", "GET templates", "GET leases/:id/load",
+      "POST purchases/plan", "POST purchases", "GET speeds", "GET templates", "GET requirements", "GET leases/:id/load",
       "POST leases/:id/check", "GET leases/:id/ssh", "GET jobs", "POST jobs/:id/stop", "GET jobs/:id/log",
       "GET jobs/:id/results", "GET jobs/:id/result", "POST commands", "POST commands/:id", "DELETE commands/:id",
       "PUT commands/:id/upload", "GET rentals", "GET rentals/:id", "GET rentals/:id/login", "PUT rentals/:id/setup",

@@ -74,7 +74,7 @@ def main():
     network = node.ask("/v1/network")
     for path in ("status", "peers", "records", "profiles", "book", "proofs", "key", "wallet"):
         node.ask(f"/v1/{path}")
-    for path in ("suggested-prices", "payment-methods", "jobs", "services", "templates", "ssh-command", "workspaces"):
+    for path in ("suggested-prices", "payment-methods", "jobs", "services", "templates", "requirements", "ssh-command", "workspaces"):
         node.ask(f"/v1/{path}")
     for gpu_class in network["gpu_classes"]:
         name = urllib.parse.quote(gpu_class["id"])

@@ -120,6 +120,8 @@ public struct RequirementsDocument: Codable, Hashable, Sendable {
   public var minimumCuda: String?
   /// What each GPU must be promised to do.
   public var minimumSpeed: MachineSpeed?
+  /// In a request: such figures as people type them, by the names in `GET /v1/requirements`.
+  public var atLeast: [String: String]?
   /// Whether each demanded attribute and figure must be one that the provider's node read from the machine.
   public var probedOnly: Bool?
   /// The only acceptable providers: node ids, or in a request their first digits, at least 4.

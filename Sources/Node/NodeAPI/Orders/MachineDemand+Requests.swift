@@ -13,6 +13,20 @@ extension MachineDemand {
     driver = try Self.version(requirements.minimumDriver, "minimum_driver", of: .driver)
     cuda = try Self.version(requirements.minimumCuda, "minimum_cuda", of: .cuda)
     speed = requirements.minimumSpeed
+    for (word, text) in (requirements.atLeast ?? [:]).sorted(by: { $0.key < $1.key }) {
+      self = combined(with: try Self.typed(text, for: word))
+    }
+  }
+
+  private static func typed(_ text: String, for word: String) throws(OrderError) -> MachineDemand {
+    guard let figure = Figure.allCases.first(where: { $0.word == word }) else {
+      let words = Figure.allCases.map(\.word).joined(separator: ", ")
+      throw .field("a key of at_least", value: "\"\(word.excerpt)\"", allowed: words)
+    }
+    guard let demand = MachineDemand(figure, atLeast: text) else {
+      throw .field(word, value: "\"\(text.excerpt)\"", allowed: figure.allowed)
+    }
+    return demand
   }
 
   /// Requirements with this demand's figures added. A signed bid does not have them, so an answer repeats them this way.

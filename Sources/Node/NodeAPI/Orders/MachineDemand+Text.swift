@@ -1,61 +1,12 @@
 import Market
 
-extension MachineDocument.Figure {
-  /// The figure's word in a bid, and its option in `launch`.
-  public var word: String { self == .memory ? "ram" : rawValue }
-
-  /// The forms that a required value may have, for an error.
-  public var allowed: String {
-    switch self {
-    case .cores: "a whole number such as 16"
-    case .memory, .disk: MemoryText.allowed
-    case .bandwidth: "Mbit/s such as 500, or an amount such as 500mbit or 10gbit"
-    case .driver: DriverVersion.allowed
-    case .cuda: "a version such as 12.8"
-    case .compute: "Gop/s such as 20000"
-    case .usableVRAM: "GB such as 20"
-    case .vramSpeed, .diskSpeed: "GB/s such as 800 or 0.5"
-    }
-  }
-
-  /// The figure's name in a sentence.
-  public var noun: String {
-    switch self {
-    case .memory: "RAM"
-    case .cuda: "CUDA version"
-    default: speed?.noun ?? rawValue
-    }
-  }
-}
-
 /// Reading a demand as people type it, and explaining it.
 extension MachineDemand {
   /// The demand for one figure; nil unless the text has one of the figure's allowed forms.
   public init?(_ figure: Figure, atLeast text: String) {
     self.init()
-    switch figure {
-    case .cores: millicores = Self.count(text[...]).map { $0 * 1000 }
-    case .memory: memoryMib = MemoryText.parse(text)
-    case .disk: diskMib = MemoryText.parse(text)
-    case .bandwidth: downloadMbps = Self.megabits(text.lowercased())
-    case .driver: driver = DriverVersion(text)
-    case .cuda: cuda = DriverVersion(text)
-    case .compute, .usableVRAM, .vramSpeed, .diskSpeed:
-      let number = text.lowercased().hasSuffix("g") ? text.dropLast() : text[...]
-      guard let micros = Decimal.parse(number), micros / 1000 <= UInt32.max else { return nil }
-      speed = MachineSpeed { $0 == figure.speed ? micros / 1000 : 0 }
-    }
+    figure.requirement.read(text, &self)
     if isEmpty { return nil }
-  }
-
-  private static func count(_ text: Substring) -> Int64? {
-    guard text.isDigits, let count = UInt32(text), count > 0 else { return nil }
-    return Int64(count)
-  }
-
-  private static func megabits(_ text: String) -> Int64? {
-    if text.hasSuffix("gbit") { return count(text.dropLast(4)).map { $0 * 1000 } }
-    return count(text.hasSuffix("mbit") ? text.dropLast(4) : text[...])
   }
 
   /// Each required figure in words, such as `at least 64 GB RAM`.

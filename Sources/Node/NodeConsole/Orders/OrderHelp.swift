@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// Help text that several commands about orders share.
 enum OrderHelp {
@@ -24,6 +25,11 @@ enum OrderHelp {
     return line("\(clause.word)\(bound) \(value)", demanded)
   }
 
+  private static func line(requiring figure: MachineDemand.Figure) -> String {
+    let requirement = figure.requirement
+    return line("\(requirement.word) at least \(requirement.kind == .size ? "SIZE" : "N")", requirement.summary)
+  }
+
   private static func line(_ words: String, _ text: String) -> String {
     "  " + words + String(repeating: " ", count: max(1, textColumn - 2 - words.count)) + text
   }
@@ -33,16 +39,9 @@ enum OrderHelp {
 
   static let demands = """
     \(Attribute.inLineOrder.compactMap(line(demanding:)).joined(separator: "\n"))
-      cores at least NUMBER  CPU cores of the lease, or of its smallest piece
-      ram at least SIZE      RAM, counted the same way
-      disk at least SIZE     disk space, counted the same way
-      bandwidth at least N   download speed in Mbit/s, or a value such as 10gbit
-      compute at least N     promised Gop/s of each GPU; likewise usable-vram in
-                             GB, and vram-speed and disk-speed in GB/s
-      driver VERSION         this driver version or later
-      cuda at least VERSION  a driver that supports this CUDA version
-                             The last six limit the bid to the \(OrderRules.maximumProviders) cheapest
-                             providers that qualify now. To refresh that list,
+    \(MachineDemand.Figure.allCases.map(line(requiring:)).joined(separator: "\n"))
+                             These limit the bid to the \(OrderRules.maximumProviders) cheapest providers
+                             whose smallest piece qualifies now. To refresh that,
                              amend the bid without providers and repeat them.
       measured               accept only measured values, not declared ones
       interruptible          buy only hours that the provider can take back

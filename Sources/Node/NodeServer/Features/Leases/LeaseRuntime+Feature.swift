@@ -29,6 +29,7 @@ nonisolated extension LeaseRuntime: NodeFeature {
       let lease = try await RentalFeature(leases: self).lease(toEnterBy: request).hex
       return try await request.webSocket { try await self.openShell(in: lease, for: request.context.channel) }
     }
+    routes.add(API.requirements) { _ in MachineDemand.Figure.allCases.map(RequirementDocument.init) }
     routes.add(API.templates) { [node] _ in
       TemplatesDocument(classes: await node.document { $0.network().gpuClasses }, software: try .loadForRequest())
     }

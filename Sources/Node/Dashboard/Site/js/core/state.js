@@ -8,6 +8,7 @@ import { Book } from "../lib/book.js";
  * | `phase` | `phase` | "connecting", "live", "lost" or "ended" |
  * | `view`, `gpuClass` | `view`, `class` | what is shown |
  * | `network`, `status`, `history` | `network`, `status` | the market, the node, and its recent reports |
+ * | `requirements` | `network` | the figures that a bid can require |
  * | `summaries`, `index` | `summaries`, `index` | each class at a glance, and its spot index |
  * | `book` | `book` | the open orders of the selected class |
  * | `offers` | `offers` | the open offers of all classes; up to date only while the machines are shown |
@@ -41,6 +42,7 @@ export const state = {
   index: new Map(),
   book: new Book(null),
   offers: new Map(),
+  requirements: [],
   templates: [],
   sshCommand: "",
   jobs: [],

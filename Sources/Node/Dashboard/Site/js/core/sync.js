@@ -45,8 +45,8 @@ const announce = (rentals) => rentalEvents.dispatchEvent(new CustomEvent("change
 
 const fetches = {
   network: async () => {
-    const [network, summaries] = await Promise.all([get("network"), get("book")]);
-    state.network = network;
+    const [network, summaries, requirements] = await Promise.all([get("network"), get("book"), get("requirements")]);
+    Object.assign(state, { network, requirements });
     // The address may name a class that does not exist, or none.
     if (isClass(state.gpuClass)) return;
     state.gpuClass = busiestClass(summaries) ?? network.gpu_classes[0]?.id ?? null;

@@ -1,7 +1,6 @@
 // The terms of an order in words: each one that it has, and what it does.
 
 import { decimalsOf, formatMicros } from "./money.js";
-import { sizeText } from "./profiles.js";
 import { plural } from "./text.js";
 import { duration, moment, span } from "./time.js";
 
@@ -105,14 +104,7 @@ function demands(demanded) {
 
 /** What a bid requires of a provider's profile; "" for nothing. */
 function figures(demanded) {
-  const required = [
-    demanded.minimum_cores && plural(demanded.minimum_cores, "core"),
-    demanded.minimum_memory_mib && `${sizeText(demanded.minimum_memory_mib)} RAM`,
-    demanded.minimum_disk_mib && `${sizeText(demanded.minimum_disk_mib)} disk`,
-    demanded.minimum_download_mbps && `${demanded.minimum_download_mbps} Mbit/s down`,
-    demanded.minimum_driver && `driver ${demanded.minimum_driver}`,
-    demanded.minimum_cuda && `CUDA ${demanded.minimum_cuda}`,
-  ].filter(Boolean);
+  const required = Object.entries(demanded.at_least ?? {}).map(([name, value]) => `${name} ${value}`);
   if (required.length === 0) return "";
   return `at least ${required.join(", ")} in each lease. Only providers that qualify now can fill the bid, `
     + "even if others appear later";

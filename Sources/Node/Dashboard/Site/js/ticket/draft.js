@@ -1,7 +1,6 @@
 // Turns what a person typed into a request. The node checks all rules again.
 
 import { decimalsOf, formatMicros, micros, parseMicros } from "../lib/money.js";
-import { mebibytesOf } from "../lib/profiles.js";
 import { inSlots } from "../lib/slots.js";
 import { duration } from "../lib/time.js";
 
@@ -9,7 +8,7 @@ import { duration } from "../lib/time.js";
 export const blank = {
   side: "bid", gpuClass: "", accepts: [], gpus: "", price: "", length: "", unit: 3_600_000, start: null, end: null,
   split: false, minimumGpus: "", minimumLength: "", region: "", interconnect: "", vramGiB: "", watts: "", carbon: "",
-  cores: "", ramGB: "", diskGB: "", bandwidth: "", driver: "", cuda: "", measuredOnly: false,
+  atLeast: {}, measuredOnly: false,
   trades: "", failures: "", timeInForce: "", expiry: null, postOnly: false, allOrNone: false,
 };
 
@@ -89,7 +88,8 @@ function addDemands(draft, request, number, errors) {
   if (draft.interconnect) demands.interconnect = draft.interconnect;
   number("vramGiB", "minimum_vram_mib", demands);
   if (demands.minimum_vram_mib) demands.minimum_vram_mib *= 1024;
-  addFigures(draft, demands, number, errors);
+  if (Object.keys(draft.atLeast).length > 0) demands.at_least = draft.atLeast;
+  if (draft.measuredOnly) demands.probed_only = true;
   number("watts", "maximum_watts_per_gpu", demands);
   number("carbon", "maximum_gco2_per_kwh", demands);
   number("trades", "minimum_settled_trades", demands);
@@ -99,22 +99,6 @@ function addDemands(draft, request, number, errors) {
     else errors.failures = "Enter a whole number from 0 to 100.";
   }
   if (Object.keys(demands).length > 0) request.requirements = demands;
-}
-
-/** Adds what a bid requires of a provider's profile. */
-function addFigures(draft, demands, number, errors) {
-  number("cores", "minimum_cores", demands);
-  number("bandwidth", "minimum_download_mbps", demands);
-  for (const [field, name] of [["ramGB", "minimum_memory_mib"], ["diskGB", "minimum_disk_mib"]]) {
-    number(field, name, demands);
-    if (demands[name]) demands[name] = mebibytesOf(demands[name]);
-  }
-  for (const [field, example] of [["driver", "570"], ["cuda", "12.8"]]) {
-    const version = draft[field].trim();
-    if (/^\d{1,9}(\.\d{1,9})*$/.test(version)) demands[`minimum_${field}`] = version;
-    else if (version !== "") errors[field] = `Enter a version, such as ${example}.`;
-  }
-  if (draft.measuredOnly) demands.probed_only = true;
 }
 
 function addAttributes(draft, request, number, errors) {

@@ -13,6 +13,7 @@ import { blank, toRequest } from "./draft.js";
 import { segments, setTime, timeOf } from "./fields.js";
 import { confirmPlace, worthOf } from "./place.js";
 import { fetchQuote, machineSentence, quoteSentence, waitingSentence } from "./quote.js";
+import { requirementFields } from "./requirements.js";
 
 /** The pause in typing after which the node is asked for the cost. */
 const REST_MS = 250;
@@ -21,6 +22,7 @@ const REST_MS = 250;
 class Ticket {
   constructor() {
     Object.assign(this, makeControls());
+    this.requirements = requirementFields();
     this.side = "bid";
     /** The number of the last request; answers to older ones are ignored. */
     this.question = 0;
@@ -45,6 +47,7 @@ class Ticket {
       // What one class costs says nothing about another.
       if (this.gpuClass !== null && this.gpuClass !== state.gpuClass) this.inputs.price.value = "";
       this.gpuClass = state.gpuClass;
+      this.requirements.show(state.requirements);
       setText(this.title, `Trade ${state.gpuClass ?? ""}`);
       this.label("start", `From (${zone(now())})`);
       this.label("end", `Finish by (${zone(now())})`);
@@ -61,7 +64,8 @@ class Ticket {
       h("div", { class: "form-grid" }, basics),
       h("div", { class: "checks" }, checks.split, checks.allOrNone),
       h("details", { class: "more" }, h("summary", { text: "More options" }),
-        h("div", { class: "form-grid" }, more), h("div", { class: "checks" }, checks.measuredOnly, checks.postOnly)),
+        h("div", { class: "form-grid" }, more), this.requirements.element,
+        h("div", { class: "checks" }, checks.measuredOnly, checks.postOnly)),
       h("div", { class: "ticket-outlook" }, this.outlook, this.waiting), this.submit);
   }
 
@@ -72,7 +76,7 @@ class Ticket {
   /** The fields as a request: `{request, errors}`. */
   read() {
     const { inputs, checks } = this;
-    const draft = { ...blank, side: this.side, gpuClass: state.gpuClass ?? "" };
+    const draft = { ...blank, side: this.side, gpuClass: state.gpuClass ?? "", atLeast: this.requirements.read() };
     for (const [name, input] of Object.entries(inputs)) draft[name] = input.value;
     draft.unit = Number(inputs.unit.value);
     for (const name of ["start", "end", "expiry"]) draft[name] = timeOf(inputs[name]);
@@ -137,7 +141,7 @@ class Ticket {
     this.label("price", `${isBid ? "Limit" : "Price"}, ${currency()}/GPU-h`);
     this.label("watts", isBid ? "Maximum watts per GPU" : "Watts per GPU");
     this.label("carbon", isBid ? "Maximum grams of CO2 per kWh" : "Grams of CO2 per kWh");
-    const figures = [rows.cores, rows.ramGB, rows.diskGB, rows.bandwidth, rows.driver, rows.cuda, checks.measuredOnly];
+    const figures = [this.requirements.element, checks.measuredOnly];
     for (const row of [rows.end, rows.accepts, rows.vramGiB, ...figures, rows.trades, rows.failures, checks.split]) {
       setAttribute(row, "hidden", !isBid);
     }
