@@ -4,9 +4,9 @@ import WorkerProtocol
 /// The files that a lease's container reads at its start. They run inside of it, with the image's own shell.
 enum ContainerFiles {
   /// Where the container sees the worker's programs.
-  static let tools = "/run/p2pnode/tools"
+  static let tools = StartCommand.tools
   /// Where it sees the lease's own files.
-  static let folder = "/run/p2pnode/lease"
+  static let folder = StartCommand.folder
   /// The name of the constraints file for pip and uv in that folder.
   static let constraints = "constraints.txt"
   /// The name of the script from ``DriverSetup`` in that folder.
@@ -85,8 +85,7 @@ enum ContainerFiles {
       (
         . \(folder)/environment
         . \(folder)/directory
-        "$SHELL" -c '. \(folder)/profile; . \(folder)/command'
-        echo "[the start command has ended with status $?]"
+        \(StartCommand.run)
       ) < /dev/null &
     fi
     \(useServerHome)
@@ -225,6 +224,14 @@ enum ContainerFiles {
       "notice": notice.map { $0 + "\n" },
       "command": setup.command.map { $0 + "\n" },
       "keys": keys(of: setup),
+    ]
+  }
+
+  /// The files that pass on what the image itself would run.
+  static func files(describing program: ImageProgram) throws -> [String: String?] {
+    [
+      ImageProgram.descriptionFile: String(decoding: try WorkerJSON.line(program), as: UTF8.self),
+      ImageProgram.scriptFile: program.words.isEmpty ? nil : "exec \(program.commandLine)\n",
     ]
   }
 

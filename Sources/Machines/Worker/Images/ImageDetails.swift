@@ -1,17 +1,28 @@
 import Files
 import Foundation
+import WorkerProtocol
 
 /// What an engine says about an image. A renter can choose all of it.
 struct ImageDetails: Decodable, Equatable {
+  /// The format has none.
+  struct PortOptions: Decodable, Equatable {}
+
   struct Configuration: Decodable, Equatable {
     var variables: [String]?
     var workingDirectory: String?
     var user: String?
+    var entrypoint: [String]?
+    var arguments: [String]?
+    /// By names such as `7860/tcp`.
+    var exposedPorts: [String: PortOptions]?
 
     private enum CodingKeys: String, CodingKey {
       case variables = "Env"
       case workingDirectory = "WorkingDir"
       case user = "User"
+      case entrypoint = "Entrypoint"
+      case arguments = "Cmd"
+      case exposedPorts = "ExposedPorts"
     }
   }
 
@@ -34,6 +45,13 @@ struct ImageDetails: Decodable, Equatable {
       variables[String(line[..<equals])] = String(line[equals...].dropFirst())
     }
     return variables
+  }
+
+  var program: ImageProgram {
+    let names = (configuration?.exposedPorts ?? [:]).keys
+    let ports = names.compactMap { Int($0.replacing("/tcp", with: "")) }
+    let words = (configuration?.entrypoint ?? []) + (configuration?.arguments ?? [])
+    return ImageProgram(words: words, exposedPorts: ports.sorted())
   }
 
   /// Where its programs start; nil if it does not say. Builders write `/` for an image without `WORKDIR`.

@@ -168,7 +168,8 @@ extension LeaseRunner {
     let scripts = ContainerFiles.scripts(
       for: setup, environment: environment, directory: ContainerFiles.directory(image.workingDirectory),
       memoryBytes: share.memoryBytes, notice: container.notice, logsConnections: logsConnections)
-    for (name, text) in scripts {
+    let programFiles = try ContainerFiles.files(describing: image.program)
+    for (name, text) in scripts.merging(programFiles, uniquingKeysWith: { script, _ in script }) {
       try folder.put(text, as: name, mode: ContainerFiles.executables.contains(name) ? 0o755 : 0o600)
     }
     try folder.put(constraints, as: ContainerFiles.constraints, mode: 0o644)
