@@ -44,6 +44,6 @@ struct OllamaStore: Sendable {
 
   /// Whether a path is in the store, and means nothing else to rsync or a shell.
   private static func isPlain(_ text: String) -> Bool {
-    text.hasPrefix(path + "/") && !text.contains("..") && text.wholeMatch(of: /[A-Za-z0-9._\/-]{1,300}/) != nil
+    text.hasPrefix(path + "/") && !text.contains("..") && text.wholeMatch(of: /[A-Za-z0-9._:\/-]{1,300}/) != nil
   }
 }

@@ -35,6 +35,7 @@ package struct WorkspaceSurvey: Sendable {
     (.trash, [".local/share/Trash", ".Trash-*"]),
   ]
   private static let uvCache: String = ".cache/uv"
+  private static let mostDownloads: Int = 500
   private static let mostKilobytes: Int64 = 1 << 40
 
   /// The names of the ``RestoreMarker``s that it has.
@@ -44,6 +45,7 @@ package struct WorkspaceSurvey: Sendable {
   /// Whether it shows the renter's files apart from the image's.
   package private(set) var hasOwnFilesView: Bool = false
   private var bytesByPattern: [String: Int64] = [:]
+  private var bytesByDownload: [String: Int64] = [:]
   private var mayLinkIntoUVCache: Bool = false
   private var ollama: OllamaStore = OllamaStore()
 
@@ -61,12 +63,21 @@ package struct WorkspaceSurvey: Sendable {
       case ("linked", 1): mayLinkIntoUVCache = true
       case ("marker", 2): markers.insert(words[1])
       case ("size", 3): bytesByPattern[words[2]] = min(bytesByPattern[words[2], default: 0] + (bytes ?? 0), 1 << 50)
+      case ("download", 3...): addDownload(line)
       case ("blob", 3): ollama.addBlob(at: words[2], bytes: bytes ?? 0)
       case ("pulled", 2...), ("made", 2...):
         ollama.addManifest(at: words[1], digests: words.dropFirst(2), isPulled: words[0] == "pulled")
       default: break
       }
     }
+  }
+
+  private mutating func addDownload(_ line: Substring) {
+    let fields = line.split(separator: " ", maxSplits: 2).map(String.init)
+    guard fields.count == 3, let bytes = Int64(fields[1]), DeclaredDownloads.isAllowed(path: fields[2]),
+      bytesByDownload.count < Self.mostDownloads
+    else { return }
+    bytesByDownload[fields[2]] = min(max(bytes, 0), Self.mostKilobytes * 1024)
   }
 
   /// A command for the machine's shell. Where an image lacks one of its programs, more is saved.
@@ -77,6 +88,7 @@ package struct WorkspaceSurvey: Sendable {
       cd /workspace || exit
       [ ! -e \(KeptDisk.marker) ] || echo kept
       for file in \(RestoreMarker.pattern) /\(RestoreMarker.pattern); do [ ! -e "$file" ] || echo "marker ${file#/}"; done
+      \(DeclaredDownloads.listing)
       if [ -d \(KeptDisk.ownFilesPath) ]; then echo own; cd \(KeptDisk.ownFilesPath); fi
       for pattern in \(quoted); do
         for path in $pattern; do
@@ -96,7 +108,8 @@ package struct WorkspaceSurvey: Sendable {
   /// - Parameter saved: the kinds that the owner wants to have saved.
   package func exclusions(saving saved: [LeftOutDocument.Kind]) -> [String] {
     let patterns = leftOutPatterns(saving: saved).flatMap(\.patterns)
-    return (patterns + (saved.contains(.downloads) ? [] : ollama.pulledPaths)).map { "/" + $0 }
+    let downloads = saved.contains(.downloads) ? [] : ollama.pulledPaths + bytesByDownload.keys.sorted()
+    return (patterns + downloads).map { "/" + $0 }
   }
 
   /// What the machine has of that.
@@ -104,6 +117,9 @@ package struct WorkspaceSurvey: Sendable {
     leftOutPatterns(saving: saved).compactMap { kind, patterns in
       var sizes = patterns.compactMap { pattern in bytesByPattern[pattern].map { (path: pattern, bytes: $0) } }
       if kind == .downloads, !ollama.pulledPaths.isEmpty { sizes.append((OllamaStore.path, ollama.pulledBytes)) }
+      if kind == .downloads {
+        sizes += bytesByDownload.sorted { $0.key < $1.key }.map { (path: $0.key, bytes: $0.value) }
+      }
       return sizes.isEmpty
         ? nil : LeftOutDocument(kind, bytes: sizes.map(\.bytes).reduce(0, +), paths: sizes.map(\.path))
     }

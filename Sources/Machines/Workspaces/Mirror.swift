@@ -156,7 +156,8 @@ package struct Mirror: Sendable {
   /// The paths below a folder that match some of rsync's patterns.
   private func matches(of patterns: [String], in folder: String) async throws -> [UInt8] {
     guard !patterns.isEmpty else { return [] }
-    let script = #"cd "$0" && for pattern; do for path in .$pattern; do [ ! -e "$path" ] || echo "$path"; done; done"#
+    let script =
+      #"cd "$0" && IFS= && for pattern; do for path in .$pattern; do [ ! -e "$path" ] || echo "$path"; done; done"#
     return try await BackgroundProgram.run(["sh", "-c", script, folder] + patterns)
   }
 

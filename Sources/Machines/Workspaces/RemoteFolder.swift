@@ -21,7 +21,7 @@ package struct RemoteFolder: Sendable {
   package var snapshotsDatabases = false
   /// rsync's patterns for what is neither saved nor restored.
   package var excluded: [String] = []
-  /// Patterns for what is not saved, but is restored if the mirror has it. They begin with a slash, and are safe in a shell.
+  /// Patterns for what is not saved, but is restored if the mirror has it. They begin with a slash, and a shell expands them as rsync does.
   package var unsaved: [String] = []
   /// Where a save reads the files, if that is not ``path``.
   package var savedPath: String?
