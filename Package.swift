@@ -138,7 +138,10 @@ let machines = group(
     .target(name: "Serving", dependencies: ["Jobs", "Market", "NodeAPI", "Purchasing", "Running"]),
     .target(
       name: "TaskFiles",
-      dependencies: ["Jobs", "Market", "NodeAPI", "Serving", "WorkerProtocol", "YAMLErrors", "Yams"]),
+      dependencies: ["Jobs", "Market", "NodeAPI", "Serving", "WorkerProtocol", "YAMLErrors", "Yams"],
+      resources: ["comfyui", "cuda", "jupyter", "llamafactory", "ollama", "pytorch", "vllm"].map {
+        .embedInCode("Templates/\($0).yaml")
+      }),
     .target(name: "Keeping", dependencies: ["NodeAPI", "Running", "WorkerProtocol"]),
     .target(name: "ServiceProxy", dependencies: ["NIOCore", "NIOHTTP1", "NIOPosix", "Serving"]),
     .target(name: "Workspaces", dependencies: ["Files", "Programs"]),
@@ -184,7 +187,8 @@ let node = group(
         "NIOCore", "NIOHTTP1", "NIOHTTPTypes", "NIOPosix", "NIOWebSocket", "NodeAPI", "NodeCore", "NodeCrypto",
         "NodeFiles", "NodeMetrics",
         "OrderBook", "PriceFiles", "Profiles", "Programs", "Purchasing", "Records", "Relaying", "ServiceLifecycle",
-        "Settlement", "Standing", "Store", "Supplying", "Transport", "UnixSignals", "WalletConnect", "WorkerProtocol",
+        "Settlement", "Standing", "Store", "Supplying", "TaskFiles", "Transport", "UnixSignals", "WalletConnect",
+        "WorkerProtocol",
         "YAMLErrors", "Yams",
       ]),
   ])
@@ -284,7 +288,8 @@ let tests: [Target] = [
     dependencies: [
       "Accounts", "Gossip", "Invoicing", "Leases", "Lightning", "Market", "NIOCore", "NodeAPI", "NodeConsole",
       "NodeCore",
-      "NodeCrypto", "Profiles", "Records", "Relaying", "Settlement", "Transport", "WalletConnect", "Wire",
+      "NodeCrypto", "Profiles", "Records", "Relaying", "Settlement", "TaskFiles", "Transport", "WalletConnect", "Wire",
+      "WorkerProtocol",
     ],
     path: "Tests/FuzzTargets"),
   .testTarget(
@@ -350,7 +355,8 @@ let tests: [Target] = [
   .testTarget(
     name: "ConsoleTests",
     dependencies: [
-      "Jobs", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto",
+      "Jobs", "Keeping", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "NodeClient", "NodeConsole",
+      "NodeCrypto",
       "NodeFiles", "P2PNode", "Programs", "Purchasing", "TaskFiles", "WorkerProtocol", "Workspaces",
     ]),
   .testTarget(

@@ -46,7 +46,8 @@ struct LeaseCommandTests {
     }
     let setups = node.state.withLock { $0.setups }
     #expect(setups.map { $0.image?.split(separator: "/")[1] } == ["jupyter", "pytorch", "vllm"])
-    #expect(setups.map { $0.command?.prefix(11) } == ["jupyter lab", nil, "serve"])
+    #expect(setups.map { $0.command?.prefix(25) } == ["cd /workspace\njupyter lab", nil, "serve"])
+    #expect(setups.map(\.tool?.ports) == [[8888], nil, [8000]])
   }
 
   @Test("a check that finds a problem fails, and the load is shown for each GPU")

@@ -40,7 +40,7 @@ struct LeaseGrammarTests {
       ("lease 52", "the lease's name is \"52\"; allowed: 64 hexadecimal digits, or at least the first 4"),
       (
         "lease 52c1 images x",
-        "\"images\" is not understood; did you mean image? allowed here: template, image, command, env, key, "
+        "\"images\" is not understood; did you mean image? allowed here: template, image, command, port, env, key, "
           + "unattended, without"
       ),
       ("lease 52c1 image", "expected an image's name after \"image\""),
@@ -58,16 +58,16 @@ struct LeaseGrammarTests {
   func applied() throws {
     var before = LeaseSetupDocument(image: "a", command: "b", environment: ["A": "1", "B": "1"], keys: [publicKey])
     var draft = SetupDraft()
-    #expect(draft.applied(to: before, software: SoftwareTable()) == before)
+    #expect(draft.applied(to: before) == before)
     draft.removed = ["command", "A"]
     draft.environment = ["C": "3"]
     draft.keys = [try #require(SSHPublicKey(publicKey + " again"))]
     before.command = nil
     before.environment = ["B": "1", "C": "3"]
-    #expect(draft.applied(to: before, software: SoftwareTable()) == before)
+    #expect(draft.applied(to: before) == before)
     draft = SetupDraft()
     draft.removed = ["env", "image"]
-    #expect(draft.applied(to: before, software: SoftwareTable()) == LeaseSetupDocument(keys: [publicKey]))
+    #expect(draft.applied(to: before) == LeaseSetupDocument(keys: [publicKey]))
   }
 
   @Test("Tab completes leases and the parts of a setup")
@@ -78,7 +78,8 @@ struct LeaseGrammarTests {
     #expect(completion.candidates(before: "end 5").words == ["52c1"])
     #expect(
       completion.candidates(before: "lease 52c1 ").words == [
-        "template", "image", "command", "env", "key", "unattended", "without", "log", "load", "check", "sign", "report",
+        "template", "image", "command", "port", "env", "key", "unattended", "without", "log", "restart", "load",
+        "check", "sign", "report",
       ])
     #expect(completion.candidates(before: "lease 52c1 image ").words == [])
     #expect(completion.candidates(before: "lease 52c1 image x c").words == ["command"])

@@ -170,9 +170,10 @@ struct MachineDemandTests {
       .init(id: "", vendor: vendor, model: model, interface: "", vramMib: 1, boardPowerWatts: 1)
     }
     let software = SoftwareTable()
-    let images = LeaseTemplate.allCases.map { $0.image(in: software) }
+    let images = StockImage.allCases.map { software[$0] }
     #expect(images.allSatisfy { !$0.name.contains("latest") && !$0.supports(gpu("AMD", "MI300X")) })
-    #expect(images.filter { !$0.supports(gpu("NVIDIA", "V100")) } == [software.vllm])
+    #expect(images.filter { !$0.supports(gpu("NVIDIA", "V100")) } == [software.vllm, software.comfyui])
+    #expect(images.filter { !$0.supports(gpu("NVIDIA", "RTX 5090")) } == [software.llamafactory])
     #expect(software.cuda.warning(aboutDriver: "570.26") == nil)
     #expect(software.cuda.warning(aboutDriver: "565.77")?.contains("this machine has 565.77") == true)
   }

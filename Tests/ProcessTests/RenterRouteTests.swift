@@ -74,7 +74,7 @@ extension NodeProcessTests {
         try await node.start()
         let document: TemplatesDocument = try NodeJSON.decode(
           from: RawRequest.get("/v1/templates", from: node).body.utf8)
-        let jupyter = try #require(document.templates.first { $0.name == .jupyter })
+        let jupyter = try #require(document.templates.first { $0.name == "jupyter" })
         #expect(jupyter.image == SoftwareTable().jupyter.name && jupyter.port == 8888 && jupyter.minimumDriver == "570")
         #expect(Set(jupyter.gpuClasses).isSuperset(of: ["h100-sxm-80g", "a100-sxm-80g"]))
         let listed = market.genesis.gpuClasses.filter { jupyter.gpuClasses.contains($0.id) }

@@ -22,12 +22,6 @@ struct ModelTests {
     #expect(ModelSize(ofModel: "a/Qwen2.5-7B")?.machines(like: kind, mayAddGPUs: true, among: classes) == machines)
   }
 
-  @Test("vLLM fits the context to the GPU, unless the renter states its length")
-  func context() {
-    #expect(LeaseTemplate.vllm.command()?.contains("--max-model-len auto") == true)
-    #expect(LeaseTemplate.vllm.command(adding: "--max_model_len=8192")?.contains("auto") == false)
-  }
-
   @Test("only a disk that is fuller than ever counts as progress")
   func progress() {
     var progress: DownloadProgress?

@@ -1,6 +1,7 @@
 import Market
 import NodeAPI
 import Purchasing
+import WorkerProtocol
 
 /// What a renter wants to have done.
 package struct JobTask: Codable, Hashable, Sendable {
@@ -11,7 +12,7 @@ package struct JobTask: Codable, Hashable, Sendable {
     /// Nil for the provider's own.
     package var image: String?
     /// The template that the image is from. Offers that state a driver too old for it are left out.
-    package var template: LeaseTemplate?
+    package var template: StockImage?
     /// What the options of `launch` require. A machine must be known to have it.
     package var required: MachineDemand?
     /// Where jobs of earlier versions have stored their required driver.

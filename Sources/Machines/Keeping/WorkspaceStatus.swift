@@ -8,10 +8,12 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
   package struct Program: Codable, Equatable, Sendable {
     package let image: String?
     package let command: String?
+    package let environment: [String: String]?
 
     init(_ setup: LeaseSetupDocument) {
       image = setup.image
       command = setup.command.map(RestoreMarker.ungated)
+      environment = setup.rememberedEnvironment
     }
   }
 

@@ -65,14 +65,14 @@ extension PurchaseRequest {
     return setup
   }
 
-  /// The request for another rental like this one, at any provider. The variables are left out, since they may be secret.
+  /// The request for another rental like this one, at any provider.
   package var forResuming: PurchaseRequest {
     var request = self
     request.provider = nil
     request.near = near ?? region
     request.region = nil
     request.priceMicros = nil
-    request.environment = nil
+    request.environment = LeaseSetupDocument(environment: environment).rememberedEnvironment
     request.partialMarket = nil
     request.startsNow = nil
     request.atMostMicros = nil

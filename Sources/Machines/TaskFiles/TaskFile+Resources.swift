@@ -2,6 +2,7 @@ import Foundation
 import Jobs
 import Market
 import NodeAPI
+import WorkerProtocol
 import Yams
 
 /// The section `resources` of a task.
@@ -33,7 +34,9 @@ extension TaskFile {
       case "memory": one.memoryBytes = try value(field, key, allowed: "gigabytes, such as 64 or 64+", Self.memoryBytes)
       case "disk_size", "ephemeral_storage":
         one.diskBytes = try value(field, key, allowed: "gigabytes, such as 256 or 1TB", Self.bytes)
-      case "image_id": one.image = try image(field)
+      case "image_id":
+        one.template = try stockImage(field)
+        one.image = one.template == nil ? try image(field) : nil
       case "ports":
         one.ports = try list(field).flatMap {
           try value($0, key, allowed: "a port, or up to 100 such as 8000-8010", Self.ports)
@@ -54,6 +57,13 @@ extension TaskFile {
       all += try resources(choice, over: one, accelerators: accelerators)
     }
     return all
+  }
+
+  private func stockImage(_ node: Node) throws -> StockImage? {
+    let prefix = "p2pnode:"
+    guard node.scalar?.string.hasPrefix(prefix) == true else { return nil }
+    let allowed = StockImage.allCases.map { prefix + $0.rawValue }.joined(separator: ", ")
+    return try value(node, "image_id", allowed: allowed) { StockImage(rawValue: String($0.dropFirst(prefix.count))) }
   }
 
   /// A container image; nil for the image of a virtual machine. A mapping has one for each region, or for `docker`.

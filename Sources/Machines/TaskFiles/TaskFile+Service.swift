@@ -7,6 +7,8 @@ package struct ServiceSection {
   package var probe = ReadinessProbe()
   package var scaling: ScalingPolicy?
   package var port: Int?
+  /// Whether its server answers only requests that name its own machine.
+  package var posesAsLocalhost: Bool = false
 
   package init() {}
 }
@@ -27,7 +29,7 @@ extension TaskFile {
         "service.tls is not supported. Remove it, and put a reverse proxy with TLS in front of the service")
     }
     let fields = try section(
-      serviceNode, "service", known: ["readiness_probe", "replicas", "replica_policy", "ports"],
+      serviceNode, "service", known: ["readiness_probe", "replicas", "replica_policy", "ports", "as_localhost"],
       needless: ["load_balancing_policy", "load_balancer"])
     if let node = fields["readiness_probe"] { service.probe = try readProbe(node) }
     if let node = fields["replica_policy"] { service.scaling = try readPolicy(node) }
@@ -40,6 +42,10 @@ extension TaskFile {
     }
     service.port = try fields["ports"].map { node in
       try value(node, "service.ports", allowed: "one port") { UInt16($0).map(Int.init) }
+    }
+    if let node = fields["as_localhost"] {
+      guard let isSet = node.bool else { throw refusal(node, "as_localhost", allowed: "true or false") }
+      service.posesAsLocalhost = isSet
     }
     return service
   }

@@ -15,7 +15,7 @@ package struct TaskFile {
   package static let maximumBytes = 256 << 10
   private static let fields = [
     "name", "resources", "workdir", "file_mounts", "volumes", "envs", "secrets", "setup", "run", "num_nodes", "outputs",
-    "near", "service",
+    "near", "service", "downloads", "tool",
   ]
   /// What only SkyPilot's own servers act on.
   private static let needless = [
@@ -32,6 +32,11 @@ package struct TaskFile {
   package var repository: Repository?
   /// The `service` section, which only `serve` reads.
   var serviceNode: Node?
+  /// The `tool` section, which only a template has use for.
+  var toolNode: Node?
+  var downloads: [Download] = []
+  /// The variables that are declared as `secrets`.
+  var secretNames: Set<String> = []
   package var storages: [Storage] = []
   /// The sources that wait for the values of their variables.
   var variableSources: [Source] = []
@@ -73,6 +78,10 @@ package struct TaskFile {
       case "service":
         serviceNode = value
         ignored.insert(key)
+      case "tool":
+        toolNode = value
+        ignored.insert(key)
+      case "downloads": downloads = try readDownloads(value)
       case "near": task.near = try text(value, key)
       case "num_nodes":
         guard let count = value.int, JobTask.machineCounts.contains(count) else {
@@ -83,6 +92,7 @@ package struct TaskFile {
       }
     }
     replaceMissingAccelerators()
+    if !downloads.isEmpty { task.setup = DownloadScript(downloads).text + "\n" + task.setup }
   }
 
   private static func root(of yaml: String) throws -> Node {
@@ -133,8 +143,21 @@ package struct TaskFile {
     }
     guard node.sequence == nil else { return }
     for (name, value) in try pairs(node, key) {
-      variables[String(name.trimmingPrefix("secrets:"))] = .some(value.null == nil ? try text(value, name) : nil)
+      let variable = String(name.trimmingPrefix("secrets:"))
+      variables[variable] = .some(value.null == nil ? try text(value, name) : nil)
+      if key != "envs" { secretNames.insert(variable) }
     }
+  }
+
+  /// Its warnings, and one about what it ignores.
+  package var allWarnings: [String] {
+    guard !ignored.isEmpty else { return warnings }
+    return warnings + ["These fields do not apply here and are ignored: \(ignored.sorted().joined(separator: ", "))."]
+  }
+
+  /// Whether it sends files of this computer, or uses its credentials.
+  var readsThisComputer: Bool {
+    !task.mounts.isEmpty || repository != nil || !storages.isEmpty || !variableSources.isEmpty
   }
 
   // MARK: YAML

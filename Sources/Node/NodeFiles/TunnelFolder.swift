@@ -1,6 +1,6 @@
 import Files
 
-/// What the process that forwards a port to a lease's server leaves for others, in `tunnels/ID` of the node's directory.
+/// What the process that forwards a port to a lease's server leaves for others, in `tunnels/ID-PORTS` of the node's directory.
 package struct TunnelFolder: Sendable {
   package static let parent = "tunnels"
 
@@ -8,8 +8,9 @@ package struct TunnelFolder: Sendable {
   package let process: BackgroundCommand
 
   /// - Parameter lease: the lease's whole id.
-  package init(of lease: String, in directory: DataDirectory) {
-    path = directory.resolve("\(Self.parent)/\(lease)")
+  package init(of lease: String, ports: [Int], in directory: DataDirectory) {
+    let name = ([lease] + ports.map(String.init)).joined(separator: "-")
+    path = directory.resolve("\(Self.parent)/\(name)")
     process = BackgroundCommand(["open", lease], lockedIn: path, for: directory)
   }
 

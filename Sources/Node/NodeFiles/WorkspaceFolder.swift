@@ -204,6 +204,7 @@ extension PurchaseRequest {
   /// Replaces the image and the command that it was first made with.
   fileprivate mutating func run(_ program: WorkspaceStatus.Program) {
     command = program.command
+    environment = program.environment
     for index in (machines ?? []).indices where machines?[index].image != program.image {
       machines?[index].image = program.image
       machines?[index].template = nil

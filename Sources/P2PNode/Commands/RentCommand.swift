@@ -9,7 +9,8 @@ import Programs
 /// `p2pnode rent`: from the name of a GPU to a shell.
 struct RentCommand: ReportingCommand {
   static let configuration = CommandConfiguration(
-    commandName: "rent", abstract: "Rent a machine with GPUs, and open a shell on it.",
+    commandName: "rent", abstract: "Rent a machine with GPUs, and open a shell or a tool on it.",
+    usage: "p2pnode rent [<options>] [GPU] [-- COMMAND …]",
     discussion: """
       Starts your node in the background if it is not running, shows the best machines with their prices, and asks \
       before it buys. Leaving the shell does not end the lease.
@@ -19,6 +20,7 @@ struct RentCommand: ReportingCommand {
       Example: p2pnode rent 4090 --for 2h --workspace thesis
       Example: p2pnode rent 4090 --at-most 20 --wait 6h
       Example: p2pnode rent H100:8 --for 30m --template jupyter
+      Example: p2pnode rent 4090 --image example.org/app --port 7860 -- python app.py
       """)
 
   @OptionGroup var options: RentalOptions
@@ -44,7 +46,10 @@ struct RentCommand: ReportingCommand {
     let hosts = try SSHHosts(data.directory)
     let client = hosts.client
     let network = try await client.call(API.network)
-    var request = try options.request(classes: network.gpuClasses, resuming: workspace?.document.request)
+    // The parser does not tell the words before `--` from those after it.
+    let terminatedCount = CommandLine.arguments.drop { $0 != "--" }.dropFirst().count
+    var request = try options.request(
+      classes: network.gpuClasses, resuming: workspace?.document.request, terminatedCount: terminatedCount)
     if (yes && !later) || waitMs != nil { request.startsNow = true }
 
     var dialog = RentalDialog(request: request, client: client, network: network, isConfirmed: yes, waitMs: waitMs)
@@ -53,7 +58,9 @@ struct RentCommand: ReportingCommand {
     let lease = try await rent(from: plans, &dialog)
     if let workspace { try await waitUntilRestored(workspace, on: lease) }
     guard !detach, !json else { return try show(lease, asJSON: json, lease.name) }
-    if lease.setup.flatMap(LeaseTemplate.init(of:)) != nil { return try await TemplateTunnel(to: lease, hosts).run() }
+    let offersProgram = options.image != nil && Terminal.isInteractive
+    let tunnel = try await ToolFinder(hosts).tunnel(to: lease, offersProgram: offersProgram, isNew: true)
+    if let tunnel { return try await tunnel.run() }
     try await hosts.logIn(to: lease, [], advice: advice(for: lease))
   }
 

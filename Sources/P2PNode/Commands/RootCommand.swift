@@ -53,7 +53,8 @@ struct P2PNode: AsyncParsableCommand {
     HelpSection(
       title: "Using a lease",
       entries: [
-        .declared("lease"), .command(OpenCommand.self), .command(WorkspacesCommand.self),
+        .declared("lease"), .command(OpenCommand.self), .command(TemplatesCommand.self),
+        .command(WorkspacesCommand.self),
         .command(WorkspaceCommand.self), .command(SSHConfigCommand.self),
         .command(ConnectCommand.self), .topic(.leases),
       ]),

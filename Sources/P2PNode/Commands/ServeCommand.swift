@@ -16,6 +16,7 @@ struct ServeCommand: ReportingCommand {
       Ctrl-C only stops waiting; to end the service, run p2pnode service NAME stop.
 
       Example: p2pnode serve task.yaml --replicas 2 --at-most 50/day
+      Example: p2pnode serve --template ollama --env MODEL=qwen3 --replicas 0-1 --at-most 5/day
       """)
 
   private static let shownLogBytes = 4000

@@ -16,6 +16,7 @@ extension CommandInterpreter {
     case .show(let name): try await lease(named: name, text)
     case .setUp(let name, let draft): try await setUp(name, draft, text)
     case .log(let name): try await log(of: client.rental(named: name))
+    case .restart(let name): try await restart(name)
     case .load(let name): show(try await client.call(API.leaseLoad, currentID(name)), text.load)
     case .check(let name): try await check(name, text)
     case .report(let name, let note):
@@ -64,55 +65,6 @@ extension CommandInterpreter {
     return show(found, isSuccess: found.problem == nil, text.check)
   }
 
-  /// Changes what a lease runs; what the line does not state stays.
-  func setUp(_ name: String, _ draft: SetupDraft, _ text: DocumentText) async throws -> CommandResult {
-    let rental = try await client.rental(named: name)
-    let lease = try await client.openLease(named: name, in: rental)
-    let software = try SoftwareTable.load()
-    let setup = draft.applied(to: lease.setup ?? LeaseSetupDocument(), software: software)
-    var warnings: [String] = []
-    if let image = draft.template?.image(in: software), setup.image == image.name {
-      warnings = try await self.warnings(about: image, on: lease)
-    }
-    let result = try await show(client.call(API.setUpLease, lease.id, body: setup), text)
-    if draft.becomesUnattended { warnings += try await self.warnings(aboutLeaving: rental, text) }
-    return result.with(labelled(warnings))
-  }
-
-  /// What a renter entrusts to the provider of an unattended lease, and whether its cover lasts.
-  private func warnings(aboutLeaving rental: RentalDocument, _ text: DocumentText) async throws -> [String] {
-    let lease = rental.current
-    let micros = rental.maximumMicros - rental.billedMicros + rental.claimedMicros
-    var warnings = [
-      "You agree to pay up to \(text.cost(micros)) for time in which your node cannot check the machine. "
-        + "A dishonest provider can keep all that you pay in advance."
-    ]
-    if lease.readyMs == nil { warnings.append("Keep your node running until the lease is ready.") }
-    let lacking = try await client.call(API.account, lease.counterparty).account.lackingCoverMicros
-    if lacking > 0 {
-      let payment = "pay \(IdentifierPrefix.short(lease.counterparty)) \(Decimal.format(micros: lacking))"
-      warnings.append(
-        "The provider will pause the lease when your credit and prepayments run out. To pay for all of it: \(payment)")
-    }
-    return warnings
-  }
-
-  /// Why a template may not work on the machine of a lease.
-  private func warnings(about image: CUDAImage, on lease: LeaseDocument) async throws -> [String] {
-    let classes = try await network().gpuClasses
-    if let gpuClass = classes.first(where: { $0.id == lease.gpuClass }), !image.supports(gpuClass) {
-      return ["The template does not support the \(gpuClass.vendor) \(gpuClass.model)."]
-    }
-    // A node of an earlier version has no profiles.
-    let profile = try? await client.call(API.profile, lease.counterparty)
-    var driver = profile?.machines.first { $0.gpuClass == lease.gpuClass }?.machine.driver
-    if driver == nil, let trade = try await client.trades(.mine).first(where: { $0.id == lease.id }) {
-      // The offer may have left the book.
-      driver = try? await client.call(API.order, trade.offer).attributes?.driver
-    }
-    return image.warning(aboutDriver: driver).map { [$0] } ?? []
-  }
-
   /// Buys the hours after a lease of its provider.
   func extend(
     _ id: String, by milliseconds: Int64, at priceMicros: Int64?, _ text: DocumentText
@@ -158,6 +110,7 @@ extension CommandInterpreter {
     let silence =
       setup != nil && setup?.command == nil
       ? "Nothing was started. To run a command: p2pnode lease \(rental.name) command 'COMMAND'"
+        + (setup?.image == nil ? "" : "\nTo run the image's own: p2pnode open \(rental.name)")
       : "The start command has no output yet."
     return show(try await client.text(API.leaseLog, rental.current.id)) { log in
       guard !log.isEmpty else { return silence }

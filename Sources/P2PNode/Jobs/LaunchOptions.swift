@@ -7,8 +7,6 @@ import NodeFiles
 import TaskFiles
 import WorkerProtocol
 
-extension LeaseTemplate: ExpressibleByArgument {}
-
 extension ArgumentHelp {
   static var interruptible: ArgumentHelp { "Also accept cheaper hours that the provider can take back after a notice." }
 }
@@ -54,8 +52,7 @@ struct LaunchOptions: ParsableArguments {
   @Option(help: ArgumentHelp("Prefer machines in or near this region, such as EU or FR.", valueName: "region"))
   var near: String?
   @Option(help: "The container image (default: the provider's).") var image: String?
-  @Option(help: "Use a template's image. Machines whose driver is too old for it are skipped.")
-  var template: LeaseTemplate?
+  @Option(help: .template("Start with a template's image, downloads and setup.")) var template: String?
   @Option(
     help: ArgumentHelp(
       "The version of Python to install (default: \(TaskTools.usualPython) for a task file that uses pip and names no image).",
@@ -134,7 +131,7 @@ struct LaunchOptions: ParsableArguments {
     for index in task.resources.indices where task.run.isEmpty && task.resources[index].idleMs == 0 {
       task.resources[index].idleMs = .max
     }
-    if let template { task.resources = try applying(template, to: task.resources, classes: file.classes) }
+    task.resources = try resolvingStockImages(of: task.resources, classes: file.classes)
     task.outputs = try (outputs.isEmpty ? task.outputs : outputs).map { path in
       let parts = path.split(separator: "/").filter { $0 != "." }
       guard !parts.isEmpty, !parts.contains(".."), !"/~".contains(path.prefix(1)) else {
@@ -174,7 +171,10 @@ struct LaunchOptions: ParsableArguments {
     let samePorts = stated.ports + forwards.filter { $0.local == $0.remote }.map(\.local)
     var one = stated
     one.gpus = request?.count ?? one.gpus
-    one.image = image ?? one.image
+    if let image {
+      one.image = image
+      one.template = nil
+    }
     if interruptible { one.interruptible = true }
     one.ports = Set(samePorts).subtracting(mapped.map(\.remote)).sorted()
     one.mappedPorts = mapped.isEmpty ? nil : mapped
@@ -208,25 +208,32 @@ struct LaunchOptions: ParsableArguments {
     return JobTask.PortForward(local: local, remote: remote)
   }
 
-  /// The kinds of machines with a template's image, without the GPUs that it does not support.
-  private func applying(
-    _ template: LeaseTemplate, to resources: [JobTask.Resources], classes: [NetworkDocument.GPUClassDocument]
+  /// The template that the options name.
+  func loadTemplate(classes: [NetworkDocument.GPUClassDocument]) throws -> Template? {
+    guard let loaded = try template.map({ try Template(named: $0, classes: classes) }) else { return nil }
+    guard image == nil || !loaded.isOnlyImage else {
+      throw JobError("--template and --image both name an image; use one of them")
+    }
+    return loaded
+  }
+
+  /// The kinds of machines with the table's images, without the GPUs that those do not support.
+  private func resolvingStockImages(
+    of resources: [JobTask.Resources], classes: [NetworkDocument.GPUClassDocument]
   ) throws -> [JobTask.Resources] {
-    guard self.image == nil else { throw JobError("--template and --image both name an image; use one of them") }
-    let image = template.image(in: try SoftwareTable.load())
-    let supported = classes.filter(image.supports).map(\.id)
+    guard let first = resources.compactMap(\.template).first else { return resources }
+    let software = try SoftwareTable.load()
+    func supportedClasses(_ name: StockImage) -> [String] { classes.filter(software[name].supports).map(\.id) }
     let kinds = resources.map { stated in
+      guard let name = stated.template else { return stated }
       var one = stated
-      one.image = image.name
-      one.template = template
-      one.gpuClasses = stated.gpuClasses.filter(supported.contains)
+      one.image = software[name].name
+      one.gpuClasses = stated.gpuClasses.filter(supportedClasses(name).contains)
       return one
     }
     guard kinds.contains(where: { !$0.gpuClasses.isEmpty }) else {
-      throw JobError(
-        "the template \(template.rawValue) does not support these GPUs; "
-          + "it supports \(supported.joined(separator: ", "))"
-      )
+      let supported = supportedClasses(first).joined(separator: ", ")
+      throw JobError("the template \(first.rawValue) does not support these GPUs; it supports \(supported)")
     }
     return kinds
   }

@@ -26,8 +26,9 @@ struct TaskDraft {
   /// Has the sources if the task comes from another computer.
   private(set) var upload: Upload?
 
+  /// - Parameter server: a template that is the whole task, in the place of a file and a command.
   init(
-    yaml: [UInt8]?, command: String?, _ options: LaunchOptions, _ client: NodeClient,
+    yaml: [UInt8]?, command: String?, server: Template? = nil, _ options: LaunchOptions, _ client: NodeClient,
     for requester: LaunchPlan.Requester
   ) async throws {
     for name in ["ssh", "rsync", "git", "setpriv"] where Program.find(name) == nil {
@@ -39,8 +40,13 @@ struct TaskDraft {
     }
     var file = TaskFile(classes: network.gpuClasses)
     file.readsSpotFields = network.hasInterruptibleHours
-    try file.read(yaml ?? Array("workdir: .".utf8))
-    file.task.run = command ?? file.task.run
+    if let server {
+      file = TaskFile(serving: server)
+    } else {
+      try file.read(yaml ?? Array("workdir: .".utf8))
+      file.task.run = command ?? file.task.run
+      if let template = try options.loadTemplate(classes: network.gpuClasses) { file.prepare(with: template) }
+    }
     guard yaml != nil || !file.task.run.isEmpty else {
       throw JobError("there is nothing to run. Give a task file, or add: -- COMMAND")
     }
@@ -123,11 +129,7 @@ struct TaskDraft {
   }
 
   private static func warnings(about file: TaskFile, isFromUser: Bool, _ options: LaunchOptions) -> [String] {
-    var warnings = file.warnings
-    if !file.ignored.isEmpty {
-      warnings.append(
-        "These fields do not apply here and are ignored: \(file.ignored.sorted().joined(separator: ", ")).")
-    }
+    var warnings = file.allWarnings
     if isFromUser, file.accelerators.isEmpty, options.gpus == nil, options.classes == nil {
       warnings.append("The task asks for no GPU. This market only sells machines with GPUs, so you pay for one anyway.")
     }

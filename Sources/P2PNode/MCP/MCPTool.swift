@@ -5,6 +5,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeFiles
+import TaskFiles
 
 /// What an agent can do. It sees only the jobs of its token.
 enum MCPTool: String, CaseIterable {
@@ -41,7 +42,7 @@ enum MCPTool: String, CaseIterable {
         ),
         ("at_most", "number", "The job's budget; twice the expected cost by default."),
         ("image", "string", "A container image."), ("near", "string", "A region to prefer, such as EU."),
-        ("template", "string", "Instead of an image: pytorch, cuda, vllm or jupyter. Skips machines with old drivers."),
+        ("template", "string", "Instead of an image: \(ShippedTemplates.names.joined(separator: ", "))."),
         ("probed", "boolean", "Whether the required figures must be measured, not declared by the provider."),
         ("interruptible", "boolean", "Also accept cheaper hours that the provider can take back after a notice."),
         ("outputs", "string", "The file or folder to download; outputs by default."),
@@ -118,6 +119,10 @@ enum MCPTool: String, CaseIterable {
       let isProbed = try takeFlag("probed")
       let isInterruptible = try takeFlag("interruptible")
       var options = try LaunchOptions.parse(arguments.map { "\(Self.option(for: $0))=\($1)" })
+      if let name = options.template, !ShippedTemplates.names.contains(name) {
+        // An agent may read only its project's files.
+        throw JobError("template", is: name, allowed: ShippedTemplates.names.joined(separator: ", "))
+      }
       options.machine.probed = isProbed
       options.interruptible = isInterruptible
       let plan = try await LaunchPlan(

@@ -54,7 +54,7 @@ struct ProviderWorker {
     // The first image is the default one.
     let names =
       (command.options.image.isEmpty ? [software.defaultImage] : [])
-      + LeaseTemplate.allCases.map { $0.image(in: software).name }
+      + StockImage.allCases.map { software[$0].name }
     let added = WorkerOptionList(names.flatMap { ["--image", $0] })
     return try ProviderWorker(
       options: WorkerOptionList(options).words(adding: added), isAddition: isAddition && dropped.isEmpty)

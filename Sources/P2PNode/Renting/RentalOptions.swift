@@ -14,8 +14,9 @@ struct RentalOptions: ParsableArguments {
 
   @Argument(
     help: ArgumentHelp(
-      "A GPU such as 4090, H100:8 or 40GB+, or several with commas between them (default: any).", valueName: "gpu"))
-  var gpuWords: [String] = []
+      "A GPU such as 4090, H100:8 or 40GB+, or several with commas between them (default: any). After --, a command.",
+      valueName: "gpu"))
+  var words: [String] = []
   @Option(help: ArgumentHelp("The number of GPUs (default: 1).", valueName: "count")) var gpus: String?
   @Option(name: .customLong("for"), help: ArgumentHelp("For how long (default: 1h).", valueName: "span"))
   var duration: String?
@@ -30,9 +31,13 @@ struct RentalOptions: ParsableArguments {
   var workspace: String?
   @Option(help: ArgumentHelp("The maximum hourly price of the whole machine.", valueName: "amount"))
   var maxPrice: String?
-  @Option(help: "An image with its start command. jupyter and vllm end with a local URL instead of a shell.")
-  var template: LeaseTemplate?
+  @Option(help: .template("Start a tool, and print its local URL.")) var template: String?
   @Option(help: "The container image (default: the provider's own).") var image: String?
+  @Flag(help: "Run the image's own command, and forward the ports that it exposes.") var entrypoint: Bool = false
+  @Option(
+    name: .customLong("port"),
+    help: ArgumentHelp("Forward this port, and print its URL once it answers.", valueName: "port"))
+  var ports: [String] = []
   @Option(
     help: ArgumentHelp(
       "An environment variable. Without a value, it is copied from this shell.", valueName: "name[=value]"))
@@ -50,21 +55,36 @@ struct RentalOptions: ParsableArguments {
   @Flag(help: .interruptible) var interruptible = false
   @Flag(help: .partialMarket) var partialMarket = false
 
-  /// - Parameter former: the request for the workspace's last rental, which fills in what the options leave out.
-  func request(classes: [NetworkDocument.GPUClassDocument], resuming former: PurchaseRequest?) throws -> PurchaseRequest
-  {
-    let (task, variables) = try task(classes: classes, resuming: former?.machines?.first)
-    var machine = task.resources[0].request
-    guard machine.template != .vllm || variables["MODEL"] != nil else {
-      throw JobError("the template vllm needs a model. Name one with --env MODEL=NAME.")
+  /// - Parameters:
+  ///   - former: the request for the workspace's last rental, which fills in what the options leave out.
+  ///   - terminatedCount: how many of the words stood after `--`.
+  func request(
+    classes: [NetworkDocument.GPUClassDocument], resuming former: PurchaseRequest?, terminatedCount: Int = 0
+  ) throws -> PurchaseRequest {
+    let line = RentalLine(words, terminatedCount: terminatedCount, hasPorts: !ports.isEmpty, classes: classes)
+    let launch = try launchOptions(for: line, resuming: former?.machines?.first)
+    let program = try RentalProgram(
+      template: launch.loadTemplate(classes: classes), command: line.command, ports: LeaseTool.ports(typed: ports),
+      runsEntrypoint: entrypoint, hasImage: image != nil, resuming: former)
+    var file = program.file(classes: classes)
+    for warning in file.allWarnings { Terminal.write(TerminalText.clean("warning: \(warning)"), to: .error) }
+    let priceLimit = try maxPrice.map { try LaunchOptions.amount($0, "--max-price") }
+    for index in file.task.resources.indices {
+      file.task.resources[index].hourlyMicros = priceLimit ?? file.task.resources[index].hourlyMicros
     }
-    if machine.required?.isEmpty != false { machine.required = former?.machines?.first?.required }
-    var request = PurchaseRequest(machines: [machine], durationMs: task.workMs)
+    let (task, variables) = try launch.task(from: file, environment: UsersComputer.environment(for: env))
+
+    var machines = task.resources.map(\.request)
+    for index in machines.indices where machines[index].required?.isEmpty != false {
+      machines[index].required = former?.machines?.first?.required ?? machines[index].required
+    }
+    let setup = try program.setup(variables: variables)
+    var request = PurchaseRequest(machines: machines, durationMs: task.workMs)
     request.near = task.near ?? former?.near
     request.provider = provider
     request.unattended = attended ? false : nil
-    request.command = template == nil && image == nil ? former?.command : template?.command()
-    request.environment = variables.isEmpty ? nil : variables
+    request.command = setup.command
+    request.environment = setup.environment
     request.workspace = workspace
     request.atMostMicros = try atMost.map { try LaunchOptions.amount($0, "--at-most") }
     if atMost != nil, duration == nil { request.durationMs = Self.longestOpenEndedMs }
@@ -83,24 +103,19 @@ struct RentalOptions: ParsableArguments {
   }
 
   /// The rental as a task of one step, so that its options are read like a job's.
-  private func task(classes: [NetworkDocument.GPUClassDocument], resuming former: MachineRequest?) throws -> (
-    JobTask, [String: String]
-  ) {
-    let typed = gpuWords.isEmpty ? nil : try GPURequest(gpuWords.joined(separator: " "), name: "the GPU")
-    let keepsImage = template == nil && image == nil
+  private func launchOptions(for line: RentalLine, resuming former: MachineRequest?) throws -> LaunchOptions {
+    let typed = try line.gpu.map { try GPURequest($0, name: "the GPU") }
     var options = try LaunchOptions.parse([])
     options.classes = typed == nil ? former?.gpuClasses.joined(separator: ",") : typed?.model
     options.gpus = gpus ?? (typed?.count ?? former?.gpus).map { "\($0)" }
     options.work = duration ?? "1h"
     options.step = options.work
-    options.template = keepsImage ? former?.template : template
-    options.image = keepsImage && options.template == nil ? former?.image : image
+    options.template = template
+    options.image = image
     options.env = env
     options.machine = requirements
     options.near = near
     options.interruptible = interruptible
-    var file = TaskFile(classes: classes)
-    file.task.resources[0].hourlyMicros = try maxPrice.map { try LaunchOptions.amount($0, "--max-price") }
-    return try options.task(from: file, environment: UsersComputer.environment(for: env))
+    return options
   }
 }

@@ -22,7 +22,22 @@ struct TunnelPorts {
 
   /// The local ports to try for a server in a lease, best first.
   func candidates(for remote: Int) -> ClosedRange<Int> {
-    published ?? remote...(remote + Self.candidateCount - 1)
+    // Only root may listen on the lowest ports.
+    let first = remote < 1024 ? remote + 8000 : min(remote, 65_536 - Self.candidateCount)
+    return published ?? first...(first + Self.candidateCount - 1)
+  }
+
+  /// A different local port for each of a lease's.
+  func freePorts(for remotePorts: [Int]) throws(JobError) -> [Int] {
+    var chosen: [Int] = []
+    for remote in remotePorts {
+      let range = candidates(for: remote)
+      guard let port = range.first(where: { !chosen.contains($0) && LocalPort.isFree($0) }) else {
+        throw JobError("no port from \(range.lowerBound) to \(range.upperBound) is free on this computer")
+      }
+      chosen.append(port)
+    }
+    return chosen
   }
 
   /// The argument with which `ssh` opens a tunnel.

@@ -6,6 +6,7 @@ import NodeAPI
 import NodeClient
 import Serving
 import TaskFiles
+import WorkerProtocol
 
 /// What can be said of a service beside its task's file, and wins over that.
 struct ServeOptions: ParsableArguments {
@@ -18,6 +19,7 @@ struct ServeOptions: ParsableArguments {
   @Option(help: "The service's name (default: the task's, or default).") var name: String?
   @Option(help: ArgumentHelp("Serve this Hugging Face model with vLLM, instead of a task.", valueName: "name"))
   var model: String?
+  @Option(help: .template("Serve a template, or start a task with its image and setup.")) var template: String?
   @Option(
     help: ArgumentHelp(
       "The number of replicas, or a range such as 2-5, or 0-1 to sleep (default: 1).", valueName: "count"))
@@ -75,31 +77,39 @@ struct ServeOptions: ParsableArguments {
   /// The task of the replicas' jobs.
   func draft(yaml: [UInt8]?, command: String?, _ client: NodeClient, isDryRun: Bool) async throws -> TaskDraft {
     var options = try launchOptions()
-    var file = yaml
-    var run = command
+    let classes = try await client.call(API.network).gpuClasses
+    var server = yaml == nil && command == nil ? try options.loadTemplate(classes: classes) : nil
     if let model {
-      guard yaml == nil, command?.hasPrefix("-") != false else {
-        throw JobError("--model has its own task, so it takes no task file, and only vLLM's options after --")
-      }
-      guard model.wholeMatch(of: /[^\s-]\S*/) != nil, !model.contains("://") else {
-        throw JobError("--model", is: model, allowed: "a name such as Qwen/Qwen2.5-0.5B-Instruct")
-      }
-      guard port != nil || command?.contains(/--port[ =]/) != true else {
-        throw JobError("vLLM's --port needs the same --port before --. For the service's own address, use --listen")
-      }
-      let template = LeaseTemplate.vllm
-      options.template = image == nil ? template : nil
+      server = try modelServer(model, hasTask: yaml != nil, arguments: command, classes: classes)
       options.gpus = gpus ?? "1"
-      options.env.append("MODEL=\(model)")
-      file = Array("service: {readiness_probe: /health, ports: \(template.port ?? 0)}".utf8)
-      let arguments = ["--tensor-parallel-size $SKYPILOT_NUM_GPUS_PER_NODE", command]
-      run = template.command(adding: arguments.compactMap(\.self).joined(separator: " "))
+      options.env.append("\(LeaseTool.modelVariable)=\(model)")
     }
-    var draft = try await TaskDraft(yaml: file, command: run, options, client, for: .service(isDryRun: isDryRun))
-    if let model {
-      draft.makeRoom(forModel: model, mayAddGPUs: gpus == nil, classes: try await client.call(API.network).gpuClasses)
+    if server?.serverCommand == nil, server != nil {
+      throw JobError("that template starts no server. Add a task file, or: -- COMMAND")
     }
+    var draft = try await TaskDraft(
+      yaml: yaml, command: command, server: server, options, client, for: .service(isDryRun: isDryRun))
+    if let model { draft.makeRoom(forModel: model, mayAddGPUs: gpus == nil, classes: classes) }
     return draft
+  }
+
+  /// vLLM's template, with further options. Of two options with one name, vLLM takes the last.
+  private func modelServer(
+    _ model: String, hasTask: Bool, arguments: String?, classes: [NetworkDocument.GPUClassDocument]
+  ) throws -> Template {
+    guard !hasTask, template == nil, arguments?.hasPrefix("-") != false else {
+      throw JobError("--model has its own task, so it takes no task file or template, and only vLLM's options after --")
+    }
+    guard model.wholeMatch(of: /[^\s-]\S*/) != nil, !model.contains("://") else {
+      throw JobError("--model", is: model, allowed: "a name such as Qwen/Qwen2.5-0.5B-Instruct")
+    }
+    guard port != nil || arguments?.contains(/--port[ =]/) != true else {
+      throw JobError("vLLM's --port needs the same --port before --. For the service's own address, use --listen")
+    }
+    var server = try Template(ShippedTemplates.yaml(of: .vllm), classes: classes)
+    let words = [server.run, "--tensor-parallel-size $SKYPILOT_NUM_GPUS_PER_NODE", arguments]
+    server.run = words.compactMap(\.self).joined(separator: " ")
+    return server
   }
 
   private func launchOptions() throws -> LaunchOptions {
@@ -107,6 +117,7 @@ struct ServeOptions: ParsableArguments {
     options.gpus = gpus
     options.classes = classes
     options.image = image
+    options.template = template
     options.step = step
     options.machine = machine
     options.env = env
@@ -121,7 +132,7 @@ struct ServeOptions: ParsableArguments {
 
   func address() throws -> ServiceAddress? { try listen.map(ServiceAddress.init) }
 
-  func proxyOptions() throws -> ProxyOptions {
+  func proxyOptions(for draft: TaskDraft) throws -> ProxyOptions {
     if let maxRequestSize, !Self.requestSizes.contains(maxRequestSize) {
       throw JobError("--max-request-size", is: "\(maxRequestSize)", allowed: "1 to \(Self.requestSizes.upperBound)")
     }
@@ -129,7 +140,7 @@ struct ServeOptions: ParsableArguments {
     options.maximumRequestBytes = maxRequestSize.map { Int($0) << 20 }
     options.forwardsAddresses = forwardAddresses
     options.logsRequests = logRequests
-    options.posesAsLocalhost = asLocalhost ? true : nil
+    options.posesAsLocalhost = asLocalhost || draft.service.posesAsLocalhost ? true : nil
     return options
   }
 
@@ -182,7 +193,7 @@ struct ServeOptions: ParsableArguments {
     var stated = draft.service.probe
     stated.path = (probe ?? stated.path).filled(with: draft.variables)
     stated.initialDelayMs = try LaunchOptions.span(startWithin, "--start-within") ?? stated.initialDelayMs
-    stated.waitsForDownloads = model == nil ? nil : true
+    stated.waitsForDownloads = model == nil && template == nil ? nil : true
     if let probeTimeout {
       guard let seconds = UInt16(probeTimeout), seconds > 0 else {
         throw JobError("--probe-timeout", is: probeTimeout, allowed: "a number of seconds from 1 to \(UInt16.max)")

@@ -31,11 +31,13 @@ struct ServicePlan {
 
   init(yaml: [UInt8]?, command: String?, _ options: ServeOptions, _ client: NodeClient, isDryRun: Bool) async throws {
     self.client = client
-    proxyOptions = try options.proxyOptions()
     draft = try await options.draft(yaml: yaml, command: command, client, isDryRun: isDryRun)
+    proxyOptions = try options.proxyOptions(for: draft)
     let directory = DataDirectory(path: client.dataDirectory)
     let knownNames = try ServiceFolder.all(in: directory).map(\.name)
-    let name = options.name ?? Self.serviceName(forTask: draft.task.name, among: knownNames)
+    // The task of `--model` is the program's own, so its name is not the service's.
+    let taskName = options.model == nil ? draft.task.name : ""
+    let name = options.name ?? Self.serviceName(forTask: taskName, among: knownNames)
     guard let folder = ServiceFolder(name, in: directory) else {
       throw JobError(
         "the service's name", is: name, allowed: "up to 23 lowercase letters, digits and hyphens; use --name")

@@ -51,7 +51,7 @@ enum InheritedToken {
   private static func obeys(_ command: any ParsableCommand) -> Bool {
     switch command {
     case is any NodeCommand, is RentCommand, is SSHCommand, is ConnectCommand, is OpenCommand: true
-    case is LaunchCommand, is JobsCommand, is JobCommand, is MCPCommand, is TokenCommand.List: true
+    case is LaunchCommand, is JobsCommand, is JobCommand, is MCPCommand, is TokenCommand.List, is TemplatesCommand: true
     default: false
     }
   }

@@ -7,7 +7,7 @@ import WorkerProtocol
 /// The client runs `ssh` itself, through the node's WebSocket.
 extension RemoteUser {
   /// Where a lease's container has the keys that its ssh server lets in.
-  private static let keysFile: String = "/run/p2pnode/lease/keys"
+  private static let keysFile: String = StartCommand.folder + "/keys"
   private static let keyAttempts: Int = 60
 
   func logIn(to lease: LeaseDocument, _ hosts: SSHHosts, shell: LastingShell) async throws {
@@ -17,11 +17,16 @@ extension RemoteUser {
     try ask(request)
   }
 
-  func forward(port: Int, of lease: LeaseDocument, _ hosts: SSHHosts) async throws {
+  /// - Returns: the client's local port for each; nil if it forwards only the first, and only after this command.
+  func forward(ports: [Int], of lease: LeaseDocument, _ hosts: SSHHosts) async throws -> [Int]? {
     try await admitKey(to: lease, hosts)
     var request = ClientRequest(.tunnel, [lease.host])
-    request.port = port
-    try ask(request)
+    request.port = ports.first
+    request.ports = ports
+    guard let answer = try ask(request) else { return nil }
+    let localPorts = answer.split(separator: ",").compactMap { Int($0) }
+    guard localPorts.count == ports.count else { throw JobError("the client has not opened the tunnel") }
+    return localPorts
   }
 
   /// A lease knows only the computers that had used its token when it was bought.

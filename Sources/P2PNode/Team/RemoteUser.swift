@@ -12,6 +12,7 @@ struct RemoteUser: Sendable {
   /// The commands that have been checked for that. Each also has to obey ``InheritedToken``.
   private static let commands: Set<String> = [
     "book", "classes", "end", "extend", "jobs", "launch", "lease", "leases", "open", "quote", "rent", "ssh",
+    "templates",
   ]
 
   /// Nil for a command that was typed on this computer. The variable is removed, so that no runner inherits it.

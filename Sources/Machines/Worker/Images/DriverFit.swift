@@ -35,11 +35,8 @@ struct DriverFit {
 
   /// What the owner loses by keeping this driver; nil if nothing.
   var warning: CheckFinding? {
-    let templates: KeyValuePairs = [
-      "pytorch": software.pytorch, "cuda": software.cuda, "jupyter": software.jupyter, "vllm": software.vllm,
-    ]
     let uses =
-      templates.map { (name: "the template \($0.key)", needs: $0.value.needs) }
+      StockImage.allCases.map { (name: "the template \($0.rawValue)", needs: software[$0].needs) }
       + software.torchBuilds.prefix(1).map { (name: "PyTorch \($0.since) and later", needs: $0.needs) }
     let ruledOut = uses.filter { $0.needs.supports(gpu: gpu) && driver < $0.needs.driver }
     guard let sufficient = ruledOut.map(\.needs.driver).max() else { return nil }

@@ -9,6 +9,8 @@ public struct CUDANeeds: Codable, Hashable, Sendable {
   /// A word from the name of each GPU on which it does not run.
   public var unsupportedGpus: [String] = []
 
+  static let driver550: CUDANeeds = CUDANeeds(
+    cuda: DriverVersion(numbers: [12, 4]), driver: DriverVersion(numbers: [550]))
   static let cuda12 = CUDANeeds(cuda: DriverVersion(numbers: [12, 8]), driver: DriverVersion(numbers: [570]))
   static let cuda13 = CUDANeeds(cuda: DriverVersion(numbers: [13]), driver: DriverVersion(numbers: [580]))
 

@@ -18,6 +18,14 @@ public struct SoftwareTable: Codable, Hashable, Sendable {
   /// JupyterLab with PyTorch.
   public var jupyter = CUDAImage(
     "quay.io/jupyter/pytorch-notebook:cuda12-2025-08-18", .cuda12, notOn: pascal, onlyFor: .amd64)
+  /// ComfyUI publishes no image, and asks for a PyTorch that is built with CUDA 13.
+  public var comfyui: CUDAImage = CUDAImage(
+    "docker.io/pytorch/pytorch:2.9.1-cuda13.0-cudnn9-runtime", .cuda13, notOn: beforeTuring, onlyFor: .amd64)
+  /// Ollama's server.
+  public var ollama: CUDAImage = CUDAImage("docker.io/ollama/ollama:0.32.15", .driver550, notOn: pascal)
+  /// LLaMA-Factory, whose PyTorch 2.6 is older than NVIDIA's Blackwell.
+  public var llamafactory: CUDAImage = CUDAImage(
+    "docker.io/hiyouga/llamafactory:0.9.5", .driver550, notOn: pascal + blackwell, onlyFor: .amd64)
 
   /// The generations of PyTorch on PyPI, the newest first. The constraints name CUDA's packages instead of PyTorch, so
   /// that a newer PyTorch for an older CUDA can still come from another index. torchaudio 2.11.0 and torchcodec 0.11
@@ -34,11 +42,12 @@ public struct SoftwareTable: Codable, Hashable, Sendable {
 
   private static let pascal = ["P4", "P40", "P100", "1060", "1070", "1080"]
   private static let beforeTuring = pascal + ["V100"]
+  private static let blackwell: [String] = ["B200", "B300", "GB200", "PRO", "5060", "5070", "5080", "5090"]
 
   /// The table of this version.
   public init() {}
 
-  private var images: [CUDAImage] { [pytorch, cuda, newestCuda, vllm, jupyter] }
+  private var images: [CUDAImage] { StockImage.allCases.map { self[$0] } + [newestCuda] }
 
   /// The entry for an image; nil if the table does not have it.
   public func image(named name: String?) -> CUDAImage? {

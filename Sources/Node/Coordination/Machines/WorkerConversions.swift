@@ -126,11 +126,3 @@ extension LeaseCore {
     return lease
   }
 }
-
-extension NetworkDocument.GPUClassDocument {
-  package init(_ gpuClass: GPUClass) {
-    self.init(
-      id: gpuClass.id, vendor: gpuClass.vendor, model: gpuClass.model, interface: gpuClass.interface,
-      vramMib: gpuClass.vramMiB, boardPowerWatts: gpuClass.boardPowerWatts)
-  }
-}

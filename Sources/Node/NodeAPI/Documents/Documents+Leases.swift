@@ -118,6 +118,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var providerName: String?
   /// What runs, or will run; nil when this node does not know it.
   public var setup: LeaseSetupDocument?
+  /// The server that its start command runs; nil if no port is known.
+  public var tool: ToolDocument?
   /// Micro-units per GPU-hour.
   public var priceMicros: Int64
   /// Micro-units for the whole lease.

@@ -2,34 +2,48 @@ import WorkerProtocol
 
 /// The answer of `GET /v1/templates`.
 public struct TemplatesDocument: Codable, Hashable, Sendable {
-  /// What a ``LeaseTemplate`` runs and needs.
+  /// What a template runs and needs.
   public struct Template: Codable, Hashable, Sendable {
     /// The template's name.
-    public var name: LeaseTemplate
+    public var name: String
+    /// Its name for people.
+    public var title: String?
+    /// What it is for, in a few words.
+    public var summary: String?
     /// Its container image.
     public var image: String
     /// Its start command; nil without one.
     public var command: String?
+    /// The variables to start it with; nil without any.
+    public var environment: [String: String]?
+    /// The variables that the renter has to add; nil without any.
+    public var requiredVariables: [String]?
     /// The port on which that command listens; nil without a server.
     public var port: Int?
     /// The oldest NVIDIA driver that it runs on.
     public var minimumDriver: String
     /// The ids of the market's classes that it runs on.
     public var gpuClasses: [String]
+
+    /// A template in a market with the given classes.
+    public init(name: String, image: CUDAImage, setup: LeaseSetupDocument, classes: [NetworkDocument.GPUClassDocument])
+    {
+      self.name = name
+      self.image = image.name
+      command = setup.command
+      environment = setup.environment
+      requiredVariables = setup.tool?.needs
+      port = setup.tool?.ports.first
+      minimumDriver = "\(image.needs.driver)"
+      gpuClasses = classes.filter(image.supports).map(\.id)
+    }
   }
 
   /// All templates.
   public var templates: [Template]
 
-  /// The templates for a market with the given classes.
-  public init(classes: [NetworkDocument.GPUClassDocument], software: SoftwareTable) {
-    templates = LeaseTemplate.allCases.map { template in
-      let image = template.image(in: software)
-      return Template(
-        name: template, image: image.name, command: template.command(), port: template.port,
-        minimumDriver: "\(image.needs.driver)", gpuClasses: classes.filter(image.supports).map(\.id))
-    }
-  }
+  /// A list.
+  public init(templates: [Template]) { self.templates = templates }
 }
 
 extension API {

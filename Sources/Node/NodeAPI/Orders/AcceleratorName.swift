@@ -69,7 +69,7 @@ package struct AcceleratorName {
 }
 
 extension NetworkDocument.GPUClassDocument {
-  fileprivate init(_ gpuClass: Market.GPUClass) {
+  package init(_ gpuClass: Market.GPUClass) {
     self.init(
       id: gpuClass.id, vendor: gpuClass.vendor, model: gpuClass.model, interface: gpuClass.interface,
       vramMib: gpuClass.vramMiB, boardPowerWatts: gpuClass.boardPowerWatts)

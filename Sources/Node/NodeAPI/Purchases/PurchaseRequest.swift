@@ -73,7 +73,7 @@ public struct MachineRequest: Codable, Hashable, Sendable {
   /// The image; nil for the provider's own.
   public var image: String?
   /// The template that the image is from. Machines whose driver is too old for it are left out.
-  public var template: LeaseTemplate?
+  public var template: StockImage?
   /// What the machine must be known to have.
   public var required: MachineDemand?
   /// What it should have. A machine that does not state these figures is taken as a last resort.

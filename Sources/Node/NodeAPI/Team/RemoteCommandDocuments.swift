@@ -69,7 +69,8 @@ public struct ClientRequest: Codable, Hashable, Sendable {
     case upload
     /// Afterwards, log in to the named host, with `script` for an interactive shell.
     case shell
-    /// Afterwards, forward `port` of the named host.
+    /// Forward `ports` of the named host, and return the local ones with commas between them. Or return nothing, and
+    /// afterwards forward `port` under its own number.
     case tunnel
     /// Afterwards, download the results of the named job.
     case download
@@ -84,6 +85,8 @@ public struct ClientRequest: Codable, Hashable, Sendable {
   public var script: String?
   /// The port of a tunnel.
   public var port: Int?
+  /// All ports of a tunnel.
+  public var ports: [Int]?
 
   /// A request.
   public init(_ kind: Kind, _ names: [String] = []) {

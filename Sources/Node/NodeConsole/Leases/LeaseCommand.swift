@@ -11,6 +11,8 @@ public enum LeaseCommand: Hashable, Sendable {
   case setUp(lease: String, SetupDraft)
   /// `lease LEASE log`.
   case log(String)
+  /// `lease LEASE restart`.
+  case restart(String)
   /// `lease LEASE load`.
   case load(String)
   /// `lease LEASE check`.
@@ -53,26 +55,29 @@ struct LeasesDeclaration: CommandDeclaration {
 struct LeaseDeclaration: CommandDeclaration {
   /// The words after a lease's name that do not change what it runs.
   private enum Action: String, CaseIterable {
-    case log, load, check, sign, report
+    case log, restart, load, check, sign, report
   }
 
   let name = "lease"
-  let usage = "lease LEASE [template NAME] [image NAME] [command TEXT] … | log | load | check | sign | report TEXT"
+  let usage =
+    "lease LEASE [template NAME] [image NAME] [command TEXT] … | log | restart | load | check | sign | report TEXT"
   let summary = "Show a lease, change what it runs, or read its log."
   let details = """
     \(leaseIDHelp)
     Changing the image, the command or a variable restarts the container. Files in
     /workspace are kept.
 
-      template NAME        pytorch, cuda, jupyter or vllm (with env MODEL=NAME)
+      template NAME        one that `p2pnode templates` lists, or a file
       image NAME           a container image from any registry
       command TEXT         the start command, in quotes
+      port NUMBER          a port for `p2pnode open` to forward; repeatable
       env NAME=VALUE       a variable for the start command and shells; repeatable
       key LINE             authorize another SSH public key, in quotes
       unattended           keep the lease running while your node is off; you agree
                            to pay for time that your node could not check
       without PART[,PART]  remove image, command, env, unattended or a variable
       log                  show the end of the start command's output
+      restart              stop the start command and run it again, in place
       load                 show GPU utilization
       check                check again that the GPUs are the ones you rented
       sign                 accept usage that your node has refused to sign for
@@ -91,6 +96,7 @@ struct LeaseDeclaration: CommandDeclaration {
     _ = reader.accept(action.rawValue)
     switch action {
     case .log: return .lease(.log(id))
+    case .restart: return .lease(.restart(id))
     case .load: return .lease(.load(id))
     case .check: return .lease(.check(id))
     case .sign: return .money(.sign(lease: id))
@@ -107,7 +113,7 @@ struct LeaseDeclaration: CommandDeclaration {
     let parts = SetupDraft.Part.allCases.map(\.rawValue)
     guard let last = arguments.dropFirst().last else { return parts + Action.allCases.map(\.rawValue) }
     switch SetupDraft.Part(rawValue: last) {
-    case .template: return LeaseTemplate.allCases.map(\.rawValue)
+    case .template: return StockImage.allCases.map(\.rawValue)
     case .without: return SetupDraft.removable
     case .unattended: return parts
     case .some: return []
@@ -123,13 +129,16 @@ struct LeaseDeclaration: CommandDeclaration {
       switch part {
       case .template:
         guard draft.template == nil else { throw reader.failure(.repeated(word)) }
-        draft.template = try reader.choice("a template's name") as LeaseTemplate
+        draft.template = try reader.next("a template's name")
       case .image:
         guard draft.image == nil else { throw reader.failure(.repeated(word)) }
         draft.image = try reader.next("an image's name")
       case .command:
         guard draft.command == nil else { throw reader.failure(.repeated(word)) }
         draft.command = try reader.next("the start command")
+      case .port:
+        guard draft.ports.count < LeaseTool.maximumPorts else { throw reader.failure(.repeated(word)) }
+        draft.ports.append(Int(try reader.number("port", in: 1...65_535)))
       case .env:
         let variable = try reader.next("a variable, NAME=VALUE")
         guard let sign = variable.firstIndex(of: "="), sign != variable.startIndex else {

@@ -11,6 +11,8 @@ public struct SetupDraft: Hashable, Sendable {
     case image
     /// A start command.
     case command
+    /// A port on which the start command listens.
+    case port
     /// A variable.
     case env
     /// A further public key.
@@ -24,12 +26,14 @@ public struct SetupDraft: Hashable, Sendable {
   /// What `without` can take out, besides single variables.
   static let removable = [Part.image, .command, .env, .unattended].map(\.rawValue)
 
-  /// Replaces image and start command, unless the line states them too.
-  public var template: LeaseTemplate?
+  /// The name or the file of a template. It replaces image and start command, unless the line states them too.
+  public var template: String?
   /// The image; nil to keep it.
   public var image: String?
   /// The start command; nil to keep it.
   public var command: String?
+  /// The ports to forward; empty to keep them.
+  public var ports: [Int] = []
   /// Variables to add or to change.
   public var environment: [String: String] = [:]
   /// Public keys to add.
@@ -43,29 +47,51 @@ public struct SetupDraft: Hashable, Sendable {
   public init() {}
 
   /// The setup after the changes. What is taken out goes first.
-  public func applied(to setup: LeaseSetupDocument, software: SoftwareTable) -> LeaseSetupDocument {
-    var setup = setup
-    var variables = setup.environment ?? [:]
-    for part in removed {
-      switch Part(rawValue: part) {
-      case .image: setup.image = nil
-      case .command: setup.command = nil
-      case .env: variables = [:]
-      case .unattended: setup.unattended = nil
-      case .template, .key, .without, nil: variables[part] = nil
-      }
-    }
+  ///
+  /// - Parameter template: what ``template`` runs, given the renter's own variables.
+  public func applied(
+    to setup: LeaseSetupDocument, template: (([String: String]) -> LeaseSetupDocument)? = nil
+  ) -> LeaseSetupDocument {
+    var setup = removingParts(from: setup)
     if let template {
-      setup.image = template.image(in: software).name
-      setup.command = template.command()
+      let formerSettings = (setup.tool?.settings ?? []).filter { $0 != LeaseTool.modelVariable }
+      let kept = (setup.environment ?? [:]).filter { !formerSettings.contains($0.key) }
+      let fromTemplate = template(kept.merging(environment) { $1 })
+      setup.image = fromTemplate.image ?? setup.image
+      setup.command = fromTemplate.command
+      setup.environment = fromTemplate.environment
+    } else if command != nil, command != setup.command, setup.tool?.title != nil {
+      setup.tool = nil
     }
     if becomesUnattended { setup.unattended = true }
     setup.image = image ?? setup.image
     setup.command = command ?? setup.command
-    variables.merge(environment) { $1 }
-    setup.environment = variables.isEmpty ? nil : variables
+    setup.override(environment)
+    if !ports.isEmpty {
+      var tool = setup.tool ?? LeaseTool(ports: ports)
+      tool.ports = ports
+      setup.tool = tool
+    }
     let known = Set(setup.keys.compactMap { SSHPublicKey($0)?.key })
     setup.keys += keys.filter { !known.contains($0.key) }.map(\.line)
+    return setup
+  }
+
+  private func removingParts(from present: LeaseSetupDocument) -> LeaseSetupDocument {
+    var setup = present
+    var variables = setup.environment ?? [:]
+    for part in removed {
+      switch Part(rawValue: part) {
+      case .image: setup.image = nil
+      case .command:
+        setup.command = nil
+        variables[LeaseTool.variable] = nil
+      case .env: variables = variables.filter { $0.key == LeaseTool.variable }
+      case .unattended: setup.unattended = nil
+      case .template, .port, .key, .without, nil: variables[part] = nil
+      }
+    }
+    setup.environment = variables.isEmpty ? nil : variables
     return setup
   }
 }

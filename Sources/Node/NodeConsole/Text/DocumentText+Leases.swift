@@ -158,10 +158,16 @@ extension DocumentText {
     var own = setup
     own.idleLimitMs = nil
     own.diskKey = nil
+    own.tool = nil
+    let tool = ToolDocument(setup)
+    // A template's command can fill pages.
+    let isLong = setup.command?.contains("\n") == true
+    let command = isLong ? tool?.title ?? setup.command : setup.command
     let names = (own.environment ?? [:]).keys.sorted().joined(separator: ", ")
     let keys = setup.keys.map { $0.split(separator: " ").dropFirst(2).joined(separator: " ") }
     return [
-      ("image", setup.image ?? "the provider's default"), ("command", setup.command ?? ""), ("env", names),
+      ("image", setup.image ?? "the provider's default"), ("command", command ?? ""),
+      ("ports", (tool?.ports ?? []).map(String.init).joined(separator: ", ")), ("env", names),
       (
         "keys",
         keys.isEmpty ? "none: nobody can log in" : keys.map { $0.isEmpty ? "unnamed" : $0 }.joined(separator: ", ")

@@ -69,10 +69,10 @@ struct LeaseRoutes: Sendable {
 
   /// The tunnel is a process of its own, so that it outlives a restart of the node.
   private func openTunnel(to lease: LeaseDocument) async throws -> TunnelDocument {
-    guard lease.role == .renter, !lease.isOver, lease.setup.flatMap(LeaseTemplate.init(of:)) != nil else {
-      throw LeaseRefusal.notNow("lease \(lease.name) does not run a template with a server for you")
+    guard lease.role == .renter, !lease.isOver, let tool = lease.tool else {
+      throw LeaseRefusal.notNow("lease \(lease.name) runs no tool with a known port for you")
     }
-    let folder = TunnelFolder(of: lease.rental ?? lease.id, in: directory)
+    let folder = TunnelFolder(of: lease.rental ?? lease.id, ports: tool.ports, in: directory)
     return try await NIOThreadPool.singleton.runIfActive {
       if let problem = try folder.takeProblem() { throw LeaseRefusal.notNow(problem) }
       try folder.process.start()

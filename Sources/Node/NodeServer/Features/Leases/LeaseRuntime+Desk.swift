@@ -25,6 +25,8 @@ extension LeaseRuntime: LeaseDesk {
     }
   }
 
+  static func randomToolToken() -> String { Hex.encode(Sodium.randomBytes(count: 24)) }
+
   func setUp(_ lease: TradeID, _ requested: LeaseSetupDocument) async throws(LeaseRefusal) -> LeaseDocument {
     var setup = requested
     // The renter does not see the wait for a workspace, and losing it would restart the container.
@@ -38,6 +40,13 @@ extension LeaseRuntime: LeaseDesk {
       throw .notNow("only your node can set \(KeptDisk.variable)")
     }
     if diskKey != nil { setup.diskKey = diskKey }
+    // A tool that is known only by its command may be running without a token, and a new variable would restart it.
+    if setup.environment?[LeaseTool.variable] != nil {
+      let presentToken = setup.tool?.tokenVariable.flatMap { name in
+        present.flatMap { LeaseSetupDocument($0).environment?[name] }
+      }
+      setup.addToolToken(presentToken ?? Self.randomToolToken())
+    }
     try Self.checkSize(of: setup)
     // A provider of an earlier version would take a setup with a field that it does not know for a forgery.
     let terms = ledger.core.profile(of: lease)?.profile.terms
@@ -183,6 +192,7 @@ extension LeaseRuntime: LeaseDesk {
     document.coverDeadlineMs = state.isOver ? nil : lease.manualCoverDeadline(lightning, now: now)?.milliseconds
     document.devices = (lease.record.ready?.ready.gpus ?? []).map(LeasedGPUDocument.init)
     if !isProvider, let command = document.setup?.command { document.setup?.command = RestoreMarker.ungated(command) }
+    if !isProvider { document.tool = document.setup.flatMap(ToolDocument.init) }
     if let problem = lease.record.setup?.setup.problem, !problem.isEmpty { document.problem = problem }
     return document
   }

@@ -4,6 +4,7 @@ import NodeAPI
 import NodeMetrics
 import Purchasing
 import ServiceLifecycle
+import TaskFiles
 
 nonisolated extension LeaseRuntime: NodeFeature {
   static let settingsSections: [any SettingsSection.Type] = [ProfileSettings.self]
@@ -31,7 +32,8 @@ nonisolated extension LeaseRuntime: NodeFeature {
     }
     routes.add(API.requirements) { _ in MachineDemand.Figure.allCases.map(RequirementDocument.init) }
     routes.add(API.templates) { [node] _ in
-      TemplatesDocument(classes: await node.document { $0.network().gpuClasses }, software: try .loadForRequest())
+      let classes = await node.document { $0.network().gpuClasses }
+      return try ShippedTemplates.document(classes: classes, software: .loadForRequest())
     }
     let command = OwnersShell(environment: context.configuration.environment).sshCommand(for: context.directory)
     routes.add(API.sshCommand) { _ in SSHCommandDocument(sshCommand: command) }

@@ -99,9 +99,7 @@ final class PlannedSetups {
   private static func setup(for request: PurchaseRequest, choice: Int) -> LeaseSetupDocument {
     var setup = request.setup(ofChoice: choice)
     if let key = request.diskKey { setup.diskKey = key }
-    guard LeaseTemplate(of: setup) == .jupyter else { return setup }
-    let token = Hex.encode(Sodium.randomBytes(count: 24))
-    setup.environment = [LeaseTemplate.jupyterTokenVariable: token].merging(setup.environment ?? [:]) { $1 }
+    setup.addToolToken(LeaseRuntime.randomToolToken())
     return setup
   }
 

@@ -38,6 +38,7 @@ struct WorkspaceAdoption: Sendable {
     machine.image = lease.setup?.image
     var request = PurchaseRequest(machines: [machine], durationMs: lease.endMs - lease.startMs)
     request.command = lease.setup?.command
+    request.environment = lease.setup?.rememberedEnvironment
     request.workspace = workspace
     return request
   }

@@ -1,0 +1,26 @@
+import NodeAPI
+import WorkerProtocol
+
+/// The end of what a lease's start command has written, fit for a terminal.
+struct StartLog: Equatable {
+  private static let shownLines: Int = 20
+
+  private let lines: [String]
+
+  init(_ text: String) {
+    let withoutEscapes = text.suffix(16_384).replacing(/\u{1B}\[[0-9;?]*[A-Za-z]/, with: "")
+    let written = withoutEscapes.split(whereSeparator: \.isNewline).filter { !$0.allSatisfy(\.isWhitespace) }
+    lines = written.suffix(Self.shownLines).map {
+      TerminalText.clean(String($0.prefix(300)).replacing("\t", with: "  "))
+    }
+  }
+
+  var lastLine: String? { lines.last }
+  var text: String { lines.map { "  " + $0 }.joined(separator: "\n") }
+
+  /// Nil unless the log ends with the command's end.
+  var exitStatus: Int? {
+    guard let last = lines.last, let mark = last.firstRange(of: StartCommand.endMark) else { return nil }
+    return Int(last[mark.upperBound...].prefix(while: \.isNumber))
+  }
+}

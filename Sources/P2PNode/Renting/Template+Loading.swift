@@ -1,0 +1,30 @@
+import ArgumentParser
+import Market
+import NodeAPI
+import TaskFiles
+import WorkerProtocol
+
+extension Template {
+  /// One of the program's own, or one in a file on the user's computer.
+  init(named word: String, classes: [NetworkDocument.GPUClassDocument]) throws {
+    let yaml = try Self.yaml(named: word)
+    do { try self.init(yaml, classes: classes) } catch { throw JobError("\(TerminalText.clean(word)): \(error)") }
+  }
+
+  static func yaml(named word: String) throws -> [UInt8] {
+    if let shipped = StockImage(rawValue: word.lowercased()) { return ShippedTemplates.yaml(of: shipped) }
+    guard word.contains(/[\/\\]|\.ya?ml$/.ignoresCase()) else {
+      let names = ShippedTemplates.names
+      let near = NearestWord.question(for: word, among: names).map { "; \($0)" } ?? ""
+      throw JobError(
+        "the template", is: word, allowed: "\(names.joined(separator: ", ")), or a file such as ./mine.yaml\(near)")
+    }
+    return try UsersComputer.read(word, limit: TaskFile.maximumBytes)
+  }
+}
+
+extension ArgumentHelp {
+  static func template(_ purpose: String) -> ArgumentHelp {
+    ArgumentHelp("\(purpose) Name one that `p2pnode templates` lists, or a file.", valueName: "name")
+  }
+}
