@@ -128,6 +128,7 @@ def leases(stage) -> None:
         request = route.request
         if request.method == "PUT":
             lease["setup"] = request.post_data_json
+            lease["tool"] = {"title": "JupyterLab", "ports": [8888], "path": "/lab?token=secret"}
             route.fulfill(json=rental)
         elif request.method == "POST":
             ended.append((request.url.rsplit("/v1/", 1)[1], request.post_data_json))
@@ -170,7 +171,8 @@ def leases(stage) -> None:
     expect(card).to_contain_text(f"{command} -N -L 8888:127.0.0.1:8888")
     address = card.get_by_role("link", name="JupyterLab").get_attribute("href")
     setup = lease["setup"]
-    assert address == f"http://localhost:8888/lab?token={setup['environment']['JUPYTER_TOKEN']}", address
+    assert address == "http://localhost:8888/lab?token=secret", address
+    assert "JUPYTER_TOKEN" in setup["environment"]["P2PNODE_TOOL"], setup
     assert setup["keys"] and setup["unattended"] and "jupyter lab" in setup["command"], setup
     log = ""
     card.get_by_role("button", name="Log").click()

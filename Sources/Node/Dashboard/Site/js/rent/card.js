@@ -17,18 +17,19 @@ import { loadWatcher } from "./load.js";
 import { gpusText } from "./names.js";
 import { extend } from "./rent.js";
 import { changeImage, imageText } from "./setup.js";
-import { openJupyter, runsJupyter } from "./tunnel.js";
+import { openTool, toolName } from "./tunnel.js";
 
 const isOpen = (lease) => !isOver(lease);
 const hasContainer = (lease) => isOpen(lease) && !lease.by_hand;
 
-/** The buttons of a card. `applies` takes the current lease and the rental, and `run` the rental. */
+/** The buttons of a card. `applies` takes the current lease and the rental, `label` that lease, and `run` the rental. */
 const ACTIONS = [
   {
-    text: "JupyterLab",
+    text: "Open",
+    label: toolName,
     kind: "primary",
-    applies: (lease) => lease.state === "ready" && runsJupyter(lease),
-    run: (rental) => openJupyter(namedLease(rental)),
+    applies: (lease) => lease.state === "ready" && Boolean(lease.tool),
+    run: (rental) => openTool(namedLease(rental)),
   },
   { text: "Find another machine", applies: (lease) => lease.state === "failed", run: () => location.assign("#/machines") },
   // The node gives advice about a pause only if a payment would help.
@@ -131,7 +132,10 @@ export function rentalCard() {
     showLoad(lease);
     setProvider(provider.value, lease.counterparty, lease.provider_name);
     connection.update(lease);
-    ACTIONS.forEach(({ applies }, index) => setAttribute(buttons[index], "hidden", !applies(lease, rental)));
+    ACTIONS.forEach(({ applies, label }, index) => {
+      setAttribute(buttons[index], "hidden", !applies(lease, rental));
+      if (label) setText(buttons[index], label(lease));
+    });
   };
   return card;
 }

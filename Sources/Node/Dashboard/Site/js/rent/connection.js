@@ -5,7 +5,6 @@ import { state } from "../core/state.js";
 import { copyLine } from "../panels/copy.js";
 import { number } from "../ticket/fields.js";
 import { section } from "../wallet/section.js";
-import { templateOf } from "./setup.js";
 
 const USUAL_PORT = 8888;
 const HIGHEST_PORT = 65_535;
@@ -36,14 +35,9 @@ function forwarding(lease, port) {
   const localPort = port < FIRST_UNPRIVILEGED_PORT ? port + PRIVILEGED_OFFSET : port;
   const origin = forwardedOrigin(localPort);
   const command = `${sshCommand(lease)} -N -L ${localPort}:127.0.0.1:${port}`;
-  const template = templateOf(lease.setup);
-  const server = template?.port === port ? template.name : null;
-  if (server === "jupyter") {
-    const token = lease.setup.environment?.JUPYTER_TOKEN;
-    return { command, url: `${origin}/lab${token ? `?${new URLSearchParams({ token })}` : ""}`, label: "JupyterLab" };
-  }
-  const url = server === "vllm" ? `${origin}/v1/models` : origin;
-  return { command, url, label: url };
+  const tool = lease.tool?.ports[0] === port ? lease.tool : null;
+  const url = origin + (tool?.path ?? "");
+  return { command, url, label: tool?.title ?? url };
 }
 
 /**
@@ -80,7 +74,7 @@ export function connectionPanel() {
     setAttribute(element, "hidden", !isReachable);
     setAttribute(portRow, "hidden", !isReady);
     if (!isReachable) return;
-    const usualPort = templateOf(lease.setup)?.port ?? USUAL_PORT;
+    const usualPort = lease.tool?.ports[0] ?? USUAL_PORT;
     if (usualPort !== suggestedPort) {
       suggestedPort = usualPort;
       port.value = usualPort;

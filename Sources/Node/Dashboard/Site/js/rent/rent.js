@@ -99,7 +99,7 @@ export async function rent(listing, wantedMs) {
 export async function resume({ name, request }) {
   const [machine] = request.machines;
   const length = lengthFields(request.duration_ms, request.stop_idle_ms);
-  const setup = setupFields(machine.gpu_classes[0], { image: machine.image, command: request.command });
+  const setup = setupFields(machine.gpu_classes[0], { ...request, image: machine.image });
   await checkout({
     title: `Resume ${name}`,
     action: "Rent",

@@ -10,8 +10,9 @@ import { field, select, word } from "../ticket/fields.js";
 /** The menu's entries besides the templates. */
 const DEFAULT_IMAGE = "default";
 const CUSTOM_IMAGE = "custom";
-const LABELS = { pytorch: "PyTorch", cuda: "CUDA toolkit", vllm: "vLLM server", jupyter: "JupyterLab with PyTorch" };
-const TOKEN_BYTES = 24;
+/** The variable in which a setup names its tool's ports. */
+const TOOL_VARIABLE = "P2PNODE_TOOL";
+const HIGHEST_PORT = 65_535;
 
 /**
  * @param {object} [setup] A lease's setup.
@@ -27,7 +28,7 @@ export function templateOf(setup) {
  */
 export function imageText(setup) {
   const template = templateOf(setup);
-  if (template) return LABELS[template.name] ?? template.name;
+  if (template) return template.title;
   return setup?.image ?? "Provider's default";
 }
 
@@ -45,11 +46,36 @@ export function parseVariables(text) {
   }));
 }
 
-/** @returns {string} */
-function randomToken() {
-  const bytes = crypto.getRandomValues(new Uint8Array(TOKEN_BYTES));
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+/**
+ * @param {object} [setup]
+ * @returns {{ports?: number[], settings?: string[]}} Empty if it names no tool.
+ */
+function toolOf(setup) {
+  try {
+    return JSON.parse(setup?.environment?.[TOOL_VARIABLE]) ?? {};
+  } catch {
+    return {};
+  }
 }
+
+/**
+ * @param {string} text Port numbers with commas or spaces between them.
+ * @returns {number[]}
+ * @throws {Error} For anything else.
+ */
+function parsePorts(text) {
+  return text.split(/[\s,]+/).filter(Boolean).map((number) => {
+    const isPort = /^\d+$/.test(number) && Number(number) >= 1 && Number(number) <= HIGHEST_PORT;
+    if (!isPort) throw new Error(`"${number}" is not a port. Enter a number from 1 to ${HIGHEST_PORT}.`);
+    return Number(number);
+  });
+}
+
+/**
+ * @param {object} [template]
+ * @returns {boolean}
+ */
+const takesModel = (template) => Boolean(toolOf(template).settings?.includes("MODEL"));
 
 /**
  * @param {object|undefined} template
@@ -78,33 +104,38 @@ export function setupFields(gpuClass, present) {
   const templates = state.templates.filter((template) => template.gpu_classes.includes(gpuClass) || template === presentTemplate);
   const choice = select([
     [DEFAULT_IMAGE, "Provider's default image"],
-    ...templates.map(({ name }) => [name, LABELS[name] ?? name]),
+    ...templates.map(({ name, title }) => [name, title]),
     [CUSTOM_IMAGE, "Custom image"],
   ]);
   choice.value = presentTemplate?.name ?? (present?.image ? CUSTOM_IMAGE : DEFAULT_IMAGE);
   const chosenTemplate = () => templates.find(({ name }) => name === choice.value);
 
   // A text area cannot tell a line break inside a value from the next variable, so those are kept without being shown.
-  const presentVariables = Object.entries(present?.environment ?? {});
-  const isEditable = ([, value]) => !/[\r\n]/.test(value);
+  const isTemplates = ([name, value]) => name === TOOL_VARIABLE || presentTemplate?.environment?.[name] === value;
+  const presentVariables = Object.entries(present?.environment ?? {}).filter((variable) => !isTemplates(variable));
+  const isEditable = ([name, value]) => !name.startsWith("P2PNODE_") && !/[\r\n]/.test(value);
   const keptVariables = Object.fromEntries(presentVariables.filter((variable) => !isEditable(variable)));
   const variableLines = presentVariables.filter(isEditable).map(([name, value]) => `${name}=${value}`);
 
   const image = word({ placeholder: "docker.io/library/python:3.12", value: present?.image });
-  const model = word({ placeholder: "Qwen/Qwen3-8B", value: present?.environment?.MODEL });
+  const model = word({ value: present?.environment?.MODEL });
+  const presentTool = presentTemplate?.command ? {} : toolOf(present);
+  const ports = word({ placeholder: "7860", value: presentTool.ports?.join(", ") });
   const command = h("textarea", { rows: 1, spellcheck: "false", text: presentTemplate?.command ? "" : present?.command ?? "" });
   const variables = h("textarea", { rows: 2, spellcheck: "false", placeholder: "NAME=value", text: variableLines.join("\n") });
   const choiceField = field("Template", choice);
   const imageField = field("Image name", image,
     "Any image with /bin/sh. For a private one, set the variables REGISTRY_USERNAME and REGISTRY_PASSWORD.");
-  const modelField = field("Model", model, "The model's name on Hugging Face.");
+  const modelField = field("Model", model, "For vLLM, such as Qwen/Qwen3-8B. For Ollama, such as qwen3.");
+  const portsField = field("Ports of the command", ports, "The lease's card then has a button that opens the first.");
   const commandField = field("Start command", command);
 
   const showFields = () => {
     const template = chosenTemplate();
-    choiceField.hint(template?.image ?? "");
+    choiceField.hint(template ? `${template.summary} (${template.image})` : "");
     setAttribute(imageField, "hidden", choice.value !== CUSTOM_IMAGE);
-    setAttribute(modelField, "hidden", template?.name !== "vllm");
+    setAttribute(modelField, "hidden", !takesModel(template));
+    setAttribute(portsField, "hidden", Boolean(template?.command));
     setAttribute(commandField, "hidden", Boolean(template?.command));
   };
   choice.addEventListener("input", showFields);
@@ -112,16 +143,22 @@ export function setupFields(gpuClass, present) {
 
   const read = () => {
     const template = chosenTemplate();
-    const environment = { ...keptVariables, ...parseVariables(variables.value) };
+    const environment = { ...template?.environment, ...keptVariables, ...parseVariables(variables.value) };
     const customImage = choice.value === CUSTOM_IMAGE ? image.value.trim() : undefined;
     if (customImage !== undefined && !/^[a-z0-9][\w.:/@-]*$/i.test(customImage)) {
       throw new Error("Enter the name of an image, such as docker.io/library/python:3.12.");
     }
-    if (template?.name === "vllm") {
+    if (takesModel(template)) {
       environment.MODEL = model.value.trim();
-      if (!environment.MODEL) throw new Error("Enter the model that vLLM should serve.");
+      const isRequired = template.required_variables?.includes("MODEL");
+      if (isRequired && !environment.MODEL) throw new Error(`Enter the model that ${template.title} should serve.`);
     }
-    if (template?.name === "jupyter") environment.JUPYTER_TOKEN ??= randomToken();
+    if (!template?.command) {
+      const isSameCommand = command.value.trim() === present?.command?.trim();
+      const tool = { ...(isSameCommand ? presentTool : {}), ports: parsePorts(ports.value) };
+      if (tool.ports.length > 0 && !command.value.trim()) throw new Error("Enter the command that listens on that port.");
+      if (tool.ports.length > 0 || tool.settings) environment[TOOL_VARIABLE] = JSON.stringify(tool);
+    }
     return {
       image: template?.image ?? customImage,
       command: template?.command ?? (command.value.trim() || undefined),
@@ -130,7 +167,7 @@ export function setupFields(gpuClass, present) {
   };
   const element = h("div", { class: "stack" }, choiceField, imageField, modelField,
     h("details", {}, h("summary", { text: "Start command and environment variables" }),
-      h("div", { class: "stack" }, commandField,
+      h("div", { class: "stack" }, commandField, portsField,
         field("Environment variables", variables, "One on each line. The provider can read them."))));
   return { element, read, warnings: (driver) => driverWarnings(chosenTemplate(), driver) };
 }

@@ -1,29 +1,27 @@
-// Opens a lease's JupyterLab through a tunnel that the node starts.
+// Opens a lease's tool through a tunnel that the node starts.
 
 import { post } from "../core/api.js";
 import { h, setChildren } from "../core/dom.js";
-import { state } from "../core/state.js";
 import { ask, explainQuestion } from "../ticket/dialog.js";
 import { forwardedOrigin } from "./connection.js";
 import { waitFor } from "./purchase.js";
 
 /**
  * @param {object} lease
- * @returns {boolean} Whether it has the start command of that template, which works with other images too.
+ * @returns {string} The name of its tool.
  */
-export function runsJupyter({ setup }) {
-  return state.templates.some(({ name, command }) => name === "jupyter" && command === setup?.command);
-}
+export const toolName = ({ tool }) => tool?.title ?? `Port ${tool?.ports[0]}`;
 
 /**
  * @param {string} address The server's address on the node's computer.
+ * @param {string} name
  * @returns {HTMLElement[]}
  */
-function linkTo(address) {
+function linkTo(address, name) {
   const { port, pathname, search } = new URL(address);
   const href = forwardedOrigin(port) + pathname + search;
   return [
-    h("a", { class: "button", href, target: "_blank", rel: "noreferrer", text: "Open JupyterLab" }),
+    h("a", { class: "button", href, target: "_blank", rel: "noreferrer", text: `Open ${name}` }),
     h("p", { class: "note", text: "The link works on the computer that runs your node, until the lease ends." }),
   ];
 }
@@ -34,14 +32,15 @@ function linkTo(address) {
  * @param {object} lease
  * @returns {Promise<void>}
  */
-export async function openJupyter(lease) {
-  const content = h("div", { class: "stack", "aria-live": "polite" }, h("p", { text: "Waiting for JupyterLab to start…" }));
-  const closed = ask({ title: `JupyterLab on ${lease.host}`, body: [content] });
+export async function openTool(lease) {
+  const name = toolName(lease);
+  const content = h("div", { class: "stack", "aria-live": "polite" }, h("p", { text: `Waiting for ${name} to answer…` }));
+  const closed = ask({ title: `${name} on ${lease.host}`, body: [content] });
   try {
     const address = await waitFor(async () => (await post(`leases/${lease.id}/tunnel`, {})).url, () => content.isConnected);
-    if (address) setChildren(content, linkTo(address));
+    if (address) setChildren(content, linkTo(address, name));
   } catch (error) {
-    setChildren(content, h("p", { class: "problem", text: explainQuestion(error) }));
+    setChildren(content, h("p", { class: "problem lines", text: explainQuestion(error) }));
   }
   await closed;
 }
