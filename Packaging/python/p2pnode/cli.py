@@ -22,7 +22,7 @@ USAGE: p2pnode <command>
   launch      Run a task on rented GPUs and download its outputs.
   leases      List your leases. See also lease, extend and end.
   jobs        List your jobs. See also job.
-  ssh         Open a shell in a lease. See also open.
+  ssh         Open a shell in a lease. See also open and templates.
   ssh-config  Let ssh, scp and editors reach your leases.
   book        Show what is on offer. See also quote and classes.
   token       Show your budget.
@@ -131,6 +131,7 @@ def run_on_node(login: Login, words: list[str]) -> int:
     from .commands import RemoteCommand
     from .connection import Connection
     from .results import download_results
+    from .tunnels import Tunnel
 
     connection = Connection(login)
     if words[0] == "connect":
@@ -138,7 +139,21 @@ def run_on_node(login: Login, words: list[str]) -> int:
     # What follows the lease is for ssh on this computer.
     node_words, ssh_words = (words[:2], words[2:]) if words[0] == "ssh" else (words, [])
     is_interactive = sys.stdin.isatty() and sys.stdout.isatty()
-    outcome = RemoteCommand(connection, node_words, sys.stdout, sys.stderr, is_interactive).run()
+    tunnels: list[Tunnel] = []
+
+    def open_tunnel(host: str, ports: list[int]) -> list[int]:
+        tunnels.append(Tunnel(Connection(login), ssh.checked_host(host), ports))
+        return tunnels[0].local_ports
+
+    command = RemoteCommand(connection, node_words, sys.stdout, sys.stderr, is_interactive, open_tunnel=open_tunnel)
+    try:
+        outcome = command.run()
+    except Refused:
+        # The command only reports on the tool by now. The tunnel outlives a restart of the node, and a sleeping laptop.
+        if not tunnels:
+            raise
+    if tunnels:
+        return tunnels[0].wait()
     if outcome.follow_up is None:
         return outcome.status
     if outcome.follow_up["kind"] == "download":

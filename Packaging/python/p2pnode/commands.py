@@ -10,7 +10,7 @@ import shutil
 import sys
 import time
 import uuid
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, TextIO
@@ -44,6 +44,8 @@ class RemoteCommand:
     is_interactive: bool = False
     # Texts that stand in for files of those names.
     files: Mapping[str, str] = field(default_factory=dict)
+    # Forwards a host's ports at once, and returns the local ones. Without it, a tunnel is a follow-up.
+    open_tunnel: Callable[[str, list[int]], list[int]] | None = None
     _follow_up: dict[str, Any] | None = None
 
     def run(self) -> Outcome:
@@ -91,12 +93,15 @@ class RemoteCommand:
             return sys.stdin.readline() or None
         if kind == "variable" and self._is_value_of(("--env", "--secret"), names[0]):
             return os.environ.get(names[0])
-        if kind == "file" and (names[0] in self.words[1:] or self._is_value_of(("--env-file",), names[0])):
+        if kind == "file" and (names[0] in self.words[1:] or self._is_value_of(("--env-file", "--template"), names[0])):
             return self.files[names[0]] if names[0] in self.files else read_text(Path(names[0]))
         if kind == "upload" and self.words[0] == "launch":
             sources = [resolve_source(name) for name in names]
             upload(self.connection, command, sources)
             return "\0".join(source.as_posix() for source in sources)
+        if kind == "tunnel" and self.open_tunnel and "ports" in request:
+            local_ports = self.open_tunnel(names[0], [int(port) for port in request["ports"]])
+            return ",".join(map(str, local_ports))
         if kind in ("shell", "tunnel", "download"):
             self._follow_up = request
             return None

@@ -52,11 +52,13 @@ def run_ssh(connection: Connection, host: str, words: list[str]) -> int:
     return ssh.run(connection.login, "ssh", [host, *words]).returncode
 
 
-def keep_up(connection: Connection, host: str, words: list[str]) -> int:
+def keep_up(connection: Connection, host: str, words: list[str], opened: threading.Event | None = None) -> int:
+    """`opened` is set once a connection is known to have worked."""
     start = time.monotonic()
     while True:
         status = run_ssh(connection, host, words)
-        if status != LOST_STATUS or time.monotonic() - start < SETTLING_SECONDS:
+        has_worked = opened.is_set() if opened else time.monotonic() - start >= SETTLING_SECONDS
+        if status != LOST_STATUS or not has_worked:
             return status
         print("The connection was lost. Reconnecting; press Ctrl-C to stop.", file=sys.stderr)
         time.sleep(2)

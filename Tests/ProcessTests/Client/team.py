@@ -178,6 +178,21 @@ def launch_and_return():
     speech("job", speech.job["id"], "stop")
 
 
+def own_template():
+    with socket.create_server(("127.0.0.1", 0)) as taken:
+        port = taken.getsockname()[1]
+        text = f"resources: {{ports: {port}}}\nsetup: echo mine > note\nrun: python3 -m http.server {port}\n"
+        (vision.project / "mine.yaml").write_text(text)
+        tunnel = vision.start("rent", "h100", "--at-most", "0.5", "--yes", "--template=./mine.yaml")
+        url = tunnel.stdout.readline().strip()
+        assert url != f"http://localhost:{port}" and httpx.get(f"{url}/note", trust_env=False).text == "mine\n"
+    [lease] = [lease for lease in json.loads(vision("leases", "--json")) if "tool" in lease]
+    assert "started again" in vision("lease", lease["id"], "restart")
+    vision("end", lease["id"])
+    assert tunnel.wait(120) == 0
+    assert "no such file" in vision("rent", "--dry-run", "--template", f"{data}/config.yaml", succeeds=False)
+
+
 def library():
     script = f"""
 import p2pnode
@@ -271,6 +286,7 @@ try:
     members = vision, speech = Member("vision", "20/day"), Member("speech", "1/day")
     rent_and_copy()
     launch_and_return()
+    own_template()
     rented = library()
     server_stays_private()
     limits()
