@@ -30,6 +30,8 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
   case apiBody = "api-body"
   /// A line that is typed at the console.
   case console
+  /// A template, which is also a task file.
+  case template
 
   /// What happened to an input. Both outcomes are correct; a test checks that the committed inputs reach both.
   public enum Verdict: Hashable, Sendable {
@@ -58,6 +60,7 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
     case .genesis: try GenesisCheck.run(input)
     case .apiBody: try APIBodyCheck.run(input)
     case .console: try ConsoleCheck.run(input)
+    case .template: try TemplateCheck.run(input)
     }
   }
 }

@@ -41,6 +41,7 @@ struct GoldenInputs {
     case .genesis: ["vectors": Array(FuzzMarket.genesisFile.utf8)]
     case .apiBody: Self.bodies.mapValues { Array($0.utf8) }
     case .console: Self.lines.mapValues { Array($0.utf8) }
+    case .template: ["art": Array(Self.template.utf8)]
     }
   }
 
@@ -319,6 +320,19 @@ struct GoldenInputs {
       + #""attributes":{"region":"EU-FR","interconnect":"nvlink","watts_per_gpu":700,"probed":["watts"]}}"#,
     "quote": #"q{"gpu_classes":["h100-pcie-80g"],"gpus":4,"duration_ms":3600000,"all_or_none":true}"#,
   ]
+
+  private static let template = """
+    name: art
+    tool: {title: Art, path: /app, token_variable: TOKEN}
+    resources: {accelerators: H100, image_id: "docker:example.org/art:1", ports: [8188, 6006], memory: 32+}
+    envs: {MODEL: small, KEY: null}
+    service: {readiness_probe: /health, as_localhost: true}
+    downloads:
+      - {url: "https://example.org/a%20b.bin?download=1", to: models/}
+      - {url: "http://example.org/c", to: /workspace/d, sha256: "abababababababababababababababababababababababababababababababab"}
+    setup: pip install art
+    run: art serve
+    """
 
   private static let lines = [
     "amend": "amend 40cb1c75 at 2.05 gpus 6 without region",

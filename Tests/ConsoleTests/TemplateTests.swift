@@ -1,0 +1,133 @@
+import Market
+import NodeAPI
+import NodeConsole
+import Purchasing
+import Testing
+import WorkerProtocol
+
+@testable import P2PNode
+@testable import TaskFiles
+
+@Suite("Templates and tools")
+struct TemplateTests {
+  private let classes = GPUCatalogue.classes.map(NetworkDocument.GPUClassDocument.init)
+
+  private func template(_ yaml: String) throws -> Template { try Template(Array(yaml.utf8), classes: classes) }
+
+  private func rent(_ words: String..., resuming former: PurchaseRequest? = nil) throws -> PurchaseRequest {
+    let terminatedCount = words.drop { $0 != "--" }.dropFirst().count
+    return try RentalOptions.parse(words).request(classes: classes, resuming: former, terminatedCount: terminatedCount)
+  }
+
+  @Test("each shipped template uses the image of its name, and describes itself", arguments: StockImage.allCases)
+  func shipped(name: StockImage) throws {
+    let template = try Template(named: name.rawValue, classes: classes)
+    #expect(template.file.task.resources.map(\.template) == [name] && template.file.allWarnings.isEmpty)
+    #expect(template.title != nil && template.summary != nil)
+    let request = try rent("4090", "--template", name.rawValue, "--env", "MODEL=m")
+    #expect(request.machines?.map(\.image) == [SoftwareTable()[name].name])
+    #expect(request.setup(ofChoice: 0).tool?.ports ?? [] == template.ports)
+  }
+
+  @Test("a lease that has only the command of version 0.2.0 has the same tool", arguments: ["jupyter", "vllm"])
+  func released(name: String) throws {
+    let present = try Template(named: name, classes: classes).setup(software: SoftwareTable())
+    let bare = LeaseSetupDocument(command: present.command)
+    #expect(ToolDocument(bare) != nil && ToolDocument(bare) == ToolDocument(present))
+  }
+
+  @Test(
+    "a template that would read this computer, or is malformed, is refused with the reason",
+    arguments: [
+      ("workdir: .\nrun: a", "cannot have workdir"), ("workdir: https://example.org/a.git\nrun: a", "cannot have"),
+      ("file_mounts: {/a: ~/.ssh}\nrun: a", "cannot have"), ("file_mounts: {/a: $HOME}\nrun: a", "cannot have"),
+      ("file_mounts: {/a: s3://b}\nrun: a", "cannot have"), ("num_nodes: 2\nrun: a", "one machine"),
+      ("name: a", "needs resources.image_id"), ("run: [a", "not valid YAML"), ("rn: a", "a field is \"rn\""),
+      ("envs: {P2PNODE_DISK: a}\nrun: a", "does not begin with"), ("envs: {a-b: c}\nrun: a", "is named \"a-b\""),
+      ("tool: {title: \"a\\e[2J\"}\nrun: a", "one line"), ("tool: {path: \"@example.org\"}\nrun: a", "such as /lab"),
+      ("resources: {image_id: p2pnode:none}", "p2pnode:pytorch"), ("resources: {ports: 1-11}\nrun: a", "at most 10"),
+      ("run: " + String(repeating: "a", count: 17_000), "bytes long"),
+      ("downloads: [{url: \"file:///etc/passwd\", to: a}]", "http or https"),
+      ("downloads: [{url: \"https://a/b\", to: ../a}]", "below /workspace"),
+      ("downloads: [{url: \"https://a/b\", to: /etc/a}]", "below /workspace"),
+      ("downloads: [{url: \"https://a/%2e%2e\", to: a/}]", "below /workspace"),
+      ("downloads: [{url: \"https://a\", to: a/}]", "below /workspace"),
+      ("downloads: [{url: \"https://a/b\", to: \"*\"}]", "below /workspace"),
+      ("downloads: [{url: \"https://a/b\", to: a, sha256: abc}]", "64 hexadecimal"),
+      ("downloads: [{url: \"https://a/b\", to: a}, {url: \"https://a/c\", to: a/}]", "inside the other"),
+    ])
+  func refused(yaml: String, reason: String) {
+    let error = #expect(throws: TaskFileError.self) { try template(yaml) }
+    #expect(error?.description.contains(reason) == true)
+  }
+
+  @Test("a template gets a variable of this shell only through --env")
+  func variables() throws {
+    let directory = try TemporaryDirectory()
+    let path = try directory.write("envs: {PATH: null}\nrun: a", to: "mine.yaml")
+    let error = #expect(throws: JobError.self) { try rent("--template", path) }
+    #expect(error?.description.contains("--env PATH=VALUE") == true)
+    #expect(try rent("--template", path, "--env", "PATH").environment?["PATH"] != nil)
+  }
+
+  @Test("a workspace remembers the tool, the template's own variables and the model, and asks for the others")
+  func resuming() throws {
+    let directory = try TemporaryDirectory()
+    let yaml = "resources: {ports: 80}\nenvs: {A: a, B: b, MODEL: m, KEY: null}\nsecrets: {S: s}\nrun: serve"
+    let path = try directory.write(yaml, to: "mine.yaml")
+    let first = try rent("4090", "--template", path, "--env", "B=secret", "--env", "MODEL=big", "--env", "KEY=k")
+    let former = first.forResuming
+    #expect(former.environment?.filter { $0.key != LeaseTool.variable } == ["A": "a", "MODEL": "big"])
+    #expect(throws: JobError.self) { try rent(resuming: former) }
+    let second = try rent("--env", "KEY=k", "--env", "A=secret", resuming: former)
+    #expect(second.command == first.command && second.setup(ofChoice: 0).tool?.ports == [80])
+    #expect(second.forResuming.environment?["A"] == nil)
+    #expect(try rent("--image", "other", resuming: former).setup(ofChoice: 0) == LeaseSetupDocument(image: "other"))
+  }
+
+  @Test("after --, a GPU is still a GPU, and anything else is a command")
+  func terminator() throws {
+    let plain = try rent("4090")
+    #expect(try rent("--", "4090") == plain && rent("--", "RTX", "4090") == plain && rent("RTX", "--", "4090") == plain)
+    #expect(try rent("--", "H100:8") == rent("H100:8") && rent("--", "40GB+") == rent("40GB+"))
+    #expect(throws: JobError.self) { try rent("--", "4091") }
+    #expect(throws: JobError.self) { try rent("--", "H101") }
+    let app = try rent("4090", "--port", "7860", "--", "python3", "my app.py", "--port", "1")
+    #expect(app.machines == plain.machines && app.command == "python3 'my app.py' --port 1")
+    #expect(app.setup(ofChoice: 0).tool == LeaseTool(ports: [7860]))
+    #expect(try rent("--", "python3", "train.py").command == "python3 train.py")
+  }
+
+  @Test("a port needs something that listens")
+  func ports() throws {
+    #expect(try rent("--image", "a", "--port", "80").command == ImageProgram.startCommand)
+    #expect(throws: JobError.self) { try rent("--port", "80") }
+    #expect(throws: JobError.self) { try rent("--template", "pytorch", "--port", "80") }
+    #expect(throws: JobError.self) { try rent("--port", "0", "--", "a") }
+    #expect(throws: JobError.self) { try rent("--entrypoint", "--", "a") }
+  }
+
+  @Test("another command drops a template's ports, but keeps the renter's own")
+  func changing() throws {
+    var draft = SetupDraft()
+    draft.command = "python b.py"
+    let own = try rent("--port", "7860", "--", "python a.py").setup(ofChoice: 0)
+    #expect(draft.applied(to: own).tool?.ports == [7860])
+    #expect(try draft.applied(to: rent("--template", "ollama").setup(ofChoice: 0)).tool == nil)
+  }
+
+  @Test("a template's service has its port, its probe and its way with Host")
+  func serving() throws {
+    var file = TaskFile(serving: try Template(named: "ollama", classes: classes))
+    let service = try file.readService()
+    #expect(file.task.resources[0].ports == [11434] && service.probe.path == "/api/version" && service.posesAsLocalhost)
+    #expect(file.task.setup.contains("ollama pull") && file.task.run.hasSuffix("ollama serve"))
+  }
+
+  @Test("a log is shown without its escape sequences, and says when its command has ended")
+  func log() {
+    let log = StartLog("pulling 10%\r\u{1B}[Kpulling 90%\n\u{1B}]0;title\u{7}\n\(StartCommand.endMark)3]\n")
+    #expect(log.exitStatus == 3 && log.text.contains("\n  pulling 90%\n") && !log.text.contains("\u{1B}"))
+    #expect(StartLog("\(StartCommand.endMark)3]\nstarting\n").exitStatus == nil)
+  }
+}
