@@ -47,6 +47,8 @@ struct TemplateTests {
       ("tool: {title: \"a\\e[2J\"}\nrun: a", "one line"), ("tool: {path: \"@example.org\"}\nrun: a", "such as /lab"),
       ("resources: {image_id: p2pnode:none}", "p2pnode:pytorch"), ("resources: {ports: 1-11}\nrun: a", "at most 10"),
       ("run: " + String(repeating: "a", count: 17_000), "bytes long"),
+      ("ports: 80\nrun: a", "belongs under resources"), ("envs: [A=1]\nrun: a", "NAME: value"),
+      ("downloads: [https://a/b]", "url and to"), ("downloads: [{url: \"https://a/${KEY}\", to: a}]", "variables"),
       ("downloads: [{url: \"file:///etc/passwd\", to: a}]", "http or https"),
       ("downloads: [{url: \"https://a/b\", to: ../a}]", "below /workspace"),
       ("downloads: [{url: \"https://a/b\", to: /etc/a}]", "below /workspace"),
@@ -78,8 +80,10 @@ struct TemplateTests {
     let first = try rent("4090", "--template", path, "--env", "B=secret", "--env", "MODEL=big", "--env", "KEY=k")
     let former = first.forResuming
     #expect(former.environment?.filter { $0.key != LeaseTool.variable } == ["A": "a", "MODEL": "big"])
-    #expect(throws: JobError.self) { try rent(resuming: former) }
-    let second = try rent("--env", "KEY=k", "--env", "A=secret", resuming: former)
+    #expect(former.setup(ofChoice: 0).tool?.needs == ["B", "KEY", "S"])
+    #expect(throws: JobError.self) { try rent("--env=KEY=k", "--env=S=s", resuming: former) }
+    let second = try rent("--env=KEY=k", "--env=S=s", "--env=B=b", "--env=A=secret", resuming: former)
+    #expect(second.setup(ofChoice: 0).tool?.needs?.contains("A") == true)
     #expect(second.command == first.command && second.setup(ofChoice: 0).tool?.ports == [80])
     #expect(second.forResuming.environment?["A"] == nil)
     #expect(try rent("--image", "other", resuming: former).setup(ofChoice: 0) == LeaseSetupDocument(image: "other"))
@@ -96,6 +100,25 @@ struct TemplateTests {
     #expect(app.machines == plain.machines && app.command == "python3 'my app.py' --port 1")
     #expect(app.setup(ofChoice: 0).tool == LeaseTool(ports: [7860]))
     #expect(try rent("--", "python3", "train.py").command == "python3 train.py")
+  }
+
+  @Test("a script that a shell cannot read is refused before anything is bought")
+  func syntax() throws {
+    let directory = try TemporaryDirectory()
+    let error = #expect(throws: JobError.self) { try rent("--template", directory.write("run: if true", to: "a.yaml")) }
+    #expect(error?.description.contains("`run` is not a valid shell script") == true)
+  }
+
+  @Test("a job gets its template's machine, unless it describes its own")
+  func machine() throws {
+    let demanding = try template("resources: {accelerators: 4090, max_hourly_cost: 0.1, ports: 80}\nrun: a")
+    var plain = TaskFile(classes: classes)
+    plain.prepare(with: demanding)
+    #expect(plain.task.resources.map(\.hourlyMicros) == [100_000] && plain.task.resources[0].ports.isEmpty)
+    var own = TaskFile(classes: classes)
+    try own.read(Array("resources: {accelerators: H100}".utf8))
+    own.prepare(with: demanding)
+    #expect(own.task.resources.map(\.hourlyMicros) == [nil] && !own.allWarnings.isEmpty)
   }
 
   @Test("a port needs something that listens")
@@ -129,5 +152,6 @@ struct TemplateTests {
     let log = StartLog("pulling 10%\r\u{1B}[Kpulling 90%\n\u{1B}]0;title\u{7}\n\(StartCommand.endMark)3]\n")
     #expect(log.exitStatus == 3 && log.text.contains("\n  pulling 90%\n") && !log.text.contains("\u{1B}"))
     #expect(StartLog("\(StartCommand.endMark)3]\nstarting\n").exitStatus == nil)
+    #expect(StartLog("old\n\(StartCommand.endMark)3]\n\(StartCommand.newContainerMark)\nnew\n") == StartLog("new"))
   }
 }

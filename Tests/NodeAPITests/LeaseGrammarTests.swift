@@ -83,7 +83,8 @@ struct LeaseGrammarTests {
       ])
     #expect(completion.candidates(before: "lease 52c1 image ").words == [])
     #expect(completion.candidates(before: "lease 52c1 image x c").words == ["command"])
-    #expect(completion.candidates(before: "lease 52c1 without ").words == ["image", "command", "env", "unattended"])
+    #expect(
+      completion.candidates(before: "lease 52c1 without ").words == ["image", "command", "port", "env", "unattended"])
     completion.note(lease(.failed))
     #expect(completion.leases == [])
   }

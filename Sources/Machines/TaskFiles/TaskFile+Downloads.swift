@@ -31,13 +31,14 @@ extension TaskFile {
   }
 
   private mutating func readDownload(_ node: Node) throws -> Download {
-    let fields = try section(node, "a download", known: ["url", "to", "sha256"])
+    let fields = node.mapping == nil ? [:] : try section(node, "a download", known: ["url", "to", "sha256"])
     guard let source = fields["url"], let target = fields["to"] else {
       throw refusal(node, "a download", allowed: "a section with url and to")
     }
     let url = try value(source, "url", allowed: "an http or https address without spaces") { text in
       text.wholeMatch(of: /https?:\/\/[A-Za-z0-9\[][!-~]{0,2000}/) == nil ? nil : text
     }
+    guard !url.contains(/\$[{A-Z]/) else { throw refusal(source, "url", allowed: "an address without variables") }
     let allowed =
       "a file below /workspace, or a folder that ends with / if the URL names the file. "
       + "Names can have letters, digits, spaces and . _ - + = , @ ( )"

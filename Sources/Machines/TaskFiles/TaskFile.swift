@@ -88,6 +88,9 @@ package struct TaskFile {
           throw refusal(value, key, allowed: "1 to \(JobTask.machineCounts.upperBound)")
         }
         task.nodes = count
+      case "ports", "image", "image_id", "accelerators":
+        throw TaskFileError(
+          "`\(key)` belongs under resources, as in: resources: {image_id: \"docker:IMAGE\", ports: 8080}")
       default: try skip(key, needless: Self.needless, known: Self.fields)
       }
     }
@@ -139,6 +142,7 @@ package struct TaskFile {
   private mutating func readVariables(_ node: Node, _ key: String) throws {
     for entry in node.sequence ?? [] {
       let name = try text(entry.mapping?.keys.first ?? entry, key)
+      guard !name.contains("=") else { throw refusal(entry, key, allowed: "lines of \"NAME: value\"") }
       variables[String(name.split { ":.".contains($0) }.last ?? "")] = .some(nil)
     }
     guard node.sequence == nil else { return }

@@ -85,7 +85,7 @@ package struct Template {
       let isPublic = name == LeaseTool.modelVariable || (value != nil && value == variables[name])
       return isPublic && !file.secretNames.contains(name)
     }
-    let needs = file.variables.filter { $0.value == nil }
+    let needs = file.variables.filter { $0.value == nil || !settings.keys.contains($0.key) }
     var tool = LeaseTool(ports: ports)
     tool.title = file.task.run.isEmpty && file.task.resources[0].ports.isEmpty ? nil : title
     tool.path = path
@@ -135,15 +135,29 @@ package struct Template {
       for machine in file.task.resources { try LeaseSetupDocument(image: machine.image).check() }
       try setup(software: SoftwareTable(), variables: variables).check()
     } catch {
-      throw TaskFileError("the template's \(error)")
+      throw TaskFileError("\(error)")
     }
   }
 }
 
 extension TaskFile {
-  /// Gives a task a template's image, variables, downloads and setup. What it runs stays its own.
+  /// Gives a task a template's image, variables, downloads and setup. What it runs stays its own, and so does its machine
+  /// if it describes one.
   package mutating func prepare(with template: Template) {
     let machine = template.file.task.resources[0]
+    let anyMachine = TaskFile(classes: classes).task.resources
+    var required = template.file.task.resources
+    for index in required.indices {
+      required[index].image = nil
+      required[index].template = nil
+      required[index].ports = []
+    }
+    if task.resources == anyMachine {
+      task.resources = required
+      accelerators = template.file.accelerators
+    } else if required != anyMachine {
+      ignored.insert("the template's resources, apart from its image")
+    }
     for index in task.resources.indices where template.namesImage {
       task.resources[index].image = machine.image
       task.resources[index].template = machine.template

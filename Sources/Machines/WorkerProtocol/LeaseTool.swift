@@ -72,13 +72,16 @@ extension LeaseSetupDocument {
     return remembered.isEmpty ? nil : remembered
   }
 
-  /// Sets variables that the renter has typed. Those may be secret, so a workspace stops remembering them.
+  /// Sets variables that the renter has typed. Those may be secret, so a workspace asks for them again.
   public mutating func override(_ variables: [String: String]) {
     let changed = variables.filter { environment?[$0.key] != $0.value }
     for (name, value) in changed { setVariable(name, to: value) }
     guard var updated = tool else { return }
-    updated.settings?.removeAll { changed[$0] != nil && $0 != LeaseTool.modelVariable }
-    if updated != tool { tool = updated }
+    let forgotten = (updated.settings ?? []).filter { changed[$0] != nil && $0 != LeaseTool.modelVariable }
+    guard !forgotten.isEmpty else { return }
+    updated.settings?.removeAll(where: forgotten.contains)
+    updated.needs = (updated.needs ?? []) + forgotten
+    tool = updated
   }
 
   /// Gives a tool that logs in with a token one, unless the renter has.

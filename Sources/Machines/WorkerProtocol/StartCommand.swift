@@ -7,6 +7,11 @@ public enum StartCommand {
   /// What the log gets after the command, followed by its exit status and a bracket.
   public static let endMark: String = "[the start command has ended with status "
 
+  /// The line that follows what an earlier run has written.
+  public static let restartMark: String = "[the start command is being restarted]"
+  /// The renter's node adds this one.
+  public static let newContainerMark: String = "[the container has restarted]"
+
   /// Runs the command, and notes its end.
   public static let run: String = """
     "$SHELL" -c '. \(folder)/profile; . \(folder)/command'
@@ -19,7 +24,7 @@ public enum StartCommand {
   /// too, and is told apart by its loader.
   public static let restart: String = """
     log=/proc/1/fd/2
-    echo "[the start command is being restarted]" >> $log || exit
+    echo "\(restartMark)" >> $log || exit
     group_of() { read -r line < "$1/stat" && set -- ${line##*) } && [ "$1" != Z ] && echo "$3"; } 2> /dev/null
     writes_log() { [ "$1/fd/1" -ef $log ] || [ "$1/fd/2" -ef $log ]; }
     is_server() { [ "$1" = /proc/1 ] || [ "$1/exe" -ef \(tools)/ld.so ]; }

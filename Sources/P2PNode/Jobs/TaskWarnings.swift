@@ -16,7 +16,7 @@ enum TaskWarnings {
     return ["Each machine gets its own copy of \(written.excerpt), and does not see what the others write there."]
   }
 
-  private static func syntaxError(in script: String, named name: String) -> String? {
+  static func syntaxError(in script: String, named name: String) -> String? {
     guard let outcome = try? Program.outcome(of: "bash", ["-O", "extglob", "-n"], input: script, within: .seconds(10)),
       outcome.exit != .status(0), let line = outcome.errorOutput.split(separator: "\n").first
     else { return nil }

@@ -68,6 +68,9 @@ struct RentalOptions: ParsableArguments {
       runsEntrypoint: entrypoint, hasImage: image != nil, resuming: former)
     var file = program.file(classes: classes)
     for warning in file.allWarnings { Terminal.write(TerminalText.clean("warning: \(warning)"), to: .error) }
+    if launch.classes == nil, !file.accelerators.isEmpty {
+      Terminal.write(TerminalText.clean("The template asks for \(file.accelerators.excerpt)."), to: .error)
+    }
     let priceLimit = try maxPrice.map { try LaunchOptions.amount($0, "--max-price") }
     for index in file.task.resources.indices {
       file.task.resources[index].hourlyMicros = priceLimit ?? file.task.resources[index].hourlyMicros
@@ -104,6 +107,10 @@ struct RentalOptions: ParsableArguments {
 
   /// The rental as a task of one step, so that its options are read like a job's.
   private func launchOptions(for line: RentalLine, resuming former: MachineRequest?) throws -> LaunchOptions {
+    guard line.gpu?.contains(/\.(py|sh)\b|\//) != true else {
+      throw JobError(
+        "the GPU", is: line.gpu ?? "", allowed: "one that `p2pnode classes` lists. A command goes after --")
+    }
     let typed = try line.gpu.map { try GPURequest($0, name: "the GPU") }
     var options = try LaunchOptions.parse([])
     options.classes = typed == nil ? former?.gpuClasses.joined(separator: ",") : typed?.model

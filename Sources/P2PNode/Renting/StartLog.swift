@@ -1,7 +1,7 @@
 import NodeAPI
 import WorkerProtocol
 
-/// The end of what a lease's start command has written, fit for a terminal.
+/// The end of what the latest run of a lease's start command has written, fit for a terminal.
 struct StartLog: Equatable {
   private static let shownLines: Int = 20
 
@@ -10,7 +10,9 @@ struct StartLog: Equatable {
   init(_ text: String) {
     let withoutEscapes = text.suffix(16_384).replacing(/\u{1B}\[[0-9;?]*[A-Za-z]/, with: "")
     let written = withoutEscapes.split(whereSeparator: \.isNewline).filter { !$0.allSatisfy(\.isWhitespace) }
-    lines = written.suffix(Self.shownLines).map {
+    let marks = [StartCommand.restartMark, StartCommand.newContainerMark]
+    let start = written.lastIndex { line in marks.contains(where: line.hasSuffix) }.map { $0 + 1 } ?? 0
+    lines = written[start...].suffix(Self.shownLines).map {
       TerminalText.clean(String($0.prefix(300)).replacing("\t", with: "  "))
     }
   }

@@ -9,6 +9,10 @@ extension Template {
   init(named word: String, classes: [NetworkDocument.GPUClassDocument]) throws {
     let yaml = try Self.yaml(named: word)
     do { try self.init(yaml, classes: classes) } catch { throw JobError("\(TerminalText.clean(word)): \(error)") }
+    guard StockImage(rawValue: word.lowercased()) == nil else { return }
+    for (name, script) in [("setup", file.task.setup), ("run", run)] {
+      if let mistake = TaskWarnings.syntaxError(in: script, named: name) { throw JobError("\(word): \(mistake)") }
+    }
   }
 
   static func yaml(named word: String) throws -> [UInt8] {

@@ -16,8 +16,10 @@ struct ToolWatch: Sendable {
     case nothing
   }
 
-  /// How long a container may take to restart with a new start command, or a server in the background to listen.
-  private static let settlingTime: Duration = .seconds(30)
+  /// How long a container may take to restart with a new start command.
+  private static let restartTime: Duration = .seconds(10)
+  /// How long a server may take to listen after the command has left it in the background.
+  private static let backgroundTime: Duration = .seconds(30)
   private static let progressPause: Duration = .seconds(5)
 
   let lease: LeaseDocument
@@ -48,12 +50,14 @@ struct ToolWatch: Sendable {
       endedSince = log.exitStatus == nil ? nil : endedSince ?? .now
       if let status = log.exitStatus, let endedSince {
         let isCertain = status != 0 && (subject == .firstStart || log != first)
-        if isCertain || endedSince.duration(to: .now) > Self.settlingTime {
+        if isCertain || endedSince.duration(to: .now) > (status == 0 ? Self.backgroundTime : Self.restartTime) {
           show(log)
           throw JobError(exitAdvice(for: name))
         }
       }
-      if let line = log.lastLine, line != shown.line, shown.time.duration(to: .now) >= Self.progressPause {
+      if let line = log.lastLine, log.exitStatus == nil, line != shown.line,
+        shown.time.duration(to: .now) >= Self.progressPause
+      {
         Terminal.write("  \(line)", to: .error)
         shown = (line, .now)
       }

@@ -75,7 +75,7 @@ struct LeaseDeclaration: CommandDeclaration {
       key LINE             authorize another SSH public key, in quotes
       unattended           keep the lease running while your node is off; you agree
                            to pay for time that your node could not check
-      without PART[,PART]  remove image, command, env, unattended or a variable
+      without PART[,PART]  remove image, command, port, env, unattended, a variable
       log                  show the end of the start command's output
       restart              stop the start command and run it again, in place
       load                 show GPU utilization

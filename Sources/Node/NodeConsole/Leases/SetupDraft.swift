@@ -24,7 +24,7 @@ public struct SetupDraft: Hashable, Sendable {
   }
 
   /// What `without` can take out, besides single variables.
-  static let removable = [Part.image, .command, .env, .unattended].map(\.rawValue)
+  static let removable = [Part.image, .command, .port, .env, .unattended].map(\.rawValue)
 
   /// The name or the file of a template. It replaces image and start command, unless the line states them too.
   public var template: String?
@@ -88,10 +88,12 @@ public struct SetupDraft: Hashable, Sendable {
         variables[LeaseTool.variable] = nil
       case .env: variables = variables.filter { $0.key == LeaseTool.variable }
       case .unattended: setup.unattended = nil
-      case .template, .port, .key, .without, nil: variables[part] = nil
+      case .port: break
+      case .template, .key, .without, nil: variables[part] = nil
       }
     }
     setup.environment = variables.isEmpty ? nil : variables
+    if removed.contains(Part.port.rawValue) { setup.tool?.ports = [] }
     return setup
   }
 }

@@ -153,6 +153,15 @@ extension DocumentText {
       + "\(lease.gpus) x \(TerminalText.clean(lease.gpuClass))"
   }
 
+  /// A script of several lines, as a template has, is shown by its last.
+  private static func summary(ofCommand setup: LeaseSetupDocument) -> String {
+    guard let command = setup.command else { return "" }
+    guard !command.hasSuffix(ImageProgram.startCommand) else { return "the image's own" }
+    let lines = command.split(whereSeparator: \.isNewline)
+    guard lines.count > 1, let last = lines.last else { return command }
+    return setup.tool?.title ?? "a script that ends with: \(last)"
+  }
+
   /// What runs. Of variables only the names are shown, since their values may be secrets.
   private static func rows(_ setup: LeaseSetupDocument) -> [(String, String)] {
     var own = setup
@@ -160,13 +169,10 @@ extension DocumentText {
     own.diskKey = nil
     own.tool = nil
     let tool = ToolDocument(setup)
-    // A template's command can fill pages.
-    let isLong = setup.command?.contains("\n") == true
-    let command = isLong ? tool?.title ?? setup.command : setup.command
     let names = (own.environment ?? [:]).keys.sorted().joined(separator: ", ")
     let keys = setup.keys.map { $0.split(separator: " ").dropFirst(2).joined(separator: " ") }
     return [
-      ("image", setup.image ?? "the provider's default"), ("command", command ?? ""),
+      ("image", setup.image ?? "the provider's default"), ("command", summary(ofCommand: setup)),
       ("ports", (tool?.ports ?? []).map(String.init).joined(separator: ", ")), ("env", names),
       (
         "keys",

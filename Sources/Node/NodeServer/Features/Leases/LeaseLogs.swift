@@ -3,6 +3,7 @@ import Files
 import Foundation
 import NodeCrypto
 import NodeFiles
+import WorkerProtocol
 
 /// What the start commands of rented leases have written: files in the data directory, of which the ends are kept.
 final class LeaseLogs: Sendable {
@@ -19,7 +20,10 @@ final class LeaseLogs: Sendable {
     queue.async {
       let (path, name) = (self.path(of: trade), Array("\(start)".utf8))
       let isNew = Self.tail(of: path + ".start", limit: 16) != name
-      if isNew { self.write(Data(Self.tail(of: path, limit: Self.keptBytes)), to: path + ".earlier") }
+      if isNew, case let former = Self.tail(of: path, limit: Self.keptBytes), !former.isEmpty {
+        let separator = (former.last == UInt8(ascii: "\n") ? "" : "\n") + StartCommand.newContainerMark + "\n"
+        self.write(Data(former + separator.utf8), to: path + ".earlier")
+      }
       unlink(path)
       if isNew { try? WholeFile.replace(path + ".start", with: "\(start)") }
     }
