@@ -63,10 +63,10 @@ extension TaskFileTests {
     let directory = try TemporaryDirectory()
     let text = "\u{FEFF}# keys\r\nexport A=1 # one\r\n\r\nB = \"x # \\\"y\\\"\"\r\nC='$D'\r\nE=a=b#c\r\n"
     #expect(
-      try EnvironmentFile.read(try directory.write(text, to: "env"))
+      try EnvironmentFile.read(UserPath(argument: directory.write(text, to: "env")))
         == ["A": "1", "B": "x # \"y\"", "C": "$D", "E": "a=b#c"])
     let error = #expect(throws: JobError.self) {
-      try EnvironmentFile.read(try directory.write("A=1\nB=\"hf_1", to: "bad"))
+      try EnvironmentFile.read(UserPath(argument: directory.write("A=1\nB=\"hf_1", to: "bad")))
     }
     #expect(error?.description.hasPrefix("line 2 ") == true && error?.description.contains("hf_1") == false)
   }

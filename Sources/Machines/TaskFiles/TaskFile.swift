@@ -164,6 +164,12 @@ package struct TaskFile {
     !task.mounts.isEmpty || repository != nil || !storages.isEmpty || !variableSources.isEmpty
   }
 
+  /// - Parameter task: what kind of task it is, for the error.
+  package func refuseCredentials(of task: String) throws(TaskFileError) {
+    guard repository != nil || !storages.isEmpty else { return }
+    throw TaskFileError("\(task) cannot have buckets, volumes or a repository, since they use the owner's credentials")
+  }
+
   // MARK: YAML
 
   mutating func skip(_ key: String, needless: [String], known: [String]) throws {

@@ -5,7 +5,7 @@ import NodeClient
 import Programs
 
 /// `p2pnode connect`: what `ssh` runs to reach a lease (its option `ProxyCommand`).
-struct ConnectCommand: AsyncParsableCommand {
+struct ConnectCommand: AsyncParsableCommand, AccessDeclaring {
   static let configuration = CommandConfiguration(
     commandName: "connect", abstract: "Connect to a lease's SSH server (for ProxyCommand).")
 
@@ -17,6 +17,8 @@ struct ConnectCommand: AsyncParsableCommand {
 
   @OptionGroup var data: DataOption
   @Flag(help: .private) var asKeeper = false
+
+  var access: CommandAccess { .token }
 
   func run() async throws {
     do {

@@ -18,7 +18,7 @@ struct DataOption: ParsableArguments {
   var client: NodeClient { NodeClient(forUserOf: directory) }
 
   func validate() throws {
-    guard path != nil, RemoteUser.current != nil else { return }
+    guard path != nil, !User.computer.hasNode else { return }
     throw ValidationError(
       "--data names a node on this computer, but you are logged in to your team's. First run: p2pnode logout")
   }

@@ -5,7 +5,7 @@ import Programs
 import Worker
 
 /// `p2pnode inside`: what the worker runs in a lease's container, where it sees what the renter sees.
-struct InsideCommand: AsyncParsableCommand {
+struct InsideCommand: AsyncParsableCommand, AccessDeclaring {
   static let configuration = CommandConfiguration(
     commandName: "inside", abstract: "Check the GPUs of the container that this runs in.", shouldDisplay: false)
 
@@ -44,6 +44,8 @@ struct InsideCommand: AsyncParsableCommand {
 
   @Option(help: "The port for --connect and --listen.")
   var port: UInt16 = 0
+
+  var access: CommandAccess { .internal }
 
   func run() async throws {
     if let collectTools { return print(try InsideView.collectTools(in: collectTools, program: Program.ownPath)) }

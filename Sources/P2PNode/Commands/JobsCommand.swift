@@ -7,7 +7,7 @@ import NodeConsole
 import NodeFiles
 
 /// `p2pnode jobs`.
-struct JobsCommand: ReportingCommand {
+struct JobsCommand: ReportingCommand, AccessDeclaring {
   static let configuration = CommandConfiguration(
     commandName: "jobs", abstract: "List your jobs, newest first, or stop several at once.",
     discussion: """
@@ -26,6 +26,8 @@ struct JobsCommand: ReportingCommand {
   @Flag(name: .shortAndLong, help: "Keep the table up to date until all of the jobs have ended.") var follow = false
   @Flag(name: .shortAndLong, help: "Do not ask before stopping.") var yes = false
   @Flag(help: "Print one JSON document.") var json = false
+
+  var access: CommandAccess { .member }
 
   func perform() async throws {
     var catalog = JobCatalog(in: data.directory)

@@ -9,7 +9,7 @@ import NodeFiles
 import TaskFiles
 
 /// `p2pnode launch`: from a task to its result.
-struct LaunchCommand: ReportingCommand {
+struct LaunchCommand: ReportingCommand, AccessDeclaring {
   static let configuration = CommandConfiguration(
     commandName: "launch", abstract: "Run a task on rented GPUs and download its outputs.",
     usage: "p2pnode launch [<options>] [TASK.yaml] [-- COMMAND …]",
@@ -28,11 +28,13 @@ struct LaunchCommand: ReportingCommand {
   @Flag(help: "Show the whole plan, with the provider's terms and limits.") var verbose: Bool = false
   @Flag(name: .shortAndLong, help: "Do not wait for the job.") var detach = false
   @Flag(help: "Print one JSON document: the plan of a dry run, or the job.") var json = false
-  @Argument(help: "The task's YAML file.") var task: String?
+  @Argument(help: "The task's YAML file.") var task: UserPath?
   @Argument(parsing: .postTerminator, help: "The command to run.") var command: [String] = []
 
+  var access: CommandAccess { .member }
+
   func perform() async throws {
-    let yaml = try task.map { try UsersComputer.read($0, limit: TaskFile.maximumBytes) }
+    let yaml = try task.map { try User.computer.read($0, limit: TaskFile.maximumBytes) }
     try await BackgroundNode(directory: data.directory).ensureReadyToBuy()
     let plan = try await LaunchPlan(
       yaml: yaml, command: command.shellLine, options, data.client, for: .user(isDryRun: dryRun))
@@ -53,7 +55,7 @@ struct LaunchCommand: ReportingCommand {
     }
     let job = try folder.job()
     try show(JobDocument(job), asJSON: json, detach ? job.id : "")
-    if !detach { try RemoteUser.current?.ask(ClientRequest(.download, [job.id])) }
+    if !detach { try User.computer.download(resultsOf: job.id) }
     if !detach, job.state != .succeeded { throw ExitCode(job.status ?? 1) }
   }
 }
@@ -64,7 +66,7 @@ extension [String] {
 }
 
 /// `p2pnode job ID`.
-struct JobCommand: ReportingCommand {
+struct JobCommand: ReportingCommand, AccessDeclaring {
   static let configuration = CommandConfiguration(
     commandName: "job", abstract: "Show a job or its log, change its budget, or stop it.",
     discussion: """
@@ -98,6 +100,8 @@ struct JobCommand: ReportingCommand {
   @Argument(help: "The amount for budget, or the span for unattended.") var value: String?
   @Flag(name: .shortAndLong, help: "Keep showing the log until the job ends.") var follow = false
   @Flag(help: "Print the job or its log as one JSON document.") var json = false
+
+  var access: CommandAccess { action == .run ? .internal : .member }
 
   func perform() async throws {
     let token = action == .run ? nil : try await data.client.ownToken()?.name
@@ -142,7 +146,7 @@ struct JobCommand: ReportingCommand {
     let job = try folder.job()
     guard job.hasResults else { throw JobError("the node has no outputs of job \(job.id)") }
     try Terminal.put(job.results, to: .output)
-    try RemoteUser.current?.ask(ClientRequest(.download, [folder.id]))
+    try User.computer.download(resultsOf: folder.id)
   }
 
   private func discardResults(of folder: JobFolder) throws {

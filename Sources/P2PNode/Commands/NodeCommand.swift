@@ -5,7 +5,7 @@ import NodeConsole
 
 /// A command that does one thing on a running node. Its words are those of a line of the console, and
 /// ``CommandInterpreter`` runs them.
-protocol NodeCommand: AsyncParsableCommand {
+protocol NodeCommand: AsyncParsableCommand, AccessDeclaring {
   static var declaration: any CommandDeclaration { get }
   var line: NodeCommandLine { get }
   /// Words to insert between the command's name and the typed ones.
@@ -34,6 +34,8 @@ extension NodeCommand {
 
   var beginning: [String] { [] }
   var isConfirmed: Bool { false }
+  /// These only call the API, where each route is the owner's unless it says otherwise.
+  var access: CommandAccess { Self.declaration.isForMembers ? .member : .token }
 
   static var configuration: CommandConfiguration {
     CommandConfiguration(

@@ -3,7 +3,7 @@ import NodeAPI
 import WorkerProtocol
 
 /// `p2pnode open`.
-struct OpenCommand: ReportingCommand {
+struct OpenCommand: ReportingCommand, AccessDeclaring {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "open", abstract: "Reach a lease's tool at a local URL.",
     discussion: """
@@ -19,6 +19,8 @@ struct OpenCommand: ReportingCommand {
   var ports: [String] = []
   @OptionGroup var data: DataOption
 
+  var access: CommandAccess { .member }
+
   func perform() async throws {
     try SSHHosts.requireSSH()
     let statedPorts = try LeaseTool.ports(typed: ports)
@@ -28,7 +30,7 @@ struct OpenCommand: ReportingCommand {
     guard statedPorts.isEmpty else {
       let tool = found.tool?.ports == statedPorts ? found.tool : nil
       let watch = ToolWatch(found, hosts, follows: tool == nil ? .nothing : .laterStart)
-      return try await ToolTunnel(to: tool ?? ToolDocument(ports: statedPorts), watch).run()
+      return try await User.computer.open(ToolTunnel(to: tool ?? ToolDocument(ports: statedPorts), watch))
     }
     guard
       let tunnel = try await ToolFinder(hosts).tunnel(to: found, offersProgram: Terminal.isInteractive, isNew: false)
@@ -36,6 +38,6 @@ struct OpenCommand: ReportingCommand {
       throw JobError(
         "lease \(found.name) runs no tool with a known port. To forward one: p2pnode open \(found.name) --port PORT")
     }
-    try await tunnel.run()
+    try await User.computer.open(tunnel)
   }
 }

@@ -7,7 +7,7 @@ import NodeFiles
 import Programs
 
 /// `p2pnode rent`: from the name of a GPU to a shell.
-struct RentCommand: ReportingCommand {
+struct RentCommand: ReportingCommand, AccessDeclaring {
   static let configuration = CommandConfiguration(
     commandName: "rent", abstract: "Rent a machine with GPUs, and open a shell or a tool on it.",
     usage: "p2pnode rent [<options>] [GPU] [-- COMMAND …]",
@@ -35,6 +35,8 @@ struct RentCommand: ReportingCommand {
   @OptionGroup var data: DataOption
   @OptionGroup var passphrase: PassphraseOption
 
+  var access: CommandAccess { .member }
+
   func perform() async throws {
     try SSHHosts.requireSSH()
     let waitMs = try LaunchOptions.span(wait, "--wait")
@@ -47,7 +49,7 @@ struct RentCommand: ReportingCommand {
     let client = hosts.client
     let network = try await client.call(API.network)
     // The parser does not tell the words before `--` from those after it.
-    let terminatedCount = CommandLine.arguments.drop { $0 != "--" }.dropFirst().count
+    let terminatedCount = User.computer.words.drop { $0 != "--" }.dropFirst().count
     var request = try options.request(
       classes: network.gpuClasses, resuming: workspace?.document.request, terminatedCount: terminatedCount)
     if (yes && !later) || waitMs != nil { request.startsNow = true }
@@ -60,8 +62,8 @@ struct RentCommand: ReportingCommand {
     guard !detach, !json else { return try show(lease, asJSON: json, lease.name) }
     let offersProgram = options.image != nil && Terminal.isInteractive
     let tunnel = try await ToolFinder(hosts).tunnel(to: lease, offersProgram: offersProgram, isNew: true)
-    if let tunnel { return try await tunnel.run() }
-    try await hosts.logIn(to: lease, [], advice: advice(for: lease))
+    if let tunnel { return try await User.computer.open(tunnel) }
+    try await User.computer.logIn(to: lease, [], advice: advice(for: lease), hosts)
   }
 
   /// If the command waits for the machine, it replaces one that is not delivered.

@@ -27,7 +27,7 @@ extension P2PNode {
     _ = PassphraseSource.inherited
     _ = InheritedToken.secret
     _ = Program.ownPath
-    let words = RemoteUser.current?.session.request.words ?? Array(CommandLine.arguments.dropFirst())
+    let words = User.computer.words
     if let help = RootHelp.text(for: words) { return Terminal.write(help, to: .output) }
     if let complaint = complaint(about: words) {
       Terminal.write(complaint, to: .error)
@@ -46,7 +46,7 @@ extension P2PNode {
   private static func wantsJSON(_ words: [String]) -> Bool { words.prefix { $0 != "--" }.contains("--json") }
 
   private static func admit(_ command: any ParsableCommand, words: [String]) throws {
-    do { try InheritedToken.admit(command) } catch {
+    do { try CommandAccess(of: command).admit(command) } catch {
       if wantsJSON(words) { try Terminal.put(.badCommand("\(error)")) }
       throw Terminal.report("\(error)")
     }

@@ -7,7 +7,7 @@ import NodeServer
 import Programs
 
 /// `p2pnode run`: runs the node of a data directory until it is told to stop.
-struct RunCommand: AsyncParsableCommand {
+struct RunCommand: AsyncParsableCommand, AccessDeclaring {
   static let configuration = CommandConfiguration(
     commandName: "run",
     abstract: "Run the node in this terminal.",
@@ -27,6 +27,8 @@ struct RunCommand: AsyncParsableCommand {
 
   @Flag(help: "Stop when standard input closes: for a program that starts nodes and must not leave any behind.")
   var stopWithStdin = false
+
+  var access: CommandAccess { .internal }
 
   func run() async throws {
     OpenFileLimit.raise()

@@ -5,7 +5,7 @@ import NodeFiles
 import Programs
 
 /// `p2pnode ssh`: a shell in a lease, or one command.
-struct SSHCommand: AsyncParsableCommand {
+struct SSHCommand: AsyncParsableCommand, AccessDeclaring {
   static let configuration = CommandConfiguration(
     commandName: "ssh", abstract: "Open a shell in a lease, or run one command in it.",
     usage: "p2pnode ssh [--data <dir>] LEASE [COMMAND …]",
@@ -28,6 +28,8 @@ struct SSHCommand: AsyncParsableCommand {
   @Argument(parsing: .captureForPassthrough, help: ArgumentHelp("The lease, and what to run in it.", valueName: "word"))
   var words: [String] = []
 
+  var access: CommandAccess { .member }
+
   func run() async throws {
     // Everything after the command's name is captured, its own flags too.
     if ["-h", "--help"].contains(words.first) { throw CleanExit.helpRequest(self) }
@@ -41,7 +43,7 @@ struct SSHCommand: AsyncParsableCommand {
       let hosts = try SSHHosts(directory)
       let lease = try await LeaseEntry.wait(for: name, hosts.client)
       try await WorkspaceLogin(to: lease.id, in: directory)?.waitForFiles()
-      try await hosts.logIn(to: lease, rest)
+      try await User.computer.logIn(to: lease, rest, advice: nil, hosts)
     } catch let exit as ExitCode {
       throw exit
     } catch {
@@ -52,7 +54,7 @@ struct SSHCommand: AsyncParsableCommand {
 
   /// The node's directory and the words for `ssh`. The option may also follow the lease, as in other commands.
   private func place(_ words: ArraySlice<String>) throws -> (DataDirectory, [String]) {
-    guard let word = words.first, data.path == nil, RemoteUser.current == nil else {
+    guard let word = words.first, data.path == nil, User.computer.hasNode else {
       return (data.directory, Array(words))
     }
     if word.hasPrefix("--data=") {

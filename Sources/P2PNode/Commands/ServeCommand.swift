@@ -1,5 +1,4 @@
 import ArgumentParser
-import Files
 import Foundation
 import NodeAPI
 import NodeFiles
@@ -26,11 +25,11 @@ struct ServeCommand: ReportingCommand {
   @Flag(name: .shortAndLong, help: "Do not ask before buying.") var yes = false
   @Flag(help: "Only show what it would buy.") var dryRun = false
   @Flag(name: .shortAndLong, help: "Do not wait for the replicas.") var detach = false
-  @Argument(help: "The task's YAML file.") var task: String?
+  @Argument(help: "The task's YAML file.") var task: UserPath?
   @Argument(parsing: .postTerminator, help: "The command that starts the server.") var command: [String] = []
 
   func perform() async throws {
-    let yaml = try task.map { try WholeFile.read($0, limit: TaskFile.maximumBytes) }
+    let yaml = try task.map { try User.computer.read($0, limit: TaskFile.maximumBytes) }
     try await BackgroundNode(directory: data.directory).ensureReadyToBuy()
     var plan = try await ServicePlan(
       yaml: yaml, command: command.shellLine, options, data.client, isDryRun: dryRun)

@@ -26,7 +26,7 @@ struct ServicesCommand: ReportingCommand {
 }
 
 /// `p2pnode service NAME`.
-struct ServiceCommand: ReportingCommand {
+struct ServiceCommand: ReportingCommand, AccessDeclaring {
   static let configuration = CommandConfiguration(
     commandName: "service", abstract: "Show a service's replicas or its log, change its budget, or stop it.",
     discussion: """
@@ -60,6 +60,8 @@ struct ServiceCommand: ReportingCommand {
     guard (action == .budget) != (value != nil) else { return }
     throw ValidationError(value == nil ? "budget needs an amount, such as 80/day" : "only budget takes a value")
   }
+
+  var access: CommandAccess { action == .run ? .internal : .owner }
 
   func perform() async throws {
     guard let folder = ServiceFolder(name, in: data.directory), folder.exists else {

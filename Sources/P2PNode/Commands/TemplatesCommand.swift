@@ -7,7 +7,7 @@ import TaskFiles
 import WorkerProtocol
 
 /// `p2pnode templates`.
-struct TemplatesCommand: ReportingCommand {
+struct TemplatesCommand: ReportingCommand, AccessDeclaring {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "templates", abstract: "List the templates, or print one to start your own from.",
     discussion: """
@@ -20,6 +20,8 @@ struct TemplatesCommand: ReportingCommand {
   @Argument(help: "A template's name, or a file.") var name: String?
   @Flag(help: "Print the list as one JSON document.") var json: Bool = false
   @OptionGroup var data: DataOption
+
+  var access: CommandAccess { .member }
 
   func perform() async throws {
     // A newcomer has no node yet, so these are the GPUs of a new market.

@@ -39,12 +39,14 @@ struct TokenCommand: AsyncParsableCommand {
     }
   }
 
-  struct List: ReportingCommand {
+  struct List: ReportingCommand, AccessDeclaring {
     static let configuration = CommandConfiguration(abstract: "List tokens, their budgets and what they have spent.")
 
     @OptionGroup var data: DataOption
     @Option(help: "The month whose spending to show, in UTC (default: this month).") var month: String?
     @Flag(help: "Print one JSON document.") var json = false
+
+    var access: CommandAccess { .member }
 
     func perform() async throws {
       let time = TimeText(calendar: LocalCalendar(), now: CommandInterpreter.systemClock(), showsSeconds: false)

@@ -4,8 +4,8 @@ import TaskFiles
 
 /// A `.env` file: lines of `NAME=VALUE`, with comments, quotes and an optional `export`.
 enum EnvironmentFile {
-  static func read(_ path: String) throws -> [String: String] {
-    let bytes = try UsersComputer.read(path, limit: TaskFile.maximumBytes)
+  static func read(_ path: UserPath) throws -> [String: String] {
+    let bytes = try User.computer.read(path, limit: TaskFile.maximumBytes)
     let text = String(decoding: PlainText.utf8(bytes), as: UTF8.self)
     var variables: [String: String] = [:]
     for (index, line) in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated() {
@@ -13,7 +13,7 @@ enum EnvironmentFile {
       // The line is not shown, since it may have a secret.
       guard let match = line.wholeMatch(of: /\s*(?:export\s+)?(\w+)\s*=\s*(.*?)\s*/), let value = unquoted(match.2)
       else {
-        throw JobError("line \(index + 1) of \(path) is not of the form NAME=VALUE")
+        throw JobError("line \(index + 1) of \(path.quoted) is not of the form NAME=VALUE")
       }
       variables[String(match.1)] = value
     }

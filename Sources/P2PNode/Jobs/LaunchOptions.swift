@@ -69,7 +69,7 @@ struct LaunchOptions: ParsableArguments {
       "Set an environment variable. Without a value, it is copied from this shell.", valueName: "name[=value]"))
   var env: [String] = []
   @Option(help: ArgumentHelp("A file with NAME=VALUE lines. --env takes precedence.", valueName: "file"))
-  var envFile: String?
+  var envFile: UserPath?
   @Option(help: ArgumentHelp("Forward this port of the machine to 127.0.0.1.", valueName: "[local:]port"))
   var serve: [String] = []
 

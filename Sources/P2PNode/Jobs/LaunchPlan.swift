@@ -84,7 +84,7 @@ struct LaunchPlan {
     let draft = try await TaskDraft(yaml: yaml, command: command, options, client, for: requester)
     let id = JobFolder.newID()
     let token = try await client.ownToken()
-    let session = RemoteUser.current?.session
+    let session = User.computer.session
     let results =
       session.map { TeamFolder($0.token, in: directory).results }
       ?? "\(FileManager.default.currentDirectoryPath)/\(JobFolder.results)"

@@ -50,30 +50,25 @@ struct TaskDraft {
     guard yaml != nil || !file.task.run.isEmpty else {
       throw JobError("there is nothing to run. Give a task file, or add: -- COMMAND")
     }
-    switch (requester, RemoteUser.current) {
-    case (_, let remote?):
-      let environment = try UsersComputer.environment(for: options.env)
-      let known = try options.variables(of: file, environment: environment)
-      file.resolveSources(with: known)
-      try Self.refuseCredentials(in: file, of: "a task that is launched through a team's node")
-      guard options.serve.isEmpty, file.task.resources.allSatisfy(\.ports.isEmpty) else {
-        throw JobError("a team's node forwards no ports of a job. Use: p2pnode ssh LEASE -N -L PORT:localhost:PORT")
-      }
-      let directory = DataDirectory(path: client.dataDirectory)
-      let received = try Upload(&file.task.mounts, variables: known, from: remote, in: directory)
-      (task, variables) = try options.task(from: file, environment: environment)
-      upload = received
-      task.terminalColumns = Terminal.width
-    case (.agent, nil):
+    switch requester {
+    case .agent:
       file.resolveSources(with: try options.variables(of: file, environment: [:]))
       (task, variables) = try options.task(from: file, environment: [:])
-      try Self.refuseCredentials(in: file, of: "an agent's task")
+      try file.refuseCredentials(of: "an agent's task")
       try checkSources(below: FileManager.default.currentDirectoryPath)
-    case (.user(let isDryRun), nil), (.service(let isDryRun), nil):
-      let environment = try UsersComputer.environment(for: options.env)
-      file.resolveSources(with: try options.variables(of: file, environment: environment))
+    case .user(let isDryRun), .service(let isDryRun):
+      let computer = User.computer
+      guard computer.hasNode || (options.serve.isEmpty && file.task.resources.allSatisfy(\.ports.isEmpty)) else {
+        throw JobError("a team's node forwards no ports of a job. Use: p2pnode open LEASE --port PORT")
+      }
+      let environment = try computer.environment(for: options.env)
+      let known = try options.variables(of: file, environment: environment)
+      file.resolveSources(with: known)
+      let received = try computer.upload(&file, variables: known, to: DataDirectory(path: client.dataDirectory))
       (task, variables) = try options.task(from: file, environment: environment)
       task.terminalColumns = Terminal.width
+      upload = received
+      guard received == nil else { break }
       try checkSources(below: "/")
       var sources = TaskSources(variables: variables, isDirect: options.directBuckets, isDryRun: isDryRun)
       try await sources.add(from: file, to: &task)
@@ -91,11 +86,6 @@ struct TaskDraft {
       upload.rename(&task.mounts)
       warnings = warnings.map(upload.renamed(in:))
     }
-  }
-
-  private static func refuseCredentials(in file: TaskFile, of task: String) throws {
-    guard file.repository != nil || !file.storages.isEmpty else { return }
-    throw JobError("\(task) cannot have buckets, volumes or a repository, since they use the owner's credentials")
   }
 
   /// Keeps to the machines whose disk and GPUs are large enough for a model.

@@ -3,7 +3,7 @@ import Foundation
 import NodeClient
 
 /// `p2pnode mcp`: the Model Context Protocol on standard input and output, one JSON-RPC message per line.
-struct MCPCommand: ReportingCommand {
+struct MCPCommand: ReportingCommand, AccessDeclaring {
   static let configuration = CommandConfiguration(
     commandName: "mcp", abstract: "Let an AI agent run jobs within a token's budget.",
     discussion:
@@ -12,6 +12,8 @@ struct MCPCommand: ReportingCommand {
   )
 
   @OptionGroup var data: DataOption
+
+  var access: CommandAccess { .token }
 
   func perform() async throws {
     let client = data.client

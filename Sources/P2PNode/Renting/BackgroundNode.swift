@@ -26,7 +26,7 @@ struct BackgroundNode {
   @discardableResult
   func ensureRunning(passphrase: PassphraseSource = PassphraseSource(file: nil)) async throws -> Bool {
     // Only the owner starts a team's node, and `passphrase` may name a file.
-    if RemoteUser.current != nil { return false }
+    guard User.computer.hasNode else { return false }
     if try await client.statusIfRunning() != nil { return false }
     guard access(directory.identityFile, F_OK) == 0 else {
       throw JobError("there is no node in \(directory.path). Join a market first: p2pnode join INVITATION")

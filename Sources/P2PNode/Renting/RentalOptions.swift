@@ -75,7 +75,7 @@ struct RentalOptions: ParsableArguments {
     for index in file.task.resources.indices {
       file.task.resources[index].hourlyMicros = priceLimit ?? file.task.resources[index].hourlyMicros
     }
-    let (task, variables) = try launch.task(from: file, environment: UsersComputer.environment(for: env))
+    let (task, variables) = try launch.task(from: file, environment: User.computer.environment(for: env))
 
     var machines = task.resources.map(\.request)
     for index in machines.indices where machines[index].required?.isEmpty != false {

@@ -23,7 +23,7 @@ extension Template {
       throw JobError(
         "the template", is: word, allowed: "\(names.joined(separator: ", ")), or a file such as ./mine.yaml\(near)")
     }
-    return try UsersComputer.read(word, limit: TaskFile.maximumBytes)
+    return try User.computer.read(UserPath(argument: word), limit: TaskFile.maximumBytes)
   }
 }
 

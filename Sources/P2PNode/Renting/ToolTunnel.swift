@@ -21,7 +21,6 @@ struct ToolTunnel {
 
   /// Waits until the server listens, prints its address, and forwards it. If the tunnel is open, only prints the address.
   func run() async throws {
-    if let remote = RemoteUser.current { return try await forward(for: remote) }
     let wasAlone = try await folder.process.runIfAlone {
       try WholeFile.remove(folder.addressFile)
       try WholeFile.remove(folder.problemFile)
@@ -53,7 +52,8 @@ struct ToolTunnel {
     if status != 0 { throw JobError("the tunnel could not be opened") }
   }
 
-  private func forward(for remote: RemoteUser) async throws {
+  /// The same for a member, whose client opens the tunnel.
+  func run(for remote: MembersComputer) async throws {
     let answering = try await waitForAnswer()
     let ordered = answering + tool.ports.filter { !answering.contains($0) }
     guard let opened = try await remote.forward(ports: ordered, of: watch.lease, watch.hosts) else {

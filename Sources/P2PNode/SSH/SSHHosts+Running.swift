@@ -12,11 +12,6 @@ extension SSHHosts {
   ///
   /// - Parameter advice: a sentence for a new shell to show.
   func logIn(to lease: LeaseDocument, _ words: [String], advice: String? = nil) async throws -> Never {
-    if let remote = RemoteUser.current {
-      try await remote.logIn(to: lease, self, shell: LastingShell(greeting: try await greeting(for: lease, advice)))
-      await remindThatLeaseContinues(lease, advice: advice)
-      throw ExitCode.success
-    }
     // The options turn forwarding off in any case. This only spares `connect` a refusal.
     try? SSHUserFiles(home: UserHome.path).disableForwarding()
     let onlyForwards = words.contains("-N")
@@ -34,7 +29,7 @@ extension SSHHosts {
   }
 
   /// Leaving a shell is easily taken for the end of the rental. A node that cannot be asked must not hide ssh's status.
-  private func remindThatLeaseContinues(_ first: LeaseDocument, advice: String?) async {
+  func remindThatLeaseContinues(_ first: LeaseDocument, advice: String?) async {
     guard let rental = try? await client.rental(named: first.id), !rental.isOver, rental.current.isEnding != true else {
       return
     }
@@ -42,7 +37,7 @@ extension SSHHosts {
     Terminal.write("Lease \(rental.name) is still running, and you still pay for it. \(ending)", to: .error)
   }
 
-  private func greeting(for lease: LeaseDocument, _ advice: String?) async throws -> String {
+  func greeting(for lease: LeaseDocument, _ advice: String?) async throws -> String {
     let rental = try await client.rental(named: lease.id)
     let words = DocumentText(network: try await client.call(API.network), now: CommandInterpreter.systemClock())
     let lines = [

@@ -82,7 +82,7 @@ struct SSHHosts {
 
   /// Gives the command that opens a shell in a lease of a node: the short one if `ssh` knows the hosts.
   static func login(by directory: DataDirectory, home: String = UserHome.path) -> @Sendable (LeaseDocument) -> String {
-    guard RemoteUser.current == nil else { return { "p2pnode ssh \($0.name)" } }
+    guard User.computer.hasNode else { return { "p2pnode ssh \($0.name)" } }
     let name = Program.isInstalled("p2pnode") ? "p2pnode" : Program.ownPath.shellWord
     let long = "\(name) ssh \(isStandard(directory) ? "" : "--data \(directory.path.shellWord) ")"
     guard let identity = try? SSHHosts(directory).identity else { return { long + $0.name } }

@@ -67,7 +67,7 @@ struct ServeOptions: ParsableArguments {
       "Set an environment variable. Without a value, it is copied from this shell.", valueName: "name[=value]"))
   var env: [String] = []
   @Option(help: ArgumentHelp("A file with NAME=VALUE lines. --env takes precedence.", valueName: "file"))
-  var envFile: String?
+  var envFile: UserPath?
   @Flag(help: "Start a task even if it seems to need what no machine here has.") var unchecked = false
   @Flag(help: .interruptible) var interruptible = false
   @Option(help: ArgumentHelp("With --interruptible: how many replicas stay firm (default: 0).", valueName: "count"))

@@ -8,7 +8,7 @@ import Programs
 import TaskFiles
 import Workspaces
 
-/// The sources of a task that a ``RemoteUser`` has sent.
+/// The sources of a task that a ``MembersComputer`` has sent.
 struct Upload {
   private static let maximumFiles: Int = 200_000
   /// What a file system takes even for the smallest file.
@@ -20,13 +20,16 @@ struct Upload {
   private var names: [String: String] = [:]
 
   /// Has the client send the sources, and makes the mounts lead to them.
-  init(_ mounts: inout [JobTask.Mount], variables: [String: String], from user: RemoteUser, in directory: DataDirectory)
+  init(
+    _ mounts: inout [JobTask.Mount], variables: [String: String], from user: MembersComputer,
+    in directory: DataDirectory
+  )
     throws
   {
     guard !mounts.isEmpty else { return }
     let typed = mounts.map { $0.source.filled(with: variables) }
     let origins = (try user.ask(ClientRequest(.upload, typed)) ?? "").split(separator: "\0")
-    let session = user.session
+    let session = user.member
     let folder = session.folder + "/files"
     let team = TeamFolder(session.token, in: directory)
     if let obstacle = team.obstacle(

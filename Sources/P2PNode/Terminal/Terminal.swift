@@ -9,14 +9,11 @@ enum Terminal {
     case output
     case error
 
-    fileprivate var descriptor: Int32 { self == .output ? STDOUT_FILENO : STDERR_FILENO }
+    var descriptor: Int32 { self == .output ? STDOUT_FILENO : STDERR_FILENO }
   }
 
   /// Whether standard input and output are a terminal.
-  static var isInteractive: Bool {
-    if let remote = RemoteUser.current { return remote.session.request.isInteractive == true }
-    return isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1
-  }
+  static var isInteractive: Bool { User.computer.isInteractive }
 
   /// Whether `stream` is a terminal with colours and `NO_COLOR` is not set (https://no-color.org).
   static func showsColours(
@@ -28,7 +25,7 @@ enum Terminal {
   /// The terminal's size; 24 x 80 when it is unknown.
   static var size: (rows: Int, columns: Int) { size(of: .output) }
 
-  private static func size(of stream: Stream) -> (rows: Int, columns: Int) {
+  static func size(of stream: Stream) -> (rows: Int, columns: Int) {
     var size = winsize()
     guard ioctl(stream.descriptor, UInt(TIOCGWINSZ), &size) == 0, size.ws_row > 0, size.ws_col > 0 else {
       return (24, 80)
@@ -40,10 +37,7 @@ enum Terminal {
   static var width: Int? { width(of: .output) }
 
   /// The columns of `stream`; nil when it is not a terminal.
-  static func width(of stream: Stream) -> Int? {
-    if let remote = RemoteUser.current { return remote.session.request.columns }
-    return isatty(stream.descriptor) == 1 ? size(of: stream).columns : nil
-  }
+  static func width(of stream: Stream) -> Int? { User.computer.columns(of: stream) }
 
   /// Sentences, broken between words if `stream` is a terminal.
   static func wrapped(_ text: String, for stream: Stream) -> String { TextWrap.wrapped(text, to: width(of: stream)) }

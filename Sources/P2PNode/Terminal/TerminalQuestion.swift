@@ -5,8 +5,6 @@ import NodeAPI
 /// Asks the person at the terminal a question.
 enum TerminalQuestion {
   private static let queue = DispatchQueue(label: "p2pnode.question")
-  /// The longest line that a terminal delivers.
-  private static let maximumBytes = 4096
 
   /// Shows `text` and waits for a line. Everything but `y` and `yes` means no, also ^D, and ^C where it cancels a command.
   static func ask(_ text: String) async -> Bool { isYes(await line("\(text) [y/N]") ?? "") }
@@ -19,7 +17,7 @@ enum TerminalQuestion {
         queue.async {
           let text = Terminal.wrapped(prompt, for: .output) + " "
           try? FileHandle.standardOutput.write(contentsOf: Data(text.utf8))
-          let answer = readLine(until: wake)
+          let answer = User.computer.readLine(until: wake)
           // The cursor is still behind the question.
           if answer == nil { Terminal.write("", to: .output) }
           continuation.resume(returning: answer)
@@ -33,17 +31,5 @@ enum TerminalQuestion {
   /// Whether a typed line says yes.
   static func isYes(_ answer: String) -> Bool {
     ["y", "yes"].contains(answer.trimmingCharacters(in: .whitespacesAndNewlines).lowercased())
-  }
-
-  /// The beginning of the next line on standard input; nil when the input ends or `wake` is readable first. Bytes are read
-  /// one by one, so that what follows the line is left to the console.
-  private static func readLine(until wake: WakePipe) -> String? {
-    if let remote = RemoteUser.current { return try? remote.ask(ClientRequest(.line)) }
-    var line: [UInt8] = []
-    while let byte = wake.nextInputByte() {
-      if byte == 0x0A { return String(decoding: line, as: UTF8.self) }
-      if line.count < maximumBytes { line.append(byte) }
-    }
-    return nil
   }
 }

@@ -39,7 +39,7 @@ struct WorkspacesCommand: ReportingCommand {
 }
 
 /// `p2pnode workspace NAME`.
-struct WorkspaceCommand: ReportingCommand {
+struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
   static let configuration = CommandConfiguration(
     commandName: "workspace", abstract: "Show a workspace, save it now, attach it to a lease, stop it or delete it.",
     discussion: """
@@ -80,6 +80,8 @@ struct WorkspaceCommand: ReportingCommand {
       throw ValidationError("Name a lease with attach, and only with attach.")
     }
   }
+
+  var access: CommandAccess { action == .keep ? .internal : .owner }
 
   func perform() async throws {
     if let lease { try await attach(to: lease) }

@@ -26,6 +26,9 @@ package protocol CommandDeclaration: Sendable {
   var splitsShellArguments: Bool { get }
   /// Whether `watch` can repeat the command.
   var isWatchable: Bool { get }
+  /// Whether a team's member may run it from another computer. It must then read no file that its words name, except
+  /// through the `UsersComputer`.
+  var isForMembers: Bool { get }
   /// The keywords that can follow the name. By default there are none.
   var firstWords: [String] { get }
 
@@ -46,6 +49,7 @@ extension CommandDeclaration {
   package var keepsDashes: Bool { false }
   package var splitsShellArguments: Bool { false }
   package var isWatchable: Bool { false }
+  package var isForMembers: Bool { false }
   package var firstWords: [String] { [] }
 
   package func parseWatched(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {

@@ -125,6 +125,7 @@ struct StatusDeclaration: CommandDeclaration {
 
 struct ClassesDeclaration: CommandDeclaration {
   let name = "classes"
+  let isForMembers: Bool = true
   let summary = "List the market's GPU classes."
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) -> Command {

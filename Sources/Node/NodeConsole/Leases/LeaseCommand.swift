@@ -34,6 +34,7 @@ extension CommandTopic {
 
 struct LeasesDeclaration: CommandDeclaration {
   let name = "leases"
+  let isForMembers: Bool = true
   let usage = "leases [all]"
   let summary = "List the machines you rent or rent out."
   let details = """
@@ -59,6 +60,7 @@ struct LeaseDeclaration: CommandDeclaration {
   }
 
   let name = "lease"
+  let isForMembers: Bool = true
   let usage =
     "lease LEASE [template NAME] [image NAME] [command TEXT] … | log | restart | load | check | sign | report TEXT"
   let summary = "Show a lease, change what it runs, or read its log."
@@ -160,6 +162,7 @@ struct LeaseDeclaration: CommandDeclaration {
 
 struct ExtendDeclaration: CommandDeclaration {
   let name = "extend"
+  let isForMembers: Bool = true
   let usage = "extend LEASE by DURATION [at PRICE]"
   let summary = "Extend a lease, keeping its machine and files."
   let details = """
@@ -192,6 +195,7 @@ struct ExtendDeclaration: CommandDeclaration {
 
 struct EndDeclaration: CommandDeclaration {
   let name = "end"
+  let isForMembers: Bool = true
   let usage = "end LEASE [NOTE]"
   let summary = "End a lease early."
   let details = """

@@ -25,6 +25,7 @@ extension CommandTopic {
 
 struct QuoteDeclaration: CommandDeclaration {
   let name = "quote"
+  let isForMembers: Bool = true
   let usage = "quote GPUS CLASS[,CLASS] [at PRICE] for DURATION [within DURATION | by TIME] [from TIME] […]"
   let summary = "Show what a bid would cost, without placing it."
   let details = """
@@ -58,6 +59,7 @@ struct BookDeclaration: CommandDeclaration {
   private static let defaultLimit = 20
 
   let name = "book"
+  let isForMembers: Bool = true
   let usage = "book [CLASS [top COUNT]]"
   let summary = "Show the market, or the order book of one class."
   let details = """
