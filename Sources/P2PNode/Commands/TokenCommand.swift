@@ -124,11 +124,19 @@ struct TokenCommand: AsyncParsableCommand {
       let running = try await data.client.rentals().filter { rental in
         rental.token == token.name && !rental.isOver && !leasesOfJobs.contains(rental.current.id)
       }
-      let reminders = running.map {
-        "Its lease \($0.name) still costs money. To end it: \(data.directory.typed("end \($0.name)"))"
-      }
+      let reminders = running.map(reminder)
       let ending = jobs.filter(\.isUnfinished).map { "Its job \($0.id) ends now." }
       try CommandResult(output: (["\(token.name) is revoked."] + ending + reminders).joined(separator: "\n")).finish()
+    }
+
+    private func reminder(about rental: RentalDocument) -> String {
+      let lease = rental.current
+      let isBooked = lease.state == .scheduled && lease.interruptionNoticeMs == nil
+      guard isBooked else {
+        return "Its lease \(rental.name) still costs money. To end it: \(data.directory.typed("end \(rental.name)"))"
+      }
+      let resale = data.directory.typed("resell \(rental.name) at PRICE")
+      return "Its booking \(rental.name) costs its whole price even if you end it. To sell the hours: \(resale)"
     }
   }
 }

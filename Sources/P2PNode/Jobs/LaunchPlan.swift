@@ -161,6 +161,11 @@ struct LaunchPlan {
     document.files = draft.fileCount
     document.leftOut = draft.leftOut
     document.warnings = draft.warnings + document.warnings
+    if let token, let atMost, limit < atMost {
+      let left = "\(Market.Decimal.format(micros: limit)) \(network.currency)"
+      document.warnings.append(
+        "The job's budget is less than --at-most, because the token \(token.name) has only \(left) left.")
+    }
   }
 
   /// A user waits while the node catches up. An agent gets the refusal, since its call has a time limit.

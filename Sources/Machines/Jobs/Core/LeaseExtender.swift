@@ -93,8 +93,11 @@ struct LeaseExtender: Sendable {
       let stopMs = job.budgetWarningMs(now: context.timeMs, slotMs: context.slotMs)
     else { return }
     warnedBudgetMicros = job.budgetMicros
+    let tokenLimit = job.token.map {
+      ". It also ends with the budget of the token \($0), which the node's owner can raise"
+    }
     context.tell(
       "the budget of \(context.money(job.budgetMicros)) is running out, and the task will get SIGTERM at "
-        + "\(context.time(stopMs)). To raise it: p2pnode job \(job.id) budget AMOUNT")
+        + "\(context.time(stopMs)). To raise it: p2pnode job \(job.id) budget AMOUNT\(tokenLimit ?? "")")
   }
 }

@@ -13,6 +13,11 @@ public struct RemoteCommandRequest: Codable, Hashable, Sendable {
   /// How far the caller's clock is ahead of UTC.
   public var utcOffsetMinutes: Int?
 
+  /// Whether it ends a lease or stops jobs, which no limit prevents.
+  public var isStopping: Bool {
+    words.first == "end" || (["job", "jobs"].contains(words.first) && words.contains("stop"))
+  }
+
   /// A command that nobody watches.
   public init(words: [String]) { self.words = words }
 }

@@ -40,6 +40,12 @@ actor RemoteCommand {
     lastHeard.duration(to: .now) > (isFinished ? Self.longestAbsence.finished : Self.longestAbsence.running)
   }
 
+  /// For how long its client has been away; nil while it may be waiting for a step.
+  var silence: Duration? {
+    let elapsed = lastHeard.duration(to: .now)
+    return elapsed > Self.longestWait + .seconds(10) ? elapsed : nil
+  }
+
   func noteClient() { lastHeard = .now }
 
   func interrupt() { process?.end() }

@@ -11,13 +11,15 @@ import WorkerProtocol
 /// The commands that run for API tokens.
 actor RemoteCommands {
   private static let maximumPerToken: Int = 16
+  /// Commands that stop something have further places, so that they can always start.
+  private static let maximumStoppingPerToken: Int = 16
 
   private let directory: DataDirectory
   private let tokens: any TokenAuthority
   private let logger: Logger
   private var commands: [String: RemoteCommand] = [:]
-  /// The ids of those that count towards their token's limit.
-  private var running: Set<String> = []
+  /// The ids of those that count towards their token's limit, the oldest first.
+  private var running: [String] = []
 
   init(directory: DataDirectory, tokens: any TokenAuthority, logger: Logger) {
     self.directory = directory
@@ -25,11 +27,10 @@ actor RemoteCommands {
     self.logger = logger
   }
 
-  func start(_ request: RemoteCommandRequest, token: String, secret: Substring, diskLimitBytes: Int64) throws -> String
+  func start(_ request: RemoteCommandRequest, token: String, secret: Substring, diskLimitBytes: Int64) async throws
+    -> String
   {
-    guard running.count(where: { commands[$0]?.session.token == token }) < Self.maximumPerToken else {
-      throw Problem.overLimit("the token \(token) is running \(Self.maximumPerToken) commands; wait for one to end")
-    }
+    try await makeRoom(for: request, of: token)
     let folder = TeamFolder(token, in: directory)
     try Folder.create(folder.path)
     if let key = request.sshKey.flatMap(SSHPublicKey.init) { try folder.remember(key) }
@@ -37,8 +38,31 @@ actor RemoteCommands {
     let session = RemoteSession(
       request: request, token: token, folder: "\(folder.commands)/\(id)", diskLimitBytes: diskLimitBytes)
     commands[id] = try RemoteCommand(session, secret: secret, in: directory)
-    running.insert(id)
+    running.append(id)
     return id
+  }
+
+  /// Displaces a command whose client has gone. One that stops something displaces the oldest of its kind in any case.
+  private func makeRoom(for request: RemoteCommandRequest, of token: String) async throws {
+    let limit = request.isStopping ? Self.maximumStoppingPerToken : Self.maximumPerToken
+    while case let rivals = rivals(of: request, token: token), rivals.count >= limit {
+      var silent: [(id: String, silence: Duration)] = []
+      for id in rivals {
+        if let silence = await commands[id]?.silence { silent.append((id, silence)) }
+      }
+      let longestSilent = silent.max { $0.silence < $1.silence }?.id
+      guard let displaced = longestSilent ?? (request.isStopping ? rivals.first : nil) else {
+        throw Problem.overLimit("the token \(token) is running \(limit) commands; close one, or wait for one to end")
+      }
+      await end(displaced)
+    }
+  }
+
+  private func rivals(of request: RemoteCommandRequest, token: String) -> [String] {
+    running.filter { id in
+      let session = commands[id]?.session
+      return session?.token == token && session?.request.isStopping == request.isStopping
+    }
   }
 
   func command(_ id: String, of token: String?) throws -> RemoteCommand {
@@ -52,7 +76,8 @@ actor RemoteCommands {
 
   /// Kills a command unless it has ended, and removes its files. Its last step can still be read.
   func end(_ id: String) async {
-    guard running.remove(id) != nil, let command = commands[id] else { return }
+    guard let index = running.firstIndex(of: id), let command = commands[id] else { return }
+    running.remove(at: index)
     await command.interrupt()
     let folder = command.session.folder
     guard access(folder, F_OK) == 0 else { return }

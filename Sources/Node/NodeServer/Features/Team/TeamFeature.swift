@@ -50,7 +50,9 @@ final class TeamFeature: NodeFeature {
     routes.add(API.startCommand) { try await self.start($0) }
     routes.add(API.followCommand) { request in
       let id = try request.parameter("id")
-      let step = try await self.commands.command(id, of: Caller.token).step(for: request.body())
+      let command = try await self.commands.command(id, of: Caller.token)
+      if let excess = Caller.excess, !command.session.request.isStopping { throw excess }
+      let step = try await command.step(for: request.body())
       if step.status != nil { await self.commands.end(id) }
       return step
     }
@@ -69,6 +71,7 @@ final class TeamFeature: NodeFeature {
 
   private func start(_ call: RouteRequest<RemoteCommandRequest>) async throws -> RemoteCommandDocument {
     let request = try await call.body()
+    if let excess = Caller.excess, !request.isStopping { throw excess }
     guard let token = Caller.token, let secret = call.http.apiToken else {
       throw Problem.badRequest("commands run only under an API token; create one with `p2pnode token create`")
     }

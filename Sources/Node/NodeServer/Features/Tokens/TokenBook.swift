@@ -114,6 +114,9 @@ final class TokenBook: TokenAuthority {
     try Self.checkBudget(micros: budget.spendMicros, periodMs: budget.periodMs)
     try change { store in
       guard var token = store.tokens[name] else { return }
+      guard !token.hash.isEmpty else {
+        throw Problem.notNow("The token is revoked", "the token \(name) is revoked; create another one")
+      }
       token.rules.spendMicros = budget.spendMicros
       token.rules.periodMs = budget.periodMs
       try store.save(token)

@@ -19,6 +19,11 @@ struct TokenLinks: Sendable {
     if let proxy = names.first(where: { $0.port == 443 }) {
       return "https://" + proxy.description.dropLast(":443".count)
     }
-    return AccessFile(path: directory.accessFile)?.address
+    let own = AccessFile(path: directory.accessFile)?.address
+    // A name with another port than the listener's is a proxy's.
+    let proxy = names.first {
+      ![0, 80].contains($0.port) && own?.hasSuffix(":\($0.port)") != true && $0.host != "localhost"
+    }
+    return proxy.map { "https://\($0)" } ?? own
   }
 }

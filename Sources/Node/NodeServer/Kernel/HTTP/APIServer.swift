@@ -56,14 +56,18 @@ struct APIServer: Sendable {
   /// - Parameter strangers: those of a TCP listener; nil on the Unix socket, which only the node's user can open.
   func router(strangers: HTTPStrangers?) -> Router<APIRequestContext> {
     let access = strangers?.access
-    let connections = strangers.map { TokenConnections(tokens: tokens, strangers: $0) }
+    let rates = RequestRates()
+    let connections = strangers.map { TokenConnections(tokens: tokens, strangers: $0, rates: rates) }
     let table = RouteTable(addingRoutes(to: Router(context: APIRequestContext.self), access: access))
     let router = Router(context: APIRequestContext.self, options: .autoGenerateHeadEndpoints)
     router.add(middleware: RequestMetricsMiddleware(instruments: operations.instruments))
     if access != nil { router.add(middleware: BrowserRulesMiddleware()) }
     router.add(middleware: QueryMiddleware())
     router.add(middleware: ProblemMiddleware())
-    if let access { router.add(middleware: AccessMiddleware(access: access)) }
+    if let access {
+      router.add(middleware: FailedLoginMiddleware(rates: rates))
+      router.add(middleware: AccessMiddleware(access: access))
+    }
     router.add(middleware: TokenMiddleware(tokens: tokens, connections: connections, routes: routes))
     router.add(middleware: MethodMiddleware(table: table))
     if access != nil { router.add(middleware: JSONMiddleware()) }

@@ -10,7 +10,7 @@ struct AccessMiddleware<Context: RequestContext>: RouterMiddleware {
     _ request: Request, context: Context, next: (Request, Context) async throws -> Response
   ) async throws -> Response {
     // Against DNS rebinding: a page whose name resolves to this machine sends that name in `Host`.
-    guard let host = request.head.authority, access.isKnown(host: host) else {
+    guard let host = request.head.authority, access.isKnown(host: host) || Self.isTunnelled(request) else {
       let name = request.head.authority ?? ""
       let remedy = HostPort(name).map { ", or a name that you add with --http-name \($0)" } ?? ""
       throw Problem.forbidden("Host is \"\(name)\"; allowed: the address that the node listens on\(remedy)")
@@ -26,6 +26,12 @@ struct AccessMiddleware<Context: RequestContext>: RouterMiddleware {
     guard access.isShown(in: request.headers, isForMetrics: request.uri.path == "/metrics") || request.apiToken != nil
     else { throw Problem.unauthorized }
     return try await next(request, context)
+  }
+
+  /// A member's ssh tunnel may have any local port. No name that an attacker controls is among these.
+  private static func isTunnelled(_ request: Request) -> Bool {
+    let host = request.head.authority.flatMap { HostPort($0) }?.host.lowercased()
+    return request.apiToken != nil && ["127.0.0.1", "localhost", "::1"].contains(host)
   }
 
   /// The page's files, `/health` and `/ready` are open to everybody.

@@ -14,17 +14,32 @@ final class TokenConnections: Sendable {
 
   private let tokens: any TokenAuthority
   private let strangers: HTTPStrangers
+  private let rates: RequestRates
   /// A proxy may reuse a connection for another token, so it belongs to that of its latest request.
   private let users = Mutex<[ObjectIdentifier: User]>([:])
 
-  init(tokens: any TokenAuthority, strangers: HTTPStrangers) {
+  init(tokens: any TokenAuthority, strangers: HTTPStrangers, rates: RequestRates) {
     self.tokens = tokens
     self.strangers = strangers
+    self.rates = rates
   }
 
-  func admit(_ channel: any Channel, name: String, secret: Substring) throws {
+  /// Counts a request. A connection that is refused stays among the strangers, whose number is limited too.
+  ///
+  /// - Returns: the limit that the token has exceeded; nil if none.
+  func count(on channel: any Channel, name: String, secret: Substring) -> Problem? {
+    do {
+      try admit(channel, name: name, secret: secret)
+      try rates.admitRequest(of: name)
+      return nil
+    } catch {
+      return error
+    }
+  }
+
+  private func admit(_ channel: any Channel, name: String, secret: Substring) throws(Problem) {
     let key = ObjectIdentifier(channel)
-    let isNew = try users.withLock { users in
+    let isNew = try users.withLock { users throws(Problem) in
       guard users[key]?.name == name || users.values.count(where: { $0.name == name }) < Self.maximumPerToken else {
         throw Problem.overLimit("the token \(name) has \(Self.maximumPerToken) open connections; close one first")
       }

@@ -19,11 +19,20 @@ extension TokenAuthority {
 enum Caller {
   /// The name of its API token; nil for the owner.
   @TaskLocal static var token: String?
+  /// The limit that its token has exceeded. Only routes that may stop something are called despite that.
+  @TaskLocal static var excess: Problem?
 }
 
 /// Holds a request with an API token to the routes whose declarations allow one.
 struct TokenMiddleware: RouterMiddleware {
   typealias Context = APIRequestContext
+
+  /// No limit refuses these, since the meter runs until they succeed. The routes of commands apply the limits themselves,
+  /// once they know the command.
+  private static let stopping: Set<String> = [
+    "POST jobs/*/stop", "POST leases/*/end", "POST rentals/*/end", "POST commands", "POST commands/*",
+    "DELETE commands/*",
+  ]
 
   private let tokens: any TokenAuthority
   /// Nil on the Unix socket.
@@ -40,27 +49,30 @@ struct TokenMiddleware: RouterMiddleware {
   func handle(_ request: Request, context: Context, next: (Request, Context) async throws -> Response) async throws
     -> Response
   {
-    guard let name = try tokenName(of: request, context) else { return try await next(request, context) }
+    guard let name = try tokenName(of: request) else { return try await next(request, context) }
+    let excess = request.apiToken.flatMap { connections?.count(on: context.channel, name: name, secret: $0) }
     let parts = request.uri.path.split(separator: "/")
     var pattern = parts
     if pattern.count > 2 { pattern[2] = "*" }
     let routes = [parts, pattern].map { "\(request.method.rawValue) \($0.dropFirst().joined(separator: "/"))" }
     guard parts.first == "v1", routes.contains(where: allowed.contains) else {
-      throw Problem.token(
-        name, "cannot use this route; only the node's owner can \(request.method) \(request.uri.path)")
+      throw excess
+        ?? Problem.token(
+          name, "cannot use this route; only the node's owner can \(request.method) \(request.uri.path)")
     }
-    return try await Caller.$token.withValue(name) { try await next(request, context) }
+    if let excess, !routes.contains(where: Self.stopping.contains) { throw excess }
+    return try await Caller.$token.withValue(name) {
+      try await Caller.$excess.withValue(excess) { try await next(request, context) }
+    }
   }
 
-  private func tokenName(of request: Request, _ context: Context) throws -> String? {
+  private func tokenName(of request: Request) throws -> String? {
     if connections == nil, let name = request.headers[.tokenName] {
       try tokens.check(name: name)
       return name
     }
     guard let secret = request.apiToken else { return nil }
-    let name = try tokens.name(of: secret)
-    try connections?.admit(context.channel, name: name, secret: secret)
-    return name
+    return try tokens.name(of: secret)
   }
 }
 

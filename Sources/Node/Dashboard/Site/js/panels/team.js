@@ -3,7 +3,7 @@
 import { get } from "../core/api.js";
 import { h, setAttribute, setText } from "../core/dom.js";
 import { now } from "../core/state.js";
-import { roundMicros } from "../lib/money.js";
+import { centsText, roundMicros } from "../lib/money.js";
 import { duration, moment } from "../lib/time.js";
 import { explainQuestion } from "../ticket/dialog.js";
 import { monthInput } from "../ticket/fields.js";
@@ -30,7 +30,7 @@ function validityText({ expiry_ms: expiry }) {
 export function teamPanel() {
   const rows = list("Tokens", (token) => token.name, [
     ["Token", "strong", (token) => token.name],
-    ["Spent in the month", "number", (token) => roundMicros(token.month_micros)],
+    ["Spent in the month", "number", (token) => centsText(token.month_micros)],
     ["Left", "number", (token) => roundMicros(token.left_micros)],
     ["Budget", "", budgetText],
     ["Valid", "", validityText],

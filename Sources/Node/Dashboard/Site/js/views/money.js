@@ -22,7 +22,7 @@ import { claimList } from "../wallet/transactions.js";
 let chosen = null;
 
 export const moneyView = () => h("div", { class: "stack" },
-  accountsPanel(), historyPanel(), teamPanel(), invoicesPanel(), earningsPanel());
+  accountsPanel(), teamPanel(), historyPanel(), invoicesPanel(), earningsPanel());
 
 function accountsPanel() {
   const rows = list("Accounts", ({ node }) => node, [
