@@ -355,7 +355,7 @@ let tests: [Target] = [
   .testTarget(
     name: "ConsoleTests",
     dependencies: [
-      "Jobs", "Keeping", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "NodeClient", "NodeConsole",
+      "Files", "Jobs", "Keeping", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "NodeClient", "NodeConsole",
       "NodeCrypto",
       "NodeFiles", "P2PNode", "Programs", "Purchasing", "TaskFiles", "WorkerProtocol", "Workspaces",
     ]),

@@ -40,7 +40,7 @@ struct MemberOptionTests {
   private func words(of command: any ParsableCommand.Type) -> Set<String> {
     let help = P2PNode.helpMessage(for: command, includeHidden: true, columns: 1000)
     let rows = help.split(separator: "\n").drop { !["ARGUMENTS:", "OPTIONS:"].contains($0) }
-    let names = rows.compactMap { $0.prefixMatch(of: /  (<\S+>|-\S*(?:, -\S*)*)/)?.1 }
+    let names = rows.compactMap { $0.prefixMatch(of: /\s{2}(<\S+>|-[\w-]+(?:, -[\w-]+)*)/)?.1 }
     let all = names.flatMap { $0.split(separator: ", ") }.filter { $0.count > 2 }
     return Set(all.map(String.init)).subtracting(["--help", "--version"])
   }

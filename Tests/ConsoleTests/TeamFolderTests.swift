@@ -18,7 +18,7 @@ struct TeamFolderTests {
     for path in [job.results + "/model", folder.file("log")] {
       try Data((0..<600_000).map { _ in UInt8.random(in: .min ... .max) }).write(to: URL(fileURLWithPath: path))
     }
-    var isFull: Bool { team.obstacle(toAdding: 0, limitBytes: 1_000_000) != nil }
+    var isFull: Bool { (try? team.room(limitBytes: 1_000_000).freeBytes) ?? 0 < 0 }
 
     try team.discardJobs(endedBeforeMs: .max)
     #expect(isFull)

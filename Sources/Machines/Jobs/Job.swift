@@ -21,7 +21,7 @@ package struct Job: Codable, Hashable, Sendable {
   package var currency = ""
   /// The name of the API token under which it buys.
   package var token: String?
-  /// If it was launched from another computer, how much of this one's disk its token may fill.
+  /// If it was launched from another computer, how much of this one's disk its token could fill then.
   package var diskLimitBytes: Int64?
   /// The provider that the renter was shown.
   package var firstProvider: String?
@@ -49,6 +49,8 @@ package struct Job: Codable, Hashable, Sendable {
   package var note = ""
   /// The same for programs, if it waits or has failed.
   package var reason: JobDocument.Reason?
+  /// Why its latest outputs have not arrived; nil if they have.
+  package var missingOutputs: String?
   /// The task's exit status.
   package var status: Int32?
   package var machines: [Machine] = []

@@ -13,6 +13,7 @@ extension JobDocument {
     token = job.token
     host = job.machines.last?.leases.first?.host
     status = job.status
+    missingOutputs = job.missingOutputs
     spentMicros = job.spentMicros
     reason = job.awaitsConsent == true && !job.state.isOver ? .needsConsent : job.reason
     service = job.replica?.service

@@ -19,7 +19,7 @@ package struct TeamFolder: Sendable {
   }
 
   package static func all(in directory: DataDirectory) throws(FileError) -> [TeamFolder] {
-    try Folder.names(in: directory.resolve(parent)).map { TeamFolder($0, in: directory) }
+    try Folder.names(in: directory.resolve(parent)).filter { !$0.hasPrefix(".") }.map { TeamFolder($0, in: directory) }
   }
 
   /// Has a folder for each running command.
@@ -56,17 +56,23 @@ package struct TeamFolder: Sendable {
 
   // MARK: Room
 
-  /// Why so many more bytes do not fit; nil if they do. The folders of the token's jobs count too.
-  package func obstacle(toAdding bytes: Int64, limitBytes: Int64) -> String? {
-    do {
-      let usedBytes = try usedBytes()
-      guard usedBytes + bytes > limitBytes else { return nil }
-      return "your token may store \(ByteText.format(limitBytes)) on the node, and that is not enough: it has "
-        + "\(ByteText.format(usedBytes)) there. Delete a job's outputs with `p2pnode job ID discard`, or ask the "
-        + "node's owner to raise team.disk"
-    } catch {
-      return "cannot measure your files on the node: \(error)"
-    }
+  private static func limitFile(in directory: DataDirectory) -> String { directory.resolve("\(parent)/.limit") }
+
+  /// The setting `team.disk` as the node has last read it, for the runners of jobs; nil if it has not said.
+  package static func publishedLimitBytes(in directory: DataDirectory) -> Int64? {
+    let text = try? WholeFile.readIfPresent(limitFile(in: directory))
+    return text.flatMap { Int64(String(decoding: $0, as: UTF8.self)) }
+  }
+
+  /// Writes nothing while no token has been used from another computer.
+  package static func publish(limitBytes: Int64, in directory: DataDirectory) throws(FileError) {
+    guard access(directory.resolve(parent), F_OK) == 0, publishedLimitBytes(in: directory) != limitBytes else { return }
+    try WholeFile.replace(limitFile(in: directory), with: "\(limitBytes)")
+  }
+
+  /// The folders of the token's jobs count too.
+  package func room(limitBytes: Int64) throws -> TeamRoom {
+    TeamRoom(limitBytes: limitBytes, usedBytes: try usedBytes())
   }
 
   private func usedBytes() throws -> Int64 {

@@ -144,9 +144,11 @@ struct JobCommand: ReportingCommand, AccessDeclaring {
 
   private func showResults(of folder: JobFolder) throws {
     let job = try folder.job()
-    guard job.hasResults else { throw JobError("the node has no outputs of job \(job.id)") }
+    let loss = job.missingOutputs.map { JobError("the outputs of job \(job.id) are incomplete: \($0)") }
+    guard job.hasResults else { throw loss ?? JobError("the node has no outputs of job \(job.id)") }
     try Terminal.put(job.results, to: .output)
     try User.computer.download(resultsOf: folder.id)
+    if let loss { throw loss }
   }
 
   private func discardResults(of folder: JobFolder) throws {

@@ -10,10 +10,13 @@ extension Job {
   /// Whether a member of a team has launched it from another computer.
   var isFromTeam: Bool { diskLimitBytes != nil }
 
-  /// Why so many more bytes do not fit; nil if they do. Only a team's job has a limit.
-  func storageObstacle(toAdding bytes: Int64 = 0, in directory: DataDirectory) -> String? {
+  /// Nil unless it is a team's job, since only those have a limit.
+  func room(in directory: DataDirectory) throws(JobError) -> TeamRoom? {
     guard let token, let diskLimitBytes else { return nil }
-    return TeamFolder(token, in: directory).obstacle(toAdding: bytes, limitBytes: diskLimitBytes)
+    let limitBytes = TeamFolder.publishedLimitBytes(in: directory) ?? diskLimitBytes
+    do { return try TeamFolder(token, in: directory).room(limitBytes: limitBytes) } catch {
+      throw JobError("cannot measure your files on the node: \(error)")
+    }
   }
 
   /// The user may move or delete it at any time, so every transfer begins with this.

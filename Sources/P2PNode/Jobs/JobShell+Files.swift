@@ -173,25 +173,64 @@ extension JobShell {
   /// The provider may be hostile, so only plain files and folders are taken, and they replace the former ones only when
   /// all have arrived.
   private func fetch(_ source: String, into target: String, _ options: [String], showsProgress: Bool) async throws {
-    let lackOfRoom: @Sendable () -> String? = { [job, folder] in job.storageObstacle(in: folder.directory) }
-    if let obstacle = lackOfRoom() { throw JobError(obstacle) }
+    let endpoints = ["\(host):\(source)/", target + "/"]
+    var arguments = ["--recursive", "--delay-updates", "--delete-delay", "--chmod=D755,F644"] + options
+    guard let room = try job.room(in: folder.directory) else {
+      do { return try await rsync(arguments + endpoints, showsProgress: showsProgress) } catch {
+        throw JobError(error.firstMessage)
+      }
+    }
+
+    let plan = try await planFetch(arguments + endpoints, into: target, room: room)
+    if let maximumBytes = plan.maximumFileBytes { arguments.append("--max-size=\(maximumBytes)") }
+    // rsync's temporary files would pass for outputs after it has been killed.
+    let incoming = URL(fileURLWithPath: job.results).deletingLastPathComponent().path + "/.incoming-\(job.id)"
+    do { try Folder.create(incoming) } catch { throw JobError("\(error)") }
+    defer { try? Program.remove(incoming) }
+    // The files may have grown since the plan.
+    let lackOfRoom: @Sendable () -> String? = { [job, folder] in
+      guard let present = try? job.room(in: folder.directory),
+        present.freeBytes + plan.overlapBytes < min(0, room.freeBytes)
+      else { return nil }
+      return "the outputs have grown too large. \(room.advice)"
+    }
     do {
       try await rsync(
-        ["--recursive", "--delay-updates", "--delete-delay", "--chmod=D755,F644"] + options
-          + ["\(host):\(source)/", target + "/"], showsProgress: showsProgress, unless: lackOfRoom)
+        arguments + ["--temp-dir", incoming] + endpoints, showsProgress: showsProgress, unless: lackOfRoom)
     } catch {
+      // What has not been put in place would count against the limit.
+      _ = try? Program.run("find", [target, "-name", Job.unfinishedFolder, "-prune", "-exec", "rm", "-rf", "{}", "+"])
       throw JobError(error.firstMessage)
     }
+    if let shortage = plan.shortage { throw JobError(shortage) }
+  }
+
+  private func planFetch(_ arguments: [String], into target: String, room: TeamRoom) async throws -> FetchPlan {
+    let listing: [UInt8]
+    do {
+      listing = try await BackgroundProgram.run(["rsync"] + commonOptions + FetchPlan.rsyncOptions + arguments)
+    } catch {
+      guard error.status == JobFolder.vanishedStatus else { throw JobError(error.firstMessage) }
+      listing = []
+    }
+    return FetchPlan(dryRun: String(decoding: listing, as: UTF8.self), room: room) { name in
+      let status = name.split(separator: "/").contains("..") ? nil : LocalFiles.status("\(target)/\(name)")
+      return status?.isFolder == false ? status?.bytes ?? 0 : 0
+    }
+  }
+
+  private var commonOptions: [String] {
+    [
+      "--times", "--modify-window=-1", "--protect-args", "--timeout=120", "--no-inc-recursive", "--rsh",
+      SSHHosts.command(readingOnly: folder.file("ssh_config")), "--rsync-path", TaskPlaces.rsync,
+    ]
   }
 
   private func rsync(_ arguments: [String], showsProgress: Bool, unless problem: (@Sendable () -> String?)? = nil)
     async throws(Program.Failure)
   {
     defer { if showsProgress { unlink(folder.file("progress")) } }
-    let options = [
-      "--times", "--modify-window=-1", "--protect-args", "--timeout=120", "--info=progress2", "--no-inc-recursive",
-      "--outbuf=N", "--rsh", SSHHosts.command(readingOnly: folder.file("ssh_config")), "--rsync-path", TaskPlaces.rsync,
-    ]
+    let options = commonOptions + ["--info=progress2", "--outbuf=N"]
     let progress = showsProgress ? folder.file("progress") : "/dev/null"
     do {
       let command = ["sh", "-c", #"exec rsync "$@" > "$0""#, progress] + options + arguments

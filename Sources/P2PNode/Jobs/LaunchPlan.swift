@@ -138,6 +138,9 @@ struct LaunchPlan {
         request.startsNow = nil
         found = try await client.plans(for: request)
       }
+      if found.plans.isEmpty, found.failure.contains("disk"), let advice = draft.sizeAdvice {
+        throw JobError("\(found.failure.trimmingCharacters(in: ["."])). \(advice)")
+      }
       let best = try Self.bestPlan(among: found, limit: limit, isUsersLimit: limit == atMost, network.currency)
       let plannedMicros = Billing.micros(hourly: best.hourlyMicros, for: job.plannedMs(on: best))
       let usualMicros = max(plannedMicros, Int64(clamping: 2 * Int128(best.quote.atFirmPrice(best.expectedMicros))))
@@ -200,7 +203,9 @@ struct LaunchPlan {
     let folder = JobFolder(job.id, in: DataDirectory(path: client.dataDirectory))
     let secrets = JobFolder.Secrets(token: client.token, variables: variables, for: job.task)
     let resumedBytes = resumedResults.flatMap { try? LocalFiles(uploaded: $0).bytes } ?? 0
-    if let obstacle = job.storageObstacle(toAdding: resumedBytes, in: folder.directory) { throw JobError(obstacle) }
+    if let obstacle = try job.room(in: folder.directory)?.obstacle(toAdding: resumedBytes, of: "the job") {
+      throw JobError(obstacle)
+    }
     if let resumedResults {
       try job.createResultsFolder()
       try Program.run("cp", ["-a", "--reflink=auto", resumedResults + "/.", job.results], within: .seconds(86_400))

@@ -13,6 +13,10 @@ struct LocalFiles {
   private(set) var bytes: Int64 = 0
   /// The symbolic links that lead out of the folder. Their targets are not sent.
   private(set) var brokenLinks: [String] = []
+  /// The folders that are left out because another file system is mounted there.
+  private(set) var mountPoints: Set<String> = []
+  /// By the name of each file or folder in the source.
+  private(set) var bytesByEntry: [String: Int64] = [:]
   private let source: String
 
   /// - Parameter secret: a folder of which nothing is sent: the node's own.
@@ -29,13 +33,18 @@ struct LocalFiles {
     }
     names = []
     var folders = [""]
+    var mounts = MountPoints(below: source)
     while let folder = folders.popLast() {
       for name in try Self.listed(in: "\(source)/\(folder)").map({ folder + $0 })
       where !Self.isPath("\(source)/\(name)", in: secret) {
+        if let mountPoint = mounts.mountPoint(above: name) {
+          mountPoints.insert(mountPoint)
+          continue
+        }
         guard let status = Self.status("\(source)/\(name)") else { continue }
         // Git lists a repository inside of another as one name.
         if status.isFolder { folders.append(name.hasSuffix("/") ? name : name + "/") } else { names?.append(name) }
-        bytes += status.bytes
+        count(status.bytes, of: name)
         if leadsOutside(name) { brokenLinks.append(name) }
       }
     }
@@ -52,8 +61,13 @@ struct LocalFiles {
     for name in try FileManager.default.subpathsOfDirectory(atPath: source).sorted() {
       guard let status = Self.status("\(source)/\(name)"), !status.isFolder else { continue }
       names?.append(name)
-      bytes += status.bytes
+      count(status.bytes, of: name)
     }
+  }
+
+  private mutating func count(_ fileBytes: Int64, of name: String) {
+    bytes += fileBytes
+    bytesByEntry[String(name.prefix { $0 != "/" }), default: 0] += fileBytes
   }
 
   private func leadsOutside(_ name: String) -> Bool {

@@ -56,6 +56,8 @@ extension SnapshotFolder {
         files = try LocalFiles(mount.source, without: directory.path)
         try capture(files, of: mount)
       }
+      let copy = snapshot(of: mount)
+      for path in files.names?.map({ "\(copy)/\($0)" }) ?? [copy] { try WindowsScripts.convertCopy(at: path) }
       targets += files.names?.map { "\(mount.target)/\($0)" } ?? []
     }
     try WholeFile.replace(file("uploads"), with: targets.joined(separator: "\0"))

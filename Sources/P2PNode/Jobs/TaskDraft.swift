@@ -19,6 +19,7 @@ struct TaskDraft {
   var fileCount: Int { paths.count }
   private(set) var bytes: Int64 = 0
   private(set) var leftOut: [String] = []
+  private var bytesByEntry: [String: Int64] = [:]
   /// The paths of the files that are sent.
   private var paths: [String] = []
   /// What the file says about a service, if the task is for one.
@@ -80,7 +81,7 @@ struct TaskDraft {
     }
     if !options.unchecked { try checkNeeds() }
     if case .service = requester { service = try file.readService() } else { try checkPorts() }
-    try measure(without: client.dataDirectory)
+    try measure(without: client.dataDirectory, isUnchecked: options.unchecked)
     warnings = Self.warnings(about: file, isFromUser: yaml != nil, options) + warnings
     if let upload {
       upload.rename(&task.mounts)
@@ -139,7 +140,7 @@ struct TaskDraft {
   }
 
   /// Lists the files, and requires a disk that has room for them.
-  private mutating func measure(without secret: String) throws {
+  private mutating func measure(without secret: String, isUnchecked: Bool) throws {
     var workdir: [String]?
     var privateKeys = variables.filter { LocalFiles.hasPrivateKey($0.value) }.keys.sorted().map { "$" + $0 }
     for mount in task.mounts {
@@ -149,6 +150,12 @@ struct TaskDraft {
       leftOut += try files.leftOut()
       if mount.target == JobTask.workdir { workdir = files.names }
       privateKeys += files.privateKeys()
+      bytesByEntry.merge(files.names == nil ? [mount.target: files.bytes] : files.bytesByEntry, uniquingKeysWith: +)
+      if !files.mountPoints.isEmpty {
+        warnings.append(
+          "These folders are other file systems, and are not sent: \(files.mountPoints.sorted().excerpt). "
+            + "To send one, add it to `file_mounts`.")
+      }
       guard !files.brokenLinks.isEmpty else { continue }
       warnings.append(
         "These links point outside \(mount.source), and will be broken on the machine: \(files.brokenLinks.excerpt). "
@@ -159,9 +166,39 @@ struct TaskDraft {
         "Warning: this sends a private key to the provider, who can copy it and use it as you: \(privateKeys.excerpt). "
           + "Leave it out, or make a key for this job and revoke it afterwards.")
     }
+    let scripts = try paths.filter { try WindowsScripts.converted($0) != nil }.map {
+      URL(fileURLWithPath: $0).lastPathComponent
+    }
+    if !scripts.isEmpty { warnings.append("These scripts are sent with Linux's line ends: \(scripts.excerpt).") }
+    if !isUnchecked, let path = WindowsScripts.backslashedPath(in: task.setup + "\n" + task.run, files: workdir ?? []) {
+      throw JobError(
+        "the machine runs Linux, so write \(path.meant) instead of \(path.typed). To launch it anyway, add --unchecked")
+    }
+    if upload == nil { try checkRoomForCopies(in: secret) }
     warnings += TaskWarnings.all(for: task, workdir: workdir)
     let dataBytes = bytes + (task.buckets ?? []).map(\.bytes).reduce(0, +)
     for index in task.resources.indices { task.resources[index].dataBytes = dataBytes }
+  }
+
+  /// What to tell a user whose files may be too large; nil if they are small.
+  var sizeAdvice: String? {
+    guard bytes >= 100_000_000 else { return nil }
+    let largest = bytesByEntry.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.prefix(3)
+    let list = largest.map { "\($0.key) (\(ByteText.format($0.value)))" }.joined(separator: ", ")
+    return "The upload has \(ByteText.format(bytes)), most of it in \(list). To send less, list folders in .skyignore"
+  }
+
+  /// A job keeps a copy of its files in the node's directory. Files that an earlier job has there take no further room, so
+  /// only those that could never fit are refused.
+  private func checkRoomForCopies(in directory: String) throws {
+    var system = statvfs()
+    guard let sizeAdvice, statvfs(directory, &system) == 0 else { return }
+    let freeBytes = Int64(clamping: Int128(system.f_bavail) * Int128(system.f_frsize))
+    guard bytes > freeBytes else { return }
+    let used = try Program.outcome(of: "du", ["--summarize", "--bytes", directory], within: .seconds(60))
+    let storedBytes = Int64(String(decoding: used.output, as: UTF8.self).prefix(while: \.isNumber)) ?? 0
+    guard bytes > freeBytes + storedBytes else { return }
+    throw JobError("\(directory) has \(ByteText.format(freeBytes)) free for a copy of the job's files. \(sizeAdvice)")
   }
 
   private func checkSources(below folder: String) throws {

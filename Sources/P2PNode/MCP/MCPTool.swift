@@ -161,9 +161,9 @@ enum MCPTool: String, CaseIterable {
 
   private static func results(of job: Job, file: String?) throws -> String {
     guard let file else { return try NodeJSON.text(job.resultFiles().map(\.name)) }
-    guard job.resultFile(named: file) != nil else {
+    guard let found = ResultName.candidates(for: file).lazy.compactMap(job.openResult).first else {
       throw JobError("there is no output \"\(file.excerpt)\"; call results without a file to list them")
     }
-    return String(decoding: try JobFolder.read("\(job.results)/\(file)", from: 0), as: UTF8.self)
+    return String(decoding: try found.file.read(upToCount: 64 << 10) ?? Data(), as: UTF8.self)
   }
 }

@@ -28,14 +28,18 @@ struct Upload {
   {
     guard !mounts.isEmpty else { return }
     let typed = mounts.map { $0.source.filled(with: variables) }
-    let origins = (try user.ask(ClientRequest(.upload, typed)) ?? "").split(separator: "\0")
     let session = user.member
     let folder = session.folder + "/files"
     let team = TeamFolder(session.token, in: directory)
-    if let obstacle = team.obstacle(
-      toAdding: try Self.unpackedBytes(of: session.archive), limitBytes: session.diskLimitBytes)
-    {
-      throw JobError(obstacle)
+    var room = try team.room(limitBytes: session.diskLimitBytes)
+    var request = ClientRequest(.upload, typed)
+    request.room = UploadRoom(bytes: max(0, room.freeBytes), files: Self.maximumFiles, advice: room.advice)
+    let origins = (try user.ask(request) ?? "").split(separator: "\0")
+    // Other commands may have taken room meanwhile. The archive is deleted as soon as it is unpacked.
+    room = try team.room(limitBytes: session.diskLimitBytes)
+    room.usedBytes -= LocalFiles.status(session.archive)?.bytes ?? 0
+    if let obstacle = room.obstacle(toAdding: try Self.unpackedBytes(of: session.archive), of: "the upload") {
+      throw JobError("\(obstacle). To send less, list folders in .skyignore")
     }
     try Self.unpack(session.archive, into: folder)
     for (index, source) in typed.enumerated() {

@@ -37,6 +37,7 @@ struct MachineConclusion: Sendable {
       if let lease = try context.calls.knownLease(held.id) { context.machine.update(lease) }
     }
     if let fetchFailure, !summarizesTask { context.log("could not download the latest outputs: \(fetchFailure)") }
+    if context.machine.hasRun { context.job.missingOutputs = fetchFailure?.description }
     let isGroup = context.machine.members.count > 1
 
     switch outcome {

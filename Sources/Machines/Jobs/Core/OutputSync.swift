@@ -31,13 +31,16 @@ struct OutputSync: Sendable {
       nextFetchMs = context.activeMs + max(Self.shortestPauseMs, 4 * (context.activeMs - fetchStartMs))
       if failureCount >= Self.reportedFailures { context.tell("downloading the outputs works again") }
       failureCount = 0
+      context.job.missingOutputs = nil
       return
     }
     nextFetchMs = context.activeMs + Self.shortestPauseMs
     // A machine that does not answer at all is reported as that.
     guard contact.trouble == nil else { return }
     failureCount += 1
-    if failureCount == Self.reportedFailures { context.tell("cannot download the outputs: \(failure)") }
+    guard failureCount == Self.reportedFailures else { return }
+    context.job.missingOutputs = failure.description
+    context.tell("cannot download the outputs: \(failure)")
   }
 
   /// The time in which the task stands still says nothing about how long a download takes.

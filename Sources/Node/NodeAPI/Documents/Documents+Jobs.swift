@@ -51,6 +51,8 @@ public struct JobDocument: Codable, Hashable, Sendable {
   public var note = ""
   /// Why it waits or has failed; nil if neither applies.
   public var reason: Reason?
+  /// Why its latest outputs have not reached the node; nil if they have.
+  public var missingOutputs: String?
   /// The currency of the amounts.
   public var currency = ""
   /// The local folder that receives the outputs.
@@ -91,8 +93,10 @@ public struct JobDocument: Codable, Hashable, Sendable {
 
 /// A file that a job has fetched from its machine.
 public struct ResultFileDocument: Codable, Hashable, Sendable {
-  /// Its path within the job's results.
+  /// Its path within the job's results. If that is not UTF-8, its bytes beyond ASCII are written like `%E9`.
   public var name: String
+  /// The exact bytes of that path, in Base64 for URLs; nil in the answers of version 0.2.0.
+  public var id: String?
   /// Its size.
   public var bytes: Int64
   /// When the task last changed it.

@@ -60,6 +60,23 @@ public struct RemoteStepDocument: Codable, Hashable, Sendable {
   public init() {}
 }
 
+/// The limits that a client checks before it uploads.
+public struct UploadRoom: Codable, Hashable, Sendable {
+  /// The bytes that are free. Each file and folder takes 4,096 beyond its size.
+  public var bytes: Int64
+  /// The most files and folders.
+  public var files: Int
+  /// What to tell a user whose files do not fit.
+  public var advice: String
+
+  /// The limits.
+  public init(bytes: Int64, files: Int, advice: String) {
+    self.bytes = bytes
+    self.files = files
+    self.advice = advice
+  }
+}
+
 /// What a command needs from the caller's computer.
 public struct ClientRequest: Codable, Hashable, Sendable {
   /// What the caller does, and what it answers.
@@ -92,6 +109,8 @@ public struct ClientRequest: Codable, Hashable, Sendable {
   public var port: Int?
   /// All ports of a tunnel.
   public var ports: [Int]?
+  /// The most that an upload may have.
+  public var room: UploadRoom?
 
   /// A request.
   public init(_ kind: Kind, _ names: [String] = []) {

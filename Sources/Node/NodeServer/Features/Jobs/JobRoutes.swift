@@ -68,14 +68,25 @@ final class JobRoutes: Sendable {
     }
   }
 
-  private static func result(of job: Job, for request: RouteRequest<NoBody>) throws -> Response {
+  /// What the request names, and the files that it can mean.
+  private static func names(in request: RouteRequest<NoBody>) throws -> (text: String, candidates: [ResultName]) {
+    if let id = request.query("file") { return (id, ResultName(id: id).map { [$0] } ?? []) }
     let name = try request.requiredQuery("name")
-    guard let result = job.resultFile(named: name),
-      let file = FileHandle(forReadingAtPath: "\(job.results)/\(name)")
-    else { throw Problem.notFound("job \(job.id) has no output \"\(name.excerpt)\"") }
+    // Most libraries write a space as a plus sign, but curl leaves a plus sign as it is.
+    let field = request.http.uri.query?.split(separator: "&").first { $0.hasPrefix("name=") }?.dropFirst("name=".count)
+    let asInForm = field?.replacing("+", with: " ").removingPercentEncoding ?? name
+    return (name, [asInForm, name].flatMap(ResultName.candidates))
+  }
+
+  private static func result(of job: Job, for request: RouteRequest<NoBody>) throws -> Response {
+    let (name, candidates) = try names(in: request)
+    guard let (result, file) = candidates.lazy.compactMap(job.openResult).first else {
+      throw Problem.notFound("job \(job.id) has no output \"\(name.excerpt)\"")
+    }
     // The pieces of a download must not come from two versions of a checkpoint.
     if let listed = request.query("modified_ms"), listed != String(result.modifiedMs) {
-      throw Problem.notNow("The file has changed", "\(name.excerpt) has changed since it was listed; download it again")
+      throw Problem.notNow(
+        "The file has changed", "\(result.name.excerpt) has changed since it was listed; download it again")
     }
     let size = Int(try file.seekToEnd())
     let offset = try request.number("offset", allowed: 0...size) ?? 0

@@ -87,9 +87,12 @@ actor RemoteCommand {
   // MARK: The upload
 
   /// Blocks while it measures the token's files.
-  nonisolated func checkRoom(forBytes count: Int) throws {
-    guard let obstacle = folder.obstacle(toAdding: Int64(count), limitBytes: session.diskLimitBytes) else { return }
-    throw Problem.overLimit(obstacle)
+  nonisolated func checkRoom(forBytes count: Int, at offset: Int) throws {
+    let storedBytes = Int64(try archive.withLock { try $0?.seekToEnd() } ?? 0)
+    var room = try folder.room(limitBytes: session.diskLimitBytes)
+    room.usedBytes -= storedBytes
+    guard let obstacle = room.obstacle(toAdding: Int64(offset + count), of: "the upload") else { return }
+    throw Problem.overLimit("\(obstacle). To send less, list folders in .skyignore")
   }
 
   /// Blocks until the bytes are written. Writing them again does no harm.

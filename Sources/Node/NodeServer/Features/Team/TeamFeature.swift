@@ -37,9 +37,19 @@ final class TeamFeature: NodeFeature {
     }
   }
 
-  func apply(_ new: NodeSettings) async { settings.withLock { $0 = new.section() } }
+  func apply(_ new: NodeSettings) async {
+    settings.withLock { $0 = new.section() }
+    publishLimit()
+  }
+
+  private func publishLimit() {
+    do { try TeamFolder.publish(limitBytes: settings.withLock { $0.diskLimitBytes }, in: context.directory) } catch {
+      context.logger.warning("running jobs keep the former team.disk", metadata: ["why": "\(error)"])
+    }
+  }
 
   func run() async throws {
+    publishLimit()
     async let expiry: Void = expireResults()
     await Periodic.run(every: .seconds(1)) { await self.commands.sweep() }
     await commands.endAll()
@@ -83,6 +93,7 @@ final class TeamFeature: NodeFeature {
     }
     let limitBytes = settings.withLock { $0.diskLimitBytes }
     let id = try await commands.start(request, token: token, secret: secret, diskLimitBytes: limitBytes)
+    publishLimit()
     return RemoteCommandDocument(id: id)
   }
 
@@ -92,7 +103,7 @@ final class TeamFeature: NodeFeature {
     }
     var offset = try request.number("offset", allowed: 0...(1 << 60)) ?? 0
     await command.noteClient()
-    try await NIOThreadPool.singleton.runIfActive { try command.checkRoom(forBytes: length) }
+    try await NIOThreadPool.singleton.runIfActive { [offset] in try command.checkRoom(forBytes: length, at: offset) }
     for try await bytes in request.http.body {
       try await NIOThreadPool.singleton.runIfActive { [offset] in try command.write(bytes, at: offset) }
       offset += bytes.readableBytes
