@@ -1,4 +1,6 @@
 import Foundation
+import Jobs
+import NodeAPI
 import Testing
 
 extension ContainerTests {
@@ -32,5 +34,47 @@ struct PythonClientTests {
       TestPython.path, [TestPython.root + "/Tests/ProcessTests/Client/package_test.py"],
       environment: ["PYTHONPATH": TestPython.root + "/Packaging/python"])
     #expect(result.exit == .status(0), "\(result.error.suffix(3000))")
+  }
+}
+
+extension NodeProcessTests {
+  @Suite("A team's node, without machines", .timeLimit(.minutes(5)))
+  struct TeamRouteTests {
+    private func withMember(_ body: (TestNode, _ link: String) async throws -> Void) async throws {
+      try await TestMarket.with { market in
+        let node = try market.node("node")
+        try await node.start(options: ["--http", "127.0.0.1:0"])
+        var request = TokenRequest(spendMicros: 1)
+        request.name = "vision"
+        try await body(node, try #require(try await node.client.call(API.createToken, body: request).link))
+      }
+    }
+
+    private func run(_ script: String, _ arguments: [String]) async throws {
+      let result = try await FinishedCommand.run(
+        TestPython.path, ["\(TestPython.root)/Tests/ProcessTests/Client/\(script)"] + arguments,
+        environment: ["PYTHONPATH": "\(TestPython.root)/Packaging/python:\(TestPython.root)/Tests/Support"],
+        within: .seconds(240))
+      #expect(result.exit == .status(0), "\(result.error.suffix(3000))")
+    }
+
+    @Test("every name that Linux allows reaches a member on every system", .enabled(if: TestPython.isInstalled))
+    func names() async throws {
+      try await withMember { node, link in
+        var job = Job(id: "abcd0001", task: JobTask(), createdMs: 1, results: node.file("results"))
+        job.state = .succeeded
+        job.token = "vision"
+        let folder = node.file("jobs/\(job.id)")
+        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+        try NodeJSON.encode(job).write(to: URL(fileURLWithPath: folder + "/job.json"))
+        let scratch = try TemporaryDirectory()
+        try await run("result_names.py", [link, job.id, job.results, scratch.path])
+      }
+    }
+
+    @Test("no limit refuses a command that stops something", .enabled(if: TestPython.isInstalled))
+    func stopping() async throws {
+      try await withMember { _, link in try await run("stopping.py", [link]) }
+    }
   }
 }

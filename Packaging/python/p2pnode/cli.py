@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import argparse
 import getpass
-import io
 import os
 import sys
 
-from . import native, ssh
+from . import console, native, ssh
 from .errors import Refused
-from .login import Login, login_file
+from .login import LINK_VARIABLE, Login, login_file
 
 HELP = """\
 Rent GPUs and run tasks through your team's node.
@@ -29,22 +28,22 @@ USAGE: p2pnode <command>
 
 p2pnode help COMMAND explains a command."""
 OWN_COMMANDS = ("login", "logout", "ssh-config", "connect")
+NO_SHELL_OPTIONS = {"--detach", "-d", "-yd", "-dy", "--json", "--dry-run", "--help", "-h"}
 INTERRUPTED_STATUS = 130
 
 
 def main() -> int:
-    for stream in (sys.stdout, sys.stderr):
-        # A redirected stream on Windows may lack characters of a job's log.
-        if isinstance(stream, io.TextIOWrapper):
-            stream.reconfigure(errors="replace")
+    console.prepare()
     try:
-        return run(sys.argv[1:])
-    except BrokenPipeError:
-        # A reader such as `head` has all that it wants. Python would complain about the stream as it exits.
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
-        return 1
+        status = run(sys.argv[1:])
+        sys.stdout.flush()
+        return status
     except (Refused, OSError) as error:
-        print(f"error: {error}", file=sys.stderr)
+        if isinstance(error, OSError) and console.is_closed_pipe(error):
+            # A reader such as `head` has all that it wants. Python would complain about the stream as it exits.
+            os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        else:
+            print(f"error: {error}", file=sys.stderr)
         return 1
     except KeyboardInterrupt:
         print(file=sys.stderr)
@@ -78,6 +77,10 @@ def run(words: list[str]) -> int:
         )
     if name == "ssh-config":
         return configure_ssh(login, words[1:])
+    opens_shell = name == "rent" and NO_SHELL_OPTIONS.isdisjoint(words[: words.index("--")] if "--" in words else words)
+    if opens_shell:
+        # Afterwards the machine would be bought already.
+        ssh.require()
     return run_on_node(login, words)
 
 
@@ -86,12 +89,18 @@ def log_in(words: list[str]) -> int:
     parser.add_argument("link", nargs="?", help="from `p2pnode token create`; without it, you are asked")
     parser.add_argument("--allow-unencrypted", action="store_true", help="send the token over plain HTTP")
     arguments = parser.parse_args(words)
-    link = arguments.link or (getpass.getpass("Link: ") if sys.stdin.isatty() else sys.stdin.readline())
+    try:
+        link = arguments.link or (getpass.getpass("Link: ") if console.is_terminal(sys.stdin) else sys.stdin.readline())
+    except (EOFError, UnicodeError):
+        link = ""
     login = Login.from_link(link, arguments.allow_unencrypted)
     status = run_on_node(login, ["token", "list"])
     if status == 0:
         login.save()
         print(f"You are logged in to {login.address}. To rent a machine: p2pnode rent", file=sys.stderr)
+        for variable in (LINK_VARIABLE, "P2PNODE_TOKEN"):
+            if login.token not in os.environ.get(variable, login.token):
+                print(f"warning: commands use the token in {variable} until you unset it", file=sys.stderr)
     return status
 
 
@@ -138,7 +147,7 @@ def run_on_node(login: Login, words: list[str]) -> int:
         return shells.connect(connection, words[-1])
     # What follows the lease is for ssh on this computer.
     node_words, ssh_words = (words[:2], words[2:]) if words[0] == "ssh" else (words, [])
-    is_interactive = sys.stdin.isatty() and sys.stdout.isatty()
+    is_interactive = console.is_terminal(sys.stdin) and console.is_terminal(sys.stdout)
     tunnels: list[Tunnel] = []
 
     def open_tunnel(host: str, ports: list[int]) -> list[int]:

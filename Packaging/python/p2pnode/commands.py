@@ -49,6 +49,8 @@ class RemoteCommand:
     _follow_up: dict[str, Any] | None = None
 
     def run(self) -> Outcome:
+        for word in self.words:
+            require_unicode(word, f"the argument {word!r}")
         # With the key, a request that is repeated starts no second command.
         headers = {"Idempotency-Key": uuid.uuid4().hex}
         command: str = self.connection.call("POST", "commands", json=self._request(), headers=headers)["id"]
@@ -90,15 +92,16 @@ class RemoteCommand:
     def _answer(self, command: str, request: dict[str, Any]) -> str | None:
         kind, names = request["kind"], request["names"]
         if kind == "line" and self.is_interactive:
-            return sys.stdin.readline() or None
+            return sys.stdin.buffer.readline().decode(errors="replace") or None
         if kind == "variable" and self._is_value_of(("--env", "--secret"), names[0]):
-            return os.environ.get(names[0])
+            value = os.environ.get(names[0])
+            return value and require_unicode(value, f"the variable {names[0]}")
         if kind == "file" and (names[0] in self.words[1:] or self._is_value_of(("--env-file", "--template"), names[0])):
             return self.files[names[0]] if names[0] in self.files else read_text(Path(names[0]))
         if kind == "upload" and self.words[0] == "launch":
             sources = [resolve_source(name) for name in names]
-            upload(self.connection, command, sources)
-            return "\0".join(source.as_posix() for source in sources)
+            upload(self.connection, command, sources, request.get("room"))
+            return "\0".join(source.as_posix() for source in sources).encode(errors="replace").decode()
         if kind == "tunnel" and self.open_tunnel and "ports" in request:
             local_ports = self.open_tunnel(names[0], [int(port) for port in request["ports"]])
             return ",".join(map(str, local_ports))
@@ -110,6 +113,14 @@ class RemoteCommand:
     def _is_value_of(self, options: tuple[str, ...], value: str) -> bool:
         pairs = list(zip(self.words, self.words[1:]))
         return any((option, value) in pairs or f"{option}={value}" in self.words for option in options)
+
+
+def require_unicode(text: str, subject: str) -> str:
+    try:
+        text.encode()
+    except UnicodeEncodeError:
+        raise Refused(f"{subject} is not UTF-8 text") from None
+    return text
 
 
 def read_text(path: Path) -> str:

@@ -3,19 +3,23 @@
 from __future__ import annotations
 
 import json
+import os
+import ssl
 import sys
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any, TypeVar
-from urllib.request import getproxies
+from urllib.parse import quote, urlencode
 
 import httpx
 from websockets.exceptions import InvalidStatus, WebSocketException
 from websockets.sync.client import ClientConnection, connect
 
-from .errors import Refused
+from .console import interruptibly
+from .errors import Disconnected, Refused
 from .login import Login
+from .proxies import proxy_for, without_login
 
 Value = TypeVar("Value")
 
@@ -24,20 +28,29 @@ TIMEOUT_SECONDS = 45
 # For how long a request is repeated before the node has ever answered, and afterwards.
 FIRST_RETRY_SECONDS = 5
 RETRY_SECONDS = 600
-# What a proxy answers when it has lost the node.
-GATEWAY_STATUSES = (502, 504)
+# What a proxy answers when it has lost the node. Those from 520 are Cloudflare's.
+GATEWAY_STATUSES = (502, 504, 520, 521, 522, 523, 524)
 
 
 class Interrupted(Exception):
-    """A proxy did not get the node's answer."""
+    """A proxy did not get the node's answer, or the node asks for a pause."""
 
 
 def refusal(status: int, body: bytes) -> Refused:
     try:
-        advice = ", and log in with its link" if status == 401 else ""
-        return Refused(json.loads(body)["detail"] + advice)
+        detail = json.loads(body)["detail"]
+        return Disconnected(detail + ", and log in with its link") if status == 401 else Refused(detail)
     except (ValueError, KeyError, TypeError):
         return Refused(f"the server answered with HTTP status {status}, and not as a node does; check its proxy")
+
+
+def trusted_authorities() -> ssl.SSLContext:
+    try:
+        context: ssl.SSLContext = httpx.create_ssl_context()
+    except OSError as error:
+        path = os.environ.get("SSL_CERT_FILE")
+        raise Refused(f"SSL_CERT_FILE names {path}, which is not a readable file of certificates: {error}") from error
+    return context
 
 
 class Connection:
@@ -47,19 +60,22 @@ class Connection:
         self.login = login
         self._has_answered = False
         self._headers = {"Authorization": f"Bearer {login.token}"}
-        # An unencrypted token for this computer must not travel to a proxy.
-        self._uses_proxy = login.address.startswith("https://") or not login.is_loopback
-        self._tls = httpx.create_ssl_context() if login.address.startswith("https://") else None
+        self._proxy = proxy_for(login)
+        self._tls = trusted_authorities() if login.address.startswith("https://") else None
         self._http = self._new_client()
 
     def _new_client(self) -> httpx.Client:
-        return httpx.Client(
-            base_url=f"{self.login.address}/v1/",
-            headers=self._headers,
-            timeout=TIMEOUT_SECONDS,
-            verify=self._tls or False,
-            trust_env=self._uses_proxy,
-        )
+        try:
+            return httpx.Client(
+                base_url=f"{self.login.address}/v1/",
+                headers=self._headers,
+                timeout=TIMEOUT_SECONDS,
+                verify=self._tls or False,
+                proxy=self._proxy,
+                trust_env=False,
+            )
+        except (ImportError, ValueError, httpx.InvalidURL) as error:
+            raise self._unreachable(error) from error
 
     def close_idle(self) -> None:
         """Connections that wait for another request count against the token's limit while a shell runs."""
@@ -68,7 +84,7 @@ class Connection:
 
     def call(self, method: str, path: str, **options: Any) -> Any:
         """The node's JSON answer. The options are those of httpx."""
-        return json.loads(self.retrying(lambda: self.send(method, path, **options)))
+        return json.loads(self.retrying(lambda: interruptibly(lambda: self.send(method, path, **options))))
 
     def send(self, method: str, path: str, **options: Any) -> bytes:
         """Makes one attempt."""
@@ -78,7 +94,12 @@ class Connection:
 
     @contextmanager
     def stream(self, method: str, path: str, **options: Any) -> Iterator[httpx.Response]:
+        if query := options.pop("params", None):
+            # A node of version 0.2.0 does not take a plus sign for a space.
+            path += "?" + urlencode(query, quote_via=quote)
         with self._http.stream(method, path, **options) as response:
+            if response.status_code == 429 and "Retry-After" in response.headers:
+                raise Interrupted(str(refusal(429, response.read())))
             if response.status_code in GATEWAY_STATUSES:
                 raise Interrupted(f"its proxy answered with HTTP status {response.status_code}")
             if not response.is_success:
@@ -100,17 +121,22 @@ class Connection:
                 limit = RETRY_SECONDS if self._has_answered else FIRST_RETRY_SECONDS
                 if time.monotonic() - first_failure > limit:
                     raise self._unreachable(error) from error
+            except Exception as error:
+                # httpx passes these on when the proxy does not speak SOCKS.
+                if type(error).__module__.startswith("socksio"):
+                    raise self._unreachable(error) from error
+                raise
             time.sleep(1)
 
-    def _unreachable(self, error: Exception) -> Refused:
-        reason = f"cannot reach the node at {self.login.address}: {str(error) or type(error).__name__}"
+    def _unreachable(self, error: Exception) -> Disconnected:
+        route = f" through the proxy {without_login(self._proxy)}" if self._proxy else ""
+        reason = f"cannot reach the node at {self.login.address}{route}: {str(error) or type(error).__name__}"
         if "CERTIFICATE_VERIFY_FAILED" in str(error):
-            return Refused(f"{reason}. If your team has its own certificate, set SSL_CERT_FILE to that file")
-        if self._uses_proxy and getproxies().keys() & {"http", "https", "all"}:
-            reason += ", possibly because of the proxy that this computer is set to use"
-        if isinstance(error, httpx.ConnectError) and not self._has_answered:
-            return Refused(reason)
-        return Refused(f"{reason}. Before you repeat a purchase, check `p2pnode leases` and `p2pnode jobs`")
+            return Disconnected(f"{reason}. If your team has its own certificate, set SSL_CERT_FILE to that file")
+        may_have_arrived = self._has_answered or isinstance(error, (httpx.ReadError, httpx.ReadTimeout, Interrupted))
+        if not may_have_arrived:
+            return Disconnected(reason)
+        return Disconnected(f"{reason}. Before you repeat a purchase, check `p2pnode leases` and `p2pnode jobs`")
 
     def websocket(self, path: str) -> ClientConnection:
         self.close_idle()
@@ -120,7 +146,7 @@ class Connection:
                 f"{address}/v1/{path}",
                 additional_headers=self._headers,
                 ssl=self._tls,
-                proxy=True if self._uses_proxy else None,
+                proxy=self._proxy,
                 open_timeout=2 * TIMEOUT_SECONDS,
                 # ssh's bytes are encrypted, and it sends signs of life itself.
                 compression=None,
@@ -128,5 +154,5 @@ class Connection:
             )
         except InvalidStatus as error:
             raise refusal(error.response.status_code, bytes(error.response.body or b"")) from error
-        except (OSError, WebSocketException) as error:
-            raise Refused(f"cannot reach the node at {self.login.address}: {error}") from error
+        except (OSError, ImportError, WebSocketException) as error:
+            raise self._unreachable(error) from error

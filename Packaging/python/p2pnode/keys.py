@@ -5,10 +5,11 @@ from __future__ import annotations
 import os
 import shutil
 import subprocess
-import tempfile
+import uuid
 from pathlib import Path
 
-from .login import client_folder
+from .errors import Refused
+from .login import client_folder, make_private_folder
 
 
 def private_key_file() -> Path:
@@ -28,10 +29,13 @@ def public_key() -> str | None:
 
 def make_pair(private: Path) -> None:
     """The pair gets its place in one step, because several commands may start at once."""
-    client_folder().mkdir(mode=0o700, exist_ok=True)
-    draft = Path(tempfile.mkdtemp(dir=client_folder()))
+    draft = client_folder() / uuid.uuid4().hex
+    make_private_folder(client_folder())
+    make_private_folder(draft)
     options = ["-q", "-t", "ed25519", "-N", "", "-C", "p2pnode", "-f", str(draft / private.name)]
-    subprocess.run(["ssh-keygen", *options], stdin=subprocess.DEVNULL, check=True)
+    if subprocess.run(["ssh-keygen", *options], stdin=subprocess.DEVNULL).returncode != 0:
+        shutil.rmtree(draft)
+        raise Refused(f"ssh-keygen could not make a key in {client_folder()}")
     try:
         os.rename(draft, private.parent)
     except OSError:

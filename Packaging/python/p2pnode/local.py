@@ -1,14 +1,19 @@
-"""Jobs through a node on this machine, with the tools of `p2pnode mcp`. This needs only the standard library."""
+"""The library's calls to a node on this machine. This needs only the standard library."""
 
 from __future__ import annotations
 
+import contextlib
+import http.client
 import json
 import os
+import socket
 import subprocess
+import tempfile
 from pathlib import Path
 from typing import Any
 
 from .errors import Refused
+from .words import document_of
 
 Document = dict[str, Any]
 
@@ -17,8 +22,45 @@ class LocalNode:
     """Without a token or a directory, the program reads P2PNODE_TOKEN and P2PNODE_DATA."""
 
     def __init__(self, token: str | None, data: str | os.PathLike[str] | None, program: str) -> None:
-        self._command = [program, "mcp"] + (["--data", os.path.expanduser(data)] if data else [])
-        self._variables = {"P2PNODE_TOKEN": token} if token else {}
+        self._program = program
+        self._directory = Path(data or os.environ.get("P2PNODE_DATA") or "~/.p2pnode").expanduser().absolute()
+        self._token = token or os.environ.get("P2PNODE_TOKEN")
+
+    def run(self, name: str, words: list[str]) -> Any:
+        """The JSON document of a command."""
+        done = self._run([name, "--json", *words], self._token)
+        return document_of(done.returncode, done.stdout, done.stderr)
+
+    def get(self, path: str) -> Any:
+        headers = {"Authorization": f"Bearer {self._token.strip()}"} if self._token else {}
+        with contextlib.closing(http.client.HTTPConnection("localhost")) as connection:
+            connection.sock = socket.socket(socket.AF_UNIX)
+            try:
+                connection.sock.connect(str(self._directory / "node.sock"))
+                connection.request("GET", f"/v1/{path}", headers=headers)
+                response = connection.getresponse()
+                body = response.read().decode()
+            except (OSError, http.client.HTTPException) as error:
+                raise Refused(f"the node in {self._directory} does not answer: {error}") from error
+        return document_of(0 if response.status == http.HTTPStatus.OK else 1, body, "")
+
+    def run_ssh(self, program: str, words: list[str]) -> subprocess.CompletedProcess[bytes]:
+        # The hosts are the same for everybody. The connection is then made under the token.
+        hosts = self._run(["ssh-config", "--print"], token=None)
+        if hosts.returncode:
+            raise Refused(hosts.stderr.strip())
+        with tempfile.NamedTemporaryFile("w") as file:
+            print(hosts.stdout, file=file, flush=True)
+            line = [program, "-F", file.name, *words]
+            return subprocess.run(line, env=self._environment(self._token), stdin=subprocess.DEVNULL, capture_output=True)
+
+    def _environment(self, token: str | None) -> dict[str, str]:
+        inherited = {name: value for name, value in os.environ.items() if name != "P2PNODE_TOKEN"}
+        return inherited | {"P2PNODE_DATA": str(self._directory)} | ({"P2PNODE_TOKEN": token} if token else {})
+
+    def _run(self, words: list[str], token: str | None, text: str = "") -> subprocess.CompletedProcess[str]:
+        line = [self._program, *words]
+        return subprocess.run(line, input=text, env=self._environment(token), capture_output=True, encoding="utf-8")
 
     def quote(self, command: str | None, arguments: Document) -> Document:
         return self._document("quote", command=command, **arguments)
@@ -44,11 +86,9 @@ class LocalNode:
         return document
 
     def _call(self, tool: str, **arguments: object) -> str:
+        """Jobs go through the tools of `p2pnode mcp`, which keep a task to the current directory."""
         request = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": tool, "arguments": arguments}}
-        environment = os.environ | self._variables
-        done = subprocess.run(
-            self._command, input=json.dumps(request), env=environment, capture_output=True, encoding="utf-8"
-        )
+        done = self._run(["mcp"], self._token, json.dumps(request))
         if done.returncode:
             raise Refused(done.stderr.strip())
         result = json.loads(done.stdout)["result"]

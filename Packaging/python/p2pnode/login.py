@@ -26,9 +26,14 @@ def login_file() -> Path:
     return client_folder() / "login.json"
 
 
+def make_private_folder(path: Path) -> None:
+    # On Windows the mode would add an entry for which OpenSSH refuses the folder's files. A profile is private anyway.
+    path.mkdir(mode=0o777 if os.name == "nt" else 0o700, parents=True, exist_ok=True)
+
+
 def replace_file(path: Path, content: bytes) -> None:
     """Writes a private file, completely or not at all."""
-    path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+    make_private_folder(path.parent)
     with tempfile.NamedTemporaryFile(dir=path.parent, delete=False) as file:
         file.write(content)
     os.replace(file.name, path)

@@ -3,37 +3,27 @@
 from __future__ import annotations
 
 import os
-import shlex
 import subprocess
-from collections.abc import Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Union
+from typing import TYPE_CHECKING, Any
 
 from . import native, ssh
-from .errors import Refused
+from .errors import IncompleteResults, Refused
 from .local import Document, LocalNode
 from .login import LINK_VARIABLE, Login
 from .states import ENDED_JOB_STATES, ENDED_LEASE_STATES
+from .words import Command, option_words, shell_line
 
 if TYPE_CHECKING:
     from .team import TeamNode
 
-# A line for the shell, or a list of arguments.
-Command = Union[str, Sequence[object]]
 
-
-def _of_rental(team: TeamNode, path: str, earlier_path: str) -> Any:
+def _of_rental(backend: LocalNode | TeamNode, path: str, earlier_path: str) -> Any:
     """The answer about rentals. A node of an earlier version knows only leases."""
     try:
-        return team.connection.call("GET", path)
+        return backend.get(path)
     except Refused:
-        return team.connection.call("GET", earlier_path)
-
-
-def shell_line(command: Command | None) -> str | None:
-    if command is None or isinstance(command, str):
-        return command
-    return shlex.join(map(str, command))
+        return backend.get(earlier_path)
 
 
 class Node:
@@ -82,14 +72,11 @@ class Node:
 
     def rent(self, gpu: str | None = None, **options: object) -> Lease:
         """Buys the best machine, with the options of `p2pnode rent`, such as `duration="2h"` and `max_price=0.5`."""
-        team = self._team
-        from .team import option_words
-
-        return Lease(self, team.run("rent", ["--yes", *option_words(options), *([gpu] if gpu else [])])["id"])
+        return Lease(self, self._backend.run("rent", ["--yes", *option_words(options), *([gpu] if gpu else [])])["id"])
 
     def leases(self) -> list[Lease]:
         """The token's machines that have not ended, each once however often it was extended."""
-        rentals = _of_rental(self._team, "rentals", "leases")
+        rentals = _of_rental(self._backend, "rentals", "leases")
         return [Lease(self, rental["id"]) for rental in rentals if rental["state"] not in ENDED_LEASE_STATES]
 
     def job(self, id: str) -> Job:
@@ -98,13 +85,7 @@ class Node:
 
     def jobs(self) -> list[Job]:
         """The token's jobs, newest first."""
-        return [Job(self, job["id"]) for job in self._team.connection.call("GET", "jobs")["jobs"]]
-
-    @property
-    def _team(self) -> TeamNode:
-        if isinstance(self._backend, LocalNode):
-            raise Refused("this needs a link to the node: use Node(LINK), or run `p2pnode login LINK` first")
-        return self._backend
+        return [Job(self, job["id"]) for job in self._backend.get("jobs")["jobs"]]
 
 
 class Job:
@@ -132,8 +113,14 @@ class Job:
         return self.node._backend.logs(self.id)
 
     def results(self) -> list[Path]:
-        """The paths of its outputs on this computer. From a team's node, they are downloaded first."""
-        return self.node._backend.results(self.id)
+        """The paths of its outputs on this computer. From a team's node, they are downloaded first.
+
+        If some are missing, it raises `IncompleteResults`, which has the paths of the others.
+        """
+        paths = self.node._backend.results(self.id)
+        if reason := self.status().get("missing_outputs"):
+            raise IncompleteResults(f"the outputs of job {self.id} are incomplete: {reason}", paths)
+        return paths
 
     def stop(self) -> Document:
         """Fetches its outputs and ends it."""
@@ -146,7 +133,7 @@ class Lease:
     def __init__(self, node: Node, id: str) -> None:
         self.node = node
         self.id = id
-        self._team = node._team
+        self._backend = node._backend
         self._host = ssh.checked_host(ssh.HOST_PREFIX + id)
 
     def __repr__(self) -> str:
@@ -154,18 +141,18 @@ class Lease:
 
     def status(self) -> Document:
         """The lease that has the machine now. After an extension has begun, that is the extension."""
-        document: Document = _of_rental(self._team, f"rentals/{self.id}", f"leases/{self.id}")
+        document: Document = _of_rental(self._backend, f"rentals/{self.id}", f"leases/{self.id}")
         current: Document = document.get("current", document)
         return current
 
     def rental(self) -> Document:
         """The machine with all of its extensions: its `end_ms`, its `cost_micros` and its `conditions`."""
-        document: Document = self._team.connection.call("GET", f"rentals/{self.id}")
+        document: Document = self._backend.get(f"rentals/{self.id}")
         return document
 
     def run(self, command: Command) -> subprocess.CompletedProcess[bytes]:
         """Runs a command, and returns its exit status and its output."""
-        return ssh.run(self._team.connection.login, "ssh", [self._host, "--", shell_line(command) or ":"], True)
+        return self._backend.run_ssh("ssh", [self._host, "--", shell_line(command) or ":"])
 
     def upload(self, source: str | os.PathLike[str], target: str = "/workspace") -> None:
         """Copies a file or a folder to the machine."""
@@ -177,13 +164,13 @@ class Lease:
 
     def extend(self, duration: str) -> None:
         """Buys more time, such as "1h"."""
-        self._team.run("extend", [self.id, "by", duration])
+        self._backend.run("extend", [self.id, "by", duration])
 
     def end(self) -> None:
         """Ends it and its extensions. Everything on the machine stops."""
-        self._team.run("end", [self.id])
+        self._backend.run("end", [self.id])
 
     def _copy(self, source: str, target: str) -> None:
-        done = ssh.run(self._team.connection.login, "scp", ["-r", source, target], captures=True)
+        done = self._backend.run_ssh("scp", ["-r", source, target])
         if done.returncode != 0:
             raise Refused(done.stderr.decode(errors="replace").strip())

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+import re
 import sys
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -22,21 +24,37 @@ class IgnoreFile:
 
     folder: Path
     patterns: GitIgnoreSpec
+    ignores_case: bool
 
     @classmethod
     def read(cls, path: Path, folder: Path) -> list[IgnoreFile]:
         """Empty if there is no such file."""
         if not path.is_file():
             return []
-        lines = path.read_text(encoding="utf-8-sig", errors="surrogateescape").splitlines()
-        return [cls(folder, GitIgnoreSpec.from_lines(lines))]
+        content = path.read_bytes()
+        # PowerShell's `>` writes UTF-16.
+        text = content.decode("utf-16" if content[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig", "surrogateescape")
+        ignores_case = git_ignores_case(folder)
+        try:
+            patterns = GitIgnoreSpec.from_lines((text.lower() if ignores_case else text).splitlines())
+        except (ValueError, re.error) as error:
+            raise Refused(f"{path} has a pattern that cannot be read: {error}") from error
+        return [cls(folder, patterns, ignores_case)]
+
+
+def git_ignores_case(folder: Path) -> bool:
+    """The setting `core.ignorecase`, which git turns on where the file system needs it."""
+    for parent in [folder, *folder.parents]:
+        if (configuration := parent / ".git" / "config").is_file():
+            return re.search(rb"(?im)^\s*ignorecase\s*=\s*true", configuration.read_bytes()) is not None
+    return sys.platform in ("win32", "darwin")
 
 
 def is_ignored(path: Path, rules: list[IgnoreFile]) -> bool:
     """As in git, the innermost file that mentions the path decides."""
     for rule in reversed(rules):
         name = path.relative_to(rule.folder).as_posix() + ("/" if path.is_dir() else "")
-        verdict: bool | None = rule.patterns.check_file(name).include
+        verdict: bool | None = rule.patterns.check_file(name.lower() if rule.ignores_case else name).include
         if verdict is not None:
             return verdict
     return False
@@ -83,13 +101,25 @@ def _entries_in(folder: Path, source: Path, rules: list[IgnoreFile], reads_gitig
     if reads_gitignore:
         rules = rules + IgnoreFile.read(folder / ".gitignore", folder)
     for path in sorted(folder.iterdir()):
-        if path.name in NEVER_SENT or is_ignored(path, rules):
+        # Colab keeps the login of Google Cloud in its working directory.
+        if path.name in NEVER_SENT or str(path) == os.environ.get("CLOUDSDK_CONFIG") or is_ignored(path, rules):
             continue
-        if path.is_file() and path.resolve().is_relative_to(source):
+        if path.is_dir() and not path.is_symlink() and path.stat().st_dev != source.stat().st_dev:
+            warn(path, source, "it is another file system. To send it, name it in the task's file_mounts")
+        elif path.is_file() and is_sent_target(path, source):
             yield path
         elif path.is_dir() and path.resolve() == path:
             yield path
             yield from _entries_in(path, source, rules, reads_gitignore)
         else:
-            reason = "only files, folders and links to the project's own files are"
-            print(f"warning: {str(path.relative_to(source))!r} is not sent; {reason}", file=sys.stderr)
+            warn(path, source, "only files, folders and links to the project's own files are")
+
+
+def is_sent_target(path: Path, source: Path) -> bool:
+    """A link must not lead out of the project, or into a file system that is mounted in it."""
+    target = path.resolve()
+    return target.is_relative_to(source) and target.parent.stat().st_dev == source.stat().st_dev
+
+
+def warn(path: Path, source: Path, reason: str) -> None:
+    print(f"warning: {str(path.relative_to(source))!r} is not sent; {reason}", file=sys.stderr)

@@ -1,21 +1,26 @@
-"""Downloads a job's outputs. A stranger's machine has chosen their names."""
+"""Downloads a job's outputs."""
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import hashlib
 import os
 import re
+import sys
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
 from .connection import Connection
-from .errors import Refused
+from .errors import Disconnected, IncompleteResults, Refused
+from .names import FileSystem, local_paths
 from .progress import Progress
 
 RESULTS_FOLDER = "p2pnode-results"
-# Separators, drives, devices, and endings that Windows would drop.
-NOT_ON_WINDOWS = re.compile(r'[<>:"\\|?*\x00-\x1f]|[ .]$|^(con(in\$|out\$)?|prn|aux|nul|com.|lpt.) *(\.|$)', re.I)
+# Without a prefix, Windows opens no folder with a longer path.
+LONGEST_PLAIN_PATH = 240
+MOST_LISTED = 10
 
 
 @dataclass(frozen=True)
@@ -23,15 +28,17 @@ class Result:
     name: str
     size: int
     modified_ms: int
+    # A node of version 0.2.0 sends none.
+    id: str | None
 
-    def path_in(self, folder: Path, is_windows: bool = os.name == "nt") -> Path | None:
-        """None if the name would lead out of the folder, or cannot exist here."""
-        parts = self.name.split("/")
-        for part in parts:
-            if part in ("", ".", "..") or "\0" in part or (is_windows and NOT_ON_WINDOWS.search(part)):
-                return None
-        path = folder.joinpath(*parts)
-        return path if path.resolve().is_relative_to(folder.resolve()) else None
+    @property
+    def original(self) -> bytes:
+        """Its path on the node."""
+        return base64.urlsafe_b64decode(self.id + "==") if self.id else self.name.encode(errors="replace")
+
+    @property
+    def query(self) -> dict[str, Any]:
+        return {"file": self.id} if self.id else {"name": self.name}
 
     def is_at(self, path: Path) -> bool:
         if not path.is_file():
@@ -40,29 +47,55 @@ class Result:
         return status.st_size == self.size and status.st_mtime_ns // 1_000_000 == self.modified_ms
 
 
-def download_results(connection: Connection, job: str) -> list[Path]:
-    """Puts the outputs where `launch` would on the node's own computer. It continues an earlier download."""
+def results_folder(job: str) -> Path:
+    """Where `launch` would put the outputs on the node's own computer."""
     if not re.fullmatch(r"[0-9a-f]+", job):
         raise Refused(f"{job!r} is not the id of a job")
+    return Path.cwd() / RESULTS_FOLDER / job
+
+
+def openable(path: Path) -> Path:
+    text = str(path)
+    if os.name != "nt" or len(text) <= LONGEST_PLAIN_PATH:
+        return path
+    return Path("\\\\?\\UNC" + text[1:] if text.startswith("\\\\") else "\\\\?\\" + text)
+
+
+def listed(lines: list[str]) -> str:
+    rest = [f"and {len(lines) - MOST_LISTED} more"] if len(lines) > MOST_LISTED else []
+    return "".join(f"\n  {line}" for line in lines[:MOST_LISTED] + rest)
+
+
+def download_results(connection: Connection, job: str, system: FileSystem | None = None) -> list[Path]:
+    """Continues an earlier download. A file that fails holds back no other."""
+    folder = results_folder(job)
     listing = connection.call("GET", f"jobs/{job}/results")
-    results = [Result(file["name"], file["bytes"], file["modified_ms"]) for file in listing]
-    folder = Path.cwd() / RESULTS_FOLDER / job
+    results = [Result(file["name"], file["bytes"], file["modified_ms"], file.get("id")) for file in listing]
     folder.mkdir(parents=True, exist_ok=True)
     (folder.parent / ".gitignore").write_text("*\n")
+    system = system or FileSystem(os.name == "nt", ignores_case=(folder.parent / ".GITIGNORE").exists())
+    names = local_paths((result.original for result in results), system)
 
     download = Download(connection, job, folder, Progress("Downloading", sum(result.size for result in results)))
     paths: list[Path] = []
-    impossible: list[str] = []
+    renamed: list[str] = []
+    failed: list[str] = []
     for result in results:
-        path = result.path_in(folder)
-        if path is None or download.has_written(path):
-            impossible.append(result.name)
-        else:
-            download.fetch(result, path)
-            paths.append(path)
+        parts = names[result.original]
+        try:
+            paths.append(download.fetch(result, parts))
+        except Disconnected:
+            raise
+        except (Refused, OSError, UnicodeError) as error:
+            failed.append(f"{result.name!r}: {error}")
+            continue
+        if "/".join(parts).encode() != result.original:
+            renamed.append(f"{result.name!r} is {'/'.join(parts)!r}")
     download.progress.finish()
-    if impossible:
-        raise Refused(f"these outputs cannot have their names on this computer, and stay on the node: {impossible!r}")
+    if renamed:
+        print(f"These outputs have other names on this computer:{listed(renamed)}", file=sys.stderr)
+    if failed:
+        raise IncompleteResults(f"these outputs were not downloaded, and stay on the node:{listed(failed)}", paths)
     return paths
 
 
@@ -75,33 +108,31 @@ class Download:
         self._job = job
         self._folder = folder
         self._done_bytes = 0
-        self._written: dict[str, Path] = {}
 
-    def has_written(self, path: Path) -> bool:
-        """On macOS and Windows, names that differ only in case are one file."""
-        similar = self._written.get(str(path).casefold())
-        return similar is not None and path.exists() and path.samefile(similar)
-
-    def fetch(self, result: Result, path: Path) -> None:
+    def fetch(self, result: Result, parts: tuple[str, ...]) -> Path:
+        if any(openable(self._folder.joinpath(*parts[:count])).is_symlink() for count in range(1, len(parts) + 1)):
+            raise Refused("a link is in its place")
+        path = openable(self._folder.joinpath(*parts))
         if not result.is_at(path):
-            version = hashlib.sha256(repr(result).encode()).hexdigest()[:16]
+            version = hashlib.sha256(ascii(result).encode()).hexdigest()[:16]
             partial = self._folder / f".{version}.part"
+            path.parent.mkdir(parents=True, exist_ok=True)
             self._connection.retrying(lambda: self._continue(result, partial))
             # The file system may not know a time that the machine has made up.
             with contextlib.suppress(OverflowError, OSError):
                 os.utime(partial, ns=(result.modified_ms * 1_000_000,) * 2)
-            path.parent.mkdir(parents=True, exist_ok=True)
             partial.replace(path)
-        self._written[str(path).casefold()] = path
         self._done_bytes += result.size
+        return path
 
     def _continue(self, result: Result, partial: Path) -> None:
-        with partial.open("ab") as file:
-            query = {"name": result.name, "modified_ms": result.modified_ms, "offset": file.tell()}
-            with self._connection.stream("GET", f"jobs/{self._job}/result", params=query) as response:
+        offset = partial.stat().st_size if partial.exists() else 0
+        query = result.query | {"modified_ms": result.modified_ms, "offset": offset}
+        with self._connection.stream("GET", f"jobs/{self._job}/result", params=query) as response:
+            with partial.open("ab") as file:
                 for chunk in response.iter_bytes():
                     file.write(chunk)
                     self.progress.show(self._done_bytes + file.tell())
         if partial.stat().st_size != result.size:
             partial.unlink()
-            raise Refused(f"{result.name!r} has changed on the node; download it again")
+            raise Refused("it has changed on the node; download it again")

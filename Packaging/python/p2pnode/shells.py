@@ -15,6 +15,7 @@ from websockets.sync.client import ClientConnection
 from . import ssh
 from .commands import RemoteCommand
 from .connection import Connection
+from .console import is_terminal
 from .keys import public_key
 from .states import ENDED_LEASE_STATES
 
@@ -42,7 +43,7 @@ def log_in(connection: Connection, request: dict[str, Any], words: list[str]) ->
         return keep_up(connection, host, ["-N", "-oExitOnForwardFailure=yes", f"-L{port}:127.0.0.1:{port}"])
     if "-N" in words:
         return keep_up(connection, host, words)
-    if not words and sys.stdin.isatty() and sys.stdout.isatty():
+    if not words and is_terminal(sys.stdin) and is_terminal(sys.stdout):
         return keep_up(connection, host, ["-t", "--", request["script"]])
     return run_ssh(connection, host, words)
 

@@ -3,39 +3,28 @@
 from __future__ import annotations
 
 import io
-import json
+import subprocess
 import time
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from . import ssh
 from .commands import RemoteCommand
 from .connection import Connection
 from .errors import Refused
 from .local import Document
 from .login import Login
-from .results import download_results
+from .results import download_results, results_folder
 from .states import ENDED_JOB_STATES
+from .words import document_of, option_words
 
-# The arguments whose options have other names.
-OPTION_NAMES = {"gpu_class": "class", "duration": "for"}
 TASK_FILE = "task.yaml"
 
 
-def option_words(arguments: Mapping[str, object]) -> list[str]:
-    """Keyword arguments as the options of a command. A list or a dictionary repeats its option."""
-    words = []
-    for name, value in arguments.items():
-        option = "--" + OPTION_NAMES.get(name, name.replace("_", "-"))
-        if value is True:
-            words.append(option)
-        elif isinstance(value, Mapping):
-            words += [f"{option}={key}={item}" for key, item in value.items()]
-        elif isinstance(value, (list, tuple)):
-            words += [f"{option}={item}" for item in value]
-        elif value is not None and value is not False:
-            words.append(f"{option}={value}")
-    return words
+def with_local_results(job: Document) -> Document:
+    """The node names a folder of its own, which is of no use here."""
+    return job | {"results": str(results_folder(job["id"]))}
 
 
 class TeamNode:
@@ -46,16 +35,13 @@ class TeamNode:
         """The JSON document of a command."""
         output, errors = io.StringIO(), io.StringIO()
         outcome = RemoteCommand(self.connection, [name, "--json", *words], output, errors, files=files or {}).run()
-        if outcome.status != 0:
-            raise Refused(self._reason(output.getvalue(), errors.getvalue()))
-        return json.loads(output.getvalue())
+        return document_of(outcome.status, output.getvalue(), errors.getvalue())
 
-    @staticmethod
-    def _reason(output: str, errors: str) -> str:
-        try:
-            return str(json.loads(output)["detail"])
-        except (ValueError, KeyError, TypeError):
-            return errors.strip() or output.strip()
+    def get(self, path: str) -> Any:
+        return self.connection.call("GET", path)
+
+    def run_ssh(self, program: str, words: list[str]) -> subprocess.CompletedProcess[bytes]:
+        return ssh.run(self.connection.login, program, words, captures=True)
 
     def quote(self, command: str | None, arguments: Document) -> Document:
         return self._launch(["--dry-run"], command, arguments)
@@ -74,19 +60,19 @@ class TeamNode:
         deadline = time.monotonic() + wait_seconds
         while True:
             jobs: list[Document] = self.connection.call("GET", "jobs")["jobs"]
-            status = next((listed for listed in jobs if listed["id"] == job), None)
-            if status is None:
-                raise Refused(f"there is no job {job!r}")
+            found = [listed for listed in jobs if job and listed["id"].startswith(job.lower())]
+            if len(found) != 1:
+                raise Refused(f"{job!r} is the beginning of several jobs' ids" if found else f"there is no job {job!r}")
+            status = with_local_results(found[0])
             if status["state"] in ENDED_JOB_STATES or time.monotonic() >= deadline:
                 return status
             time.sleep(1)
 
     def logs(self, job: str) -> str:
-        return self.connection.retrying(lambda: self.connection.send("GET", f"jobs/{job}/log")).decode()
+        return self.connection.retrying(lambda: self.connection.send("GET", f"jobs/{job}/log")).decode(errors="replace")
 
     def results(self, job: str) -> list[Path]:
         return download_results(self.connection, job)
 
     def stop(self, job: str) -> Document:
-        document: Document = self.run("job", [job, "stop"])
-        return document
+        return with_local_results(self.run("job", [job, "stop"]))

@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+import codecs
 import io
 import os
 import tarfile
 import time
+from collections import Counter
 from pathlib import Path
+from typing import Any
 
 from . import project
 from .connection import Connection
+from .errors import Refused
 from .progress import Progress
 
 SMALLEST_PIECE = 64 << 10
@@ -17,6 +21,9 @@ FIRST_PIECE = 1 << 20
 # The node takes no more at once, and waits 20 seconds for it.
 LARGEST_PIECE = 16 << 20
 QUICK_SECONDS = 3
+# What each file and folder takes beyond its size, on the node's disk and in the archive.
+BLOCK_BYTES = 4096
+HEADER_BYTES = 1536
 
 
 class PieceWriter(io.BufferedIOBase):
@@ -59,17 +66,40 @@ class PieceWriter(io.BufferedIOBase):
         self._progress.show(self._sent_bytes)
 
 
-def upload(connection: Connection, command: str, sources: list[Path]) -> None:
+def upload(connection: Connection, command: str, sources: list[Path], room: dict[str, Any] | None) -> None:
+    """A node of version 0.2.0 states no room."""
     members: dict[str, Path] = {}
+    bytes_by_entry: Counter[str] = Counter()
+    files_by_entry: Counter[str] = Counter()
     for index, source in enumerate(sources):
         for path in project.entries(source):
-            members[(str(index) / path.relative_to(source)).as_posix()] = path
-    total_bytes = sum(path.stat().st_size for path in members.values() if path.is_file())
+            relative = path.relative_to(source)
+            members[(str(index) / relative).as_posix()] = path
+            entry = relative.parts[0] if relative.parts else source.name
+            bytes_by_entry[entry] += path.stat().st_size if path.is_file() else 0
+            files_by_entry[entry] += 1
+    if room:
+        check_room(bytes_by_entry, files_by_entry, room)
+    total_bytes = sum(bytes_by_entry.values()) + HEADER_BYTES * len(members)
     writer = PieceWriter(connection, f"commands/{command}/upload", Progress("Uploading", total_bytes))
     with tarfile.TarFile(fileobj=writer, mode="w", copybufsize=FIRST_PIECE) as archive:
         for name, path in members.items():
             add_member(archive, name, path)
     writer.finish()
+
+
+def check_room(bytes_by_entry: Counter[str], files_by_entry: Counter[str], room: dict[str, Any]) -> None:
+    remedy = "To send less, list folders in .skyignore"
+    count = sum(files_by_entry.values())
+    if count > room["files"]:
+        largest = ", ".join(f"{name!r} ({files:,})" for name, files in files_by_entry.most_common(3))
+        raise Refused(
+            f"the upload has {count:,} files and folders, most of them in {largest}; allowed: {room['files']:,}. {remedy}"
+        )
+    stored = Counter({name: size + BLOCK_BYTES * files_by_entry[name] for name, size in bytes_by_entry.items()})
+    if (total := sum(stored.values())) > room["bytes"]:
+        largest = ", ".join(f"{name!r} ({size / 1e6:,.0f} MB)" for name, size in stored.most_common(3))
+        raise Refused(f"the upload has {total / 1e6:,.0f} MB, most of it in {largest}. {remedy}. {room['advice']}")
 
 
 def add_member(archive: tarfile.TarFile, name: str, path: Path) -> None:
@@ -83,7 +113,7 @@ def add_member(archive: tarfile.TarFile, name: str, path: Path) -> None:
         return
     with path.open("rb") as file:
         # Windows has no bit for that.
-        is_program = file.peek(2).startswith(b"#!") if os.name == "nt" else status.st_mode & 0o100
+        is_program = file.peek(5).removeprefix(codecs.BOM_UTF8).startswith(b"#!") if os.name == "nt" else status.st_mode & 0o100
         member.mode = 0o755 if is_program else 0o644
         member.size = status.st_size
         archive.addfile(member, file)

@@ -4,16 +4,18 @@ import contextlib
 import io
 import os
 import shutil
+import socket
 import subprocess
 import sys
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
-from p2pnode import Refused, project, ssh
+from p2pnode import Refused, project, proxies, ssh
 from p2pnode.commands import RemoteCommand
 from p2pnode.login import Login
-from p2pnode.results import Result
+from p2pnode.names import FileSystem, local_paths
 
 TOKEN = "p2pt_" + "0" * 64
 
@@ -64,16 +66,56 @@ class PackageTests(unittest.TestCase):
             self.assertRaises(Refused, command._answer, "", {"kind": kind, "names": [name]})
         self.assertRaises(Refused, ssh.checked_host, "-oProxyCommand=true")
 
-    def test_names_of_results(self):
-        def is_safe(name, is_windows):
-            return Result(name, 0, 0).path_in(Path.cwd(), is_windows) is not None
+    def test_ignore_files_follow_the_case_setting_of_git(self):
+        self.write({".gitignore": "secret/\n", "Secret/key": "", ".git/config": "[core]\n"})
+        self.assertIn("Secret/key", self.sent())
+        self.write({".git/config": "[core]\n\tignorecase = true\n"})
+        self.assertEqual(self.sent(), [".gitignore"])
 
-        Path("link").symlink_to("..")
-        for name in ("../x", "/etc/x", "a/../../x", "link/x", ""):
-            self.assertFalse(is_safe(name, False), name)
-        for name in ("..\\x", "C:x", "outputs/NUL.txt", "x. "):
-            self.assertEqual((is_safe(name, False), is_safe(name, True)), (True, False), name)
-        self.assertTrue(is_safe("outputs/console.log", True))
+    def test_names_of_results(self):
+        def local(name, is_windows):
+            return "/".join(local_paths([name], FileSystem(is_windows, is_windows))[name])
+
+        for name, safe in {b"../x": "___/x", b"/etc/x": "_/etc/x", b"caf\xe9": "caf%E9", b"a:b": "a:b"}.items():
+            self.assertEqual(local(name, False), safe)
+        for name, safe in {b"..\\x": ".._x", b"10:00/C:x": "10_00/C_x", b"NUL.txt": "_NUL.txt", b"x. ": "x._"}.items():
+            self.assertEqual(local(name, True), safe)
+        for name in (b"console.log", b"comp.csv", b"comm/a"):
+            self.assertEqual(local(name, True), name.decode())
+
+    def test_proxies(self):
+        def chosen(address="https://gpus.example.org", **variables):
+            with mock.patch.dict(os.environ, variables, clear=True):
+                return proxies.proxy_for(Login(address, TOKEN))
+
+        self.assertEqual(chosen(HTTPS_PROXY="proxy:3128", ALL_PROXY="socks5://other"), "http://proxy:3128")
+        self.assertEqual(chosen(ALL_PROXY="socks5://proxy:1080"), "socks5://proxy:1080")
+        self.assertIsNone(chosen(ALL_PROXY="socks4://proxy", NO_PROXY="example.org"))
+        self.assertIsNone(chosen("http://localhost:8080", HTTP_PROXY="proxy"))
+        self.assertRaisesRegex(Refused, "socks4://proxy is not", chosen, ALL_PROXY="socks4://ana:secret@proxy")
+
+    def test_ordinary_mistakes_get_one_line(self):
+        with socket.socket() as unused:
+            unused.bind(("127.0.0.1", 0))
+            nobody = f"127.0.0.1:{unused.getsockname()[1]}"
+            mistakes = [
+                ([b"caf\xe9"], {}, "not UTF-8"),
+                ([], {"SSL_CERT_FILE": "missing.pem"}, "SSL_CERT_FILE names missing.pem"),
+                ([], {"ALL_PROXY": f"socks5://{nobody}"}, "through the proxy socks5://"),
+                ([], {"HTTPS_PROXY": "http://127.0.0.1:port"}, "through the proxy"),
+            ]
+            for words, variables, cause in mistakes:
+                own = {name: os.environ[name] for name in ("HOME", "PYTHONPATH")}
+                environment = own | variables | {"P2PNODE_LINK": f"https://{nobody}/#token={TOKEN}", "PATH": ""}
+                done = subprocess.run([sys.executable, "-m", "p2pnode", "book", *words], env=environment, capture_output=True)
+                self.assertRegex(done.stderr.decode(), f"^error: .*{cause}.*\n$")
+
+    def test_a_configuration_that_ssh_refuses_is_undone(self):
+        self.write({"../../.ssh/config": "Host mine\n", "bin/ssh": '#!/bin/sh\n! grep Include ~/.ssh/config >&2\n'})
+        Path("bin/ssh").chmod(0o755)
+        with mock.patch.dict(os.environ, PATH=f"{Path.cwd()}/bin:{os.environ['PATH']}"):
+            self.assertRaisesRegex(Refused, "undone", ssh.install_hosts, Login("https://example.org", TOKEN))
+        self.assertEqual((self.home / ".ssh/config").read_text(), "Host mine\n")
 
     def test_a_token_is_not_sent_unencrypted(self):
         for address in ("https://example.org", "http://localhost:8080", "http://[::1]:8080"):

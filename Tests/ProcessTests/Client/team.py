@@ -178,6 +178,59 @@ def launch_and_return():
     speech("job", speech.job["id"], "stop")
 
 
+def outputs_beyond_the_limit():
+    """The limit is 41 MB. One checkpoint is rewritten within it, and then a file exceeds it."""
+    (speech.project / "run.sh").write_bytes(
+        b"#!/bin/sh\r\ncd outputs; wait_for() { until [ -e /tmp/$1 ]; do sleep 0.2; done; }\r\n"
+        b"head -c 22000000 /dev/zero > last; wait_for a; yes | head -c 22000001 > last; wait_for b\r\n"
+        b"head -c 50000000 /dev/zero > large; echo 1 > 'loss curve'; wait_for c\r\n"
+    )
+    (speech.project / "drive").mkdir()
+    launch = f"mount -t tmpfs none drive && touch drive/taxes && {sys.executable} -m p2pnode launch --json"
+    line = speech.line("/bin/sh", "-c", f"PATH=$PATH:/usr/bin; {launch} --yes --detach --for 5m -- sh run.sh")
+    done = subprocess.run(line, cwd=speech.project, capture_output=True, text=True, check=True)
+    assert "'drive' is not sent" in done.stderr and "line ends: run.sh" in done.stderr, done
+    job = json.loads(done.stdout)["id"]
+
+    def sizes():
+        return {file["name"]: file["bytes"] for file in speech.ask("GET", f"jobs/{job}/results").json()}
+
+    def status():
+        return json.loads(speech("job", job, "--json"))
+
+    until(lambda: sizes() == {"outputs/last": 22_000_000}, "the first checkpoint arrives")
+    speech("ssh", status()["host"], "test ! -e sky_workdir/drive && touch /tmp/a")
+    until(lambda: sizes() == {"outputs/last": 22_000_001}, "the second checkpoint arrives")
+    speech("ssh", status()["host"], "touch /tmp/b")
+    until(lambda: "missing_outputs" in status(), "the job says what is missing")
+    assert "incomplete: there is no room for outputs/large" in speech("job", job, "results", succeeds=False)
+    assert {path.name for path in (speech.project / f"p2pnode-results/{job}/outputs").iterdir()} == {"last", "loss curve"}
+
+    settings = Path(data, "config.yaml")
+    former = settings.read_text()
+    settings.write_text(former.replace("disk: 40m", "disk: 100m"))
+    owner("reload")
+    until(lambda: "outputs/large" in sizes() and "missing_outputs" not in status(), "the higher limit applies")
+    speech("job", job, "stop")
+    speech("job", job, "discard")
+    settings.write_text(former)
+    owner("reload")
+
+
+def local_library():
+    script = f"""
+import p2pnode
+node = p2pnode.Node({vision.secret!r}, {data!r}, {program!r})
+lease = node.rent("h100", at_most=0.5)
+lease.upload(".gitignore")
+assert lease.run("cat /workspace/.gitignore").stdout == b".env\\n"
+assert lease.id in [other.id for other in node.leases()] and lease.rental()["token"] == "vision"
+lease.end()
+assert node.jobs()
+"""
+    finished([sys.executable, "-c", script], cwd=vision.project, env=os.environ | {"PYTHONPATH": str(packaging / "python")})
+
+
 def own_template():
     with socket.create_server(("127.0.0.1", 0)) as taken:
         port = taken.getsockname()[1]
@@ -190,6 +243,7 @@ def own_template():
     assert "started again" in vision("lease", lease["id"], "restart")
     vision("end", lease["id"])
     assert tunnel.wait(120) == 0
+    assert "h100" in vision("rent", "--dry-run", "--port", "80", "--", "python3", "app.py")
     assert "no such file" in vision("rent", "--dry-run", "--template", f"{data}/config.yaml", succeeds=False)
 
 
@@ -227,7 +281,10 @@ def server_stays_private():
     for words in (["backup", "copy.tar"], ["verify", "/etc/passwd"], ["job", vision.job["id"], "run"], ["run"]):
         assert "only on the node's own computer" in refusal(*words)
     (vision.project / "large.bin").write_bytes(bytes(45_000_000))
-    assert "raise team.disk" in refusal(*dry_run, "--", "true")
+    assert "most of it in 'large.bin' (45 MB)" in refusal(*dry_run, "--", "true")
+    (vision.project / "large.bin").write_bytes(bytes(22_000_000))
+    vision(*dry_run, "--", "true")
+    assert "write large.bin instead" in refusal(*dry_run, "--", "cat", ".\\large.bin")
     (vision.project / "large.bin").unlink()
     until(lambda: not list(Path(data, "team/vision/commands").iterdir()), "the uploads are removed")
     vision("job", vision.job["id"], "discard")
@@ -286,6 +343,8 @@ try:
     members = vision, speech = Member("vision", "20/day"), Member("speech", "1/day")
     rent_and_copy()
     launch_and_return()
+    outputs_beyond_the_limit()
+    local_library()
     own_template()
     rented = library()
     server_stays_private()
