@@ -355,9 +355,9 @@ let tests: [Target] = [
   .testTarget(
     name: "ConsoleTests",
     dependencies: [
-      "Files", "Jobs", "Keeping", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "NodeClient", "NodeConsole",
-      "NodeCrypto",
-      "NodeFiles", "P2PNode", "Programs", "Purchasing", "TaskFiles", "WorkerProtocol", "Workspaces",
+      "ArgumentParser", "Files", "Jobs", "Keeping", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI",
+      "NodeClient", "NodeConsole", "NodeCrypto", "NodeFiles", "P2PNode", "Programs", "Purchasing", "TaskFiles",
+      "WorkerProtocol", "Workspaces",
     ]),
   .testTarget(
     name: "NodeServerTests",

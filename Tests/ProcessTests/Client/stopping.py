@@ -34,7 +34,7 @@ with contextlib.ExitStack() as stack:
 
     assert "running 16" not in (refusal := client().post("commands", json={"words": ["classes"]}).text), refusal
     assert "open connections" in refusal, refusal
-    assert "no job" in errors_of("job", "abcd", "stop")
+    assert "`p2pnode jobs` lists" in errors_of("job", "abcd", "stop")
     assert "no lease" in errors_of("end", "abcd")
     assert client().post("jobs/abcd/stop", json={}).status_code == 404
 

@@ -15,8 +15,8 @@ struct CommandProcess {
   private static let stepBytes: Int = 1 << 20
   /// `launch` exits with its task's status, so the status alone could be taken for the end of the job.
   private static let interruptionNotice: String =
-    "error: the node has ended this command, as it does when it stops or needs the room. Your leases and jobs continue. To return to a "
-    + "job: p2pnode job ID logs --follow, and then p2pnode job ID results\n"
+    "error: the node has ended this command, as it does when it stops or needs the room. Your leases and jobs "
+    + "continue. To return to a job: p2pnode job ID logs --follow, and then p2pnode job ID results\n"
   private static let interruptedStatus: Int32 = 255
 
   private let process: pid_t
