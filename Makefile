@@ -2,8 +2,8 @@
 
 .DEFAULT_GOAL := help
 .PHONY: help help-all setup build build-tests release deb image tar wheel test test-more test-module test-all test-long \
-  test-package test-release check-software test-docker test-lightning test-soak test-tools test-month test-seeds test-optimized \
-  test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
+  test-package test-release check-software test-docker test-lightning test-soak test-tools test-windows test-month test-seeds \
+  test-optimized test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
 
 help:
 	@echo 'make testnet       Start a local market, and open its console.'
@@ -28,6 +28,7 @@ help-all: help
 	@echo 'make test-lightning  Rent with real Electrum wallets on regtest. Needs root.'
 	@echo 'make test-soak     Serve a real model for half an hour while providers fail. Needs root.'
 	@echo 'make test-tools    Rent and serve real Ollama, and open a Gradio app. Needs root.'
+	@echo 'make test-windows  Use the client from the Python of Windows, under Wine. Needs root.'
 	@echo 'make test-month    Rehearse 35 days of a market behind routers. Needs root.'
 	@echo 'make test-seeds    Audit the ledger with the 2,000 seeds of this commit.'
 	@echo
@@ -139,6 +140,11 @@ test-tools: setup
 	@Tests/Tools/install .build-tools
 	@folder=$$(scripts/build product p2pnode) && unshare --net sh -c 'ip link set lo up && exec "$$@"' sh \
 	  env PYTHONPATH=Tests/Support .build-tools/python/bin/python3 Tests/Tools/real_tools.py "$$folder/p2pnode" .build-tools $(ARGS)
+
+test-windows: setup
+	@Tests/Windows/install .build-windows
+	@folder=$$(scripts/build product p2pnode) && unshare --net sh -c 'ip link set lo up && exec "$$@"' sh \
+	  env PYTHONPATH=Tests/Support .build-python/bin/python3 Tests/Windows/under_wine.py "$$folder/p2pnode" .build-windows
 
 test-month: setup
 	@scripts/setup --chain

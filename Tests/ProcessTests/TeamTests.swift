@@ -18,7 +18,8 @@ extension ContainerTests {
         let scratch = try TemporaryDirectory()
         let script = TestPython.root + "/Tests/ProcessTests/Client/team.py"
         let result = try await FinishedCommand.run(
-          TestPython.path, [script, NodeBinary.path, rental.renter.directory, scratch.path], within: .seconds(800))
+          TestPython.path, [script, NodeBinary.path, rental.renter.directory, scratch.path],
+          environment: ["PYTHONPATH": TestPython.root + "/Tests/Support"], within: .seconds(800))
         #expect(result.exit == .status(0), "\(result.output.suffix(1500))\n\(result.error.suffix(3000))")
         #expect(!rental.renter.log.contains("p2pt_"))
       }

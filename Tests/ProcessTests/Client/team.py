@@ -15,7 +15,7 @@ import time
 from pathlib import Path
 
 import httpx
-import trustme
+from nginx import Nginx
 
 program, data = sys.argv[1:3]
 scratch = Path(sys.argv[3])
@@ -44,38 +44,6 @@ def owner(*words, succeeds=True, token=None):
 
 def plain_client():
     return httpx.Client(trust_env=False, verify=False, timeout=60)
-
-
-class Proxy:
-    """nginx with the shipped configuration."""
-
-    def __init__(self):
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            self.port = free.getsockname()[1]
-        authority = trustme.CA()
-        self.authority = str(scratch / "authority.pem")
-        authority.cert_pem.write_to_path(self.authority)
-        authority.issue_cert("localhost").private_key_and_cert_chain_pem.write_to_path(scratch / "server.pem")
-        site = (packaging / "nginx" / "p2pnode.conf").read_text()
-        site = site.replace("listen 443", f"listen 127.0.0.1:{self.port}")
-        site = site.replace("http://127.0.0.1:8080", Path(data, "api.cookie").read_text().split()[0])
-        for name in ("fullchain", "privkey"):
-            site = site.replace(f"/etc/letsencrypt/live/gpus.example.org/{name}.pem", str(scratch / "server.pem"))
-        main = f"daemon off; master_process off; pid {scratch}/pid; error_log {scratch}/nginx.log; events {{}}"
-        (scratch / "nginx.conf").write_text(f"{main}\nhttp {{ access_log {scratch}/nginx.log;\n{site} }}")
-        self.start()
-
-    def start(self):
-        self.process = subprocess.Popen([shutil.which("nginx") or "/usr/sbin/nginx", "-c", scratch / "nginx.conf"])
-        until(self.listens, "nginx listens")
-
-    def listens(self):
-        with socket.socket() as probe:
-            return probe.connect_ex(("127.0.0.1", self.port)) == 0
-
-    def stop(self):
-        self.process.kill()
-        self.process.wait()
 
 
 class Member:
@@ -338,7 +306,7 @@ for tool in ("ssh", "scp", "ssh-keygen"):
     (tools / tool).symlink_to(shutil.which(tool))
 until(Path(data, "api.cookie").exists, "the node listens")
 until(lambda: "h100" in owner("book"), "a machine is on offer")
-proxy = Proxy()
+proxy = Nginx(data, scratch)
 try:
     members = vision, speech = Member("vision", "20/day"), Member("speech", "1/day")
     rent_and_copy()
