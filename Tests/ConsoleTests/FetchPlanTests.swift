@@ -18,7 +18,8 @@ struct FetchPlanTests {
     #expect(rewritten.shortage == nil && rewritten.overlapBytes == 25 * megabyte)
     let rotated = plan(
       ">f+++++++++ 25000000 outputs/2", "*deleting   0 outputs/1", present: ["outputs/1": 25 * megabyte])
-    #expect(rotated == rewritten)
+    #expect(rotated.shortage == nil && rotated.overlapBytes == rewritten.overlapBytes)
+    #expect(rewritten.largestGrownFileBytes == 41 * megabyte && plan().largestGrownFileBytes == 41 * megabyte)
   }
 
   @Test("what is too large holds back nothing smaller, and is named")

@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import os
 import subprocess
+from datetime import timedelta
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from . import native, ssh
-from .errors import IncompleteResults, Refused
+from .errors import Disconnected, IncompleteResults, Refused
 from .local import Document, LocalNode
 from .login import LINK_VARIABLE, Login
 from .states import ENDED_JOB_STATES, ENDED_LEASE_STATES
-from .words import Command, option_words, shell_line
+from .words import Command, option_words, shell_line, word
 
 if TYPE_CHECKING:
     from .team import TeamNode
@@ -22,6 +23,8 @@ def _of_rental(backend: LocalNode | TeamNode, path: str, earlier_path: str) -> A
     """The answer about rentals. A node of an earlier version knows only leases."""
     try:
         return backend.get(path)
+    except Disconnected:
+        raise
     except Refused:
         return backend.get(earlier_path)
 
@@ -41,6 +44,8 @@ class Node:
         *,
         allow_unencrypted: bool = False,
     ) -> None:
+        if not isinstance(token, (str, type(None))):
+            raise Refused("the first argument of Node is a link or a token, as text")
         login = None
         if token and "://" in token:
             login = Login.from_link(token, allow_unencrypted)
@@ -70,9 +75,10 @@ class Node:
         """
         return Job(self, self._backend.launch(shell_line(command), arguments)["id"])
 
-    def rent(self, gpu: str | None = None, **options: object) -> Lease:
+    def rent(self, gpu: str | int | None = None, **options: object) -> Lease:
         """Buys the best machine, with the options of `p2pnode rent`, such as `duration="2h"` and `max_price=0.5`."""
-        return Lease(self, self._backend.run("rent", ["--yes", *option_words(options), *([gpu] if gpu else [])])["id"])
+        words = ["--yes", *option_words(options), *([word(gpu)] if gpu else [])]
+        return Lease(self, self._backend.run("rent", words)["id"])
 
     def leases(self) -> list[Lease]:
         """The token's machines that have not ended, each once however often it was extended."""
@@ -162,9 +168,9 @@ class Lease:
         """Copies a file or a folder from the machine."""
         self._copy(f"{self._host}:{source}", os.path.abspath(target))
 
-    def extend(self, duration: str) -> None:
+    def extend(self, duration: str | timedelta) -> None:
         """Buys more time, such as "1h"."""
-        self._backend.run("extend", [self.id, "by", duration])
+        self._backend.run("extend", [self.id, "by", word(duration)])
 
     def end(self) -> None:
         """Ends it and its extensions. Everything on the machine stops."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import re
 import sys
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -86,18 +86,20 @@ def resolve_source(typed: str) -> Path:
     return source
 
 
-def entries(source: Path) -> Iterator[Path]:
-    """The source, and the files and folders in it that are sent."""
+def entries(source: Path, named: Collection[Path] = ()) -> Iterator[Path]:
+    """The source, and the files and folders in it that are sent. `named` has all sources of the task."""
     yield source
     if not source.is_dir():
         return
     if own_rules := IgnoreFile.read(source / ".skyignore", source):
-        yield from _entries_in(source, source, own_rules, reads_gitignore=False)
+        yield from _entries_in(source, source, own_rules, named, reads_gitignore=False)
     else:
-        yield from _entries_in(source, source, inherited_rules(source), reads_gitignore=True)
+        yield from _entries_in(source, source, inherited_rules(source), named, reads_gitignore=True)
 
 
-def _entries_in(folder: Path, source: Path, rules: list[IgnoreFile], reads_gitignore: bool) -> Iterator[Path]:
+def _entries_in(
+    folder: Path, source: Path, rules: list[IgnoreFile], named: Collection[Path], reads_gitignore: bool
+) -> Iterator[Path]:
     if reads_gitignore:
         rules = rules + IgnoreFile.read(folder / ".gitignore", folder)
     for path in sorted(folder.iterdir()):
@@ -105,12 +107,13 @@ def _entries_in(folder: Path, source: Path, rules: list[IgnoreFile], reads_gitig
         if path.name in NEVER_SENT or str(path) == os.environ.get("CLOUDSDK_CONFIG") or is_ignored(path, rules):
             continue
         if path.is_dir() and not path.is_symlink() and path.stat().st_dev != source.stat().st_dev:
-            warn(path, source, "it is another file system. To send it, name it in the task's file_mounts")
+            if path not in named:
+                warn(path, source, "it is another file system. To send it, name it in the task's file_mounts")
         elif path.is_file() and is_sent_target(path, source):
             yield path
         elif path.is_dir() and path.resolve() == path:
             yield path
-            yield from _entries_in(path, source, rules, reads_gitignore)
+            yield from _entries_in(path, source, rules, named, reads_gitignore)
         else:
             warn(path, source, "only files, folders and links to the project's own files are")
 

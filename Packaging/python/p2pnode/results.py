@@ -90,7 +90,7 @@ def download_results(connection: Connection, job: str, system: FileSystem | None
             failed.append(f"{result.name!r}: {error}")
             continue
         if "/".join(parts).encode() != result.original:
-            renamed.append(f"{result.name!r} is {'/'.join(parts)!r}")
+            renamed.append(f"{result.original.decode(errors='backslashreplace')!r} is {'/'.join(parts)!r}")
     download.progress.finish()
     if renamed:
         print(f"These outputs have other names on this computer:{listed(renamed)}", file=sys.stderr)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import atexit
 import codecs
 import os
 import re
@@ -58,7 +59,16 @@ def run(login: Login, program: str, words: list[str], captures: bool = False) ->
     arguments = [f"-o{name}={value}" for name, value in options(login).items()]
     environment = os.environ | {LINK_VARIABLE: login.link, "P2PNODE_TOKEN": login.token}
     stdin = subprocess.DEVNULL if captures else None
-    return subprocess.run([program, *arguments, *words], env=environment, stdin=stdin, capture_output=captures)
+    pipe = subprocess.PIPE if captures else None
+    with subprocess.Popen([program, *arguments, *words], env=environment, stdin=stdin, stdout=pipe, stderr=pipe) as process:
+        # A tunnel's thread is not unwound when the program ends.
+        atexit.register(process.kill)
+        try:
+            output, errors = process.communicate()
+        finally:
+            process.kill()
+            atexit.unregister(process.kill)
+    return subprocess.CompletedProcess(process.args, process.returncode, output, errors)
 
 
 def hosts_text(login: Login) -> str:

@@ -24,6 +24,8 @@ QUICK_SECONDS = 3
 # What each file and folder takes beyond its size, on the node's disk and in the archive.
 BLOCK_BYTES = 4096
 HEADER_BYTES = 1536
+# Sending less than this would not help for long.
+SMALL_UPLOAD_BYTES = 1_000_000
 
 
 class PieceWriter(io.BufferedIOBase):
@@ -72,7 +74,7 @@ def upload(connection: Connection, command: str, sources: list[Path], room: dict
     bytes_by_entry: Counter[str] = Counter()
     files_by_entry: Counter[str] = Counter()
     for index, source in enumerate(sources):
-        for path in project.entries(source):
+        for path in project.entries(source, named=sources):
             relative = path.relative_to(source)
             members[(str(index) / relative).as_posix()] = path
             entry = relative.parts[0] if relative.parts else source.name
@@ -97,7 +99,10 @@ def check_room(bytes_by_entry: Counter[str], files_by_entry: Counter[str], room:
             f"the upload has {count:,} files and folders, most of them in {largest}; allowed: {room['files']:,}. {remedy}"
         )
     stored = Counter({name: size + BLOCK_BYTES * files_by_entry[name] for name, size in bytes_by_entry.items()})
-    if (total := sum(stored.values())) > room["bytes"]:
+    total = sum(stored.values())
+    if room["bytes"] < total < SMALL_UPLOAD_BYTES:
+        raise Refused(f"there is no room for the upload. {room['advice']}")
+    if total > room["bytes"]:
         largest = ", ".join(f"{name!r} ({size / 1e6:,.0f} MB)" for name, size in stored.most_common(3))
         raise Refused(f"the upload has {total / 1e6:,.0f} MB, most of it in {largest}. {remedy}. {room['advice']}")
 

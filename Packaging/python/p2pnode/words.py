@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import shlex
 from collections.abc import Mapping, Sequence
+from datetime import timedelta
 from pathlib import PurePath
 from typing import Any, Union
 
@@ -18,6 +19,8 @@ OPTION_NAMES = {"gpu_class": "class", "duration": "for"}
 
 def word(value: object) -> str:
     """A path gets slashes, which Windows and the machine both read."""
+    if isinstance(value, timedelta):
+        return f"{round(value.total_seconds())}s"
     return value.as_posix() if isinstance(value, PurePath) else str(value)
 
 

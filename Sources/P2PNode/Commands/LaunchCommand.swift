@@ -140,6 +140,8 @@ struct JobCommand: ReportingCommand, AccessDeclaring {
     }
     let job = try folder.document()
     try show(job, asJSON: json, JobsCommand.table([job]) + "\n" + TerminalText.clean(job.note))
+    // A program that asks for JSON finds the reason in the document.
+    if action == .stop, !json, job.missingOutputs != nil { throw ExitCode.failure }
   }
 
   private func showResults(of folder: JobFolder) throws {

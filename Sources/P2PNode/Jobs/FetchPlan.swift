@@ -12,6 +12,8 @@ struct FetchPlan: Equatable {
 
   /// Larger files stay on the machine; nil if all fit.
   private(set) var maximumFileBytes: Int64?
+  /// The size up to which one file still fits, if it grows before its transfer.
+  private(set) var largestGrownFileBytes: Int64?
   /// By how much the limit may be exceeded during the transfer.
   private(set) var overlapBytes: Int64 = 0
   /// Why some files stay; nil if none does.
@@ -45,5 +47,6 @@ struct FetchPlan: Equatable {
       }
       freeBytes -= growth
     }
+    largestGrownFileBytes = max(1, (changes.last?.bytes ?? 0) + max(0, freeBytes))
   }
 }

@@ -182,7 +182,9 @@ extension JobShell {
     }
 
     let plan = try await planFetch(arguments + endpoints, into: target, room: room)
-    if let maximumBytes = plan.maximumFileBytes { arguments.append("--max-size=\(maximumBytes)") }
+    // The last fetch is the one that shows progress. Before it, a file that outgrows the plan is left for the next.
+    let maximumBytes = plan.maximumFileBytes ?? (showsProgress ? nil : plan.largestGrownFileBytes)
+    if let maximumBytes { arguments.append("--max-size=\(maximumBytes)") }
     // rsync's temporary files would pass for outputs after it has been killed.
     let incoming = URL(fileURLWithPath: job.results).deletingLastPathComponent().path + "/.incoming-\(job.id)"
     do { try Folder.create(incoming) } catch { throw JobError("\(error)") }
@@ -202,7 +204,7 @@ extension JobShell {
       _ = try? Program.run("find", [target, "-name", Job.unfinishedFolder, "-prune", "-exec", "rm", "-rf", "{}", "+"])
       throw JobError(error.firstMessage)
     }
-    if let shortage = plan.shortage { throw JobError(shortage) }
+    if let shortage = plan.shortage { throw JobError.rentersFault(shortage) }
   }
 
   private func planFetch(_ arguments: [String], into target: String, room: TeamRoom) async throws -> FetchPlan {

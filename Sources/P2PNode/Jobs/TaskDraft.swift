@@ -151,9 +151,11 @@ struct TaskDraft {
       if mount.target == JobTask.workdir { workdir = files.names }
       privateKeys += files.privateKeys()
       bytesByEntry.merge(files.names == nil ? [mount.target: files.bytes] : files.bytesByEntry, uniquingKeysWith: +)
-      if !files.mountPoints.isEmpty {
+      let unnamed = files.mountPoints.filter { name in !task.mounts.contains { $0.source == "\(mount.source)/\(name)" }
+      }
+      if !unnamed.isEmpty {
         warnings.append(
-          "These folders are other file systems, and are not sent: \(files.mountPoints.sorted().excerpt). "
+          "These folders are other file systems, and are not sent: \(unnamed.sorted().excerpt). "
             + "To send one, add it to `file_mounts`.")
       }
       guard !files.brokenLinks.isEmpty else { continue }

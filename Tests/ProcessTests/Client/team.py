@@ -174,11 +174,16 @@ def outputs_beyond_the_limit():
     assert "incomplete: there is no room for outputs/large" in speech("job", job, "results", succeeds=False)
     assert {path.name for path in (speech.project / f"p2pnode-results/{job}/outputs").iterdir()} == {"last", "loss curve"}
 
+    speech("ssh", status()["host"], "touch /tmp/c")
+    until(lambda: "and still trying" in speech("job", job, "logs"), "the finished job has ended its lease")
+    assert json.loads(speech("leases", "--json")) == []
+
     settings = Path(data, "config.yaml")
     former = settings.read_text()
     settings.write_text(former.replace("disk: 40m", "disk: 100m"))
     owner("reload")
-    until(lambda: "outputs/large" in sizes() and "missing_outputs" not in status(), "the higher limit applies")
+    until(lambda: "outputs/large" in sizes() and status()["state"] == "succeeded", "the higher limit applies")
+    assert "missing_outputs" not in status()
     speech("job", job, "stop")
     speech("job", job, "discard")
     settings.write_text(former)
@@ -217,7 +222,7 @@ def own_template():
 
 def library():
     script = f"""
-import p2pnode
+import datetime, p2pnode
 node = p2pnode.Node()
 job = node.launch(task="workdir: .\\nrun: wc -c < data.bin > outputs/size; exit 3", duration="5m")
 assert job.wait()["status"] == 3 and [path.read_text() for path in job.results()] == ["3000000\\n"], job.logs()
@@ -231,7 +236,7 @@ else:
     raise AssertionError("speech has exceeded its budget")
 lease = node.rent("h100", duration="10m")
 assert lease.run(["echo", "a b"]).stdout == b"a b\\n"
-lease.extend("5m")
+lease.extend(datetime.timedelta(minutes=5))
 print(lease.id[:8])
 """
     return vision.run(sys.executable, "-c", script)

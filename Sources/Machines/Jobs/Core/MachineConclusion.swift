@@ -93,14 +93,19 @@ struct MachineConclusion: Sendable {
   }
 
   /// When the path fails, rsync sees only a closed connection.
-  private func rescueAdvice(after failure: String, _ context: JobContext) throws -> String {
+  ///
+  /// - Returns: the advice for now, and for a reader at any later time.
+  private func rescue(after failure: String, _ context: JobContext) throws -> (
+    cause: String, advice: String, lasting: String
+  ) {
     let held = context.machine.members.first?.lease(at: context.timeMs)
     let lease = try held.flatMap { try context.calls.knownLease($0.id) }
     let folder = TaskPlaces(attempt: context.job.attempt(on: context.machine)).workdir
     let remainingMs = lease?.fetchEndMs.map { max(0, $0 - context.timeMs) }
     let deadline = remainingMs.map { "within \(DurationText.brief(milliseconds: $0))" } ?? "within an hour"
-    return "The latest outputs could not be downloaded: \(lease?.path?.reason ?? failure). "
-      + "Copy them from \(folder) on \(context.hosts) \(deadline)."
+    let copy = "Copy them from \(folder) on \(context.hosts)"
+    let end = context.time(context.timeMs + (remainingMs ?? 3_600_000))
+    return (lease?.path?.reason ?? failure, "\(copy) \(deadline).", "\(copy) before \(end).")
   }
 
   private func finish(_ what: String, _ state: Job.State, advice: String?, _ context: inout JobContext) throws {
@@ -108,7 +113,9 @@ struct MachineConclusion: Sendable {
     let hasResults = try context.calls.flag(.hasResults)
     var sentences = advice.map { [$0] } ?? []
     if let fetchFailure {
-      sentences.append(try rescueAdvice(after: fetchFailure.description, context))
+      let rescue = try rescue(after: fetchFailure.description, context)
+      context.job.missingOutputs = "\(rescue.cause). The job has ended and no longer tries. \(rescue.lasting)"
+      sentences.append("The latest outputs could not be downloaded: \(rescue.cause). \(rescue.advice)")
       if task.buckets?.isEmpty == false { sentences.append("Files for buckets are kept in \(context.job.outbox).") }
     } else {
       if try !context.calls.succeeds(.emptyOutbox) { sentences.append("You can delete \(context.job.outbox).") }

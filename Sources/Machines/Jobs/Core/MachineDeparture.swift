@@ -24,6 +24,7 @@ struct MachineDeparture: Sendable {
   private var failedLooks = 0
   private var hasAnnouncedSignal = false
   private var hasExplainedPath = false
+  private var hasStoppedPaying: Bool = false
   private var nextFetchMs: ActiveTime = .zero
 
   init(_ outcome: MachineOutcome, _ context: JobContext) {
@@ -95,12 +96,24 @@ struct MachineDeparture: Sendable {
   private mutating func hasFetched(by deadlineMs: ActiveTime, _ context: inout JobContext) throws -> Bool {
     guard context.activeMs >= nextFetchMs, let result = context.run(.fetch(isLast: true)) else { return false }
     conclusion.fetchFailure = result.failure
-    guard result.failure != nil else { return true }
+    guard let failure = result.failure else { return true }
     // While the node is off nothing can be fetched, and that must not end the job.
     try context.calls.make(.status)
     try respondToPath(isRetrying: context.activeMs < deadlineMs, &context)
+    if failure.isRentersFault, context.activeMs < deadlineMs { try waitForUser(after: failure, &context) }
     nextFetchMs = context.activeMs + Self.fetchRetryMs
     return context.activeMs >= deadlineMs || context.inbox.isStopRequested
+  }
+
+  /// Only the user can make room for the outputs. The leases need not be paid for meanwhile.
+  private mutating func waitForUser(after failure: WorkFailure, _ context: inout JobContext) throws {
+    OutputSync.report(failure, &context)
+    guard !hasStoppedPaying else { return }
+    let leases = context.machine.members.compactMap { $0.lease(at: context.timeMs) }
+    for held in leases where try context.calls.succeeds(.end(lease: held.id)) {
+      context.log("ended lease \(IdentifierPrefix.short(held.id)), and still trying to fetch the outputs")
+    }
+    hasStoppedPaying = true
   }
 
   /// A relay that refuses transfers keeps a reserve for leases that have ended, and the task no longer needs these.

@@ -29,7 +29,7 @@ struct OutputSync: Sendable {
     guard let failure = result.failure else {
       // Downloads take at most a fifth of the time.
       nextFetchMs = context.activeMs + max(Self.shortestPauseMs, 4 * (context.activeMs - fetchStartMs))
-      if failureCount >= Self.reportedFailures { context.tell("downloading the outputs works again") }
+      if context.job.missingOutputs != nil { context.tell("downloading the outputs works again") }
       failureCount = 0
       context.job.missingOutputs = nil
       return
@@ -38,9 +38,13 @@ struct OutputSync: Sendable {
     // A machine that does not answer at all is reported as that.
     guard contact.trouble == nil else { return }
     failureCount += 1
-    guard failureCount == Self.reportedFailures else { return }
-    context.job.missingOutputs = failure.description
-    context.tell("cannot download the outputs: \(failure)")
+    if failureCount >= Self.reportedFailures || failure.isRentersFault { Self.report(failure, &context) }
+  }
+
+  /// Tells the user once, and keeps the reason up to date.
+  static func report(_ failure: WorkFailure, _ context: inout JobContext) {
+    let former = exchange(&context.job.missingOutputs, with: failure.description)
+    if former == nil { context.tell("cannot download the outputs: \(failure)") }
   }
 
   /// The time in which the task stands still says nothing about how long a download takes.
