@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import os
 import ssl
@@ -13,8 +14,8 @@ from typing import Any, TypeVar
 from urllib.parse import quote, urlencode
 
 import httpx
+from websockets.asyncio.client import ClientConnection, connect
 from websockets.exceptions import InvalidStatus, WebSocketException
-from websockets.sync.client import ClientConnection, connect
 
 from .console import interruptibly
 from .errors import Disconnected, Refused
@@ -138,11 +139,12 @@ class Connection:
             return Disconnected(reason)
         return Disconnected(f"{reason}. Before you repeat a purchase, check `p2pnode leases` and `p2pnode jobs`")
 
-    def websocket(self, path: str) -> ClientConnection:
+    async def websocket(self, path: str) -> ClientConnection:
+        """The library's other client reads and writes a TLS socket from two threads, which breaks it now and then."""
         self.close_idle()
         address = "ws" + self.login.address.removeprefix("http")
         try:
-            return connect(
+            return await connect(
                 f"{address}/v1/{path}",
                 additional_headers=self._headers,
                 ssl=self._tls,
@@ -154,5 +156,5 @@ class Connection:
             )
         except InvalidStatus as error:
             raise refusal(error.response.status_code, bytes(error.response.body or b"")) from error
-        except (OSError, ImportError, WebSocketException) as error:
+        except (OSError, ImportError, asyncio.TimeoutError, WebSocketException) as error:
             raise self._unreachable(error) from error

@@ -13,6 +13,7 @@ from concurrent.futures import Future, wait
 from typing import NoReturn, TextIO, TypeVar
 
 Value = TypeVar("Value")
+ENDING_SIGNALS = [getattr(signal, name) for name in ("SIGHUP", "SIGTERM") if hasattr(signal, name)]
 
 
 def prepare() -> None:
@@ -20,10 +21,14 @@ def prepare() -> None:
         # Windows would write files and pipes in a code page, which lacks characters and is not valid in JSON.
         if isinstance(stream, io.TextIOWrapper):
             stream.reconfigure(encoding=stream.encoding if stream.isatty() else "utf-8", errors="replace")
-    for name in ("SIGHUP", "SIGTERM"):
-        number = getattr(signal, name, None)
-        if number and signal.getsignal(number) == signal.SIG_DFL:
+    for number in ENDING_SIGNALS:
+        if signal.getsignal(number) == signal.SIG_DFL:
             signal.signal(number, unwind)
+
+
+def end_at_once_on_signals() -> None:
+    for number in ENDING_SIGNALS:
+        signal.signal(number, signal.SIG_DFL)
 
 
 def unwind(number: int, _frame: object) -> NoReturn:

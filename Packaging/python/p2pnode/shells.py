@@ -2,20 +2,23 @@
 
 from __future__ import annotations
 
+import asyncio
 import contextlib
 import os
 import sys
 import threading
 import time
+import warnings
+from concurrent.futures import CancelledError
 from typing import Any
 
+from websockets.asyncio.client import ClientConnection
 from websockets.exceptions import ConnectionClosed
-from websockets.sync.client import ClientConnection
 
 from . import ssh
 from .commands import RemoteCommand
 from .connection import Connection
-from .console import is_terminal
+from .console import end_at_once_on_signals, is_terminal
 from .keys import public_key
 from .states import ENDED_LEASE_STATES
 
@@ -78,17 +81,26 @@ def connect(connection: Connection, host: str) -> int:
     is_open = lease["state"] == "ready" and public_key() in lease.get("setup", {}).get("keys", [])
     if not is_open and wait_for_lease(connection, host) is None:
         return 1
-    with connection.websocket(lease_path(host) + "/ssh") as socket, contextlib.suppress(ConnectionClosed):
-        # Windows cannot wait for a pipe and a socket at once.
-        threading.Thread(target=send_input, args=[socket], daemon=True).start()
-        while True:
-            sys.stdout.buffer.write(socket.recv(decode=False))
-            sys.stdout.buffer.flush()
+    # ssh may signal, close or write at any moment of the loop's end, and would show any complaint to its user.
+    end_at_once_on_signals()
+    warnings.filterwarnings("ignore", "coroutine .* was never awaited")
+    asyncio.run(relay(connection, lease_path(host) + "/ssh"))
     return 0
 
 
-def send_input(socket: ClientConnection) -> None:
+async def relay(connection: Connection, path: str) -> None:
+    socket = await connection.websocket(path)
+    # Windows cannot wait for a pipe and a socket at once.
+    threading.Thread(target=send_input, args=[socket, asyncio.get_running_loop()], daemon=True).start()
     with contextlib.suppress(ConnectionClosed):
+        while True:
+            sys.stdout.buffer.write(await socket.recv(decode=False))
+            sys.stdout.buffer.flush()
+
+
+def send_input(socket: ClientConnection, loop: asyncio.AbstractEventLoop) -> None:
+    # The loop ends as soon as the node has closed the connection.
+    with contextlib.suppress(ConnectionClosed, CancelledError, RuntimeError):
         while chunk := os.read(sys.stdin.fileno(), CHUNK_BYTES):
-            socket.send(chunk)
-    socket.close()
+            asyncio.run_coroutine_threadsafe(socket.send(chunk), loop).result()
+        asyncio.run_coroutine_threadsafe(socket.close(), loop).result()

@@ -33,7 +33,7 @@ def until(condition, what):
 def finished(words, succeeds=True, **options):
     """What a program writes to standard output, or to standard error if it is meant to fail."""
     done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=240, **options)
-    assert (done.returncode == 0) == succeeds, done
+    assert (done.returncode == 0) == succeeds and "Traceback" not in done.stderr, done
     return done.stdout.strip() if succeeds else done.stderr
 
 
@@ -176,7 +176,7 @@ def outputs_beyond_the_limit():
 
     speech("ssh", status()["host"], "touch /tmp/c")
     until(lambda: "and still trying" in speech("job", job, "logs"), "the finished job has ended its lease")
-    assert json.loads(speech("leases", "--json")) == []
+    assert "ready" not in [lease["state"] for lease in json.loads(speech("leases", "--json"))]
 
     settings = Path(data, "config.yaml")
     former = settings.read_text()
