@@ -17,7 +17,14 @@ class Terminal:
         self.master, slave = os.openpty()
         # So wide that no sentence is wrapped.
         fcntl.ioctl(slave, termios.TIOCSWINSZ, struct.pack("HHHH", 50, 500, 0, 0))
-        self.process = subprocess.Popen(words, stdin=slave, stdout=slave, stderr=slave, start_new_session=True, **options)
+        self.process = subprocess.Popen(
+            words,
+            stdin=slave,
+            stdout=slave,
+            stderr=slave,
+            start_new_session=True,
+            **options,
+        )
         os.close(slave)
         self.text = ""
         self.position = 0

@@ -2,4 +2,8 @@
 
 import gradio
 
-gradio.Interface(lambda name: f"Hello, {name}!", gradio.Textbox(label="Name"), gradio.Textbox(label="Greeting")).launch()
+gradio.Interface(
+    lambda name: f"Hello, {name}!",
+    gradio.Textbox(label="Name"),
+    gradio.Textbox(label="Greeting"),
+).launch()

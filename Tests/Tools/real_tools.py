@@ -32,7 +32,9 @@ CHROMIUM = os.environ.get("P2PNODE_CHROMIUM", "/usr/bin/chromium-headless-shell"
 def ask(address, key="none"):
     with openai.OpenAI(base_url=f"{address}/v1", api_key=key, max_retries=0, timeout=600) as client:
         messages = [{"role": "user", "content": "What is the capital of France?"}]
-        stream = client.chat.completions.create(model=MODEL, messages=messages, max_tokens=10, temperature=0, stream=True)
+        stream = client.chat.completions.create(
+            model=MODEL, messages=messages, max_tokens=10, temperature=0, stream=True
+        )
         answer = "".join(chunk.choices[0].delta.content or "" for chunk in stream)
     assert "Paris" in answer, answer
 
@@ -130,7 +132,7 @@ def serve_ollama(browser, minutes):
     page = browser.new_context(http_credentials=credentials, ignore_https_errors=True).new_page()
     page.goto(address)
     expect(page.locator("body")).to_have_text("Ollama is running")
-    posted = "model => fetch('/api/show', {method: 'POST', body: JSON.stringify({model})}).then(answer => answer.status)"
+    posted = "model => fetch('/api/show', {method: 'POST', body: JSON.stringify({model})}).then(r => r.status)"
     assert page.evaluate(posted, MODEL) == 200
     return min(times)
 
@@ -152,7 +154,16 @@ installed = Path(sys.argv[2]).resolve()
 market = Market(Path(sys.argv[1]).resolve(), Path(tempfile.mkdtemp(prefix="p2pnode-tools-")))
 market.image = IMAGE
 software = market.folder / "software.json"
-software.write_text(json.dumps({"ollama": {"name": IMAGE, "needs": {"cuda": "12", "driver": "525", "unsupported_gpus": []}}}))
+software.write_text(
+    json.dumps(
+        {
+            "ollama": {
+                "name": IMAGE,
+                "needs": {"cuda": "12", "driver": "525", "unsupported_gpus": []},
+            }
+        }
+    )
+)
 os.environ["P2PNODE_SOFTWARE"] = str(software)
 print(f"The logs are in {market.folder}.", flush=True)
 renter = None

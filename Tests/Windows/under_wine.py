@@ -48,7 +48,12 @@ def log_in():
 
 def close_the_pipe():
     options = {"cwd": project, "env": environment, "stdin": subprocess.DEVNULL}
-    with subprocess.Popen(["wine", "p2pnode.exe", "classes"], stdout=subprocess.PIPE, stderr=subprocess.PIPE, **options) as run:
+    with subprocess.Popen(
+        ["wine", "p2pnode.exe", "classes"],
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
+        **options,
+    ) as run:
         run.stdout.close()
         assert (run.stderr.read(), run.wait()) == (b"", 1)
 
@@ -61,7 +66,8 @@ def launch():
     (project / "Secret/key.txt").write_text("hunter2")
     (project / ".env").write_text("WORD=模型\n", encoding="utf-16")
     shutil.copy(REPOSITORY / "Tests/Support/odd_names.py", project)
-    fill = "import odd_names; print(*(name.hex() for name in odd_names.fill('outputs', 1, 80)), file=open('outputs/all', 'w'))"
+    names = "odd_names.fill('outputs', 1, 80)"
+    fill = f"import odd_names; print(*(name.hex() for name in {names}), file=open('outputs/all', 'w'))"
     script = f'#!/bin/bash\nset -eu\ntest ! -e Secret\necho "$WORD"\npython3 -c "{fill}"\n'
     (project / "run.sh").write_bytes(script.replace("\n", "\r\n").encode())
 
@@ -81,7 +87,8 @@ def use_the_library():
     (project / "tools").mkdir()
     (project / "tools/count.py").write_text("open('outputs/loss curve.txt', 'w').write('42')")
     script = (
-        "import p2pnode, pathlib; job = p2pnode.Node().launch(['python3', pathlib.Path('tools', 'count.py')], duration='5m');"
+        "import p2pnode, pathlib;"
+        "job = p2pnode.Node().launch(['python3', pathlib.Path('tools', 'count.py')], duration='5m');"
         "print(job.wait()['state'], *(path.read_text() for path in job.results())); job.stop()"
     )
     assert wine("python", "-c", script)[0] == "succeeded 42\n"
@@ -111,7 +118,19 @@ def use_proxies():
 def copy_with_gits_ssh():
     """Linux's OpenSSH stands in for Git's, which also passes ProxyCommand to a shell. To it, C: is a folder."""
     (home / ".p2pnode-client/key").mkdir()
-    subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", home / ".p2pnode-client/key/id_ed25519"], check=True)
+    subprocess.run(
+        [
+            "ssh-keygen",
+            "-q",
+            "-t",
+            "ed25519",
+            "-N",
+            "",
+            "-f",
+            home / ".p2pnode-client/key/id_ed25519",
+        ],
+        check=True,
+    )
     (home / ".ssh").mkdir()
     (home / ".ssh/config").write_bytes(codecs.BOM_UTF8 + b"Host work\r\n  User ana\r\n")
     p2pnode("ssh-config")

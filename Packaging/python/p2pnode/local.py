@@ -52,7 +52,12 @@ class LocalNode:
         with tempfile.NamedTemporaryFile("w") as file:
             print(hosts.stdout, file=file, flush=True)
             line = [program, "-F", file.name, *words]
-            return subprocess.run(line, env=self._environment(self._token), stdin=subprocess.DEVNULL, capture_output=True)
+            return subprocess.run(
+                line,
+                env=self._environment(self._token),
+                stdin=subprocess.DEVNULL,
+                capture_output=True,
+            )
 
     def _environment(self, token: str | None) -> dict[str, str]:
         inherited = {name: value for name, value in os.environ.items() if name != "P2PNODE_TOKEN"}

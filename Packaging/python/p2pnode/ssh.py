@@ -60,7 +60,13 @@ def run(login: Login, program: str, words: list[str], captures: bool = False) ->
     environment = os.environ | {LINK_VARIABLE: login.link, "P2PNODE_TOKEN": login.token}
     stdin = subprocess.DEVNULL if captures else None
     pipe = subprocess.PIPE if captures else None
-    with subprocess.Popen([program, *arguments, *words], env=environment, stdin=stdin, stdout=pipe, stderr=pipe) as process:
+    with subprocess.Popen(
+        [program, *arguments, *words],
+        env=environment,
+        stdin=stdin,
+        stdout=pipe,
+        stderr=pipe,
+    ) as process:
         # A tunnel's thread is not unwound when the program ends.
         atexit.register(process.kill)
         try:

@@ -96,7 +96,8 @@ def check_room(bytes_by_entry: Counter[str], files_by_entry: Counter[str], room:
     if count > room["files"]:
         largest = ", ".join(f"{name!r} ({files:,})" for name, files in files_by_entry.most_common(3))
         raise Refused(
-            f"the upload has {count:,} files and folders, most of them in {largest}; allowed: {room['files']:,}. {remedy}"
+            f"the upload has {count:,} files and folders, most of them in {largest}; "
+            f"allowed: {room['files']:,}. {remedy}"
         )
     stored = Counter({name: size + BLOCK_BYTES * files_by_entry[name] for name, size in bytes_by_entry.items()})
     total = sum(stored.values())
@@ -118,7 +119,11 @@ def add_member(archive: tarfile.TarFile, name: str, path: Path) -> None:
         return
     with path.open("rb") as file:
         # Windows has no bit for that.
-        is_program = file.peek(5).removeprefix(codecs.BOM_UTF8).startswith(b"#!") if os.name == "nt" else status.st_mode & 0o100
+        is_program = (
+            file.peek(5).removeprefix(codecs.BOM_UTF8).startswith(b"#!")
+            if os.name == "nt"
+            else status.st_mode & 0o100
+        )
         member.mode = 0o755 if is_program else 0o644
         member.size = status.st_size
         archive.addfile(member, file)

@@ -107,7 +107,11 @@ class PackageTests(unittest.TestCase):
             for words, variables, cause in mistakes:
                 own = {name: os.environ[name] for name in ("HOME", "PYTHONPATH")}
                 environment = own | variables | {"P2PNODE_LINK": f"https://{nobody}/#token={TOKEN}", "PATH": ""}
-                done = subprocess.run([sys.executable, "-m", "p2pnode", "book", *words], env=environment, capture_output=True)
+                done = subprocess.run(
+                    [sys.executable, "-m", "p2pnode", "book", *words],
+                    env=environment,
+                    capture_output=True,
+                )
                 self.assertRegex(done.stderr.decode(), f"^error: .*{cause}.*\n$")
 
     def test_a_configuration_that_ssh_refuses_is_undone(self):

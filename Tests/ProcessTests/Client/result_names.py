@@ -47,7 +47,11 @@ for seed in range(5):
         if system.ignores_case:
             assert len({name.lower() for name in names}) == len(names), (seed, system)
         if system.is_windows:
-            assert not [name for name in names if re.search(r'(?i)[<>:"\\|?*\0-\x1f]|[ .]\Z|(^|/)nul(\.|\Z)', name)], seed
+            assert not [
+                name
+                for name in names
+                if re.search(r'(?i)[<>:"\\|?*\0-\x1f]|[ .]\Z|(^|/)nul(\.|\Z)', name)
+            ], seed
 
 empty(results, folder)
 for name in ("a b", "a+b", "blocked", "z"):

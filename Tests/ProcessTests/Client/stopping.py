@@ -14,7 +14,14 @@ login = Login.from_link(sys.argv[1])
 
 def client():
     headers = {"Authorization": f"Bearer {login.token}"}
-    return stack.enter_context(httpx.Client(base_url=f"{login.address}/v1/", headers=headers, verify=False, trust_env=False))
+    return stack.enter_context(
+        httpx.Client(
+            base_url=f"{login.address}/v1/",
+            headers=headers,
+            verify=False,
+            trust_env=False,
+        )
+    )
 
 
 def errors_of(*words):

@@ -172,7 +172,10 @@ def outputs_beyond_the_limit():
     speech("ssh", status()["host"], "touch /tmp/b")
     until(lambda: "missing_outputs" in status(), "the job says what is missing")
     assert "incomplete: there is no room for outputs/large" in speech("job", job, "results", succeeds=False)
-    assert {path.name for path in (speech.project / f"p2pnode-results/{job}/outputs").iterdir()} == {"last", "loss curve"}
+    assert {
+        path.name
+        for path in (speech.project / f"p2pnode-results/{job}/outputs").iterdir()
+    } == {"last", "loss curve"}
 
     speech("ssh", status()["host"], "touch /tmp/c")
     until(lambda: "and still trying" in speech("job", job, "logs"), "the finished job has ended its lease")
@@ -201,7 +204,11 @@ assert lease.id in [other.id for other in node.leases()] and lease.rental()["tok
 lease.end()
 assert node.jobs()
 """
-    finished([sys.executable, "-c", script], cwd=vision.project, env=os.environ | {"PYTHONPATH": str(packaging / "python")})
+    finished(
+        [sys.executable, "-c", script],
+        cwd=vision.project,
+        env=os.environ | {"PYTHONPATH": str(packaging / "python")},
+    )
 
 
 def own_template():
