@@ -16,6 +16,8 @@ public struct AMDRenderDevice: Hashable, Sendable {
   public let celsius: Int64?
   /// The memory that is in use.
   public let usedMiB: Int64?
+  /// Whether one of its outputs is on.
+  public let drivesDisplay: Bool
 
   /// Those whose file this process has.
   ///
@@ -38,7 +40,19 @@ public struct AMDRenderDevice: Hashable, Sendable {
         loadPercent: number("gpu_busy_percent").map { Int64(min($0, 100)) },
         drawWatts: microwatts.map { Int64($0 / 1_000_000) },
         celsius: sensors.first.flatMap { number("hwmon/\($0)/temp1_input") }.map { Int64($0 / 1000) },
-        usedMiB: number("mem_info_vram_used").map { Int64($0 >> 20) })
+        usedMiB: number("mem_info_vram_used").map { Int64($0 >> 20) },
+        drivesDisplay: hasEnabledOutput(in: "\(root)/sys/class/drm/\(name)/device/drm"))
+    }
+  }
+
+  /// The outputs are folders such as `card1/card1-DP-1`.
+  private static func hasEnabledOutput(in folder: String) -> Bool {
+    func cards(in path: String) -> [String] {
+      let names = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
+      return names.filter { $0.hasPrefix("card") }.map { "\(path)/\($0)" }
+    }
+    return cards(in: folder).flatMap(cards).contains { output in
+      (try? String(contentsOfFile: output + "/enabled", encoding: .utf8)) == "enabled\n"
     }
   }
 }

@@ -1,5 +1,10 @@
 /// A GPU of this machine, as its driver describes it.
 public struct GPUDevice: Codable, Hashable, Sendable {
+  /// How many programs may compute on a GPU at once.
+  public enum ComputeMode: String, Codable, Sendable {
+    case `default`, exclusive, prohibited
+  }
+
   /// The source that reported it.
   public var source: HardwareSource
   /// Its index among the source's GPUs, from 0.
@@ -38,6 +43,10 @@ public struct GPUDevice: Codable, Hashable, Sendable {
   public var computeProcesses: Int?
   /// Whether it drives a display.
   public var drivesDisplay = false
+  /// Nil when the driver does not report it.
+  public var computeMode: ComputeMode?
+  /// Whether the driver keeps it started between programs; nil when the driver does not report it.
+  public var isPersistent: Bool?
 
   /// A GPU with what every source reports.
   public init(source: HardwareSource, index: Int, vendor: String, name: String, memoryMiB: Int64) {

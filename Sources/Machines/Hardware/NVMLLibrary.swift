@@ -27,6 +27,8 @@ struct NVMLLibrary {
   let linkRemote: p2pnvml_link_pci?
   let pci: p2pnvml_device_pci?
   let displayActive: p2pnvml_device_number?
+  let computeMode: p2pnvml_device_number?
+  let persistenceMode: p2pnvml_device_number?
   let computeProcesses: p2pnvml_device_processes?
 
   /// Why the library cannot be used.
@@ -72,6 +74,8 @@ struct NVMLLibrary {
     linkRemote = Self.function("nvmlDeviceGetNvLinkRemotePciInfo_v2", of: library, as: p2pnvml_link_pci.self)
     pci = Self.function("nvmlDeviceGetPciInfo_v3", of: library, as: p2pnvml_device_pci.self)
     displayActive = Self.function("nvmlDeviceGetDisplayActive", of: library, as: p2pnvml_device_number.self)
+    computeMode = Self.function("nvmlDeviceGetComputeMode", of: library, as: p2pnvml_device_number.self)
+    persistenceMode = Self.function("nvmlDeviceGetPersistenceMode", of: library, as: p2pnvml_device_number.self)
     computeProcesses = Self.function(
       "nvmlDeviceGetComputeRunningProcesses_v3", of: library, as: p2pnvml_device_processes.self)
   }

@@ -105,6 +105,7 @@ struct NVMLProbe {
     device.interconnect = interconnect(handle, at: index)
     readPlacement(of: handle, into: &device)
     readOtherUse(of: handle, into: &device)
+    readModes(of: handle, into: &device)
     return device
   }
 
@@ -129,6 +130,18 @@ struct NVMLProbe {
     var count: UInt32 = 0
     let status = NVMLStatus(rawValue: countProcesses(handle, &count, nil))
     if status == .success || status == .insufficientSize { device.computeProcesses = Int(count) }
+  }
+
+  private func readModes(of handle: p2pnvml_device, into device: inout GPUDevice) {
+    var mode: UInt32 = 0
+    if library.persistenceMode?(handle, &mode) == 0 { device.isPersistent = mode == 1 }
+    guard library.computeMode?(handle, &mode) == 0 else { return }
+    device.computeMode =
+      switch mode {
+      case 0: .default
+      case 2: .prohibited
+      default: .exclusive
+      }
   }
 
   /// `nvlink` when a link is up, otherwise `pcie`.

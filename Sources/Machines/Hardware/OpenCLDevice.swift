@@ -79,6 +79,9 @@ public struct OpenCLDevice: @unchecked Sendable {
     guard status == 0 else { throw Failure(description: "\(name) failed with status \(status)") }
   }
 
+  /// A failure could only be ignored.
+  static func release(_ object: Object, with name: String) { try? call(name, p2pcl_release.self) { $0(object) } }
+
   static func make<Function>(
     _ name: String, _ type: Function.Type, _ body: (Function, inout Int32) -> Object
   ) throws(Failure) -> Object {

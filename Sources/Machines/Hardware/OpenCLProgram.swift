@@ -2,8 +2,7 @@ import COpenCL
 
 /// Kernels that are compiled for one device, with a queue that runs them in order.
 ///
-/// Only buffers are released: it is for a process that ends after its work. Any thread may use OpenCL's objects,
-/// except for kernels, which are therefore made for each call.
+/// Any thread may use OpenCL's objects, except for kernels, which are therefore made for each call.
 public final class OpenCLProgram: @unchecked Sendable {
   /// Memory on the device.
   public final class Buffer: @unchecked Sendable {
@@ -15,7 +14,7 @@ public final class OpenCLProgram: @unchecked Sendable {
       self.bytes = bytes
     }
 
-    deinit { try? OpenCLDevice.call("clReleaseMemObject", p2pcl_release.self) { $0(handle) } }
+    deinit { OpenCLDevice.release(handle, with: "clReleaseMemObject") }
   }
 
   private let context: OpenCLDevice.Object
@@ -33,6 +32,13 @@ public final class OpenCLProgram: @unchecked Sendable {
       source.withCString { create(context, 1, [$0], nil, &status) }
     }
     try OpenCLDevice.call("clBuildProgram", p2pcl_build.self) { $0(program, 0, nil, "", nil, nil) }
+  }
+
+  /// A GPU in exclusive mode is free for another program afterwards.
+  deinit {
+    OpenCLDevice.release(program, with: "clReleaseProgram")
+    OpenCLDevice.release(queue, with: "clReleaseCommandQueue")
+    OpenCLDevice.release(context, with: "clReleaseContext")
   }
 
   /// A buffer, which a driver may allocate only when a kernel first uses it.
@@ -54,6 +60,8 @@ public final class OpenCLProgram: @unchecked Sendable {
     throws(OpenCLDevice.Failure)
   {
     let kernel = try OpenCLDevice.make("clCreateKernel", p2pcl_kernel.self) { $0(program, name, &$1) }
+    // NVIDIA's driver is reported to keep a buffer for as long as a kernel that has used it.
+    defer { OpenCLDevice.release(kernel, with: "clReleaseKernel") }
     let arguments = buffers.map { UInt64(UInt(bitPattern: $0.handle)) } + numbers
     for (index, argument) in arguments.enumerated() {
       try OpenCLDevice.call("clSetKernelArg", p2pcl_argument.self) { $0(kernel, UInt32(index), 8, [argument]) }

@@ -37,7 +37,8 @@ typedef int (*p2pnvml_handle)(unsigned int index, p2pnvml_device *device);
 typedef int (*p2pnvml_device_text)(p2pnvml_device device, char *text, unsigned int length);
 /// `nvmlDeviceGetMemoryInfo`.
 typedef int (*p2pnvml_device_memory)(p2pnvml_device device, p2pnvml_memory *memory);
-/// `nvmlDeviceGetEnforcedPowerLimit`, in milliwatts; `nvmlDeviceGetDisplayActive`, 0 or 1.
+/// `nvmlDeviceGetEnforcedPowerLimit`, in milliwatts; `nvmlDeviceGetDisplayActive` and `nvmlDeviceGetPersistenceMode`, 0 or
+/// 1; `nvmlDeviceGetComputeMode`: 0 is the default, 2 prohibited, and 1 and 3 exclusive.
 typedef int (*p2pnvml_device_number)(p2pnvml_device device, unsigned int *number);
 /// `nvmlDeviceGetUtilizationRates`: two percentages, of the time in which kernels ran and in which memory was accessed.
 typedef int (*p2pnvml_device_load)(p2pnvml_device device, unsigned int *percentages);

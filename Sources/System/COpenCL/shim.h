@@ -21,8 +21,8 @@ typedef int (*p2pcl_build)(void *program, unsigned count, void **devices, const 
 typedef void *(*p2pcl_kernel)(void *program, const char *name, int *status);
 /// `clCreateBuffer`.
 typedef void *(*p2pcl_buffer)(void *context, uint64_t flags, size_t bytes, const void *content, int *status);
-/// `clReleaseMemObject`.
-typedef int (*p2pcl_release)(void *buffer);
+/// `clReleaseMemObject`, and likewise for kernels, programs, queues and contexts.
+typedef int (*p2pcl_release)(void *object);
 /// `clSetKernelArg`, for a buffer or a number of 64 bits.
 typedef int (*p2pcl_argument)(void *kernel, unsigned index, size_t bytes, const uint64_t *value);
 /// `clEnqueueNDRangeKernel`.
