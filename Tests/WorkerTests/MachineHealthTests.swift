@@ -31,6 +31,19 @@ struct MachineHealthTests {
     #expect(machine.status?.condition == .ready)
   }
 
+  @Test("a request to measure reaches each GPU when it is free, and one that a program has taken is tried later")
+  func measuring() throws {
+    var machine = try TestMachine.running()
+    _ = machine(.command(.measure))
+    #expect(machine.check == .trial(gpus: Self.all) && machine.status?.condition == .ready)
+    try machine.finishCheck([.sparedGPUs])
+    #expect(machine.check == nil)
+    _ = machine(.timer, after: MachineHealth.longestRetry)
+    #expect(machine.check == .trial(gpus: Self.all))
+    try machine.finishCheck()
+    #expect(machine.check == nil)
+  }
+
   @Test("a new lease that fails to start stops sales, and the trial gets its GPUs")
   func failedStart() throws {
     var machine = try TestMachine.running()

@@ -13,14 +13,14 @@ struct MeasuredGPUTests {
     let results = measured.map {
       MeasuredGPU(name: $0, speed: MachineSpeed(computeMops: $1, vramMb: 10, vramMbPerSecond: 1000))
     }
-    return try .speeds(of: gpus, in: WorkerJSON.line(results))
+    return try .speeds(of: gpus, in: WorkerJSON.line(TrialMeasurement(promises: results)))
   }
 
-  @Test("each model promises what its slowest GPU has done")
+  @Test("each GPU gets the promise of its model")
   func models() throws {
-    let speeds = try finding(["a", "b", "a"], measured: [("b", 1000), ("a", 4000), ("a", 3000)]).speeds
-    #expect(speeds?.mapValues(\.computeMops) == ["a0": 2100, "b1": 700, "a2": 2100])
-    #expect(throws: StorageError.self) { try finding(["a", "b"], measured: [("gfx1", 1000), ("gfx2", 4000)]) }
+    let speeds = try finding(["a", "b", "a"], measured: [("b", 1000), ("a", 3000)]).speeds
+    #expect(speeds?.mapValues(\.computeMops) == ["a0": 3000, "b1": 1000, "a2": 3000])
+    #expect(try finding(["a", "b"], measured: [("gfx1", 1000), ("gfx2", 4000)]).speeds == nil)
   }
 
   @Test("GPUs in leases keep their figures, until a trial cannot measure")
@@ -34,6 +34,7 @@ struct MeasuredGPUTests {
     #expect(promised(after: [try finding(["a"], measured: [("a", 1000)])], on: ["a0"]) == ["a0"])
     #expect(promised(after: [try finding(["b"], measured: [("b", 1000)])], on: ["b0"]) == ["a0", "b0"])
     #expect(promised(after: [], on: nil) == ["a0", "b0"] && promised(after: [], on: []) == ["a0", "b0"])
+    #expect(promised(after: [.sparedGPUs], on: ["a0"]) == ["a0", "b0"])
     #expect(promised(after: [.unmeasured(because: StorageError("no"))], on: ["a0"]) == nil)
   }
 }

@@ -28,7 +28,7 @@ struct SpeedSection: Section {
     setenv("POCL_MAX_PTHREAD_COUNT", "1", 1)
     guard let device = try OpenCLDevice.all().first else { throw NodeBenchmarkError.wrong(what: "PoCL is missing") }
     let program = try OpenCLProgram(SpeedKernels.source, on: device)
-    let measured = try SpeedTrial.measure(program, memoryBytes: device.memoryBytes())
+    let measured = try SpeedTrial.measure(program, usableMb: device.memoryBytes() / 1_000_000 / 2)
     var generator = SplitMix64(seed: options.seed)
     let rows = try SpeedStandIn.Habit.allCases.map { habit in
       progress("\(name): \(habit.rawValue)")

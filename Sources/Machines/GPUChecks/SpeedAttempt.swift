@@ -43,7 +43,8 @@ public struct SpeedAttempt: Sendable {
   private let work: SpeedWork
   private let onlyIfIdle: Bool
   private var challenges: [SpeedWork.Phase: [SpeedChallenge]] = [:]
-  private var secrets: [SpeedWork.Phase: [[UInt64]]] = [:]
+  /// The right answers.
+  private(set) var secrets: [SpeedWork.Phase: [[UInt64]]] = [:]
   private var step: Step = .prepare
   private var roundTripMs: Int64 = 0
 

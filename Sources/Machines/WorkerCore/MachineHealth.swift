@@ -27,6 +27,9 @@ package struct MachineCheckResult: Equatable, Sendable {
     self.triedGPUs = triedGPUs
     self.specification = specification
   }
+
+  /// Whether the trial has left its GPUs alone, because a program had just begun to use one.
+  var hasSparedGPUs: Bool { findings.contains(.sparedGPUs) }
 }
 
 /// Whether the machine has proved that it can run a lease, and when it is checked next.
@@ -57,6 +60,8 @@ package struct MachineHealth: Sendable {
   private var fingerprint: String?
   /// The GPUs that a trial has passed on.
   private var proven: Set<String> = []
+  /// Until when the others wait for their trial. The program that one was spared for has been noticed by then.
+  private var unprovenWaitUntil: Int64 = 0
   /// Whether the failure was seen with GPUs in the container, so that a trial without any cannot clear it.
   private var failedWithGPUs = false
 
@@ -65,7 +70,7 @@ package struct MachineHealth: Sendable {
   /// - Parameter available: the GPUs that a trial can use.
   mutating func dueCheck(available: [String], now: Int64) -> CheckScope? {
     guard running == nil else { return nil }
-    let hasUnprovenGPU = condition == .ready && !proven.isSuperset(of: available)
+    let hasUnprovenGPU = condition == .ready && !proven.isSuperset(of: available) && now >= unprovenWaitUntil
     if now >= nextTrial || hasUnprovenGPU {
       running = .trial(gpus: available)
     } else if condition == .ready, now >= nextPrerequisites {
@@ -80,6 +85,9 @@ package struct MachineHealth: Sendable {
     nextTrial = 0
     isStale = true
   }
+
+  /// Gives each GPU another trial as soon as it is free. Sales continue meanwhile.
+  mutating func requestMeasurement() { proven = [] }
 
   /// Checks the prerequisites now, so that the owner learns the cause of a change together with its effect.
   package mutating func requestPrerequisites() { nextPrerequisites = 0 }
@@ -106,7 +114,8 @@ package struct MachineHealth: Sendable {
       if result.triedGPUs?.isEmpty == false { failedWithGPUs = true }
       scheduleRetry(now: now)
     } else if isTrial {
-      pass(on: result.triedGPUs ?? [], now: now)
+      pass(on: result.hasSparedGPUs ? [] : result.triedGPUs ?? [], now: now)
+      if result.hasSparedGPUs { unprovenWaitUntil = now + Self.longestRetry }
     } else if result.fingerprint != fingerprint {
       requestTrial()
     }
@@ -143,6 +152,9 @@ package struct MachineHealth: Sendable {
 extension CheckFinding {
   /// What the names of a trial's findings begin with.
   package static let trialPrefix = "trial "
+
+  package static let sparedGPUs: CheckFinding = CheckFinding(
+    trialPrefix + "GPUs", .ok, "skipped because a program has begun to use a GPU")
 
   fileprivate var isOfTrial: Bool { name.hasPrefix(Self.trialPrefix) }
 

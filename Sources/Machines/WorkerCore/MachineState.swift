@@ -37,7 +37,7 @@ package struct MachineState: Sendable {
   /// A check that could not measure the machine leaves the last specification in place.
   mutating func noteMeasured(_ result: MachineCheckResult) {
     var speeds = specification?.speeds
-    if result.triedGPUs?.isEmpty == false, result.findings.firstFailure == nil {
+    if result.triedGPUs?.isEmpty == false, !result.hasSparedGPUs, result.findings.firstFailure == nil {
       // GPUs that are in leases keep their figures, unless measuring has stopped working.
       let latest = result.findings.compactMap(\.speeds).first
       speeds = latest?.merging(speeds ?? [:]) { new, _ in new }

@@ -155,6 +155,7 @@ package struct WorkerCore: Sendable {
     case .prefetch(let images):
       let valid = images.filter { (try? LeaseSetupDocument(image: $0).check()) != nil }
       prefetchImages = Array(valid.prefix(Self.maximumPrefetchImages))
+    case .measure: machine.health.requestMeasurement()
     case .router, .unknown: break
     }
   }

@@ -10,6 +10,8 @@ public enum WorkerCommand: Hashable, Sendable {
   case prefetch(images: [String])
   /// Keep leases away from these public addresses of the machine's router. Replaces the previous list.
   case router(addresses: [String])
+  /// Measure each GPU again when it is free.
+  case measure
   /// A command from a newer node.
   case unknown
 }
@@ -30,7 +32,7 @@ public struct TimedCommand: Hashable, Sendable {
 
 extension TimedCommand: Codable {
   private enum CodingKeys: CodingKey {
-    case prepare, stop, idle, prefetch, router, nowMs
+    case prepare, stop, idle, prefetch, router, measure, nowMs
   }
 
   /// Tells the kind of message by the fields that it has.
@@ -47,6 +49,8 @@ extension TimedCommand: Codable {
       command = .prefetch(images: images)
     } else if let addresses = try fields.decodeIfPresent([String].self, forKey: .router) {
       command = .router(addresses: addresses)
+    } else if fields.contains(.measure) {
+      command = .measure
     } else {
       command = .unknown
     }
@@ -62,6 +66,7 @@ extension TimedCommand: Codable {
     case .allowIdleWork(let gpus): try fields.encode(gpus, forKey: .idle)
     case .prefetch(let images): try fields.encode(images, forKey: .prefetch)
     case .router(let addresses): try fields.encode(addresses, forKey: .router)
+    case .measure: try fields.encode(true, forKey: .measure)
     case .unknown: break
     }
   }

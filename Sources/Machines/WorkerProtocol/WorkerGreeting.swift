@@ -121,6 +121,8 @@ public struct CheckFinding: Codable, Hashable, Sendable {
   public var fix: String?
   /// What each GPU that a trial has measured can promise, by its id.
   public var speeds: [String: MachineSpeed]?
+  /// The steps that have led to it, for a report.
+  public var record: [String]?
 
   /// A finding.
   public init(_ name: String, _ verdict: Verdict, _ detail: String, fix: String? = nil) {

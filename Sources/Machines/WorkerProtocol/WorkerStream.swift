@@ -59,10 +59,13 @@ public struct GPUCheckDocument: Codable, Hashable, Sendable {
   public var problem: String?
   /// What else the container has; nil from an older worker.
   public var resources: ResourcesDocument?
+  /// Whether a program was using the GPUs before the check; nil from an older worker.
+  public var isInUse: Bool?
 
   /// The result of a check.
-  public init(gpus: [LeasedGPUDocument], problem: String? = nil) {
+  public init(gpus: [LeasedGPUDocument], problem: String? = nil, isInUse: Bool? = nil) {
     self.gpus = gpus
+    self.isInUse = isInUse
     self.problem = problem
   }
 }

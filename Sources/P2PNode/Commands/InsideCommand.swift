@@ -24,7 +24,13 @@ struct InsideCommand: AsyncParsableCommand, AccessDeclaring {
   @Flag(help: "Answer a renter's speed test instead.")
   var speed: Bool = false
 
+  @Option(help: "OpenCL's name for the GPUs that --speed uses.")
+  var model: String?
+
   @Flag(help: "Print how fast the GPUs and the disk are instead.")
+  var calibrate: Bool = false
+
+  @Flag(help: "Print the figures with which the GPUs pass a renter's test instead.")
   var measure: Bool = false
 
   @Flag(help: "Print what the GPUs are doing instead.")
@@ -53,8 +59,9 @@ struct InsideCommand: AsyncParsableCommand, AccessDeclaring {
     if listen { return try InsideNetwork.listen(on: port) }
     if load { return try FileHandle.standardOutput.write(contentsOf: try await InsideView.load()) }
     if activity { return try FileHandle.standardOutput.write(contentsOf: InsideView.activity()) }
-    if speed { return try await InsideSpeed.serve() }
-    if measure { return try FileHandle.standardOutput.write(contentsOf: InsideSpeed.measure()) }
+    if speed { return try await InsideSpeed.serve(model: model) }
+    if calibrate { return try FileHandle.standardOutput.write(contentsOf: try await InsideSpeed.calibrate()) }
+    if measure { return try FileHandle.standardOutput.write(contentsOf: try await InsideTrial.measure()) }
     if cuda { return try CUDADriver.start() }
     if ssh { return try InsideRelay.run() }
     let answer = devices ? try await InsideView.devices() : try await InsideView.check(seed: seed)

@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import Hardware
 import Programs
 import WorkerCore
 import WorkerProtocol
@@ -14,7 +15,10 @@ public enum CheckReport {
   ///
   /// - Parameter version: that of p2pnode.
   public static func text(of findings: [CheckFinding], version: String) -> String {
-    let results = findings.map { "\($0.verdict.rawValue) \(redacted($0.sentence))" }
+    let results = findings.flatMap { finding in
+      let steps = (finding.record ?? []).map { "  " + redacted($0) }
+      return ["\(finding.verdict.rawValue) \(redacted(finding.sentence))"] + steps
+    }
     return (["p2pnode \(version)"] + system + hardware + [""] + results + [""]).joined(separator: "\n")
   }
 
@@ -31,9 +35,20 @@ public enum CheckReport {
 
   private static var hardware: [String] {
     guard let report = try? MachineGPUs.hardware(askedBy: Program.ownPath) else { return ["no driver has answered"] }
-    return report.devices.map {
-      "gpu \($0.name), \($0.memoryMiB) MiB, driver \($0.driver ?? "unknown"), CUDA \($0.cuda ?? "unknown")"
+    return report.devices.flatMap { gpu in
+      let versions = "driver \(gpu.driver ?? "unknown"), CUDA \(gpu.cuda ?? "unknown")"
+      return ["gpu \(gpu.name), \(gpu.memoryMiB) MiB, \(versions)", "  " + modes(of: gpu)]
     }
+  }
+
+  private static func modes(of gpu: GPUDevice) -> String {
+    func word(_ isOn: Bool?) -> String { isOn.map { $0 ? "on" : "off" } ?? "unknown" }
+    let parts = [
+      "compute mode \(gpu.computeMode?.rawValue ?? "unknown")", "persistence \(word(gpu.isPersistent))",
+      "partitioning \(word(gpu.isPartitioned))", "display \(word(gpu.drivesDisplay))",
+      gpu.usedMiB.map { "\($0) MiB in use" }, gpu.powerCapWatts.map { "limit \($0) W" }, gpu.interconnect,
+    ]
+    return parts.compactMap(\.self).joined(separator: ", ")
   }
 
   /// Without what identifies the machine, its owner or its network.
@@ -41,7 +56,7 @@ public enum CheckReport {
     let hostname = WholeFile.kernelText("/proc/sys/kernel/hostname") ?? ""
     // URLs, host names and the names of images. File names look alike, and are needed to understand an error.
     let name =
-      /(^|[\s"(])([a-z]+:\/\/|localhost|(?!Mbit)[\w-]+\/|(?:[\w-]+\.)+(?!so\b|json|yaml|ext4)[A-Za-z]{2})[^\s",;)]*/
+      /(^|[\s"(])([a-z]+:\/\/|localhost|(?!Mbit|Gop\/s|GB\/s)[\w-]+\/|(?:[\w-]+\.)+(?!so\b|json|yaml|ext4)[A-Za-z]{2})[^\s",;)]*/
     var text = original.replacing(name.wordBoundaryKind(.simple)) { $0.1 + "[hidden]" }
     text.replace(/[A-Za-z0-9-]+/) { $0.output == hostname ? "[hidden]" : $0.output }
     text.replace(/\/(?:home|media)\/[^\/\s]+/, with: "/[hidden]")

@@ -2,6 +2,12 @@ import Files
 
 /// Turns the error of a trial's step into what the owner should do.
 enum TrialAdvice {
+  /// CUDA's "system not ready", which a board with NVLink switches answers until its fabric runs.
+  static let fabric: (words: [String], fix: String) = (
+    ["error 802"],
+    "install nvidia-fabricmanager in the driver's version, and run sudo systemctl enable --now nvidia-fabricmanager"
+  )
+
   static func fix(for cause: String, at step: TrialLease.Step, settings: WorkerSettings) -> String {
     let text = cause.lowercased()
     let known = knownCauses(settings).first { $0.words.contains(where: text.contains) }
@@ -18,6 +24,7 @@ enum TrialAdvice {
       (["read-only file system"], "repair the disk that holds \(settings.storage); sudo dmesg shows what went wrong"),
       (["version_mismatch", "version mismatch"], "sudo reboot"),
       (["unresolvable cdi", "libnvidia", "libcuda"], generate),
+      fabric,
       (["cuinit"], "sudo nvidia-modprobe -u -c=0; \(generate). If that does not help, sudo reboot"),
       (
         ["could not select device driver"], "install NVIDIA's container toolkit, then run sudo systemctl restart docker"

@@ -49,7 +49,10 @@ struct TrialLease {
     }
     if findings.last?.verdict != .failed {
       findings += destinationWarnings()
-      if settings.standIns == nil { findings += measure(gpus) + warnings(tried: gpus) }
+      if settings.standIns == nil {
+        if !findings.contains(.sparedGPUs) { findings += measure(gpus) }
+        findings += warnings(tried: gpus)
+      }
     }
     do { try wipeTrials() } catch { findings.append(failure(.cleanup, error)) }
     return findings
@@ -91,12 +94,18 @@ struct TrialLease {
 
   private func check(_ gpus: [MachineGPU]) throws -> String {
     guard !gpus.isEmpty else { return "skipped because no GPU is free" }
+    let named: GPUCheckDocument = try WorkerJSON.decode(from: runner.checkGPUs(seed: nil))
+    guard named.isInUse != true else { return CheckFinding.sparedGPUs.detail }
     let seed = UInt64.random(in: CapacityCheck.seeds)
-    let answer = try runner.checkGPUs(seed: seed)
+    try Self.verify(runner.checkGPUs(seed: seed), of: gpus.map(\.id), seed: seed)
+    return "the container sees \(gpus.count), and each passes the capacity check"
+  }
+
+  /// - Parameter answer: that of the service `check`.
+  static func verify(_ answer: [UInt8], of ids: [String], seed: UInt64) throws {
     let line = answer.prefix { $0 != UInt8(ascii: "\n") }
     let found = try WorkerJSON.decode(GPUCheckDocument.self, from: line)
-    try Self.verify(found, products: answer.dropFirst(line.count + 1), of: gpus.map(\.id), seed: seed)
-    return "the container sees \(gpus.count), and each passes the capacity check"
+    try verify(found, products: answer.dropFirst(line.count + 1), of: ids, seed: seed)
   }
 
   /// Checks that a container sees exactly these GPUs, and that each has computed its product.
@@ -188,7 +197,7 @@ struct TrialLease {
   private func measure(_ gpus: [MachineGPU]) -> [CheckFinding] {
     guard !gpus.isEmpty else { return [] }
     do {
-      let answer = try runner.engine.run(runner.inside("--measure"))
+      let answer = try runner.engine.run(runner.inside("--measure"), within: InsideTrial.timeLimit)
       return [try .speeds(of: gpus.map(\.document), in: Array(answer.utf8))]
     } catch {
       return [.unmeasured(because: error)]

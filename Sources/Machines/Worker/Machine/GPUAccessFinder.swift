@@ -48,6 +48,10 @@ struct GPUAccessFinder {
         ? "sudo nvidia-smi -i \(device.index) -mig 0" : "sudo amd-smi set --compute-partition SPX"
       return Passage(access: .unavailable(reason: "it is partitioned, and only whole GPUs can be rented out", fix: fix))
     }
+    guard device.computeMode != .prohibited else {
+      let fix = "sudo nvidia-smi -i \(device.index) --compute-mode=DEFAULT"
+      return Passage(access: .unavailable(reason: "its compute mode prohibits all programs", fix: fix))
+    }
     guard let id = device.uuid else {
       return Passage(
         access: .unavailable(reason: "its driver does not report a permanent id for it", fix: "update the driver"))

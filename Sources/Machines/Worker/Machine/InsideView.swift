@@ -6,6 +6,9 @@ import WorkerProtocol
 
 /// The GPUs and other resources that a program in a lease's container has.
 public enum InsideView {
+  /// How long the check may take. Starting eight GPUs can take 30 seconds, and NVML, CUDA and OpenCL each start them.
+  static let checkTimeLimit: Duration = .seconds(120)
+
   /// Names the GPUs and the container's limits, and lets each GPU do the capacity check.
   ///
   /// - Parameter seed: that of the capacity check; nil to leave it out.
@@ -51,7 +54,7 @@ public enum InsideView {
     let amd = AMDRenderDevice.all().map { gpu in
       LeasedGPUDocument(id: gpu.id, name: named.first { $0.id == gpu.id }?.name ?? "unknown", memoryMib: gpu.memoryMiB)
     }
-    guard amd.isEmpty else { return GPUCheckDocument(gpus: amd) }
+    guard amd.isEmpty else { return GPUCheckDocument(gpus: amd, isInUse: await InsideGPUs.read().areInUse) }
     let report = await HardwareProbe.read()
     resources.driver = report.devices.first?.driver
     resources.cuda = report.devices.first?.cuda
@@ -61,7 +64,8 @@ public enum InsideView {
     let problems = report.sources.filter { $0.source == .nvml }.flatMap { source in
       if case .failed(let reason) = source.outcome { [reason] } else { source.problems }
     }
-    return GPUCheckDocument(gpus: gpus, problem: problems.isEmpty ? nil : problems.joined(separator: "; "))
+    let problem = problems.isEmpty ? nil : problems.joined(separator: "; ")
+    return GPUCheckDocument(gpus: gpus, problem: problem, isInUse: InsideGPUs(devices: report.devices).areInUse)
   }
 
   /// Starts CUDA with the search path of the renter's programs.
@@ -73,13 +77,6 @@ public enum InsideView {
     } catch {
       return "CUDA does not start: \(error.errorOutput.split(separator: "\n").last ?? "it has crashed")"
     }
-  }
-
-  /// Whether a program is computing, or holds memory. AMD's driver reports only the latter here.
-  static func isAnyGPUInUse() async -> Bool {
-    let amd = AMDRenderDevice.all()
-    guard amd.isEmpty else { return amd.contains { ($0.usedMiB ?? 0) > $0.memoryMiB / 10 } }
-    return await HardwareProbe.read().devices.contains { GPUAccessFinder.use(of: $0) != nil }
   }
 
   static func computingDevices() throws -> [OpenCLDevice] {

@@ -228,7 +228,7 @@ final class LeaseRunner: Sendable {
     // One product for each GPU, and room for the line that names them.
     let maximumBytes = (gpuCount + 1) * CapacityCheck.productBytes
     return try Program.output(
-      of: engine.command.program, engine.command.options + arguments, within: .seconds(max(60, gpuCount)),
+      of: engine.command.program, engine.command.options + arguments, within: InsideView.checkTimeLimit,
       maximumBytes: max(maximumBytes, Program.defaultMaximumBytes))
   }
 }

@@ -9,31 +9,39 @@ import WorkerProtocol
 public struct InsideSpeed {
   /// The program ends after so long at one step, so that a broken connection does not leave it holding the GPUs' memory.
   private static let stepSeconds: UInt32 = 10
-  private static let preparationSeconds: UInt32 = 60
+  private static let preparationSeconds: UInt32 = 150
 
   /// Whether another program was using the GPUs before this one opened them.
   private let wasBusy: Bool
+  private let model: String?
   private var programs: Result<[OpenCLProgram], any Error>?
   private var kernels: [SpeedKernels] = []
   private let sensor: ThrottleSensor? = ThrottleSensor()
 
   /// Compiles the kernels without being asked, because the renter is still checking the machine meanwhile. GPUs that
-  /// are in use stay untouched until a test asks for them.
-  private init() async {
-    wasBusy = await InsideView.isAnyGPUInUse()
-    if !wasBusy { programs = Self.compile() }
+  /// are in use stay untouched until a test asks for them. So do those in exclusive mode, which that check could not open.
+  private init(model: String?) async {
+    let gpus = await InsideGPUs.read()
+    self.model = model
+    wasBusy = gpus.areInUse
+    if !wasBusy, !gpus.areExclusive { programs = compile() }
   }
 
-  private static func compile() -> Result<[OpenCLProgram], any Error> {
-    Result { try together(InsideView.computingDevices()) { try SpeedKernels.compile(on: $0) } }
+  private func compile() -> Result<[OpenCLProgram], any Error> {
+    Result {
+      let devices = try InsideView.computingDevices().filter { try model == nil || $0.name() == model }
+      return try Self.together(devices) { try SpeedKernels.compile(on: $0) }
+    }
   }
 
   /// Answers the requests on standard input.
-  public static func serve() async throws {
+  ///
+  /// - Parameter model: OpenCL's name for the GPUs to use; nil for all.
+  public static func serve(model: String?) async throws {
     alarm(preparationSeconds)
     // An earlier test may still hold the memory.
     flock(open(DiskExercise.folder, O_RDONLY | O_CLOEXEC), LOCK_EX)
-    var session = await InsideSpeed()
+    var session = await InsideSpeed(model: model)
     while let line = readLine() {
       alarm(stepSeconds)
       let answer: SpeedAnswer
@@ -48,11 +56,12 @@ public struct InsideSpeed {
   /// Measures all GPUs at once, as a renter of all of them would.
   ///
   /// - Returns: a list of ``MeasuredGPU`` as a line.
-  public static func measure() throws -> [UInt8] {
+  public static func calibrate() async throws -> [UInt8] {
     let diskRate = try DiskExercise.measure()
+    let states = await InsideGPUs.read()
     let gpus = try together(InsideView.computingDevices()) { device in
-      let program = try OpenCLProgram(SpeedKernels.source, on: device)
-      var speed = try SpeedTrial.measure(program, memoryBytes: device.memoryBytes())
+      let usableMb = try states.usableMb(ofModel: device.name(), openCLBytes: device.memoryBytes())
+      var speed = try SpeedTrial.measure(OpenCLProgram(SpeedKernels.source, on: device), usableMb: usableMb)
       speed[.disk] = diskRate
       return MeasuredGPU(name: try device.name(), speed: speed)
     }
@@ -65,7 +74,7 @@ public struct InsideSpeed {
     case .prepare(let work, let onlyIfIdle):
       alarm(Self.preparationSeconds)
       if onlyIfIdle, wasBusy { return .busy }
-      let compiled = programs ?? Self.compile()
+      let compiled = programs ?? compile()
       programs = compiled
       kernels = try Self.together(compiled.get()) { try SpeedKernels($0, work: work) }
     case .run(let phase, let challenges):
@@ -78,7 +87,9 @@ public struct InsideSpeed {
       }
       return .found(items: items, throttling: throttling)
     case .disk(let megabytes):
+      // The renter's own programs start next.
       kernels = []
+      programs = nil
       try DiskExercise.run(megabytes: megabytes)
     }
     return .done

@@ -3,10 +3,24 @@ import Market
 import WorkerCore
 import WorkerProtocol
 
-/// A GPU as OpenCL names it, and what a trial has measured on it.
+/// A GPU as OpenCL names it, and its figures.
 struct MeasuredGPU: Codable, Sendable {
   let name: String
   let speed: MachineSpeed
+}
+
+/// What ``InsideTrial`` has found.
+struct TrialMeasurement: Codable, Sendable {
+  /// Whether nothing was opened, because another program was using the GPUs.
+  var wereInUse: Bool = false
+  /// For each model, the figures with which its GPUs have passed a renter's test.
+  var promises: [MeasuredGPU] = []
+  /// Whether they have missed higher ones first.
+  var isLowered: Bool = false
+  /// Why nothing can be promised.
+  var problem: String?
+  /// The steps and their results.
+  var record: [String] = []
 }
 
 extension CheckFinding {
@@ -14,20 +28,27 @@ extension CheckFinding {
 
   /// The finding with what each GPU can promise.
   ///
-  /// - Parameter answer: that of ``InsideSpeed/measure()``.
+  /// - Parameter answer: that of ``InsideTrial/measure()``.
   static func speeds(of gpus: [LeasedGPUDocument], in answer: [UInt8]) throws -> CheckFinding {
-    let measured: [MeasuredGPU] = try WorkerJSON.decode(from: answer)
-    // OpenCL has its own order and no ids, so the slowest GPU of a model speaks for all of them.
+    let measurement: TrialMeasurement = try WorkerJSON.decode(from: answer)
+    guard !measurement.wereInUse else { return .sparedGPUs }
+    var finding = measurement.problem.map { unmeasured(because: StorageError($0)) } ?? promising(measurement, for: gpus)
+    finding.record = measurement.record
+    return finding
+  }
+
+  private static func promising(_ measurement: TrialMeasurement, for gpus: [LeasedGPUDocument]) -> CheckFinding {
+    // OpenCL has no ids, and AMD's names differ from its driver's.
     let isOneModel = Set(gpus.map(\.name)).count == 1
     var promises: [String: MachineSpeed] = [:]
     for gpu in gpus {
-      let slowest = measured.filter { isOneModel || $0.name == gpu.name }.map(\.speed).slowest
-      guard let promise = slowest?.lessMargin, promise.isProvable else {
-        throw StorageError("OpenCL has no usable result for \(gpu.name)")
+      guard let promise = measurement.promises.filter({ isOneModel || $0.name == gpu.name }).map(\.speed).slowest else {
+        return unmeasured(because: StorageError("OpenCL has no usable result for \(gpu.name)"))
       }
       promises[gpu.id] = promise
     }
-    var finding = CheckFinding(speedName, .ok, "it is measured; `p2pnode profile` shows what renters are promised")
+    let figures = measurement.isLowered ? "lower figures than were measured" : "the promised figures"
+    var finding = CheckFinding(speedName, .ok, "it passes a renter's start and speed test at \(figures)")
     finding.speeds = promises
     return finding
   }

@@ -56,8 +56,6 @@ package final class SpeedKernels: Sendable {
   private static let itemsPerLaunch: UInt64 = 1 << 26
   /// PoCL compiles a kernel again for more than 65,535 items, which must happen before it is timed.
   private static let warmUpWalks: UInt64 = 1 << 16
-  /// Its work is tiny, but still has that many items in each kernel.
-  static let smallSpeed: MachineSpeed = MachineSpeed(computeMops: 100, vramMb: 5, vramMbPerSecond: 100)
 
   package let work: SpeedWork
   private let program: OpenCLProgram
@@ -66,7 +64,7 @@ package final class SpeedKernels: Sendable {
   /// Builds the kernels, and runs them on a few megabytes so that the driver finishes compiling them.
   static func compile(on device: OpenCLDevice) throws -> OpenCLProgram {
     let program = try OpenCLProgram(source, on: device)
-    _ = try SpeedKernels(program, work: SpeedWork(for: smallSpeed))
+    _ = try SpeedKernels(program, work: SpeedWork(for: SpeedCalibration.firstGuess))
     return program
   }
 

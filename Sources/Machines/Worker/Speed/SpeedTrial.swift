@@ -2,33 +2,13 @@ import GPUChecks
 import Hardware
 import Market
 
-/// Finds out how fast a GPU does ``SpeedWork``. It starts with a tiny guess, and each run sizes the next.
+/// Does and times the runs that ``SpeedCalibration`` asks for.
 package enum SpeedTrial {
-  /// The runs that find the size, and those whose fastest counts. A disturbance only slows a run, so the fastest varies
-  /// least, and the margin is for the disturbances.
-  private static let sizingRuns: Int = 2
-  private static let countedRuns: Int = 2
-  /// The driver needs some of the memory, and a desktop more.
-  private static let memoryPercentages: [Int64] = [90, 80, 70, 50]
-
   /// The figures of the GPU, without that of the disk.
-  package static func measure(_ program: OpenCLProgram, memoryBytes: Int64) throws -> MachineSpeed {
-    var failure: any Error = StorageError("the GPU has no memory")
-    for percentage in memoryPercentages {
-      do { return try measure(program, memoryMb: memoryBytes / 1_000_000 * percentage / 100) } catch { failure = error }
-    }
-    throw failure
-  }
-
-  private static func measure(_ program: OpenCLProgram, memoryMb: Int64) throws -> MachineSpeed {
-    var guess = SpeedKernels.smallSpeed
-    var results: [MachineSpeed] = []
-    for _ in 0..<sizingRuns + countedRuns {
-      guess = try run(program, at: guess.provable)
-      results.append(guess)
-      guess[.memory] = memoryMb
-    }
-    return results.suffix(countedRuns).fastest ?? guess
+  package static func measure(_ program: OpenCLProgram, usableMb: Int64) throws -> MachineSpeed {
+    let measured = try SpeedCalibration.measure(usableMb: usableMb) { try run(program, at: $0) }
+    guard let measured else { throw StorageError("the GPU has too little free memory") }
+    return measured
   }
 
   /// Also checks the last result of each phase, so that a driver that compiles the kernels wrongly promises nothing.

@@ -61,7 +61,7 @@ extension ClusterCore {
     let hasPassed = !findings.contains { $0.verdict == .failed }
     if hasPassed { members[name]?.hasUserNamespaces = findings.contains(PodTrial.mapped) }
     let passed = member.facts.map { PassedTrial(timeMs: now, fingerprint: fingerprint(of: $0), findings: findings) }
-    effects.append(.saveTrial(name, hasPassed ? passed : nil))
+    effects.append(.saveTrial(name, hasPassed && !findings.contains(.sparedGPUs) ? passed : nil))
     tell(name, .checked(result(for: member, adding: findings, gpus: gpus)), now: now, into: &effects)
   }
 
@@ -95,6 +95,7 @@ extension ClusterCore {
         "machine", trials.answers.isEmpty ? .failed : .warning, member.status.condition.sentence)
       for var finding in trials.answers[name] ?? [untried] {
         finding.speeds = nil
+        finding.record = nil
         if machines[finding] == nil { order.append(finding) }
         machines[finding, default: []].append(name)
       }

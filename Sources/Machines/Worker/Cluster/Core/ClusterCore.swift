@@ -242,6 +242,8 @@ struct ClusterCore: Sendable {
       for name in members.keys.sorted() {
         tell(name, .command(.allowIdleWork(gpus: byMachine[name] ?? [])), now: now, into: &effects)
       }
+    case .measure:
+      for name in members.keys.sorted() { tell(name, .command(command), now: now, into: &effects) }
     // Kubernetes downloads an image only for a pod.
     case .prefetch, .router, .unknown: break
     }
