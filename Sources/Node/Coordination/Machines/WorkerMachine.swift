@@ -174,7 +174,7 @@ package struct WorkerMachine: Sendable {
   }
 
   /// What the slowest GPU of a class can promise; nil if any working machine with that class is not measured.
-  func speed(of gpuClass: String) -> MachineSpeed? {
+  package func speed(of gpuClass: String) -> MachineSpeed? {
     let working = cluster?.values.filter { $0.reason == nil }
     let machines = working?.map { ($0.idsByClass, $0.status.specification) } ?? [(idsByClass, specification)]
     var speeds: [MachineSpeed] = []

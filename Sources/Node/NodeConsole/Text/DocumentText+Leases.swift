@@ -122,7 +122,7 @@ extension DocumentText {
   public func check(_ found: LeaseCheckDocument) -> String {
     let verdict =
       found.problem.map { "The check failed, and the provider has been told: \($0)" }
-      ?? "The check passed in \(found.checkMs ?? 0) ms."
+      ?? found.checkMs.map { "The check passed in \($0) ms." } ?? "The machine has the GPUs that were bought."
     let lines = found.devices.map(Self.words) + [verdict, found.speedNote].compactMap(\.self)
     return lines.map(TerminalText.clean).joined(separator: "\n")
   }

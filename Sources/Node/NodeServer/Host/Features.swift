@@ -44,7 +44,7 @@ struct Features {
     let restores = RestoreFeature(leases: leases, context: context)
     await notices.follow([
       LeaseNotices(leases: leases), wallet, lightning, claimNotices, jobs, services, workspaces, market, backups,
-      restores,
+      restores, SpeedWatch(leases: leases),
     ])
     all = [
       leases, ledger, wallet, lightning, payments, relays, standing.supply, standing, notices, tokens, portfolio,

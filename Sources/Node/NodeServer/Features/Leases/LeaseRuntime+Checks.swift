@@ -58,10 +58,14 @@ extension LeaseRuntime {
     let (lease, ready) = try usable(trade)
     guard lease.own == .renter else { throw .rentersOnly(trade) }
     var document: LeaseCheckDocument
-    switch try? await inspect(lease.sale, ready, computes: true) {
+    let areInUse = await areGPUsInUse(of: lease.sale)
+    switch try? await inspect(lease.sale, ready, computes: !areInUse) {
     case .found(let gpus, let milliseconds, let resources):
       if let shortfall = lease.promise.shortfall(of: resources) {
         document = LeaseCheckDocument(problem: shortfall)
+      } else if areInUse {
+        document = LeaseCheckDocument(devices: gpus.map(LeasedGPUDocument.init))
+        document.speedNote = "Computing and speed were not tested, because a program is using the GPUs."
       } else {
         document = LeaseCheckDocument(devices: gpus.map(LeasedGPUDocument.init), checkMs: Int64(milliseconds))
         await repeatSpeedTest(of: lease, into: &document)
@@ -70,14 +74,23 @@ extension LeaseRuntime {
     case .unreachable, nil: throw .notNow("the machine of lease \(trade.short()) is not responding; try again")
     }
     let hasFailedBefore = lease.record.setup?.setup.problem.hasPrefix(Self.failedCheckNote) == true
-    // A pass in which a busy GPU was spared the speed test says nothing about an earlier miss.
-    let isCleared = lease.record.speedReport?.isFailure != true || document.speed?.verdict == .passed
+    // A pass in which a busy GPU was spared says nothing about an earlier failure.
+    let isCleared = !areInUse && (lease.record.speedReport?.isFailure != true || document.speed?.verdict == .passed)
     if let problem = document.problem {
       _ = try await report(trade, note: Self.failedCheckNote + problem)
     } else if hasFailedBefore, isCleared {
       _ = try await report(trade, note: "")
     }
     return document
+  }
+
+  /// The capacity check would take memory from the renter's program, and fail beside it in exclusive mode.
+  private func areGPUsInUse(of sale: Sale) async -> Bool {
+    guard let stream = try? await open(.check, of: sale) else { return false }
+    defer { stream.close(promise: nil) }
+    let request = GPUCheckRequest(seed: nil)
+    let found = try? await stream.line(GPUCheckDocument.self, within: MachineInspection.seconds, after: request)
+    return found?.isInUse == true
   }
 
   private func repeatSpeedTest(of lease: LeaseView, into document: inout LeaseCheckDocument) async {

@@ -8,7 +8,7 @@ import WorkerProtocol
 /// The renter's side of the service `check`.
 struct MachineInspection {
   /// How long the answer may take, and then the products.
-  private static let seconds: Int64 = 150
+  static let seconds: Int64 = 150
 
   let sale: Sale
   let ready: Ready

@@ -97,7 +97,8 @@ struct SoldLease: Sendable {
     let cause = report.throttlingText.map { "throttling by \($0)" } ?? "no throttling"
     let message =
       "The renter of lease \(trade.short()) says that the machine \(report.text(promised: promisedSpeed)). "
-      + "The driver reported \(cause). To measure it again, run `sudo p2pnode worker --check`."
+      + "The driver reported \(cause). After two misses in a day, the machine measures itself again. "
+      + "To do that now, run `sudo p2pnode worker --check`."
     return notice(.speed, message)
   }
 
