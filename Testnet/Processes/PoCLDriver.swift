@@ -6,6 +6,7 @@ import Worker
 /// processor.
 public struct PoCLDriver: Sendable {
   private let folder: String
+  private let nvml: String = URL(fileURLWithPath: Program.ownPath).deletingLastPathComponent().path + "/libfakenvml.so"
   /// What a container needs of the machine, as NVIDIA's toolkit would mount it.
   public let mounts: [(String, String)]
 
@@ -13,11 +14,11 @@ public struct PoCLDriver: Sendable {
   /// describes the GPUs.
   public init(in folder: String) throws {
     self.folder = URL(fileURLWithPath: folder).path
-    let nvml = URL(fileURLWithPath: Program.ownPath).deletingLastPathComponent().path + "/libfakenvml.so"
     let pocl = ContainerTools.installed(["libpocl.so.2"]).first ?? "/no/pocl"
     try FileManager.default.createSymbolicLink(atPath: folder + "/libnvidia-ml.so.1", withDestinationPath: nvml)
     try FileManager.default.createSymbolicLink(atPath: folder + "/libnvidia-opencl.so.1", withDestinationPath: pocl)
     let libraries = URL(fileURLWithPath: pocl).resolvingSymlinksInPath().deletingLastPathComponent().path
+    let nvml = nvml
     let compiler = ["/usr/bin", "/usr/lib/gcc", "/usr/lib/llvm-15", libraries]
     mounts =
       compiler.map { ($0, $0) } + [
@@ -35,10 +36,18 @@ public struct PoCLDriver: Sendable {
     return path
   }
 
+  /// Describes the one GPU. Running containers have the file mounted, so it is not replaced.
+  ///
+  /// - Parameter lines: its habits and its use, as `fakenvml.h` lists them.
+  public static func describe(in folder: String, mebibytes: Int = 81_559, _ lines: String = "") throws {
+    let machine = "driver 550.54.15\ncuda 12040\ngpu \(mebibytes) 700000 0 18 NVIDIA H100 80GB HBM3\n\(lines)\n"
+    try machine.write(toFile: folder + "/machine", atomically: false, encoding: .utf8)
+  }
+
   /// A worker with one such GPU, whose leases get one processor. It is not started yet.
-  public func worker(executable: String, image: String) throws -> WorkerProcess {
-    let machine = "driver 550.54.15\ncuda 12040\ngpu 81559 700000 0 18 NVIDIA H100 80GB HBM3\n"
-    try machine.write(toFile: folder + "/machine", atomically: true, encoding: .utf8)
+  public func worker(executable: String, image: String, habits: String = "") throws -> WorkerProcess {
+    try Self.describe(in: folder, habits)
+    try FileManager.default.createSymbolicLink(atPath: folder + "/libOpenCL.so.1", withDestinationPath: nvml)
     let description = "/etc/cdi/p2pnode-pocl-\(getpid()).json"
     try FileManager.default.createDirectory(atPath: "/etc/cdi", withIntermediateDirectories: true)
     try JSONSerialization.data(withJSONObject: specification()).write(to: URL(fileURLWithPath: description))
@@ -61,8 +70,7 @@ public struct PoCLDriver: Sendable {
   private func specification() throws -> [String: Any] {
     let node = folder + "/nvidia0"
     try Program.run("mknod", ["--mode", "666", node, "c", "1", "3"])
-    let cuda = try cudaLibrary("libcuda", answering: 0)
-    let files = try mounts + [(cuda, "/usr/lib/libcuda.so.1")] + swiftRuntime()
+    let files = try mounts + [(nvml, "/usr/lib/libcuda.so.1")] + swiftRuntime()
     let edits: [String: Any] = [
       "deviceNodes": [["path": node]], "env": ["POCL_MAX_PTHREAD_COUNT=1"],
       "mounts": files.map { ["hostPath": $0, "containerPath": $1, "options": ["ro", "bind"]] as [String: Any] },

@@ -43,6 +43,7 @@ static struct gpu gpus[maximum_gpus];
 static unsigned gpu_count;
 static char driver[text_size];
 static int cuda;
+static unsigned compute_mode;
 // With a prefix, only the GPUs whose device files exist are reported, as in a real container.
 static char node_prefix[text_size];
 static unsigned listed_count;
@@ -73,6 +74,8 @@ static void read_line(char *line) {
   if (sscanf(line, "driver %95s", driver) == 1) return;
   if (sscanf(line, "nodes %95s", node_prefix) == 1) return;
   if (sscanf(line, "cuda %d", &cuda) == 1) return;
+  if (sscanf(line, "mode %u", &compute_mode) == 1) return;
+  if (strncmp(line, "habit ", 6) == 0) return;
   if (sscanf(line, "gpu %llu %ld %d %d %95[^\n]", &gpu.mebibytes, &gpu.milliwatts, &gpu.mig, &gpu.links, gpu.name) == 5) {
     if (gpu_count == maximum_gpus) abort();
     gpu.number = listed_count++;
@@ -120,7 +123,7 @@ nvmlReturn_t nvmlInit_v2(void) {
   FILE *file = fopen(path, "r");
   if (file == NULL) abort();
   char line[512];
-  gpu_count = listed_count = rule_count = 0;
+  gpu_count = listed_count = rule_count = compute_mode = 0;
   while (fgets(line, sizeof line, file) != NULL) read_line(line);
   fclose(file);
   is_initialized = 1;
@@ -251,6 +254,16 @@ nvmlReturn_t nvmlDeviceGetNvLinkRemotePciInfo_v2(nvmlDevice_t device, unsigned i
 nvmlReturn_t nvmlDeviceGetDisplayActive(nvmlDevice_t device, unsigned int *is_active) {
   *is_active = device->display;
   return outcome("nvmlDeviceGetDisplayActive", device);
+}
+
+nvmlReturn_t nvmlDeviceGetComputeMode(nvmlDevice_t device, unsigned int *mode) {
+  *mode = compute_mode;
+  return outcome("nvmlDeviceGetComputeMode", device);
+}
+
+nvmlReturn_t nvmlDeviceGetPersistenceMode(nvmlDevice_t device, unsigned int *mode) {
+  *mode = 0;
+  return outcome("nvmlDeviceGetPersistenceMode", device);
 }
 
 nvmlReturn_t nvmlDeviceGetComputeRunningProcesses_v3(nvmlDevice_t device, unsigned int *count, void *infos) {

@@ -16,11 +16,11 @@ struct RentalScene {
   /// - Parameter isProviderHidden: whether the provider is the one that dials, as behind NAT; otherwise the renter is.
   /// - Parameter standing: a standing offer to sell by, instead of an offer at `price`.
   /// - Parameter cluster: where the leases run; nil for podman on this machine.
-  /// - Parameter isMeasured: whether the worker has one GPU that really computes instead.
+  /// - Parameter habits: with any, the worker has one GPU that really computes instead. `fakenvml.h` lists them.
   static func with(
     in cluster: TestCluster? = nil, isProviderHidden: Bool = false, price: Int = 2, settings: String = "",
     renterSettings: String = "", environment: [String: String] = [:], idle: [String] = [],
-    format: GenesisFormat = .v3, standing: String? = nil, isMeasured: Bool = false,
+    format: GenesisFormat = .v3, standing: String? = nil, habits: String? = nil,
     _ body: (RentalScene) async throws -> Void
   ) async throws {
     try await TestMarket.with(format: format) { market in
@@ -31,9 +31,9 @@ struct RentalScene {
       let worker =
         if let cluster {
           try await cluster.worker(in: provider.directory, options: idle)
-        } else if isMeasured {
+        } else if let habits {
           try PoCLDriver(in: provider.directory)
-            .worker(executable: NodeBinary.path, image: await WorkerProcess.makeImage())
+            .worker(executable: NodeBinary.path, image: await WorkerProcess.makeImage(), habits: habits)
         } else {
           try WorkerProcess(
             executable: NodeBinary.path, directory: provider.directory, image: await WorkerProcess.makeImage(),
