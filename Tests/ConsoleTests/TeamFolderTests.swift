@@ -24,9 +24,9 @@ struct TeamFolderTests {
     #expect(isFull)
     try folder.markDone()
     try team.discardJobs(endedBeforeMs: 1000)
-    #expect(try job.resultFiles().map(\.name) == ["model"])
+    #expect(try ResultFolder(of: job).files().map(\.name) == ["model"])
     try team.discardJobs(endedBeforeMs: .max)
-    #expect(try job.resultFiles() == [])
+    #expect(try ResultFolder(of: job).files() == [])
     #expect(!isFull)
   }
 }

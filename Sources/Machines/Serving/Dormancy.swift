@@ -12,7 +12,8 @@ package struct Dormancy: Codable, Hashable, Sendable {
   /// Whether it has been woken, and has no ready replica yet.
   package var isWaking: Bool { wakingSinceMs != nil }
 
-  /// Lets a version that never sleeps start. The quiet time goes on, so a rejected update ends in sleep again.
+  /// Wakes the service for an update that turns sleeping off. This does not restart the quiet period, so the service
+  /// goes back to sleep if the update is rejected.
   mutating func wakeForUpdate() { isAsleep = false }
 
   /// - Parameter isNeeded: whether it has requests, or a version that no replica has proven.

@@ -5,7 +5,7 @@ import NodeFiles
 /// The folder on this computer that gets a job's outputs.
 extension Job {
   /// Whether any file has been fetched.
-  var hasResults: Bool { (try? resultFiles().isEmpty) == false }
+  var hasResults: Bool { (try? ResultFolder(of: self).files().isEmpty) == false }
 
   /// Whether a member of a team has launched it from another computer.
   var isFromTeam: Bool { diskLimitBytes != nil }

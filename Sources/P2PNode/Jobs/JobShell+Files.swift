@@ -201,7 +201,8 @@ extension JobShell {
         arguments + ["--temp-dir", incoming] + endpoints, showsProgress: showsProgress, unless: lackOfRoom)
     } catch {
       // What has not been put in place would count against the limit.
-      _ = try? Program.run("find", [target, "-name", Job.unfinishedFolder, "-prune", "-exec", "rm", "-rf", "{}", "+"])
+      _ = try? Program.run(
+        "find", [target, "-name", ResultFolder.unfinishedFolder, "-prune", "-exec", "rm", "-rf", "{}", "+"])
       throw JobError(error.firstMessage)
     }
     if let shortage = plan.shortage { throw JobError.rentersFault(shortage) }

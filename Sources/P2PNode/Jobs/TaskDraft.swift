@@ -151,8 +151,8 @@ struct TaskDraft {
       if mount.target == JobTask.workdir { workdir = files.names }
       privateKeys += files.privateKeys()
       bytesByEntry.merge(files.names == nil ? [mount.target: files.bytes] : files.bytesByEntry, uniquingKeysWith: +)
-      let unnamed = files.mountPoints.filter { name in !task.mounts.contains { $0.source == "\(mount.source)/\(name)" }
-      }
+      let sources = Set(task.mounts.map(\.source))
+      let unnamed = files.mountPoints.filter { !sources.contains("\(mount.source)/\($0)") }
       if !unnamed.isEmpty {
         warnings.append(
           "These folders are other file systems, and are not sent: \(unnamed.sorted().excerpt). "

@@ -160,8 +160,8 @@ enum MCPTool: String, CaseIterable {
   }
 
   private static func results(of job: Job, file: String?) throws -> String {
-    guard let file else { return try NodeJSON.text(job.resultFiles().map(\.name)) }
-    guard let found = ResultName.candidates(for: file).lazy.compactMap(job.openResult).first else {
+    guard let file else { return try NodeJSON.text(ResultFolder(of: job).files().map(\.name)) }
+    guard let found = ResultName.candidates(for: file).lazy.compactMap(ResultFolder(of: job).open).first else {
       throw JobError("there is no output \"\(file.excerpt)\"; call results without a file to list them")
     }
     return String(decoding: try found.file.read(upToCount: 64 << 10) ?? Data(), as: UTF8.self)

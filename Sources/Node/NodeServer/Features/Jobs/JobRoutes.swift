@@ -46,7 +46,9 @@ final class JobRoutes: Sendable {
       guard let token = Caller.token else { return .log(log) }
       return .log(TeamFolder(token, in: self.directory).hidingPath(in: log))
     }
-    routes.add(API.jobResults) { request in try await self.withJob(of: request) { try $0.job().resultFiles() } }
+    routes.add(API.jobResults) { request in
+      try await self.withJob(of: request) { try ResultFolder(of: $0.job()).files() }
+    }
     routes.addResponse(API.jobResult) { request in
       try await self.withJob(of: request) { try Self.result(of: $0.job(), for: request) }
     }
@@ -80,7 +82,7 @@ final class JobRoutes: Sendable {
 
   private static func result(of job: Job, for request: RouteRequest<NoBody>) throws -> Response {
     let (name, candidates) = try names(in: request)
-    guard let (result, file) = candidates.lazy.compactMap(job.openResult).first else {
+    guard let (result, file) = candidates.lazy.compactMap(ResultFolder(of: job).open).first else {
       throw Problem.notFound("job \(job.id) has no output \"\(name.excerpt)\"")
     }
     // The pieces of a download must not come from two versions of a checkpoint.

@@ -3,58 +3,20 @@ import Foundation
 import Jobs
 import NodeAPI
 
-/// The path of an output within its job's results. Linux allows any bytes in it.
-package struct ResultName: Hashable, Sendable {
-  fileprivate let bytes: [UInt8]
-
-  package init(_ text: String) { bytes = Array(text.utf8) }
-
-  fileprivate init(bytes: [UInt8]) { self.bytes = bytes }
-
-  package init?(id: String) {
-    let standard = id.replacing("-", with: "+").replacing("_", with: "/")
-    guard let data = Data(base64Encoded: standard + String(repeating: "=", count: (4 - standard.count % 4) % 4)) else {
-      return nil
-    }
-    bytes = Array(data)
-  }
-
-  /// The names that a text can stand for: itself, or else one that is not UTF-8.
-  package static func candidates(for text: String) -> [ResultName] {
-    var decoded: [UInt8] = []
-    var rest = Array(text.utf8)[...]
-    while let byte = rest.popFirst() {
-      let escaped = byte == UInt8(ascii: "%") ? UInt8(String(decoding: rest.prefix(2), as: UTF8.self), radix: 16) : nil
-      if let escaped, escaped >= 0x80 {
-        decoded.append(escaped)
-        rest = rest.dropFirst(2)
-      } else {
-        decoded.append(byte)
-      }
-    }
-    return [ResultName(text), ResultName(bytes: decoded)].filter { $0.text.utf8.elementsEqual(text.utf8) }
-  }
-
-  fileprivate var id: String {
-    Data(bytes).base64EncodedString().replacing("+", with: "-").replacing("/", with: "_").replacing("=", with: "")
-  }
-
-  fileprivate var text: String {
-    String(validating: bytes, as: UTF8.self)
-      ?? bytes.map { $0 < 0x80 ? String(Unicode.Scalar($0)) : String(format: "%%%02X", $0) }.joined()
-  }
-}
-
 /// The outputs that a job has fetched.
-extension Job {
+package struct ResultFolder: Sendable {
   /// rsync keeps files in folders of this name until all have arrived.
   package static let unfinishedFolder: String = ".~tmp~"
   private static let slash: UInt8 = UInt8(ascii: "/")
   private static let forbiddenParts: Set<[UInt8]> = Set(["", ".", "..", unfinishedFolder].map { Array($0.utf8) })
 
+  private let root: String
+
+  package init(of job: Job) { root = job.results }
+
   /// By name.
-  package func resultFiles() throws -> [ResultFileDocument] {
-    guard access(results, F_OK) == 0 else { return [] }
+  package func files() throws -> [ResultFileDocument] {
+    guard access(root, F_OK) == 0 else { return [] }
     var found: [(name: [UInt8], document: ResultFileDocument)] = []
     var folders: [[UInt8]] = [[]]
     while let folder = folders.popLast() {
@@ -69,7 +31,7 @@ extension Job {
   }
 
   /// Nil unless the name leads to a plain file within the results, without any link on the way.
-  package func openResult(_ name: ResultName) -> (document: ResultFileDocument, file: FileHandle)? {
+  package func open(_ name: ResultName) -> (document: ResultFileDocument, file: FileHandle)? {
     let parts = name.bytes.split(separator: Self.slash, omittingEmptySubsequences: false).map(Array.init)
     guard !name.bytes.contains(0), Self.forbiddenParts.isDisjoint(with: parts) else { return nil }
     var folder: [UInt8] = []
@@ -96,7 +58,7 @@ extension Job {
   }
 
   private func path(of name: [UInt8]) -> [CChar] {
-    (Array(results.utf8) + [Self.slash] + name + [0]).map { CChar(truncatingIfNeeded: $0) }
+    (Array(root.utf8) + [Self.slash] + name + [0]).map { CChar(truncatingIfNeeded: $0) }
   }
 
   private func status(of name: [UInt8]) -> stat? {
@@ -109,7 +71,7 @@ extension Job {
       let failure = errno
       // A fetch may have deleted it since it was listed.
       guard failure != ENOENT else { return [] }
-      throw .unreadable(path: "\(results)/\(ResultName(bytes: folder).text)", errno: failure)
+      throw .unreadable(path: "\(root)/\(ResultName(bytes: folder).text)", errno: failure)
     }
     defer { closedir(stream) }
     var names: [[UInt8]] = []
