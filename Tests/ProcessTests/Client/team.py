@@ -11,23 +11,15 @@ import shutil
 import socket
 import subprocess
 import sys
-import time
 from pathlib import Path
 
 import httpx
+from market import wait_for
 from nginx import Nginx
 
 program, data = sys.argv[1:3]
 scratch = Path(sys.argv[3])
 packaging = Path(__file__).resolve().parents[3] / "Packaging"
-
-
-def until(condition, what):
-    deadline = time.monotonic() + 120
-    while not (result := condition()):
-        assert time.monotonic() < deadline, what
-        time.sleep(0.2)
-    return result
 
 
 def finished(words, succeeds=True, **options):
@@ -166,11 +158,11 @@ def outputs_beyond_the_limit():
     def status():
         return json.loads(speech("job", job, "--json"))
 
-    until(lambda: sizes() == {"outputs/last": 22_000_000}, "the first checkpoint arrives")
+    wait_for("the first checkpoint arrives", lambda: sizes() == {"outputs/last": 22_000_000})
     speech("ssh", status()["host"], "test ! -e sky_workdir/drive && touch /tmp/a")
-    until(lambda: sizes() == {"outputs/last": 22_000_001}, "the second checkpoint arrives")
+    wait_for("the second checkpoint arrives", lambda: sizes() == {"outputs/last": 22_000_001})
     speech("ssh", status()["host"], "touch /tmp/b")
-    until(lambda: "missing_outputs" in status(), "the job says what is missing")
+    wait_for("the job says what is missing", lambda: "missing_outputs" in status())
     assert "incomplete: there is no room for outputs/large" in speech("job", job, "results", succeeds=False)
     assert {
         path.name
@@ -178,14 +170,14 @@ def outputs_beyond_the_limit():
     } == {"last", "loss curve"}
 
     speech("ssh", status()["host"], "touch /tmp/c")
-    until(lambda: "and still trying" in speech("job", job, "logs"), "the finished job has ended its lease")
+    wait_for("the finished job has ended its lease", lambda: "and still trying" in speech("job", job, "logs"))
     assert "ready" not in [lease["state"] for lease in json.loads(speech("leases", "--json"))]
 
     settings = Path(data, "config.yaml")
     former = settings.read_text()
     settings.write_text(former.replace("disk: 40m", "disk: 100m"))
     owner("reload")
-    until(lambda: "outputs/large" in sizes() and status()["state"] == "succeeded", "the higher limit applies")
+    wait_for("the higher limit applies", lambda: "outputs/large" in sizes() and status()["state"] == "succeeded")
     assert "missing_outputs" not in status()
     speech("job", job, "stop")
     speech("job", job, "discard")
@@ -266,7 +258,7 @@ def server_stays_private():
     vision(*dry_run, "--", "true")
     assert "write large.bin instead" in refusal(*dry_run, "--", "cat", ".\\large.bin")
     (vision.project / "large.bin").unlink()
-    until(lambda: not list(Path(data, "team/vision/commands").iterdir()), "the uploads are removed")
+    wait_for("the uploads are removed", lambda: not list(Path(data, "team/vision/commands").iterdir()))
     vision("job", vision.job["id"], "discard")
     assert "no outputs" in refusal("job", vision.job["id"], "results")
 
@@ -316,8 +308,8 @@ tools = scratch / "tools"
 tools.mkdir()
 for tool in ("ssh", "scp", "ssh-keygen"):
     (tools / tool).symlink_to(shutil.which(tool))
-until(Path(data, "api.cookie").exists, "the node listens")
-until(lambda: "h100" in owner("book"), "a machine is on offer")
+wait_for("the node listens", Path(data, "api.cookie").exists)
+wait_for("a machine is on offer", lambda: "h100" in owner("book"))
 proxy = Nginx(data, scratch)
 try:
     members = vision, speech = Member("vision", "20/day"), Member("speech", "1/day")
