@@ -1,4 +1,4 @@
-import Market
+import NodeAPI
 
 /// What is wrong with a task or a template, in words for its author.
 package struct TaskFileError: Error, CustomStringConvertible {
@@ -7,6 +7,6 @@ package struct TaskFileError: Error, CustomStringConvertible {
   init(_ description: String) { self.description = description }
 
   init(_ name: String, is value: String, allowed: String) {
-    description = "\(name) is \"\(value.excerpt)\"; allowed: \(allowed)"
+    description = ValueError(name, value, allowed: allowed).description
   }
 }

@@ -1,4 +1,4 @@
-import Market
+import NodeAPI
 
 /// Why a command or a job cannot continue, in words for the user.
 struct JobError: Error, CustomStringConvertible {
@@ -9,7 +9,7 @@ struct JobError: Error, CustomStringConvertible {
   init(_ description: String) { self.description = description }
 
   init(_ name: String, is value: String, allowed: String) {
-    description = "\(name) is \"\(value.excerpt)\"; allowed: \(allowed)"
+    description = ValueError(name, value, allowed: allowed).description
   }
 
   static func rentersFault(_ description: String) -> JobError {

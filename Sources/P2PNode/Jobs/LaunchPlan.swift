@@ -138,7 +138,7 @@ struct LaunchPlan {
         request.startsNow = nil
         found = try await client.plans(for: request)
       }
-      if found.plans.isEmpty, found.failure.contains("disk"), let advice = draft.sizeAdvice {
+      if found.plans.isEmpty, let advice = draft.sizeAdvice, try await client.lacksOnlyDisk(for: request) {
         throw JobError("\(found.failure.trimmingCharacters(in: ["."])). \(advice)")
       }
       let best = try Self.bestPlan(among: found, limit: limit, isUsersLimit: limit == atMost, network.currency)
@@ -300,5 +300,14 @@ extension PurchasePlan {
   fileprivate var depositMicros: Int64 {
     guard let prepayment = quote.deposit?.lightning else { return terms.lockedMicros }
     return prepayment.laterDepositMicros ?? 0
+  }
+}
+
+extension NodeClient {
+  /// Whether a request that has no plan would have one without its files.
+  fileprivate func lacksOnlyDisk(for request: PurchaseRequest) async throws -> Bool {
+    var withoutFiles = request
+    for index in (request.machines ?? []).indices { withoutFiles.machines?[index].dataBytes = nil }
+    return try await !plans(for: withoutFiles).plans.isEmpty
   }
 }

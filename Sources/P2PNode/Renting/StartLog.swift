@@ -1,20 +1,21 @@
-import NodeAPI
+import Jobs
 import WorkerProtocol
 
 /// The end of what the latest run of a lease's start command has written, fit for a terminal.
 struct StartLog: Equatable {
+  /// How much of the log's end it needs.
+  static let byteCount: Int = 16_384
   private static let shownLines: Int = 20
 
   private let lines: [String]
 
   init(_ text: String) {
-    let withoutEscapes = text.suffix(16_384).replacing(/\u{1B}\[[0-9;?]*[A-Za-z]/, with: "")
-    let written = withoutEscapes.split(whereSeparator: \.isNewline).filter { !$0.allSatisfy(\.isWhitespace) }
+    var filter = LogFilter(keepsStyles: false)
+    let plain = filter.text(of: text.utf8)
+    let written = plain.split(whereSeparator: \.isNewline).filter { !$0.allSatisfy(\.isWhitespace) }
     let marks = [StartCommand.restartMark, StartCommand.newContainerMark]
     let start = written.lastIndex { line in marks.contains(where: line.hasSuffix) }.map { $0 + 1 } ?? 0
-    lines = written[start...].suffix(Self.shownLines).map {
-      TerminalText.clean(String($0.prefix(300)).replacing("\t", with: "  "))
-    }
+    lines = written[start...].suffix(Self.shownLines).map { String($0.prefix(300)).replacing("\t", with: "  ") }
   }
 
   var lastLine: String? { lines.last }

@@ -9,14 +9,14 @@ extension Template {
   init(named word: String, classes: [NetworkDocument.GPUClassDocument]) throws {
     let yaml = try Self.yaml(named: word)
     do { try self.init(yaml, classes: classes) } catch { throw JobError("\(TerminalText.clean(word)): \(error)") }
-    guard StockImage(rawValue: word.lowercased()) == nil else { return }
+    guard StockImage(templateName: word) == nil else { return }
     for (name, script) in [("setup", file.task.setup), ("run", run)] {
       if let mistake = TaskWarnings.syntaxError(in: script, named: name) { throw JobError("\(word): \(mistake)") }
     }
   }
 
   static func yaml(named word: String) throws -> [UInt8] {
-    if let shipped = StockImage(rawValue: word.lowercased()) { return ShippedTemplates.yaml(of: shipped) }
+    if let shipped = StockImage(templateName: word) { return ShippedTemplates.yaml(of: shipped) }
     guard word.contains(/[\/\\]|\.ya?ml$/.ignoresCase()) else {
       let names = ShippedTemplates.names
       let near = NearestWord.question(for: word, among: names).map { "; \($0)" } ?? ""
@@ -25,6 +25,11 @@ extension Template {
     }
     return try User.computer.read(UserPath(argument: word), limit: TaskFile.maximumBytes)
   }
+}
+
+extension StockImage {
+  /// Nil unless the word names one of the program's own templates.
+  init?(templateName word: String) { self.init(rawValue: word.lowercased()) }
 }
 
 extension ArgumentHelp {

@@ -93,7 +93,8 @@ struct ToolWatch: Sendable {
   }
 
   private func log(of current: LeaseDocument) async throws -> StartLog {
-    StartLog(subject == .nothing ? "" : try await hosts.client.text(API.leaseLog, current.id))
+    guard subject != .nothing else { return StartLog("") }
+    return StartLog(try await hosts.client.text(API.leaseLog, current.id, query: ["bytes": StartLog.byteCount]))
   }
 
   private func answering(among ports: [Int]) async -> [Int] {

@@ -92,12 +92,15 @@ struct MachineConclusion: Sendable {
     return FailureAdvice(image: machine.resources.image, lease: lease, isDiskFull: machine.isDiskFull == true)
   }
 
-  /// When the path fails, rsync sees only a closed connection.
-  ///
-  /// - Returns: the advice for now, and for a reader at any later time.
-  private func rescue(after failure: String, _ context: JobContext) throws -> (
-    cause: String, advice: String, lasting: String
-  ) {
+  /// How the user can still get the outputs that the job could not fetch.
+  private struct Rescue {
+    let cause: String
+    let advice: String
+    /// The same advice for a reader at any later time.
+    let lastingAdvice: String
+  }
+
+  private func rescue(after failure: String, _ context: JobContext) throws -> Rescue {
     let held = context.machine.members.first?.lease(at: context.timeMs)
     let lease = try held.flatMap { try context.calls.knownLease($0.id) }
     let folder = TaskPlaces(attempt: context.job.attempt(on: context.machine)).workdir
@@ -105,7 +108,9 @@ struct MachineConclusion: Sendable {
     let deadline = remainingMs.map { "within \(DurationText.brief(milliseconds: $0))" } ?? "within an hour"
     let copy = "Copy them from \(folder) on \(context.hosts)"
     let end = context.time(context.timeMs + (remainingMs ?? 3_600_000))
-    return (lease?.path?.reason ?? failure, "\(copy) \(deadline).", "\(copy) before \(end).")
+    // When the path fails, rsync sees only a closed connection.
+    let cause = lease?.path?.reason ?? failure
+    return Rescue(cause: cause, advice: "\(copy) \(deadline).", lastingAdvice: "\(copy) before \(end).")
   }
 
   private func finish(_ what: String, _ state: Job.State, advice: String?, _ context: inout JobContext) throws {
@@ -114,7 +119,7 @@ struct MachineConclusion: Sendable {
     var sentences = advice.map { [$0] } ?? []
     if let fetchFailure {
       let rescue = try rescue(after: fetchFailure.description, context)
-      context.job.missingOutputs = "\(rescue.cause). The job has ended and no longer tries. \(rescue.lasting)"
+      context.job.missingOutputs = "\(rescue.cause). The job has ended and no longer tries. \(rescue.lastingAdvice)"
       sentences.append("The latest outputs could not be downloaded: \(rescue.cause). \(rescue.advice)")
       if task.buckets?.isEmpty == false { sentences.append("Files for buckets are kept in \(context.job.outbox).") }
     } else {

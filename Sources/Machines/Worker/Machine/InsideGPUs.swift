@@ -7,13 +7,8 @@ struct InsideGPUs {
 
   /// AMD's programs are not in the container, so its GPUs are read from the kernel.
   static func read() async -> InsideGPUs {
-    let amd = AMDRenderDevice.all().enumerated().map { index, gpu in
-      var device = GPUDevice(source: .amdSMI, index: index, vendor: "AMD", name: gpu.id, memoryMiB: gpu.memoryMiB)
-      device.usedMiB = gpu.usedMiB
-      device.drivesDisplay = gpu.drivesDisplay
-      return device
-    }
-    return InsideGPUs(devices: amd.isEmpty ? await HardwareProbe.read().devices : amd)
+    let amd = AMDRenderDevice.all()
+    return amd.isEmpty ? InsideGPUs(devices: await HardwareProbe.read().devices) : InsideGPUs(amd: amd)
   }
 
   /// Whether a program is computing, or holds memory.
@@ -35,4 +30,15 @@ struct InsideGPUs {
   }
 
   private static func megabytes(mebibytes: Int64) -> Int64 { (mebibytes << 20) / 1_000_000 }
+}
+
+extension InsideGPUs {
+  init(amd gpus: [AMDRenderDevice]) {
+    devices = gpus.enumerated().map { index, gpu in
+      var device = GPUDevice(source: .amdSMI, index: index, vendor: "AMD", name: gpu.id, memoryMiB: gpu.memoryMiB)
+      device.usedMiB = gpu.usedMiB
+      device.drivesDisplay = gpu.drivesDisplay
+      return device
+    }
+  }
 }

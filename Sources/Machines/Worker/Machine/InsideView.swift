@@ -51,10 +51,11 @@ public enum InsideView {
   private static func realGPUs(notingDriverIn resources: inout ResourcesDocument) async -> GPUCheckDocument {
     // The kernel knows no names of boards, so they come from the worker.
     let named = descriptions(in: ContainerFiles.folder)
-    let amd = AMDRenderDevice.all().map { gpu in
+    let renderDevices = AMDRenderDevice.all()
+    let amd = renderDevices.map { gpu in
       LeasedGPUDocument(id: gpu.id, name: named.first { $0.id == gpu.id }?.name ?? "unknown", memoryMib: gpu.memoryMiB)
     }
-    guard amd.isEmpty else { return GPUCheckDocument(gpus: amd, isInUse: await InsideGPUs.read().areInUse) }
+    guard amd.isEmpty else { return GPUCheckDocument(gpus: amd, isInUse: InsideGPUs(amd: renderDevices).areInUse) }
     let report = await HardwareProbe.read()
     resources.driver = report.devices.first?.driver
     resources.cuda = report.devices.first?.cuda
