@@ -127,6 +127,15 @@ extension BookCore {
       firstMask: bid.firstMask, lastMask: bid.lastMask)
   }
 
+  /// Starts loading what ``mayServe(_:_:)`` will read of a shelf's leaves.
+  @inline(__always)
+  func prefetchRows(ofLeavesOn shelf: Int32, for bid: borrowing Need) {
+    let word = bid.gpuRow &* StartSummary.rowWords &+ Int32(truncatingIfNeeded: bid.firstBucket &>> 3 & 31)
+    for position in 0..<blocks[shelf].count {
+      rows.prefetch(blocks[blocks.member(shelf, position)].hints.rows.first &+ word)
+    }
+  }
+
   // MARK: Learning
 
   /// Brings a row of a block of offers, and with it those of more GPUs, back to what its offers have free: of a leaf
@@ -173,13 +182,13 @@ struct Need {
   let threshold: UInt64
 
   /// What `bid` needs to start by `lastStart`, which is within its window. It has at least one slot.
-  init(_ bid: borrowing Taker, lastStart: Int64, _ scale: TimeScale) {
+  init(_ bid: borrowing Taker, firstStart: Int64? = nil, lastStart: Int64, _ scale: TimeScale) {
     gpus = max(1, bid.minimumGPUs)
     gpuRow = StartSummary.gpuRow(gpus)
     slots = bid.slots
     self.lastStart = lastStart
     earliestEnd = bid.start + Int64(bid.slots)
-    firstBucket = scale.bucket(bid.start)
+    firstBucket = scale.bucket(firstStart ?? bid.start)
     lastBucket = min(scale.bucket(lastStart), firstBucket + 255)
     firstMask = UInt64.max &<< UInt64(bitPattern: (firstBucket & 7) &* 8)
     lastMask = UInt64.max &>> UInt64(bitPattern: 56 &- (lastBucket & 7) &* 8)

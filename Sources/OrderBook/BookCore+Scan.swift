@@ -1,80 +1,69 @@
-/// What a search reads of up to sixteen offers of a leaf, side by side.
-///
-/// The offers of a leaf lie anywhere in memory. Looked at one after the other, each would be waited for, and so would its
-/// calendar behind it; read in three rounds, record by record, then calendar by calendar, then step by step, the
-/// processor waits for many at once.
-struct LeafScan: ~Copyable {
-  /// How many offers it reads at most.
-  private static var width: Int32 { 16 }
+/// Positions in a leaf, ascending.
+struct LeafPositions: Sequence, IteratorProtocol {
+  private var bits: UInt32 = 0
 
-  /// The first ``count`` are of the last read, what is behind them of reads before it.
-  private(set) var offers = InlineArray<16, Offer>(repeating: Offer())
-  /// How many there are.
-  private(set) var count = 0
-
-  /// What is read of one offer.
-  struct Offer: BitwiseCopyable {
-    var slot: Int32 = -1
-    var position: Int32 = -1
-    var gpus: Int32 = 0
-    var start: UInt32 = 0
-    var end: UInt32 = 0
-    /// First where its extra is, then where its calendar is.
-    var first: Int32 = -1
-    var stepCount: Int32 = 0
-  }
-
-  private let leaf: Int32
-  /// The position of the first offer that has not been read.
-  private var next: Int32 = 0
-
-  /// A scan that has read nothing of a leaf yet.
-  init(_ leaf: Int32) { self.leaf = leaf }
-
-  /// Reads the next offers of the leaf; false when there are none.
+  /// Has no branch, since the processor could not predict one.
   @inline(__always)
-  mutating func readNext(of core: borrowing BookCore) -> Bool {
-    count = Int(min(Self.width, core.blocks[leaf].count &- next))
-    guard count > 0 else { return false }
-    for index in 0..<count {
-      let position = next &+ Int32(truncatingIfNeeded: index)
-      let slot = core.blocks.member(leaf, position)
-      offers[index] = Offer(
-        slot: slot, position: position, gpus: core.records[slot].gpus, start: core.records[slot].start,
-        end: core.records[slot].end, first: core.records[slot].extra)
-    }
-    for index in 0..<count where offers[index].first >= 0 {
-      let calendar = core.extras[offers[index].first].calendar
-      offers[index].first = calendar.first
-      offers[index].stepCount = calendar.count
-    }
-    for index in 0..<count where offers[index].stepCount > 0 {
-      // No calendar begins there: the count stays what it was, and reading the step is what matters.
-      offers[index].stepCount &+= core.calendars.firstStart(at: offers[index].first) == .max ? 1 : 0
-    }
-    next &+= Int32(truncatingIfNeeded: count)
-    return true
+  mutating func insert(_ position: Int32, if isIncluded: Bool) { bits |= (isIncluded ? 1 : 0) &<< UInt32(position) }
+
+  @inline(__always)
+  mutating func next() -> Int32? {
+    guard bits != 0 else { return nil }
+    defer { bits &= bits &- 1 }
+    return Int32(truncatingIfNeeded: bits.trailingZeroBitCount)
   }
 }
 
+/// The offers of a leaf lie anywhere in memory. A first pass reads only their records, and does not branch on them, so
+/// the processor waits for many at once. Most offers fail there, and their calendars are never read.
 extension BookCore {
+  /// The offers whose window and size could serve a bid.
+  @inline(__always)
+  func offers(in leaf: Int32, fitting need: borrowing Need) -> LeafPositions {
+    var positions = LeafPositions()
+    for position in 0..<blocks[leaf].count {
+      let slot = blocks.member(leaf, position)
+      let start = Int64(records[slot].start)
+      let end = start &+ Int64(records[slot].length)
+      // Each of these is negative if the offer fails it.
+      let startsInTime = need.lastStart &- start
+      let endsLateEnough = end &- need.earliestEnd
+      let isLongEnough = Int64(records[slot].length &- need.slots)
+      let isLargeEnough = Int64(records[slot].gpus &- need.gpus)
+      positions.insert(position, if: startsInTime | endsLateEnough | isLongEnough | isLargeEnough >= 0)
+    }
+    prefetchCalendars(at: positions, in: leaf)
+    return positions
+  }
+
+  @inline(__always)
+  private func prefetchCalendars(at positions: LeafPositions, in leaf: Int32) {
+    guard extras.count > 0 else { return }
+    for position in positions {
+      // Any extra will do for an offer without one, and saves a branch.
+      let extra = max(0, records[blocks.member(leaf, position)].extra)
+      calendars.prefetch(extras[extra].calendar)
+    }
+  }
+
   /// Adds what the offers of a leaf have free to the new row.
   mutating func add(_ gpuRow: Int32, ofLeaf leaf: Int32) {
     let gpus = StartSummary.gpuStep(gpuRow)
-    var scan = LeafScan(leaf)
-    while scan.readNext(of: self) {
-      for index in 0..<scan.count {
-        let offer = scan.offers[index]
-        if offer.gpus < gpus { continue }
-        if offer.stepCount == 0 {
-          newRow.add(start: Int64(offer.start), end: Int64(offer.end), scale)
-          continue
-        }
-        calendars.withSteps(of: StepRun(first: offer.first, count: offer.stepCount)) { steps in
-          steps.forEachRun(
-            atMostUsed: Int64(offer.gpus - gpus), start: Int64(offer.start), end: Int64(offer.end)
-          ) { start, end in newRow.add(start: start, end: end, scale) }
-        }
+    var positions = LeafPositions()
+    for position in 0..<blocks[leaf].count {
+      positions.insert(position, if: records[blocks.member(leaf, position)].gpus >= gpus)
+    }
+    prefetchCalendars(at: positions, in: leaf)
+    for position in positions {
+      let offer = records[blocks.member(leaf, position)]
+      guard offer.extra >= 0, extras[offer.extra].calendar.count > 0 else {
+        newRow.add(start: Int64(offer.start), end: Int64(offer.end), scale)
+        continue
+      }
+      calendars.withSteps(of: extras[offer.extra].calendar) { steps in
+        steps.forEachRun(
+          atMostUsed: Int64(offer.gpus - gpus), start: Int64(offer.start), end: Int64(offer.end)
+        ) { start, end in newRow.add(start: start, end: end, scale) }
       }
     }
   }

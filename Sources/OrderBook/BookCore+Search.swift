@@ -61,6 +61,7 @@ extension BookCore {
       let shelf = ladders[ladder][index]
       if blocks.key(shelf, 0).rank > search.limit { break }
       guard mayServe(blocks[shelf].hints, search.need) else { continue }
+      prefetchRows(ofLeavesOn: shelf, for: search.need)
       var isShelfVain = true
       for position in 0..<blocks[shelf].count {
         let leaf = blocks.member(shelf, position)
@@ -69,12 +70,23 @@ extension BookCore {
         switch advance(&search, through: leaf, for: taker, context, planned: planned) {
         case .over: return search.best
         case .hadRoom: isShelfVain = false
-        case .vain: if search.best == nil { vain.add(leaf) }
+        case .vain: if isCertainlyStale(blocks[leaf].hints, for: taker, by: search.need.lastStart) { vain.add(leaf) }
         }
       }
       if isShelfVain, search.best == nil { vain.add(shelf) }
     }
     return search.best
+  }
+
+  /// Whether hints that led a search to a leaf in vain promise a start within the bid's time. Otherwise they may be right,
+  /// and mean a start just outside it in the same bucket.
+  @inline(__always)
+  private func isCertainlyStale(_ hints: Hints, for bid: borrowing Taker, by lastStart: Int64) -> Bool {
+    let bucketSlots: Int64 = 1 &<< scale.bucketShift
+    let first = bid.start &+ bucketSlots &- 1
+    let last = lastStart &- bucketSlots &+ 1
+    return scale.bucket(first) <= scale.bucket(last)
+      && mayServe(hints, Need(bid, firstStart: first, lastStart: last, scale))
   }
 
   /// How a search leaves a leaf.
@@ -92,24 +104,17 @@ extension BookCore {
     planned: borrowing [Int32: CapacityCalendar]
   ) -> LeafResult {
     var result = LeafResult.vain
-    var scan = LeafScan(leaf)
-    while scan.readNext(of: self) {
-      for index in 0..<scan.count {
-        let offer = scan.offers[index]
-        let rank = blocks.key(leaf, offer.position).rank
-        if rank > search.limit { return .over }
-        // Most offers fail here, on what the scan has read.
-        let lastStart = min(search.need.lastStart, Int64(offer.end) - Int64(taker.slots))
-        guard max(taker.start, Int64(offer.start)) <= lastStart, offer.gpus >= search.need.gpus,
-          let piece = piece(of: offer.slot, for: taker, planned), piece.start <= lastStart
-        else { continue }
-        result = .hadRoom
-        guard came(offer.slot, before: taker), isEligible(offer.slot, for: taker, context) else { continue }
-        search.best = Candidate(slot: offer.slot, rank: rank, start: piece.start, gpus: piece.gpus)
-        if piece.start == taker.start { return .over }
-        search.limit = rank
-        search.need = Need(taker, lastStart: piece.start - 1, scale)
-      }
+    for position in offers(in: leaf, fitting: search.need) {
+      let rank = blocks.key(leaf, position).rank
+      if rank > search.limit { return .over }
+      let slot = blocks.member(leaf, position)
+      guard let piece = piece(of: slot, for: taker, startingBy: search.need.lastStart, planned) else { continue }
+      result = .hadRoom
+      guard came(slot, before: taker), isEligible(slot, for: taker, context) else { continue }
+      search.best = Candidate(slot: slot, rank: rank, start: piece.start, gpus: piece.gpus)
+      if piece.start == taker.start { return .over }
+      search.limit = rank
+      search.need = Need(taker, lastStart: piece.start - 1, scale)
     }
     return result
   }
@@ -146,8 +151,17 @@ extension BookCore {
   func piece(
     of slot: Int32, for bid: borrowing Taker, _ planned: borrowing [Int32: CapacityCalendar]
   ) -> (start: Int64, gpus: Int32)? {
+    piece(of: slot, for: bid, startingBy: bid.lastStart, planned)
+  }
+
+  /// The same, if that start is no later than `lastStart`, which is within the bid's window.
+  @inline(__always)
+  private func piece(
+    of slot: Int32, for bid: borrowing Taker, startingBy lastStart: Int64,
+    _ planned: borrowing [Int32: CapacityCalendar]
+  ) -> (start: Int64, gpus: Int32)? {
     let start = max(bid.start, Int64(records[slot].start))
-    let end = min(bid.end, Int64(records[slot].end))
+    let end = min(lastStart + Int64(bid.slots), Int64(records[slot].end))
     let duration = bid.slots
     let least = max(bid.minimumGPUs, records[slot].minimumGPUs)
     guard end - start >= Int64(duration), duration >= records[slot].slots, least <= bid.gpus,

@@ -58,6 +58,11 @@ extension RunPool {
   }
 }
 
+extension RunPool {
+  @inline(__always)
+  func prefetch(_ index: Int32) { slab.prefetch(index) }
+}
+
 extension RunPool where Element == UInt64 {
   /// Whether a byte of a row reaches a threshold: see ``Slab/reach(_:first:from:to:firstMask:lastMask:)``.
   @inline(__always)

@@ -54,6 +54,10 @@ struct Slab<Element: BitwiseCopyable>: ~Copyable {
     set { address(index).pointee = newValue }
   }
 
+  /// Starts loading an element that will be read soon. An index out of bounds does no harm.
+  @inline(__always)
+  func prefetch(_ index: Int32) { prefetch_line(base + Int(index)) }
+
   /// Lends `length` elements from `first` on to `body`.
   @inline(__always)
   func withElements<Result>(from first: Int32, count length: Int32, _ body: (Span<Element>) -> Result) -> Result {

@@ -97,10 +97,8 @@ enum Bytes {
   /// The greater byte of each pair.
   @inline(__always)
   static func greater(_ one: UInt64, _ other: UInt64) -> UInt64 {
-    // 127 where the byte of `one` is at least that of `other`, 0 elsewhere.
-    let top = ((one | tops) &- other) & tops
-    let mask = top &- (top &>> 7)
-    return one & mask | other & ~mask
+    let greater = pointwiseMax(unsafeBitCast(one, to: SIMD8<UInt8>.self), unsafeBitCast(other, to: SIMD8<UInt8>.self))
+    return unsafeBitCast(greater, to: UInt64.self)
   }
 
   /// Bytes that fall by `step` from `first` on, at most 127 each. From the first that would be below 0 on they mean

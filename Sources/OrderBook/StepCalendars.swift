@@ -28,9 +28,12 @@ struct StepCalendars: ~Copyable, Sendable {
   /// The steps of a calendar.
   func steps(_ run: StepRun) -> [CalendarStep] { (0..<run.count).map { pool[run.first + $0] } }
 
-  /// The slot of a calendar's first step, which lies at `first`.
+  /// Starts loading the first steps of a calendar.
   @inline(__always)
-  func firstStart(at first: Int32) -> Int64 { pool[first].start }
+  func prefetch(_ run: StepRun) {
+    pool.prefetch(run.first)
+    pool.prefetch(run.first &+ run.count &- 1)
+  }
 
   /// Adds `gpus` GPUs, or takes them off where negative, to what is used in the slots of `range`.
   mutating func add(_ gpus: Int64, _ range: SlotRange, to run: inout StepRun) {

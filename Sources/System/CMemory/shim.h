@@ -9,3 +9,6 @@
 static inline int move_pages_to(void *pages, size_t byte_count, void *address) {
   return mremap(pages, byte_count, byte_count, MREMAP_MAYMOVE | MREMAP_FIXED, address) != MAP_FAILED;
 }
+
+/// Starts loading the cache line at an address, without waiting for it. Any address is allowed.
+static inline void prefetch_line(const void *address) { __builtin_prefetch(address); }
