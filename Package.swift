@@ -391,7 +391,7 @@ let tests: [Target] = [
       "PlayedMembers", "Profiles", "Programs", "Records", "Relaying", "Settlement", "Store", "TestLength", "Transport",
       "Wire", "Worker", "WorkerProtocol",
     ],
-    exclude: ["API", "Client"]),
+    exclude: ["API", "Client", "Tools"]),
 ]
 
 let package = Package(
