@@ -9,6 +9,7 @@ extension GossipCore {
   ) {
     guard let peer = peers[connection] else { return }
     peers.noteMessage(on: connection, now: now)
+    guard !isResting || message.isPartOfCall else { return }
     do throws(Misbehaviour) {
       switch message.content {
       case .bad(let why): throw Misbehaviour(why)

@@ -37,6 +37,9 @@ public struct GossipCore: Sendable {
   /// Whether peers may send feeds from their last checkpoints on when this node is far behind.
   public var skipsHistory = false
 
+  /// Whether this node follows the market.
+  public internal(set) var restState: RestState = .awake
+
   var membership: Membership
   var broadcast: Broadcast
   var antiEntropy: AntiEntropy
@@ -168,6 +171,10 @@ public struct GossipCore: Sendable {
       effects.append(.disconnect(connection: connection, cause: .banned))
       return
     }
+    if isResting, direction == .inbound || !membership.direct.isWanted(node) {
+      effects.append(.disconnect(connection: connection, cause: .resting))
+      return
+    }
     if let standing = peers[node] {
       guard peers.replaces(standing, with: direction, isRelayed: relay != nil, own: own) else {
         effects.append(.disconnect(connection: connection, cause: .duplicate))
@@ -185,7 +192,7 @@ public struct GossipCore: Sendable {
     antiEntropy.connected(node)
     greet(connection, into: &effects)
     // The hello could not say where an archived feed ends.
-    if mayBeArchived(node) { offerFeed(of: node, to: connection, now: now, into: &effects) }
+    if !isResting, mayBeArchived(node) { offerFeed(of: node, to: connection, now: now, into: &effects) }
     update(now: now, into: &effects) { membership, actions in
       membership.connected(
         node, direction: direction, address: address, isRelayed: relay != nil, now: now, into: &actions)
@@ -194,11 +201,12 @@ public struct GossipCore: Sendable {
 
   mutating func greet(_ connection: UInt64, into effects: inout [GossipEffect]) {
     let sender = Hello.Sender(
-      version: Self.protocolVersion, agent: agent, listenPort: listenPort, advertisedHost: advertisedHost,
-      delivery: delivery, ledgerVersion: ledgerVersion, features: features)
-    let hello = sender.wire(peerHead: peers[connection].map { feeds.head(of: $0.node) })
-    effects.send(.hello(hello), to: connection, priority: .urgent)
-    proofs.announceAll(to: connection, into: &effects)
+      version: Self.protocolVersion, agent: agent, listenPort: isResting ? 0 : listenPort,
+      advertisedHost: advertisedHost, delivery: delivery, ledgerVersion: ledgerVersion, features: offeredFeatures)
+    // A restored peer must not take a resting node's word for where its feed ends.
+    let peerHead = isResting ? nil : peers[connection].map { feeds.head(of: $0.node) }
+    effects.send(.hello(sender.wire(peerHead: peerHead)), to: connection, priority: .urgent)
+    if !isResting { proofs.announceAll(to: connection, into: &effects) }
   }
 
   /// A connection has ended.
@@ -246,6 +254,14 @@ public struct GossipCore: Sendable {
         peers.ping(connection, keepalive: parameters.keepalive, now: now, into: &effects)
       }
     }
+    if !isResting { replicate(now: now, into: &effects) }
+    if membership.nextPlan <= now {
+      update(now: now, into: &effects) { membership, actions in membership.plan(now: now, into: &actions) }
+    }
+  }
+
+  /// Does what is due for the feeds and the bulletins.
+  private mutating func replicate(now: Timestamp, into effects: inout [GossipEffect]) {
     checkIsolation(now: now)
     newKeys.advance(to: now)
     offerFoundFeeds(now: now, into: &effects)
@@ -270,15 +286,14 @@ public struct GossipCore: Sendable {
       disconnected(connection, now: now, into: &effects)
     }
     plan(now: now, into: &effects)
-    if membership.nextPlan <= now {
-      update(now: now, into: &effects) { membership, actions in membership.plan(now: now, into: &actions) }
-    }
   }
 
   /// The next moment at which ``timer(now:into:)`` has something to do.
   public var nextWake: Timestamp {
-    var next = min(nextAntiEntropy, membership.nextPlan, bulletins.nextDue)
-    next = min(next, peers.nextDue(parameters.keepalive), comparisons.nextDue)
+    var next = min(membership.nextPlan, peers.nextDue(parameters.keepalive))
+    if isResting { return next }
+    next = min(next, nextAntiEntropy, bulletins.nextDue, comparisons.nextDue)
+    if let end = wakingEnd { next = min(next, end) }
     if let deadline = antiEntropy.nextDeadline { next = min(next, deadline) }
     if let due = intake.nextDue(feeds: feeds) { next = min(next, due) }
     if let due = broadcast.nextDue { next = min(next, due) }

@@ -52,6 +52,8 @@ public enum DisconnectCause: Sendable, Equatable, CustomStringConvertible {
   case givenUp
   /// Another node runs with this node's key.
   case copied
+  /// This node rests, or ends a call in order to wake.
+  case resting
 
   /// The cause in words.
   public var description: String {
@@ -71,6 +73,7 @@ public enum DisconnectCause: Sendable, Equatable, CustomStringConvertible {
     case .unlinked: "no link in time"
     case .givenUp: "the peer gave the link up"
     case .copied: "another node runs with this node's key"
+    case .resting: "this node rests"
     }
   }
 }

@@ -204,7 +204,7 @@ private struct FuzzedNode {
       let result = Bulletin.verifying(bytes, network: core.genesis.networkID)
       core.handle(.bulletinVerified(result, connection: connection), now: now, into: &effects)
     case .serve, .places, .lieApart, .greeted, .heard, .reply, .rotated, .keepBulletin, .dropBulletin, .profileRefused,
-      .callRoll:
+      .callRoll, .restChanged:
       break
     }
   }

@@ -61,7 +61,7 @@ extension GossipCore {
     suspect(peer, outcome.forks, now: now, into: &effects)
     // The answering side always replies, even with no parts, so that the other knows that the comparison is over.
     if !message.reply || !outcome.answer.isEmpty {
-      let isPartial = !message.reply && catchUp.isPartial
+      let isPartial = !message.reply && (catchUp.isPartial || restState == .waking)
       comparisons.send(
         outcome.answer, salt: message.salt, reply: !message.reply, isPartial: isPartial, to: connection, into: &effects)
     }

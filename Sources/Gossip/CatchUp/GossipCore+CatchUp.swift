@@ -13,8 +13,11 @@ extension GossipCore {
   public mutating func proceed(now: Timestamp, into effects: inout [GossipEffect]) {
     let lookups = archive.takeLookups()
     if !lookups.isEmpty { effects.append(.lookUp(lookups)) }
-    guard catchUp.isBehind else { return }
+    if catchUp.isBehind, !isResting { advanceCatchUp(now: now, into: &effects) }
+    if let end = wakingEnd, end <= now { restState = .awake }
+  }
 
+  private mutating func advanceCatchUp(now: Timestamp, into effects: inout [GossipEffect]) {
     for connection in catchUp.rounds.keys.sorted() where bulletins.hasHeartbeats(from: connection) {
       catchUp.noteHeartbeats(from: connection)
     }

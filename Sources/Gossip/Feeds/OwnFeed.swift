@@ -24,6 +24,9 @@ struct OwnFeed: Sendable {
     grewAt = now
   }
 
+  /// Has the next hello count as the first.
+  mutating func awaitHello() { grewAt = nil }
+
   /// Begins the wait for its entries with the first hello, and returns whether this is the first.
   mutating func noteHello(now: Timestamp) -> Bool {
     guard grewAt == nil else { return false }

@@ -114,6 +114,7 @@ extension GossipCore {
     guard let peer = peers[node] else { return }
     let connection = peer.connection
     peers.note(link: kind, on: connection)
+    guard !isResting else { return }
     broadcast.connected(connection, takesAll: kind != .direct, now: now)
     if peer.relay == nil { startBulletins(with: peer, now: now, into: &effects) }
     if peer.link == .direct, kind != .direct, isCaughtUp { bulletins.askForHeartbeats(on: connection, into: &effects) }
@@ -135,7 +136,7 @@ extension GossipCore {
       wire, from: peer, version: Self.protocolVersion, format: format, maximumAgentBytes: parameters.maximumAgentBytes)
     peers.noteGreeting(on: peer.connection)
     if ownFeed.noteHello(now: now) { clocks.awaitSummary(now: now) }
-    receivedOwnHead(hello, from: peer, now: now, into: &effects)
+    if !isResting { receivedOwnHead(hello, from: peer, now: now, into: &effects) }
     peers.note(hello, on: peer.connection)
     if skipsHistory, hello.features.contains(.history) { antiEntropy.skippingPeers.insert(peer.node) }
     effects.append(.greeted(peer.node, hello.delivery, ledgerVersion: hello.ledgerVersion))

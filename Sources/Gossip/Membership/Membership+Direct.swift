@@ -46,8 +46,11 @@ extension Membership {
     updateWanted(now: now, into: &actions)
   }
 
+  /// The nodes to be connected with, ascending.
+  var wantedNodes: [NodeID] { Set(direct.counterparties + (isResting ? [] : direct.relays)).sorted() }
+
   private mutating func updateWanted(now: Timestamp, into actions: inout [MembershipAction]) {
-    let wanted = Set(direct.counterparties + direct.relays).sorted()
+    let wanted = wantedNodes
     guard wanted != direct.wanted else { return }
     direct.want(wanted)
     plan(now: now, into: &actions)
@@ -87,9 +90,10 @@ extension Membership {
   }
 
   /// Ends direct links that this node asked for and no longer wants: relayed ones always, and the others once
-  /// it has enough links of the overlay.
+  /// it has enough links of the overlay, or needs none.
   private mutating func dropUnwanted(now: Timestamp, into actions: inout [MembershipAction]) -> Timestamp {
     var next = Timestamp.maximum
+    let neededDegree = isResting ? 0 : parameters.views.randomTarget + parameters.views.nearTarget
     for node in contacts.compactMap({ $1.link == .direct ? $0 : nil }).sorted() {
       guard let contact = contacts[node], contact.link == .direct, contact.isOwnRequest else { continue }
       guard !direct.isWanted(node) else {
@@ -101,7 +105,7 @@ extension Membership {
       let end = since + parameters.direct.lingerMilliseconds
       if end > now {
         next = min(next, end)
-      } else if contact.isRelayed || degree >= parameters.views.randomTarget + parameters.views.nearTarget {
+      } else if contact.isRelayed || degree >= neededDegree {
         giveUp(node, .surplus, now: now, into: &actions)
       }
     }

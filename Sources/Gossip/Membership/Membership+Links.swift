@@ -23,7 +23,8 @@ extension Membership {
     // A neighbour on the LAN is no link to a market on the internet.
     let isCutOff = !contacts.values.contains { $0.isNeighbour && $0.node != node && $0.scope >= contact.scope }
     // A direct link to its only relay would not bring this node the market.
-    let kind = isCutOff && !contact.isRelayed && direct.relays.contains(node) ? .random : wanted
+    let isOnlyRelay = isCutOff && !contact.isRelayed && direct.relays.contains(node)
+    let kind: LinkKind = isResting ? .direct : isOnlyRelay ? .random : wanted
     contacts[node]?.phase = .requested(kind)
     contacts[node]?.isOwnRequest = true
     let isUrgent = isCutOff && kind != .direct
@@ -113,7 +114,7 @@ extension Membership {
       actions.append(.send(.neighbourAnswer(isAccepted: true, addresses: []), to: node))
       return
     }
-    guard kind == .direct || !(contact.isRelayed || isPaused(node, now: now)) else {
+    guard kind == .direct || !(contact.isRelayed || isResting || isPaused(node, now: now)) else {
       refuse(node, isUrgent: isUrgent, now: now, into: &actions)
       return
     }

@@ -49,6 +49,8 @@ struct Membership: Sendable {
   var score: PeerScore
   var returns = ReturnPaths()
   var direct = DirectLinks()
+  /// Whether it keeps no links but those to the wanted counterparties.
+  var isResting: Bool = false
 
   var nextShuffle: Timestamp
   var shuffleCount = 0
@@ -240,7 +242,7 @@ struct Membership: Sendable {
     plan(now: now, into: &actions)
   }
 
-  private mutating func lose(_ address: PeerAddress) {
+  mutating func lose(_ address: PeerAddress) {
     guard !lost.contains(where: { $0.address == address }) else { return }
     if lost.count >= parameters.dialling.maximumLost { lost.removeFirst() }
     lost.append(Lost(address: address))
@@ -296,9 +298,9 @@ struct Membership: Sendable {
   mutating func plan(now: Timestamp, into actions: inout [MembershipAction]) {
     endUnlinked(now: now, into: &actions)
     shed(now: now, into: &actions)
-    var next = planWalks(now: now, into: &actions)
+    var next = isResting ? .maximum : planWalks(now: now, into: &actions)
     next = min(next, planDirect(now: now, into: &actions))
-    next = min(next, planDials(now: now, into: &actions))
+    if !isResting { next = min(next, planDials(now: now, into: &actions)) }
     for contact in contacts.values where contact.link == nil {
       next = min(next, contact.unlinkedSince + parameters.views.unlinkedMilliseconds)
     }

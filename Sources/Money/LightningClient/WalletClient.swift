@@ -64,6 +64,11 @@ package actor WalletClient {
     link?.cancel()
   }
 
+  /// Closes the connection to the relay until the next question, unless an answer is awaited.
+  package func disconnect() {
+    if questions.isEmpty, lateAnswers.isEmpty { link?.cancel() }
+  }
+
   private func giveUp(on number: Int) {
     guard let question = questions[number] else { return }
     // A payment can take long. Any other silence may be a dead connection, or a relay that the wallet has left.

@@ -34,6 +34,7 @@ final class ConnectionRegistry: Sendable {
     var listeners: [any Channel] = []
     var lastID: UInt64 = 0
     var isShutDown = false
+    var refusesInbound: Bool = false
 
     mutating func add(_ entry: Entry) -> ConnectionID {
       lastID += 1
@@ -75,6 +76,10 @@ final class ConnectionRegistry: Sendable {
 
   /// Whether `beginShutdown` was called.
   var isShutDown: Bool { state.withLock { $0.isShutDown } }
+
+  var refusesInbound: Bool { state.withLock { $0.refusesInbound } }
+
+  func setRefusesInbound(_ refuses: Bool) { state.withLock { $0.refusesInbound = refuses } }
 
   /// Adds an accepted channel, until it closes.
   ///

@@ -46,6 +46,9 @@ public final class Transport: Sendable {
   /// The established connection with this id; nil when it has ended. O(1).
   public func connection(_ id: ConnectionID) -> Connection? { services.registry.connection(id) }
 
+  /// Has new connections from other nodes closed before their handshakes, or accepted again. The port stays bound.
+  public func setRefusesConnections(_ refuses: Bool) { services.registry.setRefusesInbound(refuses) }
+
   /// Accepts connections on `host`, an address of this machine or a name for one, and `port`; 0 takes a free one.
   ///
   /// - Returns: the address and port in use.
@@ -175,6 +178,7 @@ public final class Transport: Sendable {
   }
 
   private static func accept(_ channel: any Channel, services: TransportServices) throws {
+    guard !services.registry.refusesInbound else { return channel.close(promise: nil) }
     do throws(DisconnectReason) {
       let id = try services.registry.admitInbound(channel)
       let handler = HandshakeHandler(id: id, direction: .inbound, services: services)

@@ -21,6 +21,18 @@ public enum API {
     /// The owner, and anyone who has an API token.
     case token
   }
+
+  /// What a route needs of a node that rests.
+  public enum Need: Comparable, Sendable {
+    /// It does not wake the node.
+    case nothing
+    /// It wakes the node, and does not wait.
+    case peers
+    /// It waits until the node has caught up with the book.
+    case book
+    /// It also waits for the trades behind the spot index.
+    case prices
+  }
 }
 
 /// A route, with the types of its request body and its answer.
@@ -33,17 +45,26 @@ public struct APIRoute<Body, Answer>: Sendable {
   public let access: API.Access
   /// What happens when a request is repeated. Every route that changes something has to state it.
   public let repetition: Repetition
+  /// What it needs of a node that rests. Unless that is stated, `GET` needs nothing, and other methods need peers.
+  public let need: API.Need
+  /// What it needs if the request has `scope=all`.
+  public let needOfAll: API.Need
 
-  init(_ method: API.Method, _ path: String, access: API.Access = .owner, repetition: Repetition = .harmless) {
+  init(
+    _ method: API.Method, _ path: String, access: API.Access = .owner, repetition: Repetition = .harmless,
+    need: API.Need? = nil, needOfAll: API.Need? = nil
+  ) {
     self.method = method
     self.path = path
     self.access = access
     self.repetition = repetition
+    self.need = need ?? (method == .get ? .nothing : .peers)
+    self.needOfAll = needOfAll ?? self.need
   }
 
   /// The same route, for a client whose query selects one type of document.
   func answering<Document>(_ type: Document.Type) -> APIRoute<Body, Document> where Answer == RawContent {
-    APIRoute<Body, Document>(method, path, access: access, repetition: repetition)
+    APIRoute<Body, Document>(method, path, access: access, repetition: repetition, need: need, needOfAll: needOfAll)
   }
 }
 

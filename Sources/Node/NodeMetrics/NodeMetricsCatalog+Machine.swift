@@ -11,7 +11,7 @@ extension NodeMetricsCatalog {
   /// Why the node itself ended a connection.
   public static let disconnectCauses = [
     "misbehaved", "duplicate", "banned", "full", "silent", "unreliable", "idle", "refused", "evicted", "replaced",
-    "surplus", "probed", "unlinked", "given_up", "copied",
+    "surplus", "probed", "unlinked", "given_up", "copied", "resting",
   ]
   /// The priorities of messages, the first one leaving first.
   public static let priorities = ["urgent", "entry", "answer", "announcement", "bulk"]

@@ -14,7 +14,9 @@ extension CommandInterpreter {
 
   private func peers(_ text: DocumentText) async throws -> CommandResult {
     let peers = try await client.call(API.peers)
-    let unreached = peers.isEmpty ? try await client.call(API.status).unreached ?? [] : []
-    return show(peers) { text.peers($0, unreached: unreached) }
+    let status = peers.isEmpty ? try await client.call(API.status) : nil
+    return show(peers) {
+      status?.isResting == true ? DocumentText.restingPeers : text.peers($0, unreached: status?.unreached ?? [])
+    }
   }
 }

@@ -7,21 +7,31 @@ import NodeConsole
 extension CommandInterpreter {
   func perform(_ command: MarketCommand, _ text: DocumentText) async throws -> CommandResult {
     switch command {
-    case .summary: try await summary(text)
-    case .book(let id, let limit): try await book(of: id, limit: limit, text)
+    case .summary: try await showMarket { try await summary(of: $0, text) }
+    case .book(let id, let limit): try await showMarket { try await book(of: id, limit: limit, status: $0, text) }
     case .trades(let scope): show(try await client.trades(scope)) { text.trades($0, scope: scope) }
     case .receipts(let scope): receipts(try await client.receipts(scope), scope: scope)
     }
   }
 
-  private func summary(_ text: DocumentText) async throws -> CommandResult {
-    // The status comes first, so that a partial book is never taken for a whole one.
+  /// Runs a command that reads the market. It gets the status from before its requests, so that part of the market is
+  /// never taken for the whole.
+  func showMarket(_ read: (StatusDocument) async throws -> CommandResult) async throws -> CommandResult {
     let status = try await client.call(API.status)
-    return show(try await client.call(API.bookSummaries)) { text.summary($0, of: status) }
+    guard let rest = status.rest, rest.state != .awake || rest.lacksPrices else { return try await read(status) }
+    // The first reading has the node fetch what it missed during a rest, which outdates that status.
+    let result = try await CatchUpWait.retrying { try await read(status) }
+    let present = try await client.call(API.status)
+    return present.rest == status.rest ? result : try await read(present)
   }
 
-  private func book(of gpuClass: String, limit: Int, _ text: DocumentText) async throws -> CommandResult {
-    let status = try await client.call(API.status)
+  private func summary(of status: StatusDocument, _ text: DocumentText) async throws -> CommandResult {
+    show(try await client.call(API.bookSummaries)) { text.summary($0, of: status) }
+  }
+
+  private func book(of gpuClass: String, limit: Int, status: StatusDocument, _ text: DocumentText) async throws
+    -> CommandResult
+  {
     let book = try await client.call(API.classBook, query: ["gpu_class": gpuClass, "limit": limit])
     let hiddenCount = try await hiddenOrderCount(of: gpuClass)
     return show(book) { text.book($0, of: status, hiddenCount: hiddenCount) }

@@ -127,8 +127,13 @@ struct CommandInterpreter: Sendable {
   }
 
   private func perform(_ command: RouteCommand, _ text: DocumentText) async throws -> CommandResult {
-    // The status comes first, so that part of the market is never taken for the whole.
-    let status = command.showsMarket ? try await client.call(API.status) : nil
+    guard command.showsMarket else { return try await perform(command, text, status: nil) }
+    return try await showMarket { try await perform(command, text, status: $0) }
+  }
+
+  private func perform(_ command: RouteCommand, _ text: DocumentText, status: StatusDocument?) async throws
+    -> CommandResult
+  {
     var text = text
     text.unknownPeriods = status?.unknownPeriods ?? []
     let output = try await command.run(client, text)

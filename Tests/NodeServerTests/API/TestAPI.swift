@@ -13,6 +13,7 @@ import Transport
 struct TestAPI {
   let server: APIServer
   let features: Features
+  private let events: EventHub
   let desk = TestDesk()
   let store: EntryStore
   private let directory: SettingsDirectory
@@ -35,15 +36,17 @@ struct TestAPI {
     let transport = Transport(
       identity: identity, network: network, eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: logger,
       delegate: node)
+    events = EventHub(instruments: instruments)
     let context = NodeContext(
       node: node, identity: identity, origin: .latest, directory: data, configuration: directory.source(),
-      settings: try directory.settings(), transport: transport, listening: HostPort(host: "127.0.0.1", port: 1))
+      settings: try directory.settings(), transport: transport, listening: HostPort(host: "127.0.0.1", port: 1),
+      isBootstrap: false, events: events)
     features = try await Features(context)
     let deskRoutes = LeaseRoutes(desk: desk, tokens: features.tokens, clock: clock, directory: data)
     let deskFeature = DeskFeature(routes: deskRoutes)
     server = await APIServer(
-      context, features: usesDesk ? [deskFeature] : features.all, tokens: features.tokens,
-      log: NodeLog(level: .critical, format: .json, instruments: instruments), isBootstrap: false, requestStop: {})
+      context, features: usesDesk ? [deskFeature] : features.all, tokens: features.tokens, waker: features.rest,
+      log: NodeLog(level: .critical, format: .json, instruments: instruments), requestStop: {})
   }
 
   /// Calls `body` with a client while the API is served.
@@ -59,7 +62,7 @@ struct TestAPI {
       }
       for await _ in listening {}
       try await body(NodeClient(dataDirectory: directory.path))
-      server.events.close()
+      events.close()
       group.cancelAll()
     }
   }

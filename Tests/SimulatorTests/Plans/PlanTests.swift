@@ -16,13 +16,14 @@ struct PlanTests {
     let plans = (1...200).map { Plan(scenario, seed: $0) }
     let kinds = Set(plans.flatMap(\.steps).map(\.action.name))
     switch scenario {
-    case .swarm, .versions: #expect(kinds.count == 15 && plans.contains { !$0.hostile.isEmpty })
+    case .swarm, .versions: #expect(kinds.count == 16 && plans.contains { !$0.hostile.isEmpty })
     case .calm: #expect(!plans.contains { !$0.hostile.isEmpty || $0.steps.contains { $0.action.isFault } })
     case .partition: #expect(kinds.isSuperset(of: ["partition", "heal"]))
     case .churn: #expect(kinds.isSuperset(of: ["join", "leave", "crash"]))
     case .storage: #expect(kinds.isSuperset(of: ["crash", "disk failure", "slow disks", "read error", "backup"]))
     case .clocks: #expect(kinds.contains("clock") && plans.allSatisfy { $0.conditions.clockOffset.lowerBound <= 0 })
     case .packets: #expect(kinds.contains("reset") && plans.contains { $0.conditions.lossPerMille > 50 })
+    case .rests: #expect(plans.allSatisfy { plan in plan.steps.contains { $0.action.name == "rest" } })
     case .hostile: #expect(plans.allSatisfy { !$0.hostile.isEmpty })
     }
   }

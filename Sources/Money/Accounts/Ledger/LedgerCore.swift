@@ -158,6 +158,9 @@ public struct LedgerCore: Sendable {
       accounts.noteRestore(restore)
       effects.append(.write([StoredRow(restore)], nil))
       post(LeaseEvent.restored, now: now, into: &effects)
+    case .resting(let isResting):
+      accounts.setResting(isResting)
+      post(AccountEvent.timer, now: now, into: &effects)
     case .timer:
       post(LeaseEvent.timer, now: now, into: &effects)
     case .tick(let connected):
@@ -175,8 +178,9 @@ public struct LedgerCore: Sendable {
 
   /// The nodes with which this one has to be connected, the most important first.
   public var wantedPeers: [NodeID] {
+    guard !accounts.calls.isResting else { return accounts.calls.callees }
     let parties = Set(leases.counterparties).union(ungreeted.keys).union(accounts.payer.awaitedNodes)
-    return parties.sorted() + leases.uninformed + accounts.callees + accounts.claimCreditors
+    return parties.sorted() + leases.uninformed + accounts.calls.callees + accounts.claimCreditors
   }
 
   private mutating func didWrite(_ token: WriteToken, now: Timestamp, into effects: inout [LedgerEffect]) {

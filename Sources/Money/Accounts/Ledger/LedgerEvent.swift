@@ -53,6 +53,8 @@ public enum LedgerEvent: Sendable {
   case lightning(LightningEvent)
   /// The store has turned out to be a backup, a copy or empty.
   case restored
+  /// The node has begun to rest, or to wake.
+  case resting(Bool)
   /// ``LedgerCore/nextWake`` has come.
   case timer
   /// Some seconds have passed. These nodes are connected.

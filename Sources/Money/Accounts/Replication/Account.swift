@@ -42,6 +42,8 @@ struct Account: Sendable {
   var lastUse = Timestamp.zero
   /// When the other node is dialled next for a comparison.
   var nextCall = Timestamp.zero
+  /// When it was dialled for one last.
+  var lastCall: Timestamp = .zero
 
   private(set) var replica = Replica(AccountRecord())
   private var unwritten: [Digest: AccountEntry] = [:]
@@ -74,6 +76,9 @@ struct Account: Sendable {
     return record.chargeCount == 0 && !record.hasAgreedPayment && !hasOwnClaim && !wishesToPay && !hasDeposit
       && !hasClaims
   }
+
+  /// Whether a payment that `author` has signed waits for the second signature.
+  func hasWaitingPayment(by author: NodeID) -> Bool { record.waitingPayments.values.contains { $0.author == author } }
 
   // MARK: Changes
 

@@ -10,13 +10,6 @@ import Settlement
 /// An entry is on disk before it is sent or counted, and two nodes compare their records until they are the same. An
 /// account belongs to two owners, not to two keys: it continues when either hands over to a new key.
 public struct AccountCore: Sendable {
-  /// How often a quiet account is compared, so that a restored node gets it back without knowing whom to ask.
-  private static let callIntervalMilliseconds: Int64 = 6 * 3_600_000
-  /// How long a node is dialled for one comparison.
-  private static let callMilliseconds: Int64 = 300_000
-  /// How many nodes are dialled for comparisons at a time.
-  private static let maximumCalls = 32
-
   let identity: Identity
   let network: NetworkID
   /// The market's currency.
@@ -45,8 +38,7 @@ public struct AccountCore: Sendable {
   var versions: [NodeID: LedgerVersion] = [:]
   var numbers = AccountNumbers()
   private(set) var successors: [NodeID: NodeID] = [:]
-  /// The nodes that are being dialled, and until when.
-  private var calls: [NodeID: Timestamp] = [:]
+  private(set) var calls: AccountCalls = AccountCalls()
 
   init(identity: Identity, formerKeys: [NodeID], network: NetworkID, currency: String, policy: MoneyPolicy) {
     self.identity = identity
@@ -173,7 +165,7 @@ public struct AccountCore: Sendable {
     guard accounts[old]?.replica.isDurable != false else { return }
     successors = successors.mapValues { $0 == old ? new : $0 }
     successors[old] = new
-    calls[old] = nil
+    calls.forget(old)
     payer.forget(old)
     ensureAccount(with: new)
     accounts[new]?.keys.insert(old)
@@ -272,7 +264,7 @@ public struct AccountCore: Sendable {
         effects.append(.send(message, to: node))
       }
     }
-    scheduleCall(to: &account, now: now)
+    calls.review(&account, own: own, isUncompared: doubt(about: account) == .notCompared, now: now)
   }
 
   func scope(with node: NodeID) -> AccountRecord.Scope {
@@ -307,25 +299,13 @@ public struct AccountCore: Sendable {
     account.add(conditions.signed(by: identity, network: network))
   }
 
-  // MARK: Dialling
-
-  /// The nodes to dial for a comparison, ascending.
-  var callees: [NodeID] { calls.keys.sorted() }
-
-  private mutating func scheduleCall(to account: inout Account, now: Timestamp) {
-    let node = account.node
-    guard let deadline = calls[node] else {
-      let isWorthCalling = !account.isStranger && (account.isOpen || doubt(about: account) == .notCompared)
-      guard isWorthCalling, account.nextCall <= now, calls.count < Self.maximumCalls else { return }
-      if account.replica.isShared { account.compareAgain() }
-      calls[node] = now + Self.callMilliseconds
-      return
+  /// A resting node makes fewer calls. One that wakes asks at once about its unpaid balances.
+  mutating func setResting(_ isResting: Bool) {
+    calls.setResting(isResting)
+    guard !isResting else { return }
+    for node in accounts.keys where accounts[node]?.journal.hasUnpaidBalance == true {
+      accounts[node]?.nextCall = .zero
     }
-    guard account.replica.isShared || deadline <= now else { return }
-    calls[node] = nil
-    let hasOwnClaim = account.record.waitingPayments.values.contains { $0.author == own }
-    let isUrgent = !account.replica.isShared && (hasOwnClaim || doubt(about: account) == .notCompared)
-    account.nextCall = now + (isUrgent ? 1 : Self.callIntervalMilliseconds)
   }
 }
 

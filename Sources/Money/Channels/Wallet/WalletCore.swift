@@ -243,6 +243,9 @@ public struct WalletCore: Sendable {
   /// Whether deposits from before a restore may still be missing.
   public var isSearching: Bool { memory.searches.contains { $0.notBefore == .zero } }
 
+  /// Whether it has no deposit or transaction to look after, so that nothing is lost while it does not read the chain.
+  public var isIdle: Bool { memory.channels.isEmpty && pendingTransactions.isEmpty && !isSearching }
+
   /// The earliest time for the next round.
   public var earliestRound: Timestamp { pacedUntil - Self.burstMilliseconds }
 

@@ -11,8 +11,8 @@ public struct RelayCore: Sendable {
   private var dialer: CounterpartyDialer
   private var peers: [NodeID: RelayPeer] = [:]
   private var hasHadSeveralPeers = false
-  /// Whether the market reaches beyond this machine and its LAN.
-  public private(set) var hasHadGlobalPeer: Bool = false
+  /// The scopes in which it has had direct peers.
+  private var peerScopes: Set<AddressScope> = []
   private let own: NodeID
   private let hasWorker: Bool
   private var dialBacksByHost = RateLimiter<String>(TokenRate(perThousandSeconds: 100, burst: 16))
@@ -47,6 +47,9 @@ public struct RelayCore: Sendable {
   }
 
   // MARK: Queries
+
+  /// Whether the market reaches beyond this machine and its LAN.
+  public var hasHadGlobalPeer: Bool { peerScopes.contains(.global) }
 
   /// Whether other nodes can dial this one.
   public var reachability: Reachability { check.result }
@@ -97,7 +100,7 @@ public struct RelayCore: Sendable {
   /// market is there, so that a stranger cannot make it probe its surroundings.
   public func mayDial(_ address: PeerAddress) -> Bool {
     let scope = address.scope
-    return scope == .global || (!hasHadGlobalPeer && peers.values.contains { $0.relay == nil && $0.scope == scope })
+    return scope == .global || (!hasHadGlobalPeer && peerScopes.contains(scope))
   }
 
   // MARK: Events
@@ -146,7 +149,7 @@ public struct RelayCore: Sendable {
     peers[peer.node] = peer
     if peers.count > 1 { hasHadSeveralPeers = true }
     guard peer.relay == nil else { return }
-    if peer.scope == .global { hasHadGlobalPeer = true }
+    peerScopes.insert(peer.scope)
     check.connected(peer)
     if isAvailable, takesOffers(peer) { actions.append(.send(.available(true), to: peer.node)) }
   }

@@ -12,7 +12,7 @@ public struct OrderCheckDocument: Codable, Hashable, Sendable {
 
 extension API {
   /// Looks for mistakes in an order, without placing it.
-  public static let checkOrder = APIRoute<OrderRequest, OrderCheckDocument>(.post, "check")
+  public static let checkOrder = APIRoute<OrderRequest, OrderCheckDocument>(.post, "check", need: .book)
   /// Looks for mistakes in a change, without making it.
-  public static let checkAmendment = APIRoute<AmendRequest, OrderCheckDocument>(.post, "orders/:id/check")
+  public static let checkAmendment = APIRoute<AmendRequest, OrderCheckDocument>(.post, "orders/:id/check", need: .book)
 }

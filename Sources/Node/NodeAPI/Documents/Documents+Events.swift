@@ -57,5 +57,5 @@ public struct OwnerEventDocument: Codable, Hashable, Sendable {
 
 extension API {
   /// Server-sent events about the given `topics`.
-  public static let events = APIRoute<NoBody, RawContent>(.get, "events")
+  public static let events = APIRoute<NoBody, RawContent>(.get, "events", need: .peers)
 }

@@ -77,5 +77,5 @@ extension API {
   public static let resumeKey = APIRoute<ResumeRequest, KeyDocument>(.post, "key/resume", repetition: .restartable)
   /// Hands the node's feed over to a new key.
   public static let rotateKey = APIRoute<RotationRequest, RotationDocument>(
-    .post, "key/rotate", repetition: .restartable)
+    .post, "key/rotate", repetition: .restartable, need: .book)
 }

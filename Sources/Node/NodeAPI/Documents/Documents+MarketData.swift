@@ -125,11 +125,11 @@ public struct IntervalRange: Hashable, Sendable {
 
 extension API {
   /// The spot index, as ``currentIndex`` or ``indexHistory``.
-  public static let index = APIRoute<NoBody, RawContent>(.get, "index", access: .token)
+  public static let index = APIRoute<NoBody, RawContent>(.get, "index", access: .token, need: .prices)
   /// The index of every class.
   public static let currentIndex = index.answering([IndexDocument].self)
   /// The index of one `gpu_class` at the end of each interval.
   public static let indexHistory = index.answering([IndexPointDocument].self)
   /// The candles of one `gpu_class`.
-  public static let candles = APIRoute<NoBody, [CandleDocument]>(.get, "candles", access: .token)
+  public static let candles = APIRoute<NoBody, [CandleDocument]>(.get, "candles", access: .token, need: .prices)
 }

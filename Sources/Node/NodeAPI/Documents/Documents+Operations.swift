@@ -72,7 +72,12 @@ public struct DiskDocument: Codable, Hashable, Sendable {
 public struct HealthDocument: Codable, Hashable, Sendable {
   /// `ok`.
   public var status: String
+  /// True while the node rests; nil otherwise.
+  public var resting: Bool?
 
   /// All is well.
-  public init() { status = "ok" }
+  public init(isResting: Bool = false) {
+    status = "ok"
+    resting = isResting ? true : nil
+  }
 }

@@ -275,7 +275,7 @@ public struct DepthDocument: Codable, Hashable, Sendable {
 
 extension API {
   /// Prices a bid without placing it.
-  public static let quote = APIRoute<QuoteRequest, QuoteDocument>(.post, "quote", access: .token)
+  public static let quote = APIRoute<QuoteRequest, QuoteDocument>(.post, "quote", access: .token, need: .book)
   /// The depth of one `gpu_class` by delivery hour.
-  public static let depth = APIRoute<NoBody, DepthDocument>(.get, "depth", access: .token)
+  public static let depth = APIRoute<NoBody, DepthDocument>(.get, "depth", access: .token, need: .book)
 }

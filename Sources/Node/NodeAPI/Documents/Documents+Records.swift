@@ -113,7 +113,7 @@ extension API {
   /// This node's public record.
   public static let ownRecord = APIRoute<NoBody, NodeRecordDocument>(.get, "records")
   /// Any node's public record.
-  public static let record = APIRoute<NoBody, NodeRecordDocument>(.get, "records/:node")
+  public static let record = APIRoute<NoBody, NodeRecordDocument>(.get, "records/:node", need: .book)
 }
 
 extension RecordDocument {

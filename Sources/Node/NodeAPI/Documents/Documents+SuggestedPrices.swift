@@ -39,5 +39,5 @@ public struct SuggestedPriceDocument: Codable, Hashable, Sendable {
 
 extension API {
   /// What a provider could ask for each class.
-  public static let suggestedPrices = APIRoute<NoBody, SuggestedPricesDocument>(.get, "suggested-prices")
+  public static let suggestedPrices = APIRoute<NoBody, SuggestedPricesDocument>(.get, "suggested-prices", need: .prices)
 }

@@ -84,15 +84,17 @@ extension API {
   /// The API tokens. A token sees only itself.
   public static let tokens = APIRoute<NoBody, [TokenDocument]>(.get, "tokens", access: .token)
   /// Creates a token, and reveals its secret once.
-  public static let createToken = APIRoute<TokenRequest, TokenDocument>(.post, "tokens", repetition: .atMostOnce)
+  public static let createToken = APIRoute<TokenRequest, TokenDocument>(
+    .post, "tokens", repetition: .atMostOnce, need: .nothing)
   /// Changes a token's budget.
   public static let setTokenBudget = APIRoute<TokenBudgetRequest, TokenDocument>(
-    .put, "tokens/:name/budget", repetition: .restartable)
+    .put, "tokens/:name/budget", repetition: .restartable, need: .nothing)
   /// Replaces a token's secret, and reveals the new one once.
-  public static let rotateToken = APIRoute<NoBody, TokenDocument>(.post, "tokens/:name/rotate", repetition: .atMostOnce)
+  public static let rotateToken = APIRoute<NoBody, TokenDocument>(
+    .post, "tokens/:name/rotate", repetition: .atMostOnce, need: .nothing)
   /// The bids of all tokens, the oldest first.
   public static let tokenPurchases = APIRoute<NoBody, [TokenPurchaseDocument]>(.get, "token-purchases")
   /// Revokes a token.
   public static let revokeToken = APIRoute<NoBody, TokenDocument>(
-    .post, "tokens/:name/revoke", repetition: .restartable)
+    .post, "tokens/:name/revoke", repetition: .restartable, need: .nothing)
 }

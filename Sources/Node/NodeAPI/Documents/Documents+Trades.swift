@@ -237,6 +237,8 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var waitsFor: String?
   /// How far the node has caught up with the market; nil once it has.
   public var catchUp: CatchUpDocument?
+  /// Whether the node rests; nil from an older node.
+  public var rest: RestDocument?
   /// The periods whose trades the node may have missed, the oldest first; nil without any.
   public var unknownPeriods: [UnknownPeriodDocument]?
   /// The use of the allowance for new keys; nil from an older node.
@@ -352,11 +354,11 @@ public struct ProblemDocument: Codable, Hashable, Sendable {
 
 extension API {
   /// The trades of a `scope`.
-  public static let trades = APIRoute<NoBody, [TradeDocument]>(.get, "trades")
+  public static let trades = APIRoute<NoBody, [TradeDocument]>(.get, "trades", needOfAll: .prices)
   /// One trade.
   public static let trade = APIRoute<NoBody, TradeDocument>(.get, "trades/:id")
   /// Why an order has not traded.
-  public static let why = APIRoute<NoBody, WhyDocument>(.get, "orders/:id/why")
+  public static let why = APIRoute<NoBody, WhyDocument>(.get, "orders/:id/why", need: .book)
   /// The connected peers.
   public static let peers = APIRoute<NoBody, [PeerDocument]>(.get, "peers")
   /// Reads the market's addresses again, and connects to them.
@@ -365,7 +367,7 @@ extension API {
   public static let status = APIRoute<NoBody, StatusDocument>(.get, "status", access: .token)
   /// Reads `config.yaml` again, as SIGHUP does.
   public static let reloadSettings = APIRoute<NoBody, StatusDocument>(
-    .post, "settings/reload", repetition: .restartable)
+    .post, "settings/reload", repetition: .restartable, need: .nothing)
   /// Stops the node, a moment after the answer.
-  public static let stop = APIRoute<NoBody, StatusDocument>(.post, "stop", repetition: .restartable)
+  public static let stop = APIRoute<NoBody, StatusDocument>(.post, "stop", repetition: .restartable, need: .nothing)
 }

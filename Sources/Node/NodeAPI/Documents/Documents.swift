@@ -410,15 +410,15 @@ extension API {
   public static let network = APIRoute<NoBody, NetworkDocument>(.get, "network", access: .token)
   /// Places an order, once for each `Idempotency-Key`.
   public static let placeOrder = APIRoute<OrderRequest, OrderDocument>(
-    .post, "orders", access: .token, repetition: .transactional)
+    .post, "orders", access: .token, repetition: .transactional, need: .book)
   /// The orders of a `scope`.
-  public static let orders = APIRoute<NoBody, [OrderDocument]>(.get, "orders")
+  public static let orders = APIRoute<NoBody, [OrderDocument]>(.get, "orders", needOfAll: .book)
   /// One order.
   public static let order = APIRoute<NoBody, OrderDocument>(.get, "orders/:id", access: .token)
   /// Cancels one of this node's orders.
   public static let cancelOrder = APIRoute<NoBody, OrderDocument>(.delete, "orders/:id", repetition: .restartable)
   /// The order book, as ``bookSummaries`` or ``classBook``.
-  public static let book = APIRoute<NoBody, RawContent>(.get, "book", access: .token)
+  public static let book = APIRoute<NoBody, RawContent>(.get, "book", access: .token, need: .book)
   /// Every class at a glance.
   public static let bookSummaries = book.answering([BookSummaryDocument].self)
   /// The orders of one `gpu_class`, at most `limit` on each side.

@@ -42,5 +42,6 @@ public struct NoticeDocument: Codable, Hashable, Sendable {
 
 extension API {
   /// Sends a test notice.
-  public static let testNotice = APIRoute<NoBody, NoticeDocument>(.post, "notify/test", repetition: .atMostOnce)
+  public static let testNotice = APIRoute<NoBody, NoticeDocument>(
+    .post, "notify/test", repetition: .atMostOnce, need: .nothing)
 }

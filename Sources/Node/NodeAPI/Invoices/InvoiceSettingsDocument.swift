@@ -24,5 +24,5 @@ extension API {
   public static let invoiceSettings = APIRoute<NoBody, InvoiceSettingsDocument>(.get, "invoice-settings")
   /// Changes the details that the request has. An empty value removes its setting.
   public static let setInvoiceSettings = APIRoute<InvoiceSettingsDocument, InvoiceSettingsDocument>(
-    .put, "invoice-settings", repetition: .restartable)
+    .put, "invoice-settings", repetition: .restartable, need: .nothing)
 }

@@ -195,7 +195,8 @@ extension API {
   /// One claim.
   public static let claim = APIRoute<NoBody, ClaimDocument>(.get, "claims/:id")
   /// Grants a resale, share or pledge.
-  public static let grantClaim = APIRoute<ClaimRequest, ClaimDocument>(.post, "claims", repetition: .atMostOnce)
+  public static let grantClaim = APIRoute<ClaimRequest, ClaimDocument>(
+    .post, "claims", repetition: .atMostOnce, need: .book)
   /// Acts on a claim.
   public static let instructClaim = APIRoute<ClaimInstructionRequest, ClaimDocument>(
     .post, "claims/:id/instructions", repetition: .atMostOnce)

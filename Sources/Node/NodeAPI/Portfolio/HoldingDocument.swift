@@ -56,5 +56,5 @@ public struct PortfolioDocument: Codable, Hashable, Sendable {
 
 extension API {
   /// The GPU time that the node holds.
-  public static let holdings = APIRoute<NoBody, [HoldingDocument]>(.get, "holdings")
+  public static let holdings = APIRoute<NoBody, [HoldingDocument]>(.get, "holdings", need: .book)
 }

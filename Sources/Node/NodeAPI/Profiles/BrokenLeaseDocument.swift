@@ -55,5 +55,6 @@ public struct BrokenLeaseDocument: Codable, Hashable, Sendable {
 
 extension API {
   /// The proofs that a provider broke leases.
-  public static let brokenLeases = APIRoute<NoBody, [BrokenLeaseDocument]>(.get, "records/:node/broken-leases")
+  public static let brokenLeases = APIRoute<NoBody, [BrokenLeaseDocument]>(
+    .get, "records/:node/broken-leases", need: .book)
 }

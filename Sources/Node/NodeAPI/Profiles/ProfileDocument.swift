@@ -50,7 +50,7 @@ extension API {
   /// This node's profile.
   public static let ownProfile = APIRoute<NoBody, ProfileDocument>(.get, "profiles")
   /// Any provider's profile.
-  public static let profile = APIRoute<NoBody, ProfileDocument>(.get, "profiles/:node", access: .token)
+  public static let profile = APIRoute<NoBody, ProfileDocument>(.get, "profiles/:node", access: .token, need: .book)
   /// The median promise of the providers that offer a class, by its id.
-  public static let medianSpeeds = APIRoute<NoBody, [String: MachineSpeed]>(.get, "speeds", access: .token)
+  public static let medianSpeeds = APIRoute<NoBody, [String: MachineSpeed]>(.get, "speeds", access: .token, need: .book)
 }

@@ -46,10 +46,11 @@ public struct PurchaseOutcome: Codable, Hashable, Sendable {
 
 extension API {
   /// Finds the best ways to buy something, without buying it.
-  public static let planPurchase = APIRoute<PurchaseRequest, PurchasePlans>(.post, "purchases/plan", access: .token)
+  public static let planPurchase = APIRoute<PurchaseRequest, PurchasePlans>(
+    .post, "purchases/plan", access: .token, need: .book)
   /// With this `Prefer` header, a long search for plans answers early, with its progress.
   public static let progressPreference: String = "respond-async"
   /// Carries out a plan.
   public static let purchase = APIRoute<PurchaseOrder, PurchaseOutcome>(
-    .post, "purchases", access: .token, repetition: .transactional)
+    .post, "purchases", access: .token, repetition: .transactional, need: .book)
 }

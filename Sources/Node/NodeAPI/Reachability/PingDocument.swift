@@ -50,5 +50,5 @@ public struct PingDocument: Codable, Hashable, Sendable {
 
 extension API {
   /// Measures the round trip to other nodes.
-  public static let ping = APIRoute<PingRequest, [PingDocument]>(.post, "ping", access: .token)
+  public static let ping = APIRoute<PingRequest, [PingDocument]>(.post, "ping", access: .token, need: .book)
 }

@@ -218,9 +218,9 @@ public enum ReceiptFileError: Error, Equatable, CustomStringConvertible {
 
 extension API {
   /// The receipts of a `scope`.
-  public static let receipts = APIRoute<NoBody, [ReceiptDocument]>(.get, "receipts")
+  public static let receipts = APIRoute<NoBody, [ReceiptDocument]>(.get, "receipts", needOfAll: .prices)
   /// One trade's receipt.
   public static let receipt = APIRoute<NoBody, ReceiptDocument>(.get, "receipts/:id")
   /// Checks a receipt or a proof of fraud, or a list of them.
-  public static let verify = APIRoute<RawContent, [ReceiptVerdict]>(.post, "verify")
+  public static let verify = APIRoute<RawContent, [ReceiptVerdict]>(.post, "verify", need: .nothing)
 }

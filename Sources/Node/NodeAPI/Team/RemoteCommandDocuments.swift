@@ -122,13 +122,14 @@ public struct ClientRequest: Codable, Hashable, Sendable {
 extension API {
   /// Starts a command.
   public static let startCommand = APIRoute<RemoteCommandRequest, RemoteCommandDocument>(
-    .post, "commands", access: .token, repetition: .atMostOnce)
+    .post, "commands", access: .token, repetition: .atMostOnce, need: .nothing)
   /// Waits for a command's next step.
   public static let followCommand = APIRoute<RemoteStepRequest, RemoteStepDocument>(
-    .post, "commands/:id", access: .token)
+    .post, "commands/:id", access: .token, need: .nothing)
   /// Ends a command, as Ctrl-C would. What it has bought stays.
-  public static let interruptCommand = APIRoute<NoBody, RemoteCommandDocument>(.delete, "commands/:id", access: .token)
+  public static let interruptCommand = APIRoute<NoBody, RemoteCommandDocument>(
+    .delete, "commands/:id", access: .token, need: .nothing)
   /// Takes a piece of the archive that a command has asked for.
   public static let uploadToCommand = APIRoute<RawContent, RemoteCommandDocument>(
-    .put, "commands/:id/upload", access: .token)
+    .put, "commands/:id/upload", access: .token, need: .nothing)
 }

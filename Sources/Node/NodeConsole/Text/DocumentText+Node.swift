@@ -27,8 +27,9 @@ extension DocumentText {
     }
     table.append("listens on", status.listen ?? "nothing: peers cannot connect to this node")
     for (name, text, style) in reachabilityLines(status) { table.append(name, text, style) }
-    table.append("peers", String(status.peers), status.peers == 0 ? .yellow : .plain)
+    table.append("peers", String(status.peers), status.peers == 0 && !status.isResting ? .yellow : .plain)
     for peer in status.unreached ?? [] { table.append("", "\(peer.address) is unreachable: \(peer.why)", .yellow) }
+    if let line = status.rest.flatMap(restLine) { table.append("rest", line) }
     table.append("book", status.bookDigest)
     // The book of a new market has no time until the first entry arrives.
     let bookTime = status.bookTimeMs > 0 ? " as of \(time.short(milliseconds: status.bookTimeMs))" : ""
@@ -85,8 +86,9 @@ extension DocumentText {
   /// What the console says when it opens.
   public func welcome(_ status: StatusDocument) -> String {
     let node = style(Self.short(status.node), .cyan)
-    let peers = counted(status.peers, "peer")
-    return "\(style(status.networkName, .bold)): node \(node), \(peers), \(counted(status.orders, "open order"))\n"
+    let figures = "\(counted(status.peers, "peer")), \(counted(status.orders, "open order"))"
+    let isStale = status.rest.map { $0.state != .awake } ?? false
+    return "\(style(status.networkName, .bold)): node \(node), \(isStale ? "waking from a rest" : figures)\n"
       + style("Press Tab to complete, or type help.", .dim)
   }
 

@@ -11,7 +11,7 @@ struct Features {
     Portfolio.self, MarketFeature.self, OrderFeature.self,
     PurchaseFeature.self, EvidenceFeature.self, KeyFeature.self, JobFeature.self, WorkspaceFeature.self,
     ServiceFeature.self, RunnerFeature.self, JoiningFeature.self, BackupFeature.self, RestoreFeature.self,
-    TeamFeature.self, RentalFeature.self,
+    TeamFeature.self, RentalFeature.self, RestFeature.self,
   ]
   static let settingsSections = types.flatMap { $0.settingsSections }
   static let metrics = NodeMetricsCatalog.kernel + types.flatMap { $0.metrics }
@@ -19,6 +19,7 @@ struct Features {
   /// They stop in reverse order.
   let all: [any NodeFeature]
   let tokens: TokenBook
+  let rest: RestFeature
 
   init(_ context: NodeContext) async throws {
     let notices = try NoticeRuntime(context)
@@ -46,6 +47,8 @@ struct Features {
       LeaseNotices(leases: leases), wallet, lightning, claimNotices, jobs, services, workspaces, market, backups,
       restores, SpeedWatch(leases: leases),
     ])
+    rest = await RestFeature(
+      context, gate: market.gate, payments: payments, sources: [standing, relays, ledger, wallet, jobs, services])
     all = [
       leases, ledger, wallet, lightning, payments, relays, standing.supply, standing, notices, tokens, portfolio,
       market, orders, paths, spending,
@@ -62,6 +65,7 @@ struct Features {
       RunnerFeature(directory: context.directory, logger: context.logger),
       JoiningFeature(node: context.node, directory: context.directory),
       TeamFeature(context, tokens: tokens),
+      rest,
     ]
   }
 }

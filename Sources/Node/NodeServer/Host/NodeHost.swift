@@ -103,28 +103,29 @@ package struct NodeHost {
     let endpoint = try await listen(on: transport, at: plan.candidates)
     let listening = HostPort(host: endpoint.host, port: endpoint.port)
     let known = try store.addresses().compactMap { PeerAddress($0) }
+    let isBootstrap = addresses.own != nil || genesis.bootstrap.contains(listening.description)
     let context = NodeContext(
       node: runtime, identity: identity, origin: origin, directory: directory, configuration: options.source,
-      settings: settings, transport: transport, listening: listening)
+      settings: settings, transport: transport, listening: listening, isBootstrap: isBootstrap,
+      events: EventHub(instruments: instruments))
     try prepareSocket(socketPath)
     // A killed node may have left its address and token, which are no longer valid.
     unlink(directory.accessFile)
-    let isBootstrap = addresses.own != nil || genesis.bootstrap.contains(listening.description)
-    try await serve(context, known: known, isBootstrap: isBootstrap, socketPath: socketPath, hangups: hangups)
+    try await serve(context, known: known, socketPath: socketPath, hangups: hangups)
   }
 
   private func serve(
-    _ context: NodeContext, known: [PeerAddress], isBootstrap: Bool, socketPath: String, hangups: UnixSignalsSequence
+    _ context: NodeContext, known: [PeerAddress], socketPath: String, hangups: UnixSignalsSequence
   ) async throws {
     let stop = Latch()
     let features = try await Features(context)
     let api = await APIServer(
-      context, features: features.all, tokens: features.tokens, log: log, isBootstrap: isBootstrap,
+      context, features: features.all, tokens: features.tokens, waker: features.rest, log: log,
       requestStop: stop.open)
     let hangupListener = HangupListener(reloader: api.reloader, hangups: hangups, terminalIsGone: stop.open)
     let node = NodeService(
       runtime: context.node, transport: context.transport, port: context.listening.port, known: known,
-      events: api.events)
+      events: context.events)
     // The first message says that the node accepts commands, although the TCP listener may be ready earlier.
     let announced = Latch()
     let socket = api.application(socketPath: socketPath, logger: quietLogger) {
@@ -143,7 +144,7 @@ package struct NodeHost {
     stop.whenOpen { Task { await group.triggerGracefulShutdown() } }
     if options.stopsWithStandardInput { watchStandardInput(stop) }
     defer { unlink(socketPath) }
-    try await group.run()
+    try await Periodic.$pace.withValue(context.pace) { try await group.run() }
   }
 
   /// Announces that the node runs, with its id, network and addresses.

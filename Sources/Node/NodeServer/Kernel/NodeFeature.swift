@@ -46,6 +46,10 @@ struct NodeContext: Sendable {
   let settings: NodeSettings
   let transport: Transport
   let listening: HostPort
+  /// Whether the node listens on a bootstrap address of the network.
+  let isBootstrap: Bool
+  let events: EventHub
+  let pace: Pace = Pace()
 
   var clock: NodeClock { node.clock }
   var logger: Logger { node.logger }

@@ -79,7 +79,9 @@ extension VirtualNetwork {
     guard let callee = index(of: address) else {
       return schedule(Dial(caller: caller.index, life: caller.life, address: address, callee: nil), after: 50_000)
     }
-    guard reach.connects(caller.index, callee), participants[callee].isListening else {
+    guard reach.connects(caller.index, callee), participants[callee].isListening,
+      virtualNodes[callee]?.isResting != true
+    else {
       let wait = Int64.random(in: 10_000...3_000_000, using: &networkChance)
       return schedule(Dial(caller: caller.index, life: caller.life, address: address, callee: nil), after: wait)
     }

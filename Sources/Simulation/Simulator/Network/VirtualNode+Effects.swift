@@ -76,6 +76,7 @@ extension VirtualNode {
     case .dropBulletin(let bulletin): store.bulletins[bulletin.name] = nil
     case .callRoll(let nodes): post(.rollCalled(Dictionary(uniqueKeysWithValues: nodes.map { ($0, presence(of: $0)) })))
     case .profileRefused(let reason): preconditionFailure("a simulated node has an invalid profile: \(reason)")
+    case .restChanged(let state): network.tell("\(index) is \(state.rawValue)")
     case .places, .greeted, .heard: break
     case .lieApart(let bid, let isApart): store.keep(bid, isApart: isApart)
     case .reply(let id, let result):

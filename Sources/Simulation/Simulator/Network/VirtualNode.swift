@@ -116,6 +116,9 @@ public final class VirtualNode: Participant {
   /// Whether the node runs.
   public var isListening: Bool { process != nil }
 
+  /// Whether the node runs, and rests.
+  public var isResting: Bool { process?.ask { $0.restState } == .resting }
+
   // MARK: Life
 
   /// Known addresses of peers, which the real node keeps on its disk across restarts.
@@ -275,7 +278,7 @@ public final class VirtualNode: Participant {
   }
 
   private func scheduleWake() {
-    guard let next = process?.ask({ $0.nextWake }) else { return }
+    guard let next = process?.ask({ $0.nextWake }), next < .maximum else { return }
     let due = max(next, time + network.conditions.shortestSleep)
     guard due != wakeAt else { return }
     wakeAt = due

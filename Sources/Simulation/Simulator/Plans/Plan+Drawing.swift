@@ -36,7 +36,7 @@ struct PlanDraw {
     times.sort()
     let events = times.map { (at: $0, action: action()) }
     // Steps at the same time keep the order in which they were drawn.
-    let all = (events + rotations(seed: seed)).enumerated().sorted {
+    let all = (events + rotations(seed: seed) + rests(seed: seed)).enumerated().sorted {
       ($0.element.at, $0.offset) < ($1.element.at, $1.offset)
     }
     let steps = all.enumerated().map {
@@ -176,6 +176,18 @@ struct PlanDraw {
     guard own.next() % 3 == 0 else { return [] }
     return (0..<1 + own.next() % 3).map { _ in
       (Int64(own.next() % UInt64(milliseconds)), .rotate(node: Int(own.next() % (1 << 20))))
+    }
+  }
+
+  /// Rests, from a generator of their own.
+  private func rests(seed: UInt64) -> [(at: Int64, action: Action)] {
+    var own = SplitMix64(seed: seed ^ 0x7265_7374)
+    guard scenario == .rests || [.swarm, .versions].contains(scenario) && Bool.random(using: &own) else { return [] }
+    return (0..<Int.random(in: 1...8, using: &own)).map { _ in
+      let node = Int.random(in: 0...1 << 20, using: &own)
+      let callee = Bool.random(using: &own) ? Int.random(in: 0...1 << 20, using: &own) : nil
+      let span = Int64.random(in: 10...30_000, using: &own)
+      return (Int64.random(in: 0...milliseconds, using: &own), .rest(node: node, milliseconds: span, calling: callee))
     }
   }
 

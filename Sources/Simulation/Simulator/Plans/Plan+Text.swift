@@ -42,6 +42,7 @@ extension Action {
     case .diskFailure: "disk failure"
     case .slowDisks: "slow disks"
     case .setClock: "clock"
+    case .rest: "rest"
     }
   }
 

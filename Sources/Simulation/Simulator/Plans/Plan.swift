@@ -69,6 +69,8 @@ public enum Action: Sendable {
   case slowDisks(milliseconds: Int64, forMilliseconds: Int64)
   /// A node's clock is set to a new offset from the true time.
   case setClock(node: Int, offset: Int64)
+  /// A node cancels its orders, and for a while rests whenever it may. It can call another node meanwhile.
+  case rest(node: Int, milliseconds: Int64, calling: Int?)
 }
 
 /// A change to an order.
@@ -99,6 +101,8 @@ public enum Scenario: String, CaseIterable, Sendable {
   case packets
   /// Hostile nodes.
   case hostile
+  /// Nodes that rest and wake.
+  case rests
   /// A swarm in a market of the third format. Half of the nodes run the ``LaterVersion``, and some upgrade to it.
   case versions
 }

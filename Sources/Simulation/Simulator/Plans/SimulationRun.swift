@@ -52,7 +52,7 @@ public final class SimulationRun {
   private var forks: [(author: NodeID, sequence: UInt64)] = []
   private(set) var swindlers: [Swindler] = []
   private var rotationCount = 0
-  private var isOver = false
+  private(set) var isOver = false
 
   /// Time in which the nodes have to agree: three periods of anti-entropy, and the time until a clock that was ahead
   /// has been caught up with.
@@ -130,6 +130,7 @@ public final class SimulationRun {
         let most = network.genesis.limits.skewMilliseconds / 2
         node.clockOffset = min(max(node.clockOffset, -most), most)
         if !node.isListening, !node.hasLeft { node.start() }
+        if node.isResting { endRest(of: node) }
       } else if plan.hostilePersist {
         node.misconduct?.isEnding = true
       } else {
@@ -258,6 +259,7 @@ public final class SimulationRun {
       let node = honest(number)
       network.tell("the clock of \(node.index) is set to \(offset) ms off")
       node.clockOffset = offset
+    case .rest(let number, let span, let callee): rest(honest(number), for: span, calling: callee.map(node))
     }
   }
 

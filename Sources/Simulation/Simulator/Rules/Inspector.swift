@@ -60,6 +60,7 @@ final class Inspector: Observer {
     if entry.author == node.nodeID, !checked.contains(number) {
       honestNumbers.insert(number)
       undurable[node.index] = entry
+      if node.ask({ $0.restState }) != .awake { report(.wroteAtRest, "entry \(entry.sequence) of node \(node.index)") }
       checkChain(entry)
       return
     }

@@ -6,6 +6,8 @@ public struct Violation: Sendable, Equatable, CustomStringConvertible {
     case sentBeforeDurable = "an entry left before it was durable"
     /// An honest node published two entries with the same sequence.
     case honestFork = "an honest node signed two entries at one place"
+    /// A node signed an entry while it rested, or before it had caught up again.
+    case wroteAtRest = "a node wrote before it was awake"
     /// An honest node accused another honest node.
     case honestAccused = "an honest node was accused by an honest one"
     /// A node accepted an entry with a bad signature, chain or time.

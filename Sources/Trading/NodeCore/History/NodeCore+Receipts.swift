@@ -7,13 +7,17 @@ import Settlement
 /// Catching up with the market, and with the prices and receipts that were missed.
 extension NodeCore {
   /// Whether this node holds the feeds that its peers have. Until then it takes no orders without its owner's consent.
-  public var hasWholeBook: Bool { gossip.isCaughtUp }
+  public var hasWholeBook: Bool { gossip.isCaughtUp && restState == .awake }
 
   /// Whether it also has the trades from which the spot index is computed.
   public var hasRecentPrices: Bool { hasWholeBook && receipts.pricesMissingSince == nil }
 
-  /// How far it is from both; nil when it has caught up. O(missing feeds).
-  public var catchUp: CatchUp? { gossip.feedProgress ?? (hasRecentPrices ? nil : .fetchingPrices) }
+  /// How far it is from what it wants of both; nil when it has caught up, or rests. O(missing feeds).
+  public var catchUp: CatchUp? {
+    guard restState != .resting else { return nil }
+    guard hasWholeBook else { return gossip.feedProgress ?? .waitingForPeers }
+    return receipts.wantsPrices ? .fetchingPrices : nil
+  }
 
   /// The periods whose trades this node may have missed, because it had not joined or was away. Ascending.
   public var unknownPeriods: [Range<Timestamp>] { receipts.unknownPeriods }

@@ -6,7 +6,10 @@ import Settlement
 
 /// Carrying out what ``Retention`` decides.
 extension NodeCore {
-  var nextRetentionStep: Timestamp? { retention.nextDue(tradeReview: exchange.tradeReviews.min?.until) }
+  /// After a rest, every feed looks silent until the node has caught up.
+  var nextRetentionStep: Timestamp? {
+    restState == .awake ? retention.nextDue(tradeReview: exchange.tradeReviews.min?.until) : nil
+  }
 
   /// Plans the first look at restored feeds. Those that have ended leave the comparisons at once.
   mutating func scheduleReviews(of authors: [NodeID], notBefore earliest: Timestamp, now: Timestamp) {

@@ -21,6 +21,14 @@ struct ReceiptFetcher: Sendable {
     var isVerifying = false
   }
 
+  /// What has become of the prices that were missed during a rest.
+  enum RestPrices {
+    case deferred
+    case requested
+    /// Also if the node has never rested.
+    case fetched
+  }
+
   static let answerMilliseconds: Int64 = 10_000
   /// Prices are fetched for no longer than this, however many pages a peer comes up with.
   static let longestMilliseconds: Int64 = 600_000
@@ -30,6 +38,7 @@ struct ReceiptFetcher: Sendable {
 
   /// From when on prices are missing; nil when none are.
   private(set) var pricesMissingSince: Timestamp?
+  private(set) var restPrices: RestPrices = .fetched
   /// When the node gives up on them; nil until it has begun to ask.
   private var pricesDeadline: Timestamp?
   /// The peers that have been asked for them in vain.
@@ -41,7 +50,8 @@ struct ReceiptFetcher: Sendable {
   private(set) var unknownPeriods: [Range<Timestamp>] = []
 
   var nextDue: Timestamp? { transfer?.deadline }
-  var isIdle: Bool { transfer == nil && pricesMissingSince == nil && ownSources.isEmpty }
+  var isIdle: Bool { transfer == nil && !wantsPrices && ownSources.isEmpty }
+  var wantsPrices: Bool { pricesMissingSince != nil && restPrices != .deferred }
 
   mutating func restore(pricesMissingSince since: Timestamp?) { pricesMissingSince = since }
 
@@ -53,6 +63,19 @@ struct ReceiptFetcher: Sendable {
     let since = min(lastEntry, now) - Self.marginMilliseconds
     pricesMissingSince = since
     effects.append(.changeHistory(.pricesMissing(since: since)))
+  }
+
+  /// Stops asking, and leaves prices missing until ``requestPrices()``.
+  mutating func deferPrices() {
+    restPrices = .deferred
+    pricesDeadline = nil
+    failedPeers = []
+    ownSources = []
+    transfer = nil
+  }
+
+  mutating func requestPrices() {
+    if restPrices == .deferred { restPrices = .requested }
   }
 
   // MARK: Asking
@@ -86,7 +109,7 @@ struct ReceiptFetcher: Sendable {
       guard transfer.deadline <= now || gossip.peer(transfer.peer)?.connection != transfer.connection else { return }
       abandonTransfer()
     }
-    if gossip.isCaughtUp, let since = pricesMissingSince {
+    if gossip.isCaughtUp, wantsPrices, let since = pricesMissingSince {
       let start = max(since, now - Retention.recentPriceMilliseconds)
       let deadline = pricesDeadline ?? now + Self.longestMilliseconds
       pricesDeadline = deadline
@@ -137,6 +160,7 @@ struct ReceiptFetcher: Sendable {
       effects.append(.changeHistory(.unknownPeriods(unknownPeriods)))
     }
     pricesMissingSince = nil
+    restPrices = .fetched
     pricesDeadline = nil
     failedPeers = []
     effects.append(.changeHistory(.pricesMissing(since: nil)))

@@ -58,7 +58,7 @@ extension NodeCore {
     case .greeted(let node, let delivery, let version):
       effects.append(.greeted(node, delivery, ledgerVersion: version))
       if trader.roster.isCalling { trader.note([node: .present], among: gossip.peers, now: now) }
-      if isFeedEndKnown { receipts.askForOwnReceipts(of: node, in: exchange, gossip: gossip) }
+      if isFeedEndKnown, restState != .resting { receipts.askForOwnReceipts(of: node, in: exchange, gossip: gossip) }
     case .heard(let message, let node): effects.append(.heard(message, from: node))
     case .verifyBulletin(let bytes, let connection): effects.append(.verifyBulletin(bytes, connection: connection))
     case .keepBulletin(let bulletin) where bulletin.slot == .heartbeat: heardHeartbeat(bulletin, into: &effects)

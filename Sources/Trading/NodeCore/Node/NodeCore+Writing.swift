@@ -32,7 +32,7 @@ extension NodeCore {
     effects.append(.persist(entry, builder.operations))
   }
 
-  private var hasWork: Bool {
+  var hasWork: Bool {
     !trader.hasNothingToDecide || !outbox.commands.isEmpty || outbox.rotation != nil
       || (state == .running && !trader.matching.isIdle) || isWritingCheckpoint || isCheckpointDue
       || trader.hasPurchaseToDecide(feeds: gossip.feeds, isStopping: state == .stopping)
@@ -42,7 +42,7 @@ extension NodeCore {
   /// take an entry that is ahead of its time or exceeds the rate.
   var nextWrite: Timestamp? {
     guard writeGuard.isEndKnown, state != .frozen, !isOwnFeedClosed, outbox.inFlight == nil, storeTrouble == nil,
-      writeGuard.clockDifference == nil, understandsOwnFeed
+      writeGuard.clockDifference == nil, understandsOwnFeed, restState == .awake
     else { return nil }
     let dated = [nextTick, trader.purchaseEnd, closingTime, checkpoints.clock.owedAt].compactMap { $0 }.min()
     guard let wanted = hasWork ? .zero : dated else { return nil }

@@ -46,6 +46,7 @@ public struct NodeCore: Sendable {
   var receipts = ReceiptFetcher()
   /// Whether the book was whole after the last event. A node that has just started has not noticed yet that it is not.
   var hadWholeBook = true
+  var reportedRestState: RestState = .awake
 
   // What this node writes and says.
 
@@ -130,8 +131,15 @@ public struct NodeCore: Sendable {
     case .storeFailed(let why): storeFailed(why, into: &effects)
     case .storeRecovered: storeTrouble = nil
     case .storeBusy: retention.pause(until: now + Retention.busyPauseMilliseconds)
-    case .command(let id, let command): take(command, id: id, now: now, into: &effects)
-    case .rotate(let id, let signed): take(signed, id: id, into: &effects)
+    case .command(let id, let command):
+      wake(now: now)
+      take(command, id: id, now: now, into: &effects)
+    case .rotate(let id, let signed):
+      wake(now: now)
+      take(signed, id: id, into: &effects)
+    case .rest: rest(now: now)
+    case .wake: wake(now: now)
+    case .fetchPrices: receipts.requestPrices()
     case .leasesOpen(let nodes):
       leaseParties = nodes
       keepDirectLinks(now: now)
@@ -184,6 +192,7 @@ public struct NodeCore: Sendable {
 
   /// The next moment at which ``NodeEvent/timer`` is due.
   public var nextWake: Timestamp {
+    if restState == .resting { return gossip.nextWake }
     var next = min(gossip.nextWake, trader.nextDue)
     if state == .recovering, let end = feedEndKnownAt { next = min(next, end) }
     if let write = nextWrite { next = min(next, write) }
@@ -209,6 +218,7 @@ public struct NodeCore: Sendable {
     proceedWithFrauds(now: now, into: &effects)
     gossip.proceed(now: now, into: &gossipEffects)
     followCatchUp(now: now, into: &effects)
+    followRest(into: &effects)
     writeGuard.clockDifference = gossip.clockDifference(now: now)
     if state == .recovering, let end = feedEndKnownAt, end <= now { recovered() }
     if isOwnFeedClosed { closed(into: &effects) }
@@ -220,7 +230,7 @@ public struct NodeCore: Sendable {
     writeEntry(now: now, into: &effects)
     publishProfile(now: now, into: &effects)
     publishHeartbeat(now: now)
-    if trader.roster.makeCalls(now: now, into: &effects) { trader.matchAgain() }
+    if restState != .resting, trader.roster.makeCalls(now: now, into: &effects) { trader.matchAgain() }
     if trader.takeChangeOfParties() || linkedForProfiles != gossip.soughtProfiles { keepDirectLinks(now: now) }
     drainGossip(now: now, into: &effects)
     if !receipts.isIdle { receipts.proceed(in: exchange, gossip: gossip, now: now, into: &effects) }

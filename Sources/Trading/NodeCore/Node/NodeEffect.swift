@@ -49,6 +49,8 @@ public enum NodeEffect: Sendable {
   case profileRefused(reason: String)
   /// Ask these nodes, or their relays, whether they are online; comes back as ``NodeEvent/rollCalled(_:)``.
   case callRoll([NodeID])
+  /// The node has begun to rest or to wake, or is awake again.
+  case restChanged(RestState)
   /// Open a connection.
   case dial(PeerAddress)
   /// End a connection.

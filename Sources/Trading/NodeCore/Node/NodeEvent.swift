@@ -91,6 +91,13 @@ public enum NodeEvent: Sendable {
   case receiptsVerified([Trade]?, connection: UInt64)
   /// The moment of ``NodeCore/nextWake`` has come.
   case timer
+  /// Close all links until ``wake``, unless there is a ``NodeCore/wakeReason``. Only the nodes of
+  /// ``leasesOpen(with:)`` are called meanwhile.
+  case rest
+  /// Follow the market again. A command does that too.
+  case wake
+  /// Fetch the prices that were missed during a rest. Nothing else does, since they outweigh the book.
+  case fetchPrices
   /// Finish what is open and begin nothing new.
   case stop
   /// The owner says that nothing follows this sequence in the own feed, so the node need not hear that from a peer.

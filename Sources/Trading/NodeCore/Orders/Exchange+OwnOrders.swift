@@ -50,6 +50,9 @@ extension Exchange {
     book.orders(ownedBy: own).filter { $0.side == .bid && !$0.isOpen && !hasUndecidedTrade($0.id) }.map(\.id)
   }
 
+  /// Whether the book has an own order besides ``boughtBids``.
+  var hasLiveOwnOrder: Bool { book.orders(ownedBy: own).count > boughtBids.count }
+
   /// Whether part of an own order is still reserved for a trade.
   func hasUndecidedTrade(_ id: OrderID) -> Bool {
     ledger.trades(of: id).contains { trade in

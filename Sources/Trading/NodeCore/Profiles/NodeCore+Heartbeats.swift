@@ -8,9 +8,9 @@ import Settlement
 extension NodeCore {
   /// When the next own heartbeat is due; nil if none is.
   var nextHeartbeat: Timestamp? {
-    guard genesis.format.hasHeartbeats, gossip.publishedOwnSequence > 0, writeGuard.clockDifference == nil else {
-      return nil
-    }
+    guard genesis.format.hasHeartbeats, gossip.publishedOwnSequence > 0, writeGuard.clockDifference == nil,
+      restState == .awake
+    else { return nil }
     if needsProbe || needsGoodbye { return .zero }
     guard state == .running else { return nil }
     if pulse.owesAnswer { return .zero }

@@ -43,7 +43,7 @@ extension NodeCore {
   /// When the own profile is to be signed next; nil while the node has no feed or may not sign.
   var nextProfile: Timestamp? {
     guard let due = profileSchedule.nextDue, state == .running, writeGuard.clockDifference == nil else { return nil }
-    return gossip.publishedOwnSequence > 0 ? due : nil
+    return gossip.publishedOwnSequence > 0 && restState == .awake ? due : nil
   }
 
   mutating func publishProfile(now: Timestamp, into effects: inout [NodeEffect]) {
@@ -81,7 +81,8 @@ extension NodeCore {
     linkedForProfiles = gossip.soughtProfiles
     let counterparties = trader.undecidedParties
     gossip.keepWhole(counterparties)
-    gossip.wants(directly: counterparties + leaseParties + linkedForProfiles, now: now, into: &gossipEffects)
+    let wanted = restState == .resting ? leaseParties : counterparties + leaseParties + linkedForProfiles
+    gossip.wants(directly: wanted, now: now, into: &gossipEffects)
   }
 }
 

@@ -23,14 +23,22 @@ final class JobFeature: NodeFeature, NoticeSource {
 
   /// A service reports on its own replicas.
   func findings(unknownTo board: NoticeBoard, now: Timestamp) async -> Findings? {
+    guard let troubles = await presentJobs()?.troubles.filter({ $0.job.replica == nil }) else { return nil }
+    return Findings(problems: troubles.map { Notice(.job, subject: $0.job.id, "Job \($0.job.id): \($0.reason)") })
+  }
+
+  /// Whether a job is queued or runs.
+  var hasOpenJobs: Bool { get async { await presentJobs()?.unfinished.isEmpty == false } }
+
+  /// Nil while the node stops.
+  private func presentJobs() async -> OpenJobs? {
     try? await NIOThreadPool.singleton.runIfActive {
-      let troubles = self.openJobs.withLock { known in
+      self.openJobs.withLock { known in
         known?.refresh()
         let jobs = known ?? OpenJobs(in: self.directory)
         known = jobs
-        return jobs.troubles.filter { $0.job.replica == nil }
+        return jobs
       }
-      return Findings(problems: troubles.map { Notice(.job, subject: $0.job.id, "Job \($0.job.id): \($0.reason)") })
     }
   }
 

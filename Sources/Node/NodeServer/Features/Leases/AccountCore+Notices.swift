@@ -1,4 +1,5 @@
 import Accounts
+import Invoicing
 import Market
 import NodeCrypto
 
@@ -38,6 +39,26 @@ extension AccountCore {
           + "then confirm it; `p2pnode accounts \(payer.short())` shows how."
         return Notice(
           .paymentWaiting, subject: payment.id.hex, message, counterparty: payer, amountMicros: payment.micros)
+      }
+    }
+  }
+
+  /// An event for each invoice of another node that may be news.
+  func invoiceEvents(now: Timestamp) -> [Findings.Event] {
+    let earliest = CalendarDate(of: now - NoticeBoard.eventLifeMilliseconds)
+    let isRecent: (Invoice) -> Bool = { $0.kind == .invoice && $0.issueDate > earliest }
+    let sellers = counterparties.filter { node in
+      let journal = journal(of: node)
+      return journal.agreed.net < 0 && journal.invoices.values.contains(where: isRecent)
+    }
+    return sellers.flatMap { seller in
+      invoices(with: seller, by: .other).invoices.filter(isRecent).map { invoice in
+        let message =
+          "Node \(seller.short()) has sent you invoice \(invoice.number) for \(invoice.total) \(invoice.currency), due on "
+          + "\(invoice.dueDate). See `p2pnode invoices`."
+        let notice = Notice(
+          .invoice, subject: invoice.id.hex, message, counterparty: seller, amountMicros: invoice.ledgerMicros)
+        return (notice, now)
       }
     }
   }

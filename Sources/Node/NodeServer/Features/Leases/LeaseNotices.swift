@@ -59,6 +59,7 @@ final class LeaseNotices: NoticeSource {
     findings.events += ledger.core.abandonedRentals.map { ($0.abandonmentNotice, $0.endTime ?? now) }
 
     let accounts = ledger.core.accounts
+    findings.events += accounts.invoiceEvents(now: now)
     let latestPayment = ledger.settings.confirmCommand == nil ? nil : now - Self.confirmationMilliseconds
     findings.problems = machine.problems
     let rentals = leases.rentalDocuments(of: core.rentedMachines(now: now).map(\.sale))

@@ -84,7 +84,11 @@ nonisolated extension LeaseRuntime: NodeFeature {
     }
     let path = try NodeSocket.streamPath(inDataDirectory: context.directory.path)
     var socket = await StreamSocket(path: path, opener: opener, logger: logger)
-    socket.noteConnection = { await self.idleStopper.noteConnection($0, to: $1, isBackground: $2) }
+    socket.noteConnection = { program, lease, isBackground in
+      // The files of a lease can be fetched for up to a day after its end.
+      await self.node.wakeUp()
+      await self.idleStopper.noteConnection(program, to: lease, isBackground: isBackground)
+    }
     try await socket.run()
     _ = await (worker, progress, idling)
   }

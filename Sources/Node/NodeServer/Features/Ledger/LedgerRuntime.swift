@@ -110,6 +110,9 @@ final class LedgerRuntime {
     case .profile(let profile): post(.profile(profile))
     case .settled(let trades): LedgerActor.post { self.settled(trades) }
     case .foundOwnEntry: LedgerActor.post { self.noteRestore() }
+    case .restChanged(.resting): LedgerActor.post { self.rest() }
+    case .restChanged(.waking): post(.resting(false))
+    case .restChanged(.awake): break
     }
   }
 
@@ -136,6 +139,11 @@ final class LedgerRuntime {
     announce(.traded(trades.map(\.sale)))
     let unknown = trades.filter { $0.latestProfile == nil && $0.sale.terms.buyer == node.own }
     for provider in Set(unknown.map(\.sale.terms.provider)) { node.post(.fetchProfile(provider)) }
+  }
+
+  private func rest() {
+    interests = [:]
+    handle(.resting(true))
   }
 
   /// Takes the owner's new settings.

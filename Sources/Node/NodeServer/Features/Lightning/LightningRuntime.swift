@@ -139,7 +139,11 @@ final class LightningRuntime {
     ledger.logger.warning("a Lightning payment has not succeeded yet; checking its outcome", metadata: metadata)
   }
 
-  private func tick() {
+  private func tick() async {
+    guard !ledger.node.isResting else {
+      await watch?.rest()
+      return
+    }
     publish()
     if watch?.isPollDue == true { poll() }
   }

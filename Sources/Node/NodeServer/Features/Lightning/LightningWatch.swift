@@ -73,6 +73,12 @@ final class LightningWatch {
     await task.value
   }
 
+  /// Leaves the relay while the node rests. A wallet that is not asked does not count as silent.
+  func rest() async {
+    if failure == nil { answeredAt = clock.now }
+    await client.disconnect()
+  }
+
   private func askWallet() async {
     let answer = await client.ask(.describe)
     guard case .described(let described) = answer else {

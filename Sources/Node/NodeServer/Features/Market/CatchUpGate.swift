@@ -13,29 +13,33 @@ final class CatchUpGate {
     case wholeBook
     /// The whole book, and the trades behind the spot index.
     case recentPrices
+    /// A book that does not date from before a rest. Unlike a partial one, it cannot be accepted.
+    case endOfRest
+    /// The same, and the trades that were missed during the rest.
+    case pricesOfRest
 
     func isMet(by core: NodeCore) -> Bool {
       switch self {
       case .wholeBook: core.hasWholeBook
       case .recentPrices: core.hasWholeBook && core.hasRecentPrices
+      case .endOfRest: core.restState == .awake
+      case .pricesOfRest: core.restState == .awake && !core.lacksPricesAfterRest
       }
     }
   }
 
-  /// Clients give up after 30 s, of which a bid may need 20 for its deposit.
-  private static let longestWait = Duration.seconds(8)
   /// How long a node without peers gets to reach one before requests stop waiting for it.
   private static let dialingTime = Duration.seconds(10)
 
   private let node: NodeRuntime
-  /// When the node began or last lost a connection. Without peers, it has had none since then.
+  /// When the node began, woke or last lost a connection. Without peers, it has had none since then.
   private var lastContact = ContinuousClock.now
 
   init(node: NodeRuntime) {
     self.node = node
     node.observe { update in
       switch update {
-      case .beginning, .disconnected: self.lastContact = .now
+      case .beginning, .disconnected, .restChanged(.waking): self.lastContact = .now
       default: break
       }
     }
@@ -55,26 +59,33 @@ final class CatchUpGate {
   ///
   /// - Throws: if the node is still catching up after the longest wait, or is isolated.
   nonisolated func waitForWholeBook(unless isPartialAccepted: Bool?) async throws(Problem) {
-    guard isPartialAccepted != true, let progress = await progress(afterWaitingFor: .wholeBook) else { return }
+    guard isPartialAccepted != true,
+      let progress = await progress(afterWaitingFor: .wholeBook, atMost: Routes.Entry.longestChangeWait)
+    else { return }
     throw .catchingUp(progress, takesConsent: true)
   }
 
   /// The same for a request that has no field for consent.
-  nonisolated func wait(for requirement: Requirement) async throws(Problem) {
-    guard let progress = await progress(afterWaitingFor: requirement) else { return }
+  nonisolated func wait(for requirement: Requirement, atMost limit: Duration = Routes.Entry.longestChangeWait)
+    async throws(Problem)
+  {
+    guard let progress = await progress(afterWaitingFor: requirement, atMost: limit) else { return }
     throw .catchingUp(progress, takesConsent: false)
   }
 
   /// Nil if the requirement is met.
-  private nonisolated func progress(afterWaitingFor requirement: Requirement) async -> CatchUpDocument? {
-    await node.changes.waitUntil(atMost: Self.longestWait) { await isWaitOver(for: requirement) }
+  private nonisolated func progress(afterWaitingFor requirement: Requirement, atMost limit: Duration) async
+    -> CatchUpDocument?
+  {
+    await node.changes.waitUntil(atMost: limit) { await isWaitOver(for: requirement) }
     return await progress(lacking: requirement)
   }
 
   private func isWaitOver(for requirement: Requirement) -> Bool { requirement.isMet(by: node.core) || isIsolated }
 
   private func progress(lacking requirement: Requirement) -> CatchUpDocument? {
-    requirement.isMet(by: node.core) ? nil : progress
+    // The request for prices may not have reached the core yet.
+    requirement.isMet(by: node.core) ? nil : progress ?? CatchUpDocument(.fetchingPrices)
   }
 }
 

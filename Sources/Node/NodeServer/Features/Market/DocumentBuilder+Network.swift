@@ -35,7 +35,7 @@ extension DocumentBuilder {
   }
 
   func peers(bookDigest: Digest) -> [PeerDocument] {
-    let mayLackEntries = !core.hasWholeBook || !core.hasRecentPrices || core.newKeyUsage.isFull
+    let mayLackEntries = !core.hasWholeBook || core.catchUp != nil || core.newKeyUsage.isFull
     return core.peers.map { peer in
       var document = PeerDocument(
         node: peer.node.hex, address: peer.address.description,

@@ -111,8 +111,8 @@ final class EventCollector: EventSource {
   private func owners(now: Timestamp) -> [TopicEvent] {
     // A feed that has not arrived in full only looks silent.
     var isFetching = if case .fetchingFeeds? = core.catchUp { true } else { false }
-    // A node that has just started has no heartbeats yet.
-    if core.genesis.format.hasHeartbeats { isFetching = !core.hasWholeBook }
+    // A node that has just started has no heartbeats yet, and one that has rested has old feeds.
+    if core.genesis.format.hasHeartbeats || core.restState != .awake { isFetching = !core.hasWholeBook }
     let fallen = isFetching ? [] : core.silentOwners(now: now).filter { silent[$0] == nil }
     let back = silent.keys.filter { !core.isOffline($0, now: now) }.sorted()
     guard !fallen.isEmpty || !back.isEmpty else { return [] }

@@ -13,6 +13,7 @@ struct Notice: Equatable, Sendable {
     case speed
     case claim
     case advance
+    case invoice
     case test
     case machineDown = "machine_down"
     case gpuWithheld = "gpu_withheld"
@@ -42,7 +43,9 @@ struct Notice: Equatable, Sendable {
     case restore
 
     /// Whether it is a problem that lasts, and so is trouble in `status`.
-    var isTrouble: Bool { ![.sale, .leaseFailed, .leaseEnding, .speed, .claim, .advance, .test].contains(self) }
+    var isTrouble: Bool {
+      ![.sale, .leaseFailed, .leaseEnding, .speed, .claim, .advance, .invoice, .test].contains(self)
+    }
   }
 
   /// Identifies a notice, so that it is announced once.
@@ -92,7 +95,7 @@ struct Notice: Equatable, Sendable {
   var kind: Kind { key.kind }
 
   var logLevel: Logger.Level {
-    state == .resolved || [.sale, .leaseEnding, .claim, .advance, .test].contains(kind) ? .notice : .warning
+    state == .resolved || [.sale, .leaseEnding, .claim, .advance, .invoice, .test].contains(kind) ? .notice : .warning
   }
 
   /// - Parameter skipped: how many earlier notices of the kind a rate limit has left out.

@@ -19,7 +19,7 @@ struct NoticeBoard: Sendable {
   }
 
   /// How long an event is worth announcing.
-  private static let eventLifeMilliseconds: Int64 = 7 * 86_400_000
+  static let eventLifeMilliseconds: Int64 = 7 * 86_400_000
   private static let pruningMilliseconds: Int64 = 3_600_000
   /// How many problems of one kind `status` spells out. Strangers can cause some kinds in any number.
   private static let maximumShownPerKind = 8

@@ -64,7 +64,8 @@ final class AutomaticPayments: NodeFeature {
     return document
   }
 
-  private func refresh() async {
+  /// Has the wallets read their funds, and waits a moment for that.
+  func refresh() async {
     await withDiscardingTaskGroup { group in
       for wallet in wallets { group.addTask { await wallet.refresh() } }
     }

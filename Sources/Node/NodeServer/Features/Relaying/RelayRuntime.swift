@@ -82,10 +82,12 @@ final class RelayRuntime: Sendable {
     }
   }
 
-  private func greeted(_ peer: Peer) {
+  @WriterActor private func greeted(_ peer: Peer) {
+    // The hello of a resting node offers no relay messages.
+    let speaksRelay = peer.features.contains(.relay) && node.core.restState != .resting
     var relayPeer = RelayPeer(
       node: peer.node, connection: peer.connection, address: peer.address, direction: peer.direction,
-      relay: peer.relay, speaksRelay: peer.features.contains(.relay), connectedAt: peer.connectedAt)
+      relay: peer.relay, speaksRelay: speaksRelay, connectedAt: peer.connectedAt)
     relayPeer.hasWorker = peer.delivery == .worker
     if peer.features.contains(.rollCall) { relayPeer.listens = peer.listens }
     post(.connected(relayPeer))

@@ -39,11 +39,17 @@ struct ServiceFeature: NodeFeature, NoticeSource {
     }
   }
 
-  func samples() async -> [MetricSample] {
+  /// Whether a service has replicas, or wants some.
+  var hasAwakeService: Bool { get async { await runningServices().contains { $0.state != .asleep } } }
+
+  private func runningServices() async -> [ServiceDocument] {
     // A notice reports a folder that cannot be read.
-    let services = ((try? await document(countsSpending: false))?.services ?? []).filter {
-      $0.state != .stopped && $0.state != .failed
-    }
+    let services = (try? await document(countsSpending: false))?.services ?? []
+    return services.filter { $0.state != .stopped && $0.state != .failed }
+  }
+
+  func samples() async -> [MetricSample] {
+    let services = await runningServices()
     let ready = services.flatMap(\.readyReplicas)
     let latencyMs = ready.compactMap(\.latencyMs).max() ?? 0
     return [

@@ -195,7 +195,8 @@ actor WalletRuntime {
       self.assumeIsolated { wallet in
         guard wallet.timerDeadline == due else { return }
         wallet.timerDeadline = .maximum
-        wallet.runDueRounds()
+        // Waking asks for a round, which sets the timer again.
+        if !wallet.node.isResting { wallet.runDueRounds() }
       }
     }
   }

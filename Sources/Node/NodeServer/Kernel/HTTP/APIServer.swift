@@ -8,22 +8,21 @@ struct APIServer: Sendable {
   static let maximumBodyBytes = 64 << 10
 
   let operations: NodeOperations
-  let events: EventHub
   let reloader: ConfigurationReloader
   let dashboard = DashboardRequests()
   private let tokens: any TokenAuthority
+  private let waker: any RequestWaker
   private let keyedRequests: KeyedRequests
   private(set) var routes = Routes()
 
-  /// - Parameter isBootstrap: whether the node listens on a bootstrap address of the network.
   init(
-    _ context: NodeContext, features: [any NodeFeature], tokens: any TokenAuthority, log: NodeLog, isBootstrap: Bool,
-    requestStop: @escaping @Sendable () -> Void
+    _ context: NodeContext, features: [any NodeFeature], tokens: any TokenAuthority, waker: any RequestWaker,
+    log: NodeLog, requestStop: @escaping @Sendable () -> Void
   ) async {
     self.tokens = tokens
+    self.waker = waker
     keyedRequests = KeyedRequests(node: context.node)
-    events = EventHub(instruments: context.node.instruments)
-    operations = NodeOperations(context, features: features, hub: events, log: log, isBootstrap: isBootstrap)
+    operations = NodeOperations(context, features: features, log: log)
     reloader = ConfigurationReloader(
       source: context.configuration, settings: context.settings, operations: operations, log: log)
     let status = StatusSource(
@@ -34,7 +33,7 @@ struct APIServer: Sendable {
       feature.addRoutes(to: &routes)
       if let source = await feature.makeEventSource() { sources.append(source) }
     }
-    EventRoutes(events: events, sources: sources, genesis: context.node.genesis).addRoutes(to: &routes)
+    EventRoutes(events: context.events, sources: sources, genesis: context.node.genesis).addRoutes(to: &routes)
     routes.add(API.status) { _ in await status.document() }
     routes.add(API.reloadSettings) { [reloader] _ in
       switch await reloader.reload() {
@@ -82,8 +81,10 @@ struct APIServer: Sendable {
     site.addRoutes(to: &routes)
     for route in routes.entries {
       guard let method = HTTPRequest.Method(route.method.rawValue) else { preconditionFailure("an invalid method") }
-      router.on(RouterPath("/v1/\(route.path)"), method: method) { [keyedRequests] request, context in
-        try await keyedRequests.respond(to: request, context: context, by: route)
+      router.on(RouterPath("/v1/\(route.path)"), method: method) { [waker, keyedRequests] request, context in
+        try await waker.respond(needing: route.need(of: request), waitingAtMost: route.longestWait) {
+          try await keyedRequests.respond(to: request, context: context, by: route)
+        }
       }
     }
     return router

@@ -9,6 +9,8 @@ struct Routes: Sendable {
     let path: String
     let access: API.Access
     let repetition: Repetition
+    let need: API.Need
+    let needOfAll: API.Need
     let respond: @Sendable (Request, APIRequestContext) async throws -> Response
   }
 
@@ -25,8 +27,10 @@ struct Routes: Sendable {
   mutating func addResponse<Body>(
     _ route: APIRoute<Body, some Any>, _ respond: @escaping @Sendable (RouteRequest<Body>) async throws -> Response
   ) {
-    let entry = Entry(method: route.method, path: route.path, access: route.access, repetition: route.repetition) {
-      request, context in
+    let entry = Entry(
+      method: route.method, path: route.path, access: route.access, repetition: route.repetition, need: route.need,
+      needOfAll: route.needOfAll
+    ) { request, context in
       try await respond(RouteRequest(http: request, context: context))
     }
     entries.append(entry)

@@ -57,6 +57,7 @@ extension DisconnectCause {
     case .unlinked: "unlinked"
     case .givenUp: "given_up"
     case .copied: "copied"
+    case .resting: "resting"
     }
   }
 }

@@ -21,12 +21,11 @@ final class NodeOperations: Service {
   private let hub: EventHub
   private let sampler: RateSampler
 
-  /// - Parameter isBootstrap: whether the node listens on a bootstrap address of the network.
-  init(_ context: NodeContext, features: [any NodeFeature], hub: EventHub, log: NodeLog, isBootstrap: Bool) {
+  init(_ context: NodeContext, features: [any NodeFeature], log: NodeLog) {
     self.features = features
-    self.hub = hub
     self.log = log
-    self.isBootstrap = isBootstrap
+    hub = context.events
+    isBootstrap = context.isBootstrap
     runtime = context.node
     instruments = runtime.instruments
     machine = MachineFigures(directory: context.directory.path)
@@ -68,6 +67,9 @@ final class NodeOperations: Service {
 
   // MARK: Health
 
+  /// The answer when all is well.
+  var health: HealthDocument { HealthDocument(isResting: runtime.isResting) }
+
   /// Why the node is not ready to trade; empty when it is.
   func obstacles() async -> [String] {
     guard await probe.responds() else { return [probe.complaint] }
@@ -79,7 +81,7 @@ final class NodeOperations: Service {
     if core.state != .running { obstacles.append("the node is \(core.state.rawValue), not running") }
     if let obstacle = core.obstacle { obstacles.append("\(obstacle)") }
     if let trouble = core.storeTrouble { obstacles.append("cannot write to the database: \(trouble)") }
-    if core.peerCount == 0, !core.hasNobodyToAsk, !isBootstrap {
+    if core.peerCount == 0, !core.hasNobodyToAsk, !isBootstrap, !core.isResting {
       obstacles.append("no peers are connected, and this node is not a bootstrap node")
     }
     // A bootstrap node without peers has to be ready, or nobody would be sent to it.

@@ -16,7 +16,7 @@ struct OperationRoutes: Sendable {
           status: .serviceUnavailable, kind: "not-alive", title: "The node is not responding",
           detail: operations.probe.complaint)
       }
-      return try Response.json(HealthDocument())
+      return try Response.json(operations.health)
     }
     router.get("ready") { _, _ in
       let obstacles = await operations.obstacles()
@@ -25,7 +25,7 @@ struct OperationRoutes: Sendable {
           status: .serviceUnavailable, kind: "not-ready", title: "The node is not ready to trade",
           detail: obstacles.joined(separator: "; "))
       }
-      return try Response.json(HealthDocument())
+      return try Response.json(operations.health)
     }
     router.get("metrics") { _, _ in
       Response(

@@ -38,7 +38,7 @@ struct StatusSource: EventSource {
         undecided: core.undecidedCount,
         frozenFeeds: core.feeds.frozenCount)
       let predecessors = core.ownKeys.dropFirst().map(\.hex)
-      if core.peers.isEmpty { document.unreached = runtime.unreached.documents }
+      if core.peers.isEmpty, core.restState != .resting { document.unreached = runtime.unreached.documents }
       document.predecessors = predecessors.isEmpty ? nil : predecessors
       if !core.unknownPeriods.isEmpty { document.unknownPeriods = core.unknownPeriods.map(UnknownPeriodDocument.init) }
       let obstacle = core.obstacle(now: now)

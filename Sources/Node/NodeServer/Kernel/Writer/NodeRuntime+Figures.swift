@@ -40,6 +40,7 @@ struct CoreFigures: Sendable {
   var peerCount: Int
   var agreeingCount: Int
   var hasNobodyToAsk: Bool
+  var isResting: Bool
   var catchUp: CatchUp?
 
   init(_ core: NodeCore, digest: Digest, now: Timestamp) {
@@ -60,6 +61,7 @@ struct CoreFigures: Sendable {
     peerCount = core.peers.count
     agreeingCount = core.peers.count { $0.summary?.bookDigest == digest }
     hasNobodyToAsk = core.hasNobodyToAsk
+    isResting = core.restState == .resting
     catchUp = core.catchUp
   }
 }

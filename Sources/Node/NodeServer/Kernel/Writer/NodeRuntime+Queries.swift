@@ -24,6 +24,13 @@ extension NodeRuntime {
   nonisolated func waitUntil(atMost limit: Duration, _ holds: @Sendable (NodeCore) -> Bool) async {
     await changes.waitUntil(atMost: limit) { await read { core, _ in holds(core) } }
   }
+
+  /// Wakes a resting node, and gives it a moment to learn where other nodes are.
+  nonisolated func wakeUp() async {
+    guard isResting else { return }
+    post(.wake)
+    await waitUntil(atMost: .seconds(8)) { $0.restState == .awake }
+  }
 }
 
 extension NodeCore {

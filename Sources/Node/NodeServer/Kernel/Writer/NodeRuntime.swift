@@ -77,6 +77,7 @@ final class NodeRuntime {
   let store: EntryStore
   let pool: VerificationPool
   nonisolated let inbox = Mutex(Inbox())
+  private nonisolated let resting: Atomic<Bool> = Atomic(false)
   let commands = PendingCommands()
   let writer: StoreWriter
   private let writeNotes: WriteNotes
@@ -137,6 +138,9 @@ final class NodeRuntime {
 
   /// Has `observer` hear of what happens in the node. It holds up the writer, so it should only pass the news on.
   func observe(_ observer: @escaping @WriterActor (NodeUpdate) -> Void) { observers.append(observer) }
+
+  /// Whether the node rests; from any thread.
+  nonisolated var isResting: Bool { resting.load(ordering: .relaxed) }
 
   // MARK: Start and stop
 
@@ -378,6 +382,10 @@ final class NodeRuntime {
     case .dropBulletin(let bulletin): deleteBulletin(named: bulletin.name)
     case .profileRefused(let reason): logger.error("could not publish the profile", metadata: ["why": "\(reason)"])
     case .callRoll(let nodes): onRollCall(nodes)
+    case .restChanged(let state):
+      resting.store(state == .resting, ordering: .relaxed)
+      transport?.setRefusesConnections(state == .resting)
+      announce(.restChanged(state))
     case .dial(let address): dial(address)
     case .disconnect(let connection, let cause):
       instruments.disconnects[cause.metricLabel].increment()

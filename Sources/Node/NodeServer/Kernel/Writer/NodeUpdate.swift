@@ -17,4 +17,5 @@ enum NodeUpdate {
   case settled([NewTrade])
   /// A peer has returned an entry of this node's feed, so the store was an old one.
   case foundOwnEntry
+  case restChanged(RestState)
 }

@@ -43,9 +43,19 @@ let areEarningsStale = true;
 export const rentalEvents = new EventTarget();
 const announce = (rentals) => rentalEvents.dispatchEvent(new CustomEvent("change", { detail: rentals }));
 
+/** The book's summaries, or none while the node wakes from a rest. The rest of the page works without them. */
+async function wakingBook() {
+  try {
+    return await get("book");
+  } catch (error) {
+    if (error instanceof Refusal && error.type === "urn:p2pnode:catching-up") return [];
+    throw error;
+  }
+}
+
 const fetches = {
   network: async () => {
-    const [network, summaries, requirements] = await Promise.all([get("network"), get("book"), get("requirements")]);
+    const [network, summaries, requirements] = await Promise.all([get("network"), wakingBook(), get("requirements")]);
     Object.assign(state, { network, requirements });
     // The address may name a class that does not exist, or none.
     if (isClass(state.gpuClass)) return;
@@ -318,6 +328,9 @@ export function takeEvent({ type, data }) {
 
 function takeStatus(status) {
   const frozen = state.status?.frozen_feeds;
+  // A node refuses to show what it has not fetched again since its rest.
+  const hasCaughtUp = state.status?.catch_up && status.catch_up?.stage !== state.status.catch_up.stage;
+  if (hasCaughtUp) for (const topic of missed) refresh(topic);
   state.status = status;
   state.clockSkew = Math.abs(status.time_ms - Date.now()) > 2000 ? status.time_ms - Date.now() : 0;
   state.history.push(status);

@@ -1,0 +1,39 @@
+import Market
+import NodeCore
+
+/// Decides when a node has been idle for long enough to rest.
+package struct RestPolicy: Sendable {
+  /// How long it must have been idle; nil if it never rests.
+  package var idleMilliseconds: Int64?
+  /// Why it does not rest, by the last review.
+  package private(set) var reason: WakeReason?
+  private var openRequests: Int = 0
+  private var lastUse: Timestamp
+
+  package init(idleMilliseconds: Int64?, now: Timestamp) {
+    self.idleMilliseconds = idleMilliseconds
+    lastUse = now
+  }
+
+  package mutating func beginRequest() { openRequests += 1 }
+
+  package mutating func endRequest(now: Timestamp) {
+    openRequests -= 1
+    noteUse(now: now)
+  }
+
+  package mutating func noteUse(now: Timestamp) { lastUse = now }
+
+  /// Takes what the other parts of the node have found, and returns whether it should rest now.
+  package mutating func review(_ found: WakeReason?, now: Timestamp) -> Bool {
+    guard let idleMilliseconds else {
+      reason = .setting
+      lastUse = now
+      return false
+    }
+    reason = found ?? (openRequests > 0 ? .client : nil)
+    // A clock that was set back must not keep the node awake.
+    lastUse = reason == nil ? min(lastUse, now) : now
+    return now - lastUse >= idleMilliseconds
+  }
+}
