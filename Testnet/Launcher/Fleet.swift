@@ -163,7 +163,9 @@ final class Fleet: Sendable {
   }
 
   private var environment: [String: String] {
-    ProcessInfo.processInfo.environment.merging(["P2PNODE_PASSPHRASE": directory.passphrase]) { _, ours in ours }
+    // The console cuts and counts the links of nodes that have nothing to do.
+    let own = ["P2PNODE_PASSPHRASE": directory.passphrase, "P2PNODE_REST_AFTER": "off"]
+    return ProcessInfo.processInfo.environment.merging(own) { _, ours in ours }
   }
 
   /// Creates a node's directory unless it was kept, and starts its worker.

@@ -137,8 +137,10 @@ final class Computer: Sendable {
     await worker.withLock { $0 }?.kill()
   }
 
+  /// Also wakes a node that rests.
   func waitUntilOnline() async throws {
     try await patiently {
+      try await type("book")
       let status = try await ask(StatusDocument.self, "status")
       try require(status.state == .running && status.peers > 0 && status.catchUp == nil, "\(name) is not online")
       try require(status.frozenFeeds == 0, "\(name) has frozen an honest member")

@@ -27,7 +27,7 @@ struct Rehearsal {
     var stories: [any Story] = [
       ShareStory(), LongRentalStory(), BookingStory(), WorkspaceStory(), KeptDiskStory(), JobStory(), BidStory(),
       ServiceStory(),
-      EndingStory(), ForgottenRentalStory(), ExtendedRentalStory(), BillingStory(), RestoreStory(),
+      EndingStory(), ForgottenRentalStory(), ExtendedRentalStory(), BillingStory(), RestStory(), RestoreStory(),
     ]
     if let only { stories.removeAll { "\(type(of: $0))" != only } }
     try require(!stories.isEmpty, "there is no such story")
@@ -38,10 +38,10 @@ struct Rehearsal {
       // On other days, whatever is off stays off half of the time.
       guard busyDays.contains(day) || (only == nil && Bool.random(using: &generator)) else { continue }
       for computer in [town.server] + town.homes { try await computer.switchOn() }
-      for home in town.homes { try await home.waitUntilOnline() }
+      for home in town.regulars { try await home.waitUntilOnline() }
       // Nodes take a skipped night for a sleep, and notice it at their next timer.
       try await Task.sleep(for: .seconds(6))
-      for home in town.homes { try await home.waitUntilOnline() }
+      for home in town.regulars { try await home.waitUntilOnline() }
       try await drawGamersDay(using: &generator)
       for index in stories.indices where stories[index].days.contains(day) {
         town.tell("\(type(of: stories[index]))")

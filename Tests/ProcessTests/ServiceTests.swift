@@ -102,9 +102,10 @@ extension ContainerTests {
       }
     }
 
-    @Test("a service sleeps without a lease, and twenty requests wake it with one, on its kept disk")
+    @Test("a service sleeps without a lease, and twenty requests wake it and its node, and rent its kept disk once")
     func sleeping() async throws {
-      try await RentalScene.with(settings: "credit: {early_end: used}\n", standing: "all at 2") { rental in
+      let terms = "credit: {early_end: used}\n"
+      try await RentalScene.with(settings: terms, renterSettings: "rest_after: 3s\n", standing: "all at 2") { rental in
         let renter = rental.renter
         let project = try Project(renter)
         let port = try LoopbackPort.findFree().port
@@ -128,6 +129,7 @@ extension ContainerTests {
         #expect(unchanged.output.contains("asleep"), "\(unchanged)")
         let former = try await renter.client.leases()
         #expect(former.allSatisfy { $0.fetchEndMs ?? 0 > $0.startMs + 12 * 3_600_000 }, "its disk is kept for a day")
+        try await renter.waitUntilResting()
 
         let clients = """
           from concurrent.futures import ThreadPoolExecutor

@@ -47,6 +47,7 @@ struct BillingStory: Story {
   }
 
   private func settle(_ renter: Computer, with provider: Computer, for month: Month) async throws {
+    try await renter.waitUntilOnline()
     let owedMicros = try await renter.agreedDebt(to: provider)
     try await provider.type("invoices issue \(renter.id) \(month)")
     guard let invoice = try await provider.ask([SalesInvoiceDocument].self, "invoices \(renter.id)").first else {
