@@ -33,7 +33,7 @@ struct Options: Sendable {
 
       --only NAME,...   measure these sections (book, replay, verify, node, market, streams, resume, serve, speed, team) or
                         workloads (book/rectangle) and nothing else; without it: book, node, streams, serve, team, and
-                        of market reference, unusable, race and server
+                        of market reference, rest, unusable, race and server
       --replay          the same as --only replay: the real offers and a week of the real demand
       --runs N          run each workload N times, in turn with the others; 1 to 100, 5 without it
       --quick           small workloads, to see that everything works: its numbers say nothing
@@ -105,7 +105,8 @@ struct Selection: Hashable, Sendable {
   static let known: [(section: String, workloads: [String])] = [
     ("book", BookSection.workloads), ("replay", []), ("verify", []),
     ("node", ["ingest", "settle", "trades", "backlog", "growth", "history", "idle", "cluster", "few-renters"]),
-    ("market", ["reference", "released", "traffic", "unusable", "race", "server"]), ("streams", []), ("resume", []),
+    ("market", ["reference", "rest", "released", "traffic", "unusable", "race", "server"]), ("streams", []),
+    ("resume", []),
     ("serve", []),
     ("speed", ["stand-ins", "near", "far"]), ("team", []),
   ]
@@ -120,7 +121,8 @@ struct Selection: Hashable, Sendable {
   /// What is measured when nothing is selected.
   init() {
     names = [
-      "book", "node", "market/reference", "market/unusable", "market/race", "market/server", "streams", "resume",
+      "book", "node", "market/reference", "market/rest", "market/unusable", "market/race", "market/server", "streams",
+      "resume",
       "serve", "team",
     ]
   }

@@ -109,6 +109,8 @@ final class Subject {
   let client: NodeClient
   /// Where it runs from its next start on; nil for this machine.
   var place: (lab: NATLab, host: NATLab.Host)?
+  /// The setting `rest_after` from its next start on. Most workloads measure a node that follows the market.
+  var restAfter: String = "off"
   let directory: String
   private let binary: String
   private let launcher: [String]
@@ -145,9 +147,13 @@ final class Subject {
     let port = try LoopbackPort.findFree()
     let listen = place == nil ? port.description : "0.0.0.0:\(port.port)"
     let address = place.map { "\($0.lab.address(of: $0.host)):\(port.port)" } ?? listen
+    let environment = [
+      "P2PNODE_PASSPHRASE": Laboratory.passphrase, "P2PNODE_REST_AFTER": restAfter, "HOME": directory,
+      "PATH": "/usr/bin:/bin",
+    ]
     process = try NodeProcess(
       executable: binary, directory: directory, listen: listen, peers: peers,
-      environment: ["P2PNODE_PASSPHRASE": Laboratory.passphrase, "HOME": directory, "PATH": "/usr/bin:/bin"],
+      environment: environment,
       log: log, launcher: place.map { $0.lab.commandLine(on: $0.host, launcher) } ?? launcher)
     // Read from its log: asking for its status would make it compute the digest of the whole book first.
     return try await poll("it accepts peers", every: .milliseconds(2)) {

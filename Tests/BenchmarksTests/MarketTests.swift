@@ -39,8 +39,17 @@ import Testing
   @Test("the traffic of the third format is counted in the simulator")
   func traffic() async throws {
     let rows = try await rows(of: "market/traffic")
-    #expect(rows.map(\.name) == ["day", "messages", "links", "join"].map { "market/traffic/\($0)" })
-    #expect(rows.allSatisfy { $0.value > 0 })
+    let names = ["day", "messages", "links", "rest", "wake", "two-wakes-a-week", "join"]
+    #expect(rows.map(\.name) == names.map { "market/traffic/\($0)" })
+    #expect(rows.filter { $0.value == 0 }.map(\.name) == ["market/traffic/rest"])
+  }
+
+  @Test("a real node that has rested plans the cheapest machine first, and then sends nothing")
+  func rest() async throws {
+    let rows = try await rows(of: "market/rest")
+    let names = ["wake", "wake/bytes", "first-plan", "processor", "bytes"]
+    #expect(rows.map(\.name) == names.map { "market/rest/\($0)" })
+    #expect(rows[2].isMet == true && rows[4].isMet == true)
   }
 
   @Test("sizes are changed by name, whichever option comes first")

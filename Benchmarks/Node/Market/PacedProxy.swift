@@ -41,8 +41,8 @@ final class PacedProxy: Sendable {
   /// The bytes that have passed so far, in both directions.
   var byteCount: Int { line.byteCount.load(ordering: .relaxed) }
 
-  /// Forwards new connections to this address.
-  func forward(to target: PeerAddress) { line.target.withLock { $0 = target } }
+  /// Forwards new connections to this address, or with nil refuses them.
+  func forward(to target: PeerAddress?) { line.target.withLock { $0 = target } }
 
   /// Stops listening. The connections end with the nodes.
   func close() async { try? await listener.close() }

@@ -82,10 +82,14 @@ final class PlayedMarket {
 
   /// Starts a node behind the slow line, and returns the task that keeps the ``answering`` providers connected to it.
   func join(_ subject: Subject) async throws -> Task<Void, Never> {
-    let address = try await subject.launch(peers: [proxy.address.description])
+    try await answer(subject, at: subject.launch(peers: [proxy.address.description]))
+  }
+
+  /// Returns that task for a node that is running.
+  func answer(_ subject: Subject, at address: String) async throws -> Task<Void, Never> {
     // They serve no feeds, so they must not be the first peers that it asks.
     try await subject.wait("it has begun to fetch feeds", every: .milliseconds(50)) {
-      $0.peers > 0 && $0.feeds > 0 ? () : nil
+      $0.peers > 0 && $0.feeds > 0 && $0.catchUp?.stage != .waitingForPeers ? () : nil
     }
     return answering.call(PeerAddress(address))
   }

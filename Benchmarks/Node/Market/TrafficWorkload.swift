@@ -14,6 +14,9 @@ final class TrafficWorkload: Observer {
   private static let frameBytes = 18
   private static let formingMilliseconds: Int64 = 30_000
   private static let stepMilliseconds: Int64 = 100
+  /// The default of `rest_after`.
+  private static let awakeMilliseconds: Int64 = 5 * Milliseconds.minute
+  private static let wakesPerDay: Double = 2.0 / 7
 
   private let scale: MarketScale
   private let laboratory: Laboratory
@@ -38,14 +41,17 @@ final class TrafficWorkload: Observer {
 
   func measure() throws -> [Row] {
     laboratory.tell("signing a day of \(scale.trades) trades")
-    try formOverlay()
+    let firstHour = market.advance(to: network.time - 23 * Milliseconds.hour)
+    try formOverlay(after: firstHour)
+    let renter = try addRestingRenter(knowing: firstHour)
+    gateway = network.addParticipant { Gateway(index: $0, network: network, nodes: overlay) }
     laboratory.tell("simulating until every provider has sent a heartbeat")
     market.startHeartbeats(at: network.time)
     play(for: network.genesis.liveness.silenceMilliseconds)
     network.observer = self
     defer { network.observer = nil }
-    laboratory.tell("simulating \(scale.simulatedMinutes) minutes, and a node that joins")
-    return try measureFollowing() + measureJoining()
+    laboratory.tell("simulating \(scale.simulatedMinutes) minutes, a node that wakes, and one that joins")
+    return try measureFollowing() + measureRest(of: renter) + measureJoining()
   }
 
   // MARK: Measuring
@@ -65,18 +71,36 @@ final class TrafficWorkload: Observer {
     ]
   }
 
+  /// The renter has rested while the others were measured. It wakes, could plan, and stays for the usual time.
+  private func measureRest(of renter: VirtualNode) throws -> [Row] {
+    let restingBytes = bytes(of: renter)
+    renter.post(.wake)
+    try catchUp(renter)
+    play(for: Self.awakeMilliseconds)
+    let wakeMegabytes = Double(bytes(of: renter) - restingBytes) / 1e6
+    return [
+      Row("traffic/rest", Double(restingBytes), "bytes", floor: 1, goal: .atMost(0)),
+      Row("traffic/wake", wakeMegabytes, "MB"),
+      Row("traffic/two-wakes-a-week", wakeMegabytes * Self.wakesPerDay, "MB a day", floor: 4.5, goal: .atMost(1)),
+    ]
+  }
+
   private func measureJoining() throws -> [Row] {
-    sent = [:]
     let newcomer = network.addNode()
-    var links: Set<UInt64> = []
+    try catchUp(newcomer)
+    return [Row("traffic/join", Double(bytes(of: newcomer)) / 1e6, "MB", floor: 10, goal: .atMost(1))]
+  }
+
+  private func catchUp(_ node: VirtualNode) throws {
     let deadline = network.time + Int64(scale.limitSeconds) * Milliseconds.second
-    while network.time < deadline, !newcomer.ask({ $0.hasWholeBook }) {
-      play(for: Self.stepMilliseconds)
-      links.formUnion(sent[newcomer.index]?.keys.map(\.self) ?? [])
-    }
-    try checkBook(of: newcomer)
-    let bytes = sent.values.joined().reduce(0) { $0 + (links.contains($1.key) ? $1.value : 0) }
-    return [Row("traffic/join", Double(bytes) / 1e6, "MB", floor: 10, goal: .atMost(1))]
+    while network.time < deadline, !node.ask({ $0.hasWholeBook }) { play(for: Self.stepMilliseconds) }
+    try checkBook(of: node)
+  }
+
+  /// What its connections have carried, in both directions.
+  private func bytes(of node: VirtualNode) -> Int {
+    let own = sent[node.index] ?? [:]
+    return sent.values.joined().reduce(0) { $0 + (own[$1.key] == nil ? 0 : $1.value) }
   }
 
   /// A provider that is missing or counts as silent could be the cheapest.
@@ -93,13 +117,13 @@ final class TrafficWorkload: Observer {
   // MARK: Playing
 
   /// Starts the nodes with what they would hold after the market's first day.
-  private func formOverlay() throws {
+  private func formOverlay(after earlier: [BusyMarket.News]) throws {
     let relay = NodeAddress(node: VirtualNetwork.identity(0).nodeID, address: VirtualNetwork.address(of: 0))
     let profiles = try market.providers.map { feed in
       let bytes = feed.identity.playedProfile(at: network.time, relay: relay, genesis: network.genesis)
       return try Bulletin.verifying(bytes, network: network.genesis.networkID).get()
     }
-    let entries = prunedDay()
+    let entries = pruned(earlier + market.advance(to: network.time))
     laboratory.tell("starting \(scale.simulatedNodes) nodes with \(entries.count) entries each")
     overlay = network.addNodes(scale.simulatedNodes)
     for node in overlay {
@@ -110,14 +134,29 @@ final class TrafficWorkload: Observer {
     }
     // A node without a link would ask the gateway for one, and drop it for not answering.
     network.run(for: Self.formingMilliseconds)
-    gateway = network.addParticipant { Gateway(index: $0, network: network, nodes: overlay) }
   }
 
-  /// The entries of the first day, from each feed's last but one checkpoint on.
-  private func prunedDay() -> [SignedEntry] {
+  /// A node that has rested since those entries. Hardly any of them is of use a day later, and it has no profiles.
+  private func addRestingRenter(knowing news: [BusyMarket.News]) throws -> VirtualNode {
+    let renter = network.addNode()
+    renter.keepsHistory = false
+    renter.crash(commitSurvives: true)
+    renter.store.fill(with: pruned(news), bulletins: [], own: renter.nodeID)
+    network.partition([[renter]])
+    renter.start()
+    network.run(for: Self.formingMilliseconds)
+    renter.post(.rest)
+    network.run(for: Self.stepMilliseconds)
+    network.heal()
+    guard renter.isResting else { throw NodeBenchmarkError.wrong(what: "the renter does not rest") }
+    return renter
+  }
+
+  /// The entries from each feed's last but one checkpoint on.
+  private func pruned(_ news: [BusyMarket.News]) -> [SignedEntry] {
     let codec = OperationCodec(genesis: network.genesis)
     var feeds: [NodeID: (kept: [SignedEntry], lastCheckpoint: Int)] = [:]
-    for case .entry(let entry) in market.advance(to: network.time) {
+    for case .entry(let entry) in news {
       var feed = feeds.removeValue(forKey: entry.author) ?? ([], 0)
       if case .checkpoint? = (try? codec.operations(of: entry))?.first {
         feed.kept.removeFirst(feed.lastCheckpoint)
