@@ -6,6 +6,7 @@ extension MachineSpeed {
   private static let rounds: ClosedRange<Int64> = 16...8192
   /// The walks read the memory at least so many times over.
   private static let minimumPasses: Int64 = 6
+  private static let memoryPercentage: Int64 = 90
   /// A position in a bank has 32 bits.
   private static let maximumMemoryMb: Int64 = 270_000
 
@@ -31,7 +32,7 @@ extension MachineSpeed {
   private var reduced: MachineSpeed {
     MachineSpeed { figure in
       switch figure {
-      case .memory: self[figure] * 90 / 100
+      case .memory: self[figure] * Self.memoryPercentage / 100
       case .compute: self[figure] * 70 / 100
       case .bandwidth, .disk: self[figure] * 50 / 100
       }
@@ -39,7 +40,10 @@ extension MachineSpeed {
   }
 
   /// Whether a machine that has measured this is too slow to prove its memory.
-  var isMemoryCapped: Bool { lessMargin[.memory] < reduced[.memory] }
+  public var isMemoryCapped: Bool { lessMargin[.memory] < reduced[.memory] }
+
+  /// The memory that has to be filled for the promise of a machine that has measured this.
+  var neededMb: Int64 { lessMargin[.memory] * 100 / Self.memoryPercentage }
 
   /// The slowest reads that prove this memory.
   var leastProvingBandwidth: Int64 { self[.memory] * Self.minimumPasses }

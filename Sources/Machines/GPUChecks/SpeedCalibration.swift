@@ -37,16 +37,19 @@ public enum SpeedCalibration {
   private static func bestSize(upToMb limitMb: Int64, _ run: Run) throws -> MachineSpeed {
     var guess = try run(firstGuess)
     guess[.memory] = limitMb
-    guess = try run(guess.provable)
+    let largest = try run(guess.provable)
+    guess = largest
     guess[.memory] = limitMb
     var best = try fastest(at: guess.provable, run)
-    for _ in 1..<maximumSizes where best.isMemoryCapped {
+    // The best size lies between the one that the best promise needs, and the smallest on which reads were too slow.
+    var tooLargeMb = best.isMemoryCapped ? best[.memory] : largest[.memory]
+    for _ in 1..<maximumSizes where tooLargeMb > best.neededMb * 5 / 4 {
       guess = best
-      guess[.memory] = best[.memory] * 3 / 4
+      guess[.memory] = Int64(Double(max(1, best.neededMb) * tooLargeMb).squareRoot())
       guess[.bandwidth] = max(guess[.bandwidth], guess.leastProvingBandwidth)
-      let smaller = try fastest(at: guess.provable, run)
-      guard smaller.lessMargin[.memory] > best.lessMargin[.memory] else { break }
-      best = smaller
+      let between = try fastest(at: guess.provable, run)
+      if between.isMemoryCapped { tooLargeMb = between[.memory] }
+      if between.lessMargin[.memory] > best.lessMargin[.memory] { best = between }
     }
     return best
   }

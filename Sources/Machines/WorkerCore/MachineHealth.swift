@@ -153,6 +153,10 @@ extension CheckFinding {
   /// What the names of a trial's findings begin with.
   package static let trialPrefix = "trial "
 
+  /// The finding of a trial that has run without a GPU.
+  public static let noFreeGPU: CheckFinding = CheckFinding(
+    trialPrefix + "GPUs", .ok, "neither tested nor measured, because no GPU is free")
+
   package static let sparedGPUs: CheckFinding = CheckFinding(
     trialPrefix + "GPUs", .ok, "skipped because a program has begun to use a GPU")
 

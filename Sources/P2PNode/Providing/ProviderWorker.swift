@@ -91,7 +91,8 @@ struct ProviderWorker {
     guard problems.firstFailure == nil else {
       throw JobError("this machine cannot sell yet. Fix the lines marked \"missing\", and run this command again.")
     }
-    dialog.say("The machine has passed.\n")
+    let remainder = findings.contains(.noFreeGPU) ? " Its GPUs will be tested as soon as they are free." : ""
+    dialog.say("The machine has passed.\(remainder)\n")
     explainExposure(by: findings, dialog)
   }
 

@@ -104,10 +104,10 @@ struct SpeedCalibrationTests {
     }
   }
 
-  @Test("a card whose reads collapse on all of its memory promises the part that is fast")
-  func beyondReach() throws {
+  @Test("a card whose reads collapse on all of its memory promises the part that is fast", arguments: [100.0, 400])
+  func beyondReach(collapse: Double) throws {
     var card = ModelCard(mebibytes: 183_359, seed: 1)
-    (card.mbPerSecond, card.reachMb, card.collapse, card.allocatableMb) = (7_000_000, 64_000, 100, .max)
+    (card.mbPerSecond, card.reachMb, card.collapse, card.allocatableMb) = (7_000_000, 64_000, collapse, .max)
     let promise = try card.measure().lessMargin
     #expect((45_000...64_000).contains(promise[.memory]) && card.verdict(on: promise) == .passed, "\(promise)")
   }

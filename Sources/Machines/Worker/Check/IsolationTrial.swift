@@ -7,6 +7,7 @@ import WorkerProtocol
 struct IsolationTrial {
   /// One killed process or one restart of the engine is no reason to stop selling, or to give up user namespaces.
   private static let attempts = 2
+  private static let risk: String = "a renter who breaks out of its container is root on this machine"
 
   let surroundings: Surroundings
   let gpus: [String]
@@ -51,8 +52,8 @@ struct IsolationTrial {
       return Self.unmapped(because: "docker cannot give each container a user namespace", fix: "use --engine podman")
     }
     guard gpus.isEmpty, !namespaces.areProven else { return nil }
-    return Self.unmapped(
-      because: "no GPU has passed a trial in a user namespace", fix: "check again when a GPU is free")
+    let detail = "user namespaces were not tested, because no GPU is free. Until they have passed, \(Self.risk)"
+    return CheckFinding(CheckFinding.isolation, .warning, detail, fix: "check again when a GPU is free")
   }
 
   private func record(_ finding: CheckFinding, isProven: Bool) -> CheckFinding {
@@ -66,7 +67,6 @@ struct IsolationTrial {
     CheckFinding.isolation, .ok, "root in a new lease is a user without any rights on this machine")
 
   private static func unmapped(because reason: String, fix: String) -> CheckFinding {
-    let detail = "a renter who breaks out of its container is root on this machine, because \(reason)"
-    return CheckFinding(CheckFinding.isolation, .warning, detail, fix: fix)
+    CheckFinding(CheckFinding.isolation, .warning, "\(risk), because \(reason)", fix: fix)
   }
 }

@@ -93,7 +93,7 @@ struct TrialLease {
   }
 
   private func check(_ gpus: [MachineGPU]) throws -> String {
-    guard !gpus.isEmpty else { return "skipped because no GPU is free" }
+    guard !gpus.isEmpty else { return CheckFinding.noFreeGPU.detail }
     let named: GPUCheckDocument = try WorkerJSON.decode(from: runner.checkGPUs(seed: nil))
     guard named.isInUse != true else { return CheckFinding.sparedGPUs.detail }
     let seed = UInt64.random(in: CapacityCheck.seeds)

@@ -61,9 +61,11 @@ public struct InsideSpeed {
     let states = await InsideGPUs.read()
     let gpus = try together(InsideView.computingDevices()) { device in
       let usableMb = try states.usableMb(ofModel: device.name(), openCLBytes: device.memoryBytes())
-      var speed = try SpeedTrial.measure(OpenCLProgram(SpeedKernels.source, on: device), usableMb: usableMb)
+      let program = try OpenCLProgram(SpeedKernels.source, on: device)
+      var runs: [String] = []
+      var speed = try SpeedTrial.measure(program, usableMb: usableMb) { runs.append($0) }
       speed[.disk] = diskRate
-      return MeasuredGPU(name: try device.name(), speed: speed)
+      return MeasuredGPU(name: try device.name(), speed: speed, runs: runs)
     }
     return try WorkerJSON.line(gpus)
   }

@@ -29,7 +29,7 @@ public struct InsideTrial {
 
   private mutating func run() throws {
     let measured: [MeasuredGPU] = try WorkerJSON.decode(from: step("measuring", ["--calibrate"]))
-    result.record += measured.map { "\($0.name) has measured \($0.speed.text())" }
+    result.record += measured.flatMap(\.record)
     let models = Dictionary(grouping: measured, by: \.name).sorted { $0.key < $1.key }
     // A renter gets the GPUs of one model, and the slowest of them decides.
     for (model, gpus) in models {

@@ -7,6 +7,14 @@ import WorkerProtocol
 struct MeasuredGPU: Codable, Sendable {
   let name: String
   let speed: MachineSpeed
+  /// How the figures were found, for a report.
+  var runs: [String] = []
+
+  /// The runs, the result, and any rule that keeps it from being promised.
+  var record: [String] {
+    let cap = speed.isMemoryCapped ? ["is too slow to prove more than \(speed.lessMargin[.memory]) MB"] : []
+    return (runs + ["has measured \(speed.text())"] + cap).map { "\(name) \($0)" }
+  }
 }
 
 /// What ``InsideTrial`` has found.
@@ -47,8 +55,9 @@ extension CheckFinding {
       }
       promises[gpu.id] = promise
     }
-    let figures = measurement.isLowered ? "lower figures than were measured" : "the promised figures"
-    var finding = CheckFinding(speedName, .ok, "it passes a renter's start and speed test at \(figures)")
+    var detail = "it passes a renter's start and speed test at the promised figures"
+    if measurement.isLowered { detail += ", after missing higher ones. If the machine was busy, check again later" }
+    var finding = CheckFinding(speedName, .ok, detail)
     finding.speeds = promises
     return finding
   }

@@ -5,8 +5,22 @@ import Market
 /// Does and times the runs that ``SpeedCalibration`` asks for.
 package enum SpeedTrial {
   /// The figures of the GPU, without that of the disk.
-  package static func measure(_ program: OpenCLProgram, usableMb: Int64) throws -> MachineSpeed {
-    let measured = try SpeedCalibration.measure(usableMb: usableMb) { try run(program, at: $0) }
+  ///
+  /// - Parameter record: takes a line about each run.
+  package static func measure(
+    _ program: OpenCLProgram, usableMb: Int64, record: (String) -> Void = { _ in }
+  ) throws -> MachineSpeed {
+    record("may fill \(usableMb) MB")
+    let measured = try SpeedCalibration.measure(usableMb: usableMb) { guess in
+      do {
+        let result = try run(program, at: guess)
+        record("has run at \(result.text())")
+        return result
+      } catch {
+        record("has failed on \(guess[.memory]) MB: \(error)")
+        throw error
+      }
+    }
     guard let measured else { throw StorageError("the GPU has too little free memory") }
     return measured
   }

@@ -76,7 +76,8 @@ extension DocumentText {
     let left = rental.isOver || leftMs <= 0 ? "" : ", \(DurationText.brief(milliseconds: leftMs)) left"
     let extensions = rental.extensions == 0 ? "" : ", extended \(Self.times(rental.extensions))"
     var rows = [
-      ("from", time.short(milliseconds: rental.startMs)),
+      // A lease can start early, and end before its booked start.
+      ("from", time.short(milliseconds: min(rental.startMs, rental.endMs))),
       ("to", time.short(milliseconds: rental.endMs) + left + extensions),
     ]
     if let limitMs = rental.current.stopIdleMs {
@@ -94,7 +95,7 @@ extension DocumentText {
     if let limits = lease.machine?.limits?.summary { rows.append(("limits", limits)) }
     if let stated = lease.terms { rows.append(("terms", terms(stated))) }
     if lease.machine?.memoryMib == nil, let limit = lease.memoryLimitText { rows.append(("RAM", limit)) }
-    if let milliseconds = lease.checkMs { rows.append(("check", "passed in \(milliseconds) ms")) }
+    if let milliseconds = lease.checkMs { rows.append(("check", "passed in \(milliseconds) ms, at the start")) }
     if let report = lease.speed {
       rows.append(("speed", report.text(promised: lease.machine?.speed)))
     } else if let promised = lease.machine?.speed {
