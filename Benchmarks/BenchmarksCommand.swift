@@ -10,8 +10,8 @@ enum BenchmarksCommand {
       if options.wantsHelp {
         print(Options.help)
       } else {
-        let report = try await report(options, progress: Progress(isOn: true))
-        print(options.wantsJSON ? try report.json() : report.table())
+        Progress.tell(options.forecast)
+        try await measureAndPrint(options)
       }
     } catch {
       Progress.tell("benchmarks: \(error)")
@@ -19,7 +19,18 @@ enum BenchmarksCommand {
     }
   }
 
-  /// Measures what `options` select.
+  @MainActor
+  private static func measureAndPrint(_ options: Options) async throws {
+    func show(_ report: Report) throws { print(options.wantsJSON ? try report.json() : report.table()) }
+    do {
+      try show(await report(options, progress: Progress(isOn: true)))
+    } catch let incomplete as IncompleteReport {
+      try show(incomplete.report)
+      throw incomplete
+    }
+  }
+
+  /// Measures what `options` select. A benchmark that fails does not stop the others.
   @MainActor
   static func report(_ options: Options, progress: Progress) async throws -> Report {
     #if !NODE_BENCHMARKS
@@ -27,10 +38,22 @@ enum BenchmarksCommand {
       if missing.contains(where: options.selection.includes(section:)) { throw MissingSection() }
     #endif
     var rows: [Row] = []
-    for section in sections(options) where options.selection.includes(section: section.name) {
-      rows += try await section.measure(progress: progress)
+    var failures: [String] = []
+    for part in options.selection.parts {
+      var narrowed = options
+      narrowed.selection = part
+      for section in sections(narrowed) where part.includes(section: section.name) {
+        do {
+          rows += try await section.measure(progress: progress)
+        } catch {
+          failures.append("\(part.benchmarks[0].name) failed: \(error)")
+          progress(failures[failures.count - 1])
+        }
+      }
     }
-    return Report(rows: rows, footer: options.footer)
+    let report = Report(rows: rows, footer: options.footer)
+    guard failures.isEmpty else { throw IncompleteReport(report: report, failures: failures) }
+    return report
   }
 
   /// All sections, in the order of the report.
@@ -47,6 +70,14 @@ enum BenchmarksCommand {
     #endif
     return sections
   }
+}
+
+/// The rows of the benchmarks that have worked, and why the others have not.
+struct IncompleteReport: Error, CustomStringConvertible {
+  let report: Report
+  let failures: [String]
+
+  var description: String { failures.joined(separator: "\n") }
 }
 
 #if !NODE_BENCHMARKS

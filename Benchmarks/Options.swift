@@ -7,7 +7,7 @@ struct Options: Sendable {
   /// What is measured.
   var selection = Selection()
   /// How often each workload is run.
-  var runs = 5
+  var runs = 2
   /// The seed of all streams.
   var seed: UInt64 = 1
   /// How large the workloads are.
@@ -27,15 +27,22 @@ struct Options: Sendable {
     return "seed \(seed), \(runs) runs" + (scale == .full ? sizes : ", small workloads: no measurement")
   }
 
+  /// What the program says before it begins.
+  var forecast: String {
+    guard scale == .full, market == .full else { return "The duration of these sizes is not known." }
+    let seconds = selection.benchmarks.reduce(0) { $0 + $1.seconds(forRuns: runs) }
+    return "This takes about \(seconds / 60 + 1) min on two fast cores. Other work on the machine distorts the results."
+  }
+
   /// What `--help` prints.
   static let help = """
     usage: make bench ARGS="OPTIONS"
 
       --only NAME,...   measure these sections (book, replay, verify, node, market, streams, resume, serve, speed, team) or
-                        workloads (book/rectangle) and nothing else; without it: book, node, streams, serve, team, and
-                        of market reference, rest, unusable, race and server
+                        workloads (book/rectangle) and nothing else; without it, all but these:
+                        \(Benchmark.all.filter { !$0.isDefault }.map(\.name).joined(separator: ", "))
       --replay          the same as --only replay: the real offers and a week of the real demand
-      --runs N          run each workload N times, in turn with the others; 1 to 100, 5 without it
+      --runs N          run each workload N times, in turn with the others; 1 to 100, 2 without it
       --quick           small workloads, to see that everything works: its numbers say nothing
       --market N=V,...  other sizes for the market; without it providers=2000,leases=5000,members=15000,trades=50000,
                         growth=10 (times the history),flood=20000 (keys),released=50 (providers in market/released),
@@ -53,7 +60,6 @@ struct Options: Sendable {
     divided by floor. docs/internals/MEASUREMENTS.md says what each row is.
     """
 
-  /// The sections that are only measured when they are named.
   init() {}
 
   /// Reads the arguments after the program's name.
@@ -96,54 +102,6 @@ struct Options: Sendable {
       throw OptionsError(option: option, value: text, allowed: allowed)
     }
     return number
-  }
-}
-
-/// Sections and single workloads to measure.
-struct Selection: Hashable, Sendable {
-  /// Each section with the names of its workloads.
-  static let known: [(section: String, workloads: [String])] = [
-    ("book", BookSection.workloads), ("replay", []), ("verify", []),
-    ("node", ["ingest", "settle", "trades", "backlog", "growth", "history", "idle", "cluster", "few-renters"]),
-    ("market", ["reference", "rest", "released", "traffic", "unusable", "race", "server"]), ("streams", []),
-    ("resume", []),
-    ("serve", []),
-    ("speed", ["stand-ins", "near", "far"]), ("team", []),
-  ]
-
-  /// The names that can be selected, for an error.
-  static var allowed: String {
-    known.flatMap { section, workloads in [section] + workloads.map { "\(section)/\($0)" } }.joined(separator: ", ")
-  }
-
-  private let names: [String]
-
-  /// What is measured when nothing is selected.
-  init() {
-    names = [
-      "book", "node", "market/reference", "market/rest", "market/unusable", "market/race", "market/server", "streams",
-      "resume",
-      "serve", "team",
-    ]
-  }
-
-  /// The names in `list`, which commas separate.
-  init(_ list: String) throws(OptionsError) {
-    names = list.split(separator: ",").map(String.init)
-    let known = Self.known.flatMap { section, workloads in [section] + workloads.map { "\(section)/\($0)" } }
-    guard !names.isEmpty, names.allSatisfy(known.contains) else {
-      throw OptionsError(option: "--only", value: list, allowed: Self.allowed)
-    }
-  }
-
-  /// Whether anything of `section` is selected.
-  func includes(section: String) -> Bool {
-    names.contains { $0 == section || $0.hasPrefix(section + "/") }
-  }
-
-  /// Whether `workload` of `section` is selected.
-  func includes(_ workload: String, of section: String) -> Bool {
-    names.contains(section) || names.contains("\(section)/\(workload)")
   }
 }
 

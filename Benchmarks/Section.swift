@@ -97,10 +97,11 @@ struct Scale: Hashable, Sendable {
 struct Progress: Sendable {
   /// Whether messages are written.
   let isOn: Bool
+  private let start: ContinuousClock.Instant = .now
 
-  /// Writes a message.
+  /// Writes a message, with the time since the beginning.
   func callAsFunction(_ text: String) {
-    if isOn { Self.tell(text) }
+    if isOn { Self.tell("\((ContinuousClock.now - start).components.seconds) s: \(text)") }
   }
 
   /// Writes a line to standard error.

@@ -4,9 +4,6 @@ struct BookSection: Section {
   let name = "book"
   private let options: Options
 
-  /// The names of the workloads.
-  static let workloads = ["plain", "rectangle", "split", "mixed", "rebuild", "growth", "expiry", "digest"]
-
   /// A section of the workloads that `options` select.
   init(options: Options) { self.options = options }
 

@@ -173,6 +173,17 @@ private func report(_ arguments: String...) async throws -> Report {
     #expect(error?.description.hasPrefix("--only is nook; allowed: book, book/plain, book/rectangle") == true)
   }
 
+  @Test("the forecast grows with the selection and the runs, and is not given for other sizes")
+  func forecast() throws {
+    func minutes(_ arguments: String...) throws -> Int? {
+      try Options(arguments: arguments).forecast.firstMatch(of: /about (\d+) min/).flatMap { Int($0.1) }
+    }
+    let book = try #require(try minutes("--only", "book"))
+    #expect(try #require(try minutes("--only", "book", "--runs", "20")) > book)
+    #expect(try #require(try minutes()) > book)
+    #expect(try minutes("--quick") == nil)
+  }
+
   @Test("the help names every option")
   func help() throws {
     for option in ["--only", "--replay", "--runs", "--quick", "--market", "--seed", "--testnet", "--json", "--help"] {

@@ -15,16 +15,13 @@ struct MarketSection: Section {
     let server = ServerWorkload(count: options.market.serverMembers, seconds: 2 * options.market.idleSeconds)
     let workloads: [LaboratoryWorkload] = [
       ("reference", timing, { try await ReferenceWorkload(options.market, runs: options.runs).measure(in: $0) }),
-      ("rest", timing, { try await RestWorkload(options.market, runs: options.runs).measure(in: $0) }),
+      ("rest", timing, { try await RestWorkload(options.market).measure(in: $0) }),
       ("released", ticking, { try await ReleasedWorkload(options.market).measure(in: $0) }),
       ("traffic", timing, { try TrafficWorkload(options.market, in: $0).measure() }),
       ("unusable", buying, { try await UnusableWorkload(count: options.market.unusableOffers).measure(in: $0) }),
       ("race", buying, { try await RaceWorkload(count: options.market.racingRenters).measure(in: $0) }),
       ("server", timing, { try await server.measure(in: $0) }),
     ]
-    let start = ContinuousClock.now
-    return try await measure(workloads, with: options) { workload, step in
-      progress("\(name)/\(workload), \(Int((ContinuousClock.now - start).seconds)) s: \(step)")
-    }
+    return try await measure(workloads, with: options) { workload, step in progress("\(name)/\(workload): \(step)") }
   }
 }

@@ -2,8 +2,6 @@ import NodeAPI
 
 /// What waking costs a renter in the reference market, compared with joining it, and what its rest costs.
 struct RestWorkload {
-  /// The target is for the best of five.
-  private static let maximumRuns: Int = 5
   /// A resting node looks around every 30 s.
   private static let idleSpans: Int = 4
   private static let processorBudgetPercent: Double = 0.1
@@ -11,9 +9,10 @@ struct RestWorkload {
   private let scale: MarketScale
   private let runs: Int
 
-  init(_ scale: MarketScale, runs: Int) {
+  init(_ scale: MarketScale) {
     self.scale = scale
-    self.runs = min(runs, Self.maximumRuns)
+    // The target is for the best of five.
+    runs = scale == .full ? 5 : 1
   }
 
   func measure(in laboratory: Laboratory) async throws -> [Row] {
