@@ -14,7 +14,9 @@ public enum RestState: String, Sendable {
 extension GossipCore {
   /// Whether other nodes may depend on this one to reach the market.
   public var isEntryPoint: Bool {
-    parameters.views.isServer || hasNobodyToAsk || membership.contacts.values.contains(where: \.hasJoined)
+    if parameters.views.isServer || hasNobodyToAsk { return true }
+    // A node that has lost its last neighbour joins through whoever it reaches, so a join alone makes no entry point.
+    return membership.book.bootstrap.isEmpty && membership.contacts.values.contains(where: \.hasJoined)
   }
 
   /// Closes all links, and stops dialling for the overlay.

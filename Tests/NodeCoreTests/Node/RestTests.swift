@@ -50,6 +50,16 @@ struct RestTests {
     #expect(!server.isResting && !expensive.isResting)
   }
 
+  @Test("a renter may rest although a provider that had lost all its neighbours has joined through it")
+  func joinedInPassing() {
+    network.partition([[cheap]])
+    network.run(for: 300_000)
+    network.partition([[cheap, renter]])
+    network.run(for: 600_000)
+    #expect(renter.core?.peers.contains { $0.node == cheap.nodeID } == true)
+    #expect(renter.core?.wakeReason == nil)
+  }
+
   @Test("a bid that is filled keeps nobody awake")
   func filledBid() throws {
     try network.place(network.bidNow(at: 4), on: renter)

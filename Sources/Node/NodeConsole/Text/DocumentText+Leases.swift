@@ -21,7 +21,7 @@ extension DocumentText {
       let lease = rental.current
       let cells: [TextTable.Cell] = [
         .init(rental.name, .cyan), .init(lease.stateText, stateStyle(of: lease)), .init(Self.verb(lease)),
-        .init(lease.gpuClass), .init(lease.gpus), .init(time.short(milliseconds: rental.startMs)),
+        .init(lease.gpuClass), .init(lease.gpus), .init(start(of: rental)),
         .init(time.short(milliseconds: rental.endMs)),
       ]
       table.append(cells + (hasTokens ? [.init(rental.token ?? "")] : []))
@@ -76,8 +76,7 @@ extension DocumentText {
     let left = rental.isOver || leftMs <= 0 ? "" : ", \(DurationText.brief(milliseconds: leftMs)) left"
     let extensions = rental.extensions == 0 ? "" : ", extended \(Self.times(rental.extensions))"
     var rows = [
-      // A lease can start early, and end before its booked start.
-      ("from", time.short(milliseconds: min(rental.startMs, rental.endMs))),
+      ("from", start(of: rental)),
       ("to", time.short(milliseconds: rental.endMs) + left + extensions),
     ]
     if let limitMs = rental.current.stopIdleMs {
@@ -85,6 +84,11 @@ extension DocumentText {
     }
     guard let stages = rental.current.stages else { return rows }
     return rows + (stages.isEmpty ? [("kept", "nothing")] : stages.map { ("kept", block($0)) })
+  }
+
+  /// A lease can start early, and end before its booked start.
+  private func start(of rental: RentalDocument) -> String {
+    time.short(milliseconds: min(rental.startMs, rental.endMs))
   }
 
   private static func times(_ count: Int) -> String { count == 1 ? "once" : count == 2 ? "twice" : "\(count) times" }

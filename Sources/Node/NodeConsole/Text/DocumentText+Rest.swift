@@ -15,11 +15,12 @@ extension DocumentText {
 
   private static func cause(_ reason: RestDocument.Reason) -> String? {
     switch reason {
-    case .setting, .provider, .server, .unknown: nil
+    case .setting, .provider, .unknown: nil
+    case .server: "other nodes may join the market through this one"
     case .relay: "other nodes can dial this one, and it relays for them"
     case .recovery: "the node recovers its data"
     case .order: "you have an open order"
-    case .lease: "you have a lease"
+    case .lease: "you have a lease, or its provider has not confirmed its end"
     case .claim: "you have a claim"
     case .payment: "a payment or a deposit is open"
     case .creditor: "the node looks for a provider with an unpaid balance"

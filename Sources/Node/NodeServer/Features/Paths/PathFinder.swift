@@ -206,5 +206,7 @@ final class PathFinder: NodeFeature {
     return PathDocument(working: path, to: peer, now: now)
   }
 
-  func isCutOff(from peer: NodeID) -> Bool { relays.core.withLock { $0.isCutOff(from: peer) } }
+  func isCutOff(from peer: NodeID) -> Bool {
+    !relays.node.isResting && relays.core.withLock { $0.isCutOff(from: peer) }
+  }
 }
