@@ -162,4 +162,12 @@ struct ReachabilityTests {
     driver.handle(.relayFailed(node(2)))
     #expect(driver.core.routes(to: node(9), published: published, now: driver.now) == [3, 1, 2].map(relay))
   }
+
+  @Test("a node without links, such as one that rests, tries its last relays if a profile names none")
+  func routesAtRest() {
+    var driver = Driver()
+    for number in 1...2 { driver.meetRelay(number) }
+    for connection: UInt64 in 1...2 { driver.handle(.disconnected(connection: connection)) }
+    #expect(driver.core.routes(to: node(9), published: [], now: driver.now) == [1, 2].map(relay))
+  }
 }

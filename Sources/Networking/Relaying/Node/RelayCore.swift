@@ -13,6 +13,8 @@ public struct RelayCore: Sendable {
   private var hasHadSeveralPeers = false
   /// The scopes in which it has had direct peers.
   private var peerScopes: Set<AddressScope> = []
+  /// The relays that it was last connected to. A resting node has no others if a profile names none.
+  private var recentRelays: [NodeAddress] = []
   private let own: NodeID
   private let hasWorker: Bool
   private var dialBacksByHost = RateLimiter<String>(TokenRate(perThousandSeconds: 100, burst: 16))
@@ -93,7 +95,8 @@ public struct RelayCore: Sendable {
     if let peer = peers[node], let relay = peer.relay, peer.direction == .outbound {
       known.insert(NodeAddress(node: relay, address: peer.address), at: 0)
     }
-    return dialer.routes(published: known, connected: selection.connected, now: now).filter { $0.node != node }
+    let usual = selection.connected.isEmpty ? recentRelays : selection.connected
+    return dialer.routes(published: known, connected: usual, now: now).filter { $0.node != node }
   }
 
   /// Whether to dial an address from a profile. One on this machine or a private network is dialled only if the whole
@@ -172,6 +175,7 @@ public struct RelayCore: Sendable {
     case .available(true):
       let wasKnown = selection.relay(peer.node) != nil
       selection.offered(by: peer)
+      recentRelays = selection.connected
       if !wasKnown, selection.connected.count == 1 { dialer.regainedRelay(now: now) }
     case .available(false): selection.withdrawn(by: peer.node)
     case .call(let ticket, let caller):
