@@ -1,43 +1,47 @@
 import Market
 
-/// Changes to an own open order: `PATCH /v1/orders/{id}`. A field that is left out stays as it is, also within
-/// `attributes` and `requirements`; `remove` names what the order no longer says or demands.
+/// The changes to one of your open orders, for `PATCH /v1/orders/{id}`. Nil fields keep their values, including those
+/// inside `attributes` and `requirements`. `remove` lists what to delete.
 public struct AmendRequest: Codable, Hashable, Sendable {
-  /// A bid's acceptable classes: ids, or ``OrderRequest/anyClass`` alone.
+  /// A bid's acceptable classes: ids, or `any` alone.
   public var gpuClasses: [String]?
-  /// GPUs for sale or wanted, including those already traded.
+  /// The GPUs to sell or buy, including those already traded.
   public var gpus: Int64?
   /// The limit in micro-units per GPU-hour.
   public var priceMicros: Int64?
-  /// The length of an offer's window from its start on, or the run that a bid wants, in milliseconds.
+  /// The length of an offer's window, or how long a bid needs the GPUs, in milliseconds. An offer's duration counts
+  /// from the start of its window.
   public var durationMs: Int64?
   /// Start of an offer's window, or a bid's earliest start.
   public var startMs: Int64?
   /// End of an offer's window (instead of a duration), or a bid's latest end.
   public var endMs: Int64?
-  /// A bid's latest end as a span from the earliest start, in milliseconds (instead of `endMs`).
+  /// A bid's latest end as a span from the earliest start, in milliseconds (instead of `end_ms`).
   public var withinMs: Int64?
   /// The fewest GPUs in one trade.
   public var minimumGpus: Int64?
   /// The shortest lease an offer sells, in milliseconds.
   public var minimumMs: Int64?
-  /// When the order expires. An order without an expiry of its own keeps none when this is left out.
+  /// When the order expires. If nil, an order without an explicit expiry does not gain one.
   public var expiryMs: Int64?
-  /// `gtc`: as long as the order can be filled; `gtt`: until `expiryMs`.
+  /// `gtc`: as long as the order can be filled; `gtt`: until `expiry_ms`.
   public var timeInForce: String?
-  /// Whether the order only waits to be taken.
+  /// Whether the order never takes an existing order. `false` clears the flag.
   public var postOnly: Bool?
-  /// Whether the whole order is traded at once or not at all.
+  /// Whether the order trades in full or not at all.
   public var allOrNone: Bool?
   /// Whether a bid may be filled in pieces, from several offers.
   public var split: Bool?
-  /// Whether the pieces of a split bid may be delivered at different times.
+  /// Whether the pieces of a split bid may be delivered at different times. Valid only for split bids. Once such a bid
+  /// has bought its first piece, the node narrows the window to that piece's hours, and you must set `apart` to move
+  /// it.
   public var apart: Bool?
-  /// Changes to what an offer says of its machine.
+  /// The changes to an offer's machine. A new attribute counts as declared unless you list it in `probed`.
   public var attributes: AttributesDocument?
-  /// Changes to a bid's demands.
+  /// The changes to a bid's requirements. `providers` and `excluded_providers` replace each other.
   public var requirements: RequirementsDocument?
-  /// What to take out of the order, by the names of ``Removable``.
+  /// The attributes or requirements to delete. `driver` is only for offers. `probed`, `providers`,
+  /// `excluded_providers`, `trades` and `failures` are only for bids.
   public var remove: [String]?
 
   /// What an amend can take out of an order.

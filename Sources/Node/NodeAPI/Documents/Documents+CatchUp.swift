@@ -14,11 +14,11 @@ public struct CatchUpDocument: Codable, Hashable, Sendable {
   /// The kind of the problem with which a node refuses to buy or price from part of the market.
   public static let problemKind = "catching-up"
 
-  /// What the node still lacks.
+  /// What the node still lacks. With `fetching_prices`, the book is whole and only the spot index is incomplete.
   public var stage: Stage
-  /// The feeds that have arrived; nil unless feeds are being fetched.
+  /// The feeds that have arrived. Present only with `fetching_feeds`.
   public var fetchedFeeds: Int?
-  /// The feeds to fetch, including those that have arrived; nil unless feeds are being fetched.
+  /// The feeds to fetch, including those that have arrived. Present only with `fetching_feeds`.
   public var totalFeeds: Int?
   /// Whether the node has been without peers for so long that no progress is to be expected.
   public var isolated = false
@@ -48,7 +48,7 @@ public struct CatchUpDocument: Codable, Hashable, Sendable {
   public var summary: String { "catching up with the market (\(progress))" }
 }
 
-/// What keys that are new to the market cost a node: `new_keys` in ``StatusDocument``.
+/// The use of the allowance for keys that are new to the market.
 public struct NewKeysDocument: Codable, Hashable, Sendable {
   /// What the owner is told while the allowance is full.
   public static let fullWarning =

@@ -1,15 +1,16 @@
-/// The answer of `POST /v1/dashboard`.
+/// The link to the dashboard.
 public struct DashboardDocument: Codable, Hashable, Sendable {
-  /// The link that opens the dashboard. It contains the owner's token.
+  /// The link. It contains the owner's access token.
   public var url: String
 
   /// A link.
   public init(url: String) { self.url = url }
 }
 
-/// The answer of `GET /v1/ssh-command`.
+/// How to open a shell in a lease of this node.
 public struct SSHCommandDocument: Codable, Hashable, Sendable {
-  /// A shell command for the node's machine. Followed by a lease's name, it opens a shell in that lease.
+  /// A shell command for the node's machine. Append a space and the lease's `host`. It includes `--data` and `sudo` if
+  /// this node needs them.
   public var sshCommand: String
 
   /// A command.

@@ -1,10 +1,10 @@
-/// A `book` event of `GET /v1/events`: one change to a class's ladder.
+/// An event about a change in a class's order book.
 public struct BookEventDocument: Codable, Hashable, Sendable {
   /// The class.
   public var gpuClass: String
-  /// An order that came onto the ladder or changed there; nil when one left it.
+  /// The order that was added or changed. Nil if an order was removed.
   public var order: OrderDocument?
-  /// The id of the order that left the ladder.
+  /// The id of the order that was removed.
   public var gone: String?
 
   /// An order that came or changed.
@@ -20,9 +20,9 @@ public struct BookEventDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// A `peers` event of `GET /v1/events`: the set of peers, or whether one agrees, has changed.
+/// An event that says that the peers, or their agreement with this node, have changed.
 public struct PeersEventDocument: Codable, Hashable, Sendable {
-  /// How many peers are connected.
+  /// The number of connected peers.
   public var peers: Int
 
   /// An event with the number of peers.
@@ -31,8 +31,7 @@ public struct PeersEventDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// An `owners` event of `GET /v1/events`: the owner of open orders has fallen silent, so that they are not taken, or it is
-/// back.
+/// An event that says that the owner of open orders has stopped publishing, or has returned.
 public struct OwnerEventDocument: Codable, Hashable, Sendable {
   /// The owner's node id.
   public var owner: String
@@ -42,7 +41,7 @@ public struct OwnerEventDocument: Codable, Hashable, Sendable {
   public var lastEntryMs: Int64
   /// Its open orders.
   public var orders: Int
-  /// The classes that they name.
+  /// The GPU classes of those orders.
   public var gpuClasses: [String]
 
   /// An owner that has fallen silent or is back.

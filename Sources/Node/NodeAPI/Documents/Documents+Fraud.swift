@@ -3,17 +3,17 @@ public struct FraudProofDocument: Codable, Hashable, Sendable {
   /// The file's format.
   public static let format = "p2pnode-fraud-v1"
 
-  /// What the proof says, for reading. `verify` recomputes it and refuses a difference.
+  /// The contents of the proof in readable form. `verify` recomputes them and rejects any difference.
   public struct Decoded: Codable, Hashable, Sendable {
     /// The node id of the author who committed it.
     public var author: String
     /// `fork`, `backdated`, `phantom-accept`, `phantom-confirm`, `overfill` or `false-checkpoint`.
     public var kind: String
-    /// The sequence of the first entry of the author's feed that no longer counts.
+    /// The first entry of the author's feed that no longer counts.
     public var sequence: UInt64
     /// The time of that entry.
     public var timeMs: Int64
-    /// How many entries of the author's are in the proof.
+    /// The number of the author's entries in the proof.
     public var entries: Int
 
     /// What a proof says.
@@ -30,11 +30,11 @@ public struct FraudProofDocument: Codable, Hashable, Sendable {
   public var format: String
   /// The network id in hexadecimal.
   public var network: String
-  /// The genesis file of the network in base64: its rules decide what is fraud.
+  /// The network's genesis file in base64. Its rules determine what counts as fraud.
   public var genesis: String
   /// The encoded proof in base64.
   public var proof: String
-  /// What it says.
+  /// The contents in readable form.
   public var decoded: Decoded
 
   /// A proof's file; nothing is checked.

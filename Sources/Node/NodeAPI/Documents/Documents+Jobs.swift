@@ -1,8 +1,8 @@
-/// The answer of `GET /v1/jobs`.
+/// The jobs in the node's data directory.
 public struct JobsDocument: Codable, Hashable, Sendable {
   /// The jobs, newest first.
   public var jobs: [JobDocument]
-  /// Why each of the other jobs cannot be read; nil if there are none.
+  /// Why each of the other jobs cannot be read. Absent if there are none.
   public var unreadable: [String]?
 
   /// A list of jobs.
@@ -14,7 +14,7 @@ public struct JobsDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// A job as the API, `--json` and the tools of `mcp` show it. It never contains the job's variables.
+/// A job, as printed by `p2pnode jobs --json`. It never contains the job's variables.
 public struct JobDocument: Codable, Hashable, Sendable {
   /// Where a job is in its life.
   public enum State: String, OpenEnum {
@@ -41,33 +41,33 @@ public struct JobDocument: Codable, Hashable, Sendable {
   public var id: String
   /// The task's name, or its last command if it has none.
   public var name: String
-  /// Its current state.
+  /// The job's state. It is `unknown` while the job's folder cannot be written.
   public var state: State
-  /// `true` while it waits for its turn and has bought nothing. Its state is then `buying`.
+  /// `true` while the job waits for its turn and has bought nothing. Its state is then `buying`.
   public var isQueued: Bool?
   /// The name of the sweep that it belongs to.
   public var sweep: String?
-  /// The last thing that happened, in words.
+  /// A description of the last thing that happened.
   public var note = ""
   /// Why it waits or has failed; nil if neither applies.
   public var reason: Reason?
-  /// Why its latest outputs have not reached the node; nil if they have.
+  /// Why its latest outputs have not reached the node. Left out if they have.
   public var missingOutputs: String?
-  /// The currency of the amounts.
+  /// The currency's code.
   public var currency = ""
   /// The local folder that receives the outputs.
   public var results = ""
-  /// The name of the API token that pays for it.
+  /// The name of the API token that pays for the job.
   public var token: String?
-  /// The ssh host of its latest machine.
+  /// The ssh host name of its latest machine.
   public var host: String?
   /// The task's exit status.
   public var status: Int32?
-  /// When it was launched.
+  /// When the job was launched.
   public var createdMs: Int64
   /// What its leases have cost. A machine that it still has counts with all the time that is bought.
   public var spentMicros: Int64 = 0
-  /// The part of that which stopping now would save.
+  /// The part of `spent_micros` that stopping now would save.
   public var reservedMicros: Int64?
   /// The most that it may spend.
   public var budgetMicros: Int64 = 0
@@ -75,11 +75,11 @@ public struct JobDocument: Codable, Hashable, Sendable {
   public var providers: [String] = []
   /// The ids of its leases.
   public var leases: [String] = []
-  /// Until when its machine is rented; nil without one.
+  /// Until when its machine is rented. Nil without a machine.
   public var boughtUntilMs: Int64?
-  /// Until when it runs while the node is off; nil while it needs the node.
+  /// Until when the job runs while the node is off. Nil while it needs the node.
   public var unattendedUntilMs: Int64?
-  /// The service of which it is a replica.
+  /// The service of which the job is a replica.
   public var service: String?
 
   /// A job that has rented nothing yet.
@@ -93,9 +93,10 @@ public struct JobDocument: Codable, Hashable, Sendable {
 
 /// A file that a job has fetched from its machine.
 public struct ResultFileDocument: Codable, Hashable, Sendable {
-  /// Its path within the job's results. If that is not UTF-8, its bytes beyond ASCII are written like `%E9`.
+  /// Its path within the job's results. A provider has chosen it, so check it before you write to it. If that is not
+  /// UTF-8, its bytes beyond ASCII are written like `%E9`.
   public var name: String
-  /// The exact bytes of that path, in Base64 for URLs; nil in the answers of version 0.2.0.
+  /// The exact bytes of its path, in Base64 for URLs, without padding.
   public var id: String?
   /// Its size.
   public var bytes: Int64

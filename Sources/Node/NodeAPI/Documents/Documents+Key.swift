@@ -1,4 +1,4 @@
-/// The node's key and where its feed stands: `GET /v1/key`.
+/// The node's key and the position of its feed.
 public struct KeyDocument: Codable, Hashable, Sendable {
   /// The node's id, which is its public key.
   public var node: String
@@ -8,7 +8,7 @@ public struct KeyDocument: Codable, Hashable, Sendable {
   public var sequence: UInt64
   /// The id of the entry before that one.
   public var previous: String
-  /// The key that took over; nil while the feed goes on.
+  /// The key that replaced this one. Nil unless the key was rotated.
   public var successor: String?
 
   /// A key and where its feed stands.
@@ -21,7 +21,7 @@ public struct KeyDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// The owner's word that nothing follows the store's last entry in the node's feed: `POST /v1/key/resume`.
+/// The owner's assertion that the node's feed ends with the last entry in its store.
 public struct ResumeRequest: Codable, Hashable, Sendable {
   /// The sequence at which the feed ends.
   public var sequence: UInt64
@@ -34,13 +34,13 @@ public struct ResumeRequest: Codable, Hashable, Sendable {
 public struct RotationRequest: Codable, Hashable, Sendable {
   /// The new key.
   public var successor: String
-  /// The sequence in the old key's feed at which the new key takes over, as it has signed.
+  /// The sequence in the old key's feed that the new key has signed for.
   public var sequence: UInt64
   /// The id of the entry before that one, as the new key has signed.
   public var previous: String
   /// The new key's signature over the handover.
   public var signature: String
-  /// Whether leases and payments that are under way are abandoned. Otherwise they are a reason to refuse.
+  /// Whether to abandon leases and payments that are in progress. Without it, they make the request fail.
   public var force: Bool?
 
   /// A request that `successor` takes over.

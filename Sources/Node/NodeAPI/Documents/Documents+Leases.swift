@@ -1,7 +1,7 @@
 import Market
 import WorkerProtocol
 
-/// A lease, which is what a settled trade gives: the element of `GET /v1/leases`.
+/// A lease, which results from a settled trade. Every settled trade creates one.
 public struct LeaseDocument: Codable, Hashable, Sendable {
   /// A node's part in a lease.
   public enum Role: String, OpenEnum {
@@ -35,9 +35,9 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
     public var by: Party
     /// Who caused the end, according to that party.
     public var fault: Party
-    /// Why.
+    /// The reason that the party gave.
     public var reason: Reason
-    /// `true` if the provider has ended it because the two nodes could not connect. Neither is at fault then.
+    /// `true` if the provider ended it because the two nodes could not connect. Neither is at fault then.
     public var isPathFailure: Bool?
 
     /// An early end.
@@ -49,40 +49,40 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
     }
   }
 
-  /// The trade's id, which is also the lease's, in hexadecimal.
+  /// The trade's id, which is also the lease's.
   public var id: String
-  /// The name under which ssh reaches it, such as `lease-52c1`.
+  /// The lease's ssh host name, such as `lease-52c1`.
   public var host: String
-  /// The id of the bid that has bought it.
+  /// The id of the bid that bought the lease.
   public var bid: String?
   /// The id of its rental, which is that of the rental's first lease.
   public var rental: String?
-  /// Of an extension: the id of the bid that has begun its rental.
+  /// For an extension: the id of the bid that began its rental.
   public var rentalBid: String?
-  /// The name of the API token that has placed that bid.
+  /// The API token that bought the lease. Only `GET /v1/leases` and `GET /v1/leases/{id}` include it.
   public var token: String?
-  /// This node's part.
+  /// This node's role.
   public var role: Role
   /// The other party's node id.
   public var counterparty: String
-  /// Its current state.
+  /// The lease's state. `preparing`: the machine is being started or checked. `withheld`: all its GPUs are currently
+  /// resold or pledged. `failed`: it is over without ever having become usable.
   public var state: State
   /// Why it is over before its end, or what it waits for; nil when there is nothing to say.
   public var reason: String?
-  /// How it was ended early; nil if it was not.
+  /// How it was ended early; missing if it was not. If the parties disagree, this is what this node has signed.
   public var ending: Ending?
   /// Whether both parties have signed the reason.
   public var isAgreed: Bool?
-  /// `true` when the renter has ended it and owes the rest.
+  /// `true` if the renter ended the lease early without blaming the machine.
   public var isGivenBack: Bool?
-  /// True for a failed lease that was called off before it became usable, so that nothing has gone wrong.
+  /// `true` for a failed lease that its renter called off, or its provider interrupted, before it became usable.
   public var isCancelled: Bool?
-  /// What the renter has reported to be wrong with the machine; nil when it is nothing.
+  /// What the renter has reported to be wrong with the machine.
   public var problem: String?
-  /// `true` in the last ten minutes of a lease that can be used, unless the whole lease is that short, and during the
-  /// notice of an interruption.
+  /// `true` in the last ten minutes of a `ready` lease, unless it has been extended or lasts at most ten minutes.
   public var endsSoon: Bool?
-  /// `true` when the provider's node starts no machines, so that its owner hands over the machine by other means.
+  /// `true` if the provider runs no worker, so its owner hands over the machine manually.
   public var byHand: Bool?
   /// The class's id.
   public var gpuClass: String
@@ -92,29 +92,30 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var startMs: Int64
   /// End of the lease.
   public var endMs: Int64
-  /// The notice before an interruption; nil for a firm lease.
+  /// The notice before an interruption. Nil for a firm lease.
   public var interruptionNoticeMs: Int64?
-  /// When its machine stops or has stopped because of an interruption; nil unless the provider has announced one.
+  /// When the machine stops or has stopped because of an interruption. Nil until the provider gives notice.
   public var interruptionMs: Int64?
-  /// When both parties had signed that the machine can be used; nil before.
+  /// When both parties had signed that the machine can be used.
   public var readyMs: Int64?
   /// How long the capacity check took at the start, in milliseconds; nil without one.
   public var checkMs: Int64?
   /// What the latest speed test has shown.
   public var speed: SpeedReport?
-  /// Until when `/workspace` can be fetched; nil before the end, and when that time is over.
+  /// Until when /workspace can be downloaded. Present only after the lease ends.
   public var fetchEndMs: Int64?
-  /// The id of the lease in which the machine goes on; nil when it is not extended.
+  /// The id of the lease that continues on the same machine.
   public var extendedBy: String?
-  /// The GPUs that the renter has at each time, when some hours are resold or pledged; nil when it has all of them.
+  /// The renter's GPUs over time, if some hours are resold or pledged. Nil if the renter has all of them.
   public var stages: [GPUBlockDocument]?
-  /// The GPUs as their driver names them; empty until the provider has said so.
+  /// The GPUs as their driver reports them. Empty until the provider has sent them.
   public var devices: [LeasedGPUDocument]
-  /// What comes with the GPUs, by the provider's profile at the time of the trade; nil when it stated nothing.
+  /// The resources that come with the GPUs, according to the provider's profile at the time of the trade. Cores, memory
+  /// and disk are totals for the lease.
   public var machine: MachineDocument?
-  /// The provider's terms for strangers, by the same profile; nil when it stated none.
+  /// The provider's terms for strangers, from the same profile.
   public var terms: ProviderTermsDocument?
-  /// The name in the provider's profile, which proves nothing.
+  /// The name in the provider's profile. Anybody can take any name, so show it only with the id.
   public var providerName: String?
   /// What runs, or will run; nil when this node does not know it.
   public var setup: LeaseSetupDocument?
@@ -122,27 +123,27 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var tool: ToolDocument?
   /// Micro-units per GPU-hour.
   public var priceMicros: Int64
-  /// Micro-units for the whole lease.
+  /// The price of the whole lease, in micro-units.
   public var totalMicros: Int64
   /// The currency's code.
   public var currency: String
-  /// What it has cost so far; nil before the first reading.
+  /// The lease's cost so far. Nil before the first meter reading.
   public var reading: ReadingDocument?
-  /// What ending it early costs the renter; nil while the provider has not said so.
+  /// What ending it early costs the renter: the whole window, or the time used.
   public var earlyEnd: EarlyEndDocument?
-  /// Of a renter: what it costs in all if it is ended now, or what it has cost if it is over.
+  /// For a renter: what the lease costs in all if it is ended now, or what it has cost if it is over.
   public var costMicros: Int64?
-  /// `true` once that cost is the provider's last bill.
+  /// `true` once `cost_micros` is the provider's last bill, about a minute after the end.
   public var isCostFinal: Bool?
-  /// Of a renter, until the lease is over: whether that cost includes the remaining time.
+  /// For a renter, until the lease is over: whether `cost_micros` includes the remaining time.
   public var owesRest: Bool?
-  /// Of a renter: until when an end waits at most, because it is free once the lease has started.
+  /// For a renter: until when an end waits at most, because it is free once the lease has started.
   public var endWaitsUntilMs: Int64?
-  /// `true` from a request to end it until the node has finished that.
+  /// `true` from a request to end the lease until the node has finished that.
   public var isEnding: Bool?
-  /// Of a renter: after how long without use its node ends it.
+  /// For a renter: after how long without use its node ends the lease.
   public var stopIdleMs: Int64?
-  /// When that will happen unless it is used; nil until that is near.
+  /// When an idle lease ends unless it is used. Nil until that is near.
   public var idleEndMs: Int64?
   /// `true` if the provider has removed `/workspace` before the time for fetching it was over.
   public var areFilesGone: Bool?
@@ -154,15 +155,15 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var predatesRestore: Bool?
   /// When the booking lapses unless the renter covers it; nil when it is covered or paid as it goes.
   public var coverDeadlineMs: Int64?
-  /// Of a renter: the download that the container waits for; nil when the provider reports none.
+  /// For the renter: the image download that the container is waiting for, as reported by the provider.
   public var download: DownloadDocument?
-  /// Of a renter: why the container has the provider's image instead of the one in the setup; nil when it has that one.
+  /// For a renter: why the container has the provider's image instead of the one in the setup.
   public var imageProblem: String?
-  /// `true` while the container has lost the internet.
+  /// For a renter: `true` while the container has lost the internet.
   public var isOffline: Bool?
   /// Of a renter: the container's memory limit; nil when the provider does not report it.
   public var memoryLimitBytes: Int64?
-  /// Of a renter: how many programs were killed for lack of memory since the container started; nil for none.
+  /// For a renter: how many programs were killed for lack of memory since the container started.
   public var outOfMemoryKills: Int64?
   /// How shells and files travel; nil if that is not known, or the machine can no longer be used.
   public var path: PathDocument?
@@ -231,7 +232,7 @@ public struct DownloadDocument: Codable, Hashable, Sendable {
   public var receivedBytes: Int64
   /// For how long the download has run, in milliseconds.
   public var elapsedMs: Int64
-  /// Whether it has stalled or has taken too long, so that the renter's node signs for no more time.
+  /// Whether the download has stalled or taken too long. If so, the node stops signing for further time.
   public var isOverdue: Bool
 
   /// A download.
@@ -245,9 +246,10 @@ public struct DownloadDocument: Codable, Hashable, Sendable {
 
 /// The body of `POST /v1/leases/{id}/end` and `POST /v1/leases/{id}/report`.
 public struct LeaseNote: Codable, Hashable, Sendable {
-  /// For the other party: why the lease ends, or what is wrong with the machine.
+  /// For the other party: why the lease ends, or what is wrong with the machine; at most 256 bytes.
   public var note: String?
-  /// `true` ends only this lease, and leaves a renter's extensions of it booked.
+  /// `true` ends only this lease, without waiting for a save or for its hours. By default, a renter's extensions of it
+  /// end too.
   public var keepsExtensions: Bool?
 
   /// The longest note in bytes.
@@ -257,17 +259,17 @@ public struct LeaseNote: Codable, Hashable, Sendable {
   public init(note: String? = nil) { self.note = note }
 }
 
-/// What a repeated check has found: the answer of `POST /v1/leases/{id}/check`.
+/// The result of checking a rented machine.
 public struct LeaseCheckDocument: Codable, Hashable, Sendable {
-  /// The GPUs in the container.
+  /// The GPUs in the container. Empty if there is a problem.
   public var devices: [LeasedGPUDocument]
   /// How long the capacity check took, in milliseconds.
   public var checkMs: Int64?
-  /// What the speed test has shown; nil if it was left out.
+  /// What the speed test has shown. Absent if it was left out.
   public var speed: SpeedReport?
   /// The same for people, or why it was left out.
   public var speedNote: String?
-  /// What is not as it was bought; nil when everything is.
+  /// How the machine differs from what was bought.
   public var problem: String?
 
   /// The result of a check.
@@ -278,9 +280,9 @@ public struct LeaseCheckDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// The answer of `POST /v1/leases/{id}/tunnel`.
+/// A local port that leads to a lease's server.
 public struct TunnelDocument: Codable, Hashable, Sendable {
-  /// The address of the lease's server on the node's computer; nil while the server is starting.
+  /// The server's address on the node's computer. Nil while the server is starting.
   public var url: String?
 
   /// A tunnel.

@@ -1,18 +1,18 @@
-/// The spot index of one class now: the element of `GET /v1/index`.
+/// The spot index of one class now, as listed by `GET /v1/index`.
 public struct IndexDocument: Codable, Hashable, Sendable {
   /// The class.
   public var gpuClass: String
-  /// The value in micro-units per GPU-hour; nil when so few nodes traded that two of them could set it.
+  /// The value in micro-units per GPU-hour. Nil when too few nodes traded.
   public var valueMicros: Int64?
-  /// The price of the window's last trade; nil without trades.
+  /// The price of the last trade in the window. Nil without trades.
   public var lastPriceMicros: Int64?
-  /// The length of the window.
+  /// The length of the averaging window, which is one day.
   public var windowMs: Int64
-  /// GPUs x seconds of the trades in the window.
+  /// The volume of the trades in the window, in GPU-seconds.
   public var gpuSeconds: Int64
   /// The trades in the window.
   public var receipts: Int
-  /// The nodes that took part in those trades.
+  /// The number of nodes that took part in those trades.
   public var identities: Int
   /// The end of the window: the last whole minute.
   public var timeMs: Int64
@@ -32,13 +32,13 @@ public struct IndexDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// The spot index of a class at a moment: the element of `GET /v1/index?gpu_class=ID`.
+/// The spot index of a class at a moment, as listed by `GET /v1/index?gpu_class=ID`.
 public struct IndexPointDocument: Codable, Hashable, Sendable {
   /// The end of the window.
   public var timeMs: Int64
-  /// The value in micro-units per GPU-hour; nil when so few nodes traded that two of them could set it.
+  /// The value in micro-units per GPU-hour. Nil when too few nodes traded.
   public var valueMicros: Int64?
-  /// GPUs x seconds of the trades in the window.
+  /// The volume of the trades in the window, in GPU-seconds.
   public var gpuSeconds: Int64
   /// The trades in the window.
   public var receipts: Int
@@ -52,7 +52,7 @@ public struct IndexPointDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// What a class traded at in an interval: the element of `GET /v1/candles`. Prices are in micro-units per GPU-hour.
+/// The trade prices of a class in one interval, in micro-units per GPU-hour.
 public struct CandleDocument: Codable, Hashable, Sendable {
   /// Start of the interval, a multiple of its length since the Unix epoch.
   public var startMs: Int64
@@ -66,7 +66,7 @@ public struct CandleDocument: Codable, Hashable, Sendable {
   public var lowMicros: Int64
   /// The price of the last trade.
   public var closeMicros: Int64
-  /// GPUs x seconds of the trades.
+  /// The traded volume in GPU-seconds.
   public var gpuSeconds: Int64
   /// The trades.
   public var trades: Int

@@ -1,12 +1,12 @@
-/// A queue of the node: the element of `queues` in ``StatusDocument``.
+/// One of the node's internal queues.
 public struct QueueDocument: Codable, Hashable, Sendable {
   /// The queue's name.
   public var name: String
-  /// How much waits: elements, or bytes where the name says so.
+  /// The number of waiting items, or of bytes if the name says so.
   public var length: Int64
-  /// How much may wait; nil where something else bounds it.
+  /// The maximum length. Nil if something else limits the queue.
   public var bound: Int64?
-  /// How much was dropped since the node started, because there was no room; nil where nothing is ever dropped.
+  /// How much was dropped since the node started. Nil for a queue that never drops anything.
   public var dropped: Int64?
 
   /// A queue.
@@ -18,7 +18,7 @@ public struct QueueDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// A node that another one starts from and does not reach: the element of `unreached` in ``StatusDocument``.
+/// An initial peer that the node cannot reach.
 public struct UnreachedPeerDocument: Codable, Hashable, Sendable {
   /// `host:port`.
   public var address: String
@@ -32,11 +32,11 @@ public struct UnreachedPeerDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// What the node does in a second, as the mean of the last ten.
+/// The node's activity per second, averaged over the last ten seconds.
 public struct RatesDocument: Codable, Hashable, Sendable {
   /// Entries handed to the disk.
   public var entriesPerSecond: Double
-  /// Operations in verified entries of other nodes and in own entries.
+  /// Operations in this node's entries and in verified entries of other nodes.
   public var operationsPerSecond: Double
   /// Signatures verified.
   public var verificationsPerSecond: Double
@@ -58,7 +58,7 @@ public struct RatesDocument: Codable, Hashable, Sendable {
 public struct DiskDocument: Codable, Hashable, Sendable {
   /// The database with its write-ahead log.
   public var storeBytes: Int64
-  /// What is free for this user.
+  /// The disk space available to the node's user.
   public var freeBytes: Int64
 
   /// Sizes in bytes.
@@ -68,11 +68,11 @@ public struct DiskDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// What `GET /health` and `GET /ready` answer when all is well.
+/// The answer of `/health` and `/ready` when all is well.
 public struct HealthDocument: Codable, Hashable, Sendable {
   /// `ok`.
   public var status: String
-  /// True while the node rests; nil otherwise.
+  /// True while the node rests. Nil otherwise.
   public var resting: Bool?
 
   /// All is well.

@@ -1,14 +1,15 @@
-/// An owner for which an order waits: the element of `waits_for_owners` in ``WhyDocument``.
+/// A node that an order is waiting for. An item of `waits_for_owners`.
 public struct AwaitedOwnerDocument: Codable, Hashable, Sendable {
   /// The owner's node id.
   public var owner: String
-  /// Why the owner's orders are not taken, or a proposal is not decided: `silent`, `no_answer`, `credit` or `false_checkpoint`.
+  /// Why this node avoids the owner's orders, or why a proposal to the owner is still pending. It is a value of an
+  /// order's `stale_because`, or `credit` if your credit with that node is used up.
   public var because: String
-  /// The time of the last entry in the owner's feed.
+  /// The time of the owner's last feed entry or heartbeat.
   public var lastEntryMs: Int64
-  /// When this node tries the owner's orders again; nil where that depends on the owner.
+  /// When this node tries the owner's orders again. Nil where that depends on the owner.
   public var retryMs: Int64?
-  /// The order's trades that are proposed to the owner and undecided. With 0, only an order of the owner's would fit.
+  /// The number of pending proposals to the owner. 0 means that the owner has the only matching order.
   public var trades: Int
 
   /// The feed has had no entry for three ticks.

@@ -1,15 +1,13 @@
-/// How renters can pay this node: the answer of `GET /v1/payment-methods`, and the body of `PUT`.
-///
-/// The fields are the settings under `pay` in `config.yaml`. A rate is what one unit is worth in the market's currency,
-/// with an optional source, such as `1.08 from ECB`.
+/// How renters can pay this node. These are the settings under `pay` in `config.yaml`.
 public struct PaymentMethodsDocument: Codable, Hashable, Sendable {
   /// A bank account that receives euros.
   public struct Bank: Codable, Hashable, Sendable {
     /// The account's IBAN.
     public var iban: String
-    /// The account holder's name.
+    /// The account holder's name, at most 70 bytes.
     public var holder: String
-    /// The rate of a euro.
+    /// The value of one euro in the market's currency, with an optional source, such as `1.08 from ECB`. Not allowed if
+    /// the market has the same currency.
     public var rate: String?
 
     /// An account.
@@ -20,15 +18,15 @@ public struct PaymentMethodsDocument: Codable, Hashable, Sendable {
     }
   }
 
-  /// A bank account in any currency.
+  /// A bank account in any currency. It cannot be combined with `other`.
   public struct Transfer: Codable, Hashable, Sendable {
     /// An IBAN, or whatever else a bank needs to find the account.
     public var account: String
     /// The account holder's name.
     public var holder: String
-    /// The currency's code; nil for the market's.
+    /// The currency's code. The default is the market's.
     public var currency: String?
-    /// The rate of that currency. It is required unless that is the market's.
+    /// The rate of that currency. Required unless it is the market's.
     public var rate: String?
 
     /// An account.
@@ -46,7 +44,8 @@ public struct PaymentMethodsDocument: Codable, Hashable, Sendable {
     public var address: String?
     /// A Lightning address, `NAME@HOST`.
     public var lightning: String?
-    /// The rate of a bitcoin.
+    /// The value of one bitcoin in the market's currency, with an optional source, such as `1.08 from ECB`. Not allowed
+    /// if the market has the same currency.
     public var rate: String?
 
     /// One address or both.
@@ -63,13 +62,15 @@ public struct PaymentMethodsDocument: Codable, Hashable, Sendable {
     public var address: String
     /// The token's contract.
     public var contract: String
-    /// The chain's id.
+    /// The chain's id, such as 1 for Ethereum.
     public var chain: Int64
-    /// The token's symbol. A request that leaves it out keeps the one of the same contract, or gets `USDC`.
+    /// The token's symbol. If a request omits it, it stays as it is for the same contract, and is `USDC` for a new one.
     public var symbol: String?
-    /// The token's decimals. A request that leaves them out keeps those of the same contract, or gets 6.
+    /// The token's decimals. If a request omits them, they stay as they are for the same contract, and are 6 for a new
+    /// one.
     public var decimals: Int64?
-    /// The rate of a token.
+    /// The value of one token in the market's currency, with an optional source, such as `1.08 from ECB`. Not allowed
+    /// if the market has the same currency.
     public var rate: String?
 
     /// An address for a token.
@@ -89,9 +90,9 @@ public struct PaymentMethodsDocument: Codable, Hashable, Sendable {
   public var bitcoin: Bitcoin?
   /// A token such as USDC.
   public var token: Token?
-  /// Instructions for any other way to pay.
+  /// Instructions for any other way to pay, as one line of at most 200 bytes.
   public var other: String?
-  /// The node's environment variables that override these settings in the file. It is ignored in a request.
+  /// The node's environment variables that override these settings in the file. Ignored in a request.
   public var overriddenBy: [String]?
 
   /// The given methods, and no others.

@@ -1,33 +1,33 @@
 import Market
 
-/// A bid to price without placing it: `POST /v1/quote`. The fields are those of an ``OrderRequest``; without a price
-/// it accepts any.
+/// A bid to price without placing it. It has the fields of an `OrderRequest`, and the price limit is optional.
 public struct QuoteRequest: Codable, Hashable, Sendable {
   /// Class ids, or ``OrderRequest/anyClass`` alone.
   public var gpuClasses: [String]
   /// GPUs wanted.
   public var gpus: Int64
-  /// The run that is wanted, in milliseconds.
+  /// How long the GPUs are needed, in milliseconds.
   public var durationMs: Int64?
   /// The limit in micro-units per GPU-hour.
   public var priceMicros: Int64?
-  /// The earliest start; now when left out.
+  /// The earliest start. Defaults to now.
   public var startMs: Int64?
   /// The latest end.
   public var endMs: Int64?
-  /// The latest end as a span from the earliest start, in milliseconds (instead of `endMs`).
+  /// The latest end as a span from the earliest start, in milliseconds (instead of `end_ms`).
   public var withinMs: Int64?
-  /// The fewest GPUs in one trade. Left out: 1 with `split`, else all of them.
+  /// The fewest GPUs in one trade. Default: 1 with `split`, else all of them.
   public var minimumGpus: Int64?
-  /// Whether all GPUs are wanted at once or none.
+  /// Whether all GPUs must come from one offer.
   public var allOrNone: Bool?
-  /// Whether the bid may be filled in pieces, from several offers.
+  /// Whether the bid may buy pieces from several offers.
   public var split: Bool?
-  /// Whether the pieces of a `split` bid may be delivered at different times; left out: all at the same time.
+  /// Whether the pieces of a `split` bid may be delivered at different times. Default: all at the same time.
   public var apart: Bool?
-  /// What is demanded of the machine and its provider.
+  /// The requirements for the machine and its provider.
   public var requirements: RequirementsDocument?
-  /// `true` accepts a quote from the offers that have arrived while the node is catching up.
+  /// `true` uses the orders that have arrived while the node is catching up, instead of waiting for the whole market. A
+  /// better price may be missing.
   public var partialMarket: Bool?
 
   /// A bid with only what every quote needs.
@@ -37,9 +37,9 @@ public struct QuoteRequest: Codable, Hashable, Sendable {
   }
 }
 
-/// What a bid would cost now: the answer to `POST /v1/quote`. Nothing is placed.
+/// The current cost of a bid. A quote reserves nothing. It repeats the bid after rounding and defaults.
 public struct QuoteDocument: Codable, Hashable, Sendable {
-  /// What one offer would give.
+  /// The part of a plan that comes from one offer.
   public struct Piece: Codable, Hashable, Sendable {
     /// The offer's id.
     public var offer: String
@@ -47,27 +47,31 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
     public var provider: String
     /// The provider's public record.
     public var providerRecord: RecordDocument
-    /// What comes with the GPUs of this piece, according to the provider's profile; nil if that is unknown.
+    /// The resources that come with the GPUs of this piece. Nil if unknown.
     public var machine: MachineDocument?
-    /// The terms in the provider's profile; nil if they are unknown.
+    /// The provider's terms. Nil if they are unknown.
     public var terms: ProviderTermsDocument?
-    /// The name in the provider's profile, which proves nothing.
+    /// The name in the provider's profile. Anybody can take any name, so show it only with the id.
     public var providerName: String?
-    /// How the buyer would get at the machine.
+    /// How the buyer would get access to the machine. `worker`: the provider's worker gives you a shell. `by_hand`: the
+    /// provider runs no worker, and hands the machine over manually. `unknown`: the provider cannot be dialled, and its
+    /// profile shows no worker; after a trade, it dials you or connects through a relay. `unreachable`: the provider
+    /// cannot be dialled and has no relay, and no peer has been able to dial you.
     public var delivery: DeliveryOutlook?
     /// How shells and files would travel; nil if that is not known.
     public var path: PathDocument?
-    /// How the provider has failed this node lately; nil if it has not.
+    /// How this node's last lease with that provider has failed, within the last day.
     public var providerFailure: ProviderFailure?
-    /// What is open with the provider, and the credit that it gives.
+    /// Your balance with the provider, and the credit that it gives you.
     public var account: AccountDocument?
-    /// What the wallet would lock for all pieces from the provider; nil if it cannot pay the provider by deposit.
+    /// The deposit that placing the bid makes first. It is the same for all pieces of one provider in a plan, so count
+    /// it once. Present when the provider requires cover and takes deposits on the chain of this node's wallet.
     public var deposit: DepositDocument?
-    /// How long the provider holds these hours if they are not covered; nil when they start before that.
+    /// How long the provider holds these hours if they are not covered. Nil when they start before that.
     public var coverWithinMs: Int64?
-    /// Nil for firm hours.
+    /// The saving and the risk of interruptible hours. Nil for firm hours.
     public var interruptible: InterruptibleDocument?
-    /// For how long after its start a firm lease may wait until an interruptible one has left; nil if it need not.
+    /// How long after its start a firm lease may wait for an interruptible one to leave. The wait is not billed.
     public var waitMs: Int64?
     /// The offer's class.
     public var gpuClass: String
@@ -79,7 +83,7 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
     public var endMs: Int64
     /// The offer's price in micro-units per GPU-hour.
     public var priceMicros: Int64
-    /// Micro-units for the whole lease.
+    /// The price of the whole lease, in micro-units.
     public var totalMicros: Int64
 
     /// A piece with the given terms.
@@ -101,15 +105,15 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
 
   /// One way to fill the bid.
   public struct Plan: Codable, Hashable, Sendable {
-    /// GPUs that it gives; fewer than wanted when there is not enough.
+    /// The GPUs in the plan, which may be fewer than requested.
     public var gpus: Int64
-    /// Micro-units for all pieces.
+    /// The total cost of all pieces, in micro-units.
     public var totalMicros: Int64
-    /// When its first lease starts; nil when it gives nothing.
+    /// When the first lease starts. Nil if the plan is empty.
     public var startMs: Int64?
-    /// When its last lease ends; nil when it gives nothing.
+    /// When the last lease ends. Nil if the plan is empty.
     public var endMs: Int64?
-    /// What each offer gives, in the order in which they would be taken.
+    /// The pieces, in the order in which they would be bought.
     public var pieces: [Piece]
 
     /// The plan that the given pieces make.
@@ -130,29 +134,31 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
   public var gpuClasses: [String]
   /// GPUs wanted.
   public var gpus: Int64
-  /// The run that is wanted.
+  /// How long the GPUs are needed.
   public var durationMs: Int64
   /// The earliest start.
   public var startMs: Int64
   /// The latest end.
   public var endMs: Int64
-  /// The limit in micro-units per GPU-hour; nil when the request gives none.
+  /// The limit in micro-units per GPU-hour. Nil when the request gives none.
   public var priceMicros: Int64?
   /// The fewest GPUs in one trade.
   public var minimumGpus: Int64
-  /// What is demanded.
+  /// The bid's requirements.
   public var requirements: RequirementsDocument?
   /// The currency's code.
   public var currency: String
-  /// How much of it can be had now: `all`, `part` or `none`.
+  /// How much of the bid can be filled now: `all`, `part` or `none`.
   public var available: String
-  /// The plan that takes the best price first.
+  /// The plan with the lowest price.
   public var cheapest: Plan
-  /// The plan that takes the earliest start first.
+  /// The plan with the earliest start.
   public var soonest: Plan
-  /// What the soonest plan costs more than the cheapest, in micro-units; nil unless both give equally many GPUs.
+  /// How much more the soonest plan costs than the cheapest, in micro-units. Nil unless both have the same number of
+  /// GPUs.
   public var waitingSavesMicros: Int64?
-  /// How much later the cheapest plan starts than the soonest, in milliseconds; nil with the saving.
+  /// How much later the cheapest plan starts than the soonest, in milliseconds. Present together with
+  /// `waiting_saves_micros`.
   public var waitingMs: Int64?
 
   /// A quote with two plans; the fields that compare them are worked out here.
@@ -188,7 +194,7 @@ public struct DepthDocument: Codable, Hashable, Sendable {
     public var priceMicros: Int64
     /// GPUs offered or wanted at it.
     public var gpus: Int64
-    /// How many orders that are.
+    /// The number of orders at this price.
     public var orders: Int
 
     /// A price with what is offered or wanted at it.
@@ -199,25 +205,25 @@ public struct DepthDocument: Codable, Hashable, Sendable {
     }
   }
 
-  /// One row: a delivery hour, or another length on a network with shorter or longer slots.
+  /// One delivery hour, or a comparable period in a market with shorter or longer slots.
   public struct Hour: Codable, Hashable, Sendable {
     /// When it begins.
     public var startMs: Int64
     /// When it ends.
     public var endMs: Int64
-    /// GPUs free throughout it.
+    /// The GPUs that are free for the whole period.
     public var gpusOffered: Int64
-    /// The lowest ask in micro-units per GPU-hour; nil when nothing is offered.
+    /// The lowest ask in micro-units per GPU-hour. Nil when nothing is offered.
     public var bestOfferMicros: Int64?
-    /// What the document's `gpus` would cost throughout it, in micro-units; nil when fewer are offered.
+    /// The cost of the requested number of GPUs for the whole period, in micro-units. Nil if fewer are offered.
     public var costMicros: Int64?
-    /// GPUs wanted by bids whose windows overlap it.
+    /// The GPUs wanted by bids whose windows overlap the period.
     public var gpusWanted: Int64
-    /// The highest limit in micro-units per GPU-hour; nil when nothing is wanted.
+    /// The highest limit in micro-units per GPU-hour. Nil when nothing is wanted.
     public var bestBidMicros: Int64?
-    /// The best asks, the lowest first, at most ``DepthDocument/maximumLevels``.
+    /// The best 10 price levels of the offers, the lowest first.
     public var offers: [Level]
-    /// The best limits, the highest first, at most ``DepthDocument/maximumLevels``.
+    /// The best 10 price levels of the bids, the highest first.
     public var bids: [Level]
 
     /// An hour with all levels of both sides, the best first.
@@ -259,7 +265,7 @@ public struct DepthDocument: Codable, Hashable, Sendable {
   public var gpuClass: String
   /// The length of a row in milliseconds; the first one is shorter when its hour has begun.
   public var rowMs: Int64
-  /// How many GPUs each row prices.
+  /// The number of GPUs that each row prices.
   public var gpus: Int64
   /// The rows, from now on.
   public var hours: [Hour]

@@ -1,55 +1,57 @@
-/// A node's public record: how it has dealt with its trades, as the feeds show it. An unknown node has an empty one.
+/// A node's trading history, computed from the feeds. An unknown node has an empty record.
+/// docs/internals/protocol/TRADING.md defines each count.
 public struct RecordDocument: Codable, Hashable, Sendable {
-  /// Proposals that a maker declined, by the reason that it gave.
+  /// The proposals that a maker declined, by the reason that it gave.
   public struct Rejects: Codable, Hashable, Sendable {
     /// Its order was not open.
     public var orderClosed = 0
-    /// Less was free in the window than proposed.
+    /// The window had less capacity left than was proposed.
     public var noCapacity = 0
     /// The terms did not follow from the two orders.
     public var badTerms = 0
     /// It was shutting down.
     public var stopping = 0
-    /// It would hold no more of the order for purchases, or nothing for that taker.
+    /// It would not reserve any more of the order for purchases, or any for that taker.
     public var noHold = 0
 
     /// No proposals declined.
     public init() {}
   }
 
-  /// The time of the first entry in its feed; nil without one.
+  /// The time of the first entry in its feed. Nil without one.
   public var sinceMs: Int64?
   /// Trades that settled, on either side of the market.
   public var settled: Int
-  /// Proposals to it that it declined because it was shutting down, or that ended without its answer.
+  /// Proposals that it did not answer, or declined because it was shutting down. Lost races for an offer do not count.
   public var failed: Int
-  /// `failed` of a hundred that settled or failed, rounded up; nil without any.
+  /// `failed` as a percentage of settled and failed trades, rounded up. Nil if there are none.
   public var failurePercent: Int?
-  /// Leases that both parties signed as its failure; nil from a node that is too old to count them.
+  /// Leases that both parties signed as its failure, at most 64 per key.
   public var brokenLeases: Int?
-  /// `brokenLeases` of a hundred that settled, rounded up; nil without any.
+  /// `broken_leases` as a percentage of settled trades, rounded up. Nil if there are none.
   public var brokenPercent: Int?
-  /// The share of its trades that it answered and delivered, in thousandths; nil without any.
+  /// The share of its trades that it answered and delivered, in thousandths. A broken lease counts as ten trades. Nil
+  /// without any.
   public var reliabilityPermille: Int?
-  /// Proposals to it that it accepted.
+  /// Proposals that it accepted.
   public var accepts = 0
-  /// Proposals to it that it declined.
+  /// Proposals that it declined.
   public var rejects = Rejects()
-  /// Proposals to it that ended without its answer.
+  /// Proposals that it did not answer in time.
   public var expiries = 0
-  /// `accepts` of a hundred proposals to it that it answered or let expire, rounded down; nil without any.
+  /// `accepts` as a percentage of the proposals that it answered or let expire, rounded down. Nil if there are none.
   public var acceptPercent: Int?
-  /// Trades that it proposed.
+  /// Trades that it proposed, counting each leg of a purchase, and cutouts.
   public var proposals = 0
-  /// Of those, the ones that it took back.
+  /// Its own proposals that it withdrew, including cutouts.
   public var releases = 0
-  /// `releases` of a hundred `proposals`, rounded up; nil without any.
+  /// `releases` as a percentage of `proposals`, rounded up. Nil if there are none.
   public var releasePercent: Int?
-  /// How many holds others kept for its purchases that came to nothing.
+  /// The number of times that others reserved GPUs for one of its purchases that then failed.
   public var holdsLapsed = 0
-  /// GPUs x seconds that it sold.
+  /// GPU-seconds that it sold.
   public var soldGpuSeconds: Int64 = 0
-  /// GPUs x seconds that it bought.
+  /// GPU-seconds that it bought.
   public var boughtGpuSeconds: Int64 = 0
   /// Proofs of fraud that name it.
   public var proofs = 0
@@ -61,7 +63,7 @@ public struct RecordDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// One node's public record: `GET /v1/records/{node}`.
+/// One node's public record, as returned by `GET /v1/records/{node}`.
 public struct NodeRecordDocument: Codable, Hashable, Sendable {
   /// The node's id.
   public var node: String
@@ -69,15 +71,15 @@ public struct NodeRecordDocument: Codable, Hashable, Sendable {
   public var own: Bool
   /// Its record.
   public var record: RecordDocument
-  /// What this node may have open while it is a newcomer; nil otherwise.
+  /// This node's newcomer limit, if it still applies.
   public var newcomer: NewcomerDocument?
-  /// This node's account with it; nil without one.
+  /// This node's account with it. Nil without one.
   public var account: AccountDocument?
-  /// The keys from which it took over, whose records are in it, the newest first; nil without any.
+  /// The node's earlier keys, newest first. Their records are included. Nil if there are none.
   public var predecessors: [String]?
-  /// The key to which it handed over; nil while its feed goes on.
+  /// The key that replaced this one. Nil unless the key was rotated.
   public var successor: String?
-  /// When it handed over.
+  /// When the key was replaced.
   public var handedOverMs: Int64?
 
   /// A node's record.
@@ -89,15 +91,15 @@ public struct NodeRecordDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// What a node with few settled trades may have open at once.
+/// The limit on open orders for a node with few settled trades.
 public struct NewcomerDocument: Codable, Hashable, Sendable {
   /// Settled trades in its own feed.
   public var settled: Int
-  /// How many settled trades end the limit.
+  /// The number of settled trades at which the limit is lifted.
   public var trades: Int
   /// GPUs in its open orders.
   public var openGpus: Int64
-  /// The most GPUs that it may have in them.
+  /// The most GPUs that it may have in open orders.
   public var maximumGpus: Int64
 
   /// What a newcomer has and may have open.

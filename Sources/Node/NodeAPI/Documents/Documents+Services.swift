@@ -1,15 +1,15 @@
-/// The answer of `GET /v1/services`.
+/// The services in the node's data directory.
 public struct ServicesDocument: Codable, Hashable, Sendable {
   /// The services, by name.
   public var services: [ServiceDocument]
-  /// Why each of the other services cannot be read; nil if there are none.
+  /// Why each of the other services cannot be read. Absent if there are none.
   public var unreadable: [String]?
 
   /// A list of services.
   public init(services: [ServiceDocument]) { self.services = services }
 }
 
-/// A service as the API and `--json` show it. It never contains its key or its variables.
+/// A service, as printed by `p2pnode services --json`. It never contains its key or its variables.
 public struct ServiceDocument: Codable, Hashable, Sendable {
   /// Where it is in its life.
   public enum State: String, OpenEnum {
@@ -20,9 +20,10 @@ public struct ServiceDocument: Codable, Hashable, Sendable {
   public var name: String
   /// Where it listens.
   public var url: String
-  /// How it is doing. It is `degraded` while fewer replicas are ready than are wanted.
+  /// How it is doing. It is `degraded` while fewer replicas are ready than are wanted. It is `unknown` while its
+  /// process is not running or cannot write its state.
   public var state: State
-  /// The version that its replicas should run; nil if none works.
+  /// The version that its replicas should run. Absent if none works.
   public var version: Int?
   /// How many replicas it should have now.
   public var wantedReplicas = 0
@@ -66,11 +67,11 @@ public struct ReplicaDocument: Codable, Hashable, Sendable {
   public var version: Int
   /// Only a replica that is `ready` gets requests. One that is `failing` gets an occasional one.
   public var state: State
-  /// Its provider's id; nil until it has a machine.
+  /// Its provider's id. Absent until it has a machine.
   public var provider: String?
   /// The round trip to its provider when it became ready.
   public var roundTripMs: Int64?
-  /// A moving average of the time until its answers begin; nil before the first.
+  /// A moving average of the time until its answers begin. Absent before the first.
   public var latencyMs: Int64?
   /// The requests that it is serving.
   public var openRequests = 0

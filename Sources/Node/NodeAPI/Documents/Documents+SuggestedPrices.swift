@@ -1,6 +1,6 @@
-/// The answer of `GET /v1/suggested-prices`.
+/// What a provider could ask for each GPU class.
 public struct SuggestedPricesDocument: Codable, Hashable, Sendable {
-  /// One for each class that has a reference price, in the market's order of classes.
+  /// One suggestion for each class that has a reference price.
   public var prices: [SuggestedPriceDocument]
 
   /// A list of suggestions.
@@ -21,11 +21,11 @@ public struct SuggestedPriceDocument: Codable, Hashable, Sendable {
 
   /// The class's id.
   public var gpuClass: String
-  /// The price of a GPU-hour, which is valid in an offer.
+  /// The price per GPU-hour, rounded to a price that is valid in an offer.
   public var priceMicros: Int64
-  /// Where the price comes from.
+  /// Where the price comes from: the spot index, other providers' open offers, or asking prices in another marketplace.
   public var basis: Basis
-  /// The class's reference price, which bounds the suggestion; nil from an older node.
+  /// The class's reference price. Market prices count only from half to three times this price.
   public var referenceMicros: Int64?
 
   /// A suggestion.

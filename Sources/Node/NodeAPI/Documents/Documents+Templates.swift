@@ -1,8 +1,8 @@
 import WorkerProtocol
 
-/// The answer of `GET /v1/templates`.
+/// The templates that a lease can run.
 public struct TemplatesDocument: Codable, Hashable, Sendable {
-  /// What a template runs and needs.
+  /// A container image and a start command for a common purpose.
   public struct Template: Codable, Hashable, Sendable {
     /// The template's name.
     public var name: String
@@ -10,19 +10,19 @@ public struct TemplatesDocument: Codable, Hashable, Sendable {
     public var title: String?
     /// What it is for, in a few words.
     public var summary: String?
-    /// Its container image.
+    /// The container image.
     public var image: String
     /// Its start command; nil without one.
     public var command: String?
     /// The variables to start it with; nil without any.
     public var environment: [String: String]?
-    /// The variables that the renter has to add; nil without any.
+    /// The variables that the renter has to add.
     public var requiredVariables: [String]?
-    /// The port on which that command listens; nil without a server.
+    /// The port on which the start command's server listens, on the container's loopback address.
     public var port: Int?
-    /// The oldest NVIDIA driver that it runs on.
+    /// The oldest NVIDIA driver that the image runs on.
     public var minimumDriver: String
-    /// The ids of the market's classes that it runs on.
+    /// The ids of this market's classes that the image runs on.
     public var gpuClasses: [String]
 
     /// A template in a market with the given classes.

@@ -1,14 +1,14 @@
 /// What an API token may do: the body of `POST /v1/tokens`.
 public struct TokenRequest: Codable, Hashable, Sendable {
-  /// 1 to 32 lowercase letters, digits and hyphens; nil for `token-1` and so on.
+  /// 1 to 32 lowercase letters, digits and hyphens. Defaults to `token-1` and so on.
   public var name: String?
-  /// How much its bids may buy.
+  /// The token's budget.
   public var spendMicros: Int64
-  /// In any span of this length; nil for its whole life.
+  /// The budget applies to any period of this length. If nil, it applies to the token's whole lifetime.
   public var periodMs: Int64?
-  /// The classes that it may buy; nil for all.
+  /// The classes that it may buy. Defaults to all.
   public var gpuClasses: [String]?
-  /// For how long it is valid; nil for ever.
+  /// How long the token is valid. If nil, it never expires.
   public var lifeMs: Int64?
 
   /// One with the fields that are always there.
@@ -17,11 +17,11 @@ public struct TokenRequest: Codable, Hashable, Sendable {
   }
 }
 
-/// A new budget for an API token: the body of `PUT /v1/tokens/{name}/budget`.
+/// A new budget for an API token. Its earlier purchases count against it.
 public struct TokenBudgetRequest: Codable, Hashable, Sendable {
   /// How much its bids may buy, including those that it has placed already.
   public var spendMicros: Int64
-  /// In any span of this length; nil for its whole life.
+  /// The budget applies to any period of this length. If nil, it applies to the token's whole lifetime.
   public var periodMs: Int64?
 
   /// A budget.
@@ -31,25 +31,25 @@ public struct TokenBudgetRequest: Codable, Hashable, Sendable {
   }
 }
 
-/// An API token with a budget: the element of `GET /v1/tokens`.
+/// An API token with a budget, as listed by `GET /v1/tokens`.
 public struct TokenDocument: Codable, Hashable, Sendable {
   /// Its name, which its orders carry.
   public var name: String
-  /// How much its bids may buy.
+  /// The token's budget.
   public var spendMicros: Int64
-  /// How much of that is left now.
+  /// The remaining budget.
   public var leftMicros: Int64
-  /// In any span of this length; nil for its whole life.
+  /// The budget applies to any period of this length. If nil, it applies to the token's whole lifetime.
   public var periodMs: Int64?
-  /// The classes that it may buy; nil for all.
+  /// The classes that it may buy. Defaults to all.
   public var gpuClasses: [String]?
-  /// When it expires or was revoked; nil for never.
+  /// When the token expires or was revoked. Nil if it never expires.
   public var expiryMs: Int64?
-  /// What a client sends as `Authorization: Bearer`. Only the answer that creates or replaces it has it.
+  /// The value to send as `Authorization: Bearer`. It is returned only when it is created or replaced.
   public var secret: String?
-  /// The node's address with that secret, for `p2pnode login`; nil if the node does not listen on TCP.
+  /// The node's address with that secret, for `p2pnode login`. Nil if the node does not listen on TCP.
   public var link: String?
-  /// What it has spent in the month that the request names.
+  /// What the token's bids of the requested `month` have cost.
   public var monthMicros: Int64?
 
   /// One with the fields that are always there.
@@ -60,7 +60,7 @@ public struct TokenDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// What one bid of an API token has cost: the element of `GET /v1/token-purchases`.
+/// A bid of an API token.
 public struct TokenPurchaseDocument: Codable, Hashable, Sendable {
   /// The token's name.
   public var token: String

@@ -1,4 +1,4 @@
-/// A trade: the element of `GET /v1/trades`.
+/// A trade, as listed by `GET /v1/trades`.
 public struct TradeDocument: Codable, Hashable, Sendable {
   /// A node's part in a trade.
   public enum Role: String, OpenEnum {
@@ -12,11 +12,14 @@ public struct TradeDocument: Codable, Hashable, Sendable {
 
   /// The trade's id: BLAKE2b-256 of the terms, in hexadecimal.
   public var id: String
-  /// Its current state.
+  /// `proposed`, `held`, `settled`, `disputed`, `rejected` or `released`. A `disputed` trade is a settled trade that
+  /// oversold an order whose owner has a proof of fraud against it.
   public var state: State
-  /// What a held trade waits for, ``makerSilent`` or ``purchaseUndecided``; nil in any other state.
+  /// Why the state is `held`. Nil in any other state. `maker_silent`: the deadline has passed, and the maker's feed
+  /// does not show yet whether it accepted. `purchase_undecided`: the maker has accepted, and the purchase that the
+  /// trade is a leg of is not decided yet.
   public var heldBecause: String?
-  /// This node's part.
+  /// This node's role: `provider`, `buyer` or `observer`.
   public var role: Role
   /// The offer's id.
   public var offer: String
@@ -38,19 +41,20 @@ public struct TradeDocument: Codable, Hashable, Sendable {
   public var endMs: Int64
   /// Micro-units per GPU-hour.
   public var priceMicros: Int64
-  /// Micro-units for the whole lease.
+  /// The price of the whole lease, in micro-units.
   public var totalMicros: Int64
   /// The currency's code.
   public var currency: String
-  /// The latest time of an accept.
+  /// The deadline for accepting the trade.
   public var deadlineMs: Int64
-  /// When the maker accepted, or of a leg, when the taker confirmed; nil unless settled or disputed.
+  /// When the maker accepted the trade, or for a leg of a purchase, when the taker confirmed it. Nil unless the trade
+  /// is settled.
   public var settledMs: Int64?
-  /// Of a leg, the purchase that it is part of: all of its legs are settled, or none.
+  /// For a leg of a purchase, the purchase that it is part of: all of its legs are settled, or none.
   public var purchase: String?
-  /// Of a leg, the latest time of the confirm.
+  /// For a leg of a purchase, the deadline for confirming it.
   public var confirmMs: Int64?
-  /// The notice before an interruption; nil for a firm lease.
+  /// The notice before an interruption. Nil for a firm lease.
   public var interruptionNoticeMs: Int64?
 
   /// The deadline has passed, and the maker's feed does not show yet whether it accepted the trade.
@@ -84,15 +88,15 @@ public struct TradeDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// An open purchase over several offers: all of its legs are settled, or none.
+/// A pending purchase from several offers. Either all of its legs settle, or none do.
 public struct PurchaseDocument: Codable, Hashable, Sendable {
   /// The purchase's id, which commits to all legs.
   public var id: String
   /// Its trades.
   public var legs: Int
-  /// Those that their makers have accepted.
+  /// The number of legs that their makers have accepted.
   public var accepted: Int
-  /// The latest time of the confirm; after it nothing is traded.
+  /// The deadline for confirming the purchase. If it passes, nothing is traded.
   public var confirmMs: Int64
 
   /// A purchase with the given facts.
@@ -104,13 +108,29 @@ public struct PurchaseDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// Why an open order has not traded: `GET /v1/orders/{id}/why`.
+/// Why an open or reserved order has not traded, as returned by `GET /v1/orders/{id}/why`.
 public struct WhyDocument: Codable, Hashable, Sendable {
   /// One condition and how many counter-orders failed it first.
   public struct Condition: Codable, Hashable, Sendable {
-    /// The condition's name, such as `price`.
+    /// Why the other order is ruled out. The conditions are checked in this order:
+    ///
+    /// - `gpu_class`: its class is not acceptable.
+    /// - `own_order`: both orders have the same owner.
+    /// - `price`: the ask is above the bid's limit.
+    /// - `region`, `vram`, `interconnect`, `watts`, `co2`: the machine does not meet that requirement.
+    /// - `probed`: a required attribute is declared rather than measured.
+    /// - `provider`: the bid does not allow the provider.
+    /// - `record`: the provider's public record does not meet the bid's requirements.
+    /// - `interruptible`: only one of the two orders is for interruptible hours, or the notice is too short.
+    /// - `window`: the windows do not overlap enough, or the bid is shorter than the offer's minimum lease.
+    /// - `gpus`: too few GPUs are free for the whole duration.
+    /// - `stale_owner`: its owner is silent or recently did not answer.
+    /// - `already_tried`: an attempt to take it just failed.
+    /// - `later`: it is the newer order, so its owner must propose the trade.
+    /// - `together`: the bid is all-or-none, and all available offers combined are not enough.
+    /// - `post_only`: this order is post-only.
     public var condition: String
-    /// How many counter-orders it ruled out.
+    /// Counter-orders that it ruled out.
     public var ruledOut: Int
 
     /// A condition that ruled out `ruledOut` counter-orders.
@@ -130,13 +150,13 @@ public struct WhyDocument: Codable, Hashable, Sendable {
   public var matching: Int
   /// The best counter-price in an acceptable class, in micro-units per GPU-hour.
   public var bestCounterPriceMicros: Int64?
-  /// Trades of this order that are proposed and not decided.
+  /// The number of this order's pending trades.
   public var undecided: Int
-  /// The open purchase for this bid; nil when there is none.
+  /// The open purchase for this bid. Nil when there is none.
   public var purchase: PurchaseDocument?
-  /// Whether this bid waits until the node's open purchase, for another bid, is decided.
+  /// Whether this bid is waiting for another bid's purchase to finish. A node makes one purchase at a time.
   public var waitsForPurchase: Bool?
-  /// What this node may have open, when the order is its own and the node is a newcomer; nil otherwise.
+  /// Your newcomer limit, if the order is yours and the limit still applies.
   public var newcomer: NewcomerDocument?
   /// The owners for whose return or answer the order waits; nil when it waits for something else.
   public var waitsForOwners: [AwaitedOwnerDocument]?
@@ -155,7 +175,7 @@ public struct WhyDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// A connected peer: the element of `GET /v1/peers`.
+/// A connected peer, as listed by `GET /v1/peers`.
 public struct PeerDocument: Codable, Hashable, Sendable {
   /// The peer's node id.
   public var node: String
@@ -163,19 +183,19 @@ public struct PeerDocument: Codable, Hashable, Sendable {
   public var address: String
   /// `inbound` or `outbound`.
   public var direction: String
-  /// The id of the relay through which the connection runs; nil if it is direct. `address` is then the relay's.
+  /// The id of the relay through which the connection runs; `address` is then the relay's.
   public var relay: String?
-  /// The peer's software, as the peer names it.
+  /// The software version that the peer reports.
   public var agent: String
-  /// The digest of the peer's book, as the peer last reported it; nil before its first report.
+  /// The latest book digest that the peer reported. Nil before its first report.
   public var bookDigest: String?
-  /// Whether both books are equal; nil while one node may lack entries that the other has.
+  /// Whether the peer's order book matches this node's. Nil while one of them has entries that the other lacks.
   public var agrees: Bool?
-  /// Entries in the feeds that the peer holds, as it last reported.
+  /// The latest number of feed entries that the peer reported.
   public var entries: Int64?
   /// The last measured round trip in milliseconds.
   public var roundTripMs: Int64?
-  /// How long the connection has stood, in milliseconds.
+  /// How long the connection has been open, in milliseconds.
   public var connectedMs: Int64
   /// The peer's public record.
   public var record = RecordDocument()
@@ -197,7 +217,7 @@ public struct PeerDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// The node at a glance: `GET /v1/status`.
+/// The node's status. Its counts of orders, feeds and entries cover the live market, without archived feeds.
 public struct StatusDocument: Codable, Hashable, Sendable {
   /// Whether a node can trade.
   public enum State: String, OpenEnum {
@@ -212,21 +232,23 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var networkName: String
   /// The software's version.
   public var version: String
-  /// Its current state.
+  /// What the node is doing. `recovering`, `copied`, `rotated` and `frozen` need attention, as
+  /// docs/guides/OPERATIONS.md explains.
   public var state: State
-  /// What is wrong with the node now, such as a full disk; nil when nothing is.
+  /// What is wrong with the node now, such as a full disk. Nil when nothing is. Several problems are separated by
+  /// semicolons.
   public var trouble: String?
-  /// The same, one problem an element.
+  /// The same problems as a list.
   public var troubles: [String]?
-  /// Those of the troubles that only wait for the owner, such as a payment to confirm; nil without any.
+  /// Those of the troubles that only wait for the owner, such as a payment to confirm.
   public var reminders: [String]?
-  /// Its latest backup; nil while it has neither one nor anything to lose.
+  /// The latest backup. It is empty if there is none, and absent while there is also nothing to lose.
   public var backup: BackupDocument?
-  /// What is still open after a restore; nil if nothing is.
+  /// What is still open after a restore. Absent if nothing is.
   public var restore: RestoreDocument?
   /// The power event that is in force.
   public var shed: ShedOutlookDocument?
-  /// In the answer to a reload: the changed settings that apply only after a restart; nil without any.
+  /// In the answer to a reload: the changed settings that apply only after a restart.
   public var needsRestart: [String]?
   /// What concerns all of its accounts together.
   public var ledger: LedgerStatusDocument?
@@ -239,15 +261,15 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var catchUp: CatchUpDocument?
   /// Whether the node rests; nil from an older node.
   public var rest: RestDocument?
-  /// The periods whose trades the node may have missed, the oldest first; nil without any.
+  /// The periods whose trades the node may have missed, the oldest first.
   public var unknownPeriods: [UnknownPeriodDocument]?
   /// The use of the allowance for new keys; nil from an older node.
   public var newKeys: NewKeysDocument?
-  /// `host:port` on which peers reach the node; nil when it does not listen.
+  /// `host:port` on which peers reach the node. Nil when it does not listen.
   public var listen: String?
   /// The node's clock.
   public var timeMs: Int64
-  /// Milliseconds since the node started.
+  /// The time since the node started, in milliseconds.
   public var uptimeMs: Int64
   /// The digest of the order book: equal books have equal digests.
   public var bookDigest: String
@@ -257,9 +279,9 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var orders: Int
   /// Feeds that the node has.
   public var feeds: Int
-  /// Entries in all feeds, including pruned ones.
+  /// The number of entries in all feeds, including pruned ones.
   public var entries: Int64
-  /// Pruned entries: they are not stored here because a checkpoint replaces them.
+  /// The number of entries that are no longer stored because a checkpoint replaces them.
   public var prunedEntries: Int64
   /// The last sequence of the node's own feed.
   public var ownSequence: UInt64
@@ -269,15 +291,15 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var trades: Int
   /// Settled trades in which this node is a party.
   public var ownTrades: Int
-  /// Trades of this node that are proposed and not decided.
+  /// The number of this node's pending trades.
   public var undecided: Int
   /// Authors whose feeds are frozen by a proof of fraud.
   public var frozenFeeds: Int
-  /// The keys from which the node's key took over, the newest first; nil without any.
+  /// The node's earlier keys, newest first. Nil if there are none.
   public var predecessors: [String]?
-  /// Of a node without peers, those of the nodes to start from that it does not reach; nil otherwise.
+  /// The initial peers that the node cannot reach. Present only while it has no peers.
   public var unreached: [UnreachedPeerDocument]?
-  /// How many GPU classes have open orders that only a newer version can show; nil if there are none.
+  /// How many GPU classes have open orders that only a newer version can show. Nil if there are none.
   public var unknownClasses: Int?
   /// The orders that only a newer version can trade; nil if there are none.
   public var unknownOrders: UnknownOrdersDocument?
@@ -285,13 +307,13 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var reachability: ReachabilityDocument?
   /// What the node relays for others.
   public var relaying: RelayingDocument?
-  /// What waits in the node, by queue.
+  /// The node's internal queues.
   public var queues: [QueueDocument]?
   /// How much the node does in a second.
   public var rates: RatesDocument?
   /// The store and the disk that it is on.
   public var disk: DiskDocument?
-  /// The process's resident memory in bytes.
+  /// The resident memory of the process.
   public var residentBytes: Int64?
 
   /// A node's state.
@@ -330,11 +352,11 @@ extension StatusDocument {
   public var clockTrouble: String? { waitsFor == "clock" ? trouble : nil }
 }
 
-/// An error of the API (RFC 9457, `application/problem+json`).
+/// An API error in the format of RFC 9457 (`application/problem+json`).
 public struct ProblemDocument: Codable, Hashable, Sendable {
   /// The kind of problem, such as `urn:p2pnode:bad-order`.
   public var type: String
-  /// The kind in words.
+  /// A short description of the kind of problem.
   public var title: String
   /// The HTTP status.
   public var status: Int

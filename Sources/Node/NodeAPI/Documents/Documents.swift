@@ -5,11 +5,11 @@ import Market
 
 /// One market as its genesis file fixes it: `GET /v1/network`.
 public struct NetworkDocument: Codable, Hashable, Sendable {
-  /// One standard grade.
+  /// A GPU class: a standard model in which orders are placed.
   public struct GPUClassDocument: Codable, Hashable, Sendable {
     /// The class's id, such as `h100-sxm-80g`.
     public var id: String
-    /// Who makes the GPU.
+    /// The manufacturer.
     public var vendor: String
     /// The maker's model name.
     public var model: String
@@ -17,7 +17,7 @@ public struct NetworkDocument: Codable, Hashable, Sendable {
     public var interface: String
     /// Video memory of one GPU in MiB.
     public var vramMib: Int64
-    /// What one board may draw, in watts.
+    /// The maximum power draw of one board, in watts.
     public var boardPowerWatts: Int64
 
     /// A class with the given facts.
@@ -41,15 +41,15 @@ public struct NetworkDocument: Codable, Hashable, Sendable {
   public var currency: String
   /// The length of a slot in milliseconds.
   public var slotMs: Int64
-  /// The standard grades.
+  /// The GPU classes.
   public var gpuClasses: [GPUClassDocument]
-  /// Prices are multiples of it, in micro-units per GPU-hour.
+  /// Prices must be multiples of this amount, in micro-units per GPU-hour.
   public var priceTickMicros: Int64
-  /// The GPUs of an order, and its smallest piece, are multiples of it.
+  /// An order's `gpus` and `minimum_gpus` must be multiples of this number.
   public var lotGpus: Int64
-  /// True if the market takes its classes from the catalogue, so that updates add more; nil otherwise.
+  /// True if the market takes its classes from the catalogue, so that updates add more. Nil otherwise.
   public var hasCatalogue: Bool?
-  /// The format of its network file, such as `p2pnode-network-v3`; nil from an older node.
+  /// The format of the market's network file, such as `p2pnode-network-v3`.
   public var format: String?
 
   /// Whether hours can be sold as interruptible ones.
@@ -70,125 +70,143 @@ public struct NetworkDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// What a provider says about its machine; a missing field says nothing.
+/// A provider's description of its machine. Every field is optional.
 public struct AttributesDocument: Codable, Hashable, Sendable {
-  /// `CONTINENT` or `CONTINENT-COUNTRY`.
+  /// A continent (`AF`, `AN`, `AS`, `EU`, `NA`, `OC`, `SA`), or a continent and an ISO 3166-1 country, such as `EU-FR`.
+  /// The node expands `FR` to `EU-FR` and `UK` to `EU-GB`.
   public var region: String?
-  /// How the GPUs are joined.
+  /// How the GPUs are connected: `pcie`, `nvlink`, `xgmi`, `infiniband` or `roce`.
   public var interconnect: String?
   /// The driver's version.
   public var driver: String?
-  /// Watts a GPU draws at most.
+  /// The maximum power draw of one GPU, in watts.
   public var wattsPerGpu: Int64?
   /// Grams of CO2 per kWh of the site's power.
   public var gco2PerKwh: Int64?
-  /// Video memory of one GPU in MiB, where it is not the class's.
+  /// The video memory of one GPU in MiB, if it differs from its class.
   public var vramMib: Int64?
-  /// Which of these the provider's node read from the machine, by name: `region`, `interconnect`, `driver`, `watts`,
-  /// `co2`, `vram`. The others its owner declares.
+  /// The attributes that the provider's node read from the hardware: any of `region`, `interconnect`, `driver`,
+  /// `watts`, `co2` and `vram`. The others are declared by the owner.
   public var probed: [String]?
-  /// The notice before an interruption; nil in a firm offer. Only standing offers set it.
+  /// The notice before an interruption. Nil in a firm offer. Only standing offers set it.
   public var interruptionNoticeMs: Int64?
 
   /// Attributes that say nothing yet.
   public init() {}
 }
 
-/// What a bid demands of the machine and its provider; a missing field demands nothing.
+/// A bid's requirements for the machine and its provider. Every field is optional. An offer that does not state a
+/// required attribute does not match. Cores, memory, disk, bandwidth, driver and CUDA are checked against providers'
+/// profiles, and if no provider qualifies, the request fails with the reason.
 public struct RequirementsDocument: Codable, Hashable, Sendable {
   /// Acceptable regions; a continent accepts its countries.
   public var regions: [String]?
-  /// The interconnect demanded.
+  /// The required interconnect.
   public var interconnect: String?
   /// The most watts per GPU.
   public var maximumWattsPerGpu: Int64?
   /// The most grams of CO2 per kWh.
   public var maximumGco2PerKwh: Int64?
-  /// The least video memory of one GPU in MiB.
+  /// The minimum video memory of one GPU, in MiB. If an offer states none, the value of its class applies.
   public var minimumVramMib: Int64?
-  /// The fewest processor cores in a lease. This field and the next five become `providers`: see ``MachineDemand``.
+  /// The minimum number of processor cores in a lease. The node replaces this field and the next five with `providers`,
+  /// the 16 cheapest that qualify now, so they appear only in the response to the request.
   public var minimumCores: Int64?
-  /// The least main memory in a lease.
+  /// The minimum main memory of a lease, in MiB.
   public var minimumMemoryMib: Int64?
-  /// The least disk space in a lease.
+  /// The minimum disk space of a lease, in MiB.
   public var minimumDiskMib: Int64?
-  /// The least download bandwidth of the provider's site in Mbit/s.
+  /// The minimum download bandwidth of the provider's site, in Mbit/s.
   public var minimumDownloadMbps: Int64?
-  /// The oldest acceptable driver.
+  /// The oldest acceptable driver, such as 570.
   public var minimumDriver: String?
-  /// The CUDA version that the driver must support.
+  /// The CUDA version that the driver must support, such as 12.8.
   public var minimumCuda: String?
   /// What each GPU must be promised to do.
   public var minimumSpeed: MachineSpeed?
-  /// In a request: such figures as people type them, by the names in `GET /v1/requirements`.
+  /// In a request: figures as people type them, such as `{"ram": "64g"}`, by the names in `GET /v1/requirements`. The
+  /// response has them in the `minimum_` fields.
   public var atLeast: [String: String]?
   /// Whether each demanded attribute and figure must be one that the provider's node read from the machine.
   public var probedOnly: Bool?
-  /// The only acceptable providers: node ids, or in a request their first digits, at least 4.
+  /// The only acceptable providers, up to 16: node ids, or in a request the first digits (at least 4) of nodes that
+  /// this node already knows. Responses have the full ids.
   public var providers: [String]?
-  /// Providers that are not acceptable, named like `providers`.
+  /// Up to 16 providers that are not acceptable, named like `providers`.
   public var excludedProviders: [String]?
   /// The fewest settled trades in the provider's public record.
   public var minimumSettledTrades: Int64?
-  /// The highest failure rate in the provider's public record, in percent.
+  /// The highest `failure_percent` in the provider's public record, from 0 to 100.
   public var maximumFailurePercent: Int64?
   /// `true` buys interruptible hours, and no firm ones.
   public var interruptible: Bool?
-  /// The shortest acceptable notice before an interruption; nil for 30 seconds.
+  /// The shortest acceptable notice before an interruption. Defaults to 30 seconds.
   public var minimumNoticeMs: Int64?
 
   /// Requirements that demand nothing yet.
   public init() {}
 }
 
-/// An order to place: `POST /v1/orders`. Left-out times mean what a person means: an offer without a start starts
-/// now, a bid without an end may be delivered within a day or its duration, whichever is longer.
+/// An order to place. By default, an offer starts now, and a bid may be delivered within one day or within its
+/// duration, whichever is longer. An order's window is the period in which the GPUs can be delivered. The node refuses
+/// these combinations:
+///
+/// - `ioc` or `fok` with `expiry_ms` or `post_only`, and `gtc` with `expiry_ms`
+/// - a `fok` or `all_or_none` offer whose `minimum_gpus` or `minimum_ms` is less than the whole offer
+/// - a bid with all three of `all_or_none`, `split` and `post_only`
+/// - `split: false` with `minimum_gpus` below `gpus`, and `apart` without `split`
+/// - `providers` with `excluded_providers`
 public struct OrderRequest: Codable, Hashable, Sendable {
-  /// Its side of the book.
+  /// `offer` or `bid`.
   public var side: OrderDocument.Side
-  /// Class ids: one for an offer, one or more for a bid, or ``anyClass`` alone for all of the network's.
+  /// Class ids: one for an offer, one or more for a bid, or `any` alone for all of the network's.
   public var gpuClasses: [String]
-  /// GPUs for sale or wanted.
+  /// GPUs for sale or wanted, a multiple of the market's `lot_gpus`.
   public var gpus: Int64
-  /// The limit in micro-units per GPU-hour.
+  /// The limit in micro-units per GPU-hour, a multiple of the market's `price_tick_micros`.
   public var priceMicros: Int64
-  /// The length of an offer's window, or the run that a bid wants, in milliseconds.
+  /// The length of an offer's window, or how long a bid needs the GPUs, in milliseconds. Required for a bid.
   public var durationMs: Int64?
-  /// Start of an offer's window, or a bid's earliest start; now when left out.
+  /// Start of an offer's window, or a bid's earliest start. Defaults to now, or for an all-or-none offer to the first
+  /// slot in which a trade could start.
   public var startMs: Int64?
   /// End of an offer's window (instead of a duration), or a bid's latest end.
   public var endMs: Int64?
-  /// A bid's latest end as a span from the earliest start, in milliseconds (instead of `endMs`).
+  /// A bid's latest end as a span from the earliest start, in milliseconds (instead of `end_ms`).
   public var withinMs: Int64?
-  /// The fewest GPUs in one trade. Left out: 1 for an offer and for a bid with `split`, all of them for another bid.
+  /// The fewest GPUs in one trade. Default: 1 for an offer and for a bid with `split`, all of them for another bid.
   public var minimumGpus: Int64?
-  /// The shortest lease an offer sells, in milliseconds; one slot when left out.
+  /// The shortest lease an offer sells, in milliseconds. Defaults to one slot.
   public var minimumMs: Int64?
-  /// When the order is no longer open; left out, when it could no longer be filled.
+  /// When the order expires, no later than the end of the window. Defaults to the time when it can no longer be filled.
   public var expiryMs: Int64?
-  /// How long the order works: `gtc` until it is filled, cancelled or can no longer be filled; `gtt` until `expiryMs`;
-  /// `ioc` takes what it can at once and is cancelled; `fok` takes all of it at once or is cancelled. Left out: `gtt`
-  /// with an `expiryMs`, else `gtc`.
+  /// `gtc` stays open until the order is filled, is cancelled or can no longer be filled. `gtt` stays open until
+  /// `expiry_ms`. `ioc` trades what it can immediately and cancels the remainder. `fok` trades in full immediately or
+  /// not at all. Defaults to `gtt` with `expiry_ms`, otherwise to `gtc`. A split `fok` bid can use several offers.
   public var timeInForce: String?
-  /// Whether the order only ever waits to be taken; it is refused when it would take at once.
+  /// Whether the order never takes an existing order. It is refused if it would match immediately, and cancelled if it
+  /// would have to take one later.
   public var postOnly: Bool?
-  /// Whether one trade takes the whole order or none does: all GPUs, and of an offer all of its window.
+  /// Whether all GPUs trade at once or none do. An offer must also sell its whole window. A split bid can still buy
+  /// from several offers in one purchase.
   public var allOrNone: Bool?
-  /// Whether a bid may be filled in pieces, from several offers; false says that it may not.
+  /// Whether a bid may buy pieces from several offers, all for the same hours. Pieces that are available at the same
+  /// moment form one atomic purchase. Without `split` or `minimum_gpus`, all GPUs come from one offer.
   public var split: Bool?
-  /// Whether the pieces of a `split` bid may be delivered at different times; left out: all at the same time.
+  /// Whether the pieces of a `split` bid may be delivered at different times. Default: all at the same time.
   public var apart: Bool?
   /// An offer's machine.
   public var attributes: AttributesDocument?
-  /// A bid's demands.
+  /// A bid's requirements.
   public var requirements: RequirementsDocument?
-  /// The id of a rented lease whose machine and files a bid's hours go on with. Only needed when several leases could go on
-  /// in them.
+  /// The id of a rented lease to continue, with the same machine and files. Needed only if several leases qualify.
+  /// `none` asks for a new machine.
   public var extends: String?
   /// For a bid with `fok` and one provider: how many leases of `gpus` GPUs it buys for the same hours, all or none. With
   /// ``extends`` it extends all leases of that lease's group.
   public var machines: Int64?
-  /// `true` lets the order trade while the node is catching up, although a better price may be missing from its book.
+  /// `true` uses the orders that have arrived while the node is catching up, instead of waiting for the whole market. A
+  /// better price may be missing.
   public var partialMarket: Bool?
   /// The most ``machines``. All their trades have to fit one entry of the feed.
   public static let maximumMachines: Int64 = 32
@@ -207,7 +225,7 @@ public struct OrderRequest: Codable, Hashable, Sendable {
   }
 }
 
-/// A run of slots with the GPUs that are sold or held in it.
+/// Consecutive slots in which the same number of GPUs is sold or reserved.
 public struct CalendarRunDocument: Codable, Hashable, Sendable {
   /// Start of the run.
   public var startMs: Int64
@@ -224,7 +242,7 @@ public struct CalendarRunDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// An order as the node understood it: the answer to `POST /v1/orders`, and the element of `GET /v1/orders`.
+/// An order, as accepted by the node.
 public struct OrderDocument: Codable, Hashable, Sendable {
   /// Whether an order sells or buys.
   public enum Side: String, OpenEnum {
@@ -241,83 +259,84 @@ public struct OrderDocument: Codable, Hashable, Sendable {
 
   /// The order's id in hexadecimal.
   public var id: String
-  /// Its side of the book.
+  /// `offer` or `bid`.
   public var side: Side
-  /// `open`, `reserved` (all that is left is in trades that are proposed and not decided), `filled`, `cancelled`,
-  /// `suspended` (withdrawn until the machine can deliver it) or `expired`.
+  /// `open`, `reserved` (the whole remainder is in pending trades), `filled`, `cancelled`, `suspended` (withdrawn until
+  /// the machine can deliver) or `expired`. `filled` is final.
   public var state: State
   /// The owner's node id.
   public var owner: String
   /// Whether this node is the owner.
   public var own: Bool
-  /// Whether this node does not take the order now because of its owner.
+  /// Whether this node currently avoids the order because of its owner. Stale orders are excluded from best prices and
+  /// totals.
   public var stale: Bool
   /// Class ids.
   public var gpuClasses: [String]
   /// GPUs for sale or wanted.
   public var gpus: Int64
-  /// A bid's GPUs still wanted; an offer's GPUs free in its freest slot from now on.
+  /// For a bid, the GPUs still wanted. For an offer, the most GPUs that are free in any remaining slot.
   public var gpusLeft: Int64
-  /// An offer's GPUs free in every slot from now on; nil for a bid.
+  /// An offer's GPUs free in every slot from now on. Nil for a bid.
   public var gpusLeftThroughout: Int64?
-  /// Of an own order, the GPUs bought, or the most that are sold in one slot; nil for others' orders.
+  /// For your bid, the GPUs bought. For your offer, the most GPUs sold in any slot. Nil for other nodes' orders.
   public var gpusTraded: Int64?
-  /// Of an own order, the trades that are proposed and not decided; nil for others' orders.
+  /// The number of pending trades. Nil for other nodes' orders.
   public var undecided: Int?
-  /// Start of the window.
+  /// Start of the window, rounded to slots.
   public var startMs: Int64
-  /// End of the window.
+  /// End of the window, rounded to slots.
   public var endMs: Int64
-  /// The run that a bid wants; nil for an offer.
+  /// How long a bid needs the GPUs. Nil for an offer.
   public var durationMs: Int64?
   /// The limit in micro-units per GPU-hour.
   public var priceMicros: Int64
   /// The fewest GPUs in one trade.
   public var minimumGpus: Int64
-  /// The shortest lease an offer sells; nil for a bid.
+  /// The shortest lease an offer sells. Nil for a bid.
   public var minimumMs: Int64?
   /// What an offer itself states about its GPUs and their site; nil for a bid.
   public var attributes: AttributesDocument?
-  /// What comes with one GPU of an offer, according to its owner's profile; nil if that is unknown, and for a bid.
+  /// The resources that come with each GPU of an offer. Nil if unknown, and for a bid.
   public var machine: MachineDocument?
-  /// The terms in the profile of an offer's owner; nil if they are unknown, and for a bid.
+  /// The terms of an offer's owner. Nil if they are unknown, and for a bid.
   public var terms: ProviderTermsDocument?
-  /// The name in the provider's profile, which proves nothing.
+  /// The name in the provider's profile. Anybody can take any name, so show it only with the id.
   public var providerName: String?
-  /// A bid's demands; nil for an offer.
+  /// A bid's requirements. Nil for an offer.
   public var requirements: RequirementsDocument?
-  /// When the entry that gave the order its place in time was signed: the one that placed it, or an amend that did more
-  /// than reduce it.
+  /// The order's time priority: when it was placed, or last amended in a way that was not a reduction.
   public var placedMs: Int64
   /// When the order is no longer open.
   public var expiryMs: Int64
-  /// What of an offer is sold or held; nil for a bid.
+  /// The sold, reserved and cut out parts of an offer. Nil for a bid.
   public var calendar: [CalendarRunDocument]?
   /// GPUs x seconds that can still be traded: of an offer, what is free from now on.
   public var gpuSecondsLeft: Int64?
-  /// How long the order works: `gtc`, `gtt`, `ioc` or `fok`.
+  /// How long the order stays open: `gtc`, `gtt`, `ioc` or `fok`.
   public var timeInForce = "gtc"
-  /// Whether the order only ever waits to be taken.
+  /// Whether the order never takes an existing order.
   public var postOnly = false
-  /// Whether one trade takes the whole order or none does.
+  /// Whether the order trades in full or not at all.
   public var allOrNone = false
-  /// Of an own bid in pieces, whether those may be delivered at different times; nil elsewhere.
+  /// For your split bid, whether its pieces may run at different times. Other nodes cannot see it.
   public var apart: Bool?
   /// What the feeds say of how the owner has kept its word.
   public var ownerRecord = RecordDocument()
-  /// Why the order is stale: `silent`, `no_answer` or `false_checkpoint`; nil when it is not.
+  /// Why the order is stale. `silent`: its owner has stopped its node, or has shown no sign of life for 90 seconds (10
+  /// minutes in format 3) with the default limits. `no_answer`: it recently did not answer this node.
+  /// `false_checkpoint`: its feed contradicts itself.
   public var staleBecause: String?
-  /// How its owner has failed this node lately; nil if it has not.
+  /// How this node's last lease with that provider has failed, within the last day.
   public var ownerFailure: ProviderFailure?
-  /// In the answer to an amend, whether the order kept its place in time; nil elsewhere.
+  /// After an amendment, whether the order kept its time priority.
   public var keptPriority: Bool?
-  /// The name of the API token under which it was placed; nil for the owner's.
+  /// The name of the API token that placed the order. Nil for the owner's orders.
   public var token: String?
   /// In the answer to a new offer, the most GPUs of its class that this node now has on offer at a moment of its window;
   /// nil without another offer for that time, and elsewhere.
   public var gpusOnOffer: Int64?
-  /// In the answer to a new or amended order, a sentence about each thing that looks like a mistake; nil without any, and
-  /// elsewhere.
+  /// For a new or amended order, one sentence for each likely mistake. `POST /v1/check` lists the causes.
   public var warnings: [String]?
 
   /// An order with the given facts.
@@ -350,7 +369,7 @@ public struct OrderDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// The orders of one class in price-time priority: `GET /v1/book?gpu_class=ID`.
+/// The orders of one class in price-time priority, as returned by `GET /v1/book?gpu_class=ID`.
 public struct BookDocument: Codable, Hashable, Sendable {
   /// The class.
   public var gpuClass: String
@@ -367,27 +386,28 @@ public struct BookDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// One class at a glance: the element of `GET /v1/book` without a class.
+/// A summary of one class, as listed by `GET /v1/book`.
 public struct BookSummaryDocument: Codable, Hashable, Sendable {
   /// The class.
   public var gpuClass: String
   /// Open offers. Stale ones are left out here and below.
   public var offers: Int
-  /// GPUs free in the freest slot of each of them, added up.
+  /// The most GPUs on offer at one time. Each offer counts throughout its window, with the most that it has free in any
+  /// slot.
   public var gpusOffered: Int64
-  /// The lowest ask in micro-units per GPU-hour; nil without offers.
+  /// The lowest ask in micro-units per GPU-hour. Nil without offers.
   public var bestOfferMicros: Int64?
-  /// The lowest price of interruptible hours. The other figures are those of firm orders.
+  /// The lowest price of interruptible hours. The other figures count only firm orders.
   public var bestInterruptibleMicros: Int64?
   /// Open bids, without stale ones.
   public var bids: Int
-  /// GPUs still wanted by them.
+  /// The GPUs that these bids still want.
   public var gpusWanted: Int64
-  /// The highest limit in micro-units per GPU-hour; nil without bids.
+  /// The highest limit in micro-units per GPU-hour. Nil without bids.
   public var bestBidMicros: Int64?
   /// Open offers that are stale, which nobody here takes; nil without any.
   public var staleOffers: Int?
-  /// Open bids that are stale; nil without any.
+  /// Open bids that are stale, if there are any.
   public var staleBids: Int?
 
   /// A class at a glance.

@@ -1,4 +1,4 @@
-/// A figure that a renter can require of a machine: an element of `GET /v1/requirements`.
+/// A figure that a renter can require of a machine.
 public struct RequirementDocument: Codable, Hashable, Sendable {
   /// Its key in `at_least`.
   public var name: String

@@ -13,9 +13,9 @@ public struct RestDocument: Codable, Hashable, Sendable {
 
   /// Whether the node follows the market.
   public var state: State
-  /// When it began to rest; nil unless it rests.
+  /// When it began to rest. Present only while it rests.
   public var sinceMs: Int64?
-  /// Why it does not rest; nil if it does, or will once it has been idle for long enough.
+  /// Why it does not rest. Nil if it does, or will once it has been idle for long enough.
   public var awakeFor: Reason?
   /// Whether it has not yet fetched the trades that it missed while it rested.
   public var lacksPrices: Bool

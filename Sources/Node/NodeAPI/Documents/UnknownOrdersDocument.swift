@@ -1,4 +1,4 @@
-/// The part of a market that only a later version can use: `unknown_orders` in ``StatusDocument``.
+/// The part of the market that only a newer version can trade. Nil if there is none.
 public struct UnknownOrdersDocument: Codable, Hashable, Sendable {
   /// The orders that are left out of the book.
   public var orders: Int

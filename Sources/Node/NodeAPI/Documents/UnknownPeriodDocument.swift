@@ -1,6 +1,6 @@
 import Market
 
-/// A period in which a node had not joined or was away, so that it may have missed other people's trades.
+/// A period in which the node had not joined or was away, so that it may have missed other people's trades.
 public struct UnknownPeriodDocument: Codable, Hashable, Sendable {
   /// When it began; 0 for all the time before the node joined.
   public var startMs: Int64

@@ -8,7 +8,7 @@ public enum EvidenceSubject: Hashable, Sendable {
   case period(startMs: Int64, endMs: Int64)
 }
 
-/// The signed documents about a lease, a claim or a period, for somebody who puts up money: `GET /v1/evidence`.
+/// The signed documents about a lease, a claim or a period, for a lender or an investor.
 public struct EvidenceDocument: Codable, Hashable, Sendable, SignedJSON {
   /// The name and version of the format.
   public static let formatName = "p2pnode-evidence-v1"
@@ -26,13 +26,14 @@ public struct EvidenceDocument: Codable, Hashable, Sendable, SignedJSON {
   public struct Lease: Codable, Hashable, Sendable {
     /// The proof of the trade.
     public var receipt: ReceiptDocument
-    /// In Base64: a `Lease` with the ready and its check, the agreed reading and the ends.
+    /// A base64 `Lease` message with the signed readiness and its check, the agreed reading, and any early end.
     public var proof: String
-    /// What the issuer says was paid for it; nil when it does not know.
+    /// What the issuer says was paid for it. Nil when it does not know.
     public var paidMicros: Int64?
-    /// What the issuer says it has earned, with corrections and withheld hours; nil when that is what the reading costs.
+    /// What the issuer says it has earned, with corrections and withheld hours. Nil when that is what the reading
+    /// costs.
     public var revenueMicros: Int64?
-    /// In Base64: the result of its speed test as a `Cosigned`, which both parties have signed.
+    /// In Base64: the result of its speed test, with both signatures.
     public var speed: String?
 
     /// A lease.
@@ -43,7 +44,8 @@ public struct EvidenceDocument: Codable, Hashable, Sendable, SignedJSON {
     }
   }
 
-  /// ``requiredFormat``.
+  /// `p2pnode-evidence-v3` if a lease has `speed`, otherwise `p2pnode-evidence-v2` if one has `revenue_micros`, and
+  /// otherwise `p2pnode-evidence-v1`.
   public var format = Self.formatName
   /// The network's id.
   public var network: String
@@ -61,19 +63,19 @@ public struct EvidenceDocument: Codable, Hashable, Sendable, SignedJSON {
   public var provider: String
   /// The start of the period, the lease or the claim.
   public var startMs: Int64 = 0
-  /// Its end.
+  /// The end of the period.
   public var endMs: Int64 = 0
   /// The leases. Those of a share are in its postings instead.
   public var leases: [Lease] = []
   /// For each claim its documents in Base64, each a `ClaimEntry` without an account. The claim itself comes first.
   public var claims: [[String]] = []
-  /// Of a period: the GPUs that the provider says it had in service.
+  /// For a period: the GPUs that the provider says it had in service.
   public var service: [GPUBlockDocument] = []
-  /// In Base64: the provider's latest profile as a `Bulletin`; nil when the issuer has none.
+  /// In Base64: the provider's latest profile as a `Bulletin`. Nil when the issuer has none.
   public var profile: String?
-  /// What follows from the rest. `verify` computes it again.
+  /// A summary of the other fields. `verify` recomputes it.
   public var summary: EvidenceSummary?
-  /// The issuer's, over the rest as JSON with sorted keys and without blanks.
+  /// The issuer's signature over the other fields, encoded as JSON with sorted keys and no whitespace.
   public var signature: String?
 
   /// The oldest format that can hold the leases.
@@ -112,14 +114,14 @@ public struct EvidenceSummary: Codable, Hashable, Sendable {
     public var gpuSeconds: Int64 = 0
     /// What the readings cost.
     public var revenueMicros: Int64 = 0
-    /// That for each GPU-hour; nil without a reading.
+    /// The revenue per GPU-hour. Nil without a reading.
     public var perGpuHourMicros: Int64?
 
     /// No leases.
     public init() {}
   }
 
-  /// What nobody but the provider can know. A figure is nil when the file does not state it.
+  /// Figures that only the provider can know. Those that the file does not state are nil.
   public struct Stated: Codable, Hashable, Sendable {
     /// The revenue with corrections and withheld hours, if any lease has some.
     public var revenueMicros: Int64?
@@ -135,11 +137,11 @@ public struct EvidenceSummary: Codable, Hashable, Sendable {
     public var joules: Int64?
     /// What those leases have earned for each kWh.
     public var perKwhMicros: Int64?
-    /// Billions of operations for each kWh: the tested compute, times the GPU time and the load, over the energy.
+    /// Billions of operations per kWh: the tested compute, times the GPU time and the load, over the energy.
     public var gopPerKwh: Int64?
     /// How many claims the provider's profile lists.
     public var publishedClaims: Int64?
-    /// How much of its earnings it has promised by that profile, in hundredths of a percent.
+    /// The part of its earnings that it has promised according to that profile, in basis points.
     public var promisedBasisPoints: Int64?
 
     /// No figures.
@@ -176,7 +178,7 @@ public struct EvidenceSummary: Codable, Hashable, Sendable {
   public struct SpeedTest: Codable, Hashable, Sendable {
     /// The lease's id.
     public var lease: String
-    /// The key that has timed it.
+    /// The key that timed it.
     public var renter: String
     /// The lease's class.
     public var gpuClass: String
@@ -218,7 +220,7 @@ public struct EvidenceSummary: Codable, Hashable, Sendable {
   public var currency: String
   /// What two parties have signed.
   public var signed = Signed()
-  /// What is only the provider's word.
+  /// Figures that only the provider has stated.
   public var stated = Stated()
   /// The claims.
   public var claims: [Claim] = []

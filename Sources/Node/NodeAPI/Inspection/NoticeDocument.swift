@@ -1,5 +1,4 @@
-/// Something that the node tells its owner: the standard input of the `notify` command, and the answer of
-/// `POST /v1/notify/test`.
+/// A notification for the node's owner.
 public struct NoticeDocument: Codable, Hashable, Sendable {
   /// How a notice relates to a problem.
   public enum State: String, Codable, Sendable {
@@ -11,9 +10,10 @@ public struct NoticeDocument: Codable, Hashable, Sendable {
     case resolved
   }
 
-  /// What it is about, such as `sale` or `machine_down`. Kinds are added, but never renamed.
+  /// What it is about, such as `sale` or `machine_down`. The wallets' kinds are `lightning`, `wallet_gas`,
+  /// `wallet_chain` and `wallet_blocked`.
   public var kind: String
-  /// How it relates to a problem.
+  /// Whether this is a one-time event, the start of a problem, or its end.
   public var state: State
   /// One line for a person, without control characters. It may quote another node.
   public var message: String
@@ -25,9 +25,9 @@ public struct NoticeDocument: Codable, Hashable, Sendable {
   public var lease: String?
   /// The id of the other node.
   public var counterparty: String?
-  /// The price of a sale, a debt or a payment, in micro-units.
+  /// The price of a sale, a debt or a payment.
   public var amountMicros: Int64?
-  /// How many earlier notices of this kind a rate limit has left out; nil for none.
+  /// How many earlier notices of this kind were suppressed by the rate limit.
   public var skipped: Int?
 
   /// A notice with the fields that are always there.

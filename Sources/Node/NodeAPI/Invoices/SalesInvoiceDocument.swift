@@ -1,4 +1,4 @@
-/// An invoice or credit note that this node has issued or received: the element of `GET /v1/sales-invoices`.
+/// An invoice or credit note that this node has issued or received.
 public struct SalesInvoiceDocument: Codable, Hashable, Sendable {
   /// Which way the money goes.
   public enum Kind: String, Codable, Sendable {
@@ -16,7 +16,7 @@ public struct SalesInvoiceDocument: Codable, Hashable, Sendable {
     case received
   }
 
-  /// The figures of a document. Only the rounding can be negative.
+  /// The figures of an invoice or credit note. Only the rounding can be negative.
   public struct Amounts: Codable, Hashable, Sendable {
     /// The currency's code.
     public var currency: String
@@ -26,7 +26,7 @@ public struct SalesInvoiceDocument: Codable, Hashable, Sendable {
     public var taxCents: Int64
     /// The total with tax.
     public var totalCents: Int64
-    /// The cent that is added to the total, or taken off, to give what is owed; nil if the total is that.
+    /// The cent that is added to the total, or taken off, to give what is owed. Absent if the total is that.
     public var roundingCents: Int64?
     /// The part of the account that the document bills, before rounding.
     public var ledgerMicros: Int64
@@ -49,7 +49,7 @@ public struct SalesInvoiceDocument: Codable, Hashable, Sendable {
   public var kind: Kind
   /// Whether this node has issued or received it.
   public var direction: Direction
-  /// The other node's present key.
+  /// The other node's current key.
   public var node: String
   /// The other party's name, as the document states it.
   public var name: String
@@ -107,7 +107,7 @@ public struct InvoicingResultDocument: Codable, Hashable, Sendable {
   public var invoices: [SalesInvoiceDocument]
   /// The ids of the documents that this request has issued.
   public var newIds: [String]
-  /// What the customer's sales in the month exceed its invoices by, with tax. Negative if a credit note is due.
+  /// How much the customer's sales in the month exceed its invoices, with tax. Negative if a credit note is due.
   public var unbilledMicros: Int64
 
   /// A result with all of its fields.

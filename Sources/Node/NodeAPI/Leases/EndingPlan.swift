@@ -1,5 +1,4 @@
-/// What ending a lease and its extensions now would cost and affect: the answer of `GET /v1/leases/{id}/end`
-/// and `GET /v1/rentals/{id}/end`.
+/// What ending a lease and its extensions now would cost and affect.
 public struct EndingPlan: Codable, Hashable, Sendable {
   /// The rule that sets the cost.
   public enum Reason: String, OpenEnum {
@@ -22,13 +21,13 @@ public struct EndingPlan: Codable, Hashable, Sendable {
 
   /// The most that the lease and its extensions cost in all, in micro-units. For a rental, earlier leases count too.
   public var costMicros: Int64
-  /// Why.
+  /// The rule that sets the cost.
   public var reason: Reason
   /// The cheaper ways, the best first.
   public var alternatives: [Alternative] = []
   /// The ids of the extensions that end too.
   public var extensions: [String] = []
-  /// The ids of the leases whose remaining hours are owed and can be resold before the end; nil for none.
+  /// The ids of the leases whose remaining hours are owed, and can be resold before the end.
   public var resalable: [String]?
   /// The workspace that is saved first.
   public var workspace: String?

@@ -24,11 +24,12 @@ public struct RentalCondition: Codable, Hashable, Sendable {
     case info, unknown
   }
 
-  /// What it is about.
+  /// What it is about. A rental has at most one of each kind, and later versions may add kinds.
   public var kind: Kind
-  /// How much attention it needs.
+  /// `problem`: something has gone wrong. `warning`: work or money may be lost unless the user acts.
   public var severity: Severity
-  /// Whole sentences, which may quote the other party. If there is a moment, they contain it in RFC 3339, in UTC.
+  /// Whole sentences, which may quote the other party. With `time_ms`, they contain that moment as
+  /// `2026-11-24T14:00:00.000Z`, which you can replace with local time.
   public var text: String
   /// The moment in the text.
   public var timeMs: Int64?

@@ -1,11 +1,10 @@
 import WorkerProtocol
 
-/// A lease and its extensions, which are one machine with one name, one end and one bill: the element of
-/// `GET /v1/rentals`.
+/// A lease and its extensions, which are one machine with one name, one end and one bill.
 public struct RentalDocument: Codable, Hashable, Sendable {
   /// The id of its first lease.
   public var id: String
-  /// The name under which ssh reaches it, which is that of its first lease.
+  /// Its ssh host name, which is that of its first lease.
   public var host: String
   /// The name of the API token that has begun it.
   public var token: String?
@@ -23,17 +22,17 @@ public struct RentalDocument: Codable, Hashable, Sendable {
   public var startMs: Int64
   /// When its machine stops or has stopped.
   public var endMs: Int64
-  /// What all of its leases have been charged so far, in micro-units.
+  /// What all of its leases have been charged so far.
   public var billedMicros: Int64
   /// The part of that which the renter has not signed for.
   public var claimedMicros: Int64
   /// The GPU time that both parties have signed for.
   public var gpuSeconds: Int64
-  /// What it costs in all if it is ended now, or what it has cost if it is over. Of a provider: what it has earned.
+  /// What it costs in all if it is ended now, or what it has cost if it is over. For a provider: what it has earned.
   public var costMicros: Int64
   /// What it costs in all if it runs to its end.
   public var maximumMicros: Int64
-  /// `true` once the cost is the provider's last bill.
+  /// `true` once `cost_micros` is the provider's last bill.
   public var isCostFinal: Bool?
   /// What there is to know about it now, the most urgent first.
   public var conditions: [RentalCondition] = []

@@ -1,9 +1,10 @@
 import Foundation
 import WorkerProtocol
 
-/// The server that a lease's start command runs.
+/// The server that a lease's start command runs. A setup names it in the variable `P2PNODE_TOOL`, such as `{"ports":
+/// [7860]}`.
 public struct ToolDocument: Codable, Hashable, Sendable {
-  /// Its name for people; nil unless it is from a template.
+  /// Its name for people, if it is from a template.
   public var title: String?
   /// Where it listens, on the container's loopback address.
   public var ports: [Int]

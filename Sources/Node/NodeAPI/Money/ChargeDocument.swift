@@ -1,4 +1,4 @@
-/// What a lease has cost according to the accounts, which keep it for good: the element of `GET /v1/charges`.
+/// What a lease has cost according to the accounts, as listed by `GET /v1/charges`.
 public struct ChargeDocument: Codable, Hashable, Sendable {
   /// The trade's id.
   public var trade: String
@@ -8,7 +8,7 @@ public struct ChargeDocument: Codable, Hashable, Sendable {
   public var chargedMicros: Int64
   /// GPUs times the seconds that were metered before the lease ended.
   public var deliveredGpuSeconds: Int64
-  /// When the lease ended; nil until then.
+  /// When the lease ended. Absent until then.
   public var endedMs: Int64?
 
   /// A charge with all of its fields.

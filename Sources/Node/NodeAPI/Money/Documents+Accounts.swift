@@ -1,20 +1,20 @@
-/// What is open with one node: the element of `GET /v1/accounts`.
+/// Your balance with one node.
 public struct AccountDocument: Codable, Hashable, Sendable {
-  /// The other node's present key.
+  /// The other node's current key.
   public var node: String
-  /// What it calls itself.
+  /// The name that the other node reports.
   public var name: String?
   /// The currency's code.
   public var currency: String
-  /// What both have signed.
+  /// The amounts that both parties have signed.
   public var agreed: BalanceDocument
-  /// What only one has signed.
+  /// The amounts that only one party has signed.
   public var claimed: BalanceDocument
   /// How much it may owe this node.
   public var limitMicros: Int64
-  /// The credit that it gives this node; nil until it has said so.
+  /// The credit that it gives this node. Nil until it has said so.
   public var credit: CreditDocument?
-  /// The ways in which it takes money; nil until it has said so.
+  /// Its payment methods. Nil until it has sent them.
   public var ways: [String]?
   /// The same for a payer to choose from: a bank account is listed once, as `bank`.
   public var methods: [String]?
@@ -22,7 +22,7 @@ public struct AccountDocument: Codable, Hashable, Sendable {
   public var sells: Bool
   /// Whether this node makes new purchases from it.
   public var buys: Bool
-  /// Leases with it that are over and signed, and for which it is not blamed.
+  /// Ended and signed leases for which the other node was not at fault.
   public var leasesKept: Int
   /// Leases that failed by its fault, as both have signed.
   public var leasesBroken: Int
@@ -30,21 +30,21 @@ public struct AccountDocument: Codable, Hashable, Sendable {
   public var leasesAccused: Int
   /// What this node's open leases with it will still cost.
   public var bookedMicros: Int64?
-  /// The unspent deposits in channels with it that count as cover; nil without a channel.
+  /// The unspent deposit in channels with the other node that counts as cover.
   public var depositMicros: Int64?
-  /// The part of the paid and received money that vouchers have moved; nil without a channel.
+  /// The part of `agreed.paid_micros` and `agreed.received_micros` together that vouchers have paid.
   public var voucherMicros: Int64?
-  /// The part of the agreed paid and received money that Lightning invoices have moved; nil without any.
+  /// The part of the agreed paid and received money that Lightning invoices have moved. Nil without any.
   public var lightningMicros: Int64?
-  /// The part of the claimed received money that the node is about to confirm by itself; nil without any.
+  /// The part of the claimed received money that the node is about to confirm by itself. Nil without any.
   public var arrivingMicros: Int64?
-  /// What this node's Lightning wallet is paying the other node, with no outcome yet; nil without such a payment.
+  /// What this node's Lightning wallet is paying the other node, with no outcome yet. Nil without such a payment.
   public var sendingMicros: Int64?
-  /// The part of this node's advance that the other node is sending back, and that covers no lease; nil without any.
+  /// The part of this node's advance that the other node is sending back, and that covers no lease. Nil without any.
   public var returningMicros: Int64?
   /// What covers this node's leases besides its credit: advances and deposits, less its debt.
   public var fundsMicros: Int64?
-  /// Why the balance may be incomplete after a restore, for people; nil when it is complete.
+  /// An explanation of why the balance may be incomplete after a restore.
   public var doubt: String?
   /// How many invoices and credit notes the two nodes have issued to each other.
   public var invoiceCount: Int?
@@ -69,17 +69,17 @@ public struct AccountDocument: Codable, Hashable, Sendable {
 
 /// The sums of an account in micro-units.
 public struct BalanceDocument: Codable, Hashable, Sendable {
-  /// Leases that this node has let.
+  /// Leases that this node has sold.
   public var soldMicros: Int64
-  /// Leases that it has rented.
+  /// Leases that this node has bought.
   public var boughtMicros: Int64
-  /// Money that has come.
+  /// Payments received.
   public var receivedMicros: Int64
-  /// Money that has gone.
+  /// Payments made.
   public var paidMicros: Int64
   /// Corrections in this node's favour, less those in the other's.
   public var correctedMicros: Int64
-  /// What claims have brought this node, less what they have brought the other; nil without any.
+  /// This node's proceeds from claims, minus the other node's. Nil if there are none.
   public var claimsMicros: Int64?
   /// What the other node owes this one; negative when it is the other way round.
   public var netMicros: Int64
@@ -106,9 +106,9 @@ public struct CreditDocument: Codable, Hashable, Sendable {
   public var pauseAfterMs: Int64
   /// How long a pause lasts before it ends the lease.
   public var endAfterMs: Int64
-  /// What this node may buy; nil when the provider's software does not say.
+  /// What this node may buy: anything, only what is covered in full, or nothing.
   public var admission: AdmissionDocument?
-  /// What ending a lease early costs.
+  /// What ending a lease early costs: the whole window, or the time used.
   public var earlyEnd: EarlyEndDocument?
   /// How long it holds a booking that is not covered; nil when its bookings do not lapse.
   public var coverWithinMs: Int64?
@@ -121,7 +121,7 @@ public struct CreditDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// An account with its lines: `GET /v1/accounts/{node}`.
+/// An account with its lines, as returned by `GET /v1/accounts/{node}`.
 public struct AccountHistoryDocument: Codable, Hashable, Sendable {
   /// The sums.
   public var account: AccountDocument
@@ -148,22 +148,24 @@ public struct AccountLineDocument: Codable, Hashable, Sendable {
 
   /// The lease's id, or the payment's.
   public var id: String
+  /// `lease`, `payment`, `refund`, `correction`, `claim` or `voucher`. A `voucher` line is what one channel has paid in
+  /// one month: it is always `agreed`, and its amount grows with each reading.
   public var kind: Kind
-  /// Its current state.
+  /// `agreed`, `claimed` or `declined`.
   public var state: State
-  /// When it was read or noted.
+  /// When the reading was taken or the payment was recorded.
   public var timeMs: Int64
-  /// By how much the other node owes more; negative for less.
+  /// How much the line adds to the other node's debt. Negative if it reduces the debt.
   public var amountMicros: Int64
-  /// What it is, for people.
+  /// A description of the line.
   public var text: String
   /// The reference of a payment.
   public var reference: String?
   /// What the owner should check about a payment; nil when there is nothing.
   public var warnings: [String]?
-  /// What is unpaid of an agreed lease. Payments settle the oldest leases first.
+  /// The unpaid part of an agreed lease. Payments settle the oldest leases first.
   public var unpaidMicros: Int64?
-  /// The transactions in which this node has redeemed the vouchers of the line.
+  /// On a `voucher` line, the transactions that have claimed its vouchers.
   public var claims: [TransactionDocument]?
 
   /// One with the fields that are always there.
@@ -177,50 +179,51 @@ public struct AccountLineDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// A payment to make or to note: the body of `POST /v1/accounts/{node}/bill` and `…/payments`.
+/// A payment to prepare with `POST /v1/accounts/{node}/bill`, or to record with `POST /v1/accounts/{node}/payments`.
 public struct PaymentRequest: Codable, Hashable, Sendable {
-  /// `payment`, `refund` or `correction`; nil for a payment.
+  /// `payment`, `refund` or `correction`. Defaults to a payment.
   public var kind: String?
-  /// In the market's currency; nil in a bill for what is owed.
+  /// The amount in the market's currency. For a bill, it defaults to what you owe.
   public var amountMicros: Int64?
-  /// `bitcoin`, `lightning`, `token`, `bank` or `other`; nil in a bill for the payee's first way.
+  /// The payment method: `bitcoin`, `lightning`, `token`, `bank` or `other`. For a bill, it defaults to the payee's
+  /// first method.
   public var way: String?
-  /// What a unit of the way's currency is worth; nil for the payee's rate.
+  /// The value of one unit of the method's currency. Defaults to the payee's rate.
   public var rateMicros: Int64?
   /// Where that rate is from.
   public var rateSource: String?
-  /// The payee's address, with which the payer agrees to a new one.
+  /// The payee's address. Send it to confirm that you accept a changed address.
   public var address: String?
-  /// Letters, digits and hyphens. A payment needs the one of its bill, or any other new one.
+  /// Letters, digits and hyphens. A payment uses its bill's reference, or any other unused one.
   public var reference: String?
-  /// For people.
+  /// A free-text note.
   public var note: String?
 
   /// One that states nothing.
   public init() {}
 }
 
-/// How to pay a node: the answer of `POST /v1/accounts/{node}/bill`.
+/// Instructions for paying a node.
 public struct BillDocument: Codable, Hashable, Sendable {
   /// The payee.
   public var node: String
-  /// What to note once it is paid.
+  /// The payment to record after you have paid.
   public var payment: PaymentRequest
   /// What will be credited, in the market's currency.
   public var amountMicros: Int64
-  /// All ways in which the payee takes money.
+  /// All of the payee's payment methods.
   public var ways: [String]
-  /// The amount to send, with its currency; nil when the payee names no way.
+  /// The amount to send, with its currency. Nil if the payee has no payment method.
   public var sent: String?
-  /// Where to, for people.
+  /// Where to send the money, in readable form.
   public var destination: String?
   /// Where the last payment went, when this address is new. There is no link until the payer agrees.
   public var formerDestination: String?
-  /// What a wallet opens.
+  /// A payment link for a wallet app.
   public var link: String?
   /// The QR code's rows without a margin, `1` for dark.
   public var code: [String]?
-  /// What the payer should check first, such as a rate that is out of date; nil when there is nothing.
+  /// What the payer should check first, such as a rate that is out of date.
   public var warnings: [String]?
 
   /// One with the fields that are always there.
@@ -232,7 +235,7 @@ public struct BillDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// Where the meter of a lease stands.
+/// A lease's meter reading.
 public struct ReadingDocument: Codable, Hashable, Sendable {
   public enum PauseReason: String, OpenEnum {
     /// The renter's credit and funds are used up.
@@ -242,23 +245,23 @@ public struct ReadingDocument: Codable, Hashable, Sendable {
     case unknown
   }
 
-  /// What both have signed.
+  /// The amounts that both parties have signed.
   public var agreedMicros: Int64
-  /// What only the provider has signed, on top of that.
+  /// The additional amount that only the provider has signed.
   public var claimedMicros: Int64
   /// The GPU-seconds that both have signed.
   public var gpuSeconds: Int64
-  /// Why the renter's node does not sign the claim, for people.
+  /// Why the renter's node will not sign the claimed amount.
   public var objection: String?
-  /// Why a pause is announced or has begun.
+  /// Why a pause is announced or has begun: the renter's funds are used up, or it has not signed its readings.
   public var pauseReason: PauseReason?
-  /// Why this node's Lightning wallet does not prevent or end a pause for credit, for people.
+  /// Why this node's Lightning wallet is not paying for a lease whose credit is running out.
   public var paymentProblem: String?
-  /// When the pause begins at the earliest; of a paused lease, when it is ended.
+  /// The earliest time at which the pause begins. For a paused lease, the time at which it will be ended.
   public var deadlineMs: Int64?
-  /// Who has measured the figures below; nil when nobody has.
+  /// The source of the measurements below. Nil if there are none.
   public var source: String?
-  /// The energy of the GPUs.
+  /// The energy that the GPUs used.
   public var joules: Int64?
   /// Their mean load.
   public var loadPercent: Int64?
@@ -273,7 +276,7 @@ public struct ReadingDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// What one source has earned in a month: the element of `GET /v1/earnings`.
+/// What one source has earned in a month, as listed by `GET /v1/earnings`.
 public struct EarningsDocument: Codable, Hashable, Sendable {
   /// Where the money comes from.
   public enum Source: String, CaseIterable, Codable, Comparable, Sendable {
@@ -304,7 +307,9 @@ public struct EarningsDocument: Codable, Hashable, Sendable {
 
   /// The month in UTC, such as `2026-12`.
   public var month: String
-  /// Where the money comes from.
+  /// The leases of one class and machine, sales without a meter reading, corrections, hours that renters have resold or
+  /// pledged, hours that this node has resold, proceeds that it has passed on, revenue shares, interest on loans, the
+  /// gas for collecting and returning deposits, or the routing fees of Lightning refunds.
   public var source: Source
   /// The class's id; empty unless the source is `leases`.
   public var gpuClass: String
@@ -312,11 +317,11 @@ public struct EarningsDocument: Codable, Hashable, Sendable {
   public var machine: String
   /// The GPU time that both have signed.
   public var soldGpuSeconds: Int64
-  /// The GPU time in which node and worker ran and nothing was charged.
+  /// The GPU time during which the node and its worker ran and nothing was charged.
   public var idleGpuSeconds: Int64
   /// What both have signed, with tax. Negative for corrections.
   public var agreedMicros: Int64
-  /// The tax that `agreedMicros` includes.
+  /// The tax that `agreed_micros` includes.
   public var taxMicros: Int64
   /// What only this node has signed.
   public var claimedMicros: Int64

@@ -16,19 +16,19 @@ public enum EarlyEndDocument: String, Codable, Hashable, Sendable {
   case used
 }
 
-/// The state of the ledger as a whole, in `GET /v1/status`.
+/// Figures and warnings that apply to all of a node's accounts.
 public struct LedgerStatusDocument: Codable, Hashable, Sendable {
-  /// What strangers have cost in the last 30 days, and may still cost with the leases that they have.
+  /// What strangers have cost in the last 30 days, plus what their current leases may still cost.
   public var strangerCostMicros: Int64
   /// The most that they may cost: the setting `credit.strangers`.
   public var strangerLimitMicros: Int64
-  /// When the node was last restored from a backup, a copy or its key; nil if it never was.
+  /// When the node was last restored from a backup, a copy or its key.
   public var restoredMs: Int64?
-  /// The setting `max_spend_per_month`; nil without one.
+  /// The setting `max_spend_per_month`. Nil without one.
   public var monthLimitMicros: Int64?
   /// What counts against it in this month.
   public var monthSpentMicros: Int64?
-  /// What the owner should correct, such as a rate that is out of date; nil when there is nothing.
+  /// What the owner should correct, such as a rate that is out of date.
   public var warnings: [String]?
 
   /// One with all fields.
@@ -41,7 +41,7 @@ public struct LedgerStatusDocument: Codable, Hashable, Sendable {
 
 /// The body of `POST /v1/accounts/{node}/waive`.
 public struct WaiverRequest: Codable, Hashable, Sendable {
-  /// The id of a lease, or its first digits; nil for all leases that are over.
+  /// The id of a lease, or its first digits. Defaults to all leases that have ended.
   public var lease: String?
 
   /// A request for one lease, or for all.

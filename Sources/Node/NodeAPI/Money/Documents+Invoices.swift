@@ -1,7 +1,7 @@
-/// The statement of account: what both sides have signed in a month, with the proofs. `GET /v1/invoices/{month}`.
+/// What both sides have signed in a month, with the proofs, as returned by `GET /v1/invoices/{month}`.
 public struct InvoiceDocument: Codable, Hashable, Sendable, SignedJSON {
-  /// `p2pnode-invoice-v1`, or `p2pnode-invoice-v2` if a line is a voucher or a claim, or has a tax rate of its own.
-  /// With a `set_off` line it is `p2pnode-invoice-v3`, and with a `routing_fee` line `p2pnode-invoice-v4`.
+  /// `p2pnode-invoice-v1`, or `p2pnode-invoice-v2` if a line has a tax rate of its own. With a `set_off` line it is
+  /// `p2pnode-invoice-v3`, and with a `routing_fee` line `p2pnode-invoice-v4`.
   public var format: String
   /// The network's id.
   public var network: String
@@ -9,11 +9,11 @@ public struct InvoiceDocument: Codable, Hashable, Sendable, SignedJSON {
   public var month: String
   /// The currency's code.
   public var currency: String
-  /// The node that has written it.
+  /// The node that issued the statement.
   public var issuer: InvoicePartyDocument
   /// The other nodes.
   public var parties: [InvoicePartyDocument]
-  /// The oldest first.
+  /// The lines, oldest first.
   public var lines: [InvoiceLineDocument]
   /// The sum of the lines' amounts with tax.
   public var grossMicros: Int64
@@ -21,7 +21,7 @@ public struct InvoiceDocument: Codable, Hashable, Sendable, SignedJSON {
   public var taxMicros: Int64
   /// The sum of their payments.
   public var paidMicros: Int64
-  /// The issuer's, over the rest as JSON with sorted keys and without blanks.
+  /// The issuer's signature over the other fields, encoded as JSON with sorted keys and no whitespace.
   public var signature: String?
 
   /// One with the fields that are always there.
@@ -70,27 +70,28 @@ public struct InvoicePartyDocument: Codable, Hashable, Sendable {
 public struct InvoiceLineDocument: Codable, Hashable, Sendable {
   /// The lease's id, or the payment's.
   public var id: String
-  /// `lease`, `payment`, `voucher`, `refund`, `correction`, `claim`, `set_off` or `routing_fee`.
+  /// `lease`, `payment`, `refund`, `correction`, `claim`, `set_off`, `voucher` or `routing_fee`.
   public var kind: String
-  /// The last moment of a lease's window, or when a payment was noted.
+  /// The last moment of a lease's window, or the time when a payment was recorded.
   public var timeMs: Int64
   /// The other party's key.
   public var counterparty: String
-  /// What it is, for people.
+  /// A description of the line.
   public var text: String
   /// The GPU time of a lease.
   public var gpuSeconds: Int64
   /// What a lease or a correction charges, with tax.
   public var grossMicros: Int64
-  /// The tax in that.
+  /// The tax in that, at the seller's rate.
   public var taxMicros: Int64
-  /// The rate in hundredths of a percent, if it is not that of the lease's provider or the correction's author.
+  /// The line's tax rate in hundredths of a percent, if it is not that of the lease's provider or the correction's
+  /// author.
   public var taxBasisPoints: Int64?
-  /// What a payment or a refund has moved.
+  /// The amount of a payment, a refund or vouchers.
   public var paidMicros: Int64
   /// The receipt of a lease.
   public var receipt: ReceiptDocument?
-  /// In Base64: a `Lease` with the reading and the ends, or a `SignedPayment`. Empty for a routing fee.
+  /// In Base64: a `Lease` with the reading and the ends, or a `SignedPayment`.
   public var proof: String
 
   /// One with the fields that are always there.
@@ -111,7 +112,7 @@ public struct InvoiceLineDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// What `verify` says of a valid invoice.
+/// The summary that `verify` returns for a valid invoice.
 public struct InvoiceSumDocument: Codable, Hashable, Sendable {
   /// The key that has signed it.
   public var issuer: String
@@ -121,9 +122,9 @@ public struct InvoiceSumDocument: Codable, Hashable, Sendable {
   public var lines: Int
   /// The currency's code.
   public var currency: String
-  /// What they charge.
+  /// The total charged.
   public var grossMicros: Int64
-  /// What was paid.
+  /// The total paid.
   public var paidMicros: Int64
 
   /// One with the fields that are always there.

@@ -17,21 +17,21 @@ public struct MachineDemand: Codable, Hashable, Sendable {
     case notMeasured
   }
 
-  /// Thousandths of a processor core.
+  /// Processor cores, in thousandths.
   public var millicores: Int64?
-  /// Main memory.
+  /// RAM in MiB.
   public var memoryMib: Int64?
-  /// Disk space.
+  /// Disk space in MiB.
   public var diskMib: Int64?
   /// The download bandwidth of the provider's site in Mbit/s.
   public var downloadMbps: Int64?
-  /// The oldest driver.
+  /// The oldest acceptable NVIDIA driver.
   public var driver: DriverVersion?
-  /// The CUDA version that the driver must support.
+  /// The oldest acceptable CUDA version.
   public var cuda: DriverVersion?
   /// What each GPU must be promised to do.
   public var speed: MachineSpeed?
-  /// Whether declared figures do not count.
+  /// `true` counts only figures that the provider's worker has measured.
   public var isMeasuredOnly = false
 
   /// A demand that every machine meets.

@@ -1,4 +1,4 @@
-/// A resale, a revenue share or a pledge: the element of `GET /v1/claims`.
+/// A resale, a revenue share or a pledge, as listed by `GET /v1/claims`.
 public struct ClaimDocument: Codable, Hashable, Sendable {
   /// What kind of claim it is.
   public enum Kind: String, Codable, CaseIterable, Sendable {
@@ -30,9 +30,9 @@ public struct ClaimDocument: Codable, Hashable, Sendable {
   public var id: String
   /// What kind of claim it is.
   public var kind: Kind
-  /// This node's part in it.
+  /// This node's role in the claim.
   public var role = Role.grantor
-  /// How far it has come.
+  /// The claim's state.
   public var state = State.pending
   /// Why it is closing or closed.
   public var outcome: Outcome?
@@ -50,9 +50,9 @@ public struct ClaimDocument: Codable, Hashable, Sendable {
   public var createdMs: Int64 = 0
   /// When it expires unless it is in force by then.
   public var deadlineMs: Int64?
-  /// The class of its GPUs; nil for a share of all classes.
+  /// The class of its GPUs. Nil for a share of all classes.
   public var gpuClass: String?
-  /// Of a share: the machine of the provider's cluster whose earnings count; nil for all.
+  /// For a share: the machine of the provider's cluster whose earnings count. Defaults to all.
   public var machine: String?
   /// The start of its hours or its period.
   public var startMs: Int64 = 0
@@ -64,17 +64,17 @@ public struct ClaimDocument: Codable, Hashable, Sendable {
   public var priceMicros: Int64 = 0
   /// The cap of a share, or the debt of a pledge.
   public var capMicros: Int64?
-  /// What is left of that.
+  /// The part of the cap or debt that is still outstanding.
   public var outstandingMicros: Int64?
   /// The proceeds that this node has been credited; for the provider, those that it has credited.
   public var proceedsMicros: Int64 = 0
-  /// Of a resale or a pledge: its hours.
+  /// For a resale or a pledge: its hours.
   public var hours: ClaimHoursDocument?
-  /// Of a pledge: when the debt is due.
+  /// For a pledge: when the debt is due.
   public var dueMs: Int64?
-  /// Of a pledge: the ratio of value to debt below which both parties are warned, in hundredths of a percent.
+  /// For a pledge: the ratio of value to debt below which both parties are warned, in hundredths of a percent.
   public var warningBasisPoints: Int64?
-  /// Of a share: the most that the provider's other shares take of the same earnings, in hundredths of a percent.
+  /// For a share: the most that the provider's other shares take of the same earnings, in hundredths of a percent.
   public var promisedBasisPoints: Int64?
   /// What this node still has to pay the provider before the claim can advance.
   public var payableMicros: Int64?
@@ -82,7 +82,7 @@ public struct ClaimDocument: Codable, Hashable, Sendable {
   public var actions: [Action] = []
   /// What needs attention, a sentence each.
   public var warnings: [String] = []
-  /// The periods in which this node could not check the provider's reports against its sales; nil without any.
+  /// The periods in which the node could not check the provider's reports against its sales.
   public var unknownPeriods: [UnknownPeriodDocument]?
   /// In `GET /v1/claims/{id}`: the sales that were reported, the earliest first.
   public var sales: [ClaimSaleDocument]?
@@ -99,13 +99,13 @@ public struct ClaimDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// So many GPUs between two moments.
+/// A number of GPUs for a period.
 public struct GPUBlockDocument: Codable, Hashable, Sendable {
   /// The number of GPUs.
   public var gpus: Int64
-  /// The first moment.
+  /// The start of the period.
   public var startMs: Int64
-  /// The moment after the last one.
+  /// The end of the period, exclusive.
   public var endMs: Int64
 
   /// A block.
@@ -122,24 +122,25 @@ public struct ClaimHoursDocument: Codable, Hashable, Sendable {
   public var lease: String
   /// The GPUs at each time.
   public var blocks: [GPUBlockDocument]
-  /// All of them.
+  /// The total GPU time.
   public var gpuSeconds: Int64 = 0
-  /// Those that are sold.
+  /// The GPU time that is sold.
   public var soldGpuSeconds: Int64 = 0
   /// The price per GPU-hour at which they are on sale, or at which a foreclosure would open.
   public var askMicros: Int64 = 0
   /// The provider's offers for them that are in this node's book.
   public var offers: [String] = []
-  /// What the sold hours will still bring if their buyers pay, after the fee.
+  /// The further proceeds that the sold hours will bring if their buyers pay, after the fee.
   public var expectedMicros: Int64 = 0
-  /// What the grantor has been charged for the hours that have left its lease; nil for a lender.
+  /// What the grantor has been charged for the hours that have left its lease. Nil for a lender.
   public var chargedMicros: Int64?
-  /// Of an open pledge: what the hours are worth by the book, after the fee; nil when the book has no price for them.
+  /// For an open pledge: what the hours are worth by the book, after the fee. Nil when the book has no price for them.
   /// No hour counts for more than it cost.
   public var valueMicros: Int64?
-  /// Of an open pledge: what the unsold hours cost at the lease's price; nil when the node does not have its trade.
+  /// For an open pledge: what the unsold hours cost at the lease's price. Nil when the node does not have the lease's
+  /// trade.
   public var costMicros: Int64?
-  /// Of an open pledge: how much of the unsold time other nodes' orders put a price on.
+  /// For an open pledge: how much of the unsold time other nodes' orders put a price on.
   public var pricedGpuSeconds: Int64?
 
   /// Hours of a lease.

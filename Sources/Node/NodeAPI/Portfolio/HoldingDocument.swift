@@ -1,4 +1,4 @@
-/// A rented lease as an asset: the element of `GET /v1/holdings`.
+/// A rented lease as an asset, as listed by `GET /v1/holdings`.
 public struct HoldingDocument: Codable, Hashable, Sendable {
   /// The lease's id.
   public var lease: String
@@ -10,7 +10,7 @@ public struct HoldingDocument: Codable, Hashable, Sendable {
   public var block: GPUBlockDocument
   /// The lease's price per GPU-hour.
   public var priceMicros: Int64 = 0
-  /// What the provider keeps of a resale, in hundredths of a percent; nil when it does not resell.
+  /// What the provider keeps of a resale, in hundredths of a percent. Nil when it does not resell.
   public var feeBasisPoints: Int64?
   /// The GPU time that is still ahead and is not sold, including what is on sale or pledged.
   public var heldGpuSeconds: Int64 = 0
@@ -22,13 +22,14 @@ public struct HoldingDocument: Codable, Hashable, Sendable {
   public var costMicros: Int64 = 0
   /// What the bids in the book would pay for it now, after the fee.
   public var bidMicros: Int64 = 0
-  /// That, and the rest at the lowest price at which others offer such hours; nil when the book has no price for them.
+  /// The bid value, plus the remaining hours at the lowest price that others ask for them. Nil if the book has no price
+  /// for them.
   public var valueMicros: Int64?
   /// The value less the cost.
   public var gainMicros: Int64?
   /// The GPU time that is sold.
   public var soldGpuSeconds: Int64 = 0
-  /// What its sales have brought or will bring, after the fee, less what it has cost.
+  /// The past and expected proceeds of its resales after the fee, minus their cost.
   public var soldGainMicros: Int64 = 0
 
   /// A lease of which nothing is held.

@@ -1,5 +1,4 @@
-/// The proof of a broken lease as a file that anyone can check offline: an element of
-/// `GET /v1/records/{node}/broken-leases`.
+/// The proof of a broken lease as a file that anyone can check offline.
 public struct BrokenLeaseDocument: Codable, Hashable, Sendable {
   /// The file's format.
   public static let format = "p2pnode-broken-lease-v1"
@@ -41,7 +40,7 @@ public struct BrokenLeaseDocument: Codable, Hashable, Sendable {
   public var network: String
   /// The encoded bulletin in base64.
   public var proof: String
-  /// What it says.
+  /// The contents in readable form.
   public var decoded: Decoded
 
   /// A proof's file; nothing is checked.

@@ -1,6 +1,6 @@
 import Market
 
-/// What comes with some GPUs of a provider, according to its profile. A figure is nil when the profile does not state it.
+/// The resources that come with a provider's GPUs, according to its profile. Unknown figures are nil.
 public struct MachineDocument: Codable, Hashable, Sendable {
   /// A figure that the provider's worker may have measured.
   public enum Figure: String, Codable, CaseIterable, Sendable {
@@ -31,29 +31,29 @@ public struct MachineDocument: Codable, Hashable, Sendable {
   public var largestMachineGpus: Int64?
   /// Thousandths of a processor core.
   public var millicores: Int64?
-  /// Main memory.
+  /// Main memory in MiB.
   public var memoryMib: Int64?
-  /// Disk space.
+  /// Disk space in MiB.
   public var diskMib: Int64?
   /// The download bandwidth of the provider's site in Mbit/s.
   public var downloadMbps: Int64?
   /// The upload bandwidth of the provider's site in Mbit/s.
   public var uploadMbps: Int64?
-  /// The version of the GPU driver.
+  /// The version of the GPU driver. It overrides the one in an offer's `attributes`.
   public var driver: String?
   /// The highest CUDA version that the driver supports.
   public var cuda: String?
   /// Images that start without a download.
   public var images: [String] = []
-  /// The figures that the provider's worker has measured. The others are declared by its owner.
+  /// The figures that the provider's worker has measured. Its owner declares the others.
   public var measured: [Figure] = []
-  /// What leases are kept from doing.
+  /// What each lease is kept from doing. A rate is nil if it has no limit.
   public var limits: LeaseLimits?
   /// `true` if pip and uv install the PyTorch that the machine can run.
   public var fitsPackages: Bool?
-  /// The processors' instruction set.
+  /// The processors' instruction set. `other` also stands for several in one cluster.
   public var architecture: ProcessorArchitecture?
-  /// What each GPU is promised to do; nil if the machine is not measured.
+  /// What each GPU is promised to do. Absent if the machine is not measured.
   public var speed: MachineSpeed?
   /// In a quote or a plan: the median promise for the class.
   public var medianSpeed: MachineSpeed?
@@ -62,7 +62,7 @@ public struct MachineDocument: Codable, Hashable, Sendable {
   public init(gpus: Int64) { self.gpus = gpus }
 }
 
-/// How a provider sells to a node that it does not know, according to its profile.
+/// A provider's terms for strangers, according to its profile.
 public struct ProviderTermsDocument: Codable, Hashable, Sendable {
   /// What ending a lease early costs.
   public enum EarlyEnd: String, Codable, Sendable {
@@ -74,17 +74,17 @@ public struct ProviderTermsDocument: Codable, Hashable, Sendable {
   public var requiresCover: Bool
   /// How much a stranger may owe, in micro-units.
   public var creditMicros: Int64
-  /// What ending a lease early costs; nil for a term that this version does not know.
+  /// What ending a lease early costs. Nil for a term that this version does not know.
   public var earlyEnd: EarlyEnd?
   /// The kinds of payment that the provider accepts, as `pay` names them.
   public var payments: [String]
-  /// The chain on which it takes deposits; nil if it takes none.
+  /// The chain on which the provider takes deposits, such as `base` or `chain 31337`. Nil if it takes none.
   public var depositChain: String?
-  /// Whether it takes automatic Lightning payments; nil if it does not.
+  /// Whether it takes automatic Lightning payments. Nil if it does not.
   public var takesLightning: Bool?
-  /// What it keeps of the proceeds when it resells a renter's hours, in hundredths of a percent; nil if it does not.
+  /// Its fee for reselling a renter's hours, in basis points. Nil if it does not resell.
   public var resaleFeeBasisPoints: Int64?
-  /// Whether it records pledges; nil if it does not resell.
+  /// Whether it records pledges. Nil if it does not resell.
   public var takesPledges: Bool?
   /// `true` if a pause ends the container's processes instead of freezing them, and keeps only `/workspace`.
   public var pauseRestarts: Bool?
@@ -94,7 +94,7 @@ public struct ProviderTermsDocument: Codable, Hashable, Sendable {
   public var reportsActivity: Bool?
   /// `true` if it gives the disk of an ended lease to the same workspace's next one.
   public var keepsDisks: Bool?
-  /// For how long it keeps `/workspace` after the end of an unattended lease; nil if it runs no lease unattended.
+  /// For how long it keeps `/workspace` after the end of an unattended lease; missing if it runs no lease unattended.
   public var unattendedKeepMs: Int64?
 
   /// A provider's terms.

@@ -1,12 +1,12 @@
 import Market
 
-/// What a node has published about itself: `GET /v1/profiles/{node}`.
+/// What a node has published about itself, as returned by `GET /v1/profiles/{node}`.
 public struct ProfileDocument: Codable, Hashable, Sendable {
-  /// What comes with the GPUs of one class.
+  /// The resources that come with the GPUs of one class.
   public struct ClassMachine: Codable, Hashable, Sendable {
     /// The id of the class.
     public var gpuClass: String
-    /// What comes with one GPU.
+    /// The resources per GPU.
     public var machine: MachineDocument
 
     /// The machine of a class.
@@ -20,23 +20,23 @@ public struct ProfileDocument: Codable, Hashable, Sendable {
   public var node: String
   /// Whether it is this node.
   public var own: Bool
-  /// What it calls itself.
+  /// What the node calls itself.
   public var name: String?
-  /// When the node signed the profile; nil if no profile is known, and then the lists are empty.
+  /// When the node signed the profile. Nil if no profile is known, and then the lists are empty.
   public var signedMs: Int64?
-  /// What comes with the GPUs of each class that it sells.
+  /// The resources that come with the GPUs of each class that it sells.
   public var machines: [ClassMachine] = []
   /// How it sells to a node that it does not know; nil if it does not say.
   public var terms: ProviderTermsDocument?
-  /// How many resales, shares and pledges bind it; nil if there have never been any.
+  /// How many resales, shares and pledges bind it. Nil if there have never been any.
   public var claims: Int64?
-  /// The most that shares take of its earnings, in hundredths of a percent; nil if it has never had a claim.
+  /// The maximum part of its earnings that revenue shares take, in basis points. Nil if it has never had a claim.
   public var promisedBasisPoints: Int64?
-  /// How often it has interrupted in the last week, by its own account; nil if it reports no interruptible leases.
+  /// The node's own count of its interruptions in the last week. Nil if it reports no interruptible leases.
   public var interruptions: Int64?
   /// Where it can be dialled.
   public var addresses: [String] = []
-  /// The ids of the nodes that relay connections to it.
+  /// The nodes that relay connections to it.
   public var relays: [String] = []
 
   /// The document of a node whose profile is not known.

@@ -2,13 +2,13 @@ import Market
 
 /// What a renter saves with interruptible hours, and what it risks.
 public struct InterruptibleDocument: Codable, Hashable, Sendable {
-  /// How long the machine keeps running after the provider has announced an interruption.
+  /// How long the machine keeps running after the provider gives notice.
   public var noticeMs: Int64
   /// What a firm GPU-hour costs at this provider, or else at the cheapest one; nil if none is on offer.
   public var firmPriceMicros: Int64?
   /// How often the provider has interrupted in the last week, by its own account; nil if its profile is unknown.
   public var interruptions: Int64?
-  /// For how long its interruptible leases have run in that week, added up.
+  /// The total running time of its interruptible leases in that week.
   public var rentedMs: Int64?
 
   /// Hours with this notice.

@@ -9,7 +9,7 @@ public struct LeftOutDocument: Codable, Hashable, Sendable {
     case trash, unknown
   }
 
-  /// What they are.
+  /// What the files are.
   public var kind: Kind
   /// Their size.
   public var bytes: Int64

@@ -1,6 +1,6 @@
-/// A request with the terms that the renter has confirmed: the body of `POST /v1/purchases`.
+/// A request with the terms that the renter has confirmed.
 public struct PurchaseOrder: Codable, Hashable, Sendable {
-  /// What was asked for.
+  /// What was planned.
   public var request: PurchaseRequest
   /// The terms of one of its plans.
   public var terms: PurchaseTerms
@@ -14,7 +14,7 @@ public struct PurchaseOrder: Codable, Hashable, Sendable {
   }
 }
 
-/// What has become of a purchase: the answer of `POST /v1/purchases`.
+/// What has become of a purchase.
 public struct PurchaseOutcome: Codable, Hashable, Sendable {
   /// The state of the purchase.
   public enum State: String, OpenEnum {
@@ -27,7 +27,7 @@ public struct PurchaseOutcome: Codable, Hashable, Sendable {
     case unknown
   }
 
-  /// The state of the purchase.
+  /// While it is `waiting`, repeat the request with the same key. After `failed`, nothing was bought: plan again.
   public var state: State
   /// A lease for each machine; empty unless it is bought.
   public var leases: [LeaseDocument]

@@ -1,8 +1,8 @@
-/// What a renter agrees to by confirming a plan. No purchase goes beyond it.
+/// What a renter agrees to by confirming a plan. No purchase costs or locks more.
 public struct PurchaseTerms: Codable, Hashable, Sendable {
   /// The provider's id.
   public var provider: String
-  /// The index of the machine among those of the request; 0 for an extension.
+  /// The index of the machine in the request's `machines`; 0 for an extension.
   public var choice: Int
   /// The class's id.
   public var gpuClass: String
@@ -14,17 +14,18 @@ public struct PurchaseTerms: Codable, Hashable, Sendable {
   public var durationMs: Int64
   /// Micro-units per GPU-hour.
   public var priceMicros: Int64
-  /// The most that all machines cost together, in micro-units.
+  /// The most that all machines cost together.
   public var totalMicros: Int64
-  /// The most that the wallet adds to its deposit with the provider, in micro-units.
+  /// The most that the wallet adds to its deposit with the provider.
   public var lockedMicros: Int64
-  /// What ending the lease early costs.
+  /// What ending the lease early costs: the whole `window`, or the time `used`.
   public var earlyEnd: EarlyEndDocument
   /// For how long the lease runs while the renter's node is off; 0 if it needs the node.
   public var unattendedMs: Int64 = 0
-  /// The notice before an interruption; nil for a firm lease.
+  /// The notice before an interruption. Nil for a firm lease.
   public var interruptionNoticeMs: Int64?
-  /// `true` if the length follows from a budget. The end is then confirmed, and a later start shortens the lease.
+  /// `true` if the length follows from `at_most_micros`. The end is then confirmed, and a later start shortens the
+  /// lease.
   public var isOpenEnded: Bool?
 
   /// The terms of a quote.
@@ -58,23 +59,23 @@ public struct PurchasePlan: Codable, Hashable, Sendable {
   public var freeMs: Int64
   /// The expected time from the start until the machine has its image, the data and a workspace's downloads.
   public var preparationMs: Int64 = 0
-  /// What the renter's computer has to send.
+  /// What your computer has to send.
   public var uploadBytes: Int64?
   /// What a workspace has left out, and the machine will probably download again.
   public var downloadBytes: Int64?
   /// `true` if the provider should still have the workspace's disk. That is not promised.
   public var hasKeptDisk: Bool?
-  /// What the whole work is expected to cost, in micro-units.
+  /// What the whole work is expected to cost.
   public var expectedMicros: Int64
-  /// How much the renter's credit, advance payments and wallet can cover with this provider, in micro-units.
+  /// How much the renter's credit, advance payments and wallet can cover with this provider.
   public var coverMicros: Int64
   /// Sentences that say what is locked, what ending early costs, and how long the lease runs unattended.
   public var notes: [String] = []
   /// Sentences about what may go wrong.
   public var warnings: [String] = []
-  /// Why it cannot be bought; nil if it can.
+  /// Why it cannot be bought. Nil if it can.
   public var obstacle: String?
-  /// What a payment in advance would have to be to cover it, in micro-units; nil if none would help.
+  /// The payment in advance that would cover it. Nil if none is needed, or none would help.
   public var missingMicros: Int64?
 
   /// A plan that buys exactly what a quote has.
@@ -88,20 +89,21 @@ public struct PurchasePlan: Codable, Hashable, Sendable {
   }
 }
 
-/// The answer of `POST /v1/purchases/plan`.
+/// The ways to carry out a purchase. A plan reserves nothing.
 public struct PurchasePlans: Codable, Hashable, Sendable {
-  /// What can be bought, the best first.
+  /// Up to three plans, the best first.
   public var plans: [PurchasePlan] = []
   /// The plans that were passed over, each with its obstacle.
   public var skipped: [PurchasePlan] = []
-  /// Why nothing can be bought; nil if something can.
+  /// Why nothing can be bought. Nil if something can.
   public var reason: String?
   /// What the cheapest free machine costs an hour, if only the request's price limit rules it out.
   public var hourlyMicrosAboveLimit: Int64?
 
-  /// How many providers this search has found to be offline, unreachable or manual; nil for none.
+  /// How many providers this search has found to be offline, unreachable or manual.
   public var unusableProviders: Int?
-  /// How many providers have been checked, if the search is still running. Repeat the request to get its result.
+  /// Present while the search is still running: how many providers have been checked. Repeat the request within five
+  /// seconds.
   public var searchedProviders: Int?
 
   /// No plans yet.

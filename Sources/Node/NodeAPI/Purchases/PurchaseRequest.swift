@@ -1,6 +1,6 @@
 import WorkerProtocol
 
-/// What a renter wants to buy: the body of `POST /v1/purchases/plan`.
+/// What a renter wants to buy. Set either `machines` or `extends`.
 public struct PurchaseRequest: Codable, Hashable, Sendable {
   /// The kinds of machine that will do; nil for an extension.
   public var machines: [MachineRequest]?
@@ -8,10 +8,10 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   public var extends: String?
   /// How much time to buy. A provider's shortest lease may be longer.
   public var durationMs: Int64
-  /// The most that the rental may cost, in micro-units. It then starts now at a provider that bills by use, and is as long
-  /// as this amount, the free hours, the renter's cover and ``durationMs`` allow.
+  /// The most that the rental may cost. It then starts now at a provider that bills by use, and is as long as this
+  /// amount, the free hours, your cover and `duration_ms` allow.
   public var atMostMicros: Int64?
-  /// How many machines, all from one provider; nil for one.
+  /// How many machines, all from one provider. The default is 1.
   public var count: Int64?
   /// How long the whole work takes, if more time will be bought later. It affects only the ranking.
   public var workMs: Int64?
@@ -21,7 +21,7 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   public var near: String?
   /// The region that the offer must state.
   public var region: String?
-  /// The only provider to buy from, as its id or the beginning of it.
+  /// The only provider to buy from: its id, or the beginning of it.
   public var provider: String?
   /// The ids of providers not to buy from.
   public var avoidedProviders: [String]?
@@ -29,16 +29,17 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   public var priceMicros: Int64?
   /// `true` also accepts a provider from which the renter may get no shell automatically.
   public var byHand: Bool?
-  /// `false` makes the lease pause while the renter's node is off. Left out, it is `true` unless the provider would keep
+  /// `false` makes the lease pause while the renter's node is off. Defaults to `true`, unless the provider would keep
   /// the wallet's advance.
   public var unattended: Bool?
   /// The start command.
   public var command: String?
-  /// Variables for the start command and for shells.
+  /// Variables for the start command and for shells. `REGISTRY_USERNAME` and `REGISTRY_PASSWORD` log in to the registry
+  /// of a private image.
   public var environment: [String: String]?
   /// The name under which several machines reach each other.
   public var group: String?
-  /// The name of the workspace to restore on the machine and to save from it.
+  /// The workspace to restore on the machine and to save from it. API tokens cannot use one.
   public var workspace: String?
   /// A name for the machine's disk. The same caller's next purchase with that name gets it back, if it is still there.
   public var keptDisk: String?
@@ -46,7 +47,8 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   public var billedByUse: Bool?
   /// After how long without a login, traffic or work the lease ends.
   public var stopIdleMs: Int64?
-  /// `true` chooses among the offers that have arrived while the node is catching up, instead of waiting for all.
+  /// `true` uses the orders that have arrived while the node is catching up, instead of waiting for the whole market. A
+  /// better price may be missing.
   public var partialMarket: Bool?
 
   /// A request for a new machine.
@@ -70,17 +72,17 @@ public struct MachineRequest: Codable, Hashable, Sendable {
   public var gpus: Int64
   /// The most that all of its GPUs may cost an hour, in micro-units.
   public var hourlyMicros: Int64?
-  /// The image; nil for the provider's own.
+  /// The container image. Omit it to use the provider's default.
   public var image: String?
   /// The template that the image is from. Machines whose driver is too old for it are left out.
   public var template: StockImage?
   /// What the machine must be known to have.
   public var required: MachineDemand?
-  /// What it should have. A machine that does not state these figures is taken as a last resort.
+  /// What it should have. A machine that does not state these figures is a last resort.
   public var preferred: MachineDemand?
-  /// How much data will be sent to it.
+  /// How much data will be sent to it. It affects only the ranking.
   public var dataBytes: Int64?
-  /// A higher rank is taken only when no machine of a lower one is for sale; nil for 0.
+  /// A higher rank is taken only when no machine of a lower one is for sale. The default is 0.
   public var rank: Int?
   /// `true` also accepts interruptible hours.
   public var interruptible: Bool?

@@ -1,4 +1,4 @@
-/// Files that follow their owner from rental to rental: the element of `GET /v1/workspaces`.
+/// Files that follow their owner from rental to rental.
 public struct WorkspaceDocument: Codable, Hashable, Sendable {
   /// What is happening to a workspace.
   public enum State: String, OpenEnum {
@@ -12,19 +12,19 @@ public struct WorkspaceDocument: Codable, Hashable, Sendable {
 
   /// Its name.
   public var name: String
-  /// Its current state.
+  /// What is happening to it.
   public var state: State
   /// The folder with its files on the node's computer.
   public var path: String
   /// The id of the lease that has it, or had it last.
   public var lease: String?
-  /// When it was last saved; nil if it never was.
+  /// When it was last saved. Nil if it never was.
   public var savedMs: Int64?
   /// The size of its files at that time.
   public var bytes: Int64?
   /// The progress of the current restore or save.
   public var percent: Int?
-  /// How long that may still take.
+  /// How long the current restore or save may still take.
   public var remainingMs: Int64?
   /// What the last save has left out.
   public var leftOut: [LeftOutDocument]?
@@ -32,10 +32,9 @@ public struct WorkspaceDocument: Codable, Hashable, Sendable {
   public var alsoSaves: [LeftOutDocument.Kind]?
   /// Why the last restore or save has failed; nil if it has not.
   public var problem: String?
-  /// Which changes of the rental before this one could not be saved; nil if all were.
+  /// Which changes of the rental before this one could not be saved.
   public var warning: String?
-  /// The request that resumes it on a machine like the last one, with the last image and command.
-  /// It has none of that rental's variables.
+  /// The request that resumes it on a machine like the last one. It has none of that rental's variables.
   public var request: PurchaseRequest?
   /// The folders with its earlier states, newest first.
   public var history: [String] = []

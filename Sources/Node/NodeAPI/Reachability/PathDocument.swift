@@ -9,12 +9,13 @@ public struct PathDocument: Codable, Hashable, Sendable {
     case unknown
   }
 
+  /// `blocked`: both nodes are online, but nothing carries a shell. `unreachable`: one of them may be offline.
   public var kind: Kind
   /// Of a relayed path: the relay's node id.
   public var relay: String?
   /// The relay's bandwidth, which all of its users share; nil if it does not say.
   public var mbitPerSecond: Int64?
-  /// What the relay will still transfer for the two nodes this month; nil if it does not say.
+  /// What the relay will still transfer for the two nodes this month.
   public var transferBytes: Int64?
   /// What does not work, why, and what helps, in whole sentences.
   public var problem: String?

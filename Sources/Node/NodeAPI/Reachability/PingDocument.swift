@@ -1,4 +1,4 @@
-/// The body of `POST /v1/ping`.
+/// The nodes to measure: `POST /v1/ping`.
 public struct PingRequest: Codable, Hashable, Sendable {
   /// The maximum number of targets.
   public static let maximumTargets = 16
@@ -28,7 +28,7 @@ public struct PingDocument: Codable, Hashable, Sendable {
   public var node: String
   /// The path that was measured.
   public var path: Path
-  /// The shortest of up to three round trips, in milliseconds; nil if the node did not answer.
+  /// The shortest of up to three round trips; absent if the node did not answer.
   public var roundTripMs: Int64?
   /// The relay's node id, if the path is relayed.
   public var relay: String?

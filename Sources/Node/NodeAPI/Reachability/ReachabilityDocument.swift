@@ -24,13 +24,13 @@ public struct ReachabilityDocument: Codable, Hashable, Sendable {
     }
   }
 
-  /// What peers have found.
+  /// What peers found when they dialled the node.
   public var state: State
   /// The `host:port` at which they reach the node; nil if it is not known.
   public var address: String?
   /// The relays through which counterparties reach an unreachable node.
   public var relays: [Relay]
-  /// What the owner can do to make the node reachable; nil unless it is unreachable.
+  /// What the owner can do to make an unreachable node reachable.
   public var advice: String?
   /// The outcome of asking the router to open the port; nil unless `port_mapping` is on.
   public var portMapping: PortMappingDocument?
@@ -44,7 +44,7 @@ public struct ReachabilityDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// The outcome of the latest request to the router. All fields are nil until the first one has ended.
+/// The outcome of the latest request to the router. It is empty until that has ended.
 public struct PortMappingDocument: Codable, Hashable, Sendable {
   public enum Method: String, OpenEnum {
     case natPMP = "nat_pmp"
@@ -71,7 +71,7 @@ public struct PortMappingDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// What a node relays for others.
+/// What the node relays for others.
 public struct RelayingDocument: Codable, Hashable, Sendable {
   /// Whether the owner allows relaying.
   public var enabled: Bool

@@ -3,13 +3,12 @@ import Market
 import NodeCrypto
 import Settlement
 
-/// A receipt as a file: what both sides signed, and the same in a form that people can read.
+/// A receipt file: the bytes that both parties signed, and their contents in readable form.
 public struct ReceiptDocument: Codable, Hashable, Sendable {
   /// The file's format.
   public static let format = "p2pnode-receipt-v1"
 
-  /// What the signed bytes say, in readable form. ``ReceiptDocument/verify(keys:)`` refuses a document in which the two
-  /// differ.
+  /// The signed contents in readable form. `verify` recomputes them and rejects any difference.
   public struct Decoded: Codable, Hashable, Sendable {
     /// The trade's id: BLAKE2b-256 of the terms.
     public var trade: String
@@ -31,7 +30,7 @@ public struct ReceiptDocument: Codable, Hashable, Sendable {
     public var endMs: Int64
     /// Micro-units per GPU-hour.
     public var priceMicros: Int64
-    /// Micro-units for the whole lease.
+    /// The price of the whole lease, in micro-units.
     public var totalMicros: Int64
     /// The currency's code.
     public var currency: String
@@ -41,17 +40,17 @@ public struct ReceiptDocument: Codable, Hashable, Sendable {
     public var acceptedMs: Int64
     /// The sequence of the accepting entry in the maker's feed.
     public var acceptedSequence: UInt64
-    /// Of a leg, the purchase that it is part of.
+    /// For a leg of a purchase, the purchase that it is part of.
     public var purchase: String?
-    /// Of a leg, how many legs the purchase has.
+    /// For a leg of a purchase, how many legs the purchase has.
     public var purchaseLegs: Int?
-    /// Of a leg, the latest time at which the taker could confirm.
+    /// For a leg of a purchase, the latest time at which the taker could confirm.
     public var confirmMs: Int64?
-    /// Of a leg, when the taker confirmed.
+    /// For a leg of a purchase, when the taker confirmed.
     public var confirmedMs: Int64?
-    /// Of a leg, the sequence of the confirming entry in the taker's feed.
+    /// For a leg of a purchase, the sequence of the confirming entry in the taker's feed.
     public var confirmedSequence: UInt64?
-    /// The notice before an interruption; nil for a firm lease.
+    /// The notice before an interruption. Nil for a firm lease.
     public var interruptionNoticeMs: Int64?
 
     init(terms: Terms, acceptance: Acceptance, confirmation: Confirmation?) {
@@ -96,11 +95,11 @@ public struct ReceiptDocument: Codable, Hashable, Sendable {
   public var takerSignature: String
   /// The maker's signature over the acceptance, in hexadecimal.
   public var makerSignature: String
-  /// Of a leg of a purchase, the confirmation bytes in base64.
+  /// For a leg of a purchase, the confirmation bytes in base64.
   public var confirmation: String?
-  /// Of a leg, the taker's signature over the confirmation, in hexadecimal.
+  /// For a leg of a purchase, the taker's signature over the confirmation, in hexadecimal.
   public var confirmationSignature: String?
-  /// What the signed bytes say.
+  /// The signed contents in readable form.
   public var decoded: Decoded
 
   /// The file of a receipt.

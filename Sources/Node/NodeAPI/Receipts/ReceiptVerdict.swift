@@ -1,20 +1,20 @@
 import NodeCrypto
 
-/// What `verify` found out about one receipt of a file.
+/// The result of verifying one document.
 public struct ReceiptVerdict: Codable, Hashable, Sendable {
-  /// The file in which it stands; nil when there is only one.
+  /// The file that contains the document. Nil if there is only one file.
   public var file: String?
   /// The receipt's position in the file, from 1.
   public var receipt: Int
-  /// Whether the signatures are valid and everything else in the file agrees with what is signed.
+  /// Whether the signatures and all statements in the document are valid.
   public var valid: Bool
-  /// The trade's id; nil when the receipt is not valid.
+  /// The trade's id. Nil when the receipt is not valid.
   public var trade: String?
-  /// What is wrong, with what value, and what is allowed; nil when nothing is.
+  /// Why the document is not valid. Nil if it is valid.
   public var error: String?
-  /// What both sides signed; nil when the receipt is not valid.
+  /// What both sides signed. Nil when the receipt is not valid.
   public var decoded: ReceiptDocument.Decoded?
-  /// What is proven, when the document is a proof of fraud instead of a receipt.
+  /// What is proven, when it is a proof of fraud instead of a receipt.
   public var fraud: FraudProofDocument.Decoded?
   /// What is proven, when the document is the proof of a broken lease.
   public var brokenLease: BrokenLeaseDocument.Decoded?
@@ -24,16 +24,16 @@ public struct ReceiptVerdict: Codable, Hashable, Sendable {
   public var evidence: EvidenceSummary?
   /// The report, when the document is one of a power event.
   public var shed: ShedReportDocument?
-  /// The parties' keys that were handed over since, as far as the asked node knows; nil without any.
+  /// The parties' keys that have since been replaced, as far as the node knows. Nil if there are none.
   public var handovers: [Handover]?
 
-  /// A party's key that was handed over.
+  /// A party's key that has been replaced.
   public struct Handover: Codable, Hashable, Sendable {
     /// The key.
     public var key: String
     /// The key that took over.
     public var successor: String
-    /// When.
+    /// When the key was replaced.
     public var handedOverMs: Int64
 
     /// A handover of `key`.

@@ -19,15 +19,15 @@ public struct ClusterMachineDocument: Codable, Hashable, Sendable {
   public var state: State
   /// Why it does not sell, and what to do.
   public var reason: String?
-  /// The class of its GPUs; nil if they have none in this market.
+  /// The class of its GPUs. Nil if they have none in this market.
   public var gpuClass: String?
   /// How many GPUs it has.
   public var gpus: Int64 = 0
-  /// Those that leases have now.
+  /// The number of GPUs that are leased now.
   public var leased: Int64 = 0
-  /// Those that do idle work.
+  /// The number of GPUs that run idle work.
   public var idle: Int64 = 0
-  /// Those that are not for sale, because the owner's own pods use them.
+  /// The number of GPUs that are not for sale because the owner's own pods use them.
   public var withheld: Int64 = 0
 
   /// A machine without GPUs.

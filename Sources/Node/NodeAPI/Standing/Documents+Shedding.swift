@@ -1,19 +1,19 @@
-/// Begins a power event, or changes the one that goes on.
+/// Starts a power event, or changes the current one.
 public struct ShedRequest: Codable, Hashable, Sendable {
-  /// For how long from now; nil until it is ended.
+  /// How long the event lasts from now. If nil, it lasts until you end it.
   public var durationMs: Int64?
-  /// The machines of a cluster that it concerns; nil for all.
+  /// The machines of a cluster that it concerns. Defaults to all.
   public var machines: [String]?
-  /// The numbers or ids of the GPUs that it concerns, besides those already taken back; nil for all.
+  /// The numbers or ids of the GPUs to take back, besides those already taken. Omit it for all.
   public var gpus: [String]?
-  /// Who has asked for it, for the report.
+  /// Who requested the event, for the report.
   public var note: String?
 
   /// One that states nothing.
   public init() {}
 }
 
-/// What load a node has shed in a power event, signed by it.
+/// A node's signed report of the load that it shed in a power event.
 public struct ShedReportDocument: Codable, Hashable, Sendable, SignedJSON {
   /// `p2pnode-shed-v1`.
   public var format: String
@@ -23,19 +23,19 @@ public struct ShedReportDocument: Codable, Hashable, Sendable, SignedJSON {
   public var node: String
   /// `request` or `file`.
   public var cause: String
-  /// Who has asked for it.
+  /// Who requested the event.
   public var note: String?
-  /// The machines of a cluster that it concerns; nil for all.
+  /// The machines of a cluster that it concerns. Defaults to all.
   public var machines: [String]?
-  /// The ids of the only GPUs that it concerns; nil for all.
+  /// The ids of the only GPUs that it concerns.
   public var onlyGpus: [String]?
-  /// When the owner gets the GPUs; nil once the event has ended.
+  /// Not covered by the signature. Nil in the list of reports, and once the event has ended.
   public var outlook: ShedOutlookDocument?
   /// When it began.
   public var startMs: Int64
-  /// When it is to end.
+  /// When the event is scheduled to end.
   public var untilMs: Int64?
-  /// When it ended; nil while it goes on.
+  /// When the event ended. Nil while it continues.
   public var endMs: Int64?
   /// When the worker first reported that no idle work runs.
   public var idleEndedMs: Int64?
@@ -43,11 +43,11 @@ public struct ShedReportDocument: Codable, Hashable, Sendable, SignedJSON {
   public var withdrawnGpuSeconds: Int64
   /// The GPUs whose idle work was ended.
   public var gpus: [ShedGPUDocument]
-  /// What they drew before, less their mean during the event.
+  /// Their power draw before the event, minus their average during it.
   public var watts: Int64
-  /// The same as energy, over the time in which the worker reported.
+  /// The energy saved over the time in which the worker reported.
   public var joules: Int64
-  /// The node's signature over the rest.
+  /// The node's signature over the other fields.
   public var signature: String?
 
   /// One with the fields that are always there.
@@ -69,11 +69,11 @@ public struct ShedReportDocument: Codable, Hashable, Sendable, SignedJSON {
 
 /// What a power event that is in force means for the owner.
 public struct ShedOutlookDocument: Codable, Hashable, Sendable {
-  /// What it concerns, such as `GPU 1`; nil for all GPUs.
+  /// What it concerns, such as `GPU 1`. Nil for all GPUs.
   public var scope: String?
   /// When the event ends by itself.
   public var untilMs: Int64?
-  /// When the last lease leaves; nil if the GPUs are free.
+  /// When the last lease leaves. Nil if the GPUs are free.
   public var freeMs: Int64?
   /// The GPUs that are free before that, such as `GPU 1`.
   public var freeMeanwhile: String?
@@ -91,9 +91,9 @@ public struct ShedGPUDocument: Codable, Hashable, Sendable {
   public var id: String
   /// The driver whose sensor was read, or `board power` for an estimate.
   public var measuredBy: String
-  /// What it drew at the start.
+  /// Its power draw at the start.
   public var wattsBefore: Int64
-  /// What it has drawn since.
+  /// The energy that it has used since.
   public var joules: Int64
   /// For how long that was observed.
   public var observedMs: Int64

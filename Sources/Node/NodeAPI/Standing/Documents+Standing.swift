@@ -1,6 +1,6 @@
 import WorkerProtocol
 
-/// A standing offer in the owner's words, as `config.yaml` has it.
+/// A standing offer, as written in `config.yaml`.
 public struct StandingOfferDocument: Codable, Hashable, Sendable {
   /// The price of hours that are not for sale.
   public static let noPrice = "none"
@@ -9,25 +9,25 @@ public struct StandingOfferDocument: Codable, Hashable, Sendable {
 
   /// `all`, a number, a class, or a number and a class.
   public var gpus: String
-  /// Such as `2.10`, `index - 3%` or `cost + 15%`; `none` sells no firm hours.
+  /// Such as `2.10`, `index - 3%` or `cost + 15%`. `none` sells no firm hours.
   public var price: String
-  /// The price of the same hours as interruptible ones, such as `1.05` or `50%` of the firm price; nil sells none.
+  /// The price of the same hours as interruptible ones, such as `1.05` or `50%` of the firm price.
   public var interruptible: String?
-  /// The notice before an interruption; nil for `2m`.
+  /// The notice before an interruption. Defaults to `2m`.
   public var notice: String?
-  /// The least price: such as `1.50`, `cost` or `1.50 and cost`.
+  /// The minimum price, such as `1.50`, `cost` or `1.50 and cost`.
   public var least: String?
-  /// How far ahead hours are on sale; nil for `7d`.
+  /// How far ahead hours are on sale. Defaults to `7d`.
   public var ahead: String?
-  /// Such as `22:00-08:00, Sat, Sun`, by the node's local clock; nil for always.
+  /// Such as `22:00-08:00, Sat, Sun`, by the node's local clock. Defaults to all hours.
   public var hours: String?
-  /// The shortest lease; nil for one slot.
+  /// The shortest lease. Defaults to one slot.
   public var shortest: String?
   /// The fewest GPUs in a lease; nil for any number.
   public var smallest: String?
   /// Where the GPUs are, such as `EU-FR`.
   public var region: String?
-  /// The machines of a cluster that it sells, with commas between them; nil for all.
+  /// The machines of a cluster that it sells, with commas between them. Defaults to all.
   public var machines: String?
 
   /// One with the fields that are always there.
@@ -37,26 +37,26 @@ public struct StandingOfferDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// A change to what `config.yaml` says. Without any, the file is read again.
+/// A change to the standing offers in `config.yaml`. An empty request reads the file again.
 public struct StandingRequest: Codable, Hashable, Sendable {
   /// All standing offers, in the place of those that there are.
   public var offers: [StandingOfferDocument]?
-  /// One more. It takes the place of `remove`, or of one for the same GPUs, hours, region and machines.
+  /// Adds a standing offer. It replaces the one given in `remove`, or one for the same GPUs, hours and region.
   public var set: StandingOfferDocument?
-  /// The number of one to remove, from 1.
+  /// The number of the standing offer to remove, starting at 1.
   public var remove: Int?
   /// The setting `power.price`; empty to remove it.
   public var powerPrice: String?
   /// The setting `idle.earns`; empty to remove it.
   public var idleEarns: String?
-  /// Whether only to show what would be offered, and what would have been earned.
+  /// Whether to preview the resulting offers and what they would have earned, without changing anything.
   public var dryRun: Bool?
 
   /// One that states nothing.
   public init() {}
 }
 
-/// What the machine does in the next week, and why.
+/// The machine's schedule for the next week, with the reasons for it.
 public struct StandingDocument: Codable, Hashable, Sendable {
   /// The standing offers.
   public var offers: [StandingOfferDocument]
@@ -66,15 +66,15 @@ public struct StandingDocument: Codable, Hashable, Sendable {
   public var idleEarns: String?
   /// The week of each class.
   public var classes: [ClassWeekDocument]
-  /// Since local midnight, by use.
+  /// The cost and earnings since local midnight, by use.
   public var today: [DaySumDocument]
   /// The last 30 days by the node's clock, ending with today.
   public var days: [EarnedDayDocument]?
-  /// What keeps the node from doing as it was told.
+  /// Problems that keep the node from following its settings.
   public var troubles: [String]
   /// `true` while open offers neither trade nor change, as during a restart of the worker.
   public var awaitsWorker: Bool?
-  /// The power event that goes on.
+  /// The current power event.
   public var shed: ShedReportDocument?
   /// The machines by name, if the worker runs a cluster.
   public var machines: [ClusterMachineDocument]?
@@ -96,11 +96,11 @@ public struct StandingDocument: Codable, Hashable, Sendable {
 public struct ClassWeekDocument: Codable, Hashable, Sendable {
   /// The class.
   public var gpuClass: String
-  /// How many there are.
+  /// The number of GPUs.
   public var gpus: Int64
-  /// What each does now, the leased ones first; empty without a worker, and for a cluster.
+  /// What each GPU is doing now, leased ones first. Empty without a worker, and for a cluster.
   public var devices: [GPUUseDocument]
-  /// The week without gaps.
+  /// Consecutive periods that cover the week.
   public var hours: [PlannedHoursDocument]
 
   /// One with the fields that are always there.
@@ -112,11 +112,11 @@ public struct ClassWeekDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// A time in which nothing changes for a class.
+/// A period in which a class's schedule and price are constant.
 public struct PlannedHoursDocument: Codable, Hashable, Sendable {
   /// Its start.
   public var startMs: Int64
-  /// Its end.
+  /// The end of the period.
   public var endMs: Int64
   /// GPUs that are sold.
   public var sold: Int64
@@ -128,7 +128,7 @@ public struct PlannedHoursDocument: Codable, Hashable, Sendable {
   public var priceMicros: Int64?
   /// What power costs for a GPU-hour under load.
   public var costMicros: Int64?
-  /// How the price comes about, or why there is none.
+  /// How the price was calculated, or why there is none.
   public var why: String
 
   /// One with the fields that are always there.
@@ -146,13 +146,14 @@ public struct PlannedHoursDocument: Codable, Hashable, Sendable {
 public struct DaySumDocument: Codable, Hashable, Sendable {
   /// `lease`, `idle` or `off`.
   public var use: String
-  /// For how long.
+  /// The GPU time.
   public var gpuSeconds: Int64
   /// The energy.
   public var joules: Int64
   /// What the energy has cost, as far as its price is known.
   public var costMicros: Int64
-  /// Of leases the sales that both sides have signed, without tax; of idle work what the owner's figure gives.
+  /// For leases, the sales that both parties have signed, without tax. For idle work, an estimate from the owner's
+  /// settings.
   public var earnedMicros: Int64
 
   /// One with the fields that are always there.
@@ -178,21 +179,21 @@ public struct EarnedDayDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// What standing offers would do.
+/// A preview of what standing offers would do.
 public struct DryRunDocument: Codable, Hashable, Sendable {
   /// What would be in the book now.
   public var offers: [PlannedOfferDocument]
   /// The last week's trades in their classes.
   public var marketTrades: Int
-  /// Those for which GPUs were free at no higher price.
+  /// The trades for which these GPUs were free at the same or a lower price.
   public var trades: Int
-  /// What these would have bought.
+  /// The GPU time that those trades would have bought.
   public var gpuSeconds: Int64
   /// What they would have paid, at the standing offers' prices.
   public var earnedMicros: Int64
-  /// How the day-ahead prices were read; nil without any, or if they were refused.
+  /// How the day-ahead prices were read; absent without any, or if they were refused.
   public var priceFile: PriceFileDocument?
-  /// The parts of the week whose trades the node may have missed; nil without any.
+  /// The parts of the week whose trades the node may have missed.
   public var unknownPeriods: [UnknownPeriodDocument]?
 
   /// One with the fields that are always there.
@@ -205,7 +206,7 @@ public struct DryRunDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// An offer that a standing offer leads to.
+/// An offer that a standing offer would place.
 public struct PlannedOfferDocument: Codable, Hashable, Sendable {
   /// `true` for an interruptible offer.
   public var interruptible: Bool?
@@ -215,7 +216,7 @@ public struct PlannedOfferDocument: Codable, Hashable, Sendable {
   public var gpus: Int64
   /// The window's start.
   public var startMs: Int64
-  /// Its end.
+  /// The end of the period.
   public var endMs: Int64
   /// The price per GPU-hour.
   public var priceMicros: Int64

@@ -10,11 +10,11 @@ public struct PriceFileDocument: Codable, Hashable, Sendable {
     case `default`
   }
 
-  /// One property of the file.
+  /// One property of a price file.
   public struct Finding: Codable, Hashable, Sendable {
     /// What it is, in words.
     public var value: String
-    /// Where it comes from.
+    /// Whether the file states it, a setting names it, or the default applies.
     public var source: Source
 
     /// A property with its source.
@@ -28,7 +28,7 @@ public struct PriceFileDocument: Codable, Hashable, Sendable {
   public struct Price: Codable, Hashable, Sendable {
     /// The interval's start.
     public var startMs: Int64
-    /// Its end.
+    /// The end of the period.
     public var endMs: Int64
     /// Per kWh in the file's currency, before `power.rate` and `power.surcharge`.
     public var priceMicros: Int64
@@ -51,7 +51,7 @@ public struct PriceFileDocument: Codable, Hashable, Sendable {
   public var timeMarks: Finding?
   /// The time zone.
   public var zone: Finding?
-  /// The order of day, month and year; nil for Unix times.
+  /// The order of day, month and year; absent for Unix times.
   public var dateOrder: Finding?
   /// The length of the shortest interval.
   public var stepMs: Int64?

@@ -1,6 +1,6 @@
 import Foundation
 
-/// A command line that the node runs under the caller's API token: the body of `POST /v1/commands`.
+/// A command line.
 public struct RemoteCommandRequest: Codable, Hashable, Sendable {
   /// The words after `p2pnode`.
   public var words: [String]
@@ -31,11 +31,11 @@ public struct RemoteCommandDocument: Codable, Hashable, Sendable {
   public init(id: String) { self.id = id }
 }
 
-/// Asks what a command has done next: the body of `POST /v1/commands/{id}`.
+/// Asks for a command's next step.
 public struct RemoteStepRequest: Codable, Hashable, Sendable {
   /// How many steps the caller has received. Repeating a number returns the same step.
   public var number: Int
-  /// The answer to the request in the previous step, if there is one.
+  /// The answer to the `request` of the previous step.
   public var answer: String?
 
   /// A request.
@@ -47,9 +47,9 @@ public struct RemoteStepRequest: Codable, Hashable, Sendable {
 
 /// What a command has done since the previous step.
 public struct RemoteStepDocument: Codable, Hashable, Sendable {
-  /// What it has written to standard error.
+  /// Its standard error, in Base64.
   public var errors: Data = Data()
-  /// What it has written to standard output.
+  /// Its standard output, in Base64.
   public var output: Data = Data()
   /// What it waits for.
   public var request: ClientRequest?
@@ -77,7 +77,7 @@ public struct UploadRoom: Codable, Hashable, Sendable {
   }
 }
 
-/// What a command needs from the caller's computer.
+/// What a command needs from the caller's computer. Grant only what the user has typed.
 public struct ClientRequest: Codable, Hashable, Sendable {
   /// What the caller does, and what it answers.
   public enum Kind: String, OpenEnum {
@@ -99,9 +99,13 @@ public struct ClientRequest: Codable, Hashable, Sendable {
     case unknown
   }
 
-  /// What to do.
+  /// `line`: answer with a line from the user. `variable`, `file`: answer with the named variable's value or file's
+  /// text. `upload`: upload a tar archive with the named files and folders as `0`, `1` and so on, and answer with their
+  /// absolute paths, separated by NUL. `shell`, `tunnel`, `download`: after the command, log in to the named host,
+  /// forward its `port`, or download the named job's results. For `tunnel`, a client can instead forward all `ports` at
+  /// once, and answer with its local ones, separated by commas.
   public var kind: Kind
-  /// With what.
+  /// What the request is about.
   public var names: [String]
   /// The remote command for a shell that outlives its connection.
   public var script: String?
@@ -109,7 +113,7 @@ public struct ClientRequest: Codable, Hashable, Sendable {
   public var port: Int?
   /// All ports of a tunnel.
   public var ports: [Int]?
-  /// The most that an upload may have.
+  /// The limits to check before an upload.
   public var room: UploadRoom?
 
   /// A request.

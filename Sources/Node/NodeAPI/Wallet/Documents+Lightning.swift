@@ -1,22 +1,22 @@
-/// The owner's Lightning wallet: `lightning` in the answer of `GET /v1/wallet`.
+/// The owner's Lightning wallet.
 public struct LightningDocument: Codable, Hashable, Sendable {
   /// `connecting` while the wallet is not answering, and `searching` while its history is read after a restore.
   public var state: WalletDocument.State
   /// The host of the relay through which the wallet is reached.
   public var relay: String?
-  /// `mainnet`, `testnet`, `signet` or `regtest`; nil while the wallet is not answering.
+  /// `mainnet`, `testnet`, `signet` or `regtest`. Nil while the wallet is not answering.
   public var network: String?
   /// Whether the connection may pay for leases, and return unused prepayments.
   public var canPay = false
   /// Whether it may issue invoices.
   public var canReceive = false
-  /// What the wallet can spend; nil if it does not say.
+  /// What the wallet can spend. Nil if it does not say.
   public var balanceSatoshis: Int64?
   /// What that is worth at the node's rate.
   public var balanceMicros: Int64?
   /// What providers hold of this node's payments without having earned it.
   public var prepaidMicros: Int64 = 0
-  /// What one bitcoin is worth in the market's currency; nil without a recent rate.
+  /// What one bitcoin is worth in the market's currency. Nil without a recent rate.
   public var rateMicros: Int64?
   /// Where the rate is from.
   public var rateSource: String?
@@ -26,9 +26,9 @@ public struct LightningDocument: Codable, Hashable, Sendable {
   public var maxPerDaySatoshis: Int64 = 0
   /// `lightning.ahead`: how much rented time it pays in advance.
   public var aheadMs: Int64 = 0
-  /// The latest payments, the newest first.
+  /// The latest 50 payments, the newest first.
   public var payments: [LightningPaymentDocument] = []
-  /// How many of the wallet's latest payments the accounts have too; nil if its history has not been read.
+  /// How many of the wallet's latest payments the accounts have too. Nil if its history has not been read.
   public var matchedPayments: Int?
   /// The latest payments that only one of the two has, the newest first.
   public var differences: [LightningDifferenceDocument]?
@@ -78,10 +78,13 @@ public struct LightningDifferenceDocument: Codable, Hashable, Sendable {
     case wallet, accounts, unknown
   }
 
+  /// Its payment hash.
   public var hash: String
   /// Whether this node is the payee.
   public var isIncoming: Bool
+  /// Its amount.
   public var satoshis: Int64
+  /// The side that has it.
   public var onlyIn: Side
 
   public init(hash: String, isIncoming: Bool, satoshis: Int64, onlyIn: Side) {
@@ -92,20 +95,22 @@ public struct LightningDifferenceDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// The body of `POST /v1/wallet/lightning/payments/{id}/resolve`.
+/// The owner's word on a payment.
 public struct LightningResolution: Codable, Hashable, Sendable {
   public enum Outcome: String, Codable, CaseIterable, Sendable {
     case paid, failed
   }
 
+  /// After `failed`, the node pays the debt again.
   public var outcome: Outcome
 
   public init(outcome: Outcome) { self.outcome = outcome }
 }
 
-/// How a purchase would be paid by Lightning: `lightning` in a quote's `deposit`.
+/// Present if a purchase is paid by Lightning instead of a deposit. The deposit's `maximum_micros` is then what rests
+/// on trust.
 public struct LightningPrepaymentDocument: Codable, Hashable, Sendable {
-  /// How much time is paid in advance; nil for a booking, which is paid in full.
+  /// How much time is paid in advance. Nil for a booking, which is paid in full.
   public var aheadMs: Int64?
   /// What the provider credits for one bitcoin.
   public var rateMicros: Int64?
@@ -119,11 +124,11 @@ public struct LightningPrepaymentDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// The body of `PUT /v1/wallet/lightning`.
+/// A Lightning wallet to connect.
 public struct LightningSetupRequest: Codable, Hashable, Sendable {
   /// A Nostr Wallet Connect string.
   public var connection: String
-  /// The setting `lightning.rate`; nil leaves it as it is.
+  /// The setting `lightning.rate`. Omit it to leave it as it is.
   public var rate: String?
 
   /// A request to connect a wallet.

@@ -1,4 +1,4 @@
-/// The node's wallet: the answer of `GET /v1/wallet`.
+/// The node's wallet, as returned by `GET /v1/wallet`. When it is off, all optional fields are nil.
 public struct WalletDocument: Codable, Hashable, Sendable {
   /// What the wallet is doing.
   public enum State: String, OpenEnum {
@@ -16,9 +16,11 @@ public struct WalletDocument: Codable, Hashable, Sendable {
     case unknown
   }
 
-  /// What the USDC wallet is doing. When it is off, all optional fields but `lightning` are nil.
+  /// What the wallet is doing. `off`: no chain is set. `connecting`: the chain has not been read since the node
+  /// started. `ready`: it pays and collects. `searching`: it also searches the chain for deposits that it made before a
+  /// restore. `withdrawing`: it is sending everything to `withdrawal_address`.
   public var state: State
-  /// The chain that it is on.
+  /// The chain that the wallet is on.
   public var chain: ChainDocument?
   /// The address to send tokens and gas to.
   public var address: String?
@@ -26,15 +28,15 @@ public struct WalletDocument: Codable, Hashable, Sendable {
   public var link: String?
   /// The rows of the link's QR code without a margin, `1` for dark.
   public var code: [String]?
-  /// The tokens that are not locked; nil until the chain has been read.
+  /// The tokens that are not locked. Nil until the chain has been read.
   public var balanceMicros: Int64?
   /// The unspent part of this node's deposits.
   public var lockedMicros: Int64 = 0
-  /// The balance in the chain's own currency, as a decimal number; nil until the chain has been read.
+  /// The balance in the chain's own currency, as a decimal number. Nil until the chain has been read.
   public var gas: String?
-  /// For about how many transactions that lasts at the current fees.
+  /// About how many transactions the gas pays for at the current fees.
   public var gasTransactions: Int64?
-  /// Where everything is being sent.
+  /// Where everything is being sent. Nil without a withdrawal.
   public var withdrawalAddress: String?
   /// The wallets of replaced keys that are still moving their money to this one.
   public var formerAddresses: [String] = []
@@ -46,7 +48,7 @@ public struct WalletDocument: Codable, Hashable, Sendable {
   public var settings: WalletSettingsDocument?
   /// The Lightning wallet; nil if none is connected.
   public var lightning: LightningDocument?
-  /// What needs the owner's attention, a sentence or two each.
+  /// Problems that need the owner's attention, in one or two sentences each.
   public var problems: [String] = []
 
   /// A wallet about which nothing else is known.
@@ -57,9 +59,9 @@ public struct WalletDocument: Codable, Hashable, Sendable {
 public struct ChainDocument: Codable, Hashable, Sendable {
   /// A name such as `base`, or `chain 31337`.
   public var name: String
-  /// Its id.
+  /// The chain's id.
   public var id: Int64
-  /// The token's contract.
+  /// The address of the token's contract.
   public var token: String
   /// What the token is called, such as `USDC`.
   public var tokenSymbol: String
@@ -101,19 +103,20 @@ public struct ChannelDocument: Codable, Hashable, Sendable {
 
   /// The channel's id in the contract.
   public var id: String
-  /// This node's part in it.
+  /// This node's role in the channel.
   public var role: Role
   /// The other node. After a restore it may be only the first 24 digits of its id.
   public var node: String
-  /// Where it is in its life.
+  /// `opening`: the deposit is not confirmed, or the provider has not acknowledged it. `open`: the channel pays for
+  /// leases. `closing`: the unspent part is on its way back to the renter. `closed`: nothing unspent is left.
   public var state: State
   /// What has been deposited, less what has been returned.
   public var depositMicros: Int64 = 0
   /// The part of the deposit that vouchers have paid to the provider.
   public var spentMicros: Int64 = 0
-  /// The part of that which the provider has claimed on the chain.
+  /// The part of `spent_micros` that the provider has claimed on the chain.
   public var claimedMicros: Int64 = 0
-  /// When the withdrawal notice runs out; nil without one.
+  /// When the withdrawal notice runs out. Nil without a notice.
   public var returnsMs: Int64?
 
   /// A channel without money.
@@ -154,17 +157,20 @@ public struct TransactionDocument: Codable, Hashable, Sendable {
     case pending, confirmed, failed, unknown
   }
 
-  /// Its hash.
+  /// The transaction's hash.
   public var hash: String
-  /// What it does.
+  /// `deposit` opens or tops up a channel, and `sponsored_deposit` does so for a renter that has no gas. `notice`
+  /// announces that the unspent part of a deposit is withdrawn, and `withdrawal` takes it back after the notice.
+  /// `claim` redeems vouchers, and `payout` sends what was claimed to the payout address. `refund` returns the unspent
+  /// part of a renter's deposit. `transfer` sends tokens to another address, and `gas_transfer` sends gas.
   public var kind: Kind
-  /// What has become of it.
+  /// The transaction's state.
   public var state: State
   /// When it was signed.
   public var timeMs: Int64
   /// The tokens that it moves; 0 for a transfer of gas.
   public var amountMicros: Int64
-  /// Its page in the chain's explorer; nil for a chain without one.
+  /// Its page in the chain's explorer. Nil for a chain without one.
   public var link: String?
 
   /// A transaction without a link.
@@ -177,11 +183,11 @@ public struct TransactionDocument: Codable, Hashable, Sendable {
   }
 }
 
-/// The settings that decide what a wallet pays and takes. Amounts are in the market's currency.
+/// The settings that decide what a wallet pays and accepts. Amounts are in micro-units of the market's currency.
 public struct WalletSettingsDocument: Codable, Hashable, Sendable {
-  /// `wallet.payout`: where earnings go; nil on a node that only rents.
+  /// `wallet.payout`: where earnings go. Nil on a node that only rents.
   public var payout: String?
-  /// Whether the node currently offers to take deposits. It needs a payout address and gas.
+  /// Whether the node currently accepts deposits. It needs a payout address and gas.
   public var takesDeposits = false
   /// `wallet.notice`: how long a renter's withdrawal takes if this node does not refund it sooner.
   public var noticeMs: Int64 = 0
@@ -216,11 +222,12 @@ public struct DepositDocument: Codable, Hashable, Sendable {
   public var gasMicros: Int64 = 0
   /// How long it takes at most to get unspent money back.
   public var noticeMs: Int64
-  /// Why the wallet cannot make the deposit; nil if it can.
+  /// Why the wallet cannot make the deposit. Nil if it can.
   public var problem: String?
   /// Whether the provider's node says that it returns the unused part of an advance. Older releases keep it.
   public var returnsAdvances: Bool?
-  /// Whether the provider submits the deposit, because the wallet has no gas.
+  /// Whether the provider submits the deposit, because the wallet has no gas. If that provider disappears, withdrawing
+  /// the deposit needs gas.
   public var providerPaysGas: Bool?
   /// Set if the money is a Lightning prepayment instead of a deposit. The maximum is then what rests on trust.
   public var lightning: LightningPrepaymentDocument?
@@ -231,18 +238,18 @@ public struct DepositDocument: Codable, Hashable, Sendable {
 
 /// The body of `POST /v1/wallet/withdraw`.
 public struct WithdrawalRequest: Codable, Hashable, Sendable {
-  /// Where all tokens and gas go.
+  /// The address that receives all tokens and gas.
   public var address: String
 
   /// A request for this address.
   public init(address: String) { self.address = address }
 }
 
-/// The body of `PUT /v1/wallet`, which turns the wallet on.
+/// The settings that turn the wallet on.
 public struct WalletSetupRequest: Codable, Hashable, Sendable {
   /// The setting `wallet.chain`.
   public var chain: String
-  /// The setting `wallet.payout`; nil leaves it as it is.
+  /// The setting `wallet.payout`. Omit it to leave it as it is.
   public var payout: String?
 }
 
