@@ -226,3 +226,399 @@ struct Trader: Sendable {
     for id in matching.giveUp() { matching.review(immediate: id, in: exchange) }
   }
 }
+
+// MARK: - Writing
+
+/// Filling the next own entry. Every decision of this node is taken while the entry that contains it is being built.
+extension Trader {
+  /// Writes all that is to be decided, ordered and proposed, as far as it fits. Removes the commands that it has answered.
+  ///
+  /// - Returns: whether the entry ends an overdue purchase, so that it has to be written even if it is empty.
+  mutating func fill(
+    _ builder: inout EntryBuilder, commands: inout [(id: CommandID, command: OrderCommand)], _ node: NodeFacts,
+    now: Timestamp, into effects: inout [NodeEffect]
+  ) -> Bool {
+    let isOverdue = enterPastPurchase(builder, node)
+    decideAll(&builder, node)
+    run(&commands, &builder, node, into: &effects)
+    if node.state == .running {
+      narrowBids(&builder, node)
+      // Several offers may fill an all-or-none bid now that could not before, because time has passed or others have
+      // taken, cancelled or amended orders. It is enough to look once a tick.
+      let tick = genesis.limits.tickMilliseconds
+      if builder.time.milliseconds / tick != node.feeds.head(of: own).time.milliseconds / tick {
+        matching.matchWholeBids()
+        for id in exchange.spentCutouts(at: builder.time) where builder.hasRoom {
+          write(.release(id, isClosure: false), &builder, node)
+        }
+      }
+      matchAll(&builder, node, now: now)
+    }
+    cancelSpent(&builder, node)
+    return isOverdue
+  }
+
+  /// Ends the own open purchase if its last moment has passed. Then the entry has to be written even if it is empty.
+  private mutating func enterPastPurchase(_ builder: EntryBuilder, _ node: NodeFacts) -> Bool {
+    guard let end = purchaseEnd, end <= builder.time else { return false }
+    enter(builder, feeds: node.feeds)
+    endedPurchase()
+    return true
+  }
+
+  /// Applies the time of the entry that is being built. Its first operation does that too.
+  mutating func enter(_ builder: EntryBuilder, feeds: Feeds) {
+    var changes: [Change] = []
+    exchange.enter(own, at: builder.time, sequence: builder.sequence, into: &changes)
+    consider(changes, feeds: feeds)
+  }
+
+  /// Adds an operation to the entry that is being built, and applies it at once, so that the next decision takes it
+  /// into account.
+  mutating func write(_ operation: Operation, _ builder: inout EntryBuilder, _ node: NodeFacts) {
+    var changes: [Change] = []
+    exchange.apply(operation, at: builder.position, into: &changes)
+    builder.append(operation, codec.encode(operation))
+    builder.note(changes)
+    if credit.note(operation, of: own, in: exchange.ledger) { matchOffersAgain() }
+    consider(changes, feeds: node.feeds)
+  }
+
+  mutating func write(_ decision: Decision, _ builder: inout EntryBuilder, _ node: NodeFacts) {
+    write(decision.operation, &builder, node)
+    for counterparty in decision.counterparties { builder.address(counterparty) }
+  }
+}
+
+// MARK: - Commands
+
+/// Checking and carrying out commands.
+extension Trader {
+  mutating func refusal(of command: OrderCommand, at time: Timestamp, _ node: NodeFacts) -> CommandRefusal? {
+    // While the own feed is being recovered, commands wait. That takes a moment, rarely some seconds.
+    guard node.state == .running || node.state == .recovering else { return .notWriting(node.state) }
+    if let storeTrouble = node.storeTrouble { return .storeFailing(storeTrouble) }
+    let order: Order?
+    do { order = try OrderCheck(ownOffers, pieces, at: nextPosition(at: time, node)).check(command) } catch {
+      return error
+    }
+    guard let order, order.body.isPostOnly else { return nil }
+    roster.refreshStaleOwners(in: node.feeds, now: time)
+    let taken = search(among: node.peers).taken(by: order, at: time, in: &exchange)
+    return taken.map { .wouldTake(counterOrder: $0.order, price: $0.price) }
+  }
+
+  /// A position after everything that this node has written, for an order that is only tried out.
+  private func nextPosition(at time: Timestamp, _ node: NodeFacts) -> OperationPosition {
+    OperationPosition(
+      author: own, time: time, sequence: node.feeds.head(of: own).sequence + 1,
+      index: UInt32(genesis.limits.operationsPerEntry) - 1)
+  }
+
+  /// Carries out the commands that wait, as far as they fit into the entry.
+  mutating func run(
+    _ commands: inout [(id: CommandID, command: OrderCommand)], _ builder: inout EntryBuilder, _ node: NodeFacts,
+    into effects: inout [NodeEffect]
+  ) {
+    var done = 0
+    for (id, command) in commands {
+      guard builder.hasRoom else { break }
+      if case .place(_, _, let placement) = command, let old = placement.predecessor, exchange.isLive(old.id, of: own) {
+        write(.cancel(old.id), &builder, node)
+      }
+      // Checked again: time has passed, and earlier commands of the same entry count.
+      if let error = refusal(of: command, at: builder.time, node) {
+        done += 1
+        effects.append(.reply(id, .failure(error)))
+        continue
+      }
+      guard makeRoom(for: command, &builder, node) else { break }
+      if case .place(_, _, let placement) = command, !builder.hasRoom(forCutouts: placement.cutouts.count) { break }
+      done += 1
+      switch command {
+      case .place(let body, let isApart, let placement):
+        let order = builder.position.orderID(network: genesis.networkID)
+        pieces.note(order, isApart: isApart && body.isSplit, into: &effects)
+        builder.replies.append((id, order))
+        effects.append(.places(id, order))
+        if body.timeInForce.isImmediate, node.state == .running { matching.expect(order) }
+        note(placement, of: order)
+        write(.place(body), &builder, node)
+        guard case .offer(let offer) = body else { continue }
+        for cutout in placement.cutouts {
+          let proposal = signer.proposal(cutting: cutout, outOf: offer, id: order, at: builder.time)
+          if let proposal { write(.propose(proposal), &builder, node) }
+        }
+      case .resell(let offer, let noticeMilliseconds):
+        let order = builder.position.orderID(network: genesis.networkID)
+        inventory.noteResale(order, noticeMilliseconds: noticeMilliseconds)
+        builder.replies.append((id, order))
+        effects.append(.places(id, order))
+        write(.place(.offer(offer)), &builder, node)
+      case .cancel(let order):
+        builder.replies.append((id, order))
+        write(.cancel(order), &builder, node)
+      case .amend(let order, let body, let isApart):
+        builder.replies.append((id, order))
+        pieces.note(order, isApart: body.isSplit && (isApart ?? pieces.isApart(order)), into: &effects)
+        write(.amend(order, body), &builder, node)
+      }
+    }
+    commands.removeFirst(done)
+  }
+
+  private mutating func note(_ placement: OrderPlacement, of order: OrderID) {
+    if let name = placement.machine {
+      if name != .sole { inventory.bind(order, to: name) }
+      if placement.allowsPartialMarket { matching.placements[order] = placement }
+    } else if placement != OrderPlacement() {
+      matching.placements[order] = placement
+    }
+  }
+
+  /// Cancels the own bids that are bought if an order needs the room that they take.
+  ///
+  /// - Returns: whether the entry still has room for the order.
+  private mutating func makeRoom(for command: OrderCommand, _ builder: inout EntryBuilder, _ node: NodeFacts) -> Bool {
+    let body: OrderBody
+    var replaced: OrderID?
+    switch command {
+    case .cancel: return true
+    case .place(let placed, _, _): body = placed
+    case .resell(let offer, _): body = .offer(offer)
+    case .amend(let id, let amended, _):
+      body = amended
+      replaced = id
+    }
+    guard exchange.room(for: body, replacing: replaced, of: own, at: builder.time) != .enough else { return true }
+    for id in exchange.boughtBids where id != replaced && builder.hasRoom { write(.cancel(id), &builder, node) }
+    return builder.hasRoom
+  }
+}
+
+// MARK: - Deciding
+
+/// Writing what the taker and the maker have decided about trades.
+extension Trader {
+  /// Whether the next own entry has nothing to say about trades and spent orders.
+  var hasNothingToDecide: Bool { maker.hasNothingToWrite && taker.hasNothingToWrite && matching.spent.isEmpty }
+
+  /// What is to be done about the own open purchase; nil if there is none.
+  private func purchaseStep(feeds: Feeds, isStopping: Bool) -> AuthorState.Purchase.Step? {
+    exchange.authors[own]?.state.purchase?.step(in: exchange.ledger, feeds: feeds, isStopping: isStopping)
+  }
+
+  /// From when on any own entry ends the open purchase without effect; nil if there is none.
+  var purchaseEnd: Timestamp? { (exchange.authors[own]?.state.purchase?.confirmBy).map { $0 + 1 } }
+
+  /// Writes everything that can be decided about trades.
+  mutating func decideAll(_ builder: inout EntryBuilder, _ node: NodeFacts) {
+    while builder.hasRoom, let receipt = taker.nextReceipt(in: exchange.ledger) { write(receipt, &builder, node) }
+    while builder.hasRoom,
+      let release = taker.nextRelease(at: builder.time, in: exchange.ledger, feeds: node.feeds, &matching, &roster)
+    {
+      write(release, &builder, node)
+    }
+    decidePurchase(&builder, node)
+    while builder.hasRoom(for: EntryBuilder.largestSettleBytes),
+      let conclusion = maker.nextConclusion(in: exchange, feeds: node.feeds)
+    {
+      write(conclusion, &builder, node)
+    }
+    while builder.hasRoom, let trade = maker.nextProposal(at: builder.time, in: exchange.ledger) {
+      write(Decision(operation: answer(to: trade, builder, node), counterparties: [trade.terms.taker]), &builder, node)
+    }
+  }
+
+  private func answer(to trade: Trade, _ builder: EntryBuilder, _ node: NodeFacts) -> Operation {
+    guard node.state == .running else { return .reject(trade.id, .stopping, gpusLeft: 0) }
+    let judge = ProposalJudge(
+      offers: ownOffers, pieces: pieces, limits: credit.salesLimits, roster: roster, feeds: node.feeds)
+    return judge.answer(to: trade, builder, by: identity)
+  }
+
+  /// Confirms or withdraws the own open purchase when it is time.
+  private mutating func decidePurchase(_ builder: inout EntryBuilder, _ node: NodeFacts) {
+    guard let purchase = exchange.authors[own]?.state.purchase else { return }
+    let operation: Operation?
+    switch purchaseStep(feeds: node.feeds, isStopping: node.state == .stopping) {
+    case .withdraw(let silent)? where builder.hasRoom:
+      operation = taker.withdrawal(
+        of: purchase, silent: silent, at: builder.time, in: exchange.ledger, &matching, &roster)
+    case .confirm? where builder.hasRoom(for: purchase.legs.count * OperationCodec.legBytes):
+      operation = purchase.confirmation(in: exchange.ledger, builder, by: identity, network: genesis.networkID)
+    case .withdraw?, .confirm?, .wait?, nil: return
+    }
+    if let operation { write(operation, &builder, node) }
+    for leg in purchase.legs { builder.address(leg.statement.maker) }
+    endedPurchase()
+  }
+
+  /// Matches the bids that have waited for the open purchase, once it has ended.
+  mutating func endedPurchase() {
+    if exchange.authors[own]?.state.purchase == nil { matching.endWait() }
+  }
+
+  func hasPurchaseToDecide(feeds: Feeds, isStopping: Bool) -> Bool {
+    switch purchaseStep(feeds: feeds, isStopping: isStopping) {
+    case .confirm?, .withdraw?: true
+    case .wait?, nil: false
+    }
+  }
+
+  /// Whether others need to see that this node is alive.
+  var hasOpenBusiness: Bool {
+    exchange.book.hasOrders(ownedBy: own) || taker.sent.count > 0 || maker.received.hasOpen
+  }
+}
+
+// MARK: - Matching
+
+/// Giving this node's orders their turns, and writing the proposals that come of them.
+extension Trader {
+  func search(among peers: PeerTable) -> OrderSearch {
+    OrderSearch(
+      maximumLegs: codec.maximumLegs, sent: taker.sent.windows, matching: matching, pieces: pieces, roster: roster,
+      credit: credit, peers: peers)
+  }
+
+  /// Matches the own orders that are due or wait for a reopened counter-order, the earliest first, and proposes trades.
+  mutating func matchAll(_ builder: inout EntryBuilder, _ node: NodeFacts, now: Timestamp) {
+    guard !matching.due.isEmpty || !matching.reopened.isEmpty else { return }
+    roster.refreshStaleOwners(in: node.feeds, now: now)
+    let due = matching.due.sorted()
+    var queue = MatchQueue(due.map { MatchQueue.Turn(order: $0, priority: priority(of: $0)) })
+    for counter in matching.reopened.sorted() {
+      let waiting = exchange.book.counterOrders(crossing: counter, ownedBy: own)
+      advance(MatchQueue.WaitingLine(counter: counter, orders: waiting[...]), in: &queue)
+    }
+    var visited = Set<OrderID>(minimumCapacity: due.count)
+    while builder.hasRoom, let turn = queue.popFirst() {
+      let joined = turn.line.flatMap { canJoinProposals(turn.order, to: $0.counter) ? $0.counter : nil }
+      if visited.insert(turn.order).inserted || joined != nil {
+        // It stays due if the entry fills up before it is done.
+        matching.match(turn.order)
+        match(turn.order, joining: joined, &builder, node)
+      }
+      if let line = turn.line { advance(line, in: &queue) }
+    }
+  }
+
+  /// Gives the next order of a line its turn. The line ends at an order that has to wait for the counter-order's answers.
+  private mutating func advance(_ line: MatchQueue.WaitingLine, in queue: inout MatchQueue) {
+    var line = line
+    let isFree = !taker.sent.windows.orders.contains(line.counter)
+    guard let next = line.orders.popFirst(), isFree || canJoinProposals(next, to: line.counter) else {
+      matching.endLine(for: line.counter)
+      taker.endLine(for: line.counter)
+      return
+    }
+    queue.insert(MatchQueue.Turn(order: next, priority: priority(of: next), line: line))
+  }
+
+  /// Whether a counter-order has open proposals, and an own order may add one. Only a bid in one piece may.
+  private func canJoinProposals(_ id: OrderID, to counter: OrderID) -> Bool {
+    guard taker.sent.windows.orders.contains(counter), taker.sent.windows.hasRoom(for: counter),
+      let body = exchange.ownOrders[id]?.order.body
+    else { return false }
+    return body.side == .bid && !body.isSplit
+  }
+
+  private func priority(of id: OrderID) -> OrderPriority {
+    exchange.ownOrders[id]?.order.priority
+      ?? OrderPriority(time: .maximum, owner: own, sequence: .max, index: .max)
+  }
+
+  /// Proposes trades for an own order until it has no more matches or the entry is full.
+  private mutating func match(_ id: OrderID, joining joined: OrderID?, _ builder: inout EntryBuilder, _ node: NodeFacts)
+  {
+    guard node.hasWholeBook || matching.placements[id]?.allowsPartialMarket == true else {
+      return matching.postpone(id)
+    }
+    let time = builder.time
+    while builder.hasRoom, !proposePurchase(id, &builder, node) {
+      guard exchange.isOpen(id, at: time), ownOffers.machineAllowsTrading(id, at: time),
+        let match = search(among: node.peers).nextMatch(for: id, joining: joined, at: time, in: &exchange),
+        let terms = signer.terms(for: match, at: time, in: exchange.book, feeds: node.feeds)
+      else { return finishMatching(id) }
+      if skipExpired(CollectionOfOne(match), for: id, at: time) { continue }
+      if exchange.ownOrders[id]?.order.body.isPostOnly == true {
+        // Two parts of the network have met, and the order crosses one of the other part. A post-only order does not
+        // take, so it is cancelled.
+        return write(.cancel(id), &builder, node)
+      }
+      if awaitMakers(of: CollectionOfOne(match), for: id, node, now: time) { return }
+      write(Decision(operation: .propose(signer.sign(terms)), counterparties: [terms.maker]), &builder, node)
+    }
+  }
+
+  /// Proposes a purchase for a split bid, or has it wait for one.
+  ///
+  /// - Returns: false unless several offers fill it together. A single trade may fill it then.
+  private mutating func proposePurchase(_ id: OrderID, _ builder: inout EntryBuilder, _ node: NodeFacts) -> Bool {
+    let time = builder.time
+    guard let body = exchange.ownOrders[id]?.order.body, body.isSplit, !body.isPostOnly, exchange.isOpen(id, at: time)
+    else { return false }
+    var matches: [Match]
+    repeat {
+      matches = search(among: node.peers).purchase(for: id, at: time, in: &exchange)
+    } while skipExpired(matches, for: id, at: time)
+    guard matches.count >= Confirmation.legCounts.lowerBound else { return false }
+    guard exchange.authors[own]?.state.purchase == nil else {
+      matching.wait(id)
+      return true
+    }
+    guard !awaitMakers(of: matches, for: id, node, now: time),
+      builder.hasRoom(for: matches.count * OperationCodec.legBytes)
+    else { return true }
+    let legs = signer.legs(of: matches, at: time, in: exchange.book, feeds: node.feeds)
+    guard legs.count == matches.count else { return false }
+    write(Decision(operation: .purchase(legs), counterparties: legs.map(\.statement.maker)), &builder, node)
+    if body.timeInForce.isImmediate { finishMatching(id) } else { matching.wait(id) }
+    return true
+  }
+
+  private mutating func finishMatching(_ id: OrderID) {
+    matching.matched(id)
+    if matching.immediate.contains(id) { matching.review(immediate: id, in: exchange) }
+  }
+
+  /// Sets aside the counter-orders that have expired, since their owners would decline. The book keeps them until some
+  /// feed's time has passed their expiry. Returns whether there were any.
+  private mutating func skipExpired(_ matches: some Sequence<Match>, for id: OrderID, at time: Timestamp) -> Bool {
+    let expired = matches.filter { !exchange.isOpen($0.maker, at: time) }
+    for match in expired {
+      matching.failed(own: id, counter: match.maker, until: time + genesis.limits.retryMilliseconds)
+    }
+    return !expired.isEmpty
+  }
+
+  /// Postpones an own order until the makers of its matches have answered a call; false if they have.
+  private mutating func awaitMakers(
+    of matches: some Sequence<Match>, for id: OrderID, _ node: NodeFacts, now: Timestamp
+  ) -> Bool {
+    guard let order = exchange.ownOrders[id]?.order.body else { return false }
+    let nodes = roster.nodesToCall(
+      before: matches, of: order, in: exchange.book, feeds: node.feeds, peers: node.peers, now: now)
+    guard !nodes.isEmpty else { return false }
+    roster.call(nodes, among: node.peers, now: now)
+    matching.postpone(id)
+    return true
+  }
+
+  /// Narrows the windows of own bids to the hours in which they have bought a piece.
+  mutating func narrowBids(_ builder: inout EntryBuilder, _ node: NodeFacts) {
+    for id in matching.bought.sorted() where builder.hasRoom {
+      matching.narrowed(id)
+      if let operation = pieces.narrowing(of: id, at: builder.time, in: exchange) { write(operation, &builder, node) }
+    }
+  }
+
+  /// Cancels own immediate orders of which no trade is undecided any more.
+  mutating func cancelSpent(_ builder: inout EntryBuilder, _ node: NodeFacts) {
+    for id in matching.spent.sorted() where builder.hasRoom {
+      if exchange.isLive(id, of: own) { write(.cancel(id), &builder, node) }
+      matching.left(id)
+    }
+  }
+}
