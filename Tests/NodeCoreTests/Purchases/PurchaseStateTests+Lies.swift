@@ -90,10 +90,10 @@ extension PurchaseStateTests {
     try accept(0)
     try accept(1)
     let entry = taker.append([confirm(at: 3000)], at: epoch + 3000)
-    var core = core([taker] + makers)
+    var exchange = core([taker] + makers).exchange
     var changes: [Change] = []
     let head = makers[0].head
-    core.trader.exchange.apply(
+    exchange.apply(
       .free(trades[0], by: EntryReference(sequence: entry.sequence, entry: entry.id)),
       at: OperationPosition(
         author: makers[0].identity.nodeID, time: epoch + 4000, sequence: head.sequence + 1, index: 0),
@@ -138,7 +138,8 @@ extension PurchaseStateTests {
     core.proceed(now: epoch + 20_000)
     #expect(core.trader.frees.count == 1 && core.doubtedAuthors.isEmpty)
     #expect(core.restore(named) == nil)
-    #expect(core.trader.frees.takeDue(now: epoch + 20_000).isEmpty)
+    var frees = core.trader.frees
+    #expect(frees.takeDue(now: epoch + 20_000).isEmpty)
     core.trader.afterEntry(of: taker.identity.nodeID, feeds: core.feeds)
     core.proceed(now: epoch + 20_000)
     #expect(core.trader.frees.count == 0 && core.doubtedAuthors == [makers[0].identity.nodeID])

@@ -12,14 +12,14 @@ extension NodeCore {
     let wasArchived = gossip.feeds.feed(of: author) == nil
     guard gossip.beginLoad(of: author) else { return }
     var changes: [Change] = []
-    let undone = trader.exchange.undo(author, into: &changes)
+    let undone = trader.undo(author, into: &changes)
     for proof in loaded.proofs { restore(proof) }
     for entry in loaded.entries {
       guard restore(entry, operations: nil, into: &changes) == nil else { break }
     }
     if !wasArchived, gossip.feeds.feed(of: author)?.frozenFrom != nil {
       gossip.forgetTimeOfVoidEntries()
-      trader.exchange.rewind(to: gossip.feeds.latestTime)
+      trader.rewind(to: gossip.feeds.latestTime)
     }
     if wasArchived {
       for case let content? in loaded.bulletins.map({ try? BulletinContent(decoding: $0) }) {
@@ -41,11 +41,9 @@ extension NodeCore {
   /// Undoes the entries of a new key that had to make room.
   mutating func discard(_ author: NodeID, into effects: inout [NodeEffect]) {
     var changes: [Change] = []
-    let undone = trader.exchange.undo(author, into: &changes)
-    trader.exchange.forgetRecord(of: author, into: &changes)
-    trader.reconsider(undone, feeds: gossip.feeds)
+    trader.discard(author, feeds: gossip.feeds, into: &changes)
     consider(changes)
-    trader.roster.forget(author)
+    trader.forgetPresence(of: author)
     effects.append(.changeHistory(.discard(author)))
   }
 

@@ -27,8 +27,7 @@ extension NodeCore {
     guard hasWholeBook != hadWholeBook else { return }
     hadWholeBook = hasWholeBook
     guard hasWholeBook else { return receipts.fallBehind(lastEntry: gossip.feeds.latestTime, now: now, into: &effects) }
-    trader.roster.expireStaleOwners()
-    trader.matchAgain()
+    trader.noteWholeBook()
   }
 
   /// Takes the trades of a page of receipts; nil if one was invalid.
@@ -40,7 +39,7 @@ extension NodeCore {
       if trade.terms.provider == own || trade.terms.buyer == own {
         adopt(trade, into: &effects)
       } else {
-        prices.take(trade, in: &trader.exchange, gossip: gossip, now: now, into: &effects)
+        trader.takePrice(of: trade, with: &prices, gossip: gossip, now: now, into: &effects)
       }
     }
     effects += afterwards
@@ -51,7 +50,7 @@ extension NodeCore {
     guard exchange.ledger[trade.id]?.state != .settled, let price = trade.settlement, let receipt = trade.receipt
     else { return }
     var changes: [Change] = []
-    trader.exchange.note(trader.exchange.ledger.adopt(trade, as: own), into: &changes)
+    trader.adopt(trade, as: own, into: &changes)
     consider(changes)
     effects.append(.changeHistory(.keepTrade(price, KeptReceipt(receipt, expiry: nil, isRecovered: true))))
   }

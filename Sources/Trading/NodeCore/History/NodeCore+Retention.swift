@@ -25,20 +25,19 @@ extension NodeCore {
     guard let due = nextRetentionStep, due <= now else { return }
     retention.pause(until: now + Retention.pauseMilliseconds)
     // A trade must be on its way to the disk before it is forgotten.
-    prices.storeChanges(in: &trader.exchange, gossip: gossip, now: now, into: &effects)
+    trader.storePrices(with: &prices, gossip: gossip, now: now, into: &effects)
     for _ in 0..<Retention.feedsPerStep {
       guard let author = retention.takeDue(now: now) else { break }
       reviewFeed(of: author, now: now, into: &effects)
     }
     guard retention.forgets else { return }
     for _ in 0..<Retention.tradesPerStep {
-      guard let next = exchange.tradeReviews.min, next.until <= now else { break }
-      trader.exchange.tradeReviews.removeMin()
-      reviewTrade(next.name, now: now, into: &effects)
+      guard let trade = trader.takeTradeToReview(now: now) else { break }
+      reviewTrade(trade, now: now, into: &effects)
     }
     let tapeStart = now - Retention.tapeMilliseconds
     if tapeStart - exchange.ledger.tape.start > Retention.hour / 2 {
-      trader.exchange.ledger.tape.forget(before: tapeStart)
+      trader.forgetPrices(before: tapeStart)
     }
   }
 
@@ -60,7 +59,7 @@ extension NodeCore {
   private mutating func markDormant(_ author: NodeID, since end: Timestamp) {
     gossip.markDormant(author, since: end)
     var changes: [Change] = []
-    trader.exchange.markDormant(author, into: &changes)
+    trader.markDormant(author, into: &changes)
     consider(changes)
   }
 
@@ -69,9 +68,9 @@ extension NodeCore {
     let hasTraded = exchange.authors[author]?.state.counts.settled ?? 0 > 0
     let bulletins = gossip.retire(author)
     var changes: [Change] = []
-    trader.exchange.archive(author, into: &changes)
+    trader.archive(author, into: &changes)
     consider(changes)
-    trader.roster.forget(author)
+    trader.forgetPresence(of: author)
     let archived = ArchivedFeed(
       feed, of: author, isEstablished: isEstablished, hasTraded: hasTraded, bulletins: bulletins)
     effects.append(.changeHistory(.archive(archived)))
@@ -79,17 +78,17 @@ extension NodeCore {
   }
 
   private mutating func reviewTrade(_ id: TradeID, now: Timestamp, into effects: inout [NodeEffect]) {
-    guard let trade = exchange.ledger[id] else { return trader.exchange.ledger.forget(id) }
+    guard let trade = exchange.ledger[id] else { return trader.forgetTrade(id) }
     guard exchange.counterparty(in: trade) == nil else { return }
     let end = Retention.end(of: trade, in: exchange)
     guard end + Retention.endedTradeMilliseconds <= now else {
-      return trader.exchange.scheduleReview(of: id, knownSince: end)
+      return trader.scheduleReview(of: id, knownSince: end)
     }
     if isDisputed(trade), let price = trade.settlement {
-      trader.exchange.ledger.tape.replace(price, by: nil)
+      trader.drop(price)
       effects.append(.changeHistory(.dropTrade(price)))
     }
-    trader.exchange.ledger.forget(id)
+    trader.forgetTrade(id)
     trader.review(id, feeds: gossip.feeds)
   }
 }

@@ -48,9 +48,5 @@ extension NodeCore {
   public var notesChanges: Bool { exchange.log != nil }
 
   /// What has changed since the last call, or since changes are noted.
-  public mutating func takeChanges() -> ChangeLog {
-    guard let log = exchange.log, !log.isEmpty else { return ChangeLog() }
-    trader.exchange.log = ChangeLog()
-    return log
-  }
+  public mutating func takeChanges() -> ChangeLog { trader.takeChanges() }
 }

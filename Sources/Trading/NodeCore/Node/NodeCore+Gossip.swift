@@ -25,7 +25,7 @@ extension NodeCore {
     case .deliver(let entry): deliver(entry, now: now, into: &effects)
     case .jump(let entry):
       effects.append(.prune(entry.author, below: entry.sequence))
-      trader.exchange.jump(entry.author)
+      trader.jump(entry.author)
       deliver(entry, now: now, into: &effects)
     case .collect(let found): effects.append(.collect(found))
     case .freeze(let proof):
@@ -34,7 +34,7 @@ extension NodeCore {
       let head = gossip.feeds.head(of: proof.author).sequence
       if gossip.feeds.feed(of: proof.author)?.isClosed != true || head >= proof.sequence {
         var changes: [Change] = []
-        trader.exchange.freeze(proof.author, into: &changes)
+        trader.freeze(proof.author, into: &changes)
         // The records improve of those about whom the author complained.
         consider(changes)
       }
@@ -112,15 +112,7 @@ extension NodeCore {
   /// Applies the operations of an entry, whoever wrote it.
   mutating func apply(_ entry: SignedEntry, operations: [Operation], into changes: inout [Change]) {
     let first = changes.count
-    trader.exchange.enter(entry.author, at: entry.time, sequence: entry.sequence, into: &changes)
-    for (index, operation) in operations.enumerated() {
-      trader.exchange.apply(
-        operation,
-        at: OperationPosition(
-          author: entry.author, time: entry.time, sequence: entry.sequence, index: UInt32(index)),
-        into: &changes)
-    }
-    trader.advance(to: entry.time)
+    trader.apply(entry, operations: operations, into: &changes)
     frauds.watch(entry, operations, changes[first...], in: exchange, feeds: gossip.feeds)
     for case .falseCheckpoint in changes[first...] { gossip.noteContradiction(by: entry.author) }
     if entry.author == own { checkpoints.note(entry, role: OperationCodec.role(of: operations, in: entry)) }

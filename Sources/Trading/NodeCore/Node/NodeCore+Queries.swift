@@ -27,9 +27,9 @@ extension NodeCore {
   /// What this node tells its peers of itself. While more of the book has changed than can be hashed at once, it
   /// repeats the last summary, which was true at an earlier moment.
   public mutating func summary() -> Summary {
-    if trader.exchange.book.advanceDigest(by: Self.changesPerSummary) {
+    if trader.advanceDigest(by: Self.changesPerSummary) {
       lastSummary = Summary(
-        bookDigest: trader.exchange.digest(), bookTime: gossip.feeds.latestTime, feeds: UInt64(gossip.feeds.count),
+        bookDigest: trader.digest(), bookTime: gossip.feeds.latestTime, feeds: UInt64(gossip.feeds.count),
         entries: UInt64(gossip.feeds.entryCount),
         orders: UInt64(exchange.book.openCount(.offer) + exchange.book.openCount(.bid)))
     }
@@ -42,11 +42,11 @@ extension NodeCore {
   /// - Returns: whether the next summary will be up to date.
   public mutating func reduceDigestBacklog(by orders: Int) -> Bool {
     guard exchange.book.digestBacklog > Self.changesPerSummary else { return true }
-    return trader.exchange.book.advanceDigest(by: orders)
+    return trader.advanceDigest(by: orders)
   }
 
   /// The digest of the book.
-  public mutating func bookDigest() -> Digest { trader.exchange.digest() }
+  public mutating func bookDigest() -> Digest { trader.digest() }
 
   /// The book.
   public var book: OrderBook { exchange.book }
@@ -167,10 +167,7 @@ extension NodeCore {
 
   /// How many counter-orders each condition rules out for an order; nil if the order is not in the book.
   public mutating func explain(_ id: OrderID, now: Timestamp) -> MatchExplanation? {
-    trader.roster.expireStaleOwners()
-    trader.roster.refreshStaleOwners(in: gossip.feeds, now: now)
-    let context = trader.search(among: gossip.peers).context(for: id, at: now, in: exchange)
-    return trader.exchange.book.explain(id, context: context)
+    trader.explain(id, feeds: gossip.feeds, peers: gossip.peers, now: now)
   }
 
   /// What a bid would get if this node placed it now. Places nothing.

@@ -13,13 +13,12 @@ extension NodeCore {
   public mutating func restore(_ proof: FraudProof) {
     gossip.restore(proof)
     var changes: [Change] = []
-    trader.exchange.freeze(proof.author, into: &changes)
+    trader.freeze(proof.author, into: &changes)
   }
 
   /// Restores the prices from `start` on. They come before the entries.
   public mutating func restore(_ prices: [SettledTrade], since start: Timestamp, missingSince: Timestamp?) {
-    trader.exchange.ledger.tape.forget(before: start)
-    for price in prices { trader.exchange.ledger.tape.replace(nil, by: price) }
+    trader.restore(prices, since: start)
     receipts.restore(pricesMissingSince: missingSince)
   }
 
@@ -47,7 +46,7 @@ extension NodeCore {
     case .invalid(let refusal): return EntryFault(refusal.description)
     }
     if entry.sequence > 1, gossip.feeds.feed(of: entry.author)?.base == entry.sequence - 1 {
-      trader.exchange.jump(entry.author)
+      trader.jump(entry.author)
     }
     apply(entry, operations: operations, into: &changes)
     return nil
@@ -62,14 +61,14 @@ extension NodeCore {
   public mutating func restore(unknownPeriods: [Range<Timestamp>]) { receipts.restore(unknownPeriods: unknownPeriods) }
 
   /// Takes what the store has noted: the own bids whose pieces may lie apart. Others' pieces belong together.
-  public mutating func restore(apart bids: some Sequence<OrderID>) { trader.pieces = PieceRules(apart: Set(bids)) }
+  public mutating func restore(apart bids: some Sequence<OrderID>) { trader.restore(apart: Set(bids)) }
 
   /// Notes that a key is not established yet. The keys come in the order in which they arrived.
   public mutating func restore(newKey author: NodeID, since: Timestamp) { gossip.restore(newKey: author, since: since) }
 
   /// Restores a trade whose receipt came from a peer, since no held entry states it.
   public mutating func restore(recovered trade: Trade) {
-    _ = trader.exchange.ledger.adopt(trade, as: isOwn(trade.terms.maker) ? trade.terms.maker : trade.terms.taker)
+    trader.restore(trade, as: isOwn(trade.terms.maker) ? trade.terms.maker : trade.terms.taker)
   }
 
   /// Works out what is to be done, after everything stored has been restored, and goes on.

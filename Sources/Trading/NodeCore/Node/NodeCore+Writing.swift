@@ -83,7 +83,7 @@ extension NodeCore {
   mutating func durable(_ sequence: UInt64, now: Timestamp, into effects: inout [NodeEffect]) {
     guard let written = outbox.inFlight, written.entry.sequence == sequence else { return }
     outbox.inFlight = nil
-    if exchange.log != nil { for trade in written.trades { trader.exchange.log?.note(trade: trade) } }
+    trader.notePublished(written.trades)
     gossip.publish(written.entry, urgentFor: written.counterparties, now: now, into: &gossipEffects)
     for reply in written.replies { effects.append(.reply(reply.id, .success(reply.order))) }
     if let id = written.rotation { effects.append(.rotated(id, .success(written.entry.sequence))) }

@@ -112,7 +112,7 @@ public struct NodeCore: Sendable {
         connection, node: node, address: relay.address, direction: direction, relay: relay.node, now: now,
         into: &gossipEffects)
     case .keepRelays(let relays): gossip.keep(relays: relays, now: now, into: &gossipEffects)
-    case .callRoll(let nodes): trader.roster.call(nodes, among: gossip.peers, now: now)
+    case .callRoll(let nodes): trader.call(nodes, among: gossip.peers, now: now)
     case .rollCalled(let answers): trader.note(answers, among: gossip.peers, now: now)
     case .ping(let node): gossip.ping(node, now: now)
     case .disconnected(let connection): gossip.disconnected(connection, now: now, into: &gossipEffects)
@@ -147,8 +147,7 @@ public struct NodeCore: Sendable {
       let beingWritten = Set(outbox.inFlight?.trades ?? []).compactMap { exchange.ledger[$0] }
       trader.apply(limits, unpublished: beingWritten.filter { $0.state == .settled && !isPublished($0) })
     case .sellOnly(let renters):
-      trader.credit.sellOnly(to: renters)
-      trader.matchOffersAgain()
+      trader.sellOnly(to: renters)
     case .tell(let node, let message): gossip.send(message, to: node, into: &gossipEffects)
     case .bulletinVerified(let result, let connection):
       gossip.bulletinVerified(result, connection: connection, now: now, into: &gossipEffects)
@@ -178,10 +177,10 @@ public struct NodeCore: Sendable {
       gossip.ledgerVersion = ledgerVersion
       return
     case .delivered(let outcome):
-      trader.roster.note(outcome, now: now)
+      trader.note(outcome, now: now)
       return
     case .noteChanges(let isOn):
-      trader.exchange.log = isOn ? exchange.log ?? ChangeLog() : nil
+      trader.setNotesChanges(isOn)
       return
     case .supply(let event):
       trader.apply(event, knowsOwnOrders: state == .running, now: now)
@@ -224,17 +223,17 @@ public struct NodeCore: Sendable {
     if isOwnFeedClosed { closed(into: &effects) }
     if let obstacle = obstacle(now: now) { outbox.refuseWaiting(.waiting(obstacle), into: &effects) }
     trader.expire(feeds: gossip.feeds, now: now)
-    for liar in trader.frees.takeLiars(in: trader.exchange.ledger, feeds: gossip.feeds, now: now) {
+    for liar in trader.takeLiars(feeds: gossip.feeds, now: now) {
       gossip.noteContradiction(by: liar)
     }
     writeEntry(now: now, into: &effects)
     publishProfile(now: now, into: &effects)
     publishHeartbeat(now: now)
-    if restState != .resting, trader.roster.makeCalls(now: now, into: &effects) { trader.matchAgain() }
+    if restState != .resting { trader.makeCalls(now: now, into: &effects) }
     if trader.takeChangeOfParties() || linkedForProfiles != gossip.soughtProfiles { keepDirectLinks(now: now) }
     drainGossip(now: now, into: &effects)
     if !receipts.isIdle { receipts.proceed(in: exchange, gossip: gossip, now: now, into: &effects) }
-    prices.storeChanges(in: &trader.exchange, gossip: gossip, now: now, into: &effects)
+    trader.storePrices(with: &prices, gossip: gossip, now: now, into: &effects)
     pruneFeeds(into: &effects)
   }
 }

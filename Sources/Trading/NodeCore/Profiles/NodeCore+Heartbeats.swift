@@ -51,8 +51,7 @@ extension NodeCore {
     guard signed.signer != own else { return heardOwn(heartbeat, into: &effects) }
     guard !heartbeat.isProbe else { return }
     gossip.noteHeartbeat(of: signed.signer, at: heartbeat.time, sequence: heartbeat.sequence)
-    if heartbeat.isGoodbye { trader.roster.noteGoodbye(of: signed.signer) }
-    trader.noteSignOfLife(of: signed.signer, in: gossip.feeds)
+    trader.noteHeartbeat(of: signed.signer, isGoodbye: heartbeat.isGoodbye, in: gossip.feeds)
   }
 
   private mutating func heardOwn(_ heartbeat: Heartbeat, into effects: inout [NodeEffect]) {

@@ -60,20 +60,19 @@ extension NodeCore {
   mutating func bulletinChanged(_ bulletin: Bulletin) {
     switch bulletin.slot {
     case .profile:
-      trader.roster.noteProfile(of: bulletin.subject)
+      trader.noteProfile(of: bulletin.subject)
       if bulletin.subject == own, let latest = profile(of: own) { profileSchedule.notePublished(latest.profile) }
-      trader.exchange.noteOrders(of: bulletin.subject)
     case .brokenLease:
       var changes: [Change] = []
       countBrokenLeases(of: bulletin.subject, into: &changes)
       consider(changes)
-      trader.exchange.noteOrders(of: bulletin.subject)
+      trader.noteOrders(of: bulletin.subject)
     case .heartbeat, .unknown: break
     }
   }
 
   mutating func countBrokenLeases(of node: NodeID, into changes: inout [Change]) {
-    trader.exchange.count(brokenLeases: gossip.board.brokenLeases(of: node).count, of: node, into: &changes)
+    trader.count(brokenLeases: gossip.board.brokenLeases(of: node).count, of: node, into: &changes)
   }
 
   /// Keeps direct links to counterparties, and to nodes whose profiles the peers may lack.
@@ -83,13 +82,5 @@ extension NodeCore {
     gossip.keepWhole(counterparties)
     let wanted = restState == .resting ? leaseParties : counterparties + leaseParties + linkedForProfiles
     gossip.wants(directly: wanted, now: now, into: &gossipEffects)
-  }
-}
-
-extension Exchange {
-  /// Tells listeners that the documents of a node's orders have changed, since these show its profile and record.
-  fileprivate mutating func noteOrders(of node: NodeID) {
-    guard log != nil else { return }
-    for state in book.orders(ownedBy: node) { log?.note(order: state.order.id) }
   }
 }

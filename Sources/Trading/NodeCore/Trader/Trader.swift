@@ -1,5 +1,7 @@
 import Gossip
+import HeapModule
 import Market
+import MarketData
 import NodeCrypto
 import OrderBook
 import Settlement
@@ -17,23 +19,24 @@ struct NodeFacts {
 
 /// The trading half of a node. It tells its parts what has changed in the market, and writes what they decide.
 ///
-/// It knows nothing of connections or the disk. What its parts have to do follows from the feeds.
+/// It knows nothing of connections or the disk. What its parts have to do follows from the feeds. Only its own methods
+/// change it, so all of them are in this file.
 struct Trader: Sendable {
   let identity: Identity
   let codec: OperationCodec
   /// What the feeds add up to.
-  var exchange: Exchange
+  private(set) var exchange: Exchange
   /// Own orders that are to be matched, and those that wait for it.
-  var matching: OwnMatching = OwnMatching()
-  var taker: Taker
-  var maker: Maker = Maker()
+  private(set) var matching: OwnMatching = OwnMatching()
+  private(set) var taker: Taker
+  private(set) var maker: Maker = Maker()
   /// Legs that other makers freed, of which it is to be checked whether they were right to.
-  var frees: FreeChecks = FreeChecks()
-  var signer: TermsSigner
-  var pieces: PieceRules = PieceRules()
-  var roster: Roster
-  var credit: CreditGate = CreditGate()
-  var inventory: Inventory = Inventory()
+  private(set) var frees: FreeChecks = FreeChecks()
+  private(set) var signer: TermsSigner
+  private(set) var pieces: PieceRules = PieceRules()
+  private(set) var roster: Roster
+  private(set) var credit: CreditGate = CreditGate()
+  private(set) var inventory: Inventory = Inventory()
   /// The other parties of the own trades that have changed since ``takeCounterparties()``.
   private var counterparties: [NodeID] = []
 
@@ -172,15 +175,51 @@ struct Trader: Sendable {
     if roster.note(answers, among: peers, now: now) { matchAgain() }
   }
 
-  mutating func noteSignOfLife(of node: NodeID, in feeds: Feeds) {
+  private mutating func noteSignOfLife(of node: NodeID, in feeds: Feeds) {
     if roster.noteSignOfLife(of: node, in: feeds) { matchAgain() }
+  }
+
+  mutating func noteHeartbeat(of node: NodeID, isGoodbye: Bool, in feeds: Feeds) {
+    if isGoodbye { roster.noteGoodbye(of: node) }
+    noteSignOfLife(of: node, in: feeds)
+  }
+
+  mutating func noteProfile(of node: NodeID) {
+    roster.noteProfile(of: node)
+    noteOrders(of: node)
+  }
+
+  mutating func note(_ outcome: DeliveryOutcome, now: Timestamp) { roster.note(outcome, now: now) }
+
+  /// Matches again, since owners that looked stale in a partial book may not be.
+  mutating func noteWholeBook() {
+    roster.expireStaleOwners()
+    matchAgain()
+  }
+
+  mutating func sellOnly(to renters: Set<NodeID>?) {
+    credit.sellOnly(to: renters)
+    matchOffersAgain()
+  }
+
+  mutating func call(_ nodes: [NodeID], among peers: PeerTable, now: Timestamp) {
+    roster.call(nodes, among: peers, now: now)
+  }
+
+  mutating func makeCalls(now: Timestamp, into effects: inout [NodeEffect]) {
+    if roster.makeCalls(now: now, into: &effects) { matchAgain() }
+  }
+
+  /// The makers that have freed a leg without a right to.
+  mutating func takeLiars(feeds: Feeds, now: Timestamp) -> [NodeID] {
+    frees.takeLiars(in: exchange.ledger, feeds: feeds, now: now)
   }
 
   // MARK: Matching again
 
-  mutating func matchAgain() { matching.matchAll(in: exchange) }
+  private mutating func matchAgain() { matching.matchAll(in: exchange) }
 
-  mutating func matchOffersAgain() {
+  private mutating func matchOffersAgain() {
     for offer in exchange.book.ownOffers() { matching.match(offer.id) }
   }
 
@@ -224,6 +263,129 @@ struct Trader: Sendable {
   /// Gives up the immediate orders that have not been matched yet.
   mutating func giveUpMatching() {
     for id in matching.giveUp() { matching.review(immediate: id, in: exchange) }
+  }
+}
+
+// MARK: - The exchange
+
+/// Changing what the feeds add up to. The caller passes the changes to ``consider(_:feeds:)``, unless it is restoring.
+extension Trader {
+  mutating func apply(_ entry: SignedEntry, operations: [Operation], into changes: inout [Change]) {
+    exchange.enter(entry.author, at: entry.time, sequence: entry.sequence, into: &changes)
+    for (index, operation) in operations.enumerated() {
+      let position = OperationPosition(
+        author: entry.author, time: entry.time, sequence: entry.sequence, index: UInt32(index))
+      exchange.apply(operation, at: position, into: &changes)
+    }
+    advance(to: entry.time)
+  }
+
+  mutating func jump(_ author: NodeID) { exchange.jump(author) }
+
+  mutating func freeze(_ author: NodeID, into changes: inout [Change]) { exchange.freeze(author, into: &changes) }
+
+  /// - Returns: the trades of which facts have been undone.
+  mutating func undo(_ author: NodeID, into changes: inout [Change]) -> [TradeID] {
+    exchange.undo(author, into: &changes)
+  }
+
+  mutating func rewind(to time: Timestamp) { exchange.rewind(to: time) }
+
+  mutating func markDormant(_ author: NodeID, into changes: inout [Change]) {
+    exchange.markDormant(author, into: &changes)
+  }
+
+  mutating func archive(_ author: NodeID, into changes: inout [Change]) { exchange.archive(author, into: &changes) }
+
+  /// Undoes an author's entries, and forgets what others have said about it.
+  mutating func discard(_ author: NodeID, feeds: Feeds, into changes: inout [Change]) {
+    let undone = exchange.undo(author, into: &changes)
+    exchange.forgetRecord(of: author, into: &changes)
+    reconsider(undone, feeds: feeds)
+  }
+
+  mutating func forgetPresence(of author: NodeID) { roster.forget(author) }
+
+  mutating func count(brokenLeases: Int, of node: NodeID, into changes: inout [Change]) {
+    exchange.count(brokenLeases: brokenLeases, of: node, into: &changes)
+  }
+
+  /// Takes a trade that only a receipt proves, as one of its parties.
+  mutating func adopt(_ trade: Trade, as party: NodeID, into changes: inout [Change]) {
+    exchange.note(exchange.ledger.adopt(trade, as: party), into: &changes)
+  }
+
+  /// The same from the store, which is no change of the market.
+  mutating func restore(_ trade: Trade, as party: NodeID) { _ = exchange.ledger.adopt(trade, as: party) }
+
+  mutating func restore(apart bids: Set<OrderID>) { pieces = PieceRules(apart: bids) }
+
+  // MARK: Prices and ended trades
+
+  mutating func restore(_ prices: [SettledTrade], since start: Timestamp) {
+    forgetPrices(before: start)
+    for price in prices { exchange.ledger.tape.replace(nil, by: price) }
+  }
+
+  mutating func takePrice(
+    of trade: Trade, with keeper: inout PriceKeeper, gossip: some KeyStanding, now: Timestamp,
+    into effects: inout [NodeEffect]
+  ) {
+    keeper.take(trade, in: &exchange, gossip: gossip, now: now, into: &effects)
+  }
+
+  mutating func storePrices(
+    with keeper: inout PriceKeeper, gossip: some KeyStanding, now: Timestamp, into effects: inout [NodeEffect]
+  ) {
+    keeper.storeChanges(in: &exchange, gossip: gossip, now: now, into: &effects)
+  }
+
+  mutating func forgetPrices(before start: Timestamp) { exchange.ledger.tape.forget(before: start) }
+
+  mutating func drop(_ price: SettledTrade) { exchange.ledger.tape.replace(price, by: nil) }
+
+  mutating func takeTradeToReview(now: Timestamp) -> TradeID? {
+    guard let next = exchange.tradeReviews.min, next.until <= now else { return nil }
+    return exchange.tradeReviews.removeMin().name
+  }
+
+  mutating func scheduleReview(of id: TradeID, knownSince time: Timestamp) {
+    exchange.scheduleReview(of: id, knownSince: time)
+  }
+
+  mutating func forgetTrade(_ id: TradeID) { exchange.ledger.forget(id) }
+
+  // MARK: Questions that update caches
+
+  mutating func advanceDigest(by orders: Int) -> Bool { exchange.book.advanceDigest(by: orders) }
+
+  mutating func digest() -> Digest { exchange.digest() }
+
+  mutating func explain(_ id: OrderID, feeds: Feeds, peers: PeerTable, now: Timestamp) -> MatchExplanation? {
+    roster.expireStaleOwners()
+    roster.refreshStaleOwners(in: feeds, now: now)
+    return exchange.book.explain(id, context: search(among: peers).context(for: id, at: now, in: exchange))
+  }
+
+  // MARK: The log of changes
+
+  mutating func setNotesChanges(_ isOn: Bool) { exchange.log = isOn ? exchange.log ?? ChangeLog() : nil }
+
+  mutating func takeChanges() -> ChangeLog {
+    guard let log = exchange.log, !log.isEmpty else { return ChangeLog() }
+    exchange.log = ChangeLog()
+    return log
+  }
+
+  mutating func notePublished(_ trades: some Sequence<TradeID>) {
+    guard exchange.log != nil else { return }
+    for trade in trades { exchange.log?.note(trade: trade) }
+  }
+
+  /// Tells listeners that the documents of a node's orders have changed, since these show its profile and record.
+  mutating func noteOrders(of node: NodeID) {
+    guard exchange.log != nil else { return }
+    for state in exchange.book.orders(ownedBy: node) { exchange.log?.note(order: state.order.id) }
   }
 }
 
