@@ -65,8 +65,9 @@ public struct LedgerCore: Sendable {
     for (bid, purpose) in extensions { extensionExpiries.set(bid, to: purpose.expiry) }
 
     accounts.restore = stored.restore
-    accounts.payer.wallets = WalletFacts(statuses: stored.channels)
-    accounts.payer.lightning = LightningPayments(historyReadAfter: stored.historyReadAfter, fees: stored.routingFees)
+    accounts.payer = AccountPayer(
+      wallets: WalletFacts(statuses: stored.channels),
+      lightning: LightningPayments(historyReadAfter: stored.historyReadAfter, fees: stored.routingFees))
     accounts.load(stored.accounts, now: now)
     for open in stored.openInvoices.sorted(by: { $0.deadline < $1.deadline }) {
       accounts.ensureAccount(with: open.node)
@@ -149,7 +150,7 @@ public struct LedgerCore: Sendable {
     case .wallet(let report):
       post(.wallet(report), now: now, into: &effects)
     case .walletsClosed:
-      accounts.payer.wallets.closeAll()
+      accounts.payer.closeWallets()
     case .lightning(let event):
       post(.lightning(event), now: now, into: &effects)
     case .restored:

@@ -97,7 +97,7 @@ public struct AccountCore: Sendable {
     case .lightning(let event):
       handle(event, now: now, into: &effects)
     case .timer:
-      payer.lightning.readHistory(after: restore, now: now, into: &effects)
+      payer.readHistory(after: restore, now: now, into: &effects)
       credit.expire(now: now, into: &effects)
       // The accounts that have waited longest get the free calls.
       for (_, node) in accounts.values.map({ ($0.nextCall, $0.node) }).sorted(by: <) {
