@@ -139,7 +139,7 @@ public struct GossipCore: Sendable {
   /// anew whenever a peer brings an entry of the feed.
   public var ownFeedAwaitedUntil: Timestamp? {
     guard antiEntropy.isBehind(own, head: feeds.head(of: own).sequence) else { return nil }
-    return (ownFeed.grewAt ?? .zero) + parameters.ownFeedPatienceMilliseconds
+    return (ownFeed.grewAt ?? .zero) + parameters.ownFeedTimeoutMilliseconds
   }
 
   /// How far the peers' clocks are ahead of this node's, in milliseconds, negative when they are behind; nil while that

@@ -254,7 +254,7 @@ public struct GossipParameters: Sendable {
   public var antiEntropyMilliseconds: Int64 = 30_000
   /// How long a starting node waits for entries of its own feed that peers claim to hold: many times what one answer
   /// may take.
-  public var ownFeedPatienceMilliseconds: Int64 = 300_000
+  public var ownFeedTimeoutMilliseconds: Int64 = 300_000
   /// After this time an unfinished comparison of heads is given up for the next one. It is also the least time between
   /// two comparisons of one peer that are answered.
   public var comparisonMilliseconds: Int64 = 5000

@@ -63,7 +63,7 @@ extension BookCore {
         guard let whole = self.taker(bid, earliestStart: context.earliestPurchaseStart) else { return [] }
         return purchase(whole, bid.id, minimumGPUs: bid.body.minimumGPUs, context)
       }
-      taker = patient(taker, minimumGPUs: bid.body.minimumGPUs)
+      taker = inPieces(taker, minimumGPUs: bid.body.minimumGPUs)
     }
     var planned: [Int32: CapacityCalendar] = [:]
     var matches: [Match] = []
@@ -111,7 +111,7 @@ extension BookCore {
   func explain(_ slot: Int32, _ context: MatchContext) -> MatchExplanation? {
     guard var whole = taker(slot, earliestStart: context.earliestStart) else { return nil }
     whole.keep(to: context.hours)
-    let taker = whole.isWhole ? patient(whole, minimumGPUs: records[slot].minimumGPUs) : whole
+    let taker = whole.isWhole ? inPieces(whole, minimumGPUs: records[slot].minimumGPUs) : whole
     let isPostOnly = records[slot].flags.contains(.postOnly)
     var orders: [MatchCondition: Int] = [:]
     var best: (rank: Int64, price: Price)?

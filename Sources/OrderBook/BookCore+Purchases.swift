@@ -52,7 +52,7 @@ extension BookCore {
     taker.keep(to: context.hours)
     if whole.isWhole {
       let alone = Taker.Alone(time: whole.time, gpus: whole.gpus, start: taker.start, end: taker.end)
-      taker = patient(taker, minimumGPUs: minimumGPUs)
+      taker = inPieces(taker, minimumGPUs: minimumGPUs)
       taker.alone = alone
     }
     return Purchase(bid: id, taker: taker, context: context)
@@ -71,7 +71,7 @@ extension BookCore {
   }
 
   /// A bid that is all-or-none, as it takes pieces: of later offers too, since none of those can fill it alone.
-  func patient(_ whole: borrowing Taker, minimumGPUs: Int32) -> Taker {
+  func inPieces(_ whole: borrowing Taker, minimumGPUs: Int32) -> Taker {
     var taker = copy whole
     taker.minimumGPUs = min(minimumGPUs, taker.gpus)
     taker.time = .max

@@ -14,7 +14,7 @@ import Store
 struct DoubleSale: Sendable {
   /// More than half of the offer's hour, so that the two leases have to overlap.
   private static let leaseMs: Int64 = 40 * 60_000
-  private static let patience: Duration = .seconds(30)
+  private static let timeout: Duration = .seconds(30)
 
   let fleet: Fleet
   let genesis: Genesis
@@ -108,7 +108,7 @@ struct DoubleSale: Sendable {
   }
 
   private func wait(_ failure: String, until isDone: () async throws -> Bool) async throws {
-    let deadline = ContinuousClock.now + Self.patience
+    let deadline = ContinuousClock.now + Self.timeout
     while try await !isDone() {
       guard ContinuousClock.now < deadline else { throw TestnetError.command(failure) }
       try await Task.sleep(for: .milliseconds(50))

@@ -12,7 +12,7 @@ final class Replay: Sendable {
   private let bids = Atomic<Int>(0)
 
   /// How long to wait for a node that does not answer before giving up its order, in seconds.
-  static let patienceSeconds: Int64 = 60
+  static let timeoutSeconds: Int64 = 60
   /// How long to wait for a provider's trial lease, which checks every stand-in GPU and is slow in a debug build.
   private static let trialSeconds: Int64 = 600
 
@@ -74,7 +74,7 @@ final class Replay: Sendable {
   /// Makes a request. A node that does not answer may have been killed on purpose and may be started again, so the
   /// request waits for it. An order whose answer was lost may then be in the book twice.
   private static func insist(
-    on what: String, at node: TestnetNode, seconds: Int64 = patienceSeconds,
+    on what: String, at node: TestnetNode, seconds: Int64 = timeoutSeconds,
     _ request: () async throws(NodeClientError) -> Void
   ) async throws {
     let deadline = ContinuousClock.now + .seconds(seconds)

@@ -139,7 +139,7 @@ final class Computer: Sendable {
 
   /// Also wakes a node that rests.
   func waitUntilOnline() async throws {
-    try await patiently {
+    try await retrying {
       try await type("book")
       let status = try await ask(StatusDocument.self, "status")
       try require(status.state == .running && status.peers > 0 && status.catchUp == nil, "\(name) is not online")

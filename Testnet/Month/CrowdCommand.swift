@@ -42,7 +42,7 @@ extension Town {
     let words = try await [MonthCommand.executable.path, "crowd", "\(server.data)/network.json", server.id]
     let crowd = try server.start(words + (hasManual ? ["--manual"] : []), writingTo: path)
     defer { crowd.closeInput() }
-    try await patiently {
+    try await retrying {
       try require(FileManager.default.contents(atPath: "\(path).out")?.isEmpty == false, "the crowd does not join")
       let book = try await server.ask(BookDocument.self, "book h100-sxm-80g")
       try require(book.offers.first?.priceMicros ?? .max < 100_000, "the crowd is not the cheapest")

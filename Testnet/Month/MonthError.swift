@@ -11,7 +11,7 @@ func require(_ holds: Bool, _ complaint: @autoclosure () -> String) throws {
 
 /// Repeats an attempt for as long as a user would, and then throws its last error.
 @discardableResult
-func patiently<Value>(_ attempt: () async throws -> Value) async throws -> Value {
+func retrying<Value>(_ attempt: () async throws -> Value) async throws -> Value {
   let deadline = ContinuousClock.now + .seconds(180)
   while true {
     do {

@@ -14,7 +14,7 @@ public final class LocalChain: Sendable {
   public static let standardID: Int64 = 31337
 
   private static let root = URL(fileURLWithPath: #filePath + "/../../..").standardized.path
-  private static let patience = Duration.seconds(180)
+  private static let timeout = Duration.seconds(180)
 
   /// The chain's id.
   public let id: Int64
@@ -48,7 +48,7 @@ public final class LocalChain: Sendable {
       executable: command[0],
       arguments: command.dropFirst() + ["--chain-id", "\(id)", "--host", host] + (isPublic ? [] : ["--private"]),
       environment: ProcessInfo.processInfo.environment, output: try output.open(), error: try errors.open())
-    let deadline = ContinuousClock.now + Self.patience
+    let deadline = ContinuousClock.now + Self.timeout
     var greeting: Greeting?
     while greeting == nil, process.exit == nil, .now < deadline {
       try await Task.sleep(for: .milliseconds(20))

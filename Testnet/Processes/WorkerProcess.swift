@@ -22,7 +22,7 @@ public final class WorkerProcess: Sendable {
   /// The other runtime that podman may choose refuses some machines' control groups.
   private static let runtime = "runc"
   /// How long a worker may take until it is ready, and until all its leases are wiped.
-  private static let patience = Duration.seconds(120)
+  private static let timeout = Duration.seconds(120)
 
   /// Waits for the end of its input, which is a pipe from this process, and then until the worker has let go. The storage
   /// is removed here because it belongs to root.
@@ -125,7 +125,7 @@ public final class WorkerProcess: Sendable {
       environment: ProcessInfo.processInfo.environment.merging(environment) { $1 }, output: try output.open(),
       error: try log.open())
     process.withLock { $0 = child }
-    let deadline = ContinuousClock.now + Self.patience
+    let deadline = ContinuousClock.now + Self.timeout
     while output.tail().isEmpty {
       guard child.exit == nil, .now < deadline else {
         throw ProcessError.failed("the worker", exit: child.exit, tail: logTail)
@@ -138,7 +138,7 @@ public final class WorkerProcess: Sendable {
   public func kill() async {
     let child = process.withLock { $0 }
     child?.send(SIGKILL)
-    _ = await child?.waitForExit(atMost: Self.patience)
+    _ = await child?.waitForExit(atMost: Self.timeout)
   }
 
   /// The processes that a field of the engine's names for each running container, such as `.State.Pid`.
@@ -164,7 +164,7 @@ public final class WorkerProcess: Sendable {
   public func stop() async -> String? {
     process.withLock { $0 }?.closeInput()
     cleaner.closeInput()
-    let exit = await cleaner.waitForExit(atMost: Self.patience)
+    let exit = await cleaner.waitForExit(atMost: Self.timeout)
     return exit == .status(0) ? nil : "\(ProcessError.failed("wiping the leases", exit: exit, tail: logTail))"
   }
 }

@@ -16,7 +16,7 @@ struct LeaseBatch {
   private let executable: String
 
   /// Far more than anything needs on a busy machine.
-  private static let patience = Duration.seconds(120)
+  private static let timeout = Duration.seconds(120)
   private static let paymentMicros: Int64 = 2_000_000
 
   /// Runs a batch on its own market. Its files are removed unless something was wrong.
@@ -197,7 +197,7 @@ struct LeaseBatch {
   }
 
   private func wait<Value>(_ what: String, _ probe: () async throws -> Value?) async throws -> Value {
-    if let value = await eventually(within: Self.patience, every: .milliseconds(100), probe) { return value }
+    if let value = await eventually(within: Self.timeout, every: .milliseconds(100), probe) { return value }
     // Once more, for its error.
     var why = ""
     do { _ = try await probe() } catch { why = ": \(error)" }

@@ -263,15 +263,15 @@ struct WalletTests {
   }
 
   @Test("a provider that keeps a bid waiting is passed over for an hour")
-  func patience() {
-    var patience = ProviderPatience()
+  func skipsSlowProviders() {
+    var slowProviders = SlowProviders()
     for second in stride(from: Int64(0), through: 115, by: 5) {
-      patience.noteWaiting(for: provider, now: now + second * 1000)
+      slowProviders.noteWaiting(for: provider, now: now + second * 1000)
     }
-    #expect(patience.skipped(now: now + 115_000).isEmpty)
-    patience.noteWaiting(for: provider, now: now + 120_000)
-    #expect(patience.skipped(now: now + hour) == [provider])
-    #expect(patience.skipped(now: now + 120_000 + hour).isEmpty)
+    #expect(slowProviders.skipped(now: now + 115_000).isEmpty)
+    slowProviders.noteWaiting(for: provider, now: now + 120_000)
+    #expect(slowProviders.skipped(now: now + hour) == [provider])
+    #expect(slowProviders.skipped(now: now + 120_000 + hour).isEmpty)
   }
 
   @Test("answers that are cut short or point outside of themselves are refused")

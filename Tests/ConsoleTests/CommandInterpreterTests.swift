@@ -31,15 +31,15 @@ struct CommandInterpreterTests {
   }
 
   @Test("from the shell, a bid waits for the trades that it has under way and tells what it has bought")
-  func patience() async {
-    let patient = CommandInterpreter(
-      client: node, format: .text(colours: false), calendar: LocalCalendar(timeZone: .gmt), patience: .seconds(60),
+  func waitsForAnswers() async {
+    let unhurried = CommandInterpreter(
+      client: node, format: .text(colours: false), calendar: LocalCalendar(timeZone: .gmt), answerTimeout: .seconds(60),
       pollInterval: .zero, clock: { noon })
-    let waiting = await patient.run(line: "bid 4 h100-sxm-80g at 2.40 for 3h")
+    let waiting = await unhurried.run(line: "bid 4 h100-sxm-80g at 2.40 for 3h")
     #expect(
       waiting.output.hasSuffix("\nNothing has been bought yet. The bid stays open; run `why 3f2a111111` to see why."))
     node.state.withLock { $0.sells = true }
-    let bought = await patient.run(line: "bid 4 h100-sxm-80g at 2.40 for 3h")
+    let bought = await unhurried.run(line: "bid 4 h100-sxm-80g at 2.40 for 3h")
     let lines = bought.output.split(separator: "\n")
     #expect(lines.first?.hasPrefix("bid 3f2a222222 filled: ") == true)
     #expect(lines.count == 2 && lines.last?.contains("trade ababababab") == true)

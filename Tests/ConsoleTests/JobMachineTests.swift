@@ -92,7 +92,7 @@ struct JobMachineTests {
     let known = Array(offers.dropFirst())
     let reason = try request(for: task("disk_size: 2TB")).shortage(among: known, slotMs: 1000, currency: "USD", now: 0)
     #expect(reason.hasSuffix("1 GPU in one machine, at least 2000 GB disk, but the best on offer is 1000 GB disk"))
-    #expect(throws: JobError.self) { try task("", "--ram", "64x") }
+    #expect(throws: CommandFailure.self) { try task("", "--ram", "64x") }
   }
 
   @Test("a purchase that finds nothing names the first requirement that no offer meets")

@@ -158,7 +158,7 @@ extension JobTests {
         $0.terms?.unattendedKeepMs = hour
         $0.ending = .init(timeMs: 0, by: .provider, fault: fault, reason: reason)
       }
-      return lease.waitForFiles(lastAnswerMs: 0, patienceMs: 2 * Self.minute, now: 0).untilMs
+      return lease.waitForFiles(lastAnswerMs: 0, timeoutMs: 2 * Self.minute, now: 0).untilMs
     }
     #expect(waitMs(.givenUp, fault: .renter) == hour)
     #expect(waitMs(.unpaid, fault: .renter) == 2 * Self.minute)

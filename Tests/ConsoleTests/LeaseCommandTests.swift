@@ -12,7 +12,7 @@ struct LeaseCommandTests {
 
   private func interpreter(question: (@Sendable (String) async -> Bool)? = nil) -> CommandInterpreter {
     CommandInterpreter(
-      client: node, format: .text(colours: false), calendar: LocalCalendar(timeZone: .gmt), patience: .seconds(60),
+      client: node, format: .text(colours: false), calendar: LocalCalendar(timeZone: .gmt), answerTimeout: .seconds(60),
       pollInterval: .zero, question: question, clock: { noon }, login: { "ssh \($0.host)" })
   }
 
@@ -147,7 +147,7 @@ struct LeaseCommandTests {
     #expect(told.count == 1 && told[0].hasSuffix("Waiting until then; Ctrl-C keeps the lease."))
 
     give(booked)
-    let refusal = await #expect(throws: JobError.self) {
+    let refusal = await #expect(throws: CommandFailure.self) {
       try await LeaseEntry.wait(for: "abab", node) { _ in }
     }
     let why = try #require(refusal?.description)
@@ -172,7 +172,7 @@ struct LeaseCommandTests {
         "Waiting for lease abab, downloading big:1: 1.5 GB in 2m, 12.5 MB/s",
       ])
     give(lease(seconds: 9000, isOverdue: true))
-    await #expect(throws: JobError.self) { try await LeaseEntry.wait(for: "abab", node) { _ in } }
+    await #expect(throws: CommandFailure.self) { try await LeaseEntry.wait(for: "abab", node) { _ in } }
   }
 
   @Test("a lease shows its download as text, and explains killed programs")

@@ -65,7 +65,7 @@ extension TaskFileTests {
     #expect(
       try EnvironmentFile.read(UserPath(argument: directory.write(text, to: "env")))
         == ["A": "1", "B": "x # \"y\"", "C": "$D", "E": "a=b#c"])
-    let error = #expect(throws: JobError.self) {
+    let error = #expect(throws: CommandFailure.self) {
       try EnvironmentFile.read(UserPath(argument: directory.write("A=1\nB=\"hf_1", to: "bad")))
     }
     #expect(error?.description.hasPrefix("line 2 ") == true && error?.description.contains("hf_1") == false)

@@ -90,7 +90,7 @@ struct TaskFileTests {
     #expect(try read(#require(text.replacing("\n", with: "\r\n").data(using: .utf16))).task == file.task)
     file.resolveSources(with: ["FOLDER": "usr"])
     #expect(file.ignored == ["cloud", "autostop.wait_for"])
-    #expect(throws: JobError.self) { try LaunchOptions.parse([]).task(from: file, environment: ["KEY": "k"]) }
+    #expect(throws: CommandFailure.self) { try LaunchOptions.parse([]).task(from: file, environment: ["KEY": "k"]) }
     let (task, variables) = try LaunchOptions.parse(["--secret", "KEY"]).task(from: file, environment: ["KEY": "k"])
     #expect(
       variables == ["FOLDER": "usr", "RATE": "1e-3", "KEY": "k"]
@@ -133,7 +133,7 @@ struct TaskFileTests {
     try FileManager.default.createSymbolicLink(atPath: directory.path + "/hosts", withDestinationPath: "/etc/hosts")
     let files = try LocalFiles(directory.path, without: directory.path + "/node")
     #expect(try files.leftOut() == ["a.log", "node/"] && files.brokenLinks == ["data", "hosts"])
-    #expect(throws: JobError.self) {
+    #expect(throws: CommandFailure.self) {
       try LocalFiles(directory.path + "/node/identity.key", without: directory.path + "/node")
     }
   }

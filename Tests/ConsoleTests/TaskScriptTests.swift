@@ -165,7 +165,7 @@ struct TaskScriptTests {
     #expect(try images.map { try resources("--image", $0).request.accepts(oldCUDA) } == [false, true, false, true])
     #expect(try offered.map(resources().request.accepts) == [true, true, true])
     #expect(try resources("--template", "vllm").gpuClasses == ["h100"])
-    #expect(throws: JobError.self) { try resources("--template", "vllm", "--class", "v100") }
-    #expect(throws: JobError.self) { try resources("--driver", "newest") }
+    #expect(throws: CommandFailure.self) { try resources("--template", "vllm", "--class", "v100") }
+    #expect(throws: CommandFailure.self) { try resources("--driver", "newest") }
   }
 }

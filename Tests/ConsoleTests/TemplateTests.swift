@@ -67,7 +67,7 @@ struct TemplateTests {
   func variables() throws {
     let directory = try TemporaryDirectory()
     let path = try directory.write("envs: {PATH: null}\nrun: a", to: "mine.yaml")
-    let error = #expect(throws: JobError.self) { try rent("--template", path) }
+    let error = #expect(throws: CommandFailure.self) { try rent("--template", path) }
     #expect(error?.description.contains("--env PATH=VALUE") == true)
     #expect(try rent("--template", path, "--env", "PATH").environment?["PATH"] != nil)
   }
@@ -81,7 +81,7 @@ struct TemplateTests {
     let former = first.forResuming
     #expect(former.environment?.filter { $0.key != LeaseTool.variable } == ["A": "a", "MODEL": "big"])
     #expect(former.setup(ofChoice: 0).tool?.needs == ["B", "KEY", "S"])
-    #expect(throws: JobError.self) { try rent("--env=KEY=k", "--env=S=s", resuming: former) }
+    #expect(throws: CommandFailure.self) { try rent("--env=KEY=k", "--env=S=s", resuming: former) }
     let second = try rent("--env=KEY=k", "--env=S=s", "--env=B=b", "--env=A=secret", resuming: former)
     #expect(second.setup(ofChoice: 0).tool?.needs?.contains("A") == true)
     #expect(second.command == first.command && second.setup(ofChoice: 0).tool?.ports == [80])
@@ -94,8 +94,8 @@ struct TemplateTests {
     let plain = try rent("4090")
     #expect(try rent("--", "4090") == plain && rent("--", "RTX", "4090") == plain && rent("RTX", "--", "4090") == plain)
     #expect(try rent("--", "H100:8") == rent("H100:8") && rent("--", "40GB+") == rent("40GB+"))
-    #expect(throws: JobError.self) { try rent("--", "4091") }
-    #expect(throws: JobError.self) { try rent("--", "H101") }
+    #expect(throws: CommandFailure.self) { try rent("--", "4091") }
+    #expect(throws: CommandFailure.self) { try rent("--", "H101") }
     let app = try rent("4090", "--port", "7860", "--", "python3", "my app.py", "--port", "1")
     #expect(app.machines == plain.machines && app.command == "python3 'my app.py' --port 1")
     #expect(app.setup(ofChoice: 0).tool == LeaseTool(ports: [7860]))
@@ -105,7 +105,9 @@ struct TemplateTests {
   @Test("a script that a shell cannot read is refused before anything is bought")
   func syntax() throws {
     let directory = try TemporaryDirectory()
-    let error = #expect(throws: JobError.self) { try rent("--template", directory.write("run: if true", to: "a.yaml")) }
+    let error = #expect(throws: CommandFailure.self) {
+      try rent("--template", directory.write("run: if true", to: "a.yaml"))
+    }
     #expect(error?.description.contains("`run` is not a valid shell script") == true)
   }
 
@@ -124,10 +126,10 @@ struct TemplateTests {
   @Test("a port needs something that listens")
   func ports() throws {
     #expect(try rent("--image", "a", "--port", "80").command == ImageProgram.startCommand)
-    #expect(throws: JobError.self) { try rent("--port", "80") }
-    #expect(throws: JobError.self) { try rent("--template", "pytorch", "--port", "80") }
-    #expect(throws: JobError.self) { try rent("--port", "0", "--", "a") }
-    #expect(throws: JobError.self) { try rent("--entrypoint", "--", "a") }
+    #expect(throws: CommandFailure.self) { try rent("--port", "80") }
+    #expect(throws: CommandFailure.self) { try rent("--template", "pytorch", "--port", "80") }
+    #expect(throws: CommandFailure.self) { try rent("--port", "0", "--", "a") }
+    #expect(throws: CommandFailure.self) { try rent("--entrypoint", "--", "a") }
   }
 
   @Test("another command drops a template's ports, but keeps the renter's own")

@@ -26,6 +26,6 @@ struct TunnelPortsTests {
 
   @Test("anything but a range of ports is refused", arguments: ["8888", "9-8", "0-9", "1-65536", "1-2-3", "all"])
   func badRange(text: String) {
-    #expect(throws: JobError.self) { try TunnelPorts(environment: ["P2PNODE_PUBLISHED_PORTS": text]) }
+    #expect(throws: CommandFailure.self) { try TunnelPorts(environment: ["P2PNODE_PUBLISHED_PORTS": text]) }
   }
 }

@@ -31,13 +31,13 @@ struct UploadTests {
     arguments: ["ln -s /etc/passwd 0/x", "ln '0/a b' 0/x", "mkfifo 0/x", "ln -s / '0/x\n-rw-r--r-- 0 1 2 3 y'"])
   func special(_ command: String) throws {
     try make("\(command); tar -cf upload.tar 0")
-    #expect(throws: JobError.self) { try Upload.unpackedBytes(of: archive) }
+    #expect(throws: CommandFailure.self) { try Upload.unpackedBytes(of: archive) }
   }
 
   @Test("a name cannot lead out of the folder")
   func escaping() throws {
     try make("tar -cPf upload.tar --transform 's,^0/a b,../escaped,' 0")
-    #expect(throws: JobError.self) { try Upload.unpack(archive, into: directory.path + "/files") }
+    #expect(throws: CommandFailure.self) { try Upload.unpack(archive, into: directory.path + "/files") }
     #expect(LocalFiles.status(directory.path + "/escaped") == nil)
   }
 

@@ -290,16 +290,16 @@ struct MessageTests {
     driver = Driver(own: identity(1).nodeID)
     driver.greet(5, node(2))
     let start = driver.now
-    let patience = driver.core.parameters.ownFeedPatienceMilliseconds
+    let timeout = driver.core.parameters.ownFeedTimeoutMilliseconds
     var connection = 6 as UInt64
-    while driver.now - start < patience {
+    while driver.now - start < timeout {
       driver.connect(connection, node(connection))
       var hello = Driver.hello
       hello.yourSequence = 9
       hello.yourEntry = .init(node(77).bytes)
       driver.receive(.hello(hello), on: connection)
       #expect(!driver.core.hasRecoveredOwnFeed(now: driver.now))
-      #expect(driver.core.ownFeedAwaitedUntil == start + patience)
+      #expect(driver.core.ownFeedAwaitedUntil == start + timeout)
       driver.now = driver.now + 5000
       driver.receive(.pong(WirePong()), on: 5)
       driver.core.disconnected(connection, now: driver.now, into: &driver.effects)

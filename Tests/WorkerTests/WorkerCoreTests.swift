@@ -267,7 +267,7 @@ struct WorkerCoreTests {
     _ = machine(.kept([held]))
     _ = machine(.gpusUnknown)
     _ = machine(.started(held))
-    #expect(machine(.timer, after: WorkerCore.patience * 2).isEmpty)
+    #expect(machine(.timer, after: WorkerCore.timeout * 2).isEmpty)
     #expect(machine.report?.gpus == held.gpus)
   }
 
@@ -305,11 +305,11 @@ struct WorkerCoreTests {
   func missingGPU() throws {
     var machine = try Machine.running(Self.lease(), Self.lease("bbbbbbbb"))
     _ = machine.observe(Self.gpus.dropFirst().map { ObservedGPU(document: $0) })
-    #expect(machine(.timer, after: WorkerCore.patience - 1).isEmpty)
+    #expect(machine(.timer, after: WorkerCore.timeout - 1).isEmpty)
     _ = machine.observe()
     #expect(machine(.timer, after: 1).isEmpty, "it is back")
     _ = machine.observe(Self.gpus.dropFirst().map { ObservedGPU(document: $0) })
-    #expect(machine(.timer, after: WorkerCore.patience) == [.wipe("aaaaaaaa")])
+    #expect(machine(.timer, after: WorkerCore.timeout) == [.wipe("aaaaaaaa")])
     #expect(Self.outcomes(machine(.wiped("aaaaaaaa"))) == [.failed])
     #expect(machine.core.running == ["bbbbbbbb"])
   }

@@ -34,7 +34,7 @@ struct FeedSearch: Sendable {
 
   /// The peers of whose feeds more has been found. The caller tells them where their feeds end.
   mutating func takeFound(
-    peers: PeerTable, feeds: Feeds, antiEntropy: AntiEntropy, patienceMilliseconds: Int64, now: Timestamp
+    peers: PeerTable, feeds: Feeds, antiEntropy: AntiEntropy, timeoutMilliseconds: Int64, now: Timestamp
   ) -> [Peer] {
     var found: [Peer] = []
     for connection in toldHeads.keys.sorted() {
@@ -44,7 +44,7 @@ struct FeedSearch: Sendable {
         let hasWritten = head.time >= peer.connectedAt
         toldHeads[connection] = hasWritten ? nil : head.sequence
         found.append(peer)
-      } else if toldHead > 0, now - peer.connectedAt > patienceMilliseconds {
+      } else if toldHead > 0, now - peer.connectedAt > timeoutMilliseconds {
         toldHeads[connection] = nil
       }
     }

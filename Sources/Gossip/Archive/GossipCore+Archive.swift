@@ -148,9 +148,9 @@ extension GossipCore {
 
   /// Tells the peers of whose feeds more has been found where they end.
   mutating func offerFoundFeeds(now: Timestamp, into effects: inout [GossipEffect]) {
-    let patience = parameters.ownFeedPatienceMilliseconds
+    let timeout = parameters.ownFeedTimeoutMilliseconds
     let found = feedSearch.takeFound(
-      peers: peers, feeds: feeds, antiEntropy: antiEntropy, patienceMilliseconds: patience, now: now)
+      peers: peers, feeds: feeds, antiEntropy: antiEntropy, timeoutMilliseconds: timeout, now: now)
     for peer in found { offerFeed(of: peer.node, to: peer.connection, now: now, into: &effects) }
   }
 }

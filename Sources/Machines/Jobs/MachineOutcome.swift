@@ -55,14 +55,14 @@ extension LeaseDocument {
   ///
   /// - Parameter lastAnswerMs: when the machine last said that the task runs; nil if the runner has started since.
   /// - Returns: also whether the task may have finished unseen, so that running it again could repeat all of it.
-  package func waitForFiles(lastAnswerMs: Int64?, patienceMs: Int64, now: Int64) -> (untilMs: Int64, isUnseen: Bool) {
+  package func waitForFiles(lastAnswerMs: Int64?, timeoutMs: Int64, now: Int64) -> (untilMs: Int64, isUnseen: Bool) {
     guard ending?.fault != .provider || ending?.reason == .interrupted else { return (now + Self.briefWaitMs, false) }
     let stopMs = ending?.timeMs ?? endMs
-    let wasAway = lastAnswerMs.map { stopMs - $0 > 2 * patienceMs } ?? true
+    let wasAway = lastAnswerMs.map { stopMs - $0 > 2 * timeoutMs } ?? true
     // That is how a provider ends an unattended lease whose task is done.
     let mayBeDone = ending?.reason == .givenUp && ending?.isPathFailure != true
     guard setup?.unattended == true, let keepMs = terms?.unattendedKeepMs, wasAway || mayBeDone else {
-      return (now + patienceMs, false)
+      return (now + timeoutMs, false)
     }
     return (stopMs + keepMs, true)
   }

@@ -126,7 +126,7 @@ extension WorkerCore {
 
   mutating func stopIncomplete(now: Int64, into effects: inout [WorkerEffect]) {
     for entry in sortedLeases(where: { $0.incompleteSince != nil }) {
-      guard let since = entry.incompleteSince, now - since >= Self.patience, !entry.isOver else { continue }
+      guard let since = entry.incompleteSince, now - since >= Self.timeout, !entry.isOver else { continue }
       let reason = "the machine has lost \(missingGPUs(of: entry).joined(separator: " and "))"
       end(entry.held.id, as: .failed(reason: reason), now: now, into: &effects)
     }

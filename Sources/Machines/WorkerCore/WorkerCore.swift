@@ -45,7 +45,7 @@ package struct WorkerCore: Sendable {
   static let firstWait: Int64 = 500
   static let longestWait: Int64 = 60_000
   /// How long a GPU may be missing before its lease fails. Reloading the driver can bring it back.
-  package static let patience: Int64 = 300_000
+  package static let timeout: Int64 = 300_000
   /// How often a start is tried again. A lease that has run has more to lose, and waits some five minutes.
   static let firstTries = 2
   static let laterTries = 11

@@ -17,7 +17,7 @@ package actor WalletClient {
     var eventID: String?
   }
 
-  private static let patience = Duration.seconds(15)
+  private static let timeout = Duration.seconds(15)
   private static let reconnectPause = Duration.seconds(1)
 
   private let connection: WalletConnection
@@ -49,7 +49,7 @@ package actor WalletClient {
     let number = questionCount
     return await withCheckedContinuation { continuation in
       let timeout = Task {
-        try await Task.sleep(for: Self.patience)
+        try await Task.sleep(for: Self.timeout)
         giveUp(on: number)
       }
       questions[number] = Question(

@@ -42,16 +42,18 @@ struct BackupCommand: ReportingCommand {
       "warning: the archive lacks your workspaces (\(names)). To include them, add --workspaces", to: .error)
   }
 
-  private func destination(outside directory: DataDirectory) throws(JobError) -> String {
-    guard file != "-" else { throw JobError("a backup cannot go to standard output; name a file") }
+  private func destination(outside directory: DataDirectory) throws(CommandFailure) -> String {
+    guard file != "-" else { throw CommandFailure("a backup cannot go to standard output; name a file") }
     let archive = URL(fileURLWithPath: file)
-    guard !archive.hasDirectoryPath else { throw JobError("\(file) names a directory; name a new file") }
+    guard !archive.hasDirectoryPath else { throw CommandFailure("\(file) names a directory; name a new file") }
     var status = stat()
-    guard lstat(archive.path, &status) != 0 else { throw JobError("\(archive.path) already exists; name a new file") }
+    guard lstat(archive.path, &status) != 0 else {
+      throw CommandFailure("\(archive.path) already exists; name a new file")
+    }
     let folder = archive.deletingLastPathComponent().resolvingSymlinksInPath()
     let nodeFolder = URL(fileURLWithPath: directory.path).resolvingSymlinksInPath()
     guard !folder.pathComponents.starts(with: nodeFolder.pathComponents) else {
-      throw JobError("\(archive.path) is inside the node's directory; choose a place that would outlive it")
+      throw CommandFailure("\(archive.path) is inside the node's directory; choose a place that would outlive it")
     }
     return archive.path
   }
@@ -61,7 +63,7 @@ struct BackupCommand: ReportingCommand {
     let scratch = archive + BackupFolder.unfinishedSuffix
     guard mkdir(scratch, 0o700) == 0 else {
       guard errno == EEXIST else { throw FileError.unwritable(path: archive, errno: errno) }
-      throw JobError("another backup is running or was interrupted; if none is running, remove \(scratch)")
+      throw CommandFailure("another backup is running or was interrupted; if none is running, remove \(scratch)")
     }
     defer { try? FileManager.default.removeItem(atPath: scratch) }
     let copy = DataDirectory(path: scratch + "/node")

@@ -29,10 +29,10 @@ enum BackupSource {
     case .archive(let path):
       let options = ["--force-local", "--no-same-owner", "--same-permissions", "--no-overwrite-dir"]
       do { try Program.run("tar", options + ["-xf", path, "-C", directory.path], within: .seconds(86_400)) } catch {
-        throw JobError("\(path) is not a key, and cannot be unpacked as a backup: \(error.firstMessage)")
+        throw CommandFailure("\(path) is not a key, and cannot be unpacked as a backup: \(error.firstMessage)")
       }
       guard access(directory.identityFile, F_OK) == 0, access(directory.networkFile, F_OK) == 0 else {
-        throw JobError("\(path) lacks a key or a network file, so it is not a whole archive of `p2pnode backup`")
+        throw CommandFailure("\(path) lacks a key or a network file, so it is not a whole archive of `p2pnode backup`")
       }
     }
   }
@@ -40,12 +40,12 @@ enum BackupSource {
   private static func latestArchive(in folder: String) throws -> String {
     let archives = try BackupFolder(path: folder).archives()
     guard let latest = archives.last else {
-      throw JobError(
+      throw CommandFailure(
         "\(folder) has no daily backups; name an archive or a key. To make an archive of a node's directory, "
           + "use `p2pnode backup FILE --data DIR`")
     }
     guard archives.allSatisfy({ $0.node == latest.node }) else {
-      throw JobError("\(folder) has backups of several keys; name the archive that you want")
+      throw CommandFailure("\(folder) has backups of several keys; name the archive that you want")
     }
     return latest.path
   }

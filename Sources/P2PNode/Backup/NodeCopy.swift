@@ -32,7 +32,8 @@ struct NodeCopy {
       }
       try await Task.sleep(for: .milliseconds(50))
     }
-    throw JobError("the node's files changed during every attempt to copy them; try again, or stop the node first")
+    throw CommandFailure(
+      "the node's files changed during every attempt to copy them; try again, or stop the node first")
   }
 
   private func copyStore(if isConsistent: () throws -> Bool) throws -> Bool {
@@ -41,7 +42,7 @@ struct NodeCopy {
     do {
       return try EntryStore.copy(from: source.storeFile, to: destination.storeFile, if: isConsistent)
     } catch {
-      throw JobError("cannot copy \(source.storeFile): \(error)")
+      throw CommandFailure("cannot copy \(source.storeFile): \(error)")
     }
   }
 
@@ -62,7 +63,7 @@ struct NodeCopy {
     case .otherFile:
       do { try FileManager.default.copyItem(atPath: original, toPath: path) } catch {
         let wasRemoved = access(original, F_OK) != 0 && errno == ENOENT
-        guard wasRemoved else { throw JobError("cannot copy \(original): \(error.localizedDescription)") }
+        guard wasRemoved else { throw CommandFailure("cannot copy \(original): \(error.localizedDescription)") }
       }
     }
   }

@@ -24,7 +24,7 @@ final class NodeReplacement {
     try Folder.create(directory.path)
     var status = stat()
     guard stat(directory.path, &status) == 0, status.st_uid == geteuid() else {
-      throw JobError("\(directory.path) belongs to another user; run this command as that user")
+      throw CommandFailure("\(directory.path) belongs to another user; run this command as that user")
     }
     let names = try Folder.names(in: directory.path)
     let holdsNode = !Set(names).isDisjoint(with: [IdentityFile.fileName, "network.json", Self.stagingName])

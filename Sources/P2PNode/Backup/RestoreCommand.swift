@@ -58,10 +58,10 @@ struct RestoreCommand: ReportingCommand {
   private func install(_ source: BackupSource) async throws -> SecretBytes {
     let directory = data.directory
     guard try await data.client.statusIfRunning() == nil else {
-      throw JobError("a node is running in \(directory.path). First run: \(directory.typed("stop"))")
+      throw CommandFailure("a node is running in \(directory.path). First run: \(directory.typed("stop"))")
     }
     guard replace || access(directory.storeFile, F_OK) != 0 else {
-      throw JobError("\(directory.path) holds a node that has run. To set it aside, add --replace")
+      throw CommandFailure("\(directory.path) holds a node that has run. To set it aside, add --replace")
     }
     let replacement = try NodeReplacement(of: directory)
     let staging = replacement.staging
@@ -89,10 +89,10 @@ struct RestoreCommand: ReportingCommand {
       genesis = fetched.genesis
       if let address = fetched.address { addresses.add([address]) }
       guard try isKey || staging.genesis().networkID == genesis.networkID else {
-        throw JobError("the backup is of another market than --market")
+        throw CommandFailure("the backup is of another market than --market")
       }
     } else if isKey, access(data.directory.networkFile, F_OK) != 0 {
-      throw JobError("a key does not say which market it is in; add --market INVITATION")
+      throw CommandFailure("a key does not say which market it is in; add --market INVITATION")
     } else {
       genesis = try (isKey ? data.directory : staging).genesis()
     }

@@ -22,7 +22,7 @@ struct BlockCommand: ReportingCommand {
     let name = IdentifierPrefix.short(id)
     try node.save(list: "credit.block") { blocked in
       let others = blocked.filter { $0.lowercased() != id }
-      if undo, others == blocked { throw JobError("\(name) is not blocked") }
+      if undo, others == blocked { throw CommandFailure("\(name) is not blocked") }
       blocked = undo ? others : others + [id]
     }
     guard try await node.client.statusIfRunning() != nil, try await node.reload() else {
@@ -38,7 +38,7 @@ struct BlockCommand: ReportingCommand {
   private func fullID(at node: ProviderNode) async throws -> String {
     let typed = renter.lowercased()
     guard typed.wholeMatch(of: /[0-9a-f]{4,64}/) != nil else {
-      throw JobError("the renter", is: renter, allowed: "4 to 64 hexadecimal digits")
+      throw CommandFailure("the renter", is: renter, allowed: "4 to 64 hexadecimal digits")
     }
     guard NodeID(hex: typed) != nil else { return try await node.client.call(API.account, typed).account.node }
     guard try await node.client.statusIfRunning() != nil else { return typed }

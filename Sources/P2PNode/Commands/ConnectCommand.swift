@@ -57,7 +57,7 @@ struct ConnectCommand: AsyncParsableCommand, AccessDeclaring {
       return
     }
     try files.disableForwarding()
-    throw JobError(
+    throw CommandFailure(
       "your ssh configuration would have forwarded your agent or display to the provider. "
         + "\(files.hosts) now turns that off for leases; run the command again")
   }

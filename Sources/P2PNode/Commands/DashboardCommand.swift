@@ -44,7 +44,7 @@ struct DashboardCommand: ReportingCommand {
       guard case .problem(let problem) = error, problem.status == 404 else { throw error }
       // The node is an older version, which serves the page only if it was started with --http.
       if let file = AccessFile(path: data.directory.accessFile) { return file.link }
-      throw JobError(
+      throw CommandFailure(
         "the node at \(data.directory.path) runs an older version, which cannot start the dashboard on request. "
           + "Restart the node, then run this command again.")
     }
@@ -66,7 +66,7 @@ private enum Browser {
       "/bin/sh", ["-c", #"exec xdg-open "$0" 2> /dev/null"#, file],
       streams: [STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO], environment: ProcessInfo.processInfo.environment)
     guard ProcessExit.reap(try started.get()) == .status(0) else {
-      throw JobError("xdg-open could not start a browser. Open the link yourself.")
+      throw CommandFailure("xdg-open could not start a browser. Open the link yourself.")
     }
   }
 }

@@ -69,7 +69,7 @@ struct JobsCommand: ReportingCommand, AccessDeclaring {
   private func selected(_ listing: JobsDocument) throws -> [JobDocument] {
     guard let sweep else { return listing.jobs }
     let jobs = listing.jobs.filter { $0.sweep == sweep }
-    guard !jobs.isEmpty else { throw JobError("--sweep", is: sweep, allowed: "one that `p2pnode jobs` lists") }
+    guard !jobs.isEmpty else { throw CommandFailure("--sweep", is: sweep, allowed: "one that `p2pnode jobs` lists") }
     return jobs
   }
 
@@ -82,7 +82,7 @@ struct JobsCommand: ReportingCommand, AccessDeclaring {
     }
     if !jobs.isEmpty, !yes, Terminal.isInteractive {
       guard await TerminalQuestion.ask("Stop these jobs (\(Self.counts(of: jobs)))?") else {
-        throw JobError("nothing was stopped")
+        throw CommandFailure("nothing was stopped")
       }
     }
     // The latest first, so that no queued job takes over the machine of one that stops.

@@ -67,10 +67,11 @@ struct RotateCommand: AsyncParsableCommand {
     let key = try await data.client.call(API.key)
     let old = try IdentityFile.nodeID(inDirectory: directory.path)
     guard key.node == old.hex else {
-      throw JobError("the running node is \(key.node), but the key file belongs to \(old.hex); restart the node first")
+      throw CommandFailure(
+        "the running node is \(key.node), but the key file belongs to \(old.hex); restart the node first")
     }
     if let successor = key.successor {
-      throw JobError("the key has already been replaced by \(successor); restart the node")
+      throw CommandFailure("the key has already been replaced by \(successor); restart the node")
     }
     let network = try directory.genesis().networkID
     let new = ProofOfWork.identity()
@@ -90,7 +91,7 @@ struct RotateCommand: AsyncParsableCommand {
     do {
       try IdentityFile.takeOver(from: old, to: new.nodeID, inDirectory: directory.path)
     } catch {
-      throw JobError(
+      throw CommandFailure(
         "the key was replaced by \(new.nodeID), but the new key file could not be moved into place: \(error). "
           + "To finish, run `p2pnode stop` and then `p2pnode run`")
     }

@@ -43,7 +43,7 @@ struct LaunchCommand: ReportingCommand, AccessDeclaring {
     Terminal.write(text, to: .error)
     if !yes {
       guard Terminal.isInteractive, await TerminalQuestion.ask("Launch it?") else {
-        throw JobError("nothing was bought; use --yes to launch without being asked")
+        throw CommandFailure("nothing was bought; use --yes to launch without being asked")
       }
     }
     let folder = try plan.launch()
@@ -107,7 +107,8 @@ struct JobCommand: ReportingCommand, AccessDeclaring {
     let token = action == .run ? nil : try await data.client.ownToken()?.name
     let folder = try JobFolder(named: id, in: data.directory, of: token)
     guard (value != nil) == [.budget, .unattended].contains(action) else {
-      throw JobError(value == nil ? "\(action) needs a value; see: p2pnode job --help" : "\(action) takes no value")
+      throw CommandFailure(
+        value == nil ? "\(action) needs a value; see: p2pnode job --help" : "\(action) takes no value")
     }
     if [.budget, .unattended, .resume].contains(action) {
       await BackgroundNode(directory: data.directory).startIfPossible()
@@ -146,8 +147,8 @@ struct JobCommand: ReportingCommand, AccessDeclaring {
 
   private func showResults(of folder: JobFolder) throws {
     let job = try folder.job()
-    let loss = job.missingOutputs.map { JobError("the outputs of job \(job.id) are incomplete: \($0)") }
-    guard job.hasResults else { throw loss ?? JobError("the node has no outputs of job \(job.id)") }
+    let loss = job.missingOutputs.map { CommandFailure("the outputs of job \(job.id) are incomplete: \($0)") }
+    guard job.hasResults else { throw loss ?? CommandFailure("the node has no outputs of job \(job.id)") }
     try Terminal.put(job.results, to: .output)
     try User.computer.download(resultsOf: folder.id)
     if let loss { throw loss }
@@ -156,15 +157,15 @@ struct JobCommand: ReportingCommand, AccessDeclaring {
   private func discardResults(of folder: JobFolder) throws {
     let job = try folder.job()
     guard let token = job.token, job.isFromTeam else {
-      throw JobError("the outputs of job \(job.id) are in \(job.results), where you can delete them yourself")
+      throw CommandFailure("the outputs of job \(job.id) are in \(job.results), where you can delete them yourself")
     }
-    guard job.state.isOver else { throw JobError("job \(job.id) has not ended; stop it first") }
+    guard job.state.isOver else { throw CommandFailure("job \(job.id) has not ended; stop it first") }
     try TeamFolder(token, in: data.directory).discard(folder)
   }
 
   private func resume(_ folder: JobFolder) async throws {
     if let service = try runningJob(in: folder).replica?.service {
-      throw JobError("job \(folder.id) is a replica. To resume its service: p2pnode service \(service) resume")
+      throw CommandFailure("job \(folder.id) is a replica. To resume its service: p2pnode service \(service) resume")
     }
     let now = try await data.client.call(API.status).timeMs
     try await folder.wish { $0.resumedMs = now }
@@ -176,7 +177,7 @@ struct JobCommand: ReportingCommand, AccessDeclaring {
     let micros = try LaunchOptions.amount(value ?? "", "the budget")
     guard micros >= job.spentMicros else {
       let spent = Market.Decimal.format(micros: job.spentMicros)
-      throw JobError(
+      throw CommandFailure(
         "the budget", is: value ?? "", allowed: "\(spent) or more, because the job has already spent that much")
     }
     try await folder.wish { $0.budgetMicros = micros }
@@ -187,9 +188,9 @@ struct JobCommand: ReportingCommand, AccessDeclaring {
 
   private func leaveUnattended(_ folder: JobFolder) async throws {
     let job = try runningJob(in: folder)
-    guard job.awaitsConsent != true else { throw JobError("job \(job.id): \(job.consentNote)") }
+    guard job.awaitsConsent != true else { throw CommandFailure("job \(job.id): \(job.consentNote)") }
     guard job.machines.last?.canRunUnattended != false else {
-      throw JobError("this job's provider does not support unattended leases, so keep your node running")
+      throw CommandFailure("this job's provider does not support unattended leases, so keep your node running")
     }
     let spanMs = try LaunchOptions.span(value, "the span") ?? 0
     let neededMs = try await data.client.call(API.status).timeMs + spanMs
@@ -203,7 +204,8 @@ struct JobCommand: ReportingCommand, AccessDeclaring {
   private func runningJob(in folder: JobFolder) throws -> Job {
     let job = try folder.job()
     guard !job.state.isOver else {
-      throw JobError("job \(job.id) has ended. To continue from its outputs, launch it again with --resume \(job.id).")
+      throw CommandFailure(
+        "job \(job.id) has ended. To continue from its outputs, launch it again with --resume \(job.id).")
     }
     return job
   }

@@ -18,7 +18,7 @@ struct NetworkServeCommand: ReportingCommand {
   @OptionGroup var passphrase: PassphraseOption
 
   func perform() async throws {
-    guard geteuid() == 0 else { throw JobError("only root can manage services. Run this command with sudo.") }
+    guard geteuid() == 0 else { throw CommandFailure("only root can manage services. Run this command with sudo.") }
     let node = try ProviderNode.find(named: data.named)
     if undo {
       try await stopServing(node)

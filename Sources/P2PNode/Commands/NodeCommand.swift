@@ -30,7 +30,7 @@ struct NodeCommandLine: ParsableArguments {
 
 extension NodeCommand {
   /// How long `bid` waits for the providers' answers, which mostly come within a second.
-  private static var patience: Duration { .seconds(10) }
+  private static var answerTimeout: Duration { .seconds(10) }
 
   var beginning: [String] { [] }
   var isConfirmed: Bool { false }
@@ -48,7 +48,7 @@ extension NodeCommand {
     do { try await startNodeIfNeeded() } catch { throw Terminal.report("\(error)") }
     let interpreter = CommandInterpreter(
       client: line.data.client, format: line.format, screen: Terminal.isInteractive ? TerminalScreen() : nil,
-      readsStandardInput: true, patience: Self.patience,
+      readsStandardInput: true, answerTimeout: Self.answerTimeout,
       question: Terminal.isInteractive && !line.output.isJSON && !isConfirmed ? TerminalQuestion.ask : nil,
       login: SSHHosts.login(by: line.data.directory), directory: line.data.directory, width: { Terminal.width })
     let result = await interpreter.run([Self.declaration.name] + beginning + words)

@@ -35,7 +35,7 @@ struct OpenCommand: ReportingCommand, AccessDeclaring {
     guard
       let tunnel = try await ToolFinder(hosts).tunnel(to: found, offersProgram: Terminal.isInteractive, isNew: false)
     else {
-      throw JobError(
+      throw CommandFailure(
         "lease \(found.name) runs no tool with a known port. To forward one: p2pnode open \(found.name) --port PORT")
     }
     try await User.computer.open(tunnel)

@@ -61,9 +61,11 @@ struct ProvideCommand: ReportingCommand {
   }
 
   func perform() async throws {
-    guard geteuid() == 0 else { throw JobError("only root can run renters' containers. Run this command with sudo.") }
+    guard geteuid() == 0 else {
+      throw CommandFailure("only root can run renters' containers. Run this command with sudo.")
+    }
     guard yes || Terminal.isInteractive else {
-      throw JobError("there is no terminal to ask questions on. Add --yes to accept the suggested answers.")
+      throw CommandFailure("there is no terminal to ask questions on. Add --yes to accept the suggested answers.")
     }
     let dialog = SetupDialog(acceptsDefaults: yes)
     let node = try ProviderNode.find(named: data.named)
@@ -135,7 +137,8 @@ struct ProvideCommand: ReportingCommand {
     let request = LightningSetupRequest(connection: connection, rate: nil)
     let wallet = try await node.client.call(API.connectLightning, body: request)
     guard wallet.lightning?.canReceive != false || wallet.lightning?.state == .connecting else {
-      throw JobError("that Lightning connection cannot make invoices. Run this again with --lightning and one that can")
+      throw CommandFailure(
+        "that Lightning connection cannot make invoices. Run this again with --lightning and one that can")
     }
     if wallet.lightning?.canPay == false {
       dialog.say("The Lightning connection can only receive, so renters' unused prepayments stay in their accounts.")
@@ -150,7 +153,7 @@ struct ProvideCommand: ReportingCommand {
     dialog.say(
       "This change needs a restart, and \(running) of your leases \(running == 1 ? "is" : "are") running. They keep "
         + "running, but their renters' connections drop for a moment.")
-    guard await dialog.confirm("Restart now?") else { throw JobError("nothing was changed") }
+    guard await dialog.confirm("Restart now?") else { throw CommandFailure("nothing was changed") }
   }
 }
 

@@ -41,7 +41,7 @@ struct RentCommand: ReportingCommand, AccessDeclaring {
     try SSHHosts.requireSSH()
     let waitMs = try LaunchOptions.span(wait, "--wait")
     guard !later || (wait == nil && options.atMost == nil) else {
-      throw JobError("--later books a machine, whereas --wait and --at-most take only one that is free")
+      throw CommandFailure("--later books a machine, whereas --wait and --at-most take only one that is free")
     }
     let workspace = try options.workspace.map(folder(ofWorkspace:))
     let hasStarted = try await BackgroundNode(directory: data.directory).ensureRunning(passphrase: passphrase.source)
@@ -55,7 +55,7 @@ struct RentCommand: ReportingCommand, AccessDeclaring {
     if (yes && !later) || waitMs != nil { request.startsNow = true }
 
     var dialog = RentalDialog(request: request, client: client, network: network, isConfirmed: yes, waitMs: waitMs)
-    let plans = try await dialog.plans(patience: hasStarted ? BackgroundNode.discoveryTime : .zero)
+    let plans = try await dialog.plans(timeout: hasStarted ? BackgroundNode.discoveryTime : .zero)
     guard !dryRun else { return try show(plans, asJSON: json, dialog.text(of: plans)) }
     let lease = try await rent(from: plans, &dialog)
     if let workspace { try await waitUntilRestored(workspace, on: lease) }
@@ -83,12 +83,12 @@ struct RentCommand: ReportingCommand, AccessDeclaring {
   }
 
   private func folder(ofWorkspace name: String) throws -> WorkspaceFolder {
-    guard InheritedToken.secret == nil else { throw JobError("an API token cannot use a workspace") }
+    guard InheritedToken.secret == nil else { throw CommandFailure("an API token cannot use a workspace") }
     guard WorkspaceFolder.isName(name) else {
-      throw JobError("--workspace", is: name, allowed: WorkspaceFolder.allowedNames)
+      throw CommandFailure("--workspace", is: name, allowed: WorkspaceFolder.allowedNames)
     }
     guard Program.isInstalled("rsync") else {
-      throw JobError("a workspace needs rsync; get it with: apt install rsync")
+      throw CommandFailure("a workspace needs rsync; get it with: apt install rsync")
     }
     return WorkspaceFolder(name, in: data.directory)
   }
@@ -106,7 +106,8 @@ struct RentCommand: ReportingCommand, AccessDeclaring {
       return ![.waiting, .restoring].contains(workspace.state)
     }
     guard workspace.lease == lease.id, workspace.state != .stopped else {
-      throw JobError("workspace \(folder.name) was not restored on lease \(lease.name). Its saved files are unchanged.")
+      throw CommandFailure(
+        "workspace \(folder.name) was not restored on lease \(lease.name). Its saved files are unchanged.")
     }
     if let warning = workspace.warning { Terminal.write(TerminalText.clean("warning: \(warning)"), to: .error) }
   }

@@ -61,7 +61,7 @@ struct SSHCommand: AsyncParsableCommand, AccessDeclaring {
       return (DataDirectory(path: String(word.dropFirst("--data=".count))), Array(words.dropFirst()))
     }
     guard word == "--data" else { return (data.directory, Array(words)) }
-    guard let path = words.dropFirst().first else { throw JobError("--data needs a directory") }
+    guard let path = words.dropFirst().first else { throw CommandFailure("--data needs a directory") }
     return (DataDirectory(path: path), Array(words.dropFirst(2)))
   }
 }

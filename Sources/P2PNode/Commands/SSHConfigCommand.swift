@@ -42,7 +42,7 @@ struct SSHConfigCommand: ParsableCommand {
       try files.write(hosts)
       if let obstacle = files.includeHosts() {
         let advice = "Add this line at the top of it: \(SSHUserFiles.include)"
-        throw JobError("\(files.configuration) was not changed: \(obstacle). \(advice)")
+        throw CommandFailure("\(files.configuration) was not changed: \(obstacle). \(advice)")
       }
       let count = try leaseKeys.authorized().count
       try Terminal.put(

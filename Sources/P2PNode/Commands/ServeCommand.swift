@@ -37,7 +37,7 @@ struct ServeCommand: ReportingCommand {
     guard !dryRun else { return }
     if !yes {
       guard Terminal.isInteractive, await TerminalQuestion.ask("Start it?") else {
-        throw JobError("nothing was bought; use --yes to start without being asked")
+        throw CommandFailure("nothing was bought; use --yes to start without being asked")
       }
     }
 
@@ -69,11 +69,13 @@ struct ServeCommand: ReportingCommand {
       let log = try JobFolder(rejection.job, in: folder.directory).logTail(bytes: Self.shownLogBytes)
       Terminal.write(log, to: .error)
       let outcome = state.fleet.provenVersion.map { "version \($0) keeps serving" } ?? "the service has stopped"
-      throw JobError("the server did not become ready, so \(outcome). Its log is above.")
+      throw CommandFailure("the server did not become ready, so \(outcome). Its log is above.")
     }
-    guard !folder.isToStop else { throw JobError("the service has stopped" + (state.failure.map { ": \($0)" } ?? "")) }
+    guard !folder.isToStop else {
+      throw CommandFailure("the service has stopped" + (state.failure.map { ": \($0)" } ?? ""))
+    }
     guard try folder.service().versions.last?.number == version else {
-      throw JobError("a later update has replaced it")
+      throw CommandFailure("a later update has replaced it")
     }
     if state.fleet.dormancy?.isAsleep == true, state.fleet.provenVersion == version { return true }
     let serving = state.fleet.replicas.filter { $0.phase == .ready }

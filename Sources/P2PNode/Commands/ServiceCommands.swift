@@ -48,7 +48,7 @@ struct ServiceCommand: ReportingCommand, AccessDeclaring {
   }
 
   private static let shownLogBytes = 65_536
-  private static let stopPatience = Duration.seconds(90)
+  private static let stopTimeout = Duration.seconds(90)
 
   @OptionGroup var data: DataOption
   @Argument(help: "The service's name.") var name: String
@@ -65,7 +65,7 @@ struct ServiceCommand: ReportingCommand, AccessDeclaring {
 
   func perform() async throws {
     guard let folder = ServiceFolder(name, in: data.directory), folder.exists else {
-      throw JobError("the service", is: name, allowed: "one that `p2pnode services` lists")
+      throw CommandFailure("the service", is: name, allowed: "one that `p2pnode services` lists")
     }
     switch action {
     case .run: return try await ServiceRunner.run(folder)
@@ -90,7 +90,7 @@ struct ServiceCommand: ReportingCommand, AccessDeclaring {
 
   private func changeBudget(of folder: ServiceFolder) async throws {
     let client = data.client
-    guard !folder.isToStop else { throw JobError("service \(name) is not running") }
+    guard !folder.isToStop else { throw CommandFailure("service \(name) is not running") }
     let budget = try ServiceBudget(value ?? "", option: "the budget")
     let request = TokenBudgetRequest(spendMicros: budget.micros, periodMs: budget.periodMs)
     _ = try await client.call(API.setTokenBudget, folder.service().token, body: request)
@@ -101,7 +101,7 @@ struct ServiceCommand: ReportingCommand, AccessDeclaring {
 
   private func resume(_ folder: ServiceFolder) async throws {
     guard !folder.isToStop else {
-      throw JobError("service \(name) has been stopped; start it again with p2pnode serve")
+      throw CommandFailure("service \(name) has been stopped; start it again with p2pnode serve")
     }
     // The time of this write is the owner's consent, which counts only after the restored node has started.
     _ = try await data.client.call(API.status)
@@ -114,22 +114,23 @@ struct ServiceCommand: ReportingCommand, AccessDeclaring {
     try folder.requestStop()
     let assurance = "service \(name) buys nothing more"
     do { _ = try folder.document(countsSpending: false) } catch {
-      throw JobError("\(assurance), but \(error)")
+      throw CommandFailure("\(assurance), but \(error)")
     }
     try folder.resume()
-    let deadline = ContinuousClock.now + Self.stopPatience
+    let deadline = ContinuousClock.now + Self.stopTimeout
     while !folder.isDone, !folder.stateFile.isOutdated, ContinuousClock.now < deadline {
       try await Task.sleep(for: .milliseconds(200))
     }
     guard !folder.isDone else { return }
     guard !folder.stateFile.isOutdated else {
-      throw JobError(
+      throw CommandFailure(
         "\(assurance), but cannot write to its folder. Check your disk. To see its leases end: p2pnode leases")
     }
     let known = try folder.state()
     let isDraining = folder.isCurrent(known) && known.fleet.replicas.contains { $0.phase == .draining }
     guard isDraining else {
-      throw JobError("\(assurance), but it has not stopped yet. Check your node and its disk, and see: p2pnode leases")
+      throw CommandFailure(
+        "\(assurance), but it has not stopped yet. Check your node and its disk, and see: p2pnode leases")
     }
     Terminal.write("The \(assurance). It stops when its open requests have finished.", to: .error)
   }

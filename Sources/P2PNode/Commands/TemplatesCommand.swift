@@ -27,7 +27,7 @@ struct TemplatesCommand: ReportingCommand, AccessDeclaring {
     // A newcomer has no node yet, so these are the GPUs of a new market.
     let classes = GPUCatalogue.classes.map(NetworkDocument.GPUClassDocument.init)
     guard let name else { return try list(ShippedTemplates.document(classes: classes, software: .load())) }
-    guard !json else { throw JobError("--json is for the list; leave out the name") }
+    guard !json else { throw CommandFailure("--json is for the list; leave out the name") }
     if let shipped = StockImage(templateName: name) {
       return try Terminal.put(
         String(decoding: ShippedTemplates.yaml(of: shipped).dropLast(), as: UTF8.self), to: .output)

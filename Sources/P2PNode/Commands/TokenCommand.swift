@@ -154,7 +154,7 @@ struct SecretOutput: ParsableArguments {
     guard !json else { return try Terminal.put(NodeJSON.text(token, layout: .pretty), to: .output) }
     try Terminal.put((link ? token.link : nil) ?? token.secret ?? "", to: .output)
     if link {
-      guard token.link != nil else { throw JobError("this is only the secret. \(Self.missingLink)") }
+      guard token.link != nil else { throw CommandFailure("this is only the secret. \(Self.missingLink)") }
     } else if Terminal.width(of: .error) != nil {
       let advice = token.link.map { "To use it from another computer, run there:\np2pnode login '\($0)'" }
       try Terminal.put(advice ?? Self.missingLink, to: .error)

@@ -150,7 +150,7 @@ extension WorkerCommand {
       let text = CheckReport.text(of: findings, version: Version.text)
       // Not by renaming, which as root would replace a path such as /dev/stdout.
       do { try Data(text.utf8).write(to: URL(fileURLWithPath: path)) } catch {
-        throw JobError("the report cannot be written to \(path); check that its folder exists and has room")
+        throw CommandFailure("the report cannot be written to \(path); check that its folder exists and has room")
       }
       try say("The report is in \(path). Please read it before you send it.")
     }

@@ -12,7 +12,7 @@ final class ConsoleHost: Sendable {
 
   init() async throws {
     guard let greeting = try await socket.receive(ConsoleHostMessage.Greeting.self) else {
-      throw JobError("--hosted is only for a program that starts the console, such as the testnet")
+      throw CommandFailure("--hosted is only for a program that starts the console, such as the testnet")
     }
     commands = greeting.commands
     nodeNames = greeting.nodeNames

@@ -28,7 +28,7 @@ struct ConsoleShell: Sendable {
   func run(_ words: [String]) async throws -> CommandResult {
     guard hasTerminal, Self.runnable.contains(words[0]) else {
       let line = [Program.ownPath, words[0], "--data", directory.path] + words.dropFirst()
-      throw JobError(
+      throw CommandFailure(
         "\(words[0]) is a command of the shell. Type there: \(line.map(\.shellWord).joined(separator: " "))")
     }
     return try await runInForeground(Program.ownPath, words)

@@ -72,7 +72,7 @@ extension CommandInterpreter {
   private func followLastSave(of name: String) async throws -> [String] {
     let workspace = try await WorkspaceProgress.follow(until: { $0.state != .stopping || $0.problem != nil }) {
       let latest = try await client.call(API.workspaces).first { $0.name == name }
-      guard let latest else { throw JobError("workspace \(name) has been removed") }
+      guard let latest else { throw CommandFailure("workspace \(name) has been removed") }
       return latest
     }
     return workspace.problem.map { ["Workspace \(name) may lack its latest changes: \($0)"] } ?? []

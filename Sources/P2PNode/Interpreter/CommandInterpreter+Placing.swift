@@ -83,9 +83,9 @@ extension CommandInterpreter {
     var order = try await client.place(request)
     let unasked = question == nil ? doubts.filter { order.warnings?.contains($0) != true } : []
     let warnings = self.warnings(about: order) + labelled(unasked)
-    if let patience, order.side == .bid {
+    if let answerTimeout, order.side == .bid {
       let start = ContinuousClock.now
-      while order.undecided ?? 0 > 0, .now - start < patience {
+      while order.undecided ?? 0 > 0, .now - start < answerTimeout {
         guard (try? await Task.sleep(for: pollInterval)) != nil else { break }
         order = try await client.call(API.order, order.id)
       }

@@ -33,7 +33,7 @@ struct CommandInterpreter: Sendable {
   /// Whether `verify -` may read standard input; false when the commands come from there.
   var readsStandardInput = false
   /// How long to wait for a new bid's trades; nil answers at once.
-  var patience: Duration?
+  var answerTimeout: Duration?
   /// The pause between two requests to a node that is stopping or trading.
   var pollInterval = Duration.milliseconds(50)
   /// Asks a person whether to do something that looks like a mistake; nil where nobody can answer.

@@ -12,7 +12,7 @@ enum ReceiptFile {
   /// names; `-` is standard input, unless the commands come from there.
   static func check(_ path: String, readsStandardInput: Bool) throws -> [ReceiptVerdict] {
     guard path != "-" || readsStandardInput else {
-      throw JobError("standard input is already used for commands; give a file's path instead")
+      throw CommandFailure("standard input is already used for commands; give a file's path instead")
     }
     guard path == "-" || !isDirectory(path) else { return try checkDirectory(path) }
     let bytes =
@@ -43,7 +43,7 @@ enum ReceiptFile {
       let documents = try documents(in: bytes, of: file)
       (byteCount, documentCount) = (byteCount + bytes.count, documentCount + documents.count)
       guard byteCount <= maximumBytes, documentCount <= ReceiptVerdict.maximumDocuments else {
-        throw JobError(
+        throw CommandFailure(
           "the files in \(path) are too large to verify at once: the limit is "
             + "\(ReceiptVerdict.maximumDocuments) receipts in \(maximumBytes) bytes")
       }
@@ -57,9 +57,9 @@ enum ReceiptFile {
       return try ReceiptVerdict.documents(in: bytes)
     } catch {
       if case .tooMany(let limit) = error {
-        throw JobError("\(path) has too many receipts: the limit is \(limit) at a time")
+        throw CommandFailure("\(path) has too many receipts: the limit is \(limit) at a time")
       }
-      throw JobError("\(path) is not a complete receipt or list of receipts: \(error)")
+      throw CommandFailure("\(path) is not a complete receipt or list of receipts: \(error)")
     }
   }
 }

@@ -20,7 +20,7 @@ extension Bucket {
       try FileManager.default.createDirectory(atPath: localCopy, withIntermediateDirectories: true)
       try await copying("created") { _ = try await Rclone.run(["mkdir", location]) }
     } catch {
-      throw JobError("\(url) cannot be read: \(error)")
+      throw CommandFailure("\(url) cannot be read: \(error)")
     }
   }
 
@@ -36,7 +36,7 @@ extension Bucket {
   }
 
   private func copying(_ participle: String, _ body: () async throws -> Void) async throws {
-    do { try await body() } catch { throw JobError("\(url) cannot be \(participle): \(error)") }
+    do { try await body() } catch { throw CommandFailure("\(url) cannot be \(participle): \(error)") }
   }
 }
 

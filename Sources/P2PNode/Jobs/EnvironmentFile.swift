@@ -13,7 +13,7 @@ enum EnvironmentFile {
       // The line is not shown, since it may have a secret.
       guard let match = line.wholeMatch(of: /\s*(?:export\s+)?(\w+)\s*=\s*(.*?)\s*/), let value = unquoted(match.2)
       else {
-        throw JobError("line \(index + 1) of \(path.quoted) is not of the form NAME=VALUE")
+        throw CommandFailure("line \(index + 1) of \(path.quoted) is not of the form NAME=VALUE")
       }
       variables[String(match.1)] = value
     }

@@ -11,16 +11,16 @@ extension Job {
   var isFromTeam: Bool { diskLimitBytes != nil }
 
   /// Nil unless it is a team's job, since only those have a limit.
-  func room(in directory: DataDirectory) throws(JobError) -> TeamRoom? {
+  func room(in directory: DataDirectory) throws(CommandFailure) -> TeamRoom? {
     guard let token, let diskLimitBytes else { return nil }
     let limitBytes = TeamFolder.publishedLimitBytes(in: directory) ?? diskLimitBytes
     do { return try TeamFolder(token, in: directory).room(limitBytes: limitBytes) } catch {
-      throw JobError("cannot measure your files on the node: \(error)")
+      throw CommandFailure("cannot measure your files on the node: \(error)")
     }
   }
 
   /// The user may move or delete it at any time, so every transfer begins with this.
-  func createResultsFolder() throws(JobError) {
+  func createResultsFolder() throws(CommandFailure) {
     guard LocalFiles.status(results) == nil else { return }
     do {
       try FileManager.default.createDirectory(atPath: results, withIntermediateDirectories: true)
@@ -28,7 +28,7 @@ extension Job {
       let ignoreFile = URL(fileURLWithPath: results).deletingLastPathComponent().appendingPathComponent(".gitignore")
       try Data("*\n".utf8).write(to: ignoreFile)
     } catch {
-      throw JobError.rentersFault("cannot create \(results): \(error.localizedDescription)")
+      throw CommandFailure.rentersFault("cannot create \(results): \(error.localizedDescription)")
     }
   }
 }

@@ -28,7 +28,7 @@ extension JobFolder {
   init(named digits: String, in directory: DataDirectory, of token: String?) throws {
     let found = try Self.all(in: directory, beginningWith: digits, of: token)
     guard found.count == 1, !digits.isEmpty else {
-      throw JobError("the job", is: digits, allowed: "the first digits of one that `p2pnode jobs` lists")
+      throw CommandFailure("the job", is: digits, allowed: "the first digits of one that `p2pnode jobs` lists")
     }
     self = found[0]
   }
@@ -98,7 +98,7 @@ extension JobFolder {
   func require(_ deed: String, within seconds: Int = stopSeconds, _ isDone: (Job) -> Bool) async throws {
     try await wait(seconds: seconds, until: isDone)
     guard try !isDone(job()) else { return }
-    throw JobError(
+    throw CommandFailure(
       TerminalText.clean("job \(id) has not \(deed) yet, and keeps trying. It says: \(try document().note)"))
   }
 

@@ -56,7 +56,7 @@ actor JobMachines {
       case .trimLogs: try await shells[0].run(shells[0].scripts.discardLog(before: shells[0].member.logBytes))
       }
       return .done
-    } catch let error as JobError {
+    } catch let error as CommandFailure {
       return .failed(WorkFailure(error.description, isRentersFault: error.isRentersFault))
     }
   }
@@ -93,9 +93,9 @@ actor JobMachines {
 
   private func fetchOutputs(of job: Job, from shells: [JobShell], isLast: Bool) async throws {
     let start = ContinuousClock.now
-    var failure: JobError?
+    var failure: CommandFailure?
     for shell in shells {
-      do { try await shell.fetch(showsProgress: isLast) } catch let error as JobError {
+      do { try await shell.fetch(showsProgress: isLast) } catch let error as CommandFailure {
         failure = failure ?? error
       }
     }

@@ -29,7 +29,7 @@ extension JobShell {
   func sendFiles(isFirstTime: Bool, peers: [MachineGroup.Peer]) async throws {
     // A job that an earlier version has launched has no copies yet.
     do { try folder.captureFiles(of: job.task) } catch {
-      throw JobError.rentersFault("cannot upload the files: \(error)")
+      throw CommandFailure.rentersFault("cannot upload the files: \(error)")
     }
     let home = try await home()
     let inheritance = machine.hasRun ? nil : machine.inheritance
@@ -139,11 +139,11 @@ extension JobShell {
         ["--links", "--perms", "--partial", "--mkpath"] + arguments + ["\(host):\(target)"], showsProgress: true)
     } catch {
       if error.errorOutput.contains("No space left") {
-        throw JobError.rentersFault(
+        throw CommandFailure.rentersFault(
           "the files do not fit on the machine's disk. Upload less, or ask for more with --disk")
       }
-      guard Self.fileErrorStatuses.contains(error.status) else { throw JobError(error.firstMessage) }
-      throw JobError.rentersFault("cannot upload the files: \(error.firstMessage)")
+      guard Self.fileErrorStatuses.contains(error.status) else { throw CommandFailure(error.firstMessage) }
+      throw CommandFailure.rentersFault("cannot upload the files: \(error.firstMessage)")
     }
   }
 
@@ -177,7 +177,7 @@ extension JobShell {
     var arguments = ["--recursive", "--delay-updates", "--delete-delay", "--chmod=D755,F644"] + options
     guard let room = try job.room(in: folder.directory) else {
       do { return try await rsync(arguments + endpoints, showsProgress: showsProgress) } catch {
-        throw JobError(error.firstMessage)
+        throw CommandFailure(error.firstMessage)
       }
     }
 
@@ -187,7 +187,7 @@ extension JobShell {
     if let maximumBytes { arguments.append("--max-size=\(maximumBytes)") }
     // rsync's temporary files would pass for outputs after it has been killed.
     let incoming = URL(fileURLWithPath: job.results).deletingLastPathComponent().path + "/.incoming-\(job.id)"
-    do { try Folder.create(incoming) } catch { throw JobError("\(error)") }
+    do { try Folder.create(incoming) } catch { throw CommandFailure("\(error)") }
     defer { try? Program.remove(incoming) }
     // The files may have grown since the plan.
     let lackOfRoom: @Sendable () -> String? = { [job, folder] in
@@ -203,9 +203,9 @@ extension JobShell {
       // What has not been put in place would count against the limit.
       _ = try? Program.run(
         "find", [target, "-name", ResultFolder.unfinishedFolder, "-prune", "-exec", "rm", "-rf", "{}", "+"])
-      throw JobError(error.firstMessage)
+      throw CommandFailure(error.firstMessage)
     }
-    if let shortage = plan.shortage { throw JobError.rentersFault(shortage) }
+    if let shortage = plan.shortage { throw CommandFailure.rentersFault(shortage) }
   }
 
   private func planFetch(_ arguments: [String], into target: String, room: TeamRoom) async throws -> FetchPlan {
@@ -213,7 +213,7 @@ extension JobShell {
     do {
       listing = try await BackgroundProgram.run(["rsync"] + commonOptions + FetchPlan.rsyncOptions + arguments)
     } catch {
-      guard error.status == JobFolder.vanishedStatus else { throw JobError(error.firstMessage) }
+      guard error.status == JobFolder.vanishedStatus else { throw CommandFailure(error.firstMessage) }
       listing = []
     }
     return FetchPlan(dryRun: String(decoding: listing, as: UTF8.self), room: room) { name in

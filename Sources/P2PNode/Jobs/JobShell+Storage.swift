@@ -10,9 +10,9 @@ extension JobShell {
     do {
       try await storage.mirror.restore(to: remote(of: storage), .exactly, log: log)
     } catch MirrorError.machineFull {
-      throw JobError.rentersFault("\(storage.url) does not fit on the machine's disk. Ask for more with --disk")
+      throw CommandFailure.rentersFault("\(storage.url) does not fit on the machine's disk. Ask for more with --disk")
     } catch let error as MirrorError {
-      throw JobError("\(storage.url) cannot be restored: \(error)")
+      throw CommandFailure("\(storage.url) cannot be restored: \(error)")
     }
   }
 
@@ -28,7 +28,7 @@ extension JobShell {
       }
     } catch {
       try Task.checkCancellation()
-      throw JobError("\(storage.url) cannot be saved: \(error)")
+      throw CommandFailure("\(storage.url) cannot be saved: \(error)")
     }
   }
 

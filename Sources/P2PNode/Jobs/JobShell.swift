@@ -43,7 +43,7 @@ struct JobShell: Sendable {
   private func report(from script: String, within limit: Duration) async throws -> (TaskReport, ArraySlice<UInt8>) {
     let output = try await ssh([host, script], within: limit)
     let line = output.prefix { $0 != UInt8(ascii: "\n") }
-    guard let report = TaskReport(line: line) else { throw JobError("the machine sent an unexpected response") }
+    guard let report = TaskReport(line: line) else { throw CommandFailure("the machine sent an unexpected response") }
     return (report, output.dropFirst(line.count + 1))
   }
 
@@ -58,7 +58,7 @@ struct JobShell: Sendable {
     let address = try await value(of: "$P2PNODE_ADDRESS")
     let hostname = try await value(of: "$(PATH=/usr/bin:/bin; cat /proc/sys/kernel/hostname)")
     guard let peer = MachineGroup.Peer(address: address, hostname: hostname) else {
-      throw JobError("the machine has no valid address or name")
+      throw CommandFailure("the machine has no valid address or name")
     }
     return peer
   }
@@ -66,7 +66,7 @@ struct JobShell: Sendable {
   /// The home of the machine's user: `/root`, or `/workspace` with an earlier worker.
   func home() async throws -> String {
     let path = try await value(of: "$HOME")
-    guard path.hasPrefix("/") else { throw JobError("the machine's HOME is not an absolute path") }
+    guard path.hasPrefix("/") else { throw CommandFailure("the machine's HOME is not an absolute path") }
     return path
   }
 
@@ -98,7 +98,7 @@ struct JobShell: Sendable {
     do {
       return try await BackgroundProgram.run(["ssh", "-F", folder.file("ssh_config")] + arguments, within: limit)
     } catch {
-      throw JobError(error.reason)
+      throw CommandFailure(error.reason)
     }
   }
 }

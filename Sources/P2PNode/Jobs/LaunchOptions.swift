@@ -76,14 +76,14 @@ struct LaunchOptions: ParsableArguments {
   static func span(_ text: String?, _ name: String, atLeast seconds: Int64 = 1) throws -> Int64? {
     guard let text else { return nil }
     guard let span = DurationText.parse(text), (seconds * 1000...3650 * 86_400_000).contains(span) else {
-      throw JobError(name, is: text, allowed: "\(seconds)s to 3650d, such as 30m or 3h")
+      throw CommandFailure(name, is: text, allowed: "\(seconds)s to 3650d, such as 30m or 3h")
     }
     return span
   }
 
   static func amount(_ text: String, _ name: String) throws -> Int64 {
     guard let micros = TypedNumber.micros(text[...]), micros > 0 else {
-      throw JobError(name, is: text, allowed: "more than 0, such as 12.50")
+      throw CommandFailure(name, is: text, allowed: "more than 0, such as 12.50")
     }
     return micros
   }
@@ -91,9 +91,11 @@ struct LaunchOptions: ParsableArguments {
   /// Notes how a job waits for its machine.
   func configureQueueing(of job: inout Job) throws {
     if let sweep, sweep.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9._-]{0,63}/) == nil {
-      throw JobError("--sweep", is: sweep, allowed: "up to 64 letters, digits, dots, hyphens and underscores")
+      throw CommandFailure("--sweep", is: sweep, allowed: "up to 64 letters, digits, dots, hyphens and underscores")
     }
-    if let maxRunning, maxRunning < 1 { throw JobError("--max-running", is: "\(maxRunning)", allowed: "1 or more") }
+    if let maxRunning, maxRunning < 1 {
+      throw CommandFailure("--max-running", is: "\(maxRunning)", allowed: "1 or more")
+    }
     job.isQueued = true
     job.sweep = sweep
     job.maximumRunning = maxRunning
@@ -105,12 +107,12 @@ struct LaunchOptions: ParsableArguments {
     var task = file.task
     let variables = try variables(of: file, environment: environment)
     if let nodes, !JobTask.machineCounts.contains(nodes) {
-      throw JobError("--nodes", is: "\(nodes)", allowed: "1 to \(JobTask.machineCounts.upperBound)")
+      throw CommandFailure("--nodes", is: "\(nodes)", allowed: "1 to \(JobTask.machineCounts.upperBound)")
     }
     task.nodes = nodes ?? task.nodes
     task.name = name ?? task.name
     if let python, python.wholeMatch(of: /3\.[0-9]{1,2}/) == nil {
-      throw JobError("--python", is: python, allowed: "a version such as 3.12")
+      throw CommandFailure("--python", is: python, allowed: "a version such as 3.12")
     }
     task.python = python
     task.partialMarket = partialMarket ? true : nil
@@ -124,7 +126,7 @@ struct LaunchOptions: ParsableArguments {
     task.resources = try task.resources.map { try resources($0, file) }
     task.resources.removeAll(where: \.gpuClasses.isEmpty)
     guard !task.resources.isEmpty else {
-      throw JobError(
+      throw CommandFailure(
         "this market has none of the task's accelerators. Choose another with --class; `p2pnode classes` lists them.")
     }
     // A task without `run` only prepares its machine, which then stays for a shell.
@@ -135,14 +137,14 @@ struct LaunchOptions: ParsableArguments {
     task.outputs = try (outputs.isEmpty ? task.outputs : outputs).map { path in
       let parts = path.split(separator: "/").filter { $0 != "." }
       guard !parts.isEmpty, !parts.contains(".."), !"/~".contains(path.prefix(1)) else {
-        throw JobError("the output \"\(path.excerpt)\" must be a path inside the working directory")
+        throw CommandFailure("the output \"\(path.excerpt)\" must be a path inside the working directory")
       }
       return parts.joined(separator: "/")
     }
     task.mounts = try task.mounts.map { mount in
       let path = mount.source.filled(with: variables).replacing(/^~/, with: UserHome.path)
       guard let source = LocalFiles.realPath(path) else {
-        throw JobError("cannot upload \"\(mount.source.excerpt)\": no such file or folder")
+        throw CommandFailure("cannot upload \"\(mount.source.excerpt)\": no such file or folder")
       }
       return JobTask.Mount(source: source, target: JobTask.Mount.target(from: mount.target.filled(with: variables)))
     }
@@ -159,7 +161,7 @@ struct LaunchOptions: ParsableArguments {
     guard let span = try Self.span(grace, "--grace") else { return nil }
     guard span <= task.longestGraceMs else {
       let longest = DurationText.format(milliseconds: task.longestGraceMs / 1000 * 1000)
-      throw JobError("--grace", is: grace ?? "", allowed: "1s to \(longest), a sixth of --step and of --for")
+      throw CommandFailure("--grace", is: grace ?? "", allowed: "1s to \(longest), a sixth of --step and of --for")
     }
     return span
   }
@@ -185,14 +187,14 @@ struct LaunchOptions: ParsableArguments {
     if machine.disk != nil { one.diskBytes = 0 }
 
     guard request?.model == nil || classes == nil else {
-      throw JobError("--gpus and --class both name a model; use one of them")
+      throw CommandFailure("--gpus and --class both name a model; use one of them")
     }
     guard let names = classes ?? request?.model, names != OrderRequest.anyClass else { return one }
     one.gpuClasses = try names.components(separatedBy: ",").flatMap { name in
       let found = AcceleratorName(name).matches(among: file.classes)
       guard !found.isEmpty else {
         let near = NearestWord.question(for: name, among: AcceleratorName.models(of: file.classes))
-        throw JobError(
+        throw CommandFailure(
           "the GPU", is: name, allowed: "one that `p2pnode classes` lists" + (near.map { "; \($0)" } ?? ""))
       }
       return found
@@ -203,7 +205,7 @@ struct LaunchOptions: ParsableArguments {
   private static func forward(_ text: String) throws -> JobTask.PortForward {
     let ports = text.components(separatedBy: ":").map { Int(UInt16($0) ?? 0) }
     guard ports.count <= 2, !ports.contains(0), let local = ports.first, let remote = ports.last else {
-      throw JobError("--serve", is: text, allowed: "a port, or LOCAL:REMOTE such as 8080:80")
+      throw CommandFailure("--serve", is: text, allowed: "a port, or LOCAL:REMOTE such as 8080:80")
     }
     return JobTask.PortForward(local: local, remote: remote)
   }
@@ -212,7 +214,7 @@ struct LaunchOptions: ParsableArguments {
   func loadTemplate(classes: [NetworkDocument.GPUClassDocument]) throws -> Template? {
     guard let loaded = try template.map({ try Template(named: $0, classes: classes) }) else { return nil }
     guard image == nil || !loaded.isOnlyImage else {
-      throw JobError("--template and --image both name an image; use one of them")
+      throw CommandFailure("--template and --image both name an image; use one of them")
     }
     return loaded
   }
@@ -233,7 +235,7 @@ struct LaunchOptions: ParsableArguments {
     }
     guard kinds.contains(where: { !$0.gpuClasses.isEmpty }) else {
       let supported = supportedClasses(first).joined(separator: ", ")
-      throw JobError("the template \(first.rawValue) does not support these GPUs; it supports \(supported)")
+      throw CommandFailure("the template \(first.rawValue) does not support these GPUs; it supports \(supported)")
     }
     return kinds
   }
@@ -247,7 +249,7 @@ struct LaunchOptions: ParsableArguments {
       all[parts[0]] = .some(parts.count == 2 ? parts[1] : environment[word])
     }
     if let name = all.filter({ $1 == nil }).keys.min() {
-      throw JobError("\(name) has no value; give it one with --env \(name)=VALUE")
+      throw CommandFailure("\(name) has no value; give it one with --env \(name)=VALUE")
     }
     let variables = all.compactMapValues { $0 }
     try LeaseSetupDocument(environment: variables).check()

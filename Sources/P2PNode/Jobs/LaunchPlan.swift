@@ -139,7 +139,7 @@ struct LaunchPlan {
         found = try await client.plans(for: request)
       }
       if found.plans.isEmpty, let advice = draft.sizeAdvice, try await client.lacksOnlyDisk(for: request) {
-        throw JobError("\(found.failure.trimmingCharacters(in: ["."])). \(advice)")
+        throw CommandFailure("\(found.failure.trimmingCharacters(in: ["."])). \(advice)")
       }
       let best = try Self.bestPlan(among: found, limit: limit, isUsersLimit: limit == atMost, network.currency)
       let plannedMicros = Billing.micros(hourly: best.hourlyMicros, for: job.plannedMs(on: best))
@@ -182,7 +182,8 @@ struct LaunchPlan {
   /// The outputs are copied at launch, so later ones would silently be missing.
   private static func results(toResume earlier: Job) throws -> String {
     guard earlier.state.isOver || earlier.hasResults else {
-      throw JobError("job \(earlier.id) has no outputs yet. Wait for it with: p2pnode job \(earlier.id) logs --follow")
+      throw CommandFailure(
+        "job \(earlier.id) has no outputs yet. Wait for it with: p2pnode job \(earlier.id) logs --follow")
     }
     return earlier.results
   }
@@ -191,9 +192,9 @@ struct LaunchPlan {
     -> PurchasePlan
   {
     if let best = found.plans.first(where: { $0.expectedMicros <= limit }) { return best }
-    guard let least = found.plans.map(\.expectedMicros).min() else { throw JobError(found.failure) }
+    guard let least = found.plans.map(\.expectedMicros).min() else { throw CommandFailure(found.failure) }
     let amount = "\(Market.Decimal.format(micros: limit)) \(currency)"
-    throw JobError(
+    throw CommandFailure(
       "the task is expected to cost \(Market.Decimal.format(micros: least)) \(currency), but "
         + (isUsersLimit ? "its budget is \(amount)" : "the token has only \(amount) left"))
   }
@@ -204,7 +205,7 @@ struct LaunchPlan {
     let secrets = JobFolder.Secrets(token: client.token, variables: variables, for: job.task)
     let resumedBytes = resumedResults.flatMap { try? LocalFiles(uploaded: $0).bytes } ?? 0
     if let obstacle = try job.room(in: folder.directory)?.obstacle(toAdding: resumedBytes, of: "the job") {
-      throw JobError(obstacle)
+      throw CommandFailure(obstacle)
     }
     if let resumedResults {
       try job.createResultsFolder()

@@ -24,9 +24,9 @@ struct LocalFiles {
     self.source = source
     let secret = Self.realPath(secret) ?? secret
     guard !Self.isPath(source, in: secret) else {
-      throw JobError("cannot upload \"\(source.excerpt)\": it is inside the node's data directory")
+      throw CommandFailure("cannot upload \"\(source.excerpt)\": it is inside the node's data directory")
     }
-    guard let status = Self.status(source) else { throw JobError("\(source) no longer exists") }
+    guard let status = Self.status(source) else { throw CommandFailure("\(source) no longer exists") }
     guard status.isFolder else {
       bytes = status.bytes
       return

@@ -96,7 +96,7 @@ extension SnapshotFolder {
       try Program.run("rsync", arguments + [source, target(in: self) + "/"], within: Self.longestCopy)
     } catch {
       guard error.status != Self.vanishedStatus else { return }
-      throw JobError("cannot copy \(mount.source) into \(directory.path): \(error.firstMessage)")
+      throw CommandFailure("cannot copy \(mount.source) into \(directory.path): \(error.firstMessage)")
     }
   }
 

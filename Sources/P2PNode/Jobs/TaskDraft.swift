@@ -33,11 +33,11 @@ struct TaskDraft {
     for requester: LaunchPlan.Requester
   ) async throws {
     for name in ["ssh", "rsync", "git", "setpriv"] where Program.find(name) == nil {
-      throw JobError("\(name) is not installed; get it with: apt install openssh-client rsync git util-linux")
+      throw CommandFailure("\(name) is not installed; get it with: apt install openssh-client rsync git util-linux")
     }
     let network = try await client.call(API.network)
     guard network.hasInterruptibleHours || !options.interruptible else {
-      throw JobError(InterruptionNotice.unsupported)
+      throw CommandFailure(InterruptionNotice.unsupported)
     }
     var file = TaskFile(classes: network.gpuClasses)
     file.readsSpotFields = network.hasInterruptibleHours
@@ -49,7 +49,7 @@ struct TaskDraft {
       if let template = try options.loadTemplate(classes: network.gpuClasses) { file.prepare(with: template) }
     }
     guard yaml != nil || !file.task.run.isEmpty else {
-      throw JobError("there is nothing to run. Give a task file, or add: -- COMMAND")
+      throw CommandFailure("there is nothing to run. Give a task file, or add: -- COMMAND")
     }
     switch requester {
     case .agent:
@@ -60,7 +60,7 @@ struct TaskDraft {
     case .user(let isDryRun), .service(let isDryRun):
       let computer = User.computer
       guard computer.hasNode || (options.serve.isEmpty && file.task.resources.allSatisfy(\.ports.isEmpty)) else {
-        throw JobError("a team's node forwards no ports of a job. Use: p2pnode open LEASE --port PORT")
+        throw CommandFailure("a team's node forwards no ports of a job. Use: p2pnode open LEASE --port PORT")
       }
       let environment = try computer.environment(for: options.env)
       let known = try options.variables(of: file, environment: environment)
@@ -136,7 +136,7 @@ struct TaskDraft {
   /// Refuses what would fail only after the purchase.
   private func checkNeeds() throws {
     guard let (line, reason) = TaskNeeds(task).impossibleLine else { return }
-    throw JobError("the task runs `\(line.excerpt)`, but \(reason). To launch it anyway, add --unchecked")
+    throw CommandFailure("the task runs `\(line.excerpt)`, but \(reason). To launch it anyway, add --unchecked")
   }
 
   /// Lists the files, and requires a disk that has room for them.
@@ -173,7 +173,7 @@ struct TaskDraft {
     }
     if !scripts.isEmpty { warnings.append("These scripts are sent with Linux's line ends: \(scripts.excerpt).") }
     if !isUnchecked, let path = WindowsScripts.backslashedPath(in: task.setup + "\n" + task.run, files: workdir ?? []) {
-      throw JobError(
+      throw CommandFailure(
         "the machine runs Linux, so write \(path.meant) instead of \(path.typed). To launch it anyway, add --unchecked")
     }
     if upload == nil { try checkRoomForCopies(in: secret) }
@@ -200,16 +200,18 @@ struct TaskDraft {
     let used = try Program.outcome(of: "du", ["--summarize", "--bytes", directory], within: .seconds(60))
     let storedBytes = Int64(String(decoding: used.output, as: UTF8.self).prefix(while: \.isNumber)) ?? 0
     guard bytes > freeBytes + storedBytes else { return }
-    throw JobError("\(directory) has \(ByteText.format(freeBytes)) free for a copy of the job's files. \(sizeAdvice)")
+    throw CommandFailure(
+      "\(directory) has \(ByteText.format(freeBytes)) free for a copy of the job's files. \(sizeAdvice)")
   }
 
   private func checkSources(below folder: String) throws {
     for mount in task.mounts {
       guard LocalFiles.isPath(mount.source, in: folder) else {
-        throw JobError("cannot upload \"\(mount.source.excerpt)\": it is outside \(folder)")
+        throw CommandFailure("cannot upload \"\(mount.source.excerpt)\": it is outside \(folder)")
       }
       guard !LocalFiles.isPath(LocalFiles.realPath(UserHome.path) ?? "/", in: mount.source) else {
-        throw JobError("cannot upload \"\(mount.source.excerpt)\": it includes your whole home. Use a project folder")
+        throw CommandFailure(
+          "cannot upload \"\(mount.source.excerpt)\": it includes your whole home. Use a project folder")
       }
     }
   }
@@ -219,7 +221,7 @@ struct TaskDraft {
     let tunnelPorts = try TunnelPorts()
     warnings += localPorts.compactMap(tunnelPorts.warning(aboutServing:))
     for port in localPorts where !LocalPort.isFree(port) {
-      throw JobError("local port \(port) is in use. Choose another one with --serve LOCAL:REMOTE.")
+      throw CommandFailure("local port \(port) is in use. Choose another one with --serve LOCAL:REMOTE.")
     }
   }
 }

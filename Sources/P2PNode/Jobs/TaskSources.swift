@@ -35,7 +35,7 @@ struct TaskSources {
   }
 
   private mutating func reaching<Value>(_ body: (TaskSources) async throws -> Value) async throws -> Value? {
-    do { return try await body(self) } catch let error as JobError where isDryRun {
+    do { return try await body(self) } catch let error as CommandFailure where isDryRun {
       warnings.append("The launch would fail: \(error)")
       return nil
     }
@@ -62,7 +62,7 @@ struct TaskSources {
       unlink(folder + "/.git/FETCH_HEAD")
     } catch {
       let message = error.errorOutput.split(whereSeparator: \.isNewline).first.map(String.init) ?? error.reason
-      throw JobError("\(reference) of \(url) cannot be checked out: \(message)")
+      throw CommandFailure("\(reference) of \(url) cannot be checked out: \(message)")
     }
     return LocalFiles.realPath(folder) ?? folder
   }
@@ -79,7 +79,7 @@ struct TaskSources {
 
   private func localFolder(named name: String, at target: String) throws -> Bucket {
     guard name.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9._-]*/) != nil else {
-      throw JobError("the storage name", is: name, allowed: "letters, digits, dots, hyphens and underscores")
+      throw CommandFailure("the storage name", is: name, allowed: "letters, digits, dots, hyphens and underscores")
     }
     let path = "\(JobFolder.results)/\(Self.localStorage)/\(name)"
     let folder = "\(FileManager.default.currentDirectoryPath)/\(path)"
@@ -91,27 +91,27 @@ struct TaskSources {
 
   private func bucket(at url: String, _ target: String, isWritable: Bool) async throws -> Bucket {
     guard let address = BucketAddress(url) else {
-      throw JobError(
+      throw CommandFailure(
         "a bucket", is: url, allowed: "a URL such as s3://name/path or gs://name; download other URLs in setup")
     }
     let own = address.location(
       remotes: await Rclone.remotes(), environment: ProcessInfo.processInfo.environment,
       hasAWSFile: LocalFiles.status("\(UserHome.path)/.aws/credentials") != nil)
     guard let own else {
-      throw JobError("\(url) needs an rclone remote named \(address.scheme); create it with: rclone config")
+      throw CommandFailure("\(url) needs an rclone remote named \(address.scheme); create it with: rclone config")
     }
     guard let location = isDirect ? address.location(remotes: [], environment: variables, hasAWSFile: false) : own
     else {
-      throw JobError("--direct-buckets works with s3:// and gs://, and not with \(url)")
+      throw CommandFailure("--direct-buckets works with s3:// and gs://, and not with \(url)")
     }
 
     var size: (bytes: Int64, count: Int64, isFile: Bool) = (0, 0, false)
     do { size = try await Rclone.measure(own) } catch .notFound where isWritable {
       // The first launch creates it.
     } catch {
-      throw JobError("\(url) cannot be read: \(error). Check its name and your credentials.")
+      throw CommandFailure("\(url) cannot be read: \(error). Check its name and your credentials.")
     }
-    guard size.count > 0 || isWritable else { throw JobError("\(url) is empty or does not exist") }
+    guard size.count > 0 || isWritable else { throw CommandFailure("\(url) is empty or does not exist") }
     var bucket = Bucket(
       url: url, location: location, route: isDirect ? .direct : .throughRenter, target: target,
       isWritable: isWritable && !size.isFile)
@@ -126,7 +126,7 @@ struct TaskSources {
     try FileManager.default.createDirectory(atPath: UserHome.cache, withIntermediateDirectories: true)
     let attributes = try FileManager.default.attributesOfFileSystem(forPath: UserHome.cache)
     guard let freeBytes = attributes[.systemFreeSize] as? Int64, bucket.bytes > freeBytes else { return }
-    throw JobError(
+    throw CommandFailure(
       "\(bucket.url) contains \(ByteText.format(bucket.bytes)), but \(UserHome.cache) only has room for "
         + "\(ByteText.format(freeBytes)). Use --direct-buckets to let the machine download it directly.")
   }

@@ -18,7 +18,7 @@ struct MCPCommand: ReportingCommand, AccessDeclaring {
   func perform() async throws {
     let client = data.client
     guard client.token != nil else {
-      throw JobError("P2PNODE_TOKEN is not set; create a token with: p2pnode token create --spend 20/day")
+      throw CommandFailure("P2PNODE_TOKEN is not set; create a token with: p2pnode token create --spend 20/day")
     }
     let server = MCPServer(runTool: { try await $0.call($1, client) }, send: { Self.write($0) })
     await withCheckedContinuation { (endOfInput: CheckedContinuation<Void, Never>) in
@@ -40,7 +40,7 @@ struct MCPCommand: ReportingCommand, AccessDeclaring {
     do {
       try FileHandle.standardOutput.write(contentsOf: encoder.encode(message) + [0x0A])
     } catch {
-      exit(withError: JobError("cannot write to the client: \(error.localizedDescription)"))
+      exit(withError: CommandFailure("cannot write to the client: \(error.localizedDescription)"))
     }
   }
 }

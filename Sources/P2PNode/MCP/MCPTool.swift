@@ -98,7 +98,8 @@ enum MCPTool: String, CaseIterable {
       case .number(let number): words[name] = String(number)
       case .boolean(let isSet) where parameters.contains { $0.name == name && $0.type == "boolean" }:
         words[name] = String(isSet)
-      case .boolean, .array, .object: throw JobError("the argument \"\(name.excerpt)\" must be a string or a number")
+      case .boolean, .array, .object:
+        throw CommandFailure("the argument \"\(name.excerpt)\" must be a string or a number")
       }
     }
     return words
@@ -107,13 +108,13 @@ enum MCPTool: String, CaseIterable {
   func call(_ given: [String: JSONValue], _ client: NodeClient) async throws -> String {
     var arguments = try words(of: given)
     if let other = Set(arguments.keys).subtracting(parameters.map(\.name)).min() {
-      throw JobError("an argument", is: other, allowed: parameters.map(\.name).joined(separator: ", "))
+      throw CommandFailure("an argument", is: other, allowed: parameters.map(\.name).joined(separator: ", "))
     }
     if self == .quote || self == .launch {
       let (yaml, command) = (arguments.removeValue(forKey: "task"), arguments.removeValue(forKey: "command"))
       func takeFlag(_ name: String) throws -> Bool {
         let text = arguments.removeValue(forKey: name) ?? "false"
-        guard let isSet = Bool(text) else { throw JobError(name, is: text, allowed: "true or false") }
+        guard let isSet = Bool(text) else { throw CommandFailure(name, is: text, allowed: "true or false") }
         return isSet
       }
       let isProbed = try takeFlag("probed")
@@ -121,7 +122,7 @@ enum MCPTool: String, CaseIterable {
       var options = try LaunchOptions.parse(arguments.map { "\(Self.option(for: $0))=\($1)" })
       if let name = options.template, !ShippedTemplates.names.contains(name) {
         // An agent may read only its project's files.
-        throw JobError("template", is: name, allowed: ShippedTemplates.names.joined(separator: ", "))
+        throw CommandFailure("template", is: name, allowed: ShippedTemplates.names.joined(separator: ", "))
       }
       options.machine.probed = isProbed
       options.interruptible = isInterruptible
@@ -131,7 +132,7 @@ enum MCPTool: String, CaseIterable {
       try Task.checkCancellation()
       return try self == .quote ? NodeJSON.text(plan.document) : NodeJSON.text(JobDocument(plan.launch().job()))
     }
-    guard let token = try await client.ownToken() else { throw JobError("this tool needs an API token") }
+    guard let token = try await client.ownToken() else { throw CommandFailure("this tool needs an API token") }
     let directory = DataDirectory(path: client.dataDirectory)
     let listing = try JobsDocument(in: directory)
     let own = listing.visible(to: token.name).jobs
@@ -139,7 +140,7 @@ enum MCPTool: String, CaseIterable {
       return try NodeJSON.text(Overview(token: token, jobs: own, unreadableJobs: listing.unreadable?.count))
     }
     guard let id = arguments["job"], own.contains(where: { $0.id == id }) else {
-      throw JobError("there is no job \"\((arguments["job"] ?? "").excerpt)\"; call status to list the jobs")
+      throw CommandFailure("there is no job \"\((arguments["job"] ?? "").excerpt)\"; call status to list the jobs")
     }
     let folder = JobFolder(id, in: directory)
     switch self {
@@ -162,7 +163,7 @@ enum MCPTool: String, CaseIterable {
   private static func results(of job: Job, file: String?) throws -> String {
     guard let file else { return try NodeJSON.text(ResultFolder(of: job).files().map(\.name)) }
     guard let found = ResultName.candidates(for: file).lazy.compactMap(ResultFolder(of: job).open).first else {
-      throw JobError("there is no output \"\(file.excerpt)\"; call results without a file to list them")
+      throw CommandFailure("there is no output \"\(file.excerpt)\"; call results without a file to list them")
     }
     return String(decoding: try found.file.read(upToCount: 64 << 10) ?? Data(), as: UTF8.self)
   }

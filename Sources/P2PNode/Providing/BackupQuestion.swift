@@ -23,7 +23,7 @@ struct BackupQuestion {
   private func checked(_ answer: String) throws -> String {
     let path = URL(fileURLWithPath: answer.replacing(/^~\//, with: node.owner.home + "/")).standardizedFileURL.path
     guard !"\(path)/".hasPrefix(node.directory.path + "/") else {
-      throw JobError("choose a folder outside the node's directory")
+      throw CommandFailure("choose a folder outside the node's directory")
     }
     try node.owner.acting {
       guard faccessat(AT_FDCWD, path + "/", W_OK, AT_EACCESS) == 0 else {

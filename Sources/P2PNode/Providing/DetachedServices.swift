@@ -44,7 +44,9 @@ struct DetachedServices: ProviderServices {
     let arguments = ["worker"] + (group.map { ["--group", $0] } ?? []) + worker.options
     let process = try DetachedProgram(arguments, log: worker.log)
     while try listener.processID == nil {
-      if process.hasEnded { throw JobError("the worker did not start: \(DetachedProgram.lastLine(of: worker.log))") }
+      if process.hasEnded {
+        throw CommandFailure("the worker did not start: \(DetachedProgram.lastLine(of: worker.log))")
+      }
       try await Task.sleep(for: .milliseconds(100))
     }
   }

@@ -18,12 +18,12 @@ struct InterruptibleOptions: ParsableArguments {
   /// Refuses what would be invalid with any firm price.
   func check(in genesis: Genesis) throws {
     guard isGiven, interruptible != StandingOfferDocument.noPrice else { return }
-    guard genesis.format.isExtensible else { throw JobError(InterruptionNotice.unsupported) }
+    guard genesis.format.isExtensible else { throw CommandFailure(InterruptionNotice.unsupported) }
     var offer = StandingOfferDocument(gpus: "all", price: "index")
     offer.interruptible = "50%"
     apply(to: &offer, replacing: offer)
     do { _ = try StandingOffer(offer, genesis: genesis) } catch {
-      throw JobError("--\(error.name)", is: error.value, allowed: error.allowed)
+      throw CommandFailure("--\(error.name)", is: error.value, allowed: error.allowed)
     }
   }
 

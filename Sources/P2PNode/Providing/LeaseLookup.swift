@@ -20,7 +20,7 @@ struct LeaseLookup {
     case .moment(let moment)?: timeMs = moment.milliseconds
     case .now?: timeMs = CommandInterpreter.systemClock().milliseconds
     default:
-      throw JobError(
+      throw CommandFailure(
         "--who", is: text,
         allowed: "now, or a date and time such as \"2027-01-05 08:00\", optionally with UTC or +01:00")
     }

@@ -21,7 +21,7 @@ struct MachineSale {
     let hasSeveralForOneClass = standing.classes.contains { standing.offers.count(where: $0.isSold) > 1 }
     guard !hasSeveralForOneClass, standing.offers.allSatisfy({ $0.isPlain(for: standing.classes) }) else {
       let advice = "Change them with: \(node.command("standing"))"
-      guard !hasChanges else { throw JobError("your standing offers have rules that would be lost. \(advice)") }
+      guard !hasChanges else { throw CommandFailure("your standing offers have rules that would be lost. \(advice)") }
       return dialog.say("Your standing offers stay as they are. \(advice)")
     }
 
@@ -43,20 +43,20 @@ struct MachineSale {
         let micros = try await price(of: gpus, typed: prices, current: current, suggestion: suggestion)
         offer.price = Decimal.format(micros: micros)
       } else if offer.interruptible == nil {
-        throw JobError("that would sell nothing. Name a price with --price or --interruptible.")
+        throw CommandFailure("that would sell nothing. Name a price with --price or --interruptible.")
       }
       // A new kind of GPU is in the same machine, so the owner's hours hold for it too.
       options.apply(to: &offer, replacing: current)
       if current == nil, options.hours == nil { offer.hours = standing.offers.first?.hours }
       if let smallest = options.minGpus, smallest > gpus.gpus {
-        throw JobError("--min-gpus", is: "\(smallest)", allowed: "at most your \(gpus.gpus) x \(gpus.gpuClass)")
+        throw CommandFailure("--min-gpus", is: "\(smallest)", allowed: "at most your \(gpus.gpus) x \(gpus.gpuClass)")
       }
       offers.append(offer)
     }
 
     let terms = zip(standing.classes, offers).map { "\($0.gpus) x \($0.gpuClass) \($1.priceText(currency))" }
     guard await dialog.confirm("Sell \(terms.joined(separator: " and ")) per GPU-hour?") else {
-      throw JobError("your offers were not changed. To stop the services: sudo p2pnode provide --undo")
+      throw CommandFailure("your offers were not changed. To stop the services: sudo p2pnode provide --undo")
     }
     if let offer = offers.first, let price = offer.interruptible {
       let notice = offer.notice ?? StandingOfferDocument.usualNotice
@@ -100,12 +100,12 @@ struct MachineSale {
     }
     if let micros = typed.micros(for: name) {
       dialog.say("Your price for \(name) is \(Decimal.format(micros: micros)) \(currency) per GPU-hour.")
-      guard await isMeant(micros, besides: suggestion) else { throw JobError("your offers were not changed") }
+      guard await isMeant(micros, besides: suggestion) else { throw CommandFailure("your offers were not changed") }
       return micros
     }
     let proposed = current?.price ?? suggestion.map { Decimal.format(micros: $0.priceMicros) }
     guard proposed != nil || !dialog.acceptsDefaults else {
-      throw JobError("there is no price to suggest for \(name). Name one with --price.")
+      throw CommandFailure("there is no price to suggest for \(name). Name one with --price.")
     }
     while true {
       let micros = try await dialog.ask("Your price for one \(name), in \(currency) per hour", suggestion: proposed) {
@@ -138,7 +138,7 @@ struct MachineSale {
       let standing = try await node.client.call(API.standing)
       if standing.classes.contains(where: { $0.gpus > 0 }) { return standing }
       guard ContinuousClock.now < deadline else {
-        throw JobError("the worker reports no GPU that this market trades. To see why: \(node.command("status"))")
+        throw CommandFailure("the worker reports no GPU that this market trades. To see why: \(node.command("status"))")
       }
       try await Task.sleep(for: .milliseconds(250))
     }

@@ -65,13 +65,13 @@ struct PaymentOptions: ParsableArguments {
       let hasRate = marketCurrency == "EUR" || bankRate != nil || stated[PaymentSetting.euroRate] != nil
       // Without a rate, the account is also billed in the market's currency, which the banks convert.
       guard !hasRate, currency == nil, stated[PaymentSetting.other] == nil else {
-        guard hasRate || currency == nil else { throw JobError("transfers in EUR need --bank-rate") }
+        guard hasRate || currency == nil else { throw CommandFailure("transfers in EUR need --bank-rate") }
         return settings
       }
     }
     let needsRate = currency != nil && currency != marketCurrency
     guard needsRate == (bankRate != nil) else {
-      throw JobError("--bank-rate is needed exactly when --bank-currency is not the market's \(marketCurrency)")
+      throw CommandFailure("--bank-rate is needed exactly when --bank-currency is not the market's \(marketCurrency)")
     }
     settings[PaymentSetting.transferAccount] = details
     settings[PaymentSetting.transferHolder] = holder

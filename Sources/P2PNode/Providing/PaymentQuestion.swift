@@ -67,7 +67,7 @@ struct PaymentQuestion {
       dialog.say((["How do you want to be paid?"] + menu).joined(separator: "\n"))
       let choice = try await dialog.ask("Your choice") { answer in
         guard let choice = Choice(rawValue: answer) else {
-          throw JobError("the choice", is: answer, allowed: "1 to \(Choice.allCases.count)")
+          throw CommandFailure("the choice", is: answer, allowed: "1 to \(Choice.allCases.count)")
         }
         return choice
       }

@@ -30,13 +30,13 @@ struct ProviderNode {
       var identity = stat()
       guard lstat(candidate.identityFile, &identity) == 0 else { continue }
       guard let owner = SystemAccount(userID: identity.st_uid) else {
-        throw JobError("\(candidate.identityFile) belongs to the user \(identity.st_uid), who does not exist")
+        throw CommandFailure("\(candidate.identityFile) belongs to the user \(identity.st_uid), who does not exist")
       }
       let directory = DataDirectory(path: URL(fileURLWithPath: candidate.path).standardizedFileURL.path)
       return ProviderNode(directory: directory, owner: owner, genesis: try owner.acting(directory.genesis))
     }
     let place = named?.path ?? DataDirectory(home: homes[0]).path
-    throw JobError("there is no node in \(place). Join a market first: p2pnode join INVITATION")
+    throw CommandFailure("there is no node in \(place). Join a market first: p2pnode join INVITATION")
   }
 
   /// The command line with which the user reaches this node.

@@ -13,7 +13,7 @@ struct ProviderRemoval {
     guard try node.isProviding else {
       return dialog.say("This machine was not set up with `p2pnode provide`, so there is nothing to undo.")
     }
-    guard await dialog.confirm("Stop selling this machine's GPUs?") else { throw JobError("nothing was changed") }
+    guard await dialog.confirm("Stop selling this machine's GPUs?") else { throw CommandFailure("nothing was changed") }
     if try await node.client.statusIfRunning() == nil {
       // Only the node knows what it has sold, and only it can withdraw its offers.
       dialog.say("Starting the node to withdraw its offers.")

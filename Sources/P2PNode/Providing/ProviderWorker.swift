@@ -33,15 +33,16 @@ struct ProviderWorker {
     hasNewOptions = options != saved
     let origin = typed.isEmpty ? ServiceOptions.path : "the worker's options"
     do { command = try WorkerCommand.parse(options) } catch {
-      throw JobError("\(origin): \(WorkerCommand.message(for: error))")
+      throw CommandFailure("\(origin): \(WorkerCommand.message(for: error))")
     }
     guard command.actions.chosen.isEmpty, !command.stopWithStdin else {
-      throw JobError("\(origin) may only have settings. Give commands such as --check to `p2pnode worker` itself.")
+      throw CommandFailure(
+        "\(origin) may only have settings. Give commands such as --check to `p2pnode worker` itself.")
     }
     // The worker starts in another directory, where a relative path would mean another file.
     let paths = [command.location.socket, command.location.storage, command.options.standIn]
     if let relative = paths.compactMap({ $0 }).first(where: { !$0.hasPrefix("/") }) {
-      throw JobError("\(origin) have the relative path \(relative). Use an absolute one.")
+      throw CommandFailure("\(origin) have the relative path \(relative). Use an absolute one.")
     }
   }
 
@@ -76,7 +77,7 @@ struct ProviderWorker {
     dialog.say("This drops your earlier worker options: \(dropped.map(\.text).joined(separator: " "))")
     guard !isAddition else { return }
     dialog.say("To keep earlier options, put --add before the two hyphens.")
-    guard await dialog.confirm("Drop them?") else { throw JobError("nothing was changed") }
+    guard await dialog.confirm("Drop them?") else { throw CommandFailure("nothing was changed") }
   }
 
   /// Installs what is missing, and runs a trial lease.
@@ -89,7 +90,8 @@ struct ProviderWorker {
     let problems = findings.filter { $0.verdict != .ok }
     if !problems.isEmpty { try WorkerCommand.show(problems) }
     guard problems.firstFailure == nil else {
-      throw JobError("this machine cannot sell yet. Fix the lines marked \"missing\", and run this command again.")
+      throw CommandFailure(
+        "this machine cannot sell yet. Fix the lines marked \"missing\", and run this command again.")
     }
     let remainder = findings.contains(.noFreeGPU) ? " Its GPUs will be tested as soon as they are free." : ""
     dialog.say("The machine has passed.\(remainder)\n")

@@ -29,7 +29,7 @@ struct SaleOptions: ParsableArguments {
     offer.hours = hours.map { PlainText.withHyphens($0) }
     offer.region = region
     do { _ = try StandingOffer(offer, genesis: genesis) } catch {
-      throw JobError("--\(error.name)", is: error.value, allowed: error.allowed)
+      throw CommandFailure("--\(error.name)", is: error.value, allowed: error.allowed)
     }
   }
 

@@ -18,7 +18,7 @@ struct SetupDialog {
     if acceptsDefaults, let suggestion { return try read(suggestion) }
     let prompt = question + (suggestion.map { " [\($0)]" } ?? "") + ":"
     while true {
-      guard let line = await TerminalQuestion.line(prompt) else { throw JobError("the setup was cancelled") }
+      guard let line = await TerminalQuestion.line(prompt) else { throw CommandFailure("the setup was cancelled") }
       let typed = line.trimmingCharacters(in: .whitespacesAndNewlines)
       guard let answer = typed.isEmpty ? suggestion : typed else { continue }
       do { return try read(answer) } catch { say("\(error)") }

@@ -32,7 +32,7 @@ struct SystemAccount: Equatable {
     guard formerUser != userID else { return try body() }
     defer { precondition(seteuid(formerUser) == 0 && setegid(formerGroup) == 0, "root's rights are not restored") }
     guard setegid(groupID) == 0, seteuid(userID) == 0 else {
-      throw JobError("cannot act as the user \(name): \(String(cString: strerror(errno)))")
+      throw CommandFailure("cannot act as the user \(name): \(String(cString: strerror(errno)))")
     }
     return try body()
   }

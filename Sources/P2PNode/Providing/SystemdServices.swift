@@ -40,12 +40,12 @@ struct SystemdServices: ProviderServices {
     self.node = node
     self.worker = worker
     if let other = Self.configuredNode, other != node.directory {
-      throw JobError(
+      throw CommandFailure(
         "the service p2pnode already belongs to another node. To use that one, pass --data \(other.path.shellWord)")
     }
     let path = node.directory.path
     guard !path.contains(where: { $0.isNewline || "\"\\%$".contains($0) }) else {
-      throw JobError("the node's directory", is: path, allowed: "a path without \", \\, % or $")
+      throw CommandFailure("the node's directory", is: path, allowed: "a path without \", \\, % or $")
     }
   }
 
@@ -111,7 +111,8 @@ struct SystemdServices: ProviderServices {
     try FileManager.default.createDirectory(atPath: ServiceOptions.standardFolder, withIntermediateDirectories: true)
     try secret.withBytes { try WholeFile.replace(Self.passphraseFile, with: Array($0) + [UInt8(ascii: "\n")]) }
     guard chown(Self.passphraseFile, node.owner.userID, node.owner.groupID) == 0 else {
-      throw JobError("cannot give \(Self.passphraseFile) to \(node.owner.name): \(String(cString: strerror(errno)))")
+      throw CommandFailure(
+        "cannot give \(Self.passphraseFile) to \(node.owner.name): \(String(cString: strerror(errno)))")
     }
   }
 

@@ -13,7 +13,7 @@ struct TypedPrices {
       let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
       let micros = try Self.micros(parts[parts.count - 1], named: "--price", currency: currency)
       let former = parts.count == 2 ? byClass.updateValue(micros, forKey: parts[0]) : general
-      guard former == nil else { throw JobError("--price \(text) is the second price for the same GPUs") }
+      guard former == nil else { throw CommandFailure("--price \(text) is the second price for the same GPUs") }
       if parts.count == 1 { general = micros }
     }
   }
@@ -30,7 +30,7 @@ struct TypedPrices {
   /// Throws if a price names a class that is not among the machine's.
   func check(against classes: [String]) throws {
     if let unknown = byClass.keys.sorted().first(where: { !classes.contains($0) }) {
-      throw JobError("the class in --price", is: unknown, allowed: classes.joined(separator: ", "))
+      throw CommandFailure("the class in --price", is: unknown, allowed: classes.joined(separator: ", "))
     }
   }
 

@@ -29,7 +29,7 @@ struct BackgroundNode {
     guard User.computer.hasNode else { return false }
     if try await client.statusIfRunning() != nil { return false }
     guard access(directory.identityFile, F_OK) == 0 else {
-      throw JobError("there is no node in \(directory.path). Join a market first: p2pnode join INVITATION")
+      throw CommandFailure("there is no node in \(directory.path). Join a market first: p2pnode join INVITATION")
     }
     directory.warnAboutFileSystem()
     try await start(passphrase: passphrase.readVerified(opening: directory))

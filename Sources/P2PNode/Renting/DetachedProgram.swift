@@ -13,7 +13,7 @@ struct DetachedProgram {
   ///   - owner: the user that it runs as; nil for this process's own.
   init(_ arguments: [String], log: String, secret: SecretBytes? = nil, as owner: SystemAccount? = nil) throws {
     guard let setsid = Program.find("setsid") else {
-      throw JobError("setsid is not installed. Install it with: sudo apt install util-linux")
+      throw CommandFailure("setsid is not installed. Install it with: sudo apt install util-linux")
     }
     let otherUser = owner.flatMap { $0.userID == geteuid() ? nil : $0 }
     // The other user has to own the pipe, to open it again as /dev/stdin.
@@ -47,7 +47,7 @@ struct DetachedProgram {
 
   private static func streams(log: String) throws -> (input: Pipe, output: Int32) {
     let output = open(log, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0o600)
-    guard output >= 0 else { throw JobError("cannot write \(log): \(String(cString: strerror(errno)))") }
+    guard output >= 0 else { throw CommandFailure("cannot write \(log): \(String(cString: strerror(errno)))") }
     return (Pipe(), output)
   }
 }

@@ -22,7 +22,7 @@ struct MachineOptions: ParsableArguments {
     for figure in MachineDemand.Figure.allCases {
       guard let text = text(for: figure) else { continue }
       guard let one = MachineDemand(figure, atLeast: text) else {
-        throw JobError("--\(figure.word)", is: text, allowed: figure.allowed)
+        throw CommandFailure("--\(figure.word)", is: text, allowed: figure.allowed)
       }
       all = all.combined(with: one)
     }

@@ -32,9 +32,9 @@ extension NodeClient {
           ? "It can trade as soon as another node connects." : "`status` says why it cannot trade yet."
         return Terminal.write("Your node has started. \(outlook)", to: .error)
       }
-      if let reason = failure() { throw JobError("the node did not start: \(reason)") }
+      if let reason = failure() { throw CommandFailure("the node did not start: \(reason)") }
       guard ContinuousClock.now < deadline else {
-        throw JobError("the node has started, but cannot trade yet. To see why: p2pnode status")
+        throw CommandFailure("the node has started, but cannot trade yet. To see why: p2pnode status")
       }
       try await Task.sleep(for: Self.pause)
     }

@@ -34,16 +34,18 @@ struct RentalDialog {
   private var nowMs: Int64 { CommandInterpreter.systemClock().milliseconds }
   private var words: DocumentText { DocumentText(network: network, now: CommandInterpreter.systemClock()) }
 
-  /// - Parameter patience: how long to look for a machine. A node that has just started has yet to learn the book.
-  func plans(patience: Duration) async throws -> PurchasePlans {
+  /// - Parameter timeout: how long to look for a machine. A node that has just started has yet to learn the book.
+  func plans(timeout: Duration) async throws -> PurchasePlans {
     if let waitDeadline { return try await plans(waitingUntil: waitDeadline) }
-    let deadline = ContinuousClock.now + patience
+    let deadline = ContinuousClock.now + timeout
     while true {
       let found = try await CatchUpWait.retrying(dialingTime: deadline - .now) {
         try await client.plans(for: attempts.request, tell: PurchasePlans.showProgress)
       }
       if !found.plans.isEmpty { return found }
-      guard ContinuousClock.now < deadline, found.skipped.isEmpty else { throw JobError(try await explain(found)) }
+      guard ContinuousClock.now < deadline, found.skipped.isEmpty else {
+        throw CommandFailure(try await explain(found))
+      }
       try await Task.sleep(for: .milliseconds(500))
     }
   }
@@ -66,7 +68,7 @@ struct RentalDialog {
         reason = "your node does not answer"
       }
       guard ContinuousClock.now < deadline else {
-        throw JobError("no machine became free in time: \(reason)")
+        throw CommandFailure("no machine became free in time: \(reason)")
       }
       if !exchange(&isTold, with: true) {
         let end = words.time.short(milliseconds: nowMs + Int64((deadline - .now) / .milliseconds(1)))
@@ -164,9 +166,9 @@ struct RentalDialog {
 
   private func otherPlans(after failure: String) async throws -> PurchasePlans {
     do {
-      return try await plans(patience: .zero)
-    } catch is JobError {
-      throw JobError("\(failure), and no other machine is available. To see what is on offer: p2pnode book")
+      return try await plans(timeout: .zero)
+    } catch is CommandFailure {
+      throw CommandFailure("\(failure), and no other machine is available. To see what is on offer: p2pnode book")
     }
   }
 
@@ -185,7 +187,9 @@ struct RentalDialog {
   }
 
   private func choose(among plans: [PurchasePlan]) async throws -> PurchasePlan {
-    guard Terminal.isInteractive else { throw JobError("nothing was rented. To rent without being asked, add --yes.") }
+    guard Terminal.isInteractive else {
+      throw CommandFailure("nothing was rented. To rent without being asked, add --yes.")
+    }
     var index = 0
     while true {
       let choices = plans.count > 1 ? "y/N, or another number" : "y/N"
@@ -193,7 +197,7 @@ struct RentalDialog {
       let answer = await TerminalQuestion.line("Rent \(which) \(plans[index].summary(words))? [\(choices)]") ?? ""
       if TerminalQuestion.isYes(answer) { return plans[index] }
       guard let number = Int(answer.filter { !$0.isWhitespace }), (1...plans.count).contains(number) else {
-        throw JobError("nothing was rented")
+        throw CommandFailure("nothing was rented")
       }
       index = number - 1
       Terminal.write(details(of: plans[index]), to: .error)

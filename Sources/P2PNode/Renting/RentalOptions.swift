@@ -100,7 +100,7 @@ struct RentalOptions: ParsableArguments {
     guard stopIdle != "never" else { return nil }
     guard let stopIdle else { return atMost == nil ? nil : Self.usualIdleLimitMs }
     guard let limitMs = try? LaunchOptions.span(stopIdle, "--stop-idle"), IdleLimit.allowedMs.contains(limitMs) else {
-      throw JobError("--stop-idle", is: stopIdle, allowed: "1m to 30d, or never")
+      throw CommandFailure("--stop-idle", is: stopIdle, allowed: "1m to 30d, or never")
     }
     return limitMs
   }
@@ -108,7 +108,7 @@ struct RentalOptions: ParsableArguments {
   /// The rental as a task of one step, so that its options are read like a job's.
   private func launchOptions(for line: RentalLine, resuming former: MachineRequest?) throws -> LaunchOptions {
     guard line.gpu?.contains(/\.(py|sh)\b|\//) != true else {
-      throw JobError(
+      throw CommandFailure(
         "the GPU", is: line.gpu ?? "", allowed: "one that `p2pnode classes` lists. A command goes after --")
     }
     let typed = try line.gpu.map { try GPURequest($0, name: "the GPU") }

@@ -14,10 +14,10 @@ struct RentalProgram {
     template: Template?, command: String?, ports: [Int], runsEntrypoint: Bool, hasImage: Bool,
     resuming former: PurchaseRequest?
   ) throws {
-    guard command == nil || !runsEntrypoint else { throw JobError("--entrypoint takes no command after --") }
-    guard command != "" else { throw JobError("the command after -- is empty") }
+    guard command == nil || !runsEntrypoint else { throw CommandFailure("--entrypoint takes no command after --") }
+    guard command != "" else { throw CommandFailure("the command after -- is empty") }
     if var template {
-      guard !runsEntrypoint else { throw JobError("a template has its own command, so it takes no --entrypoint") }
+      guard !runsEntrypoint else { throw CommandFailure("a template has its own command, so it takes no --entrypoint") }
       guard ports.isEmpty || command != nil || template.serverCommand != nil else { throw Self.portWithoutCommand }
       template.run = command ?? template.run
       if !ports.isEmpty { template.ports = ports }
@@ -39,7 +39,7 @@ struct RentalProgram {
     plain.tool = tool
   }
 
-  private static let portWithoutCommand: JobError = JobError(
+  private static let portWithoutCommand: CommandFailure = CommandFailure(
     "nothing would listen on that port. Add -- COMMAND, or an --image that has its own")
 
   /// The task that has its machine and its image.
@@ -60,7 +60,7 @@ struct RentalProgram {
     var setup = plain
     setup.override(variables)
     if let name = setup.tool?.needs?.first(where: { setup.environment?[$0] == nil }) {
-      throw JobError("the workspace's tool needs \(name), which is not remembered. Add --env \(name)=VALUE")
+      throw CommandFailure("the workspace's tool needs \(name), which is not remembered. Add --env \(name)=VALUE")
     }
     return setup
   }
@@ -72,11 +72,11 @@ extension LeaseTool {
     var ports: [Int] = []
     for word in words {
       guard let port = UInt16(word).map(Int.init), port > 0 else {
-        throw JobError("--port", is: word, allowed: "1 to 65535")
+        throw CommandFailure("--port", is: word, allowed: "1 to 65535")
       }
       if !ports.contains(port) { ports.append(port) }
     }
-    guard ports.count <= maximumPorts else { throw JobError("at most \(maximumPorts) ports can be forwarded") }
+    guard ports.count <= maximumPorts else { throw CommandFailure("at most \(maximumPorts) ports can be forwarded") }
     return ports
   }
 }

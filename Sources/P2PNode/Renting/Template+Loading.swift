@@ -8,10 +8,10 @@ extension Template {
   /// One of the program's own, or one in a file on the user's computer.
   init(named word: String, classes: [NetworkDocument.GPUClassDocument]) throws {
     let yaml = try Self.yaml(named: word)
-    do { try self.init(yaml, classes: classes) } catch { throw JobError("\(TerminalText.clean(word)): \(error)") }
+    do { try self.init(yaml, classes: classes) } catch { throw CommandFailure("\(TerminalText.clean(word)): \(error)") }
     guard StockImage(templateName: word) == nil else { return }
     for (name, script) in [("setup", file.task.setup), ("run", run)] {
-      if let mistake = TaskWarnings.syntaxError(in: script, named: name) { throw JobError("\(word): \(mistake)") }
+      if let mistake = TaskWarnings.syntaxError(in: script, named: name) { throw CommandFailure("\(word): \(mistake)") }
     }
   }
 
@@ -20,7 +20,7 @@ extension Template {
     guard word.contains(/[\/\\]|\.ya?ml$/.ignoresCase()) else {
       let names = ShippedTemplates.names
       let near = NearestWord.question(for: word, among: names).map { "; \($0)" } ?? ""
-      throw JobError(
+      throw CommandFailure(
         "the template", is: word, allowed: "\(names.joined(separator: ", ")), or a file such as ./mine.yaml\(near)")
     }
     return try User.computer.read(UserPath(argument: word), limit: TaskFile.maximumBytes)

@@ -33,7 +33,7 @@ struct ToolTunnel {
       }
     }
     guard !wasAlone else { return }
-    guard let address = try folder.address() else { throw JobError("the tunnel is being opened already") }
+    guard let address = try folder.address() else { throw CommandFailure("the tunnel is being opened already") }
     try Terminal.put(address, to: .output)
   }
 
@@ -49,7 +49,7 @@ struct ToolTunnel {
     let words = ["-N", "-oExitOnForwardFailure=yes"] + forwards
     let status = try await LastingConnection(watch.hosts, words: words, whenFirstOpen: announcement).run(
       to: watch.lease)
-    if status != 0 { throw JobError("the tunnel could not be opened") }
+    if status != 0 { throw CommandFailure("the tunnel could not be opened") }
   }
 
   /// The same for a member, whose client opens the tunnel.

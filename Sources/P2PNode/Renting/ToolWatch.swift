@@ -52,7 +52,7 @@ struct ToolWatch: Sendable {
         let isCertain = status != 0 && (subject == .firstStart || log != first)
         if isCertain || endedSince.duration(to: .now) > (status == 0 ? Self.backgroundTime : Self.restartTime) {
           show(log)
-          throw JobError(exitAdvice(for: name))
+          throw CommandFailure(exitAdvice(for: name))
         }
       }
       if let line = log.lastLine, log.exitStatus == nil, line != shown.line,
@@ -109,6 +109,6 @@ struct ToolWatch: Sendable {
   private func requireOpen(_ current: LeaseDocument) async throws {
     guard current.isOver else { return }
     let words = DocumentText(network: try await hosts.client.call(API.network), now: CommandInterpreter.systemClock())
-    throw JobError(EndWarning.afterEnd(of: try await hosts.client.rental(named: current.id), words))
+    throw CommandFailure(EndWarning.afterEnd(of: try await hosts.client.rental(named: current.id), words))
   }
 }

@@ -73,10 +73,10 @@ enum LeaseEntry: Equatable {
       let text = DocumentText(network: network, now: CommandInterpreter.systemClock())
       switch LeaseEntry(lease, time: text.time) {
       case .open: return lease
-      case .closed(let why): throw JobError(why)
+      case .closed(let why): throw CommandFailure(why)
       case .later(let start):
         guard waitsForStart else {
-          throw JobError(
+          throw CommandFailure(
             "lease \(lease.name) begins \(start); you can log in then, or up to 15 minutes earlier if its GPUs "
               + "are free")
         }

@@ -17,7 +17,7 @@ extension SSHHosts {
     let onlyForwards = words.contains("-N")
     guard LastingConnection.isRepeatable(words), !lease.isOver, onlyForwards || Terminal.isInteractive else {
       let number = Program.become("ssh", arguments + [lease.host] + words)
-      throw JobError("ssh did not start: \(String(cString: strerror(number)))")
+      throw CommandFailure("ssh did not start: \(String(cString: strerror(number)))")
     }
     let connection =
       onlyForwards
@@ -52,7 +52,9 @@ extension SSHHosts {
   ///
   /// - Returns: its exit status.
   func runSSH(to lease: LeaseDocument, _ words: [String]) async throws -> Int32 {
-    guard let setpriv = Program.find("setpriv") else { throw JobError("setpriv is not installed; it is in util-linux") }
+    guard let setpriv = Program.find("setpriv") else {
+      throw CommandFailure("setpriv is not installed; it is in util-linux")
+    }
     let command = ["--pdeathsig", "TERM", "ssh"] + arguments + [lease.host] + words
     let result: Result<ProcessExit?, POSIXError> = await withCheckedContinuation { continuation in
       // The signal is sent when the thread that started the child ends, so that thread also waits for it.

@@ -59,9 +59,9 @@ struct SSHHosts {
   /// The `ssh` command that uses such a file, as rsync's `--rsh` takes it.
   static func command(readingOnly path: String) -> String { "ssh -F \"\(path)\"" }
 
-  static func requireSSH() throws(JobError) {
+  static func requireSSH() throws(CommandFailure) {
     let advice = "apt install openssh-client (Debian, Ubuntu), dnf install openssh-clients (Fedora)"
-    guard Program.isInstalled("ssh") else { throw JobError("ssh is not installed; get it with: \(advice)") }
+    guard Program.isInstalled("ssh") else { throw CommandFailure("ssh is not installed; get it with: \(advice)") }
   }
 
   /// Overrides a user's `Host *`: a provider that got the agent could log in wherever the user can.

@@ -9,14 +9,14 @@ struct TunnelPorts {
   /// Nil outside of a container.
   private let published: ClosedRange<Int>?
 
-  init(environment: [String: String] = ProcessInfo.processInfo.environment) throws(JobError) {
+  init(environment: [String: String] = ProcessInfo.processInfo.environment) throws(CommandFailure) {
     guard let text = environment[Self.variable], !text.isEmpty else {
       published = nil
       return
     }
     guard let match = text.wholeMatch(of: /([0-9]+)-([0-9]+)/),
       let first = UInt16(match.1), let last = UInt16(match.2), first > 0, first <= last
-    else { throw JobError(Self.variable, is: text, allowed: "a range of ports, such as 18800-18809") }
+    else { throw CommandFailure(Self.variable, is: text, allowed: "a range of ports, such as 18800-18809") }
     published = Int(first)...Int(last)
   }
 
@@ -28,12 +28,12 @@ struct TunnelPorts {
   }
 
   /// A different local port for each of a lease's.
-  func freePorts(for remotePorts: [Int]) throws(JobError) -> [Int] {
+  func freePorts(for remotePorts: [Int]) throws(CommandFailure) -> [Int] {
     var chosen: [Int] = []
     for remote in remotePorts {
       let range = candidates(for: remote)
       guard let port = range.first(where: { !chosen.contains($0) && LocalPort.isFree($0) }) else {
-        throw JobError("no port from \(range.lowerBound) to \(range.upperBound) is free on this computer")
+        throw CommandFailure("no port from \(range.lowerBound) to \(range.upperBound) is free on this computer")
       }
       chosen.append(port)
     }

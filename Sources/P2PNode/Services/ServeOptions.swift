@@ -12,7 +12,7 @@ import WorkerProtocol
 struct ServeOptions: ParsableArguments {
   /// A replica is drained before it is stopped, so its server has little left to do.
   private static let graceMs: Int64 = 10_000
-  private static let patienceMs: Int64 = 30_000
+  private static let silenceTimeoutMs: Int64 = 30_000
   /// In MiB. A request is kept in memory.
   private static let requestSizes: ClosedRange<UInt16> = 1...1024
 
@@ -85,7 +85,7 @@ struct ServeOptions: ParsableArguments {
       options.env.append("\(LeaseTool.modelVariable)=\(model)")
     }
     if server?.serverCommand == nil, server != nil {
-      throw JobError("that template starts no server. Add a task file, or: -- COMMAND")
+      throw CommandFailure("that template starts no server. Add a task file, or: -- COMMAND")
     }
     var draft = try await TaskDraft(
       yaml: yaml, command: command, server: server, options, client, for: .service(isDryRun: isDryRun))
@@ -98,13 +98,14 @@ struct ServeOptions: ParsableArguments {
     _ model: String, hasTask: Bool, arguments: String?, classes: [NetworkDocument.GPUClassDocument]
   ) throws -> Template {
     guard !hasTask, template == nil, arguments?.hasPrefix("-") != false else {
-      throw JobError("--model has its own task, so it takes no task file or template, and only vLLM's options after --")
+      throw CommandFailure(
+        "--model has its own task, so it takes no task file or template, and only vLLM's options after --")
     }
     guard model.wholeMatch(of: /[^\s-]\S*/) != nil, !model.contains("://") else {
-      throw JobError("--model", is: model, allowed: "a name such as Qwen/Qwen2.5-0.5B-Instruct")
+      throw CommandFailure("--model", is: model, allowed: "a name such as Qwen/Qwen2.5-0.5B-Instruct")
     }
     guard port != nil || arguments?.contains(/--port[ =]/) != true else {
-      throw JobError("vLLM's --port needs the same --port before --. For the service's own address, use --listen")
+      throw CommandFailure("vLLM's --port needs the same --port before --. For the service's own address, use --listen")
     }
     var server = try Template(ShippedTemplates.yaml(of: .vllm), classes: classes)
     let words = [server.run, "--tensor-parallel-size $SKYPILOT_NUM_GPUS_PER_NODE", arguments]
@@ -134,7 +135,8 @@ struct ServeOptions: ParsableArguments {
 
   func proxyOptions(for draft: TaskDraft) throws -> ProxyOptions {
     if let maxRequestSize, !Self.requestSizes.contains(maxRequestSize) {
-      throw JobError("--max-request-size", is: "\(maxRequestSize)", allowed: "1 to \(Self.requestSizes.upperBound)")
+      throw CommandFailure(
+        "--max-request-size", is: "\(maxRequestSize)", allowed: "1 to \(Self.requestSizes.upperBound)")
     }
     var options = ProxyOptions()
     options.maximumRequestBytes = maxRequestSize.map { Int($0) << 20 }
@@ -148,14 +150,14 @@ struct ServeOptions: ParsableArguments {
   func nextVersion(of service: Service, from draft: TaskDraft) throws -> Service.Version {
     let latest = service.versions.last
     var task = draft.task
-    guard !task.run.isEmpty else { throw JobError("the task has no `run` command that starts a server") }
+    guard !task.run.isEmpty else { throw CommandFailure("the task has no `run` command that starts a server") }
     var role = ReplicaRole(service: service.name, version: (latest?.number ?? 0) + 1, port: try serverPort(of: draft))
     role.region = try region.map(Region.named)
     role.maximumRoundTripMs = maxRoundTrip.map(Int64.init)
 
     task.name = "service \(service.name)"
     task.terminalColumns = nil
-    task.patienceMs = Self.patienceMs
+    task.patienceMs = Self.silenceTimeoutMs
     task.statedGraceMs = min(Self.graceMs, task.longestGraceMs)
     let priceLimit = try priceLimit(for: task, after: latest)
     for index in task.resources.indices {
@@ -163,7 +165,7 @@ struct ServeOptions: ParsableArguments {
       task.resources[index].hourlyMicros = priceLimit ?? task.resources[index].hourlyMicros
     }
     guard firmReplicas == nil || task.acceptsInterruptions else {
-      throw JobError("--firm-replicas needs --interruptible; without that, all replicas are firm")
+      throw CommandFailure("--firm-replicas needs --interruptible; without that, all replicas are firm")
     }
     let policy = try scaling(over: draft.service.scaling ?? latest?.scaling ?? ScalingPolicy())
     role.sleeps = policy.sleepAfterMs == nil ? nil : true
@@ -184,7 +186,8 @@ struct ServeOptions: ParsableArguments {
     let opened = Set(draft.task.resources.flatMap(\.ports))
     let found = port.map(Int.init) ?? draft.service.port ?? (opened.count == 1 ? opened.first : nil)
     guard let found, found > 0 else {
-      throw JobError("which port does your server listen on? Add --port, or one port under `resources` in the task")
+      throw CommandFailure(
+        "which port does your server listen on? Add --port, or one port under `resources` in the task")
     }
     return found
   }
@@ -196,18 +199,19 @@ struct ServeOptions: ParsableArguments {
     stated.waitsForDownloads = model == nil && template == nil ? nil : true
     if let probeTimeout {
       guard let seconds = UInt16(probeTimeout), seconds > 0 else {
-        throw JobError("--probe-timeout", is: probeTimeout, allowed: "a number of seconds from 1 to \(UInt16.max)")
+        throw CommandFailure(
+          "--probe-timeout", is: probeTimeout, allowed: "a number of seconds from 1 to \(UInt16.max)")
       }
       stated.timeoutMs = Int64(seconds) * 1000
     }
     stated.body = stated.body?.filled(with: draft.variables)
     stated.headers = stated.headers.map { .init(name: $0.name, value: $0.value.filled(with: draft.variables)) }
     guard stated.path.wholeMatch(of: /\/[!-~]*/) != nil else {
-      throw JobError("the probe's path", is: stated.path, allowed: "a path without spaces, such as /health")
+      throw CommandFailure("the probe's path", is: stated.path, allowed: "a path without spaces, such as /health")
     }
     for header in stated.headers {
       let isValid = header.name.wholeMatch(of: /[A-Za-z0-9_-]+/) != nil && !header.value.contains(where: \.isNewline)
-      guard isValid else { throw JobError("the probe's header \(header.name.excerpt) is not valid") }
+      guard isValid else { throw CommandFailure("the probe's header \(header.name.excerpt) is not valid") }
     }
     return stated
   }
@@ -219,31 +223,34 @@ struct ServeOptions: ParsableArguments {
       let maximum = counts[counts.count - 1]
       guard counts.count <= 2, counts[0] >= 0, ScalingPolicy.replicaCounts.contains(maximum) else {
         let allowed = "1 to \(ScalingPolicy.replicaCounts.upperBound), or a range such as 0-1 or 2-5"
-        throw JobError("--replicas", is: replicas, allowed: allowed)
+        throw CommandFailure("--replicas", is: replicas, allowed: allowed)
       }
       policy.setCounts(minimum: counts[0], maximum: maximum)
     }
     if let quietMs = try LaunchOptions.span(sleepAfter, "--sleep-after") {
       guard policy.sleepAfterMs != nil else {
-        throw JobError("--sleep-after needs a minimum of 0, as in --replicas 0-1")
+        throw CommandFailure("--sleep-after needs a minimum of 0, as in --replicas 0-1")
       }
       policy.sleepAfterMs = quietMs
     }
     policy.targetRate = qps ?? policy.targetRate
-    guard policy.minimum <= policy.maximum else { throw JobError("the minimum number of replicas exceeds the maximum") }
+    guard policy.minimum <= policy.maximum else {
+      throw CommandFailure("the minimum number of replicas exceeds the maximum")
+    }
     if let firmReplicas, !(0...policy.maximum).contains(firmReplicas) {
-      throw JobError(
+      throw CommandFailure(
         "--firm-replicas", is: "\(firmReplicas)", allowed: "0 to \(policy.maximum), the number of replicas")
     }
     policy.firmCount = firmReplicas ?? policy.firmCount
     if let rate = policy.targetRate, !(0.0001...1e6).contains(rate) {
-      throw JobError("the requests per second", is: "\(rate)", allowed: "0.0001 to 1000000")
+      throw CommandFailure("the requests per second", is: "\(rate)", allowed: "0.0001 to 1000000")
     }
     guard qps == nil || policy.minimum < policy.maximum else {
-      throw JobError("--qps needs a range of replicas, such as --replicas 2-5")
+      throw CommandFailure("--qps needs a range of replicas, such as --replicas 2-5")
     }
     guard policy.minimum == policy.maximum || policy.targetRate != nil else {
-      throw JobError("a range of replicas needs the load for each: add --qps, or target_qps_per_replica in the task")
+      throw CommandFailure(
+        "a range of replicas needs the load for each: add --qps, or target_qps_per_replica in the task")
     }
     return policy
   }
@@ -254,7 +261,7 @@ extension ServiceBudget {
   init(_ text: String, option: String) throws {
     let limit = try TokenRequest(limit: text, option: option)
     guard let periodMs = limit.periodMs else {
-      throw JobError(option, is: text, allowed: "an amount per hour, day, week or month, such as 50/day")
+      throw CommandFailure(option, is: text, allowed: "an amount per hour, day, week or month, such as 50/day")
     }
     self.init(micros: limit.spendMicros, periodMs: periodMs)
   }
@@ -273,7 +280,7 @@ extension ServiceAddress {
     self.init()
     let match = text.wholeMatch(of: /(?:([0-9.]+):|\[([0-9a-fA-F:.]+)\]:)?([0-9]+)/)
     guard let match, let number = UInt16(match.3), number > 0 else {
-      throw JobError("--listen", is: text, allowed: "a port, or an address such as 0.0.0.0:8000 or [::]:8000")
+      throw CommandFailure("--listen", is: text, allowed: "a port, or an address such as 0.0.0.0:8000 or [::]:8000")
     }
     host = (match.1 ?? match.2).map(String.init) ?? host
     port = Int(number)

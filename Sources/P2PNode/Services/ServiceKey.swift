@@ -10,10 +10,10 @@ struct ServiceKey {
   static func random() -> ServiceKey { ServiceKey(text: "p2ps_" + Hex.encode(Sodium.randomBytes(count: 24))) }
 
   /// The key that the owner has chosen; nil if there is none.
-  static func stated() throws(JobError) -> ServiceKey? {
+  static func stated() throws(CommandFailure) -> ServiceKey? {
     guard let text = ProcessInfo.processInfo.environment[variable] else { return nil }
     guard text.wholeMatch(of: /[!-~]{16,256}/) != nil else {
-      throw JobError("\(variable) must have 16 to 256 ASCII characters, and no spaces")
+      throw CommandFailure("\(variable) must have 16 to 256 ASCII characters, and no spaces")
     }
     return ServiceKey(text: text)
   }

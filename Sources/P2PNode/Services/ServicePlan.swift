@@ -39,7 +39,7 @@ struct ServicePlan {
     let taskName = options.model == nil ? draft.task.name : ""
     let name = options.name ?? Self.serviceName(forTask: taskName, among: knownNames)
     guard let folder = ServiceFolder(name, in: directory) else {
-      throw JobError(
+      throw CommandFailure(
         "the service's name", is: name, allowed: "up to 23 lowercase letters, digits and hyphens; use --name")
     }
     self.folder = folder
@@ -95,12 +95,12 @@ struct ServicePlan {
     _ name: String, at address: ServiceAddress, _ options: ServeOptions, _ client: NodeClient
   ) async throws -> Service {
     guard let budget = try options.budget() else {
-      throw JobError("a service needs a budget, such as --at-most 50/day")
+      throw CommandFailure("a service needs a budget, such as --at-most 50/day")
     }
     let currency = try await client.call(API.network).currency
     let service = Service(name: name, host: address.host, port: address.port, budget: budget, currency: currency)
     do { try await ServiceProxy(host: address.host, port: address.port, isKey: nil).close() } catch {
-      throw JobError(
+      throw CommandFailure(
         "cannot listen on \(service.url): \(ServiceProxy.reason(error)). Choose another address with --listen")
     }
     return service
@@ -108,16 +108,18 @@ struct ServicePlan {
 
   private static func running(in folder: ServiceFolder, _ options: ServeOptions) throws -> Service {
     let service = try folder.service()
-    guard !folder.isToStop else { throw JobError("service \(service.name) is still stopping; try again in a moment") }
+    guard !folder.isToStop else {
+      throw CommandFailure("service \(service.name) is still stopping; try again in a moment")
+    }
     let keepsAddress = try options.address().map { $0 == ServiceAddress(host: service.host, port: service.port) }
     let keepsKey = try ServiceKey.stated().map { $0.hash == service.keyHash }
     guard keepsAddress != false, keepsKey != false else {
-      throw JobError(
+      throw CommandFailure(
         "service \(service.name) is running, and an update keeps its address and key. Choose another --name, "
           + "or first run: p2pnode service \(service.name) stop")
     }
     if let budget = try options.budget(), budget != service.budget {
-      throw JobError(
+      throw CommandFailure(
         "service \(service.name) is running with another budget. Leave out --at-most, or first run: "
           + "p2pnode service \(service.name) budget \(options.atMost ?? "")")
     }
@@ -133,8 +135,8 @@ struct ServicePlan {
     if found.plans.isEmpty {
       request.startsNow = nil
       found = try await client.plans(for: request)
-      guard !found.plans.isEmpty else { throw JobError(found.failure) }
-      guard isUpdate else { throw JobError("no suitable machine is free now") }
+      guard !found.plans.isEmpty else { throw CommandFailure(found.failure) }
+      guard isUpdate else { throw CommandFailure("no suitable machine is free now") }
       waitsForMachine = true
     }
     let roundTrips = try await client.roundTrips(toProvidersOf: found.plans)
@@ -143,21 +145,23 @@ struct ServicePlan {
     let best = ranked.filter { providers.insert($0.terms.provider).inserted }.prefix(version.scaling.minimum)
     guard !best.isEmpty else {
       let nearest = roundTrips.values.min().map { "the nearest provider of such machines is \($0) ms away" }
-      throw JobError(nearest ?? "no provider of such machines answers a ping")
+      throw CommandFailure(nearest ?? "no provider of such machines answers a ping")
     }
     machines = best.map { ($0, roundTrips[$0.terms.provider] ?? 0) }
     version.hourlyMicros = best.map(\.hourlyMicros).reduce(0, +) / Int64(best.count)
     version.confirmedPriceMicros = best.map { $0.quote.atFirmPrice($0.terms.priceMicros * $0.terms.gpus) }.max()
     let firstStepsMicros = Billing.micros(hourly: hourlyMicros, for: best[0].terms.durationMs)
     guard firstStepsMicros <= service.budget.micros else {
-      throw JobError("the replicas' first steps cost \(money(firstStepsMicros)), which exceeds the budget")
+      throw CommandFailure("the replicas' first steps cost \(money(firstStepsMicros)), which exceeds the budget")
     }
   }
 
   private mutating func priceFirmReplicas() async throws {
     let request = service.job("", of: version.firm, results: "", now: 0).machineRequest
     let found = try await client.plans(for: request)
-    guard !found.plans.isEmpty else { throw JobError("no machine is free for the firm replicas: \(found.failure)") }
+    guard !found.plans.isEmpty else {
+      throw CommandFailure("no machine is free for the firm replicas: \(found.failure)")
+    }
     version.confirmedFirmPriceMicros = found.plans.prefix(version.firmCount).map {
       $0.terms.priceMicros * $0.terms.gpus
     }.max()
@@ -209,7 +213,7 @@ struct ServicePlan {
   private func tokenOfRunningService() throws -> String {
     let secrets = try service.versions.last.flatMap { try folder.version($0.number).secrets.load() }
     guard try folder.service() == service, let token = secrets?.token else {
-      throw JobError("service \(service.name) has changed meanwhile; run the command again")
+      throw CommandFailure("service \(service.name) has changed meanwhile; run the command again")
     }
     return token
   }

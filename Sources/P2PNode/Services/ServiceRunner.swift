@@ -97,7 +97,7 @@ actor ServiceRunner: Runner {
     var isKey: ServiceProxy.KeyCheck?
     if let hash = service.keyHash { isKey = { ServiceKey(text: $0).hash == hash } }
     do { return try await ServiceProxy(host: service.host, port: service.port, isKey: isKey) } catch {
-      throw JobError("it cannot listen on \(service.url): \(ServiceProxy.reason(error))")
+      throw CommandFailure("it cannot listen on \(service.url): \(ServiceProxy.reason(error))")
     }
   }
 
@@ -112,7 +112,7 @@ actor ServiceRunner: Runner {
   private func launch(_ replica: Job, _ version: Int) throws {
     let source = folder.version(version)
     guard let secrets = try source.secrets.load() else {
-      throw JobError("the files of version \(version) are missing from \(source.file(""))")
+      throw CommandFailure("the files of version \(version) are missing from \(source.file(""))")
     }
     let target = job(replica.id)
     try target.shareFiles(of: source)

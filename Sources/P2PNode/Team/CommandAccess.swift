@@ -24,17 +24,17 @@ enum CommandAccess {
   func admit(_ command: any ParsableCommand) throws {
     let name = type(of: command).configuration.commandName ?? "this command"
     guard User.computer.hasNode || self == .member else {
-      throw JobError(
+      throw CommandFailure(
         "\(name) runs only on the node's own computer. Ask its owner, or run `p2pnode logout` to use your own")
     }
     guard let secret = InheritedToken.secret, self != .internal, name != "help" else { return }
     let variable = InheritedToken.variable
     // On the node's socket anything else would count as the owner.
     guard secret.hasPrefix(TokenSecret.prefix) else {
-      throw JobError(
+      throw CommandFailure(
         "\(variable) must start with \(TokenSecret.prefix). Set it to the secret that `p2pnode token create` prints")
     }
-    guard self != .owner else { throw JobError("an API token cannot use \(name); unset \(variable)") }
+    guard self != .owner else { throw CommandFailure("an API token cannot use \(name); unset \(variable)") }
   }
 }
 

@@ -29,7 +29,7 @@ struct MembersComputer: UsersComputer {
     var line = Data()
     while line.last != UInt8(ascii: "\n") {
       let piece = socket.availableData
-      guard !piece.isEmpty else { throw JobError("the node has stopped") }
+      guard !piece.isEmpty else { throw CommandFailure("the node has stopped") }
       line += piece
     }
     return try NodeJSON.decode(RemoteSession.Answer.self, from: line).text
@@ -71,7 +71,7 @@ struct MembersComputer: UsersComputer {
     request.ports = ports
     guard let answer = try ask(request) else { return nil }
     let localPorts = answer.split(separator: ",").compactMap { Int($0) }
-    guard localPorts.count == ports.count else { throw JobError("the client has not opened the tunnel") }
+    guard localPorts.count == ports.count else { throw CommandFailure("the client has not opened the tunnel") }
     return localPorts
   }
 
@@ -89,6 +89,6 @@ struct MembersComputer: UsersComputer {
       if String(decoding: keys ?? [], as: UTF8.self).contains(key) { return }
       try await Task.sleep(for: .milliseconds(500))
     }
-    throw JobError("the machine of lease \(lease.name) has not taken your key yet; try again")
+    throw CommandFailure("the machine of lease \(lease.name) has not taken your key yet; try again")
   }
 }

@@ -39,12 +39,12 @@ struct Upload {
     room = try team.room(limitBytes: session.diskLimitBytes)
     room.usedBytes -= LocalFiles.status(session.archive)?.bytes ?? 0
     if let obstacle = room.obstacle(toAdding: try Self.unpackedBytes(of: session.archive), of: "the upload") {
-      throw JobError("\(obstacle). To send less, list folders in .skyignore")
+      throw CommandFailure("\(obstacle). To send less, list folders in .skyignore")
     }
     try Self.unpack(session.archive, into: folder)
     for (index, source) in typed.enumerated() {
       guard let path = LocalFiles.realPath("\(folder)/\(index)"), index < origins.count else {
-        throw JobError("the upload lacks \"\(source.excerpt)\"")
+        throw CommandFailure("the upload lacks \"\(source.excerpt)\"")
       }
       let parts = origins[index].split(separator: "/").filter { $0 != "." && $0 != ".." }
       names[path] = TerminalText.clean("upload:/" + parts.joined(separator: "/"))
@@ -71,7 +71,7 @@ struct Upload {
     let listing = try Program.output(of: "tar", options + [archive], within: longestUnpacking, maximumBytes: 64 << 20)
     let lines = listing.split(separator: UInt8(ascii: "\n"))
     guard lines.count <= maximumFiles else {
-      throw JobError("the upload has \(lines.count) files and folders; allowed: at most \(maximumFiles)")
+      throw CommandFailure("the upload has \(lines.count) files and folders; allowed: at most \(maximumFiles)")
     }
     var total: Int128 = 0
     for line in lines {
@@ -79,7 +79,8 @@ struct Upload {
       let text = String(decoding: line, as: UTF8.self)
       let fields = text.split(separator: " ", maxSplits: 5)
       guard fields.count == 6, "-d".contains(fields[0].prefix(1)), let bytes = Int64(fields[2]), bytes >= 0 else {
-        throw JobError("an upload can have only files and folders, and not \"\(String(fields.last ?? "").excerpt)\"")
+        throw CommandFailure(
+          "an upload can have only files and folders, and not \"\(String(fields.last ?? "").excerpt)\"")
       }
       total += Int128(bytes) + Int128(blockBytes)
     }
@@ -94,7 +95,7 @@ struct Upload {
     // The node must be able to remove whatever has arrived.
     try Program.run("chmod", ["-R", "u+rwX", folder], within: longestUnpacking)
     if case .failure(let error as Program.Failure) = unpacking {
-      throw JobError("the upload cannot be unpacked: \(error.firstMessage)")
+      throw CommandFailure("the upload cannot be unpacked: \(error.firstMessage)")
     }
     try WholeFile.remove(archive)
   }

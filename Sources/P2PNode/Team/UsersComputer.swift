@@ -73,7 +73,9 @@ extension NodesComputer {
 
 extension MembersComputer {
   func read(_ path: UserPath, limit: Int) throws -> [UInt8] {
-    guard let text = try ask(ClientRequest(.file, [path.text])) else { throw JobError("cannot read \(path.quoted)") }
+    guard let text = try ask(ClientRequest(.file, [path.text])) else {
+      throw CommandFailure("cannot read \(path.quoted)")
+    }
     return Array(text.utf8)
   }
 }

@@ -8,13 +8,13 @@ enum ConnectionPrompt {
     let text: String
     if Terminal.isInteractive {
       let typed = try? PassphrasePrompt.read("Paste your wallet's Nostr Wallet Connect string (it is not shown): ")
-      guard let typed else { throw JobError("no connection string was given") }
+      guard let typed else { throw CommandFailure("no connection string was given") }
       text = String(decoding: typed, as: UTF8.self)
     } else {
       // Editors on Windows begin a file with a byte order mark.
       text = String((readLine() ?? "").trimmingPrefix("\u{FEFF}"))
     }
-    do { _ = try WalletConnection(text) } catch { throw JobError("\(error)") }
+    do { _ = try WalletConnection(text) } catch { throw CommandFailure("\(error)") }
     return text
   }
 }

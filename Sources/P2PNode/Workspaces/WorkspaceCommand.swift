@@ -86,7 +86,7 @@ struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
   func perform() async throws {
     if let lease { try await attach(to: lease) }
     guard let folder = try WorkspaceFolder.all(in: data.directory).first(where: { $0.name == name }) else {
-      throw JobError("the workspace", is: name, allowed: "one that `p2pnode workspaces` lists")
+      throw CommandFailure("the workspace", is: name, allowed: "one that `p2pnode workspaces` lists")
     }
     if let savedKinds { try folder.setAlsoSaved(Self.kinds(savedKinds)) }
     switch action {
@@ -110,14 +110,14 @@ struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
     guard text != "none" else { return [] }
     let kinds = text.split(separator: ",").map { LeftOutDocument.Kind(name: String($0)) }
     guard !kinds.isEmpty, !kinds.contains(.unknown) else {
-      throw JobError("--save", is: text, allowed: "downloads, logins or trash, with commas between them, or none")
+      throw CommandFailure("--save", is: text, allowed: "downloads, logins or trash, with commas between them, or none")
     }
     return LeftOutDocument.Kind.knownCases.filter(kinds.contains)
   }
 
   private func attach(to typed: String) async throws {
     guard WorkspaceFolder.isName(name) else {
-      throw JobError("the workspace", is: name, allowed: WorkspaceFolder.allowedNames)
+      throw CommandFailure("the workspace", is: name, allowed: WorkspaceFolder.allowedNames)
     }
     let lease = try await data.client.leaseWithMachine(of: typed)
     _ = try await data.client.call(API.attachWorkspace, name, body: AttachRequest(lease: lease.id))
@@ -127,7 +127,7 @@ struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
     guard try await runningLease(of: folder) != nil else { return }
     try folder.ask(to: .save)
     try await WorkspaceProgress.follow(folder) { !folder.isAsked(to: .save) || $0.state == .stopped }
-    if let problem = folder.document.problem { throw JobError("workspace \(name) was not saved: \(problem)") }
+    if let problem = folder.document.problem { throw CommandFailure("workspace \(name) was not saved: \(problem)") }
   }
 
   private func stop(_ folder: WorkspaceFolder) async throws {
@@ -141,7 +141,7 @@ struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
     let workspace = try await WorkspaceProgress.follow(folder) { $0.state != .stopping }
     guard let problem = workspace.problem else { return }
     let advice = " The lease is still running. To end it anyway: " + data.directory.typed("end \(lease.name)")
-    throw JobError("workspace \(name): \(problem).\(workspace.state == .stopped ? "" : advice)")
+    throw CommandFailure("workspace \(name): \(problem).\(workspace.state == .stopped ? "" : advice)")
   }
 
   private func confirm(_ plan: EndingPlan) async throws {
@@ -151,20 +151,20 @@ struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
     }
     let lines = ["Your programs will stop."] + plan.warnings + plan.notes + ["Stop workspace \(name)?"]
     let question = lines.map(TerminalText.clean).joined(separator: "\n")
-    guard await TerminalQuestion.ask(question) else { throw JobError("the workspace was not stopped") }
+    guard await TerminalQuestion.ask(question) else { throw CommandFailure("the workspace was not stopped") }
   }
 
   private func delete(_ folder: WorkspaceFolder) async throws {
     let workspace = folder.document
     guard workspace.state == .stopped else {
       let unknown = workspace.state == .unknown ? workspace.problem : nil
-      throw JobError(unknown ?? "workspace \(name) is on a machine. First run: p2pnode workspace \(name) stop")
+      throw CommandFailure(unknown ?? "workspace \(name) is on a machine. First run: p2pnode workspace \(name) stop")
     }
     if !yes {
       let size = workspace.bytes.map { " (\(ByteText.format($0)))" } ?? ""
       let question = "Delete workspace \(name)\(size) and its history? This cannot be undone."
       guard Terminal.isInteractive, !json, await TerminalQuestion.ask(question) else {
-        throw JobError("nothing was deleted; use --yes to delete without being asked")
+        throw CommandFailure("nothing was deleted; use --yes to delete without being asked")
       }
     }
     try folder.delete()

@@ -51,13 +51,14 @@ struct WorkspaceLogin: Sendable {
     let lease = try await LeaseEntry.wait(for: known.id, client)
     guard !lease.isOver else { return }
     guard lease.state == .ready else {
-      throw JobError("workspace \(folder.name) is not restored yet, and lease \(lease.name) is \(lease.state.rawValue)")
+      throw CommandFailure(
+        "workspace \(folder.name) is not restored yet, and lease \(lease.name) is \(lease.state.rawValue)")
     }
     let workspace = try await WorkspaceProgress.follow(folder) { workspace in
       workspace.state == .waiting ? workspace.problem != nil : workspace.state != .restoring
     }
     if try folder.status()?.isAwaitingFiles == true, let problem = workspace.problem {
-      throw JobError("workspace \(folder.name) is not restored yet: \(problem). Your node keeps trying")
+      throw CommandFailure("workspace \(folder.name) is not restored yet: \(problem). Your node keeps trying")
     }
     if let warning = workspace.warning { warn("workspace \(folder.name): \(warning)") }
   }

@@ -16,10 +16,10 @@ struct Challenge {
 
   /// Computes the answer in a lease, and leaves it in a file there.
   func solve(in lease: String, from renter: Computer) async throws {
-    try check(await patiently { try await renter.type("ssh \(lease)", "\(command) | tee /workspace/answer") })
+    try check(await retrying { try await renter.type("ssh \(lease)", "\(command) | tee /workspace/answer") })
   }
 
   func findAnswer(in lease: String, from renter: Computer) async throws {
-    try check(await patiently { try await renter.type("ssh \(lease)", "cat /workspace/answer") })
+    try check(await retrying { try await renter.type("ssh \(lease)", "cat /workspace/answer") })
   }
 }

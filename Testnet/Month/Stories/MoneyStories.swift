@@ -10,13 +10,13 @@ struct ShareStory: Story {
     let investor = town.investor
     guard day != days.first else {
       claim = try await town.garage.ask(ClaimDocument.self, "share 30% of all with \(investor.id) for 12 months").id
-      try await patiently {
+      try await retrying {
         try await investor.type("holdings \(town.garage.id)")
         try await investor.type("claim \(claim) accept")
       }
       return
     }
-    try await patiently { [claim] in
+    try await retrying { [claim] in
       let held = try await investor.ask(ClaimDocument.self, "claim \(claim)")
       let granted = try await town.garage.ask(ClaimDocument.self, "claim \(claim)")
       try require(held.warnings.isEmpty, "the investor is warned: \(held.warnings)")
@@ -54,7 +54,7 @@ struct BillingStory: Story {
       throw MonthError("the \(provider.name) lists no invoice")
     }
     let issued = try await provider.type("invoices xml \(invoice.id)")
-    let received = try await patiently { try await renter.type("invoices xml \(invoice.id)") }
+    let received = try await retrying { try await renter.type("invoices xml \(invoice.id)") }
     try require(received == issued, "the \(renter.name) has another invoice than the \(provider.name) has issued")
     try await renter.pay(owedMicros, to: provider)
     let remainder = try await renter.agreedDebt(to: provider)
@@ -66,7 +66,7 @@ struct BillingStory: Story {
 extension Computer {
   /// What it owes a provider, once both show the same.
   func agreedDebt(to provider: Computer) async throws -> Int64 {
-    try await patiently {
+    try await retrying {
       let bought = try await history(with: provider).account
       let sold = try await provider.history(with: self).account
       let isAgreed = sold.agreed.netMicros == -bought.agreed.netMicros && sold.claimed.soldMicros == 0
@@ -80,7 +80,7 @@ extension Computer {
     let details = try await "\(payee.id) \(Decimal.format(micros: micros)) by other"
     let bill = try await ask(BillDocument.self, "pay \(details)")
     let payment = try await ask(AccountLineDocument.self, "paid \(details) reference \(bill.payment.reference ?? "")")
-    try await patiently { try await payee.type("confirm \(payment.id)") }
+    try await retrying { try await payee.type("confirm \(payment.id)") }
   }
 
   fileprivate func history(with other: Computer) async throws -> AccountHistoryDocument {

@@ -19,7 +19,7 @@ struct LongRentalStory: Story {
     try await challenge.findAnswer(in: lease, from: office)
     guard day == days.last else { return }
     try await office.type("end \(lease)")
-    try await patiently {
+    try await retrying {
       let cost = try await office.ask(LeaseDocument.self, "lease \(lease)").reading?.agreedMicros ?? 0
       try require(
         (28_700_000...28_900_000).contains(cost), "120 hours at 0.24 have cost \(Decimal.format(micros: cost))")
@@ -44,12 +44,12 @@ struct ExtendedRentalStory: Story {
     try await challenge.findAnswer(in: name, from: laptop)
     try await laptop.type("extend \(name) by 24h")
     guard day == days.last else { return }
-    try await patiently { [name] in
+    try await retrying { [name] in
       let text = try await laptop.type("lease \(name)")
       try require(text.contains("extended 10 times"), "the rental is not whole:\n\(text)")
     }
     let ended = try await laptop.type("end \(name)")
-    try await patiently { [name] in try await Self.compareCosts(of: name, shownByEnd: ended, in: town) }
+    try await retrying { [name] in try await Self.compareCosts(of: name, shownByEnd: ended, in: town) }
   }
 
   private static func compareCosts(of name: String, shownByEnd ended: String, in town: Town) async throws {
@@ -86,7 +86,7 @@ struct ForgottenRentalStory: Story {
     let name = try await laptop.type("rent H100 --at-most 5 --stop-idle 1m --provider \(town.garage.id) --yes --detach")
     try await laptop.type("ssh \(name) true")
     try await laptop.pullPlug()
-    try await patiently {
+    try await retrying {
       // The provider looks once with each reading.
       try town.clock.skip(to: town.clock.now + 20_000)
       let text = try await town.garage.type("lease \(name)")
@@ -94,7 +94,7 @@ struct ForgottenRentalStory: Story {
     }
     try await laptop.switchOn()
     try await laptop.waitUntilOnline()
-    try await patiently {
+    try await retrying {
       let lease = try await laptop.ask(LeaseDocument.self, "lease \(name)")
       try require(lease.isOver && lease.costMicros ?? .max < 50_000, "lease \(name) has not ended cheaply")
     }
@@ -141,7 +141,7 @@ struct EndingStory: Story {
     let forgotten = try await laptop.type("rent H100:4 --for 4h --stop-idle 1m --workspace notes --yes --detach")
     let challenge = Challenge()
     try await challenge.solve(in: forgotten, from: laptop)
-    try await patiently {
+    try await retrying {
       for name in [mistake, forgotten] {
         let lease = try await laptop.ask(LeaseDocument.self, "lease \(name)")
         try require(lease.isOver && lease.costMicros ?? .max < 50_000, "lease \(name) has not ended cheaply")
@@ -197,7 +197,7 @@ extension Computer {
   /// Types a bid, and returns its lease.
   fileprivate func buy(_ line: String) async throws -> String {
     let bid = try await ask(OrderDocument.self, line).id
-    return try await patiently {
+    return try await retrying {
       guard let lease = try await ask([LeaseDocument].self, "leases").first(where: { $0.bid == bid }) else {
         throw MonthError("`\(line)` buys nothing")
       }

@@ -23,17 +23,17 @@ struct RestStory: Story {
       let lease = try await student.type("rent H100 --for 1h --provider \(town.garage.id) --yes --detach")
       try await Challenge().solve(in: lease, from: student)
       // Long enough to be worth an invoice.
-      try await patiently {
+      try await retrying {
         try town.clock.skip(to: town.clock.now + TownClock.minute)
         let cost = try await student.ask(LeaseDocument.self, "lease \(lease)").reading?.agreedMicros ?? 0
         try require(cost >= 20_000, "lease \(lease) has cost only \(cost) micro-units")
       }
       try await student.type("end \(lease)")
       _ = try await student.agreedDebt(to: town.garage)
-    case .rest: restingSinceMs = try await patiently { try await Self.startOfRest(of: student) }
+    case .rest: restingSinceMs = try await retrying { try await Self.startOfRest(of: student) }
     case .invoice: try await town.garage.type("invoices issue \(student.id) \(Month(of: town.clock.start))")
     case .arrival:
-      try await patiently {
+      try await retrying {
         let invoices = try await student.ask([SalesInvoiceDocument].self, "invoices")
         try require(invoices.count == 1, "the student has \(invoices.count) invoices")
         let log = try String(contentsOfFile: "\(student.data).log", encoding: .utf8)
@@ -50,7 +50,7 @@ struct RestStory: Story {
     try await town.gamer.switchOn()
     try await town.gamer.waitUntilOnline()
     let gamer = try await town.gamer.id
-    try await patiently {
+    try await retrying {
       let quote = try await town.office.ask(QuoteDocument.self, "quote 1 h100-sxm-80g for 1h")
       try require(quote.soonest.pieces.first?.provider == gamer, "the gamer's machine is not free")
     }

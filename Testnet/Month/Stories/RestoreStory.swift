@@ -9,7 +9,7 @@ struct RestoreStory: Story {
     let chain = try await town.openWallets(on: [town.garage, town.laptop])
     defer { withExtendedLifetime(chain) {} }
     try await backUp(in: town)
-    try await patiently {
+    try await retrying {
       let quote = try await town.laptop.type("quote 2 h100-sxm-80g for 2h")
       try require(quote.contains("Your wallet will deposit"), "the laptop's wallet would not pay:\n\(quote)")
     }
@@ -24,11 +24,11 @@ struct RestoreStory: Story {
 
     let report = try await town.replaceDisk(of: town.garage, from: town.garage.home)
     try require(report.contains("p2pnode provide"), "the garage is not told to set its worker up:\n\(report)")
-    try await patiently {
+    try await retrying {
       try require(await town.office.type("status").contains("has lost its files"), "the office is not told of its loss")
     }
     try await town.office.type("end \(plain)")
-    try await patiently { try await town.laptop.type("workspace draft save") }
+    try await retrying { try await town.laptop.type("workspace draft save") }
     try await challenge.findAnswer(in: thesis, from: town.laptop)
     try await town.laptop.type("workspace draft stop")
     try await checkAccounts(in: town)
@@ -38,7 +38,7 @@ struct RestoreStory: Story {
     for renter in [town.laptop, town.office] { try await renter.type("backup \(renter.home)/node.tar") }
     try town.garage.configure("backup_folder: \(town.garage.home)")
     try await town.garage.type("reload")
-    try await patiently {
+    try await retrying {
       try require(await town.garage.ask(StatusDocument.self, "status").backup?.timeMs != nil, "no daily backup is made")
     }
   }
@@ -49,12 +49,12 @@ struct RestoreStory: Story {
     let report = try await town.replaceDisk(of: renter, from: "\(renter.home)/node.tar")
     try require(
       report.contains(lease.trimmingPrefix("lease-")), "the \(renter.name) is not told of its lease:\n\(report)")
-    try await patiently { try await renter.type("ssh \(lease)", "ls /installed") }
+    try await retrying { try await renter.type("ssh \(lease)", "ls /installed") }
   }
 
   private func checkAccounts(in town: Town) async throws {
     _ = try await town.office.agreedDebt(to: town.garage)
-    try await patiently {
+    try await retrying {
       try require(await town.laptop.agreedDebt(to: town.garage) <= 0, "the laptop's wallet does not pay")
       for computer in [town.garage, town.laptop, town.office] {
         let tasks = try await computer.ask(StatusDocument.self, "status").restore?.toDo ?? []

@@ -30,7 +30,7 @@ struct ServiceStory: Story {
       }
     }
     let request = ["curl", "--silent", "--show-error", "--fail", "--max-time", "20", "http://127.0.0.1:8000/answer"]
-    try challenge.check(await patiently { try await laptop.run(request) })
+    try challenge.check(await retrying { try await laptop.run(request) })
     if day == days.last { try await laptop.type("service web stop") }
   }
 }

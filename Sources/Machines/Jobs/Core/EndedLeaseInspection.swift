@@ -17,7 +17,7 @@ struct EndedLeaseInspection: Sendable {
     self.lease = lease
     self.rank = rank
     wait = lease.waitForFiles(
-      lastAnswerMs: contact.lastAnswerMs, patienceMs: context.job.task.patienceMs, now: context.timeMs)
+      lastAnswerMs: contact.lastAnswerMs, timeoutMs: context.job.task.patienceMs, now: context.timeMs)
   }
 
   func advance(signalInSeconds: Int64, _ contact: inout MachineContact, _ context: inout JobContext) throws -> Finding {

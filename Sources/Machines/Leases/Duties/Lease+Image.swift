@@ -33,7 +33,7 @@ extension Lease {
   /// Until when the provider waits for the renter's image without being paid; nil when it does not wait.
   func freeDownloadEnd(_ rules: LeaseRules) -> Timestamp? {
     guard let requestedAt = imageState.requestedAt, !record.isAccepted else { return nil }
-    return max(sale.terms.start, requestedAt) + patienceMilliseconds(rules)
+    return max(sale.terms.start, requestedAt) + unpaidWaitMilliseconds(rules)
   }
 
   /// The setup that the worker should run now; nil until the renter has sent one.

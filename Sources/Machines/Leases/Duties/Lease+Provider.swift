@@ -97,7 +97,7 @@ extension Lease {
   }
 
   /// Until when the renter has to come; nil unless the provider waits for it.
-  func patienceEnd(_ rules: LeaseRules, now: Timestamp) -> Timestamp? {
+  func arrivalDeadline(_ rules: LeaseRules, now: Timestamp) -> Timestamp? {
     guard own == .provider, hasWorker, !record.isAccepted, !record.hasEnd, maySign(on: .record) else { return nil }
     let stage = sale.stage(at: now)
     guard stage.gpus > 0 else { return nil }
@@ -105,14 +105,14 @@ extension Lease {
       // The renter cannot check a container that waits for its image.
       guard work.isRunning, !imageState.isPending, record.ready != nil else { return nil }
     }
-    return max(stage.start, runsSince) + patienceMilliseconds(rules)
+    return max(stage.start, runsSince) + unpaidWaitMilliseconds(rules)
   }
 
   /// How long the provider waits unpaid, for the renter or for its image.
-  func patienceMilliseconds(_ rules: LeaseRules) -> Int64 { min(rules.patienceMilliseconds, sale.milliseconds / 2) }
+  func unpaidWaitMilliseconds(_ rules: LeaseRules) -> Int64 { min(rules.unpaidWaitMilliseconds, sale.milliseconds / 2) }
 
   mutating func decideAsProvider(_ signer: LeaseSigner, _ rules: LeaseRules, now: Timestamp) {
-    if let end = patienceEnd(rules, now: now), end <= now {
+    if let end = arrivalDeadline(rules, now: now), end <= now {
       return endForSilence(.renterAbsent, signer, now: now)
     }
     let isReadyOutdated = record.ready.map { !sale.isDescribed(by: $0.ready, at: now) } ?? true

@@ -314,7 +314,7 @@ struct Lease: Hashable, Sendable {
     let end = sale.terms.end
     let times: [Timestamp?] = [
       opening(rules), sale.terms.start, end - rules.noticeMilliseconds, end, fetchEnd(rules),
-      end + rules.memoryMilliseconds, nextTry, replica.nextQuestion, patienceEnd(rules, now: now),
+      end + rules.memoryMilliseconds, nextTry, replica.nextQuestion, arrivalDeadline(rules, now: now),
       record.reading?.pause?.deadline, watch.waiting.map { min($0.reading.time, stopTime) },
       notes.lockouts.isOngoing ? watch.nextProbe : nil, prefetchTime(rules), freeDownloadEnd(rules),
       sale.stage(at: now).end, record.noticePeriod?.until, notes.pendingEnd == nil ? nil : pendingEndTime(rules),

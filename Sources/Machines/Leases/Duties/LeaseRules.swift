@@ -13,7 +13,7 @@ public struct LeaseRules: Hashable, Sendable {
   public var earlyMilliseconds: Int64 = 900_000
   /// How long a renter has to come once it could use the machine in its window, in milliseconds; never longer than half of
   /// the lease. A provider waits as long for the renter's image before it begins to charge.
-  public var patienceMilliseconds: Int64 = 900_000
+  public var unpaidWaitMilliseconds: Int64 = 900_000
   /// How long before its window a provider begins to fetch a lease's image, in milliseconds.
   public var prefetchMilliseconds: Int64 = 86_400_000
   /// How long before the end the user is told, in milliseconds.

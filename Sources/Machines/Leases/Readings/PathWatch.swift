@@ -15,7 +15,7 @@ public enum PathNews: Sendable {
 /// A renter can make calls fail on purpose. So a blocked path pauses the lease, which leaves it nothing to gain.
 struct PathWatch: Hashable {
   /// For how long calls have to fail before the lease is paused.
-  private static let patienceMilliseconds: Int64 = 30_000
+  private static let timeoutMilliseconds: Int64 = 30_000
   /// A renter that has not called for so long has stopped trying.
   private static let memoryMilliseconds: Int64 = 120_000
 
@@ -41,7 +41,7 @@ struct PathWatch: Hashable {
 
   /// Whether the renter keeps trying to get in, and cannot.
   func isBlocked(now: Timestamp) -> Bool {
-    recentCalls(now: now).map { $0.milliseconds >= Self.patienceMilliseconds } ?? false
+    recentCalls(now: now).map { $0.milliseconds >= Self.timeoutMilliseconds } ?? false
   }
 
   private func recentCalls(now: Timestamp) -> Period? {

@@ -8,12 +8,12 @@ public enum InsideNetwork {
   }
 
   /// A firewall may drop packets without an answer.
-  private static let patienceSeconds = 2
+  private static let timeoutSeconds = 2
 
   /// Tries a TCP connection to an IP address or a host name.
   public static func probe(_ address: String, port: UInt16) throws -> Probe {
     try withSocket(for: address, port: port) { socket, target in
-      var limit = timeval(tv_sec: patienceSeconds, tv_usec: 0)
+      var limit = timeval(tv_sec: timeoutSeconds, tv_usec: 0)
       setsockopt(socket, SOL_SOCKET, SO_SNDTIMEO, &limit, socklen_t(MemoryLayout<timeval>.size))
       return connect(socket, target.ai_addr, target.ai_addrlen) == 0 ? .open : .closed
     }

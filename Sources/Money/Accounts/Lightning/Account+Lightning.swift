@@ -43,7 +43,7 @@ extension Account {
 
   /// What is wrong with a payment that has begun; nil if nothing is.
   func paymentProblem(now: Timestamp) -> LightningProblem? {
-    let overdue = now - LightningStatus.patienceMilliseconds
+    let overdue = now - LightningStatus.graceMilliseconds
     let unconfirmed = journal.lightning.unconfirmed.filter { _, signed in
       signed.state == .declined || signed.payment.time < overdue
     }

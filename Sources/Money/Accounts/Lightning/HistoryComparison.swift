@@ -19,7 +19,7 @@ public struct HistoryComparison: Sendable {
       self.direction = direction
       self.transfers = transfers
       // Payments that are still being entered are left out. So are those at the edge, where dates differ a little.
-      let margin = LightningStatus.patienceMilliseconds
+      let margin = LightningStatus.graceMilliseconds
       let start = (isWhole ? since : transfers.map(\.time).min() ?? readAt) + margin
       times = start..<max(start, readAt - margin)
     }

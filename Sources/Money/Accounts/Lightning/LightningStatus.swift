@@ -6,7 +6,7 @@ import NodeCrypto
 /// What a node can tell of its Lightning payments at one moment.
 public struct LightningStatus {
   /// How long a payment or its confirmation may take before the owner is told.
-  public static let patienceMilliseconds: Int64 = 300_000
+  public static let graceMilliseconds: Int64 = 300_000
 
   private let core: AccountCore
 
@@ -149,7 +149,7 @@ public struct LightningStatus {
 
   /// Whether a waiting payment is one that this node will probably confirm by itself in a moment.
   public func isArriving(_ payment: Payment, now: Timestamp) -> Bool {
-    payment.paymentHash != nil && abs(now - payment.time) < Self.patienceMilliseconds
+    payment.paymentHash != nil && abs(now - payment.time) < Self.graceMilliseconds
   }
 
   /// The part of an unused advance that the owners need not act on: what comes back by itself, or less than a satoshi.

@@ -33,7 +33,7 @@ extension RefusedEntry {
 /// node has seen all of that group, whether or not it took them. That needs nothing from the other node's software.
 struct Comparison: Sendable {
   /// How long a difference has to last, and over how many messages. Many entries are refused only until another has arrived.
-  private static let patience = (milliseconds: Int64(60_000), messages: 4)
+  private static let threshold = (milliseconds: Int64(60_000), messages: 4)
   /// The most that is kept of a group that takes several messages.
   private static let maximumGroupBytes = 256_000
 
@@ -128,7 +128,7 @@ struct Comparison: Sendable {
     present.groups.formIntersection(differing)
     present.messages += 1
     difference = present
-    let hasLasted = present.messages >= Self.patience.messages && now >= present.since + Self.patience.milliseconds
+    let hasLasted = present.messages >= Self.threshold.messages && now >= present.since + Self.threshold.milliseconds
     return hasLasted ? present.groups.min() : nil
   }
 }

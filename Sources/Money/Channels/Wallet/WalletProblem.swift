@@ -19,16 +19,16 @@ public enum WalletProblem: Hashable, Sendable {
 
 extension WalletCore {
   /// How long a passing fault may last before it is a problem.
-  static let patienceMilliseconds: Int64 = 300_000
+  static let graceMilliseconds: Int64 = 300_000
   /// With gas for fewer transactions than this, the owner is warned.
   static let comfortableTransactions: Int64 = 20
 
   /// Whether the chain has not been readable for a while, or will never be with these settings.
-  func isCutOff(for patience: Int64 = patienceMilliseconds, now: Timestamp) -> Bool {
+  func isCutOff(for grace: Int64 = graceMilliseconds, now: Timestamp) -> Bool {
     guard let outage else { return false }
     switch outage.error {
     case .wrongChain, .unsuitable: return true
-    case .unreachable, .lagging, .rateLimited, .refused: return snapshot == nil || now >= outage.since + patience
+    case .unreachable, .lagging, .rateLimited, .refused: return snapshot == nil || now >= outage.since + grace
     }
   }
 
@@ -43,19 +43,19 @@ extension WalletCore {
   public func problems(_ demand: WalletDemand, now: Timestamp) -> [WalletProblem] {
     if let outage, isCutOff(now: now) { return [.outage(outage.error)] }
     var problems: [WalletProblem] = []
-    if let searchOutage = finder.outage, now >= searchOutage.since + Self.patienceMilliseconds {
+    if let searchOutage = finder.outage, now >= searchOutage.since + Self.graceMilliseconds {
       problems.append(.searchFailing(searchOutage.error))
     }
     if needsGas, let affordable = affordableTransactions, affordable < Self.comfortableTransactions {
       problems.append(.lowGas(transactions: affordable))
     }
-    let lasting = obstacles.filter { now >= $0.value.since + Self.patienceMilliseconds }
+    let lasting = obstacles.filter { now >= $0.value.since + Self.graceMilliseconds }
     // A renter's deposit that fails is the renter's problem.
     for kind in WalletAction.Kind.allCases where kind != .sponsoredDeposit {
       let first = lasting.filter { $0.key.kind == kind }.min { $0.key.target < $1.key.target }
       if let first { problems.append(.blocked(kind, first.value.cause)) }
     }
-    if let first = pendingTransactions.first, now >= first.time + Self.patienceMilliseconds, resendAt > now {
+    if let first = pendingTransactions.first, now >= first.time + Self.graceMilliseconds, resendAt > now {
       problems.append(.stuck(first.subject.kind, rejection: rejection))
     }
     guard snapshot != nil, successor == nil else { return problems }

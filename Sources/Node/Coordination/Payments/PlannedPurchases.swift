@@ -6,7 +6,7 @@ import NodeCrypto
 package struct PlannedPurchases: Sendable {
   /// Those of the bids in the book.
   private var resting: [PlannedPurchase] = []
-  package var patience = ProviderPatience()
+  package var slowProviders = SlowProviders()
   /// Those of the bids that wait to be placed, by a ticket.
   private var waiting: [Int: [PlannedPurchase]] = [:]
   private var nextTicket = 0
@@ -25,13 +25,13 @@ package struct PlannedPurchases: Sendable {
 
   /// - Returns: whether the wallets have something new to cover.
   package mutating func replaceResting(with planned: [PlannedPurchase], now: Timestamp) -> Bool {
-    for purchase in planned { patience.noteWaiting(for: purchase.provider, now: now) }
+    for purchase in planned { slowProviders.noteWaiting(for: purchase.provider, now: now) }
     return exchange(&resting, with: planned) != planned && !planned.isEmpty
   }
 
   /// The ledger counts hours once they are bought, so they must not count here as well.
   package mutating func noteSales(by providers: [NodeID]) {
     resting = []
-    for provider in providers { patience.noteSale(by: provider) }
+    for provider in providers { slowProviders.noteSale(by: provider) }
   }
 }

@@ -6,7 +6,7 @@ import NodeCrypto
 
 /// An owner's Lightning wallet, behind a relay that drops, repeats and delays messages while the world is faulty.
 final class ModelWallet {
-  private static let patienceMilliseconds: Int64 = 15_000
+  private static let timeoutMilliseconds: Int64 = 15_000
   private static let historyPageLength = 5
 
   let policy: LightningPolicy
@@ -53,7 +53,7 @@ final class ModelWallet {
     var isAnswered = false
     var wasReceived = false
     func answer(_ answer: WalletAnswer) { if !exchange(&isAnswered, with: true) { reply(answer) } }
-    world.after(Self.patienceMilliseconds) {
+    world.after(Self.timeoutMilliseconds) {
       guard !isAnswered else { return }
       if case .pay = request {} else { isAnswered = true }
       reply(.unanswered("no answer"))

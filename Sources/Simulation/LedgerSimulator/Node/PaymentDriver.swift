@@ -61,7 +61,7 @@ final class PaymentDriver {
   }
 
   private func choose(for bid: Bid, isApart: Bool) -> [PlannedPurchase] {
-    plan { $0.choose(for: bid, isApart: isApart, skipping: purchases.patience.skipped(now: world.time)).purchases }
+    plan { $0.choose(for: bid, isApart: isApart, skipping: purchases.slowProviders.skipped(now: world.time)).purchases }
   }
 
   private func plan<Answer>(_ question: (PaymentPlanner) -> Answer) -> Answer {

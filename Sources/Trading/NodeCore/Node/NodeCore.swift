@@ -15,7 +15,7 @@ import Profiles
 /// 4. What is still to be done follows from the feeds, so it is the same after a restart.
 public struct NodeCore: Sendable {
   /// How long a restarted node waits for a first peer before it trusts its own store.
-  public static let recoveryMilliseconds = WriteGuard.patienceMilliseconds
+  public static let recoveryMilliseconds = WriteGuard.timeoutMilliseconds
 
   /// The market.
   public let genesis: Genesis

@@ -29,12 +29,12 @@ public enum WriteObstacle: Hashable, Sendable {
 ///
 /// | the store | the end is known when |
 /// |---|---|
-/// | latest | all peers have told what they hold, or none has for ``patienceMilliseconds`` |
-/// | original | a peer that holds entries of the feed has told, or all others have for ``patienceMilliseconds`` |
+/// | latest | all peers have told what they hold, or none has for ``timeoutMilliseconds`` |
+/// | original | a peer that holds entries of the feed has told, or all others have for ``timeoutMilliseconds`` |
 /// | copied | a peer that holds entries of the feed has told, and the feed has not grown for ``quietMilliseconds`` |
 struct WriteGuard: Hashable, Sendable {
   /// How long a started node waits for peers where it need not hear one that holds its feed.
-  static let patienceMilliseconds: Int64 = 10_000
+  static let timeoutMilliseconds: Int64 = 10_000
   /// The longest time that a copy listens for a node that writes with the same key.
   static let longestQuietMilliseconds: Int64 = 30_000
 
@@ -69,7 +69,7 @@ struct WriteGuard: Hashable, Sendable {
   init(origin: StoreOrigin, limits: GenesisLimits, now: Timestamp) {
     self.origin = origin
     startedAt = now
-    deadline = now + Self.patienceMilliseconds
+    deadline = now + Self.timeoutMilliseconds
     skewMilliseconds = limits.skewMilliseconds
     // A node with something open writes once a tick, or answers a probe.
     quietMilliseconds = min(2 * limits.tickMilliseconds + skewMilliseconds, Self.longestQuietMilliseconds)
@@ -92,7 +92,7 @@ struct WriteGuard: Hashable, Sendable {
   }
 
   /// Peers get their full time to answer from `now` on, however long restoring has taken.
-  mutating func ask(now: Timestamp) { deadline = now + Self.patienceMilliseconds }
+  mutating func ask(now: Timestamp) { deadline = now + Self.timeoutMilliseconds }
 
   /// Notes that the end is known: the node writes from now on.
   mutating func found() { isEndKnown = true }

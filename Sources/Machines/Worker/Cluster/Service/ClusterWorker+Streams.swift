@@ -7,7 +7,7 @@ import WorkerProtocol
 /// the log.
 extension ClusterWorker {
   /// How long a stream waits for a container that is being started. The node waits a little longer.
-  private static let streamPatience = Duration.seconds(15)
+  private static let streamTimeout = Duration.seconds(15)
 
   func serve(_ stream: WorkerStream, on connection: NodeConnection) {
     let descriptor = fcntl(connection.descriptor, F_DUPFD_CLOEXEC, 0)
@@ -29,7 +29,7 @@ extension ClusterWorker {
   }
 
   private func serve(_ stream: WorkerStream, over node: NodeStream) async throws {
-    let deadline = ContinuousClock.now + Self.streamPatience
+    let deadline = ContinuousClock.now + Self.streamTimeout
     var refusal = "the lease does not run"
     while ContinuousClock.now < deadline, let (name, entry) = state.withLock({ $0.core.entry(of: stream.lease) }) {
       guard !entry.isOver || [.ssh, .progress].contains(stream.service) else { break }

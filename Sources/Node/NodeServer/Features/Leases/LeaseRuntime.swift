@@ -16,7 +16,7 @@ import WorkerProtocol
 @LedgerActor
 final class LeaseRuntime {
   /// How long a new offer waits for the machine. It is shorter than a client's timeout.
-  private nonisolated static let offerPatience = Duration.seconds(25)
+  private nonisolated static let offerTimeout = Duration.seconds(25)
 
   let node: NodeRuntime
   let ledger: LedgerRuntime
@@ -135,7 +135,7 @@ final class LeaseRuntime {
   /// Waits a while for a worker that is starting or running its trial lease, since scripts offer right after a start.
   nonisolated func waitWhileMachineIsUndecided() async {
     guard worker != nil else { return }
-    await machineChanges.waitUntil(atMost: Self.offerPatience) { await machine.health?.isUndecided != true }
+    await machineChanges.waitUntil(atMost: Self.offerTimeout) { await machine.health?.isUndecided != true }
   }
 
   /// Waits a moment for hours that this node has just given back, since a purchase should find them.

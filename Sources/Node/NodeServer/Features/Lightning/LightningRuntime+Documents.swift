@@ -12,7 +12,7 @@ extension LightningRuntime: NoticeSource {
 
   func findings(unknownTo board: NoticeBoard, now: Timestamp) -> Findings? {
     // A wallet that restarts, or a relay that drops a connection, is not worth a notice.
-    let isBriefSilence = watch.map { now < $0.answeredAt + LightningStatus.patienceMilliseconds } ?? false
+    let isBriefSilence = watch.map { now < $0.answeredAt + LightningStatus.graceMilliseconds } ?? false
     return Findings(problems: notices(now: now).filter { !isBriefSilence || !$0.key.subject.isEmpty })
   }
 

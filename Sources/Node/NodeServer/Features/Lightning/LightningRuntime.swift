@@ -12,7 +12,7 @@ import Synchronization
 final class LightningRuntime {
   private static let tick = Duration.seconds(5)
   /// How long a question waits for a fresh answer from the wallet.
-  private static let refreshPatience = Duration.seconds(3)
+  private static let refreshTimeout = Duration.seconds(3)
 
   let ledger: LedgerRuntime
   private(set) var settings: LightningSettings?
@@ -53,14 +53,14 @@ final class LightningRuntime {
     guard let watch, watch.failure == nil, isRunning else { return }
     let history = watch.history
     history.refresh { [ledger] in ledger.changes.signal() }
-    await ledger.changes.waitUntil(atMost: Self.refreshPatience) { @Sendable in await !history.isReading }
+    await ledger.changes.waitUntil(atMost: Self.refreshTimeout) { @Sendable in await !history.isReading }
   }
 
   private func pollAndWait() async {
     guard watch != nil, isRunning else { return }
     let before = finishedPolls
     poll()
-    await ledger.changes.waitUntil(atMost: Self.refreshPatience) { @Sendable in await self.finishedPolls > before }
+    await ledger.changes.waitUntil(atMost: Self.refreshTimeout) { @Sendable in await self.finishedPolls > before }
   }
 
   /// Writes values to `config.yaml`, and applies them.

@@ -23,7 +23,7 @@ final class AutomaticPayments: NodeFeature {
   }
 
   /// How long a bid waits for its payments. Clients give up on a request after 30 s.
-  private static let patience = Duration.seconds(20)
+  private static let timeout = Duration.seconds(20)
   /// How many bids in the book are priced at a time, the newest first.
   private static let maximumRestingBids = 32
   private static let restingBidsPause = Duration.seconds(5)
@@ -91,7 +91,7 @@ final class AutomaticPayments: NodeFeature {
     let ticket = changePurchases { $0.add(choice.purchases) }
     defer { changePurchases { $0.remove(ticket: ticket) } }
     var state = Prepayment.made
-    await ledger.changes.waitUntil(atMost: Self.patience) {
+    await ledger.changes.waitUntil(atMost: Self.timeout) {
       state = await progress(of: choice)
       if case .pending = state { return false }
       return true
@@ -105,7 +105,7 @@ final class AutomaticPayments: NodeFeature {
     if let problem = await documents(for: choice.time.filter { $0.key == provider })[provider]?.problem {
       return .failed(provider, problem)
     }
-    purchases.withLock { $0.patience.noteWaiting(for: provider, now: now) }
+    purchases.withLock { $0.slowProviders.noteWaiting(for: provider, now: now) }
     return .pending(waiting)
   }
 
@@ -162,7 +162,7 @@ final class AutomaticPayments: NodeFeature {
   }
 
   private func choose(for bid: Bid, isApart: Bool) async -> PaymentPlanner.Choice {
-    let skipped = purchases.withLock { $0.patience.skipped(now: now) }
+    let skipped = purchases.withLock { $0.slowProviders.skipped(now: now) }
     var fetched: Set<NodeID> = []
     while true {
       let choice = await plan { $0.choose(for: bid, isApart: isApart, skipping: skipped) }

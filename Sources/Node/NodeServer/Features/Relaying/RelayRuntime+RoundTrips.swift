@@ -27,10 +27,10 @@ enum RoundTrip: Sendable {
 extension RelayRuntime {
   private static let sampleCount = 3
   /// How long the membership may take to find and dial a node.
-  private static let dialPatience = Duration.seconds(4)
-  private static let pongPatience = Duration.seconds(3)
+  private static let dialTimeout = Duration.seconds(4)
+  private static let pongTimeout = Duration.seconds(3)
   /// No further relay is tried after this time, so that the answer comes before a client's timeout.
-  private static let relayPatience = Duration.seconds(6)
+  private static let relayTimeout = Duration.seconds(6)
 
   func roundTrips(to peers: Set<NodeID>) async -> [NodeID: RoundTrip] {
     await ledger.connect(to: peers)
@@ -53,7 +53,7 @@ extension RelayRuntime {
     let published = await node.reach(of: peer)
     if published.relays.isEmpty {
       Task { _ = await dial(peer, at: published.addresses) }
-      _ = await wait(for: peer, atMost: Self.dialPatience) { $0.hasGreeted }
+      _ = await wait(for: peer, atMost: Self.dialTimeout) { $0.hasGreeted }
       if let linked = await pingLink(to: peer) { return linked }
     }
     let relayed = await pingThroughRelays(peer)
@@ -68,7 +68,7 @@ extension RelayRuntime {
     while samples.count < Self.sampleCount {
       let before = latest
       node.post(.ping(peer))
-      let answered = await wait(for: peer, atMost: Self.pongPatience) { $0.pongCount != before.pongCount }
+      let answered = await wait(for: peer, atMost: Self.pongTimeout) { $0.pongCount != before.pongCount }
       guard let answered, answered.connection == before.connection, let time = answered.roundTripMilliseconds else {
         break
       }
@@ -87,7 +87,7 @@ extension RelayRuntime {
     }
     guard !peers.isEmpty else { return false }
     for peer in peers { node.post(.ping(peer.node)) }
-    let answered = await node.changes.wait(atMost: Self.pongPatience) {
+    let answered = await node.changes.wait(atMost: Self.pongTimeout) {
       await node.read { core, _ in
         peers.first { before in core.peer(before.node).map { $0.pongCount != before.pongCount } == true }
       }
@@ -103,7 +103,7 @@ extension RelayRuntime {
   }
 
   private func pingThroughRelays(_ peer: NodeID) async -> RoundTrip {
-    let deadline = ContinuousClock.now + Self.relayPatience
+    let deadline = ContinuousClock.now + Self.relayTimeout
     var reasons = ["it does not accept direct connections"]
     for relay in routes(to: peer, reach: await node.reach(of: peer)) where ContinuousClock.now < deadline {
       var samples: [Int64] = []

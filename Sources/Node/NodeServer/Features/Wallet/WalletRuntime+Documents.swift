@@ -9,7 +9,7 @@ import NodeCrypto
 nonisolated extension WalletRuntime: NoticeSource {
   private static let shownTransactions = 50
   /// How long a question waits for a fresh look at the chain.
-  private static let refreshPatience = Duration.seconds(3)
+  private static let refreshTimeout = Duration.seconds(3)
 
   func text(_ view: View, about wallet: EVMAddress? = nil) -> WalletText {
     WalletText(
@@ -77,7 +77,7 @@ nonisolated extension WalletRuntime: NoticeSource {
     let asked = clock.now
     guard let rounds = view?.wallet.roundStart, rounds < asked - 1000 else { return }
     wake()
-    await ledger.changes.waitUntil(atMost: Self.refreshPatience) { view.map { $0.wallet.roundStart >= asked } ?? true }
+    await ledger.changes.waitUntil(atMost: Self.refreshTimeout) { view.map { $0.wallet.roundStart >= asked } ?? true }
   }
 }
 

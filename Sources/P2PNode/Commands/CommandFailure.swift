@@ -1,7 +1,7 @@
 import NodeAPI
 
 /// Why a command or a job cannot continue, in words for the user.
-struct JobError: Error, CustomStringConvertible {
+struct CommandFailure: Error, CustomStringConvertible {
   let description: String
   /// Whether the task or its files have caused it, so that neither waiting nor another machine would help.
   private(set) var isRentersFault = false
@@ -12,8 +12,8 @@ struct JobError: Error, CustomStringConvertible {
     description = ValueError(name, value, allowed: allowed).description
   }
 
-  static func rentersFault(_ description: String) -> JobError {
-    var error = JobError(description)
+  static func rentersFault(_ description: String) -> CommandFailure {
+    var error = CommandFailure(description)
     error.isRentersFault = true
     return error
   }

@@ -3,8 +3,8 @@ import NodeCrypto
 
 /// Gives up on providers that a bid keeps waiting for, so that one cheap offer that never sells cannot stop the wallet
 /// from making a deposit with the next provider.
-public struct ProviderPatience: Sendable {
-  private static let patienceMilliseconds: Int64 = 120_000
+public struct SlowProviders: Sendable {
+  private static let timeoutMilliseconds: Int64 = 120_000
   /// After a gap this long, waiting starts again from zero.
   private static let gapMilliseconds: Int64 = 60_000
   private static let skipMilliseconds: Int64 = 3_600_000
@@ -12,7 +12,7 @@ public struct ProviderPatience: Sendable {
   private var waits: [NodeID: (since: Timestamp, latest: Timestamp)] = [:]
   private var skippedUntil: [NodeID: Timestamp] = [:]
 
-  /// Patience with all providers.
+  /// Skips no provider.
   public init() {}
 
   /// The providers with which no deposit is made for now.
@@ -24,7 +24,7 @@ public struct ProviderPatience: Sendable {
     skippedUntil = skippedUntil.filter { now < $0.value }
     let since = waits[provider]?.since ?? now
     waits[provider] = (since, now)
-    if now >= since + Self.patienceMilliseconds { skippedUntil[provider] = now + Self.skipMilliseconds }
+    if now >= since + Self.timeoutMilliseconds { skippedUntil[provider] = now + Self.skipMilliseconds }
   }
 
   /// Notes that a provider has sold to this node.
