@@ -4,7 +4,6 @@ import Testing
 
 @Suite("What looks like a mistake in an order")
 struct OrderDoubtsTests {
-  /// The cases that the page's module is tested with too.
   private struct Table: Decodable {
     struct PriceCase: Decodable {
       struct Prices: Decodable {
@@ -30,27 +29,16 @@ struct OrderDoubtsTests {
     let prices: [PriceCase]
     let gpus: [GPUCase]
 
-    init() throws {
+    static func read() throws -> Table {
       let file = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath().deletingLastPathComponent()
-        .deletingLastPathComponent().appendingPathComponent("DashboardTests/Modules/doubts.table.js")
-      let text = try String(contentsOf: file, encoding: .utf8)
-      let start = try #require(text.range(of: "export default ")?.upperBound)
-      let end = try #require(text.lastIndex(of: ";"))
-      self = try JSONDecoder().decode(Table.self, from: Data(text[start..<end].utf8))
+        .deletingLastPathComponent().appendingPathComponent("Fixtures/order-doubts.json")
+      return try JSONDecoder().decode(Table.self, from: Data(contentsOf: file))
     }
-
-    init(from decoder: any Decoder) throws {
-      let values = try decoder.container(keyedBy: Key.self)
-      prices = try values.decode([PriceCase].self, forKey: .prices)
-      gpus = try values.decode([GPUCase].self, forKey: .gpus)
-    }
-
-    private enum Key: CodingKey { case prices, gpus }
   }
 
   @Test("a price far from all known ones is doubted, most of all where it costs the owner")
   func prices() throws {
-    let cases = try Table().prices
+    let cases = try Table.read().prices
     #expect(cases.count > 15)
     for one in cases {
       let classes = one.classes.map { OrderDoubts.ClassPrices(ask: $0.ask, bid: $0.bid, lastTrade: $0.lastTrade) }
@@ -63,7 +51,7 @@ struct OrderDoubtsTests {
     func offered(_ numbers: [Int64]) -> OrderDoubts.OfferedGPUs {
       OrderDoubts.OfferedGPUs(gpus: numbers[0], startMs: numbers[1] * hour, endMs: numbers[2] * hour)
     }
-    for one in try Table().gpus {
+    for one in try Table.read().gpus {
       let all = OrderDoubts.gpusOnOffer(offered(one.offer), with: one.others.map(offered))
       #expect(all == one.all, "\(one)")
       if let all, let text = one.text {

@@ -1,9 +1,7 @@
-import { doubtGPUs, doubtPrice, gpusOnOffer } from "/js/lib/doubts.js";
 import { outcomeOf } from "/js/lib/outcome.js";
 import { inSlots } from "/js/lib/slots.js";
 import { termsOf } from "/js/lib/terms.js";
 import { atOnce, earnings, remainder } from "/js/lib/worth.js";
-import table from "./doubts.table.js";
 import { equal, generator, holds, test } from "./harness.js";
 
 const MINUTE = 60_000;
@@ -116,34 +114,6 @@ test("immediate orders say what they do", () => {
     "immediate or cancel: it buys what it can now and cancels the remainder");
   equal(terms({ ...bid, time_in_force: "fok" }).Valid, "fill or kill: it buys everything now or is cancelled");
   equal(terms({ ...offer, time_in_force: "fok" }).Splitting, "one buyer must take all GPUs for the whole window");
-});
-
-test("a price far from all known ones is doubted, in the node's words", () => {
-  for (const { side, price, classes, text = "" } of table.prices) {
-    equal(doubtPrice(side, price, classes), text, `${side} ${price} ${JSON.stringify(classes)}`);
-  }
-});
-
-const windowOf = ([gpus, start, end]) => ({ gpus, start_ms: start * HOUR, end_ms: end * HOUR });
-
-test("GPUs that are on offer already are counted as the node counts them", () => {
-  for (const { offer: one, others, all = null, text } of table.gpus) {
-    equal(gpusOnOffer(windowOf(one), others.map(windowOf)), all, JSON.stringify([one, others]));
-    if (text === undefined) continue;
-    const [placed, own] = [one, others[0]].map((each) => ({ ...windowOf(each), side: "offer", gpu_classes: ["h100-sxm-80g"] }));
-    equal(doubtGPUs(placed, [{ ...own, state: "open" }]), text);
-  }
-});
-
-test("only own offers of the class that were not taken back make GPUs doubtful", () => {
-  const placed = inSlots(offer, HOUR, NOON);
-  const own = { ...placed, state: "open" };
-  for (const state of ["open", "reserved", "filled"]) {
-    holds(doubtGPUs(placed, [{ ...own, state }]).startsWith("With this offer, 16 GPUs of h100 are on offer"), state);
-  }
-  for (const other of [{ state: "cancelled" }, { side: "bid" }, { gpu_classes: ["a100"] }, { end_ms: placed.start_ms }]) {
-    equal(doubtGPUs(placed, [{ ...own, ...other }]), "", JSON.stringify(other));
-  }
 });
 
 test("what has become of an order is told", () => {

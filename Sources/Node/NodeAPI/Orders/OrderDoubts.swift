@@ -2,9 +2,6 @@ import Market
 
 /// What is probably a mistake in an order, though the network allows it. A person is asked once more before such an order
 /// is placed, and a program gets a warning.
-///
-/// The page has the same rules and words in `Sources/Node/Dashboard/Site/js/lib/doubts.js`. One table tests both:
-/// `Tests/DashboardTests/Modules/doubts.table.js`.
 public enum OrderDoubts {
   /// A price is far from another one when it is more than so many times as high, or as low.
   static let factor: Int128 = 3

@@ -195,6 +195,8 @@ public struct DryRunDocument: Codable, Hashable, Sendable {
   public var priceFile: PriceFileDocument?
   /// The parts of the week whose trades the node may have missed.
   public var unknownPeriods: [UnknownPeriodDocument]?
+  /// A sentence about each price that is far from those in the market. Nil if there is none.
+  public var warnings: [String]?
 
   /// One with the fields that are always there.
   public init(offers: [PlannedOfferDocument], marketTrades: Int, trades: Int, gpuSeconds: Int64, earnedMicros: Int64) {

@@ -45,6 +45,8 @@ extension StandingRuntime {
     let result = situation.dryRun(&supplies, at: now, on: trades, index: index)
     var document = try await document(settings, situation, supplies)
     document.dryRun = result
+    let warnings = await node.document { $0.doubts(about: result.offers) }
+    if !warnings.isEmpty { document.dryRun?.warnings = warnings }
     if polled.curve.trouble == nil { document.dryRun?.priceFile = polled.curve.value?.file }
     document.troubles += Self.troubles(polled)
     document.dryRun?.unknownPeriods = await node.unknownPeriods(from: start, until: now)

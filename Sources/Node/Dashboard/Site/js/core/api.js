@@ -84,6 +84,16 @@ export const get = (path, parameters) => call("GET", parameters ? `${path}?${que
 /** Sends a body and returns the answer. */
 export const post = (path, body) => change("POST", path, body);
 
+/** Asks the node what looks like a mistake in a request. Its refusal is left to the request itself, which may be a retry. */
+export async function check(path, body) {
+  try {
+    return (await call("POST", path, body)).warnings;
+  } catch (error) {
+    if (error instanceof Refusal) return [];
+    throw error;
+  }
+}
+
 /** Changes the resource at a path. */
 export const patch = (path, body) => change("PATCH", path, body);
 

@@ -13,7 +13,6 @@ import { list, onView, panel } from "../panels/ui.js";
 import { gpusText } from "../rent/names.js";
 import { ask, explainQuestion, facts } from "../ticket/dialog.js";
 import { field, number, word } from "../ticket/fields.js";
-import { doubtsAboutPrice } from "../ticket/place.js";
 import { section } from "../wallet/section.js";
 
 const BASES = {
@@ -59,6 +58,15 @@ async function startSelling({ gpu_class: gpuClass, gpus }) {
   };
   price.addEventListener("input", showOutlook);
   showOutlook();
+  const offer = () => {
+    const priceMicros = parseMicros(price.value);
+    if (!priceMicros) throw new Error("Enter a price, such as 2.10.");
+    return {
+      gpus: gpuClass,
+      price: formatMicros(priceMicros).replaceAll(",", ""),
+      region: region.value.trim().toUpperCase() || undefined,
+    };
+  };
   await ask({
     title: `Rent out ${gpusText(gpus, gpuClass)}?`, action: "Start selling", startsOnBack: true,
     body: [
@@ -66,16 +74,9 @@ async function startSelling({ gpu_class: gpuClass, gpus }) {
       field("Region (optional)", region, "A continent and a country. Renters can filter by it."),
       outlook,
     ],
-    doubts: () => doubtsAboutPrice({ side: "offer", gpu_classes: [gpuClass], price_micros: parseMicros(price.value) ?? 0n }),
+    doubts: async () => (await post("standing", { set: offer(), dry_run: true })).dry_run.warnings ?? [],
     run: async () => {
-      const priceMicros = parseMicros(price.value);
-      if (!priceMicros) throw new Error("Enter a price, such as 2.10.");
-      const offer = {
-        gpus: gpuClass,
-        price: formatMicros(priceMicros).replaceAll(",", ""),
-        region: region.value.trim().toUpperCase() || undefined,
-      };
-      await post("standing", { set: offer });
+      await post("standing", { set: offer() });
       await refresh("standing");
     },
   });

@@ -1,7 +1,7 @@
 // Amending and cancelling orders, each after a confirmation that shows what it costs or earns.
 
 import { h, setChildren } from "../core/dom.js";
-import { Refusal, patch, remove } from "../core/api.js";
+import { Refusal, check, patch, remove } from "../core/api.js";
 import { currency, now, state } from "../core/state.js";
 import { refresh } from "../core/sync.js";
 import { centsText, formatMicros, micros, parseMicros } from "../lib/money.js";
@@ -11,7 +11,7 @@ import { remainder } from "../lib/worth.js";
 import { ask, facts } from "./dialog.js";
 import { parseCount, quoteOfOrder } from "./draft.js";
 import { field, number, setTime, time, timeOf } from "./fields.js";
-import { doubtsAboutPrice, fillQuote, worthOf } from "./place.js";
+import { fillQuote, worthOf } from "./place.js";
 
 /** Asks whether to cancel `order`, and cancels it. */
 export function confirmCancel(order) {
@@ -103,7 +103,7 @@ export function confirmAmend(order) {
   };
   return ask({
     title: `Amend ${order.side} ${shortID(order.id)}`, action: "Amend", kind: order.side, body: [form, effect],
-    doubts: () => (changes.price_micros === undefined ? [] : doubtsAboutPrice(amended(order, changes))),
+    doubts: () => check(`orders/${order.id}/check`, changes),
     run: async () => {
       const answer = await patch(`orders/${order.id}`, changes);
       refresh("orders");

@@ -8,7 +8,7 @@ import { SessionEnded, Unreachable, forgetRetries } from "../core/api.js";
  *
  * @param body elements that say what will happen.
  * @param action the text of the button that confirms; null for a dialog that can only be closed.
- * @param doubts returns questions about what looks like a mistake; with any, the first press of the button only asks them.
+ * @param doubts returns or promises questions about what looks like a mistake; with any, the first press of the button only asks them.
  * @param run carries out the action. The dialog shows its error and stays open for another attempt.
  * @param done makes elements that show `run`'s result, and may change the title: `done(result, entitle)`; without it the
  *   dialog closes.
@@ -32,8 +32,7 @@ export function ask({
       h("div", { class: "dialog-actions" }, back, go)));
     const dialog = h("dialog", { "aria-labelledby": heading.id }, form);
     /** Whether the person has answered all questions; new ones are shown first. */
-    const isSure = () => {
-      const texts = doubts();
+    const isSure = (texts) => {
       if (texts.join() === asked) return true;
       asked = texts.join();
       setAttribute(questions, "hidden", texts.length === 0);
@@ -48,12 +47,16 @@ export function ask({
     });
     form.addEventListener("submit", async (event) => {
       event.preventDefault();
-      if (!run || go.disabled || !isSure()) return;
+      if (!run || go.disabled) return;
       isSending = true;
       go.disabled = back.disabled = true;
-      setText(go, "Sending…");
       setAttribute(problem, "hidden", true);
       try {
+        const texts = await doubts();
+        go.disabled = back.disabled = false;
+        if (!isSure(texts)) return;
+        go.disabled = back.disabled = true;
+        setText(go, "Sending…");
         result = await run();
         if (!done) {
           dialog.close();

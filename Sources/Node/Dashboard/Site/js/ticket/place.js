@@ -2,19 +2,17 @@
 // afterwards what has become of it.
 
 import { h, setChildren, setText } from "../core/dom.js";
-import { idempotencyKey, postWithKey } from "../core/api.js";
+import { check, idempotencyKey, postWithKey } from "../core/api.js";
 import { onFrame } from "../core/frames.js";
 import { currency, now, rentalOf, state } from "../core/state.js";
 import { refresh } from "../core/sync.js";
-import { doubtGPUs, doubtPrice } from "../lib/doubts.js";
 import { centsText, decimalsOf, formatMicros, micros, total } from "../lib/money.js";
 import { rentalText } from "../lib/leases.js";
 import { outcomeOf } from "../lib/outcome.js";
-import { hasWorker } from "../lib/provider.js";
 import { inSlots } from "../lib/slots.js";
 import { termsOf } from "../lib/terms.js";
 import { shortID } from "../lib/text.js";
-import { DAY, span } from "../lib/time.js";
+import { span } from "../lib/time.js";
 import { earnings } from "../lib/worth.js";
 import { copyLine } from "../panels/copy.js";
 import { sshCommand } from "../rent/connection.js";
@@ -42,11 +40,10 @@ export async function confirmPlace(request) {
   const outlook = h("div", { class: "outlook" });
   if (isBid) fillQuote(outlook, request);
   else setChildren(outlook, offerOutlook(order).map((text) => h("p", { text })));
-  if (!isBid) refresh("standing");
   let stop = () => {};
   const placed = await ask({
     title: isBid ? "Place this bid?" : "Place this offer?", action: isBid ? "Place bid" : "Place offer",
-    kind: request.side, doubts: () => doubtsAbout(order),
+    kind: request.side, doubts: () => check("check", request),
     body: [facts([[...worthOf(order), "strong"], ...termsOf(order, state.network, now())]), outlook],
     run: async () => {
       const answer = await postWithKey("orders", request, key);
@@ -70,34 +67,6 @@ export async function confirmPlace(request) {
   });
   stop();
   return placed;
-}
-
-/** Questions about what looks like a mistake in an order. */
-function doubtsAbout(order) {
-  // With a worker, the node refuses an offer for GPUs that are not free.
-  const isUnchecked = order.side === "offer" && !(state.standing && hasWorker(state.standing));
-  const gpus = isUnchecked ? doubtGPUs(order, [...state.orders.values()]) : "";
-  return [...doubtsAboutPrice(order), ...(gpus ? [gpus] : [])];
-}
-
-/** Questions about an order's price. */
-export function doubtsAboutPrice(order) {
-  const isAny = order.gpu_classes[0] === "any";
-  const known = state.summaries.filter(({ gpu_class: name }) => isAny || order.gpu_classes.includes(name));
-  const doubt = doubtPrice(order.side, order.price_micros, known.map((summary) => ({
-    ask: summary.best_offer_micros, bid: summary.best_bid_micros, lastTrade: lastPrice(summary.gpu_class),
-  })));
-  return doubt ? [doubt] : [];
-}
-
-/** The price of a class's last trade of the last day; undefined without one. */
-function lastPrice(gpuClass) {
-  let last = null;
-  for (const trade of state.trades.values()) {
-    if (trade.gpu_class !== gpuClass || trade.state !== "settled" || trade.settled_ms < now() - DAY) continue;
-    if (last === null || trade.settled_ms > last.settled_ms) last = trade;
-  }
-  return last?.price_micros;
 }
 
 const LISTED_TRADES = 12;

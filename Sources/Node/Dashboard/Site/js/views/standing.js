@@ -82,6 +82,7 @@ function edit(offer) {
 
 const dryRunLines = ({ troubles, dry_run: run }) => [
   ...troubles,
+  ...run.warnings ?? [],
   `Your standing offers would place ${plural(run.offers.length, "offer")} now. They could have won ${run.trades} of `
     + `last week's ${plural(run.market_trades, "trade")}, earning ${roundMicros(run.earned_micros)} ${currency()}.`,
   ...run.offers.slice(0, 8).map((offer) =>

@@ -37,6 +37,16 @@ extension DocumentBuilder {
     body.price == old.price ? [] : doubtsAboutPrice(of: body)
   }
 
+  /// A sentence about each price of some planned offers that is far from the market's.
+  func doubts(about offers: [PlannedOfferDocument]) -> [String] {
+    let sentences = offers.compactMap { offer in
+      genesis.gpuClass(named: offer.gpuClass).flatMap {
+        OrderDoubts.price(.offer, offer.priceMicros, among: [prices(of: $0)])
+      }
+    }
+    return Set(sentences).sorted()
+  }
+
   private func doubtsAboutPrice(of body: OrderBody) -> [String] {
     let doubt = OrderDoubts.price(
       .init(body.side), body.price.micros, among: body.gpuClasses.map(prices))
