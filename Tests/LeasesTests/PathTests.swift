@@ -100,6 +100,23 @@ struct PathTests {
     #expect(pair.agreedMinutes == [50, 50])
   }
 
+  @Test("a worker's outage is taken off the meter, although its meters arrive before its list of leases")
+  func workerOutage() throws {
+    var pair = try Pair()
+    pair.run(to: 10)
+    for minutes: Int64 in 10..<20 {
+      for side in 0...1 { pair.desks[side].now = start + minutes * minute }
+      pair.post(.entered(pair.sale.trade, .refused), to: 1)
+    }
+    for side in 0...1 { pair.desks[side].now = start + 20 * minute }
+    pair.post(.workerReturned, to: 0)
+    pair.post(.metered(pair.sale.trade, Usage(since: start, until: pair.now)), to: 0)
+    pair.post(.workerConnected(running: [pair.sale.trade: makeGPUs(2)]), to: 0)
+    pair.post(.entered(pair.sale.trade, .succeeded), to: 1)
+    pair.run(to: 61)
+    #expect(pair.agreedMinutes == [50, 50])
+  }
+
   @Test("two lockouts between readings are both deducted, and the time between them is not")
   func twoLockouts() throws {
     var pair = try Pair()

@@ -97,6 +97,10 @@ public struct LeaseCore: Sendable {
       let trades = inOrder(held.keys)
       for trade in trades { held[trade]?.workerHas(running[trade], now: now) }
       return trades
+    case .workerReturned:
+      let trades = inOrder(held.keys)
+      for trade in trades { held[trade]?.noteDowntime(now: now) }
+      return trades
     case .worker(let trade, let report):
       held[trade]?.workerSays(report, signer, rules, now: now)
       guard case .stopped = report else { return [trade] }

@@ -13,6 +13,8 @@ public enum LeaseEvent: Sendable {
   /// The worker's connection to the node has begun, and it runs these leases, on these GPUs. Reports and effects from before
   /// are void.
   case workerConnected(running: [TradeID: [LeasedGPU]])
+  /// The worker is back, and is about to report its meters. Their readings would otherwise hide how long it was away.
+  case workerReturned
   /// The worker says what it has done for a lease.
   case worker(TradeID, WorkerReport)
   /// A node has sent a message about a lease.

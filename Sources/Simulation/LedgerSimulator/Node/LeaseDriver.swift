@@ -115,6 +115,7 @@ final class LeaseDriver {
   private func take(_ message: WorkerMessage) {
     switch message {
     case .meters(let report):
+      if link == .awaitingReport { node.post(.lease(.workerReturned)) }
       for (id, meter) in report.meters.sorted(by: { $0.key < $1.key }) {
         if let trade = TradeID(hex: id) { node.post(.lease(.metered(trade, Usage(meter)))) }
       }

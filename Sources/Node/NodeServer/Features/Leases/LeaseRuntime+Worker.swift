@@ -91,6 +91,7 @@ extension LeaseRuntime {
   func workerSaid(_ message: WorkerMessage, isFirst: Bool) {
     switch message {
     case .meters(let report):
+      if isFirst { handle(.workerReturned) }
       changeUses(to: report.uses)
       metered(report.meters, machine: report.machine)
     case .machine(let report):
