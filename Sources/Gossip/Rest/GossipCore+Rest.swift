@@ -15,7 +15,7 @@ extension GossipCore {
   /// Whether other nodes may depend on this one to reach the market.
   public var isEntryPoint: Bool {
     if parameters.views.isServer || hasNobodyToAsk { return true }
-    // A node that has lost its last neighbour joins through whoever it reaches, so a join alone makes no entry point.
+    // Any node can receive a join from a peer that has lost its neighbours. Only a market's first node is depended on.
     return membership.book.bootstrap.isEmpty && membership.contacts.values.contains(where: \.hasJoined)
   }
 

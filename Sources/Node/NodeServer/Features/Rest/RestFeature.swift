@@ -87,7 +87,7 @@ final class RestFeature: NodeFeature, RequestWaker {
     return node.core.wakeReason ?? (context.events.figures.listeners > 0 ? .client : nil)
   }
 
-  /// Whether the owner has given the node an address for others to dial, and nobody has come.
+  /// Whether the owner has configured an address for others to dial, and no peer is connected yet.
   private var isAwaitingPeers: Bool {
     let hasChosenAddress = context.settings.listen?.isLoopback == false || context.settings.advertise != nil
     return hasChosenAddress && !context.listening.isLoopback && node.core.restState == .awake && node.core.peers.isEmpty
