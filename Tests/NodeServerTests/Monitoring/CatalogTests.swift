@@ -88,7 +88,7 @@ struct CatalogTests {
     #expect(Set(transport.map(\.label)).union([MetricDefinition.other]) == Set(NodeMetricsCatalog.disconnectReasons))
     let causes: [DisconnectCause] = [
       .misbehaved(""), .duplicate, .banned, .full(maximum: 1), .silent(milliseconds: 1), .unreliable, .idle, .refused,
-      .evicted, .replaced, .surplus, .probed, .unlinked, .givenUp, .copied,
+      .evicted, .replaced, .surplus, .probed, .unlinked, .givenUp, .copied, .resting,
     ]
     #expect(causes.map(\.metricLabel) == NodeMetricsCatalog.disconnectCauses)
     let reasons = [RejectReason.orderClosed, .noCapacity, .badTerms, .stopping, .noHold].map(\.metricLabel)

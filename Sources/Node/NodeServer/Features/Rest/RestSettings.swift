@@ -1,6 +1,6 @@
 import Market
 
-struct RestSettings: SettingsSection {
+struct RestSettings: SettingsSection, Equatable {
   private static let key: ConfigurationKey = .live(
     "rest_after", standard: "5m", allowed: "1s to 30d, such as 5m, or off",
     "How long a renter's node has nothing to do before it stops using the network")
