@@ -48,6 +48,21 @@ struct RestoredLeaseTests {
     #expect(restored(.renter, rows: rows).0.leases.lease(sale.trade)?.isRestored == false)
   }
 
+  @Test("a provider stops waiting for lost claims on a lease as soon as its renter has returned the account")
+  func claimsReturned() {
+    var policy = MoneyPolicy()
+    policy.hasWorker = true
+    var books = Books(policy: policy)
+    let trades = [Charge.lease(sale, agreed: 0)]
+    books.restart(1, trades: trades)
+    books.restart(0, with: [], trades: trades, isRestored: true)
+    books.post(.feedRecovering(true), to: 0)
+    books.post(.tick(connected: []), to: 0)
+    #expect(books.sides[0].core.leases.lease(sale.trade)?.encumbrance.isIncomplete == true)
+    books.settle()
+    #expect(books.sides[0].core.leases.lease(sale.trade)?.encumbrance.isIncomplete == false)
+  }
+
   @Test("a lost term is the cheaper one, whatever the settings say", arguments: [Party.provider, .renter])
   func lostTerm(party: Party) {
     let lease = restored(party).0.leases.lease(sale.trade)

@@ -52,6 +52,8 @@ enum AccountEffect: Sendable {
   case callWallet(LightningCall)
   /// The documents of a claim, or something that it depends on, have changed.
   case claimChanged(ClaimID)
+  /// An account was compared after a restore. Leases and claims that waited for that can continue.
+  case compared
   /// With whom the node may trade has changed.
   case limits(CreditLimits)
 }
