@@ -3,10 +3,13 @@
 public struct OrderCheckDocument: Codable, Hashable, Sendable {
   /// A sentence about each thing; empty when there is none.
   public var warnings: [String]
+  /// Those of the warnings that are about the order itself, and not about providers or other offers.
+  public var doubts: [String]?
 
-  /// The given warnings.
-  public init(warnings: [String]) {
-    self.warnings = warnings
+  /// The doubts come first among the warnings.
+  public init(doubts: [String] = [], warnings: [String]) {
+    self.doubts = doubts
+    self.warnings = doubts + warnings
   }
 }
 

@@ -218,12 +218,13 @@ struct OrderFeature: NodeFeature {
     let displaced = await standing.offersGivingWay(to: command)
     let refusal = await node.refusal(ofTrying: command)
     if let refusal, displaced.isEmpty || !refusal.isAboutOpenGPUs { throw Problem(refusal) }
-    var warnings = await doubts(about: command).warnings + Self.warnings(displacing: displaced)
+    let ownDoubts = await doubts(about: command).warnings
+    var warnings = Self.warnings(displacing: displaced)
     if case .place(.bid(let bid), let isApart, _) = command {
       let pieces = await quotes.quote(bid, isApart: isApart, hasLimit: true).cheapest.pieces
       warnings += pieces.deliveryWarnings + pieces.creditWarnings
     }
-    return OrderCheckDocument(warnings: warnings)
+    return OrderCheckDocument(doubts: ownDoubts, warnings: warnings)
   }
 
   /// `POST /v1/orders/{id}/check`: the same for a change to an own order.
@@ -231,7 +232,7 @@ struct OrderFeature: NodeFeature {
     let (_, body, warnings) = try await amended(id, by: request)
     let refusal = await node.refusal(ofTrying: .amend(id, body, isApart: request.apart))
     if let refusal { throw Problem(refusal) }
-    return await OrderCheckDocument(warnings: warnings + (standing.keeps(id) ? [Self.standingWarning] : []))
+    return await OrderCheckDocument(doubts: warnings, warnings: standing.keeps(id) ? [Self.standingWarning] : [])
   }
 
   private func refuseIfResale(_ id: OrderID) async throws(Problem) {

@@ -87,7 +87,7 @@ export const post = (path, body) => change("POST", path, body);
 /** Asks the node what looks like a mistake in a request. Its refusal is left to the request itself, which may be a retry. */
 export async function check(path, body) {
   try {
-    return (await call("POST", path, body)).warnings;
+    return (await call("POST", path, body)).doubts;
   } catch (error) {
     if (error instanceof Refusal) return [];
     throw error;
