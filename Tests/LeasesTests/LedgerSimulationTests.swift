@@ -75,7 +75,7 @@ struct LedgerSimulationTests {
   func jobs() {
     var coverage = Coverage()
     let runs: [(UInt64, GenesisFormat)] = [
-      (1, .v3), (2, .v3), (3, .v3), (6, .v3), (93, .v3), (103, .v3), (5, .v1), (18, .v1), (900_263, .v1),
+      (1, .v3), (2, .v3), (3, .v3), (6, .v3), (10, .v3), (93, .v3), (103, .v3), (5, .v1), (18, .v1), (900_263, .v1),
       (910_108, .v1),
     ]
     for (seed, format) in runs {
