@@ -32,6 +32,13 @@ extension LedgerCore {
     if encumbrance != lease.encumbrance { post(.encumbered(lease.sale.trade, encumbrance), now: now, into: &effects) }
   }
 
+  /// Whether a claim or a lease may have waited for the account with a node.
+  func hasClaimsToResume(with node: NodeID) -> Bool {
+    guard let account = accounts.accounts[node] else { return false }
+    let trades = account.keys.flatMap(leases.trades(with:))
+    return account.hasClaims || trades.contains { leases.lease($0)?.encumbrance.isIncomplete == true }
+  }
+
   /// Reviews the claims that time can change, and credits what buyers have paid.
   ///
   /// - Complexity: O(live claims + accounts), and O(n log n) in the entries of each account that has changed.

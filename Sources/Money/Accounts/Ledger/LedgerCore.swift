@@ -270,7 +270,7 @@ public struct LedgerCore: Sendable {
     var recovered: [Charge] = []
     var events: [LeaseEvent] = []
     var claims: [ClaimID] = []
-    var hasCompared = false
+    var compared: [NodeID] = []
     for effect in produced {
       switch effect {
       case .write(let rows, let node, let revision):
@@ -282,7 +282,7 @@ public struct LedgerCore: Sendable {
       case .wakeWallet: effects.append(.wakeWallet)
       case .callWallet(let call): effects.append(.callWallet(call))
       case .claimChanged(let id): claims.append(id)
-      case .compared: hasCompared = true
+      case .compared(let node): compared.append(node)
       case .recovered(let charge): recovered.append(charge)
       case .termStated(let term, let node): events.append(.termStated(term, by: node))
       case .cover(let trade): covered.append(trade)
@@ -293,7 +293,7 @@ public struct LedgerCore: Sendable {
     updateSalesToFormerKeys(among: recovered.compactMap { leases.lease($0.sale.trade) }, now: now, into: &effects)
     accounts.claims.activity.noteChange(of: claims)
     review(claims: claims, now: now, into: &effects)
-    if hasCompared { reviewLiveClaims(now: now, into: &effects) }
+    if compared.contains(where: hasClaimsToResume) { reviewLiveClaims(now: now, into: &effects) }
     // Each lease's reaction can change the others' cover, so it is looked up when it is delivered.
     for trade in covered {
       if let cover = accounts.credit.cover(of: trade) { post(.covered(trade, cover), now: now, into: &effects) }

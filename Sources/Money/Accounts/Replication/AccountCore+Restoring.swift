@@ -77,7 +77,7 @@ extension AccountCore {
     guard account.isOpen || !account.isStranger || stage == .accepted else { return }
     account.recovery.stage = stage
     effects.append(.note([StoredRow(recoveryOf: account.node, stage: stage, after: restore)]))
-    effects.append(.compared)
+    effects.append(.compared(account.node))
   }
 
   /// Whether a restore is so recent that what comes back can still change finished leases and claims.

@@ -52,8 +52,8 @@ enum AccountEffect: Sendable {
   case callWallet(LightningCall)
   /// The documents of a claim, or something that it depends on, have changed.
   case claimChanged(ClaimID)
-  /// An account was compared after a restore. Leases and claims that waited for that can continue.
-  case compared
+  /// The account with a node was compared after a restore. Leases and claims that waited for that can continue.
+  case compared(NodeID)
   /// With whom the node may trade has changed.
   case limits(CreditLimits)
 }

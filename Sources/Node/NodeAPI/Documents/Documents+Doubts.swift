@@ -3,7 +3,7 @@
 public struct OrderCheckDocument: Codable, Hashable, Sendable {
   /// A sentence about each thing; empty when there is none.
   public var warnings: [String]
-  /// Those of the warnings that are about the order itself, and not about providers or other offers.
+  /// Those of the warnings that are about the order itself or an incomplete book, and not about providers or other offers.
   public var doubts: [String]?
 
   /// The doubts come first among the warnings.
