@@ -258,6 +258,42 @@ struct DepositTests {
 
   @Test("what a provider has paid its renter ahead is no arrears, so the renter's deposit stays cover")
   mutating func ownAdvance() {
+    _ = payRenterAhead()
+    #expect(books.journal(0).agreed.paid == 10 * dollar)
+    #expect(cover == 10 * dollar)
+  }
+
+  @Test("the same holds for what it has paid ahead by hand")
+  mutating func ownAdvanceByHand() throws {
+    books.post(.asked(renter.nodeID, opens: true), to: 0)
+    _ = funded()
+    books.post(.walletsClosed, to: 1)
+    let advance = books.accounts(0).draft(.payment, with: renter.nodeID, micros: 3 * dollar, now: books.now)
+    try books.note(advance, by: 0)
+    try books.perform(.answer(advance, wasReceived: true), by: 1)
+    for _ in 0..<2 { books.heal() }
+    #expect(books.balances == [3 * dollar, -3 * dollar] && cover == 10 * dollar)
+    rentAnHour()
+    books.heal()
+    #expect(cover == 0, "its own lease still needs a voucher")
+  }
+
+  @Test("a restored renter may pay again what its provider has sent back, once that is collected")
+  mutating func returnedAfterRestore() throws {
+    books.restart(1, with: [], isRestored: true)
+    books.now = books.now + minute
+    let returnChannel = payRenterAhead()
+    func allowance() throws -> Int64 {
+      let accounts = books.accounts(1)
+      return accounts.dues(in: try #require(accounts.accounts[provider.nodeID])).allowanceOfNewChannels
+    }
+    #expect(try allowance() == 0)
+    observe(returnChannel, ChannelState(balanceMicros: 10 * dollar, claimedMicros: 3 * dollar), on: [1])
+    #expect(try allowance() == 3 * dollar)
+  }
+
+  /// Both nodes deposit 10 USD, and the provider pays all of its deposit ahead. Returns the provider's channel.
+  private mutating func payRenterAhead() -> Channel {
     let deposit = channel()
     let returnTerms = ChannelTerms(
       asset: asset, payout: payout, claimant: EVMAddress(of: keys[1]), noticeSeconds: 86_400)
@@ -280,8 +316,7 @@ struct DepositTests {
       books.settle()
     }
     for _ in 0..<2 { books.heal() }
-    #expect(books.journal(0).agreed.paid == 10 * dollar)
-    #expect(cover == 10 * dollar)
+    return returnChannel
   }
 
   @Test("a payment that was refunded does not lower an investor's later vouchers")

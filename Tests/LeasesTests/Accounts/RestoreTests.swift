@@ -143,6 +143,18 @@ struct RestoreTests {
     #expect(try allowance() - before == dollar)
   }
 
+  @Test("a restored renter's wallet also pays what was admitted on the day before", arguments: [1, 25] as [Int64])
+  func admittedBeforeRestore(hoursBefore: Int64) throws {
+    var books = try traded()
+    try books.note(books.accounts(1).draft(.correction, with: provider.nodeID, micros: dollar, now: books.now))
+    books.now = books.now + hoursBefore * 60 * minute
+    books.restart(1, with: [], isRestored: true)
+    books.heal()
+    let accounts = books.accounts(1)
+    let allowance = accounts.dues(in: try #require(accounts.accounts[provider.nodeID])).allowanceOfNewChannels
+    #expect(allowance == (hoursBefore < 24 ? dollar : 0))
+  }
+
   @Test("a group with more payments than fit in a message comes back whole", arguments: LedgerVersion.allCases)
   func largeGroup(version: LedgerVersion) {
     var books = Books(version: version)

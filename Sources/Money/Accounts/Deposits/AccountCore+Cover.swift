@@ -96,8 +96,8 @@ extension AccountCore {
     guard let journal = accounts[node]?.journal, !journal.channels.channels.isEmpty else { return }
     let agreed = journal.agreed
     // What this node has paid ahead comes back the way that it went, so no voucher is due for it.
-    let ownAdvance =
-      Advances.paid(in: journal, unknownMicros: 0).inChannelsMicros + (accounts[node]?.ownPrepaymentMicros ?? 0)
+    let paid = Advances.paid(in: journal, unknownMicros: 0)
+    let ownAdvance = paid.inChannelsMicros + max(paid.keptMicros, accounts[node]?.ownPrepaymentMicros ?? 0)
     let owed = agreed.net + journal.claimsOfRunningSales - ownAdvance - pendingClaimMicros(with: node).incoming
     accounts[node]?.arrears.note(
       paidMicros: agreed.received, owedMicros: owed, isPaused: journal.creditPauses.sold > 0, now: now)

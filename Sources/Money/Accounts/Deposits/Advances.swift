@@ -15,6 +15,9 @@ struct Advances {
   private(set) var inClosingChannelsMicros: Int64 = 0
   /// The part that was paid by hand or has been collected. No channel can return it.
   private(set) var outsideChannelsMicros: Int64
+  /// What the payee's wallet has collected beyond all charges, and sends back by itself. Claimed hours are charged ahead,
+  /// so it may have collected for some that were later lost and credited.
+  private(set) var overcollectedMicros: Int64 = 0
 
   /// The advances that this node has received.
   static func received(in journal: Journal) -> Advances {
@@ -22,7 +25,8 @@ struct Advances {
     // Purchases and proceeds are paid out. They do not undo what the other node has paid.
     let ownDebt = max(0, journal.ours.debt - onItsWay)
     let surplus = -journal.creditGiven - onItsWay - ownDebt
-    return Advances(min(surplus, journal.theirs.sent), in: journal.channels, isIncoming: true)
+    let billed = journal.theirs.charged + journal.claimed.sold
+    return Advances(min(surplus, journal.theirs.sent), billedMicros: billed, in: journal.channels, isIncoming: true)
   }
 
   /// The advances that this node has paid.
@@ -30,12 +34,18 @@ struct Advances {
   /// - Parameter unknownMicros: what the other node may have earned beyond what the journal shows.
   static func paid(in journal: Journal, unknownMicros: Int64) -> Advances {
     let surplus = -journal.creditTaken - unknownMicros - journal.theirs.debt
-    return Advances(min(surplus, journal.ours.sent), in: journal.channels, isIncoming: false)
+    let billed = journal.ours.charged + journal.claimed.bought
+    return Advances(min(surplus, journal.ours.sent), billedMicros: billed, in: journal.channels, isIncoming: false)
   }
 
-  private init(_ micros: Int64, in book: ChannelBook, isIncoming: Bool) {
+  private init(_ micros: Int64, billedMicros: Int64, in book: ChannelBook, isIncoming: Bool) {
     outsideChannelsMicros = max(0, micros)
-    guard micros > 0 else { return }
+    if micros > 0 { assignToChannels(in: book, isIncoming: isIncoming) }
+    let collected = Int64(jsonClamping: isIncoming ? book.received : book.paid) - inChannelsMicros
+    overcollectedMicros = max(0, collected - billedMicros)
+  }
+
+  private mutating func assignToChannels(in book: ChannelBook, isIncoming: Bool) {
     // The oldest channels pay first, so the advance is in the newest.
     for ledger in book.active.reversed() where ledger.isIncoming == isIncoming {
       let advance = min(outsideChannelsMicros, ledger.uncollectedMicros)
@@ -48,6 +58,9 @@ struct Advances {
 
   /// The sum of the uncollected advances.
   var inChannelsMicros: Int64 { byChannel.values.sum { $0 } }
+
+  /// The part that stays with the payee until it is used or refunded.
+  var keptMicros: Int64 { max(0, outsideChannelsMicros - overcollectedMicros) }
 }
 
 extension AccountCore {

@@ -20,9 +20,6 @@ public struct ChannelBook: Sendable {
   /// What vouchers have paid in both directions, in micro-units.
   public var voucherMicros: Int64 { Int64(jsonClamping: received + paid) }
 
-  /// What the other node's vouchers have paid, in micro-units.
-  var receivedMicros: Int64 { Int64(jsonClamping: received) }
-
   /// The channels that hold money or may, the oldest first.
   var active: [ChannelLedger] {
     let ages = activeIDs.compactMap { id in channels[id].map { (openedAt: $0.channel.salt.openedAt, id: id) } }

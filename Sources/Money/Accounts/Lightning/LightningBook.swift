@@ -42,17 +42,6 @@ public struct LightningBook: Sendable {
     entries.values.filter { !$0.isIncoming && $0.signed.payment.time >= time }.map(\.signed.payment)
   }
 
-  /// What this node has paid for leases from a moment on, less the refunds that it has confirmed, in micro-units.
-  ///
-  /// - Complexity: O(entries).
-  func netPaidMicros(since time: Timestamp) -> Int64 {
-    entries.values.filter { $0.signed.payment.time >= time }.sum { entry in
-      let payment = entry.signed.payment
-      guard entry.isIncoming else { return payment.kind == .payment ? payment.micros : 0 }
-      return payment.kind == .refund && entry.signed.state == .agreed ? -payment.micros : 0
-    }
-  }
-
   mutating func post(_ signed: SignedPayment, isIncoming: Bool) {
     guard let hash = signed.payment.paymentHash, !isAgreed(hash) else { return }
     // The other node knows the hashes of its own invoices, and must not displace what this one has paid.

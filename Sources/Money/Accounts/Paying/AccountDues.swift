@@ -9,9 +9,6 @@ import Settlement
 ///
 /// It holds a copy of the account, so it must be gone before that changes, or the account would copy its history.
 struct AccountDues {
-  /// Leases that ended up to this long before a restore are still paid with new money.
-  private static let restoreMarginMilliseconds: Int64 = 86_400_000
-
   let account: Account
   let restore: Restore?
   let doubt: Doubt?
@@ -34,19 +31,17 @@ struct AccountDues {
     let ours = journal.ours
     let theirs = journal.theirs
     // An uncollected advance goes back through its own channel.
-    let held = Advances.received(in: journal).inChannelsMicros
+    let received = Advances.received(in: journal)
+    let held = received.inChannelsMicros
     // Readings that the other node has yet to sign have used up part of what it has paid ahead.
     let used = min(journal.claimed.sold, max(0, theirs.surplus))
     let onItsWay = onItsWayMicros
     let owed = advanceMicros - agreed.net - onItsWay - held - used
     guard account.hasClaims, agreed.payable > 0 || agreed.sold > 0 else { return max(0, owed) }
-    // Claimed hours are charged ahead, so the wallet may have collected for some that were later lost and credited.
-    let collected = journal.channels.receivedMicros - held
-    let overcollected = max(0, collected - theirs.charged - journal.claimed.sold)
     // What the other node has paid ahead stays with this one, and so do proceeds that its open leases will use.
     let needed = max(0, journal.soldAheadMicros - account.coverMicros - held)
     let incurred = ours.charged + ours.refundsReceived - ours.sent - onItsWay
-    return max(0, min(owed - needed, incurred + overcollected + advanceMicros))
+    return max(0, min(owed - needed, incurred + received.overcollectedMicros + advanceMicros))
   }
 
   /// What this node owes for its own leases; negative if it has paid ahead. Lightning pays no more: what the other node
@@ -123,23 +118,8 @@ struct AccountDues {
   var allowanceOfNewChannels: Int64 { unpaidSinceRestoreMicros.map { max(0, $0 + advanceMicros) } ?? .max }
 
   /// What the wallets may still pay after a restore; negative if they have paid ahead, and nil without a limit.
-  ///
-  /// A provider can return a restored node's leases and keep the payments for them. So new money pays only for recent
-  /// leases, including the advances for unattended ones, and for what the owner has admitted since. An older debt is left
-  /// to the owner.
-  ///
-  /// - Complexity: O(the account's entries) after a restore.
   var unpaidSinceRestoreMicros: Int64? {
     guard let restore, account.recovery.stage != .accepted else { return nil }
-    let since = restore.time - Self.restoreMarginMilliseconds
-    let recent = journal.charges.values.filter { $0.sale.terms.end > since }
-    let rent = recent.filter { !journal.isSold($0) }.sum(\.agreedMicros)
-    let claimed = recent.filter { journal.isSold($0) && journal.withheldMicros[$0.sale.trade] != nil }
-    let creditedHours = claimed.sum { $0.sale.terms.total.micros - journal.cost(of: $0) }
-    let channels = journal.channels.channels.values.filter { !$0.isIncoming && !isFromBeforeRestore($0.channel) }
-    let postings = journal.claimPostings.values.map(\.statement).filter { !journal.isIncoming($0) && $0.time > since }
-    let admitted = journal.corrections.values.filter { journal.isIncoming($0) && $0.time > restore.time }
-    let recentMicros = rent + creditedHours + postings.sum(\.micros) + admitted.sum(\.micros)
-    return recentMicros - channels.sum(\.spentMicros) - journal.lightning.netPaidMicros(since: restore.time)
+    return RecentDebt(journal: journal, restoreTime: restore.time).unpaidMicros
   }
 }
