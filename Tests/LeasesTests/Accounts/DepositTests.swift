@@ -279,17 +279,13 @@ struct DepositTests {
   }
 
   @Test("a restored renter may pay again what its provider has sent back, once that is collected")
-  mutating func returnedAfterRestore() throws {
+  mutating func returnedAfterRestore() {
     books.restart(1, with: [], isRestored: true)
     books.now = books.now + minute
     let returnChannel = payRenterAhead()
-    func allowance() throws -> Int64 {
-      let accounts = books.accounts(1)
-      return accounts.dues(in: try #require(accounts.accounts[provider.nodeID])).allowanceOfNewChannels
-    }
-    #expect(try allowance() == 0)
+    #expect(books.journal(1).channels.paid == 0)
     observe(returnChannel, ChannelState(balanceMicros: 10 * dollar, claimedMicros: 3 * dollar), on: [1])
-    #expect(try allowance() == 3 * dollar)
+    #expect(books.journal(1).channels.paid == 3 * dollar)
   }
 
   /// Both nodes deposit 10 USD, and the provider pays all of its deposit ahead. Returns the provider's channel.
