@@ -38,6 +38,19 @@ struct RestoreTests {
     #expect(books.balances == [8 * dollar, -8 * dollar] && books.accounts(side).doubt(about: other) == nil)
   }
 
+  @Test("an account stays in doubt until all that has come back counts in its balance", arguments: [0, 1])
+  func doubtUntilWritten(side: Int) throws {
+    var books = try traded()
+    let balance = books.balances[side]
+    let other = Books.keys[1 - side].nodeID
+    books.restart(side, with: [], trades: charges, isRestored: true)
+    while let next = books.steps.first {
+      books = next
+      #expect(books.accounts(side).doubt(about: other) == .notCompared || books.balances[side] == balance)
+    }
+    #expect(books.accounts(side).doubt(about: other) == nil)
+  }
+
   @Test(
     "a debtor that leaves out a lease, or returns an early reading, leaves the balance in doubt", arguments: [0, 20])
   func withheld(minutes: Int) throws {

@@ -73,7 +73,8 @@ extension Account {
   /// - Parameter ownKeys: this node's key, followed by those before it.
   func doubt(after restore: Restore, isFeedPartial: Bool, ownKeys: [NodeID]) -> Doubt? {
     guard recovery.stage != .accepted else { return nil }
-    guard let stage = recovery.stage else { return replica.isShared ? nil : .notCompared }
+    // What has come back counts only once it is on disk.
+    guard let stage = recovery.stage else { return replica.isShared && replica.isDurable ? nil : .notCompared }
     let hasMetered = record.conditions[ownKeys[0]]?.statement.terms?.isMetered ?? true
     let missing = recovery.unproven.filter { trade in
       guard let charge = journal.charges[trade] else { return false }
