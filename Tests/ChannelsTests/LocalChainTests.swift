@@ -147,6 +147,25 @@ struct LocalChainTests {
     #expect(try counter.balances == [104 * dollar, dollar])
   }
 
+  @Test("a restored renter finds a deposit that is submitted late, while it waits for a new one")
+  func lateDeposit() async throws {
+    let counter = try await Counter(renterHasGas: false)
+    counter.run(counter.renter)
+    let backup = counter.renter.disk
+    try counter.want(2 * dollar)
+    counter.run(counter.renter)
+    counter.passRequests()
+    let lost = try #require(counter.renter.core.authorizations.first)
+
+    try counter.skip(1000)
+    try counter.renter.restart(with: backup)
+    counter.renter.demand.restoredAt = counter.now
+    counter.run(counter.renter)
+    #expect(counter.renter.core.authorizations.count == 1 && counter.renter.core.authorizations != [lost])
+    counter.run(counter.provider, counter.renter)
+    #expect(counter.renter.core.lockedMicros(counter.renter.demand) == lost.micros)
+  }
+
   @Test("a sponsored deposit counts against the budget until it has earned its gas, and an unused one expires")
   func sponsoring() async throws {
     let counter = try await Counter(renterHasGas: false)

@@ -50,6 +50,7 @@ public struct WalletCore: Sendable {
   var rejection: String?
   /// When the wallet last did or learned something that more is expected to follow from.
   var activeAt = Timestamp.zero
+  private var restoredAt = Timestamp.zero
   private var announcedMicros: [ChannelID: Int64] = [:]
   /// When the last round began.
   public private(set) var roundStart = Timestamp.zero
@@ -89,6 +90,7 @@ public struct WalletCore: Sendable {
 
   /// Begins to watch the channels that the ledger knows, and forgets the incoming ones that it no longer needs.
   mutating func follow(_ demand: WalletDemand, now: Timestamp) {
+    restoredAt = demand.restoredAt
     // The withdrawal in a backup may be long over, and its address no longer the owner's.
     if memory.withdrawnAt < demand.restoredAt { memory.destination = nil }
     memory.channels.removeAll { $0.isIncoming && demand.channels[$0.channel.id] == nil }
@@ -144,10 +146,11 @@ public struct WalletCore: Sendable {
   }
 
   /// Anybody can submit a deposit that the wallet has signed, and that leaves its nonce as it is. Before the start, the
-  /// wallet may have signed some that its memory lacks.
+  /// wallet may have signed some that its memory lacks. Until those have expired, its known deposits explain nothing.
   private func hasUnexplainedBalance(_ new: ChainSnapshot) -> Bool {
     let remembered = memory.tokenMicros ?? 0
-    guard snapshot != nil else { return new.tokenMicros != remembered }
+    let lostDepositsExpiry = restoredAt + Self.authorizationMilliseconds + Self.lagMilliseconds
+    guard let snapshot, snapshot.time >= lostDepositsExpiry else { return new.tokenMicros != remembered }
     return new.tokenMicros < remembered && new.nonce == memory.nonce && authorizations.isEmpty
   }
 
