@@ -156,6 +156,8 @@ struct Closing {
   /// Everything is switched off. A day is longer than a withdrawal notice.
   private func skip(days: Int64, without absent: [Owner] = []) {
     for owner in world.owners {
+      // A real node does this every few seconds, and the leases may be forgotten when it is back.
+      owner.runners?.updateBills()
       owner.stop()
       owner.machine?.stop(losingPower: true)
     }
