@@ -20,6 +20,8 @@ def client():
             headers=headers,
             verify=False,
             trust_env=False,
+            # A new connection would be over the token's limit.
+            limits=httpx.Limits(keepalive_expiry=None),
         )
     )
 
