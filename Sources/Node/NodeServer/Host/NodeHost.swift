@@ -126,11 +126,15 @@ package struct NodeHost {
     let node = NodeService(
       runtime: context.node, transport: context.transport, port: context.listening.port, known: known,
       events: context.events)
-    // The first message says that the node accepts commands, although the TCP listener may be ready earlier.
+    // The first message says that the node accepts commands, although the TCP listener is ready earlier.
     let announced = Latch()
-    let socket = api.application(socketPath: socketPath, logger: quietLogger) {
+    var socket = api.application(socketPath: socketPath, logger: quietLogger) {
       announce(context.node, listening: context.listening)
       announced.open()
+    }
+    if settings.http != nil {
+      // A new token's link needs the TCP listener's address. If that listener fails, it stops the node itself.
+      socket.beforeServerStarts { _ = try? await api.dashboard.access() }
     }
 
     // Services stop in reverse order: the node, which answers the waiting requests, stops before the API.

@@ -18,7 +18,7 @@ extension APIServer {
   /// - Parameter isListening: called when the socket accepts connections.
   func application(
     socketPath path: String, logger: Logger, isListening: @escaping @Sendable () -> Void
-  ) -> some ApplicationProtocol {
+  ) -> Application<RouterResponder<APIRequestContext>> {
     application(access: nil, on: .unixDomainSocket(path: path), logger: logger) { _ in
       // Connecting needs the permission to write.
       chmod(path, 0o600)
@@ -44,7 +44,7 @@ extension APIServer {
   private func application(
     access: HTTPAccess?, on address: BindAddress, logger: Logger,
     isRunning: @escaping @Sendable (any Channel) -> Void
-  ) -> some ApplicationProtocol {
+  ) -> Application<RouterResponder<APIRequestContext>> {
     let strangers = access.map { HTTPStrangers(access: $0) }
     return Application(
       router: router(strangers: strangers),
