@@ -54,8 +54,8 @@ extension AccountCore {
     return sellers.flatMap { seller in
       invoices(with: seller, by: .other).invoices.filter(isRecent).map { invoice in
         let message =
-          "Node \(seller.short()) has sent you invoice \(invoice.number) for \(invoice.total) \(invoice.currency), due on "
-          + "\(invoice.dueDate). See `p2pnode invoices`."
+          "Node \(seller.short()) has sent you invoice \(invoice.number), with \(invoice.due) \(invoice.currency) due on "
+          + "\(invoice.dueDate). See `p2pnode invoices`, and pay with `p2pnode pay \(seller.short())`."
         let notice = Notice(
           .invoice, subject: invoice.id.hex, message, counterparty: seller, amountMicros: invoice.ledgerMicros)
         return (notice, now)
