@@ -155,6 +155,19 @@ extension NodeProcessTests {
       }
     }
 
+    @Test("the notice of an invoice names what is left to pay")
+    func notice() async throws {
+      try await TestMarket.with { market in
+        let pair = try await SellerAndCustomer(in: market)
+        let payment: AccountLineDocument = try await pair.customer.document(
+          "paid", pair.sellerID, "5", "by", "bank", "reference", "first")
+        try await eventually("the seller confirms") { try await pair.seller.command("confirm", payment.id).isSuccess }
+        try await pair.seller.account("the payment counts") { $0.agreed.netMicros == 6_900_000 }
+        _ = try await pair.issue()
+        try await eventually("the customer is told") { pair.customer.log.contains("with 6.90 USD due on") }
+      }
+    }
+
     @Test("invoices, earnings, evidence and the statement show the same sales and tax, also after the rate changes")
     func sameMoney() async throws {
       try await TestMarket.with { market in
