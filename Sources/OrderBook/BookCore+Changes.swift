@@ -96,12 +96,10 @@ extension BookCore {
     return true
   }
 
-  /// Moves the time forward and takes out the orders that have expired by then.
+  /// Moves the time forward. The caller has to ``removeExpired(_:)`` next.
   ///
-  /// - Parameter keep: gets each of them before it leaves.
-  /// - Returns: their ids, by expiry, then priority.
-  mutating func advance(to time: Timestamp, keep: ((Order) -> Void)?) -> [OrderID] {
-    guard self.time < time else { return [] }
+  /// - Returns: the slots of the orders that have expired by then, by expiry, then priority.
+  mutating func advance(to time: Timestamp) -> [Int32] {
     self.time = time
     var slots: [Int32] = []
     let limit = max(0, min(time, OrderRecord.maximumTime).milliseconds)
@@ -109,11 +107,13 @@ extension BookCore {
     for slot in slots { records[slot].flags.remove(.waiting) }
     for slot in exotic where expiry(slot) <= time { slots.append(slot) }
     slots.sort { expires($0, before: $1) }
+    return slots
+  }
+
+  /// - Returns: the ids of the orders.
+  mutating func removeExpired(_ slots: [Int32]) -> [OrderID] {
     let expired = slots.map { orders[$0] }
-    for slot in slots {
-      keep?(order(slot))
-      remove(slot)
-    }
+    for slot in slots { remove(slot) }
     return expired
   }
 

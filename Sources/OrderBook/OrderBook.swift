@@ -131,13 +131,25 @@ public struct OrderBook: Sendable {
   /// Moves the book's time forward to `time` and takes out the orders that have expired by then. An earlier time than
   /// the book's does nothing. O(expired log expired).
   ///
-  /// - Parameter keep: gets each expired order, for a caller that may have to ``rewind(to:)``.
   /// - Returns: the expired orders, by expiry, then priority.
   @discardableResult
-  public mutating func advance(to time: Timestamp, keep: ((Order) -> Void)? = nil) -> [OrderID] {
+  public mutating func advance(to time: Timestamp) -> [OrderID] {
     guard self.time < time else { return [] }
     makeUnique()
-    return storage.core.advance(to: time, keep: keep)
+    let slots = storage.core.advance(to: time)
+    return storage.core.removeExpired(slots)
+  }
+
+  /// Does the same, and hands over each expired order, for a caller that may have to ``rewind(to:)``.
+  ///
+  /// The closure is not optional, because it would then escape, which costs an allocation for every entry of a feed.
+  @discardableResult
+  public mutating func advance(to time: Timestamp, keep: (Order) -> Void) -> [OrderID] {
+    guard self.time < time else { return [] }
+    makeUnique()
+    let slots = storage.core.advance(to: time)
+    for slot in slots { keep(storage.core.order(slot)) }
+    return storage.core.removeExpired(slots)
   }
 
   /// Moves the book's time back, so that orders which expire after `time` can be inserted again. A later time than the

@@ -36,9 +36,6 @@ package protocol CheckedBook: Sendable {
 }
 
 extension OrderBook: CheckedBook {
-  @discardableResult
-  package mutating func advance(to time: Timestamp) -> [OrderID] { advance(to: time, keep: nil) }
-
   package static func empty(classVRAMMiB: [UInt32], seed: UInt64) -> OrderBook {
     // The nodes of streams have numbers; for one in four books the first of them is the own node.
     let own = NodeID(word0: 1, word1: 0, word2: 0, word3: 1)
