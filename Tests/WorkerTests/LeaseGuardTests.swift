@@ -12,6 +12,9 @@ extension LeaseTests {
   @Suite("The guards around a lease")
   struct LeaseGuardTests {
     /// Prints what a lease can do. Each loop stops at its first loss, and is far too fast for the limits in use here.
+    ///
+    /// The upload is last, because it uses up the bandwidth that the others need. It continues the download's flow, so
+    /// it is no new connection.
     private static let attempts = """
       exec 2> /dev/null
       reach() { timeout 20 bash -c ": < /dev/tcp/$2/$3" && echo $1; }
@@ -23,14 +26,14 @@ extension LeaseTests {
       unshare -U true && echo namespaces
       exchange() {
         python3 -c "import socket
-      s = socket.socket(type=socket.SOCK_DGRAM); s.settimeout(5); s.connect(('11.0.0.1', 7))
+      s = socket.socket(type=socket.SOCK_DGRAM); s.settimeout(5); s.bind(('', 7007)); s.connect(('11.0.0.1', 7))
       for _ in range(1000): s.send(b'$3'.ljust($2)); s.recv(2000)" && echo $1
       }
-      exchange upload 1400 0001
       exchange download 4 1400
       python3 -c "import socket
       s = socket.socket(type=socket.SOCK_DGRAM)
       for port in range(1000, 2000): s.sendto(b'', ('11.0.0.1', port))" && echo connections
+      exchange upload 1400 0001
       true
       """
     private static let hostID = "read inside outside count < /proc/self/uid_map; echo $outside"
@@ -70,7 +73,7 @@ extension LeaseTests {
       try await run(first, node)
       node.post(.router(addresses: ["11.0.0.2", "} flush ruleset"]))
       _ = try await worker.shell(first.lease, "while bash -c ': < /dev/tcp/11.0.0.2/80'; do :; done")
-      #expect(try await abilities(of: first.lease, on: worker) == "web elsewhere upload download")
+      #expect(try await abilities(of: first.lease, on: worker) == "web elsewhere download upload")
       #expect(try await worker.log(of: first.lease, until: "has ended").contains("\nlogged\n"))
       #expect(try await worker.command("--who", "now").output.contains("renter  c0ffee"))
       #expect(try await worker.command("--who", "2020-01-01 08:00:00 +0100").output.contains("2020-01-01T07:00:00Z"))
@@ -82,7 +85,8 @@ extension LeaseTests {
       (node, status) = try await connect(to: worker)
       #expect(status.specification?.limits?.summary == "connections only to 11.0.0.0/25; 1 Mbit/s down; 1 Mbit/s up")
       try await run(worker.lease("bbbbbbbb"), node)
-      #expect(try await abilities(of: "bbbbbbbb", on: worker) == "web mail submission router namespaces connections")
+      let relaxedAbilities = try await abilities(of: "bbbbbbbb", on: worker)
+      #expect(relaxedAbilities == "web mail submission router namespaces connections")
       #expect(try await worker.shell(first.lease, "unshare -U true; echo $?") == "1\n")
 
       let ids = [try await worker.shell(first.lease, Self.hostID), try await worker.shell("bbbbbbbb", Self.hostID)]
@@ -128,13 +132,13 @@ extension LeaseTests {
       #expect(status.warnings.joined().contains("--enable-guards"))
       node.post(.router(addresses: ["11.0.0.2"]))
       try await run(worker.lease("aaaaaaaa"), node)
-      let everything = "web elsewhere mail submission router namespaces upload download connections"
+      let everything = "web elsewhere mail submission router namespaces download connections upload"
       #expect(try await abilities(of: "aaaaaaaa", on: worker) == everything)
 
       let enabled = try await worker.command("--enable-guards")
       #expect(enabled.isSuccess && !enabled.output.contains("warning"), "\(enabled.output)")
       try await run(worker.lease("bbbbbbbb"), node)
-      #expect(try await abilities(of: "bbbbbbbb", on: worker) == "web elsewhere upload download")
+      #expect(try await abilities(of: "bbbbbbbb", on: worker) == "web elsewhere download upload")
       try await worker.remove()
     }
 
