@@ -5,27 +5,13 @@ import re
 from browser import NOTIFICATIONS, Visitor
 from nodes import eventually
 from playwright.sync_api import Page, expect
-from renting import HOUR_MS, canned_rental, condition
+from renting import CANNED_EVENTS, HOUR_MS, canned_rental, condition
 
-# A browser without a screen never hides a tab, and a node without a worker has no machine that could end.
-HIDING_AND_EVENTS = """
+# A browser without a screen never hides a tab.
+HIDING = """
 window.setHidden = (isHidden) => {
   Object.defineProperty(document, "hidden", { value: isHidden, configurable: true });
   document.dispatchEvent(new Event("visibilitychange"));
-};
-const realFetch = fetch;
-window.fetch = async (url, options) => {
-  if (url !== "/v1/events") return realFetch(url, options);
-  return new Response(new ReadableStream({ start(stream) {
-    const send = (type, data) => stream.enqueue(
-      new TextEncoder().encode(`id: 1\\nevent: ${type}\\ndata: ${JSON.stringify(data)}\\n\\n`));
-    window.send = send;
-    options.signal.addEventListener("abort", () => {
-      if (window.send === send) window.send = null;
-      stream.error(options.signal.reason);
-    });
-    if (!options.headers["Last-Event-ID"]) send("reset", {});
-  } }));
 };
 """
 EXTENSION = "e1" * 32
@@ -43,7 +29,7 @@ def notifications(stage) -> None:
     """A hidden tab whose timers stand still announces each end once, and its notification leads to Extend."""
     rental = canned_rental()
     visitor = Visitor(stage.browser)
-    visitor.context.add_init_script(NOTIFICATIONS + HIDING_AND_EVENTS)
+    visitor.context.add_init_script(NOTIFICATIONS + HIDING + CANNED_EVENTS)
     visitor.context.route(re.compile("/v1/rentals$"), lambda route: route.fulfill(json=[rental]))
     visitor.context.route(re.compile("/v1/leases/.*/load"), lambda route: route.fulfill(json=[]))
     clock = visitor.context.clock

@@ -10,6 +10,23 @@ from nodes import CLASS, eventually
 from playwright.sync_api import Route, expect
 
 HOUR_MS = 3_600_000
+# Replaces the node's events with those given to `send`. Its own rentals would otherwise join the canned ones.
+CANNED_EVENTS = """
+const realFetch = fetch;
+window.fetch = async (url, options) => {
+  if (url !== "/v1/events") return realFetch(url, options);
+  return new Response(new ReadableStream({ start(stream) {
+    const send = (type, data) => stream.enqueue(
+      new TextEncoder().encode(`id: 1\\nevent: ${type}\\ndata: ${JSON.stringify(data)}\\n\\n`));
+    window.send = send;
+    options.signal.addEventListener("abort", () => {
+      if (window.send === send) window.send = null;
+      stream.error(options.signal.reason);
+    });
+    if (!options.headers["Last-Event-ID"]) send("reset", {});
+  } }));
+};
+"""
 
 
 def machines(stage) -> None:
@@ -145,6 +162,7 @@ def leases(stage) -> None:
         else:
             route.fulfill(json=[rental, rented_out])
 
+    visitor.context.add_init_script(CANNED_EVENTS)
     visitor.context.route(re.compile("/v1/(rentals|leases/.*/lo)"), answer)
     page = visitor.page(stage.renter.link)
     page.keyboard.press("3")
@@ -214,6 +232,7 @@ def extended(stage) -> None:
         "purchases/plan": {"plans": [], "skipped": [], "reason": "sold out"},
     }
     visitor = Visitor(stage.browser, 375, 720)
+    visitor.context.add_init_script(CANNED_EVENTS)
     for path, document in answers.items():
         visitor.context.route(re.compile(f"/v1/{path}"), lambda route, _, json=document: route.fulfill(json=json))
     page = visitor.page(f"{stage.renter.link}#/leases")
@@ -302,6 +321,7 @@ def crowd(stage) -> None:
         r"/v1/book\?": {"gpu_class": CLASS, "offers": offers, "bids": []},
     }
     visitor = Visitor(stage.browser)
+    visitor.context.add_init_script(CANNED_EVENTS)
     for pattern, document in answers.items():
         visitor.context.route(re.compile(pattern), lambda route, _, json=document: route.fulfill(json=json))
     page = visitor.page(stage.renter.link)
