@@ -25,7 +25,8 @@ struct RestoreStory: Story {
     let report = try await town.replaceDisk(of: town.garage, from: town.garage.home)
     try require(report.contains("p2pnode provide"), "the garage is not told to set its worker up:\n\(report)")
     try await retrying {
-      try require(await town.office.type("status").contains("has lost its files"), "the office is not told of its loss")
+      try require(
+        await town.office.type("status").contains("Its files were lost"), "the office is not told of its loss")
     }
     try await town.office.type("end \(plain)")
     try await retrying { try await town.laptop.type("workspace draft save") }
