@@ -74,6 +74,30 @@ extension NodeProcessTests {
     }
 
     @Test(
+      "a node opens a directory of ccba8330, with a running lease, bookings, declared downloads and a sleeping service",
+      arguments: ["provider", "renter", "seller"])
+    func opensCcba8330(_ name: String) async throws {
+      try await TestMarket.with { market in
+        let released = try await ReleasedNode(name, of: .ofCcba8330, in: market)
+        try released.launch()
+        try await released.expectSameAnswers(about: "leases")
+        #expect(try await released.node.stop() == .status(0))
+        try await expectSameForAYear(at: released, as: .ofCcba8330)
+      }
+    }
+
+    @Test("a backup of ccba8330 restores its node, with its leases and its workspace")
+    func restoresCcba8330() async throws {
+      try await TestMarket.with { market in
+        let released = try await ReleasedNode("renter", restoring: "renter-backup.tar", of: .ofCcba8330, in: market)
+        try released.launch()
+        try await released.expectSameAnswers(about: "leases")
+        let notes = released.node.file("workspaces/art/files/notes.txt")
+        #expect(try String(contentsOfFile: notes, encoding: .utf8) == "a first draft\n")
+      }
+    }
+
+    @Test(
       "a year later, the export has the account's charges for leases that ended early, also offline",
       arguments: ["provider", "renter"])
     func exportsCharges(_ name: String) async throws {

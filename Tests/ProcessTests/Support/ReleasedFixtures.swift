@@ -6,6 +6,7 @@ struct ReleasedFixtures: Sendable {
   static let ofE08d389 = ReleasedFixtures(commit: "e08d389", restartTime: 1_798_601_700_000)
   static let ofFd86957f = ReleasedFixtures(commit: "fd86957f", restartTime: 1_798_870_920_000)
   static let ofD9244673 = ReleasedFixtures(commit: "d9244673", restartTime: 1_799_056_440_000)
+  static let ofCcba8330 = ReleasedFixtures(commit: "ccba8330", restartTime: 1_799_165_359_000)
 
   let commit: String
   /// Shortly after its nodes were stopped, when no order, lease or token had expired. In milliseconds since the Unix

@@ -31,6 +31,17 @@ struct ReleasedNode {
     self.market = market
   }
 
+  /// Restores a node from one of the release's archives.
+  init(_ name: String, restoring archive: String, of release: ReleasedFixtures, in market: TestMarket) async throws {
+    let node = market.uncreatedNode(name)
+    let words = ["restore", release.path(archive), "--no-start", "--data", node.directory]
+    let restored = try await NodeBinary.run(words, environment: TestNode.environment)
+    try #require(restored.isSuccess, "\(restored)")
+    self.node = node
+    self.release = release
+    self.market = market
+  }
+
   /// Starts the node with its clock at the release's ``ReleasedFixtures/restartTime``, or that many days later.
   func launch(daysLater: Int64 = 0) throws {
     let clock = try clockVariables(at: release.restartTime + daysLater * 86_400_000)
