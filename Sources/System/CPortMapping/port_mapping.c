@@ -1,5 +1,8 @@
 #include "port_mapping.h"
 
+/* First, because miniupnpc 2.3.3 uses size_t without including it. */
+#include <stddef.h>
+
 #include <miniupnpc/miniupnpc.h>
 #include <miniupnpc/upnpcommands.h>
 #include <miniupnpc/upnperrors.h>
