@@ -118,7 +118,7 @@ let money = group(
     .target(
       name: "LightningClient",
       dependencies: [
-        "CHTTP", "Lightning", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOSSL", "NIOWebSocket", "NodeCrypto",
+        "CHTTP", "Lightning", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket", "NodeCrypto",
         "WalletConnect",
       ]),
   ])
@@ -417,7 +417,6 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-metrics", exact: "2.13.0"),
     .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
     .package(url: "https://github.com/apple/swift-nio-extras", exact: "1.35.2"),
-    .package(url: "https://github.com/apple/swift-nio-ssl", exact: "2.37.6"),
     .package(url: "https://github.com/apple/swift-protobuf", exact: "1.39.0"),
     .package(url: "https://github.com/groue/GRDB.swift", exact: "7.10.0"),
     .package(url: "https://github.com/hummingbird-project/hummingbird", exact: "2.28.1"),
@@ -443,7 +442,6 @@ let libraries: [String: [String]] = [
   "swift-metrics": ["CoreMetrics", "Metrics"],
   "swift-nio": ["NIOCore", "NIOEmbedded", "NIOHTTP1", "NIOPosix", "NIOWebSocket"],
   "swift-nio-extras": ["NIOHTTPTypes"],
-  "swift-nio-ssl": ["NIOSSL"],
   "swift-protobuf": ["SwiftProtobuf"],
   "swift-service-lifecycle": ["ServiceLifecycle", "UnixSignals"],
   "swift-subprocess": ["Subprocess"],

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs a Nostr relay behind TLS and two Lightning wallets, until its input ends.
 
-When they are ready, it prints a JSON line with their connection strings and the authority for SSL_CERT_FILE.
+When they are ready, it prints a JSON line with their connection strings, a proxy, and the file for SSL_CERT_FILE.
 It then answers each input line with the line and a number: hold, release, in-flight or received.
 """
 
@@ -43,7 +43,7 @@ async def serve(folder: Path, electrum: Path | None) -> None:
     network: Network = Regtest(electrum, folder, relay.url) if electrum else RealisticWallets(relay.url)
     try:
         connections = {name: behind_tls(text, relay) for name, text in (await network.start()).items()}
-        print(json.dumps({"authority": str(authority), **connections}), flush=True)
+        print(json.dumps({"authority": str(authority), "proxy": relay.proxy_url, **connections}), flush=True)
         while line := (await asyncio.to_thread(sys.stdin.readline)).strip():
             print(line, await answer(line.split()[0], network), flush=True)
     finally:

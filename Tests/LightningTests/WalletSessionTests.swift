@@ -95,7 +95,7 @@ struct WalletSessionTests {
     #expect(try RateSource.rate(in: document, at: ["data", "amount"]).get().micros == 98_000_125_000)
     #expect(try RateSource.rate(in: document, at: ["list", "1"]).get().micros == 97_000_500_000)
     for path in [["zero"], ["data"], ["list", "-1"], ["missing"]] {
-      #expect(throws: RateSource.Failure.self) { try RateSource.rate(in: document, at: path).get() }
+      #expect(throws: ConnectionFailure.self) { try RateSource.rate(in: document, at: path).get() }
     }
     #expect(RateSource("http://rates.example/#/a") == nil)
     #expect(RateSource.standard(currency: "USD", on: .regtest) == nil)

@@ -129,6 +129,22 @@ extension NodeProcessTests {
     "The Lightning connection", .timeLimit(.minutes(5)),
     .enabled(if: TestPython.isInstalled, "needs scripts/setup --tests"))
   struct LightningConnectionTests {
+    @Test("a relay is reached through the proxy, and refused if its certificate is for another name")
+    func route() async throws {
+      let wallets = try await TestLightning()
+      let greeting = wallets.greeting
+      try await TestMarket.with { market in
+        let node = try market.node("node")
+        node.setEnvironment(["SSL_CERT_FILE": greeting.authority, "https_proxy": greeting.proxy, "no_proxy": "other"])
+        try await node.start()
+        func connect(to host: String) async throws -> FinishedCommand {
+          try await node.command("wallet", "connect", input: greeting.renter.replacing("localhost", with: host))
+        }
+        #expect(try await connect(to: "127.0.0.1").error.contains("certificate"))
+        #expect(try await connect(to: "relay.test").output.contains("Set lightning.rate"))
+      }
+    }
+
     @Test("it needs a trusted certificate, outlives a new key, and is never shown in an error")
     func connection() async throws {
       let wallets = try await TestLightning()

@@ -1,4 +1,3 @@
-import CHTTP
 import Foundation
 import Lightning
 import Market
@@ -9,26 +8,16 @@ package enum RateSource: Hashable, Sendable, CustomStringConvertible {
   /// A JSON document, and the names and indexes that lead to the rate in it.
   case server(URL, path: [String])
 
-  package struct Failure: Error, CustomStringConvertible {
-    package let description: String
-  }
-
-  private static let timeoutSeconds = 10
-  private static let maximumBytes = 1 << 20
-  private static let loopbackHosts = ["localhost", "127.0.0.1", "::1"]
-
   /// Reads an amount, or a URL whose fragment is a JSON pointer, such as `https://rates.example/btc#/data/amount`.
   package init?(_ text: String) {
     if let rate = Market.Decimal.parse(text).flatMap(BitcoinRate.init) {
       self = .fixed(rate)
       return
     }
-    guard var parts = URLComponents(string: text), let host = parts.host,
-      parts.scheme == "https" || (parts.scheme == "http" && Self.loopbackHosts.contains(host))
-    else { return nil }
+    guard var parts = URLComponents(string: text), parts.host != nil else { return nil }
     let path = (parts.fragment ?? "").split(separator: "/").map(String.init)
     parts.fragment = nil
-    guard let url = parts.url else { return nil }
+    guard let url = parts.url, url.scheme == "https" || (url.scheme == "http" && url.isLoopback) else { return nil }
     self = .server(url, path: path)
   }
 
@@ -47,35 +36,20 @@ package enum RateSource: Hashable, Sendable, CustomStringConvertible {
     }
   }
 
-  package func read() async -> Result<BitcoinRate, Failure> {
+  package func read() async -> Result<BitcoinRate, ConnectionFailure> {
     switch self {
     case .fixed(let rate): return .success(rate)
     case .server(let url, let path):
       return await withCheckedContinuation { continuation in
         DispatchQueue.global().async {
-          continuation.resume(returning: Self.fetch(url).flatMap { Self.rate(in: $0, at: path) })
+          let answer = Result { () throws(ConnectionFailure) in try CurlSession(url).get() }
+          continuation.resume(returning: answer.flatMap { Self.rate(in: $0, at: path) })
         }
       }
     }
   }
 
-  private static func fetch(_ url: URL) -> Result<Data, Failure> {
-    let isLoopback = loopbackHosts.contains(url.host() ?? "")
-    guard let session = http_open(url.absoluteString, timeoutSeconds, maximumBytes, isLoopback) else {
-      return .failure(Failure(description: "libcurl is not installed; get it with: apt install libcurl4"))
-    }
-    defer { http_close(session) }
-    var status = 0
-    var answer: UnsafePointer<CChar>?
-    var count = 0
-    if let reason = http_request(session, nil, &status, &answer, &count) {
-      return .failure(Failure(description: String(cString: reason)))
-    }
-    guard status == 200, let answer else { return .failure(Failure(description: "it answered with HTTP \(status)")) }
-    return .success(Data(bytes: answer, count: count))
-  }
-
-  static func rate(in json: Data, at path: [String]) -> Result<BitcoinRate, Failure> {
+  static func rate(in json: Data, at path: [String]) -> Result<BitcoinRate, ConnectionFailure> {
     var value = try? JSONSerialization.jsonObject(with: json, options: .fragmentsAllowed)
     for name in path {
       let element = Int(name).flatMap { index in index < 0 ? nil : (value as? [Any])?.dropFirst(index).first }
@@ -84,7 +58,8 @@ package enum RateSource: Hashable, Sendable, CustomStringConvertible {
     let number = (value as? String).flatMap(Double.init) ?? (value as? NSNumber)?.doubleValue
     let micros = number.flatMap { Int64(exactly: ($0 * Double(Market.Decimal.microsPerUnit)).rounded()) }
     guard let rate = micros.flatMap(BitcoinRate.init) else {
-      return .failure(Failure(description: "its answer has no positive number at /\(path.joined(separator: "/"))"))
+      return .failure(
+        ConnectionFailure(description: "its answer has no positive number at /\(path.joined(separator: "/"))"))
     }
     return .success(rate)
   }

@@ -1,8 +1,6 @@
-import Foundation
 import NIOCore
 import NIOHTTP1
 import NIOPosix
-import NIOSSL
 import NIOWebSocket
 import WalletConnect
 
@@ -10,11 +8,7 @@ import WalletConnect
 struct RelaySocket: Sendable {
   private typealias Channel = NIOAsyncChannel<WebSocketFrame, WebSocketFrame>
 
-  struct Failure: Error, CustomStringConvertible {
-    let description: String
-  }
-
-  private static let connectTimeout = TimeAmount.seconds(10)
+  private static let handshakeTimeout = TimeAmount.seconds(10)
   private static let maximumFragments = 1024
 
   private let outbound: NIOAsyncChannelOutboundWriter<WebSocketFrame>
@@ -45,28 +39,22 @@ struct RelaySocket: Sendable {
   }
 
   private static func connect(to relay: RelayAddress) async throws -> Channel {
-    let tls = relay.usesTLS ? try tlsContext() : nil
-    let bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).connectTimeout(connectTimeout)
-    let (channel, upgrade) = try await bootstrap.connect(host: relay.host, port: relay.port) { channel in
+    let socket = try await CurlSession.socket(to: relay.origin)
+    let bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+    let (channel, upgrade) = try await bootstrap.withConnectedSocket(socket) { channel in
       channel.eventLoop.makeCompletedFuture {
-        let pipeline = channel.pipeline.syncOperations
-        // An IP address is checked against the certificate, but may not be sent as the server's name.
-        let name = (try? SocketAddress(ipAddress: relay.host, port: relay.port)) == nil ? relay.host : nil
-        if let tls { try pipeline.addHandler(NIOSSLClientHandler(context: tls, serverHostname: name)) }
-        let upgrade = try pipeline.configureUpgradableHTTPClientPipeline(
+        let upgrade = try channel.pipeline.syncOperations.configureUpgradableHTTPClientPipeline(
           configuration: .init(upgradeConfiguration: upgradeConfiguration(for: relay)))
         return (channel, upgrade)
       }
     }
-    let timeout = channel.eventLoop.scheduleTask(in: connectTimeout) { channel.close(promise: nil) }
+    let timeout = channel.eventLoop.scheduleTask(in: handshakeTimeout) { channel.close(promise: nil) }
     defer { timeout.cancel() }
     do {
       return try await upgrade.get()
     } catch {
       channel.close(promise: nil)
-      let handshake =
-        relay.usesTLS ? "TLS or WebSocket handshake failed; its certificate may be invalid" : "handshake failed"
-      throw error as? Failure ?? Failure(description: "the \(handshake)")
+      throw error as? ConnectionFailure ?? ConnectionFailure(description: "the WebSocket handshake failed")
     }
   }
 
@@ -83,15 +71,7 @@ struct RelaySocket: Sendable {
     let headers: HTTPHeaders = ["Host": relay.authority, "User-Agent": "p2pnode"]
     let head = HTTPRequestHead(version: .http1_1, method: .GET, uri: relay.target, headers: headers)
     return NIOTypedHTTPClientUpgradeConfiguration(upgradeRequestHead: head, upgraders: [upgrader]) { channel in
-      channel.eventLoop.makeFailedFuture(Failure(description: "it did not accept a WebSocket"))
+      channel.eventLoop.makeFailedFuture(ConnectionFailure(description: "it did not accept a WebSocket"))
     }
-  }
-
-  /// Trusts the system's authorities, or those in `SSL_CERT_FILE`, as OpenSSL does.
-  private static func tlsContext() throws -> NIOSSLContext {
-    var configuration = TLSConfiguration.makeClientConfiguration()
-    configuration.minimumTLSVersion = .tlsv12
-    if let path = ProcessInfo.processInfo.environment["SSL_CERT_FILE"] { configuration.trustRoots = .file(path) }
-    return try NIOSSLContext(configuration: configuration)
   }
 }

@@ -93,7 +93,7 @@ package actor WalletClient {
     do {
       if linkCount > 0 { try await Task.sleep(for: Self.reconnectPause) }
       try await RelaySocket.run(relay, opened: { try await self.subscribe(on: $0) }) { try await self.receive($0) }
-    } catch let failure as RelaySocket.Failure {
+    } catch let failure as ConnectionFailure {
       reason = failure.description
     } catch {
       if socket == nil { reason = "no connection could be made" }
@@ -121,7 +121,7 @@ package actor WalletClient {
     case .answer(let id, let answer):
       if let number = questions.first(where: { $0.value.eventID == id })?.key { resolve(number, answer) }
       lateAnswers.removeValue(forKey: id)?(answer)
-    case .closed(let reason): throw RelaySocket.Failure(description: "it has ended the subscription (\(reason))")
+    case .closed(let reason): throw ConnectionFailure(description: "it has ended the subscription (\(reason))")
     case .nothing: break
     }
   }

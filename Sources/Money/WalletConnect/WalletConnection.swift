@@ -57,26 +57,24 @@ package struct WalletConnection: Sendable {
 package struct RelayAddress: Hashable, Sendable {
   /// A name, or an IP address without brackets.
   package let host: String
-  package let port: Int
+  /// The server, as an HTTP client names it.
+  package let origin: URL
   /// The path with its query.
   package let target: String
-  package let usesTLS: Bool
+  /// The value of the `Host` header.
+  package let authority: String
 
   init?(_ text: String) {
     guard let parts = URLComponents(string: text), ["ws", "wss"].contains(parts.scheme), let name = parts.encodedHost,
       !name.isEmpty, name.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "-._:[]".contains($0)) })
     else { return nil }
-    usesTLS = parts.scheme == "wss"
+    let (scheme, usualPort) = parts.scheme == "wss" ? ("https", 443) : ("http", 80)
+    let port = parts.port ?? usualPort
+    authority = port == usualPort ? name : "\(name):\(port)"
+    guard (1...65_535).contains(port), let origin = URL(string: "\(scheme)://\(authority)") else { return nil }
+    self.origin = origin
     host = name.trimmingCharacters(in: ["[", "]"])
-    port = parts.port ?? (usesTLS ? 443 : 80)
     let path = parts.percentEncodedPath.isEmpty ? "/" : parts.percentEncodedPath
     target = path + (parts.percentEncodedQuery.map { "?" + $0 } ?? "")
-    guard (1...65_535).contains(port) else { return nil }
-  }
-
-  /// The value of the `Host` header.
-  package var authority: String {
-    let name = host.contains(":") ? "[\(host)]" : host
-    return port == (usesTLS ? 443 : 80) ? name : "\(name):\(port)"
   }
 }

@@ -3,9 +3,18 @@
 #define CURL_DISABLE_TYPECHECK
 #include <curl/curl.h>
 #include <dlfcn.h>
+#include <errno.h>
+#include <poll.h>
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
+
+enum {
+  /* The most that one TLS record holds. */
+  RECORD_BYTES = 16384,
+  SEND_TIMEOUT_MILLISECONDS = 10000,
+};
 
 struct http_session {
   CURL *handle;
@@ -19,6 +28,8 @@ static struct {
   CURLcode (*set)(CURL *, CURLoption, ...);
   CURLcode (*perform)(CURL *);
   CURLcode (*get)(CURL *, CURLINFO, ...);
+  CURLcode (*send)(CURL *, const void *, size_t, size_t *);
+  CURLcode (*receive)(CURL *, void *, size_t, size_t *);
   const char *(*describe)(CURLcode);
   void (*cleanup)(CURL *);
   /* NULL unless the library is loaded. */
@@ -34,9 +45,12 @@ static void load_curl(void) {
   curl.set = dlsym(library, "curl_easy_setopt");
   curl.perform = dlsym(library, "curl_easy_perform");
   curl.get = dlsym(library, "curl_easy_getinfo");
+  curl.send = dlsym(library, "curl_easy_send");
+  curl.receive = dlsym(library, "curl_easy_recv");
   curl.describe = dlsym(library, "curl_easy_strerror");
   curl.cleanup = dlsym(library, "curl_easy_cleanup");
-  bool is_complete = start && append && curl.init && curl.set && curl.perform && curl.get && curl.describe && curl.cleanup;
+  bool is_complete = start && append && curl.init && curl.set && curl.perform && curl.get && curl.send &&
+                     curl.receive && curl.describe && curl.cleanup;
   if (!is_complete || start(CURL_GLOBAL_DEFAULT) != CURLE_OK) return;
   /* The empty header keeps libcurl from waiting for "100 Continue" before a large request. */
   curl.headers = append(append(NULL, "Content-Type: application/json"), "Expect:");
@@ -92,6 +106,64 @@ const char *http_request(http_session *session, const char *json, long *status, 
   *answer = session->answer;
   *count = session->count;
   return NULL;
+}
+
+const char *http_connect(http_session *session) {
+  curl.set(session->handle, CURLOPT_CONNECT_ONLY, 1L);
+  curl.set(session->handle, CURLOPT_HTTPPROXYTUNNEL, 1L);
+  /* Otherwise the TLS handshake would agree on HTTP/2. */
+  curl.set(session->handle, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
+  curl.set(session->handle, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2);
+  const char *authorities = getenv("SSL_CERT_FILE");
+  if (authorities != NULL && *authorities != '\0') curl.set(session->handle, CURLOPT_CAINFO, authorities);
+  CURLcode result = curl.perform(session->handle);
+  return result == CURLE_OK ? NULL : curl.describe(result);
+}
+
+static bool send_to_server(http_session *session, curl_socket_t server, const char *bytes, size_t count) {
+  while (count > 0) {
+    size_t sent = 0;
+    CURLcode result = curl.send(session->handle, bytes, count, &sent);
+    if (result == CURLE_AGAIN) {
+      struct pollfd room = {.fd = server, .events = POLLOUT};
+      if (poll(&room, 1, SEND_TIMEOUT_MILLISECONDS) == 0) return false;
+    } else if (result != CURLE_OK) {
+      return false;
+    }
+    bytes += sent;
+    count -= sent;
+  }
+  return true;
+}
+
+static bool send_to_client(int client, const char *bytes, size_t count) {
+  while (count > 0) {
+    ssize_t sent = send(client, bytes, count, MSG_NOSIGNAL);
+    if (sent < 0 && errno == EINTR) continue;
+    if (sent < 0) return false;
+    bytes += sent;
+    count -= (size_t)sent;
+  }
+  return true;
+}
+
+void http_forward(http_session *session, int client) {
+  curl_socket_t server = CURL_SOCKET_BAD;
+  if (curl.get(session->handle, CURLINFO_ACTIVESOCKET, &server) != CURLE_OK || server == CURL_SOCKET_BAD) return;
+  char bytes[RECORD_BYTES];
+  for (;;) {
+    size_t received = 0;
+    CURLcode result = curl.receive(session->handle, bytes, sizeof bytes, &received);
+    /* Until libcurl has nothing left, it may hold bytes that no longer make its socket readable. */
+    bool is_drained = result == CURLE_AGAIN;
+    if (!is_drained && (result != CURLE_OK || received == 0 || !send_to_client(client, bytes, received))) return;
+
+    struct pollfd ends[] = {{.fd = client, .events = POLLIN}, {.fd = server, .events = POLLIN}};
+    if (poll(ends, 2, is_drained ? -1 : 0) < 0 && errno != EINTR) return;
+    if (ends[0].revents == 0) continue;
+    ssize_t count = recv(client, bytes, sizeof bytes, 0);
+    if (count <= 0 || !send_to_server(session, server, bytes, (size_t)count)) return;
+  }
 }
 
 void http_close(http_session *session) {

@@ -5,7 +5,7 @@ import Testing
 /// The relay and the two wallets of `Testnet/Lightning`. They are real Electrum wallets under `make test-lightning`.
 final class TestLightning: Sendable {
   struct Greeting: Decodable {
-    let authority, renter, provider: String
+    let authority, proxy, renter, provider: String
   }
 
   enum Command: String {

@@ -17,6 +17,13 @@ http_session *http_open(const char *url, long timeout_seconds, size_t maximum_by
  * The answer is valid until the session's next request. */
 const char *http_request(http_session *session, const char *json, long *status, const char **answer, size_t *count);
 
+/* Connects to the URL's server, with TLS for https, and sends no request. Besides the system's folder of authorities, it
+ * trusts the file in SSL_CERT_FILE, as OpenSSL does. Returns NULL, or else why there is no connection. */
+const char *http_connect(http_session *session);
+
+/* After http_connect, copies bytes between the server and a blocking socket, and returns when either has closed. */
+void http_forward(http_session *session, int client);
+
 void http_close(http_session *session);
 
 #endif
