@@ -26,11 +26,8 @@ let topLevel: [Target] = [
   .executableTarget(
     name: "P2PNode",
     dependencies: [
-      "ArgumentParser", "CLibedit", "Files", "Gossip", "Hardware", "Jobs", "Keeping", "Logging", "Market", "NodeAPI",
-      "NodeClient",
-      "NodeConsole", "NodeCrypto", "NodeFiles", "NodeServer", "Programs", "Purchasing", "Running", "ServiceProxy",
-      "Serving",
-      "Settlement", "Standing", "Store", "TaskFiles", "WalletConnect", "Worker", "WorkerProtocol", "Workspaces",
+      "Administration", "ArgumentParser", "CLibedit", "CommandSupport", "Commands", "Logging", "NodeAPI", "NodeClient",
+      "NodeConsole", "NodeFiles", "NodeServer", "Programs", "Renting",
     ]),
 ]
 
@@ -52,10 +49,8 @@ let systemLibraries = group(
     .systemLibrary(name: "COpenCL"),
     .target(name: "CVersion", cSettings: commit),
     .target(name: "CHTTP"),
-    .target(name: "CAES", linkerSettings: [.linkedLibrary(":libcrypto.a")]),
-    // Linked statically, because the shared libraries' names differ between the systems that the package supports.
-    .target(
-      name: "CPortMapping", linkerSettings: [.linkedLibrary(":libminiupnpc.a"), .linkedLibrary(":libnatpmp.a")]),
+    .target(name: "CAES", linkerSettings: [.linkedLibrary("crypto")]),
+    .target(name: "CPortMapping", linkerSettings: [.linkedLibrary("miniupnpc"), .linkedLibrary("natpmp")]),
     .target(name: "Files", dependencies: []),
     .target(name: "Programs", dependencies: ["CLinux"]),
     .target(name: "YAMLErrors", dependencies: ["Yams"]),
@@ -110,8 +105,7 @@ let money = group(
       name: "Accounts",
       dependencies: [
         "Channels", "EVM", "Gossip", "Invoicing", "Leases", "Lightning", "Market", "MarketData", "NodeCore",
-        "NodeCrypto",
-        "Profiles", "Records", "Settlement", "Wire",
+        "NodeCrypto", "Profiles", "Records", "Settlement", "Wire",
       ]),
     .target(name: "ChainClient", dependencies: ["CHTTP", "Channels", "EVM", "Market", "NodeCrypto"]),
     .target(name: "WalletConnect", dependencies: ["Lightning", "Market", "NodeCrypto", "Records"]),
@@ -174,6 +168,12 @@ let node = group(
         "CVersion", "Files", "Gossip", "Jobs", "Keeping", "Market", "NodeAPI", "NodeCrypto", "Programs", "Running",
         "Serving", "Store", "WorkerProtocol", "Workspaces",
       ]),
+    .target(
+      name: "Proofs",
+      dependencies: [
+        "Accounts", "Channels", "Coordination", "Gossip", "Invoicing", "Leases", "Market", "NodeAPI", "NodeCore",
+        "NodeCrypto", "Profiles", "Records", "Settlement",
+      ]),
     // Named NodeMetrics because a module named Metrics would clash with swift-metrics's.
     .target(name: "NodeMetrics", dependencies: ["CoreMetrics"]),
     // The page is served as it stands: no build step, no dependency.
@@ -185,11 +185,42 @@ let node = group(
         "Dashboard", "EVM", "Files", "GPUChecks", "Gossip", "HTTPTypes", "Hummingbird", "HummingbirdCore", "Invoicing",
         "Jobs", "Keeping", "Leases", "Lightning", "LightningClient", "Logging", "Market", "MarketData", "Metrics",
         "NIOCore", "NIOHTTP1", "NIOHTTPTypes", "NIOPosix", "NIOWebSocket", "NodeAPI", "NodeCore", "NodeCrypto",
-        "NodeFiles", "NodeMetrics",
-        "OrderBook", "PriceFiles", "Profiles", "Programs", "Purchasing", "Records", "Relaying", "ServiceLifecycle",
-        "Settlement", "Standing", "Store", "Supplying", "TaskFiles", "Transport", "UnixSignals", "WalletConnect",
-        "WorkerProtocol",
-        "YAMLErrors", "Yams",
+        "NodeFiles", "NodeMetrics", "OrderBook", "PriceFiles", "Profiles", "Programs", "Proofs", "Purchasing",
+        "Records", "Relaying", "ServiceLifecycle", "Settlement", "Standing", "Store", "Supplying", "TaskFiles",
+        "Transport", "UnixSignals", "WalletConnect", "WorkerProtocol", "YAMLErrors", "Yams",
+      ]),
+  ])
+
+/// The subcommands of `p2pnode`. Only `Administration` has to wait until `NodeServer` is compiled.
+let commandLine = group(
+  "CommandLine",
+  [
+    .target(
+      name: "CommandSupport",
+      dependencies: [
+        "ArgumentParser", "Files", "Market", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "NodeFiles",
+        "Programs", "Running",
+      ]),
+    .target(
+      name: "Renting",
+      dependencies: [
+        "ArgumentParser", "CommandSupport", "Files", "Jobs", "Keeping", "Market", "NodeAPI", "NodeClient",
+        "NodeConsole", "NodeCrypto", "NodeFiles", "Programs", "Purchasing", "Running", "ServiceProxy", "Serving",
+        "TaskFiles", "WorkerProtocol", "Workspaces",
+      ]),
+    .target(
+      name: "Commands",
+      dependencies: [
+        "ArgumentParser", "CommandSupport", "Files", "Gossip", "Hardware", "Jobs", "Market", "NodeAPI", "NodeClient",
+        "NodeConsole", "NodeCrypto", "NodeFiles", "Programs", "Proofs", "Purchasing", "Renting", "Settlement",
+        "TaskFiles", "WalletConnect", "Worker", "WorkerProtocol",
+      ]),
+    .target(
+      name: "Administration",
+      dependencies: [
+        "ArgumentParser", "CommandSupport", "Commands", "Files", "Gossip", "Jobs", "Market", "NodeAPI", "NodeClient",
+        "NodeConsole", "NodeCrypto", "NodeFiles", "NodeServer", "Programs", "Renting", "Standing", "Store", "Worker",
+        "WorkerProtocol", "Workspaces",
       ]),
   ])
 
@@ -207,10 +238,9 @@ let simulation = group(
       name: "LedgerSimulator",
       dependencies: [
         "Accounts", "Channels", "Coordination", "EVM", "Gossip", "Invoicing", "Jobs", "Keeping", "Leases", "Lightning",
-        "Market", "MarketData",
-        "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Purchasing", "Records", "Relaying", "Running",
-        "Serving",
-        "Settlement", "Simulator", "Standing", "Supplying", "Wire", "WorkerCore", "WorkerProtocol",
+        "Market", "MarketData", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Purchasing", "Records",
+        "Relaying", "Running", "Serving", "Settlement", "Simulator", "Standing", "Supplying", "Wire", "WorkerCore",
+        "WorkerProtocol",
       ]),
     .executableTarget(
       name: "Simulate", dependencies: ["ArgumentParser", "Gossip", "LedgerSimulator", "Market", "Simulator"]),
@@ -255,11 +285,10 @@ let tools: [Target] = [
     name: "Benchmarks",
     dependencies: [
       "Accounts", "CMalloc", "CSodium", "GPUChecks", "GRDB", "Gossip", "Hardware", "HeapModule", "Jobs", "Leases",
-      "Logging",
-      "Market", "MarketFiles", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket", "NodeAPI", "NodeClient", "NodeCore",
-      "NodeCrypto", "NodeProcesses", "OrderBook", "PlayedMembers", "PriceFiles", "Profiles", "Programs", "Purchasing",
-      "Records",
-      "Settlement", "Simulator", "Standing", "Store", "Transport", "Wire", "Worker", "WorkerProtocol", "Workspaces",
+      "Logging", "Market", "MarketFiles", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket", "NodeAPI", "NodeClient",
+      "NodeCore", "NodeCrypto", "NodeProcesses", "OrderBook", "PlayedMembers", "PriceFiles", "Profiles", "Programs",
+      "Purchasing", "Records", "Settlement", "Simulator", "Standing", "Store", "Transport", "Wire", "Worker",
+      "WorkerProtocol", "Workspaces",
     ],
     path: "Benchmarks", exclude: ["Serving/token_streams.py"]),
 ]
@@ -287,17 +316,15 @@ let tests: [Target] = [
     name: "FuzzTargets",
     dependencies: [
       "Accounts", "Gossip", "Invoicing", "Leases", "Lightning", "Market", "NIOCore", "NodeAPI", "NodeConsole",
-      "NodeCore",
-      "NodeCrypto", "Profiles", "Records", "Relaying", "Settlement", "TaskFiles", "Transport", "WalletConnect", "Wire",
-      "WorkerProtocol",
+      "NodeCore", "NodeCrypto", "Profiles", "Records", "Relaying", "Settlement", "TaskFiles", "Transport",
+      "WalletConnect", "Wire", "WorkerProtocol",
     ],
     path: "Tests/FuzzTargets"),
   .testTarget(
     name: "FuzzTests",
     dependencies: [
       "Accounts", "Channels", "EVM", "FuzzTargets", "Gossip", "Invoicing", "Leases", "Lightning", "Market", "NodeAPI",
-      "NodeCrypto",
-      "Profiles", "Records", "Relaying", "Settlement", "Wire",
+      "NodeCrypto", "Profiles", "Records", "Relaying", "Settlement", "Wire",
     ]),
   .testTarget(name: "GossipTests", dependencies: ["Gossip", "Market", "NodeCrypto", "TestLength", "Wire"]),
   .testTarget(
@@ -355,16 +382,16 @@ let tests: [Target] = [
   .testTarget(
     name: "ConsoleTests",
     dependencies: [
-      "ArgumentParser", "Files", "Jobs", "Keeping", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI",
-      "NodeClient", "NodeConsole", "NodeCrypto", "NodeFiles", "P2PNode", "Programs", "Purchasing", "TaskFiles",
-      "WorkerProtocol", "Workspaces",
+      "Administration", "ArgumentParser", "CommandSupport", "Commands", "Files", "Jobs", "Keeping", "Market", "NIOCore",
+      "NIOHTTP1", "NIOPosix", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "NodeFiles", "P2PNode", "Programs",
+      "Purchasing", "Renting", "TaskFiles", "WorkerProtocol", "Workspaces",
     ]),
   .testTarget(
     name: "NodeServerTests",
     dependencies: [
       "Accounts", "Coordination", "Files", "Gossip", "Invoicing", "Leases", "Logging", "Market", "Metrics", "NIOCore",
       "NIOPosix", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles", "NodeMetrics", "NodeServer",
-      "Profiles", "Purchasing", "Records", "Relaying", "Settlement", "Store", "Transport", "WorkerProtocol",
+      "Profiles", "Proofs", "Purchasing", "Records", "Relaying", "Settlement", "Store", "Transport", "WorkerProtocol",
     ]),
   .testTarget(name: "DashboardTests", dependencies: ["Dashboard"], exclude: ["Browser", "Modules"]),
   .testTarget(
@@ -387,9 +414,9 @@ let tests: [Target] = [
     name: "ProcessTests",
     dependencies: [
       "Accounts", "Files", "Gossip", "Jobs", "Leases", "Logging", "Market", "NIOCore", "NIOPosix", "NodeAPI",
-      "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles", "NodeProcesses", "NodeServer", "OrderBook",
-      "PlayedMembers", "Profiles", "Programs", "Records", "Relaying", "Settlement", "Store", "TestLength", "Transport",
-      "Wire", "Worker", "WorkerProtocol",
+      "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles", "NodeProcesses", "NodeServer", "OrderBook", "PlayedMembers",
+      "Profiles", "Programs", "Records", "Relaying", "Settlement", "Store", "TestLength", "Transport", "Wire", "Worker",
+      "WorkerProtocol",
     ],
     exclude: ["API", "Client", "Tools"]),
 ]
@@ -424,9 +451,9 @@ let package = Package(
     .package(url: "https://github.com/swift-server/swift-service-lifecycle", exact: "2.13.0"),
     .package(url: "https://github.com/swiftlang/swift-subprocess", exact: "1.0.2"),
   ],
-  targets: [topLevel, systemLibraries, networking, trading, money, machines, node, simulation, tools, tests].flatMap {
-    $0
-  },
+  targets: [
+    topLevel, systemLibraries, networking, trading, money, machines, node, commandLine, simulation, tools, tests,
+  ].flatMap(\.self),
   swiftLanguageModes: [.v6]
 )
 
@@ -465,6 +492,7 @@ let indirectDependencies: [(owner: String, name: String, version: Version, produ
   ("apple", "swift-distributed-tracing", "1.7.3", "Tracing"),
   ("apple", "swift-http-structured-headers", "1.7.0", "RawStructuredFieldValues"),
   ("apple", "swift-nio-http2", "1.46.0", "NIOHTTP2"),
+  ("apple", "swift-nio-ssl", "2.37.6", "NIOSSL"),
   ("apple", "swift-nio-transport-services", "1.28.0", "NIOTransportServices"),
   ("apple", "swift-numerics", "1.1.1", "RealModule"),
   ("apple", "swift-service-context", "1.5.1", "ServiceContextModule"),
@@ -497,6 +525,13 @@ let optimized: [String: Set<String>] = [
 if let level = Context.environment["P2PNODE_OPTIMIZE"], let names = optimized[level] {
   for target in package.targets where names.contains(target.name) {
     target.swiftSettings = (target.swiftSettings ?? []) + [.unsafeFlags(["-O"], .when(configuration: .debug))]
+  }
+}
+
+// scripts/build turns the index off, which saves a tenth of the time. SwiftPM still needs that of the tests to find them.
+if let index = Context.environment["P2PNODE_TEST_INDEX"] {
+  for target in package.targets where target.isTest {
+    target.swiftSettings = (target.swiftSettings ?? []) + [.unsafeFlags(["-index-store-path", index])]
   }
 }
 

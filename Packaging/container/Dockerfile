@@ -7,7 +7,8 @@ RUN bash Packaging/container/unpack-or-compile
 
 FROM debian:bookworm-slim
 RUN apt-get update && apt-get install --yes --no-install-recommends \
-    ca-certificates git libcurl4 libedit2 libqrencode4 libsodium23 libsqlite3-0 openssh-client rclone rsync
+    ca-certificates git libcurl4 libedit2 libminiupnpc17 libnatpmp1 libqrencode4 libsecp256k1-1 libsodium23 \
+    libsqlite3-0 openssh-client rclone rsync
 # The project belongs to the laptop's user. If git distrusted it, `launch` would miss some of its ignore rules.
 RUN git config --system safe.directory '*'
 COPY --from=build /source/.build/release/p2pnode /usr/local/bin/

@@ -5,6 +5,10 @@ import Worker
 /// A stand-in for NVIDIA's driver that really computes: a fake NVML names the GPUs, and PoCL runs their kernels on the
 /// processor.
 public struct PoCLDriver: Sendable {
+  private static let library: String? = ContainerTools.installed(["libpocl.so.2"]).first
+
+  public static var isInstalled: Bool { library != nil }
+
   private let folder: String
   private let nvml: String = URL(fileURLWithPath: Program.ownPath).deletingLastPathComponent().path + "/libfakenvml.so"
   /// What a container needs of the machine, as NVIDIA's toolkit would mount it.
@@ -14,7 +18,7 @@ public struct PoCLDriver: Sendable {
   /// describes the GPUs.
   public init(in folder: String) throws {
     self.folder = URL(fileURLWithPath: folder).path
-    let pocl = ContainerTools.installed(["libpocl.so.2"]).first ?? "/no/pocl"
+    let pocl = Self.library ?? "/no/pocl"
     try FileManager.default.createSymbolicLink(atPath: folder + "/libnvidia-ml.so.1", withDestinationPath: nvml)
     try FileManager.default.createSymbolicLink(atPath: folder + "/libnvidia-opencl.so.1", withDestinationPath: pocl)
     let libraries = URL(fileURLWithPath: pocl).resolvingSymlinksInPath().deletingLastPathComponent().path

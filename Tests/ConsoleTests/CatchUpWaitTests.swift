@@ -4,7 +4,9 @@ import NodeClient
 import Purchasing
 import Testing
 
+@testable import CommandSupport
 @testable import P2PNode
+@testable import Renting
 @testable import TaskFiles
 
 @Suite("Commands and a node that is catching up")

@@ -4,6 +4,8 @@ import NodeAPI
 import NodeClient
 import Testing
 
+@testable import CommandSupport
+@testable import Commands
 @testable import P2PNode
 
 @Suite("The command interpreter")

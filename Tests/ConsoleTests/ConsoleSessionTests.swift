@@ -5,6 +5,8 @@ import NodeConsole
 import Synchronization
 import Testing
 
+@testable import CommandSupport
+@testable import Commands
 @testable import P2PNode
 
 /// The lines of a script, which records the prompts and completions.

@@ -2,6 +2,7 @@ import NodeFiles
 import Testing
 
 @testable import P2PNode
+@testable import Renting
 
 @Suite("Which outputs fit a token's room")
 struct FetchPlanTests {

@@ -4,7 +4,8 @@ import Programs
 import Testing
 
 @Suite(
-  "A task on two machines, without its renter", .timeLimit(.minutes(5)), .enabled(if: Program.find("rsync") != nil))
+  "A task on two machines, without its renter", .timeLimit(.minutes(5)),
+  .enabled(if: Program.find("rsync") != nil, "needs rsync"))
 struct GroupScriptTests {
   private let machines: [LocalMachine]
   private let peers: [MachineGroup.Peer]

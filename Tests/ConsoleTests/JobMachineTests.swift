@@ -5,7 +5,9 @@ import NodeFiles
 import Purchasing
 import Testing
 
+@testable import CommandSupport
 @testable import P2PNode
+@testable import Renting
 @testable import TaskFiles
 
 @Suite("Which machines a job takes")

@@ -3,8 +3,11 @@ import NodeAPI
 import Testing
 import WorkerProtocol
 
+@testable import CommandSupport
+@testable import Commands
 @testable import NodeClient
 @testable import P2PNode
+@testable import Renting
 
 @Suite("Leases in the console")
 struct LeaseCommandTests {
@@ -139,7 +142,7 @@ struct LeaseCommandTests {
 
   @Test("rent waits for a lease that begins much later, and ssh does not")
   func waitingForStart() async throws {
-    let booked = FakeNode.lease(.scheduled) { $0.startMs = CommandInterpreter.systemClock().milliseconds + 3_600_000 }
+    let booked = FakeNode.lease(.scheduled) { $0.startMs = SystemClock.now.milliseconds + 3_600_000 }
     give(booked, booked, booked, FakeNode.lease(.ready))
     var told: [String] = []
     let lease = try await LeaseEntry.wait(for: "abab", node, waitsForStart: true) { told.append($0) }

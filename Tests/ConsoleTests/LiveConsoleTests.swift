@@ -3,6 +3,8 @@ import NodeAPI
 import Synchronization
 import Testing
 
+@testable import CommandSupport
+@testable import Commands
 @testable import NodeClient
 @testable import P2PNode
 

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import P2PNode
+@testable import Renting
 
 private func request(_ id: Int, _ method: String, _ parameters: String = "") -> String {
   #"{"jsonrpc": "2.0", "id": \#(id), "method": "\#(method)", "params": {\#(parameters)}}"#

@@ -2,7 +2,9 @@ import ArgumentParser
 import NodeConsole
 import Testing
 
+@testable import CommandSupport
 @testable import P2PNode
+@testable import Renting
 
 /// A member's command runs on the node's computer, as its user. Before you add a word here, check that its value names no
 /// file, variable or port of that computer, or reaches them only through the `UsersComputer`.

@@ -3,6 +3,8 @@ import NodeCrypto
 import NodeFiles
 import Testing
 
+@testable import CommandSupport
+@testable import Commands
 @testable import P2PNode
 
 @Suite("Creating a node")

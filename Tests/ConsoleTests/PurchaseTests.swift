@@ -4,6 +4,7 @@ import Purchasing
 import Testing
 
 @testable import P2PNode
+@testable import Renting
 
 @Suite("What a renter is told, and agrees to")
 struct PurchaseTests {

@@ -4,6 +4,8 @@ import NodeClient
 import Synchronization
 import Testing
 
+@testable import CommandSupport
+@testable import Commands
 @testable import P2PNode
 
 @Suite("Questions before unusual orders")

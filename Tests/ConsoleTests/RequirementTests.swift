@@ -3,6 +3,7 @@ import NodeAPI
 import Testing
 
 @testable import P2PNode
+@testable import Renting
 
 @Suite("Machine requirements")
 struct RequirementTests {

@@ -3,6 +3,7 @@ import NodeConsole
 import Testing
 
 @testable import P2PNode
+@testable import Renting
 
 @Suite("The subcommands of p2pnode")
 struct SubcommandTests {

@@ -2,7 +2,9 @@ import Foundation
 import Jobs
 import Testing
 
+@testable import CommandSupport
 @testable import P2PNode
+@testable import Renting
 @testable import TaskFiles
 
 extension TaskFileTests {

@@ -4,7 +4,9 @@ import Market
 import NodeAPI
 import Testing
 
+@testable import CommandSupport
 @testable import P2PNode
+@testable import Renting
 @testable import TaskFiles
 
 @Suite("Tasks as SkyPilot has them")

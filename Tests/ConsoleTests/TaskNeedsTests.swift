@@ -7,6 +7,7 @@ import Testing
 import WorkerProtocol
 
 @testable import P2PNode
+@testable import Renting
 @testable import TaskFiles
 
 @Suite("What a SkyPilot task expects")

@@ -6,7 +6,9 @@ import Programs
 import Purchasing
 import Testing
 
+@testable import CommandSupport
 @testable import P2PNode
+@testable import Renting
 @testable import TaskFiles
 
 @Suite("A task on its machine", .serialized, .timeLimit(.minutes(5)))
@@ -100,7 +102,7 @@ struct TaskScriptTests {
 
   @Test(
     "a machine that reaches its buckets itself reads them first and writes them last",
-    .enabled(if: Program.find("rclone") != nil))
+    .enabled(if: Program.find("rclone") != nil, "needs rclone"))
   func directBuckets() throws {
     let machine = try LocalMachine()
     try FileManager.default.createDirectory(atPath: machine.top.file("bucket"), withIntermediateDirectories: true)

@@ -3,7 +3,7 @@ import Jobs
 import NodeFiles
 import Testing
 
-@testable import P2PNode
+@testable import Renting
 
 @Suite("What the node keeps for a team")
 struct TeamFolderTests {

@@ -5,7 +5,9 @@ import Purchasing
 import Testing
 import WorkerProtocol
 
+@testable import CommandSupport
 @testable import P2PNode
+@testable import Renting
 @testable import TaskFiles
 
 @Suite("Templates and tools")

@@ -1,6 +1,8 @@
 import Testing
 
+@testable import CommandSupport
 @testable import P2PNode
+@testable import Renting
 
 @Suite("Where tunnels to leases listen")
 struct TunnelPortsTests {

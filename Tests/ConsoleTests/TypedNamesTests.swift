@@ -1,6 +1,7 @@
 import Testing
 
 @testable import P2PNode
+@testable import Renting
 @testable import TaskFiles
 
 @Suite("Names and tasks as people type them")

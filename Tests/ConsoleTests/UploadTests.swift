@@ -2,7 +2,9 @@ import Foundation
 import Programs
 import Testing
 
+@testable import CommandSupport
 @testable import P2PNode
+@testable import Renting
 
 @Suite("An archive from another computer")
 struct UploadTests {

@@ -3,6 +3,7 @@ import Foundation
 import Testing
 
 @testable import P2PNode
+@testable import Renting
 
 @Suite("Scripts and commands from Windows")
 struct WindowsScriptTests {

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import Administration
 @testable import P2PNode
 
 @Suite("Changing a worker's options")

@@ -19,10 +19,9 @@ struct BrowserRun: Sendable {
   /// The run that the tests of the suite share.
   @TaskLocal static var shared: BrowserRun?
 
-  /// Whether Python, Playwright, Chromium and the node are installed.
+  /// Whether Python, Playwright, Chromium and the reader of QR codes are installed.
   static let isInstalled: Bool = {
-    guard FileManager.default.isExecutableFile(atPath: chromium), FileManager.default.isExecutableFile(atPath: python)
-    else { return false }
+    guard [chromium, python, "/usr/bin/zbarimg"].allSatisfy(FileManager.default.isExecutableFile) else { return false }
     return (try? execute(["-c", "import playwright"]).status) == 0
   }()
 

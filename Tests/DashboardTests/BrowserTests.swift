@@ -2,7 +2,7 @@ import Testing
 
 @Suite(
   "The dashboard in a browser",
-  .enabled(if: BrowserRun.isInstalled, "needs Chromium and Playwright: scripts/setup --tests installs them"),
+  .enabled(if: BrowserRun.isInstalled, "needs Chromium, Playwright and zbarimg: scripts/setup --tests installs them"),
   .browserRun)
 struct BrowserTests {
   @Test("scenarios in a browser", .timeLimit(.minutes(5)), arguments: Scenario.withoutContainers)

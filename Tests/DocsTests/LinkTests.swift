@@ -104,7 +104,7 @@ struct LinkTests {
   /// The subcommands that the root command lists (`InitCommand.self` is `init`), the declared commands, and the
   /// Python client's own.
   private static func subcommands() throws -> Set<String> {
-    let source = try Repository.text("Sources/P2PNode/Commands/RootCommand.swift")
+    let source = try Repository.text("Sources/P2PNode/RootCommand.swift")
     let client = try Repository.text("Packaging/python/p2pnode/cli.py")
     let pythonCommands = client.matches(of: /name == "([a-z]+)"/).map { String($0.1) }
     let suffix = "Command.self"

@@ -47,7 +47,7 @@ struct LedgerSimulationTests {
   }
 
   private static func workerActions() throws -> [String] {
-    let source = String(decoding: try file("Sources/P2PNode/Commands/WorkerActions.swift"), as: UTF8.self)
+    let source = String(decoding: try file("Sources/CommandLine/Commands/Worker/WorkerActions.swift"), as: UTF8.self)
     let cases = try #require(source.firstMatch(of: /enum Action \{([^}]*)\}/)).1
     return cases.replacing(#/\(.*\)|\bcase\b/#, with: "").matches(of: /\w+/).map { "worker \($0.output)" }
   }

@@ -3,6 +3,7 @@ import NodeAPI
 import Testing
 
 @testable import NodeServer
+@testable import Proofs
 
 @Suite("Statements of account")
 struct StatementTests {

@@ -10,6 +10,7 @@ import Testing
 
 @testable import Accounts
 @testable import NodeServer
+@testable import Proofs
 
 @Suite("What a borrower is shown of undelivered hours")
 struct UndeliveredPledgeTests {

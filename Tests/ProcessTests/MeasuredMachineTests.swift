@@ -5,7 +5,8 @@ import NodeProcesses
 import Testing
 
 extension ContainerTests {
-  @Suite("A measured machine", .serialized, .timeLimit(.minutes(10)))
+  @Suite(
+    "A measured machine", .serialized, .timeLimit(.minutes(10)), .enabled(if: PoCLDriver.isInstalled, "needs PoCL"))
   struct MeasuredMachineTests {
     /// Other tests share the processor, so the machine may well be late.
     @Test("in exclusive mode and with a slow start, its promise is in plans, and its signed result is evidence")

@@ -12,7 +12,9 @@ extension ContainerTests {
   struct RelayTests {
     private static let workspaceBytes = TestLength.isFull ? 1_000_000_000 : 20_000_000
 
-    @Test("a workspace is saved over a punched connection, then through the relay, and then through a mapped port")
+    @Test(
+      "a workspace is saved over a punched connection, then through the relay, and then through a mapped port",
+      .needs("miniupnpd"))
     func paths() async throws {
       try await Homes.with(NATLab(servers: 1, homes: 2)) { homes in
         try homes.server.configure("relay: {mbit_per_second: 10000}\n")

@@ -8,7 +8,7 @@ extension ContainerTests {
   struct TeamTests {
     @Test(
       "through the proxy, two members rent, copy, launch and fetch, within their budgets and unseen by each other",
-      .enabled(if: TestPython.isInstalled))
+      .enabled(if: TestPython.isInstalled, "needs scripts/setup --tests"), .needs("nginx"))
     func course() async throws {
       let settings = "http: 127.0.0.1:0\nhttp_names: [localhost:443]\nteam: {disk: 40m}"
       try await RentalScene.with(
@@ -29,7 +29,9 @@ extension ContainerTests {
 
 @Suite("The Python client by itself")
 struct PythonClientTests {
-  @Test("it sends only the project, and trusts no name from the node", .enabled(if: TestPython.isInstalled))
+  @Test(
+    "it sends only the project, and trusts no name from the node",
+    .enabled(if: TestPython.isInstalled, "needs scripts/setup --tests"))
   func units() async throws {
     let result = try await FinishedCommand.run(
       TestPython.path, [TestPython.root + "/Tests/ProcessTests/Client/package_test.py"],
@@ -59,7 +61,9 @@ extension NodeProcessTests {
       #expect(result.exit == .status(0), "\(result.error.suffix(3000))")
     }
 
-    @Test("every name that Linux allows reaches a member on every system", .enabled(if: TestPython.isInstalled))
+    @Test(
+      "every name that Linux allows reaches a member on every system",
+      .enabled(if: TestPython.isInstalled, "needs scripts/setup --tests"))
     func names() async throws {
       try await withMember { node, link in
         var job = Job(id: "abcd0001", task: JobTask(), createdMs: 1, results: node.file("results"))
@@ -73,7 +77,9 @@ extension NodeProcessTests {
       }
     }
 
-    @Test("no limit refuses a command that stops something", .enabled(if: TestPython.isInstalled))
+    @Test(
+      "no limit refuses a command that stops something",
+      .enabled(if: TestPython.isInstalled, "needs scripts/setup --tests"))
     func stopping() async throws {
       try await withMember { _, link in try await run("stopping.py", [link]) }
     }

@@ -7,7 +7,7 @@ extension ContainerTests {
   struct ToolTests {
     @Test(
       "an image's own command, a typed one and a template's open at a URL, and a crashed one starts again",
-      .enabled(if: TestPython.isInstalled))
+      .enabled(if: TestPython.isInstalled, "needs scripts/setup --tests"))
     func course() async throws {
       let script = TestPython.root + "/Tests/ProcessTests/Tools/tools.py"
       let base = try await WorkerProcess.makeImage()

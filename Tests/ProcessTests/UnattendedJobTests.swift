@@ -41,7 +41,8 @@ extension ContainerTests {
     }
 
     @Test(
-      "one machine serves a typo, a task that kills its container, buckets, and a task that saves when it is stopped")
+      "one machine serves a typo, a task that kills its container, buckets, and a task that saves when it is stopped",
+      .needs("rclone"))
     func tryingAgain() async throws {
       try await RentalScene.with { rental in
         let project = try Project(rental.renter)

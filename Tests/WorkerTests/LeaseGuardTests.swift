@@ -143,7 +143,8 @@ extension LeaseTests {
     }
 
     @Test(
-      "with a runtime that fails in a user namespace the machine still sells, and a lease keeps the ids of its files")
+      "with a runtime that fails in a user namespace the machine still sells, and a lease keeps the ids of its files",
+      .enabled(if: PoCLDriver.isInstalled, "needs PoCL"))
     func fallback() async throws {
       let worker = try await TestWorker(gpus: 1, device: "nvidia0")
       let (node, _) = try await connect(to: worker)
@@ -186,7 +187,9 @@ extension LeaseTests {
       #expect(try await blocking { try engine.run(command) } == "\0\0")
     }
 
-    @Test("an old driver constrains pip and uv and refuses an image for CUDA 13, and a new one does neither")
+    @Test(
+      "an old driver constrains pip and uv and refuses an image for CUDA 13, and a new one does neither",
+      .enabled(if: PoCLDriver.isInstalled, "needs PoCL"))
     func driver() async throws {
       let image = "localhost/p2pnode-testnet:latest"
       let worker = try await TestWorker(gpus: 1, device: "nvidia0", options: ["--image", image])

@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import NodeProcesses
 import Programs
 import TestLength
 import Testing
@@ -78,7 +79,9 @@ struct LeaseTests {
   }
 
   /// With NVIDIA's own OpenCL loader, and a CDI file that is too new for Debian 12's podman.
-  @Test("a GPU that the driver reports comes into its lease as the engine's device, and no other does")
+  @Test(
+    "a GPU that the driver reports comes into its lease as the engine's device, and no other does",
+    .enabled(if: PoCLDriver.isInstalled, "needs PoCL"))
   func device() async throws {
     let worker = try await TestWorker(gpus: 1, device: "nvidia0")
     let node = try await worker.connect()

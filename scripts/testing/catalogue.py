@@ -1,13 +1,13 @@
 """The tests of a build, and which of the Makefile's targets runs each."""
 
+import configparser
 import enum
 import re
 import subprocess
-import tomllib
 from dataclasses import dataclass
 from pathlib import Path
 
-TIERS_FILE = Path("Tests/tiers.toml")
+TIERS_FILE = Path("Tests/tiers.ini")
 
 
 class Tier(enum.Enum):
@@ -40,10 +40,12 @@ def without_location(test: str) -> str:
 
 
 class Tiers:
-    """The patterns in Tests/tiers.toml."""
+    """The patterns in Tests/tiers.ini."""
 
     def __init__(self) -> None:
-        lists = tomllib.loads(TIERS_FILE.read_text())
+        lists = configparser.ConfigParser(allow_no_value=True)
+        lists.optionxform = str  # type: ignore[assignment, method-assign]
+        lists.read_string(TIERS_FILE.read_text())
         self._patterns = {tier: [re.compile(pattern) for pattern in lists[tier.value]] for tier in Tier}
 
     def of(self, test: str) -> Tier:

@@ -1,4 +1,6 @@
 import ArgumentParser
+import CommandSupport
+import Commands
 import NodeAPI
 import NodeClient
 import NodeFiles
@@ -42,10 +44,7 @@ struct ConsoleCommand: AsyncParsableCommand {
     let directory = host.map { DataDirectory(path: $0.node.directory) } ?? data.directory
     let format = isJSON ? .json(.singleLine) : CommandInterpreter.Format.text(colours: Terminal.showsColours(.output))
     var interpreter = CommandInterpreter(
-      client: NodeClient(dataDirectory: directory.path), format: format,
-      screen: Terminal.isInteractive ? TerminalScreen() : nil,
-      question: Terminal.isInteractive && !isJSON ? TerminalQuestion.ask : nil,
-      login: SSHHosts.login(by: directory), directory: directory, width: { Terminal.width })
+      NodeClient(dataDirectory: directory.path), in: directory, format: format, mayAsk: !isJSON)
     if host != nil { interpreter.login = { "ssh \($0.name)" } }
     let shell = ConsoleShell(directory: directory, hasTerminal: Terminal.isInteractive && !isJSON)
     return ConsoleSession(interpreter: interpreter, feed: feed, shell: shell, host: host) { stream, text in

@@ -1,3 +1,5 @@
+import CommandSupport
+import Commands
 import NodeAPI
 import NodeClient
 import NodeConsole

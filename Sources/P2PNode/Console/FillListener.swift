@@ -1,3 +1,5 @@
+import CommandSupport
+import Commands
 import NodeAPI
 import NodeClient
 import NodeConsole
@@ -57,7 +59,7 @@ actor FillListener {
       guard claims.isNews(claim), let text = try? await interpreter.documentText() else { return }
       feed.post(text.claimNotice(claim))
     case .owner(let event):
-      guard owners.isNews(event, now: CommandInterpreter.systemClock()) else { return }
+      guard owners.isNews(event, now: SystemClock.now) else { return }
       guard let text = try? await interpreter.documentText() else { return }
       feed.post(text.owner(event))
     case .reset:

@@ -5,6 +5,7 @@ import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import Proofs
 
 /// Exports evidence and proofs of fraud, and verifies signed documents.
 struct EvidenceFeature: NodeFeature {

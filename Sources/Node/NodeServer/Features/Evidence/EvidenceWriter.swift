@@ -6,6 +6,7 @@ import NodeAPI
 import NodeCore
 import NodeCrypto
 import Profiles
+import Proofs
 import Records
 import Settlement
 import Store

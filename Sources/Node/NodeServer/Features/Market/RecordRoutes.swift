@@ -4,6 +4,7 @@ import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import Proofs
 
 /// Public records and profiles.
 struct RecordRoutes: Sendable {

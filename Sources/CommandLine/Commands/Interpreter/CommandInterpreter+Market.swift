@@ -1,0 +1,47 @@
+import CommandSupport
+import Market
+import NodeAPI
+import NodeClient
+import NodeConsole
+
+/// Prices, orders and trades.
+extension CommandInterpreter {
+  func perform(_ command: MarketCommand, _ text: DocumentText) async throws -> CommandResult {
+    switch command {
+    case .summary: try await showMarket { try await summary(of: $0, text) }
+    case .book(let id, let limit): try await showMarket { try await book(of: id, limit: limit, status: $0, text) }
+    case .trades(let scope): show(try await client.trades(scope)) { text.trades($0, scope: scope) }
+    case .receipts(let scope): receipts(try await client.receipts(scope), scope: scope)
+    }
+  }
+
+  /// Runs a command that reads the market. It gets the status from before its requests, so that part of the market is
+  /// never taken for the whole.
+  func showMarket(_ read: (StatusDocument) async throws -> CommandResult) async throws -> CommandResult {
+    let status = try await client.call(API.status)
+    guard let rest = status.rest, rest.state != .awake || rest.lacksPrices else { return try await read(status) }
+    // The first reading has the node fetch what it missed during a rest, which outdates that status.
+    let result = try await CatchUpWait.retrying { try await read(status) }
+    let present = try await client.call(API.status)
+    return present.rest == status.rest ? result : try await read(present)
+  }
+
+  private func summary(of status: StatusDocument, _ text: DocumentText) async throws -> CommandResult {
+    show(try await client.call(API.bookSummaries)) { text.summary($0, of: status) }
+  }
+
+  private func book(of gpuClass: String, limit: Int, status: StatusDocument, _ text: DocumentText) async throws
+    -> CommandResult
+  {
+    let book = try await client.call(API.classBook, query: ["gpu_class": gpuClass, "limit": limit])
+    let hiddenCount = try await hiddenOrderCount(of: gpuClass)
+    return show(book) { text.book($0, of: status, hiddenCount: hiddenCount) }
+  }
+
+  /// Only a market with heartbeats leaves stale orders out of a class's book.
+  private func hiddenOrderCount(of gpuClass: String) async throws -> Int {
+    guard try await network().format.flatMap(GenesisFormat.init)?.hasHeartbeats == true else { return 0 }
+    let summary = try await client.call(API.bookSummaries).first { $0.gpuClass == gpuClass }
+    return (summary?.staleOffers ?? 0) + (summary?.staleBids ?? 0)
+  }
+}

@@ -1,0 +1,97 @@
+import CommandSupport
+import Market
+import NodeAPI
+import NodeClient
+import NodeConsole
+import Programs
+import Purchasing
+import Renting
+import TaskFiles
+import WorkerProtocol
+
+/// What a rented lease runs.
+extension CommandInterpreter {
+  /// Changes what a lease runs; what the line does not state stays.
+  func setUp(_ name: String, _ draft: SetupDraft, _ text: DocumentText) async throws -> CommandResult {
+    let rental = try await client.rental(named: name)
+    let lease = try await client.openLease(named: name, in: rental)
+    let software = try SoftwareTable.load()
+    let classes = draft.template == nil ? [] : try await network().gpuClasses
+    let template: Template?
+    do { template = try draft.template.map { try Template(named: $0, classes: classes) } } catch {
+      return .declined("\(error)")
+    }
+    let present = lease.setup ?? LeaseSetupDocument()
+    let setup = draft.applied(
+      to: present, template: template.map { template in { template.setup(software: software, variables: $0) } })
+    var warnings = template?.file.allWarnings ?? []
+    if let stock = template?.file.task.resources[0].template, setup.image == software[stock].name {
+      warnings += try await self.warnings(about: software[stock], on: lease)
+    }
+    if setup == present, draft.command != nil || template?.startCommand != nil {
+      warnings.append("Nothing has changed. To run the start command again: p2pnode lease \(rental.name) restart")
+    }
+    let result = try await show(client.call(API.setUpLease, lease.id, body: setup), text)
+    if draft.becomesUnattended { warnings += try await self.warnings(aboutLeaving: rental, text) }
+    return result.with(labelled(warnings))
+  }
+
+  /// What a renter entrusts to the provider of an unattended lease, and whether its cover lasts.
+  private func warnings(aboutLeaving rental: RentalDocument, _ text: DocumentText) async throws -> [String] {
+    let lease = rental.current
+    let micros = rental.maximumMicros - rental.billedMicros + rental.claimedMicros
+    var warnings = [
+      "You agree to pay up to \(text.cost(micros)) for time in which your node cannot check the machine. "
+        + "A dishonest provider can keep all that you pay in advance."
+    ]
+    if lease.readyMs == nil { warnings.append("Keep your node running until the lease is ready.") }
+    let lacking = try await client.call(API.account, lease.counterparty).account.lackingCoverMicros
+    if lacking > 0 {
+      let payment = "pay \(IdentifierPrefix.short(lease.counterparty)) \(Decimal.format(micros: lacking))"
+      warnings.append(
+        "The provider will pause the lease when your credit and prepayments run out. To pay for all of it: \(payment)")
+    }
+    return warnings
+  }
+
+  /// Why a template may not work on the machine of a lease.
+  private func warnings(about image: CUDAImage, on lease: LeaseDocument) async throws -> [String] {
+    let classes = try await network().gpuClasses
+    if let gpuClass = classes.first(where: { $0.id == lease.gpuClass }), !image.supports(gpuClass) {
+      return ["The template does not support the \(gpuClass.vendor) \(gpuClass.model)."]
+    }
+    // A node of an earlier version has no profiles.
+    let profile = try? await client.call(API.profile, lease.counterparty)
+    var driver = profile?.machines.first { $0.gpuClass == lease.gpuClass }?.machine.driver
+    if driver == nil, let trade = try await client.trades(.mine).first(where: { $0.id == lease.id }) {
+      // The offer may have left the book.
+      driver = try? await client.call(API.order, trade.offer).attributes?.driver
+    }
+    return image.warning(aboutDriver: driver).map { [$0] } ?? []
+  }
+
+  /// Runs the start command again, in the same container.
+  func restart(_ name: String) async throws -> CommandResult {
+    let rental = try await client.rental(named: name)
+    let lease = try await client.openLease(named: name, in: rental)
+    guard lease.role == .renter else { return .declined("Only its renter can restart lease \(rental.name).") }
+    guard lease.setup?.command != nil else {
+      return .declined(
+        "Lease \(rental.name) has no start command. To set one: p2pnode lease \(rental.name) command 'COMMAND'")
+    }
+    guard lease.state == .ready else {
+      return .declined("Lease \(rental.name) is \(lease.state.rawValue), so nothing runs.")
+    }
+    guard let directory else { return .declined("restart works only on the node's own computer.") }
+    do {
+      let login = ["ssh"] + (try SSHHosts(directory).arguments) + [lease.host]
+      _ = try await BackgroundProgram.run(login + [StartCommand.restart], within: .seconds(120))
+    } catch {
+      return .declined(TerminalText.clean("The start command was not restarted: \(error)"))
+    }
+    let advice =
+      lease.tool == nil
+      ? "To see its output: p2pnode lease \(rental.name) log" : "To reach it: p2pnode open \(rental.name)"
+    return show(lease) { _ in "The start command has started again. \(advice)" }
+  }
+}

@@ -1,0 +1,58 @@
+import CommandSupport
+import Foundation
+import Market
+import NodeAPI
+import NodeConsole
+import Worker
+
+/// `p2pnode worker --who`: finds the leases that an abuse complaint may be about.
+struct LeaseLookup {
+  /// The complainant's clock may differ from this machine's.
+  private static let marginMs: Int64 = 60_000
+
+  private let timeMs: Int64
+
+  init(_ text: String) throws {
+    // Complaints write the zone in many ways.
+    let normalized = text.replacing(/(?i)\s*(UTC|GMT)$/, with: "Z")
+      .replacing(/\.[0-9]+/, with: "")
+      .replacing(/\s*([+-][0-9]{2}):?([0-9]{2})$/) { "\($0.1):\($0.2)" }
+    switch TimeExpression(normalized, calendar: LocalCalendar()) {
+    case .moment(let moment)?: timeMs = moment.milliseconds
+    case .now?: timeMs = SystemClock.now.milliseconds
+    default:
+      throw CommandFailure(
+        "--who", is: text,
+        allowed: "now, or a date and time such as \"2027-01-05 08:00\", optionally with UTC or +01:00")
+    }
+  }
+
+  func lines(from history: LeaseHistory) throws -> [String] {
+    let (stays, damagedLines) = try history.read()
+    let found = stays.filter { $0.startMs - Self.marginMs <= timeMs && timeMs <= $0.endMs + Self.marginMs }
+    var lines = found.flatMap(Self.lines)
+    if found.isEmpty {
+      lines = ["No lease is recorded within a minute of \(Self.text(timeMs))."]
+    } else {
+      lines.append("To refuse a renter from now on: p2pnode block RENTER")
+    }
+    if let beginningMs = stays.first?.startMs, timeMs < beginningMs {
+      lines.append("The history begins at \(Self.text(beginningMs)). For earlier sales, see: p2pnode trades")
+    }
+    if damagedLines > 0 { lines.append("Part of the history is damaged, so a lease may be missing.") }
+    return lines
+  }
+
+  private static func lines(of stay: LeaseHistory.Stay) -> [String] {
+    [
+      "lease   \(stay.lease)",
+      "renter  \(stay.renter ?? "not recorded; p2pnode trades lists the buyer")",
+      "time    \(text(stay.startMs)) to \(text(stay.endMs))",
+      "",
+    ]
+  }
+
+  private static func text(_ milliseconds: Int64) -> String {
+    Date(timeIntervalSince1970: Double(milliseconds / 1000)).formatted(.iso8601)
+  }
+}

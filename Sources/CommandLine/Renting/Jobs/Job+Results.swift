@@ -1,0 +1,35 @@
+import CommandSupport
+import Foundation
+import Jobs
+import NodeFiles
+
+/// The folder on this computer that gets a job's outputs.
+extension Job {
+  /// Whether any file has been fetched.
+  var hasResults: Bool { (try? ResultFolder(of: self).files().isEmpty) == false }
+
+  /// Whether a member of a team has launched it from another computer.
+  var isFromTeam: Bool { diskLimitBytes != nil }
+
+  /// Nil unless it is a team's job, since only those have a limit.
+  func room(in directory: DataDirectory) throws(CommandFailure) -> TeamRoom? {
+    guard let token, let diskLimitBytes else { return nil }
+    let limitBytes = TeamFolder.publishedLimitBytes(in: directory) ?? diskLimitBytes
+    do { return try TeamFolder(token, in: directory).room(limitBytes: limitBytes) } catch {
+      throw CommandFailure("cannot measure your files on the node: \(error)")
+    }
+  }
+
+  /// The user may move or delete it at any time, so every transfer begins with this.
+  func createResultsFolder() throws(CommandFailure) {
+    guard LocalFiles.status(results) == nil else { return }
+    do {
+      try FileManager.default.createDirectory(atPath: results, withIntermediateDirectories: true)
+      // Neither git nor the next job takes them along.
+      let ignoreFile = URL(fileURLWithPath: results).deletingLastPathComponent().appendingPathComponent(".gitignore")
+      try Data("*\n".utf8).write(to: ignoreFile)
+    } catch {
+      throw CommandFailure.rentersFault("cannot create \(results): \(error.localizedDescription)")
+    }
+  }
+}

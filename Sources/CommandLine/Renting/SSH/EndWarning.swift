@@ -1,0 +1,69 @@
+import CommandSupport
+import Foundation
+import Market
+import NodeAPI
+import NodeClient
+import NodeConsole
+
+/// Tells the person at a shell that its lease is about to end.
+struct EndWarning {
+  private static let lastLeadMs: Int64 = 60_000
+  private static let longestPauseMs: Int64 = 30_000
+  /// An interruption can come at any moment, with half a minute of notice.
+  private static let interruptiblePauseMs: Int64 = 2000
+
+  /// The moments before the end at which to warn, in milliseconds.
+  private static func leads(of rental: RentalDocument) -> [Int64] {
+    rental.warningLeadMs > 2 * lastLeadMs ? [rental.warningLeadMs, lastLeadMs] : [rental.warningLeadMs]
+  }
+
+  /// Completes the words of a command to what the user has to type.
+  let command: (String) -> String
+  /// The moment of the last warning that was due.
+  private var warnedAtMs: Int64?
+
+  init(command: @escaping (String) -> String) { self.command = command }
+
+  /// The warning that has become due; nil if there is none.
+  mutating func take(for rental: RentalDocument, nowMs: Int64) -> String? {
+    guard !rental.isOver, nowMs < rental.endMs else { return nil }
+    let left = Self.span(until: rental.endMs, nowMs: nowMs)
+    if rental[.interrupted] != nil {
+      guard exchange(&warnedAtMs, with: rental.endMs) != rental.endMs else { return nil }
+      return
+        "The provider is interrupting lease \(rental.name). Your programs stop in \(left), so save your work to /workspace."
+    }
+    guard let dueMs = Self.leads(of: rental).map({ rental.endMs - $0 }).last(where: { $0 <= nowMs }),
+      dueMs != warnedAtMs
+    else { return nil }
+    warnedAtMs = dueMs
+    return "Lease \(rental.name) ends in \(left), and your programs with it. To extend it, run on your computer: "
+      + command("extend \(rental.name) by 1h")
+  }
+
+  private static func span(until endMs: Int64, nowMs: Int64) -> String {
+    DurationText.brief(milliseconds: (endMs - nowMs + 999) / 1000 * 1000)
+  }
+
+  /// Writes the warnings to the terminal, which `ssh` has put in raw mode, until the task is cancelled.
+  mutating func watch(_ id: String, _ client: NodeClient) async {
+    var pauseMs: Int64
+    repeat {
+      pauseMs = Self.longestPauseMs
+      // If the node does not answer, the connection fails too and says so.
+      guard let rental = try? await client.rental(named: id) else { continue }
+      let nowMs = SystemClock.now.milliseconds
+      if let warning = take(for: rental, nowMs: nowMs) {
+        try? FileHandle.standardError.write(contentsOf: Data("\r\n[\(warning)]\r\n".utf8))
+      }
+      if rental.current.interruptionNoticeMs != nil { pauseMs = Self.interruptiblePauseMs }
+      pauseMs = Self.leads(of: rental).map { rental.endMs - $0 - nowMs }.filter { $0 > 0 }.reduce(pauseMs, min)
+    } while (try? await Task.sleep(for: .milliseconds(pauseMs))) != nil
+  }
+
+  /// Why a rental is over, and what is left of it.
+  static func afterEnd(of rental: RentalDocument, _ words: DocumentText) -> String {
+    let ended = "Lease \(rental.name) ended \(words.time.short(milliseconds: rental.endMs))."
+    return ([ended] + rental.conditions.map(words.wordsWithAdvice)).joined(separator: " ")
+  }
+}

@@ -1,0 +1,111 @@
+import CommandSupport
+import Foundation
+import NodeAPI
+import NodeClient
+import NodeConsole
+import NodeCrypto
+import Programs
+
+/// Runs `ssh` again whenever its connection is lost, for as long as the lease lasts.
+struct LastingConnection {
+  /// The status with which `ssh` reports a failure of its own.
+  private static let lostStatus: Int32 = 255
+  private static let longestPause = Duration.seconds(10)
+
+  private let hosts: SSHHosts
+  private let words: [String]
+  private let announcement: String
+  private let shell: LastingShell?
+
+  /// Keeps up tunnels.
+  ///
+  /// - Parameter announcement: a command for the local shell.
+  init(_ hosts: SSHHosts, words: [String], whenFirstOpen announcement: String = ":") {
+    self.hosts = hosts
+    self.words = words
+    self.announcement = announcement
+    shell = nil
+  }
+
+  /// Keeps up an interactive shell, and its tunnels.
+  init(_ hosts: SSHHosts, words: [String], shell: LastingShell) {
+    self.hosts = hosts
+    self.words = words
+    self.shell = shell
+    announcement = ":"
+  }
+
+  /// Whether `ssh` with these words only forwards, and runs no command that must not be repeated.
+  static func isRepeatable(_ words: [String]) -> Bool {
+    var rest = words[...]
+    while let word = rest.popFirst() {
+      if ["-L", "-R", "-D"].contains(word), rest.popFirst() != nil { continue }
+      guard ["-N", "-A", "-X", "-C", "-t"].contains(word) || ["-L", "-R", "-D"].contains(word.prefix(2)) else {
+        return false
+      }
+    }
+    return true
+  }
+
+  /// - Returns: the exit status of `ssh`, once it has ended for another reason or could not connect at all.
+  func run(to first: LeaseDocument) async throws -> Int32 {
+    let marker = "\(NSTemporaryDirectory())/p2pnode-connected-\(Hex.encode(Sodium.randomBytes(count: 16)))"
+    var lease = first
+    var hasConnected = false
+    var pause = Duration.seconds(1)
+    while true {
+      // ssh runs this once it is logged in and its tunnels listen.
+      let command = ": > \(marker.shellWord); \(hasConnected ? ":" : announcement)"
+      let options = ["-oPermitLocalCommand=yes", "-oLocalCommand=\(SSHHosts.literal(command))"]
+      shell?.scrollScreenAway()
+      let status = try await hosts.runSSH(to: lease, options + words + (shell?.arguments ?? []))
+      let wasOpen = unlink(marker) == 0
+      hasConnected = hasConnected || wasOpen
+      guard status == Self.lostStatus, hasConnected else { return status }
+
+      pause = wasOpen ? .seconds(1) : min(pause * 2, Self.longestPause)
+      try await Task.sleep(for: pause)
+      guard let ready = try await waitUntilReady(lease, announces: wasOpen) else { return 0 }
+      lease = ready
+    }
+  }
+
+  /// Logs in without showing errors, which would otherwise fill the screen at each attempt.
+  private func answers(_ lease: LeaseDocument) async -> Bool {
+    let probe = ["ssh"] + hosts.arguments + [lease.host, "true"]
+    return (try? await BackgroundProgram.run(probe, within: .seconds(60))) != nil
+  }
+
+  /// - Returns: nil if the lease is over.
+  private func waitUntilReady(_ lease: LeaseDocument, announces: Bool) async throws -> LeaseDocument? {
+    var isTold = !announces
+    var toldProblem: String?
+    while true {
+      var state = "your node does not answer"
+      do {
+        let current = try await hosts.client.leaseWithMachine(of: lease.id)
+        guard !current.isOver else {
+          let words = DocumentText(
+            network: try await hosts.client.call(API.network), now: SystemClock.now)
+          let rental = try await hosts.client.rental(named: current.id)
+          Terminal.write(EndWarning.afterEnd(of: rental, words), to: .error)
+          return nil
+        }
+        if let problem = current.path?.problem, exchange(&toldProblem, with: problem) != problem {
+          Terminal.write(TerminalText.clean(problem), to: .error)
+        }
+        let isReady = current.state == .ready
+        state = isReady ? "the machine does not answer" : "the lease is \(current.state.rawValue)"
+        if isReady, await answers(current) {
+          if !isTold { Terminal.write("The connection was lost. Reconnecting; press Ctrl-C to stop.", to: .error) }
+          return current
+        }
+      } catch {
+        guard error.isPassing else { throw error }
+      }
+      if !isTold { Terminal.write("The connection was lost, and \(state). Waiting; press Ctrl-C to stop.", to: .error) }
+      isTold = true
+      try await Task.sleep(for: .seconds(1))
+    }
+  }
+}

@@ -1,0 +1,185 @@
+import ArgumentParser
+import CommandSupport
+import Keeping
+import Market
+import NodeAPI
+import NodeClient
+import NodeConsole
+import NodeFiles
+
+/// `p2pnode workspaces`.
+package struct WorkspacesCommand: ReportingCommand {
+  package static let configuration = CommandConfiguration(commandName: "workspaces", abstract: "List your workspaces.")
+
+  @OptionGroup var data: DataOption
+  @Flag(help: "Print one JSON document.") package var json = false
+
+  package init() {}
+
+  package func perform() async throws {
+    let workspaces = try WorkspaceFolder.all(in: data.directory).map(\.document)
+    let none = "No workspaces yet. To create one: p2pnode rent --workspace NAME"
+    try show(workspaces, asJSON: json, workspaces.isEmpty ? none : Self.table(workspaces))
+  }
+
+  static func table(_ workspaces: [WorkspaceDocument]) -> String {
+    let nowMs = SystemClock.now.milliseconds
+    var table = TextTable(["WORKSPACE", "STATE", "LEASE", "SAVED", .init("SIZE", .right)])
+    for workspace in workspaces {
+      let lease = workspace.state == .stopped ? nil : workspace.lease.map(IdentifierPrefix.short)
+      let saved = workspace.savedMs.map { "\(DurationText.brief(milliseconds: max(1000, nowMs - $0))) ago" }
+      let cells = [
+        workspace.name, workspace.state.rawValue, lease, saved ?? "never", workspace.bytes.map(ByteText.format),
+      ]
+      table.append(cells.map { .init($0 ?? "") })
+    }
+    let problems = workspaces.flatMap { workspace in
+      [workspace.problem, workspace.warning].compactMap { $0 }.map { "\(workspace.name): \($0)" }
+    }
+    let rows = table.render(colours: Terminal.showsColours(.output), width: Terminal.width)
+    return ([rows] + problems.map(TerminalText.clean)).joined(separator: "\n")
+  }
+}
+
+/// `p2pnode workspace NAME`.
+package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
+  package static let configuration = CommandConfiguration(
+    commandName: "workspace", abstract: "Show a workspace, save it now, attach it to a lease, stop it or delete it.",
+    discussion: """
+      stop saves the workspace and then ends its lease. To resume it on any machine, run p2pnode rent --workspace NAME.
+
+      attach LEASE saves a machine that you have already rented to this workspace, now and from then on.
+      delete removes a stopped workspace's files and their history from this computer.
+
+      Downloaded models and packages, stored logins and the trash are not saved, unless you name them with --save.
+
+      Example: p2pnode workspace thesis stop
+      Example: p2pnode workspace thesis --save downloads,logins
+      """)
+
+  enum Action: String, CaseIterable, ExpressibleByArgument {
+    case show, save, attach, stop, delete
+    /// Runs the background process. Only p2pnode itself uses this, so help leaves it out.
+    case keep
+
+    static var allValueStrings: [String] { allCases.filter { $0 != .keep }.map(\.rawValue) }
+  }
+
+  @OptionGroup var data: DataOption
+  @Argument(help: "The workspace's name.") var name: String
+  @Argument(help: "What to do.") var action = Action.show
+  @Argument(help: "With attach, the lease.") var lease: String?
+  @Option(
+    name: .customLong("save"),
+    help: ArgumentHelp(
+      "From now on, also save these: downloads, logins or trash, with commas between them, or none.", valueName: "kinds"
+    ))
+  var savedKinds: String?
+  @Flag(name: .shortAndLong, help: "Do not ask before stopping or deleting.") var yes = false
+  @Flag(help: "Print the workspace as one JSON document.") package var json = false
+
+  package init() {}
+
+  package func validate() throws {
+    guard (action == .attach) == (lease != nil) else {
+      throw ValidationError("Name a lease with attach, and only with attach.")
+    }
+  }
+
+  package var access: CommandAccess { action == .keep ? .internal : .owner }
+
+  package func perform() async throws {
+    if let lease { try await attach(to: lease) }
+    guard let folder = try WorkspaceFolder.all(in: data.directory).first(where: { $0.name == name }) else {
+      throw CommandFailure("the workspace", is: name, allowed: "one that `p2pnode workspaces` lists")
+    }
+    if let savedKinds { try folder.setAlsoSaved(Self.kinds(savedKinds)) }
+    switch action {
+    case .keep: return try await WorkspaceKeeper.run(folder)
+    case .show: break
+    case .save, .attach: try await save(folder)
+    case .stop: try await stop(folder)
+    case .delete: return try await delete(folder)
+    }
+    let workspace = folder.document
+    var places = ["Files: \(workspace.path)"] + workspace.history.map { "Earlier: \($0)" }
+    if let kinds = workspace.alsoSaves { places.append("Also saved: \(kinds.map(\.rawValue).joined(separator: ", "))") }
+    if action != .stop, let leftOut = workspace.leftOutText { places.append(leftOut) }
+    if workspace.state == .stopped {
+      places.append("To resume it: " + data.directory.typed("rent --workspace \(name)"))
+    }
+    try show(workspace, asJSON: json, ([WorkspacesCommand.table([workspace])] + places).joined(separator: "\n"))
+  }
+
+  private static func kinds(_ text: String) throws -> [LeftOutDocument.Kind] {
+    guard text != "none" else { return [] }
+    let kinds = text.split(separator: ",").map { LeftOutDocument.Kind(name: String($0)) }
+    guard !kinds.isEmpty, !kinds.contains(.unknown) else {
+      throw CommandFailure("--save", is: text, allowed: "downloads, logins or trash, with commas between them, or none")
+    }
+    return LeftOutDocument.Kind.knownCases.filter(kinds.contains)
+  }
+
+  private func attach(to typed: String) async throws {
+    guard WorkspaceFolder.isName(name) else {
+      throw CommandFailure("the workspace", is: name, allowed: WorkspaceFolder.allowedNames)
+    }
+    let lease = try await data.client.leaseWithMachine(of: typed)
+    _ = try await data.client.call(API.attachWorkspace, name, body: AttachRequest(lease: lease.id))
+  }
+
+  private func save(_ folder: WorkspaceFolder) async throws {
+    guard try await runningLease(of: folder) != nil else { return }
+    try folder.ask(to: .save)
+    try await WorkspaceProgress.follow(folder) { !folder.isAsked(to: .save) || $0.state == .stopped }
+    if let problem = folder.document.problem { throw CommandFailure("workspace \(name) was not saved: \(problem)") }
+  }
+
+  private func stop(_ folder: WorkspaceFolder) async throws {
+    guard let lease = try await runningLease(of: folder) else { return try folder.dismissTrouble() }
+    if !lease.isOver {
+      var plan = try await data.client.endingPlan(for: lease)
+      plan.warnings += await folder.losses(on: lease)
+      try await confirm(plan)
+    }
+    try folder.ask(to: .stop)
+    let workspace = try await WorkspaceProgress.follow(folder) { $0.state != .stopping }
+    guard let problem = workspace.problem else { return }
+    let advice = " The lease is still running. To end it anyway: " + data.directory.typed("end \(lease.name)")
+    throw CommandFailure("workspace \(name): \(problem).\(workspace.state == .stopped ? "" : advice)")
+  }
+
+  private func confirm(_ plan: EndingPlan) async throws {
+    guard Terminal.isInteractive, !yes, !json else {
+      for warning in plan.warnings { Terminal.write("warning: \(TerminalText.clean(warning))", to: .error) }
+      return
+    }
+    let lines = ["Your programs will stop."] + plan.warnings + plan.notes + ["Stop workspace \(name)?"]
+    let question = lines.map(TerminalText.clean).joined(separator: "\n")
+    guard await TerminalQuestion.ask(question) else { throw CommandFailure("the workspace was not stopped") }
+  }
+
+  private func delete(_ folder: WorkspaceFolder) async throws {
+    let workspace = folder.document
+    guard workspace.state == .stopped else {
+      let unknown = workspace.state == .unknown ? workspace.problem : nil
+      throw CommandFailure(unknown ?? "workspace \(name) is on a machine. First run: p2pnode workspace \(name) stop")
+    }
+    if !yes {
+      let size = workspace.bytes.map { " (\(ByteText.format($0)))" } ?? ""
+      let question = "Delete workspace \(name)\(size) and its history? This cannot be undone."
+      guard Terminal.isInteractive, !json, await TerminalQuestion.ask(question) else {
+        throw CommandFailure("nothing was deleted; use --yes to delete without being asked")
+      }
+    }
+    try folder.delete()
+    try show(["name": name, "state": "deleted"], asJSON: json, "Workspace \(name) has been deleted.")
+  }
+
+  /// Nil if the workspace is stopped.
+  private func runningLease(of folder: WorkspaceFolder) async throws -> LeaseDocument? {
+    guard let status = try folder.status(), status.state != .stopped else { return nil }
+    if Terminal.isInteractive { try await BackgroundNode(directory: data.directory).ensureRunning() }
+    return try await data.client.leaseWithMachine(of: status.lease)
+  }
+}
