@@ -9,6 +9,10 @@ let strictness: [SwiftSetting] =
 let commit: [CSetting] =
   Context.environment["P2PNODE_COMMIT"].map { [.define("P2PNODE_COMMIT", to: "\"\($0)\"")] } ?? []
 
+/// Links a library whose shared version has different names on the systems that a release supports. Not every system has the
+/// archive, so only a release asks for it.
+func unportable(_ library: String) -> LinkerSetting { .linkedLibrary(commit.isEmpty ? library : ":lib\(library).a") }
+
 /// Places targets in a folder of `Sources`.
 func group(_ folder: String, _ targets: [Target]) -> [Target] {
   for target in targets { target.path = "Sources/\(folder)/\(target.name)" }
@@ -20,7 +24,9 @@ func group(_ folder: String, _ targets: [Target]) -> [Target] {
 /// The program, and the three modules that the exchange is built on.
 let topLevel: [Target] = [
   // Named NodeCrypto because a module named Crypto would clash with swift-crypto's.
-  .target(name: "NodeCrypto", dependencies: ["CAES", "CFiles", "CSecp256k1", "CSodium"], path: "Sources/Crypto"),
+  .target(
+    name: "NodeCrypto", dependencies: ["CAES", "CFiles", "CSecp256k1", "CSodium"], path: "Sources/Crypto",
+    linkerSettings: [unportable("secp256k1")]),
   .target(name: "OrderBook", dependencies: ["CMemory", "Market", "NodeCrypto"]),
   .target(name: "Gossip", dependencies: ["DequeModule", "Market", "NodeCrypto", "Wire"]),
   .executableTarget(
@@ -49,8 +55,8 @@ let systemLibraries = group(
     .systemLibrary(name: "COpenCL"),
     .target(name: "CVersion", cSettings: commit),
     .target(name: "CHTTP"),
-    .target(name: "CAES", linkerSettings: [.linkedLibrary("crypto")]),
-    .target(name: "CPortMapping", linkerSettings: [.linkedLibrary("miniupnpc"), .linkedLibrary("natpmp")]),
+    .target(name: "CAES", linkerSettings: [unportable("crypto")]),
+    .target(name: "CPortMapping", linkerSettings: [unportable("miniupnpc"), unportable("natpmp")]),
     .target(name: "Files", dependencies: []),
     .target(name: "Programs", dependencies: ["CLinux"]),
     .target(name: "YAMLErrors", dependencies: ["Yams"]),
