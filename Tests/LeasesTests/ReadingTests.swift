@@ -93,6 +93,17 @@ struct ReadingTests {
     #expect(pair.agreedMinutes == [5, 5] && pair.objection == .noAnswer)
   }
 
+  @Test("what a machine has run before it lost the lease is signed, although it no longer answers")
+  func lostWhileAway() throws {
+    var pair = try Pair()
+    pair.run(to: 5)
+    pair.isProviderUp = false
+    pair.run(to: 20)
+    (pair.isProviderUp, pair.machineAnswers) = (true, false)
+    pair.post(.metered(pair.sale.trade, Usage(since: start, until: start + 9 * minute)), to: 0)
+    #expect(pair.agreedMinutes == [9, 9])
+  }
+
   @Test("with more than eight leases at a provider, one look counts for five minutes", arguments: [7, 8])
   func manyLeases(others: Int) throws {
     var pair = try Pair()

@@ -65,7 +65,7 @@ extension Lease {
       let isAnswerRecent = watch.answerTime.map { ($0..<$0 + LeaseRules.lookMilliseconds).contains(now) } ?? false
       if isOneOfMany, isAnswerRecent { watch.hasAnswered = true }
       // A machine that is paused or wiped cannot answer.
-      if LeaseState(of: sale, record: record, now: now) == .ready, !watch.hasAnswered {
+      if LeaseState(of: sale, record: record, now: now) == .ready, !watch.hasAnswered, !predatesLockout(reading, rules) {
         look(now: now, into: &effects)
         return
       }
@@ -75,6 +75,13 @@ extension Lease {
     watch.objection = nil
     watch.waiting = nil
     add(claim.countersigned(by: signer.identity, as: .renter, network: signer.network))
+  }
+
+  /// A machine that does not answer now says nothing about time that was over long before the renter first tried it. Waiting
+  /// for an answer would only leave that time unpaid, and so without cover, until the lease ends.
+  private func predatesLockout(_ reading: Reading, _ rules: LeaseRules) -> Bool {
+    guard notes.lockouts.isOngoing, let lockout = notes.lockouts.latest else { return false }
+    return reading.gpuSeconds <= ceiling(at: lockout.since - rules.readingMilliseconds)
   }
 
   private func objection(to reading: Reading, adding added: Int64, _ rules: LeaseRules) -> Objection? {
