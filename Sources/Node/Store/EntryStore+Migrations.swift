@@ -132,6 +132,15 @@ extension EntryStore {
           INSERT INTO unknown_period SELECT 0, time FROM price ORDER BY time LIMIT 1;
           """)
     }
+    migrator.registerMigration("15 no earlier versions") { database in
+      // Versions up to 0.3.0 open any store. They would drop entries that they cannot read, and so fork the own feed. Their
+      // first write is an attempt to insert the owner again.
+      try database.execute(
+        sql: """
+          CREATE TRIGGER one_owner BEFORE INSERT ON owner WHEN EXISTS (SELECT * FROM owner)
+          BEGIN SELECT RAISE(ABORT, 'this store needs p2pnode 0.4.0 or later'); END
+          """)
+    }
     return migrator
   }
 }

@@ -91,6 +91,10 @@ public final class EntryStore: Sendable {
       var configuration = Configuration()
       configuration.label = "p2pnode.store"
       configuration.busyMode = .timeout(5)
+      // Before the pool sets up its log, which writes to the file.
+      configuration.prepareDatabase { database in
+        if try Self.migrator.hasBeenSuperseded(database) { throw StoreError.laterVersion(path: path) }
+      }
       let pool = try DatabasePool(path: path, configuration: configuration)
       try Self.migrator.migrate(pool)
       return pool
@@ -115,7 +119,7 @@ public final class EntryStore: Sendable {
     let owner = try using { pool in
       try pool.write { database -> (Data, Data)? in
         try database.execute(
-          sql: "INSERT OR IGNORE INTO owner (id, network, node) VALUES (1, ?, ?)",
+          sql: "INSERT INTO owner (id, network, node) SELECT 1, ?, ? WHERE NOT EXISTS (SELECT * FROM owner)",
           arguments: [Data(network.bytes), Data(node.bytes)])
         return try Row.fetchOne(database, sql: "SELECT network, node FROM owner WHERE id = 1").map {
           (try Self.value("network", of: $0), try Self.value("node", of: $0))
@@ -341,7 +345,7 @@ public final class EntryStore: Sendable {
     do {
       return try body()
     } catch {
-      throw StoreError(error, path: path)
+      throw error as? StoreError ?? StoreError(error, path: path)
     }
   }
 }

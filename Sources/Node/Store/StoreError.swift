@@ -12,6 +12,8 @@ public enum StoreError: Error, Equatable, CustomStringConvertible {
   case corrupt(path: String, why: String)
   /// The store belongs to another network or node.
   case foreign(path: String, what: String, found: String, expected: String)
+  /// A later version of the program has opened the store.
+  case laterVersion(path: String)
   /// Anything else that keeps it from working.
   case unusable(path: String, why: String)
 
@@ -44,6 +46,8 @@ public enum StoreError: Error, Equatable, CustomStringConvertible {
     case .foreign(let path, let what, let found, let expected):
       "\(path) belongs to \(what) \(found), but this is \(what) \(expected). Use another --data directory or, if this "
         + "is the right one, move the file elsewhere and restart the node"
+    case .laterVersion(let path):
+      "\(path) belongs to a later version of p2pnode, and was not changed. Install that version again"
     case .unusable(let path, let why): "\(path): \(why)"
     }
   }
