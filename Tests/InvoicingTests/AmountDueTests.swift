@@ -29,6 +29,14 @@ struct AmountDueTests {
     #expect(cells.filter { !page.contains("<td>\($0)</td>") } == [])
   }
 
+  @Test("a paid invoice states its rounding too, so that its total is what was billed")
+  mutating func paidRounding() throws {
+    seller.adjust(by: 590_000)
+    seller.sales[0].dueMicros = 0
+    let invoice = try seller.issueOne()
+    #expect([invoice.total, invoice.rounding, invoice.prepaid, invoice.due].map { $0?.count } == [58, 1, 59, 0])
+  }
+
   @Test("the amount due is the unpaid part, rounded up to cents", arguments: [0, 4000, 250_000, 333_333] as [Int64])
   func everyAmount(paidMicros: Int64) throws {
     for owedMicros in stride(from: Int64(0), to: 1_300_000, by: 2500) where paidMicros + owedMicros > 0 {
@@ -85,7 +93,7 @@ struct AmountDueTests {
     #expect(cancellation.lines.count == 2)
   }
 
-  @Test("the prepaid amount stays the last line, where released nodes look for it")
+  @Test("the prepaid amount stays the last line")
   mutating func fullNote() throws {
     seller.settings.note = String(repeating: "x", count: Invoice.maximumNoteBytes)
     seller.adjust(by: 590_000)

@@ -183,11 +183,9 @@ public struct InvoiceIssuer: Sendable {
 
     var document = draft
     document.lines = try draft.lines.priced(tax: draft.tax, total: wantedTotal)
-    // A paid invoice has no rounding, so that released nodes show it as paid in full too.
-    let prepaid = due.count == 0 ? document.total : wantedTotal - due
     let asksForPayment = draft.kind == .invoice && due.count > 0
-    document.annotate(rounding: due + prepaid - document.total, bankAccount: asksForPayment ? bankAccount : nil)
-    document.prepaid = prepaid
+    document.annotate(rounding: wantedTotal - document.total, bankAccount: asksForPayment ? bankAccount : nil)
+    document.prepaid = wantedTotal - due
     return document
   }
 

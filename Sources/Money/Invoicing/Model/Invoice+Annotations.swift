@@ -1,8 +1,8 @@
 import Market
 import NodeCrypto
 
-// The rounding amount and the bank account are the descriptions of lines that bill nothing. Released nodes refuse a
-// field that they do not know, but they accept such lines and show them as text. The wording is part of the protocol.
+// The rounding amount and the bank account are the descriptions of lines that bill nothing. Issued invoices are
+// signed in this form, so the wording is part of the protocol.
 
 extension Invoice {
   /// What such a line states. The raw value is the first word of its id, and the other words are zero.

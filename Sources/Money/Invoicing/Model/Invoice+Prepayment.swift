@@ -1,9 +1,8 @@
 import Market
 import NodeCrypto
 
-// The prepaid amount is the last sentence of the signed note. A field of its own would make the whole account unreadable
-// for a customer with an earlier release, which shows this sentence instead. If the note has no room for it, it is
-// the description of a last line that bills nothing.
+// The prepaid amount is the last sentence of the signed note. If the note has no room for it, it is the description of a last line that
+// bills nothing. Issued invoices are signed in this form.
 
 extension Invoice {
   private static let prepaymentLabel = "Paid at issue: "
@@ -14,7 +13,7 @@ extension Invoice {
     get {
       let text = prepaymentLineText ?? note
       guard kind == .invoice, let figure = text.split(separator: " ").dropLast().last,
-        let micros = Decimal.parse(figure), micros > 0, micros <= total.micros
+        let micros = Decimal.parse(figure), micros > 0, micros <= roundedTotal.micros
       else { return nil }
       let amount = Cents(micros / Cents.microsPerCent)
       return text.hasSuffix(sentence(stating: amount)) ? amount : nil
