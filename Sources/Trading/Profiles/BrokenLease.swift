@@ -15,10 +15,8 @@ public struct BrokenLease: Hashable, Sendable {
   public let signedEnd: SignedEnd
 
   /// The proof in a lease's record; nil unless both parties have signed that the provider is at fault.
-  ///
-  /// An interruptible lease has none: earlier versions cannot read its terms, and would bar any peer that sent it.
   public init?(sale: Sale, record: LeaseRecord) {
-    guard sale.terms.tier == .firm, let end = record.agreedEnd, end.end.fault == .provider else { return nil }
+    guard let end = record.agreedEnd, Self.isFailure(end.end, of: sale.terms) else { return nil }
     terms = sale.terms
     signedEnd = end
   }
@@ -29,11 +27,15 @@ public struct BrokenLease: Hashable, Sendable {
     } catch {
       throw .field("terms", value: "invalid (\(error))", allowed: "the terms of a trade")
     }
-    guard terms.tier == .firm else { throw .field("terms", value: "interruptible", allowed: "those of a firm lease") }
     signedEnd = try SignedEnd(wire: wire.end)
-    guard signedEnd.isAgreed, signedEnd.end.fault == .provider else {
+    guard signedEnd.isAgreed, Self.isFailure(signedEnd.end, of: terms) else {
       throw .field("end", value: "not an agreed failure", allowed: "an end that both signed as the provider's fault")
     }
+  }
+
+  /// An interruption names the provider too, but the buyer of interruptible hours has agreed to it.
+  private static func isFailure(_ end: End, of terms: Terms) -> Bool {
+    end.fault == .provider && (end.reason != .interrupted || terms.tier == .firm)
   }
 
   /// The proof as it is gossiped and stored.

@@ -156,4 +156,24 @@ struct ProfileGossipTests {
       #expect(throws: BulletinFault.self) { try Bulletin.verifying(wire.encoded(), network: genesis.networkID).get() }
     }
   }
+
+  @Test("a failure of interruptible hours is a broken lease, and an interruption is not", arguments: [true, false])
+  func interruptible(isInterruption: Bool) throws {
+    var terms = try endedLease(fault: .provider).0.terms
+    terms.notice = InterruptionNotice(milliseconds: 60_000)
+    let sale = Sale(terms, memoryMiB: 0)
+    let end = End(
+      trade: sale.trade, time: network.time, reason: isInterruption ? .interrupted : .notPrepared, fault: .provider)
+    let signed = SignedEnd(end, by: provider.identity, as: .provider, network: genesis.networkID)
+      .countersigned(by: renter.identity, as: .renter, network: genesis.networkID)
+    var record = LeaseRecord()
+    record.insert(signed)
+    #expect((BrokenLease(sale: sale, record: record) == nil) == isInterruption)
+
+    var wire = WireBulletin()
+    wire.brokenLease.terms = .init(terms.encoded())
+    wire.brokenLease.end = signed.wire
+    let bulletin = try? Bulletin.verifying(wire.encoded(), network: genesis.networkID).get()
+    #expect((bulletin == nil) == isInterruption)
+  }
 }
