@@ -30,6 +30,8 @@ struct OwnMatching: Sendable {
   private(set) var recordBids: Set<OrderID> = []
   /// Own all-or-none bids in the book, which several offers may fill together.
   private(set) var wholeBids: Set<OrderID> = []
+  /// When they are matched again.
+  private var nextWholeMatch: Timestamp = .zero
   /// Own bids that have bought something since their windows were looked at.
   private(set) var bought: Set<OrderID> = []
   /// What own bids ask of machines. A restart forgets it: a group's bid is immediate, and the rest is a preference.
@@ -44,8 +46,11 @@ struct OwnMatching: Sendable {
   /// Whether there is nothing to match, and no window to look at.
   var isIdle: Bool { due.isEmpty && reopened.isEmpty && bought.isEmpty }
 
-  /// When the next failed pair may be tried again.
-  var nextRetry: Timestamp? { failures.values.min() }
+  /// When the next failed pair, or an all-or-none bid, is tried again.
+  var nextRetry: Timestamp? {
+    let failure = failures.values.min()
+    return wholeBids.isEmpty ? failure : min(nextWholeMatch, failure ?? .maximum)
+  }
 
   /// Notes an own order that is in the book now, or has other terms there.
   mutating func note(_ order: Order) {
@@ -89,8 +94,13 @@ struct OwnMatching: Sendable {
     }
   }
 
-  /// Notes that the own all-or-none bids are to be matched.
-  mutating func matchWholeBids() { for id in wholeBids { match(id) } }
+  /// Matches the own all-or-none bids at an interval. Several offers may fill one now that could not before, because time
+  /// has passed or others have taken, cancelled or amended orders.
+  mutating func retryWholeBids(every milliseconds: Int64, now: Timestamp) {
+    guard !wholeBids.isEmpty, nextWholeMatch <= now else { return }
+    nextWholeMatch = now + milliseconds
+    for id in wholeBids { match(id) }
+  }
 
   /// Notes that an own order has been matched as far as it can be now.
   mutating func matched(_ id: OrderID) {

@@ -150,6 +150,7 @@ struct Trader: Sendable {
   /// Stops waiting for whatever is overdue at `now`.
   mutating func expire(feeds: Feeds, now: Timestamp) {
     matching.retry(now: now)
+    matching.retryWholeBids(every: genesis.limits.tickMilliseconds, now: now)
     for silent in taker.takeOverdueMakers(now: now) { roster.noteSilence(of: silent, at: now) }
     if roster.expire(now: now) { matchAgain() }
     maker.expire(ownHead: feeds.head(of: own).time)
@@ -405,11 +406,9 @@ extension Trader {
     run(&commands, &builder, node, into: &effects)
     if node.state == .running {
       narrowBids(&builder, node)
-      // Several offers may fill an all-or-none bid now that could not before, because time has passed or others have
-      // taken, cancelled or amended orders. It is enough to look once a tick.
+      // It is enough to look for spent cutouts once a tick.
       let tick = genesis.limits.tickMilliseconds
       if builder.time.milliseconds / tick != node.feeds.head(of: own).time.milliseconds / tick {
-        matching.matchWholeBids()
         for id in exchange.spentCutouts(at: builder.time) where builder.hasRoom {
           write(.release(id, isClosure: false), &builder, node)
         }
