@@ -100,7 +100,7 @@ class RemoteCommand:
             return self.files[names[0]] if names[0] in self.files else read_text(Path(names[0]))
         if kind == "upload" and self.words[0] == "launch":
             sources = [resolve_source(name) for name in names]
-            upload(self.connection, command, sources, request.get("room"))
+            upload(self.connection, command, sources, request["room"])
             return "\0".join(source.as_posix() for source in sources).encode(errors="replace").decode()
         if kind == "tunnel" and self.open_tunnel and "ports" in request:
             local_ports = self.open_tunnel(names[0], [int(port) for port in request["ports"]])

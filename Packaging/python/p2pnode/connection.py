@@ -11,7 +11,6 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any, TypeVar
-from urllib.parse import quote, urlencode
 
 import httpx
 from websockets.asyncio.client import ClientConnection, connect
@@ -95,9 +94,6 @@ class Connection:
 
     @contextmanager
     def stream(self, method: str, path: str, **options: Any) -> Iterator[httpx.Response]:
-        if query := options.pop("params", None):
-            # A node of version 0.2.0 does not take a plus sign for a space.
-            path += "?" + urlencode(query, quote_via=quote)
         with self._http.stream(method, path, **options) as response:
             if response.status_code == 429 and "Retry-After" in response.headers:
                 raise Interrupted(str(refusal(429, response.read())))

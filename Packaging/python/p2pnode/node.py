@@ -6,10 +6,10 @@ import os
 import subprocess
 from datetime import timedelta
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from . import native, ssh
-from .errors import Disconnected, IncompleteResults, Refused
+from .errors import IncompleteResults, Refused
 from .local import Document, LocalNode
 from .login import LINK_VARIABLE, Login
 from .states import ENDED_JOB_STATES, ENDED_LEASE_STATES
@@ -17,16 +17,6 @@ from .words import Command, option_words, shell_line, word
 
 if TYPE_CHECKING:
     from .team import TeamNode
-
-
-def _of_rental(backend: LocalNode | TeamNode, path: str, earlier_path: str) -> Any:
-    """The answer about rentals. A node of an earlier version knows only leases."""
-    try:
-        return backend.get(path)
-    except Disconnected:
-        raise
-    except Refused:
-        return backend.get(earlier_path)
 
 
 class Node:
@@ -82,7 +72,7 @@ class Node:
 
     def leases(self) -> list[Lease]:
         """The token's machines that have not ended, each once however often it was extended."""
-        rentals = _of_rental(self._backend, "rentals", "leases")
+        rentals = self._backend.get("rentals")
         return [Lease(self, rental["id"]) for rental in rentals if rental["state"] not in ENDED_LEASE_STATES]
 
     def job(self, id: str) -> Job:
@@ -147,7 +137,7 @@ class Lease:
 
     def status(self) -> Document:
         """The lease that has the machine now. After an extension has begun, that is the extension."""
-        document: Document = _of_rental(self._backend, f"rentals/{self.id}", f"leases/{self.id}")
+        document: Document = self._backend.get(f"rentals/{self.id}")
         current: Document = document.get("current", document)
         return current
 

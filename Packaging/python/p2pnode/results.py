@@ -28,17 +28,16 @@ class Result:
     name: str
     size: int
     modified_ms: int
-    # A node of version 0.2.0 sends none.
-    id: str | None
+    id: str
 
     @property
     def original(self) -> bytes:
         """Its path on the node."""
-        return base64.urlsafe_b64decode(self.id + "==") if self.id else self.name.encode(errors="replace")
+        return base64.urlsafe_b64decode(self.id + "==")
 
     @property
     def query(self) -> dict[str, Any]:
-        return {"file": self.id} if self.id else {"name": self.name}
+        return {"file": self.id}
 
     def is_at(self, path: Path) -> bool:
         if not path.is_file():
@@ -70,7 +69,7 @@ def download_results(connection: Connection, job: str, system: FileSystem | None
     """Continues an earlier download. A file that fails holds back no other."""
     folder = results_folder(job)
     listing = connection.call("GET", f"jobs/{job}/results")
-    results = [Result(file["name"], file["bytes"], file["modified_ms"], file.get("id")) for file in listing]
+    results = [Result(file["name"], file["bytes"], file["modified_ms"], file["id"]) for file in listing]
     folder.mkdir(parents=True, exist_ok=True)
     (folder.parent / ".gitignore").write_text("*\n")
     system = system or FileSystem(os.name == "nt", ignores_case=(folder.parent / ".GITIGNORE").exists())

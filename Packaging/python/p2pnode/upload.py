@@ -68,8 +68,7 @@ class PieceWriter(io.BufferedIOBase):
         self._progress.show(self._sent_bytes)
 
 
-def upload(connection: Connection, command: str, sources: list[Path], room: dict[str, Any] | None) -> None:
-    """A node of version 0.2.0 states no room."""
+def upload(connection: Connection, command: str, sources: list[Path], room: dict[str, Any]) -> None:
     members: dict[str, Path] = {}
     bytes_by_entry: Counter[str] = Counter()
     files_by_entry: Counter[str] = Counter()
@@ -80,8 +79,7 @@ def upload(connection: Connection, command: str, sources: list[Path], room: dict
             entry = relative.parts[0] if relative.parts else source.name
             bytes_by_entry[entry] += path.stat().st_size if path.is_file() else 0
             files_by_entry[entry] += 1
-    if room:
-        check_room(bytes_by_entry, files_by_entry, room)
+    check_room(bytes_by_entry, files_by_entry, room)
     total_bytes = sum(bytes_by_entry.values()) + HEADER_BYTES * len(members)
     writer = PieceWriter(connection, f"commands/{command}/upload", Progress("Uploading", total_bytes))
     with tarfile.TarFile(fileobj=writer, mode="w", copybufsize=FIRST_PIECE) as archive:
