@@ -421,7 +421,8 @@ let tests: [Target] = [
     dependencies: [
       "Accounts", "Files", "Gossip", "Jobs", "Leases", "Logging", "Market", "NIOCore", "NIOPosix", "NodeAPI",
       "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles", "NodeProcesses", "NodeServer", "OrderBook", "PlayedMembers",
-      "Profiles", "Programs", "Records", "Relaying", "Settlement", "Store", "TestLength", "Transport", "Wire", "Worker",
+      "Profiles", "Programs", "Proofs", "Records", "Relaying", "Settlement", "Store", "TestLength", "Transport", "Wire",
+      "Worker",
       "WorkerProtocol",
     ],
     exclude: ["API", "Client", "Tools"]),

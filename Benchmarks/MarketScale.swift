@@ -11,8 +11,6 @@ struct MarketScale: Hashable, Sendable {
   var growth = 10
   /// The new keys that a flood begins with. As many again follow every 80 s.
   var floodKeys = 20_000
-  /// The providers of the market whose feeds are written by released nodes.
-  var releasedProviders = 50
   /// The real nodes of the simulated overlay, and for how long their traffic is counted.
   var simulatedNodes = 32
   var simulatedMinutes = 24
@@ -32,7 +30,7 @@ struct MarketScale: Hashable, Sendable {
 
   /// Small enough for every build of continuous integration.
   static let quick = MarketScale(
-    providers: 20, leases: 50, members: 150, trades: 500, floodKeys: 200, releasedProviders: 2, simulatedNodes: 4,
+    providers: 20, leases: 50, members: 150, trades: 500, floodKeys: 200, simulatedNodes: 4,
     simulatedMinutes: 1, idleSeconds: 1, steadySeconds: 1, limitSeconds: 60, unusableOffers: 30, racingRenters: 5,
     serverMembers: 150)
 
@@ -41,7 +39,7 @@ struct MarketScale: Hashable, Sendable {
     [
       ("nodes", \.simulatedNodes, 2), ("minutes", \.simulatedMinutes, 1),
       ("providers", \.providers, 2), ("leases", \.leases, 0), ("members", \.members, 10), ("trades", \.trades, 0),
-      ("growth", \.growth, 2), ("flood", \.floodKeys, 0), ("released", \.releasedProviders, 1),
+      ("growth", \.growth, 2), ("flood", \.floodKeys, 0),
       ("idle", \.idleSeconds, 1), ("steady", \.steadySeconds, 1), ("limit", \.limitSeconds, 1),
       ("unusable", \.unusableOffers, 3), ("racers", \.racingRenters, 2), ("homes", \.serverMembers, 2),
     ]

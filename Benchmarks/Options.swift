@@ -45,7 +45,7 @@ struct Options: Sendable {
       --runs N          run each workload N times, in turn with the others; 1 to 100, 2 without it
       --quick           small workloads, to see that everything works: its numbers say nothing
       --market N=V,...  other sizes for the market; without it providers=2000,leases=5000,members=15000,trades=50000,
-                        growth=10 (times the history),flood=20000 (keys),released=50 (providers in market/released),
+                        growth=10 (times the history),flood=20000 (keys),
                         unusable=300 (offers),racers=50 (in market/race),homes=1000 (in market/server),
                         in seconds idle=30,steady=5,limit=600, and in market/traffic nodes=32,minutes=24
       --seed N          the seed of all streams; 1 without it

@@ -35,7 +35,6 @@ struct Benchmark: Hashable, Sendable {
     Benchmark("node/few-renters", seconds: 600, isDefault: false),
     Benchmark("market/reference", seconds: 230),
     Benchmark("market/rest", seconds: 220),
-    Benchmark("market/released", seconds: 300, isDefault: false),
     Benchmark("market/traffic", seconds: 300, isDefault: false),
     Benchmark("market/unusable", seconds: 40),
     Benchmark("market/race", seconds: 115),

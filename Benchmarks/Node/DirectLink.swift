@@ -16,7 +16,7 @@ import WorkerProtocol
 /// only that node's own entries.
 final class DirectLink: TransportDelegate {
   enum Event: Sendable {
-    case greeted(LedgerVersion)
+    case greeted
     case heard(CounterpartyMessage)
     case entries([WireSignedEntry])
     case failed(String)
@@ -81,7 +81,7 @@ final class DirectLink: TransportDelegate {
     var hello = WireHello()
     hello.protocol = GossipCore.protocolVersion
     hello.delivery = .byHand
-    hello.ledgerVersion = LedgerVersion.current.rawValue
+    hello.ledgerVersion = GossipCore.ledgerVersion
     send(wire: .hello(hello))
     send(wire: .neighbour(.with { $0.kind = .direct }))
   }
@@ -89,7 +89,7 @@ final class DirectLink: TransportDelegate {
   func received(_ message: ByteBuffer, from connection: Connection) {
     defer { connection.consumed(message.readableBytes) }
     switch try? WirePeerMessage.decode(Array(buffer: message)).message {
-    case .hello(let hello): continuation.yield(.greeted(LedgerVersion(announced: hello.ledgerVersion)))
+    case .hello: continuation.yield(.greeted)
     case .ping(let ping): send(wire: .pong(.with { $0.id = ping.id }))
     case .neighbour: send(wire: .neighbourAnswer(.with { $0.accepted = true }))
     case .lease(let bytes): continuation.yield(.heard(.lease(Array(bytes))))

@@ -75,10 +75,11 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
     var parameters = GossipParameters.standard
     parameters.newKeyAllowanceBytes = 1 << 40
     gossip = GossipCore(
-      own: identity.nodeID, network: genesis.networkID, format: genesis.format, limits: genesis.limits,
+      own: identity.nodeID, network: genesis.networkID, minimumProtocol: genesis.format.minimumProtocol,
+      limits: genesis.limits,
       agent: "benchmark", listenPort: 0,
       advertisedHost: nil, bootstrap: [knownAddress], seed: seed, now: .present, parameters: parameters)
-    if genesis.format.hasHeartbeats { gossip.features = .bulletins }
+    gossip.features = .bulletins
     for entry in feeds.joined() where gossip.restore(entry, role: role(of: entry)) != .next {
       throw NodeBenchmarkError.wrong(what: "entry \(entry.sequence) of a feed of our own does not follow")
     }

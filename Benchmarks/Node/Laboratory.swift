@@ -9,8 +9,6 @@ import NodeProcesses
 final class Laboratory {
   /// How soon a lease can begin in the market, and how and how often its providers show that they are alive.
   struct Timing {
-    /// One with a catalogue.
-    var format: GenesisFormat = .v3
     var slotSeconds = 60
     var proposalMilliseconds = 10_000
     var tickMilliseconds = 60_000
@@ -49,7 +47,7 @@ final class Laboratory {
   private static func genesisText(_ timing: Timing) -> String {
     """
     {
-      "format": "\(timing.format.rawValue)", "name": "benchmark", "slot_seconds": \(timing.slotSeconds),
+      "format": "p2pnode-network-v3", "name": "benchmark", "slot_seconds": \(timing.slotSeconds),
       "nonce": "00112233445566778899aabbccddeeff",
       "limits": {
         "skew_ms": 2000, "tick_ms": \(timing.tickMilliseconds), "proposal_ms": \(timing.proposalMilliseconds),

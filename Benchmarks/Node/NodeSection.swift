@@ -3,7 +3,6 @@ import Foundation
 /// The whole node, as a process of its own, compared with the cost of its signatures, syncs and reads alone.
 struct NodeSection: Section {
   let name = "node"
-  private static let baselineTiming = Laboratory.Timing(format: .v2)
   private let options: Options
 
   /// A section of the workloads that `options` select.
@@ -12,8 +11,6 @@ struct NodeSection: Section {
   nonisolated func measure(progress: Progress) async throws -> [Row] {
     let scale = options.scale
     let usual = Laboratory.Timing()
-    // Both sides of a comparison get the same market, and an earlier program may not know the third format.
-    let compared = options.baselineBinary == nil ? usual : Self.baselineTiming
     let workloads: [LaboratoryWorkload] = [
       ("ingest", usual, { try await IngestWorkload(scale, runs: options.runs).measure(in: $0) }),
       ("settle", usual, { try await SettleWorkload(scale).measure(in: $0) }),
@@ -24,14 +21,14 @@ struct NodeSection: Section {
       ("idle", usual, { try await IdleWorkload(scale).measure(in: $0) }),
       ("idle", HistoryWorkload.timing, { try await OpenPageWorkload(scale).measure(in: $0) }),
       ("cluster", usual, { try await ClusterWorkload(scale).measure(in: $0) }),
-      ("few-renters", compared, { try await FewRentersWorkload(scale).measure(in: $0, baseline: baseline(for: $0)) }),
+      ("few-renters", usual, { try await FewRentersWorkload(scale).measure(in: $0, baseline: baseline(for: $0)) }),
     ]
     return try await measure(workloads, with: options) { workload, step in progress("\(name)/\(workload): \(step)") }
   }
 
   private func baseline(for laboratory: Laboratory) throws -> Laboratory? {
     try options.baselineBinary.map { binary in
-      try Laboratory(binary: binary, seed: options.seed, timing: Self.baselineTiming) {
+      try Laboratory(binary: binary, seed: options.seed, timing: Laboratory.Timing()) {
         laboratory.tell("baseline: \($0)")
       }
     }

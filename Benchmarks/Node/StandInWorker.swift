@@ -123,7 +123,9 @@ private final class Connection: ChannelInboundHandler {
     expected = .command
     try send(WorkerAnswer(), on: channel)
     let running = machine.leases.mapValues { $0.gpus.map(\.id) }
-    try send(WorkerMessage.machine(MachineReport(gpus: machine.gpus, running: running)), on: channel)
+    var status = MachineStatus(.ready)
+    status.specification = MachineSpecification(perGpu: ResourcesDocument(), maximumDiskBytes: 0)
+    try send(WorkerMessage.machine(MachineReport(gpus: machine.gpus, running: running, status: status)), on: channel)
     sendMeters(on: channel)
   }
 

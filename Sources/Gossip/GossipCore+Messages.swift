@@ -13,8 +13,8 @@ extension GossipCore {
     do throws(Misbehaviour) {
       switch message.content {
       case .bad(let why): throw Misbehaviour(why)
-      case .unknown:
-        guard format.isExtensible else { throw Misbehaviour("a message of no known kind") }
+      // A later version may add kinds.
+      case .unknown: break
       case .other(.hello(let hello)): try receivedHello(hello, from: peer, now: now, into: &effects)
       case _ where !peer.hasGreeted: throw Misbehaviour("a message before the hello")
       case .push(let entries):
@@ -59,7 +59,7 @@ extension GossipCore {
       if pong.id == GossipParameters.Comparing.pagePingID {
         comparisons.confirmPage(on: connection, into: &effects)
       } else if let sentAt = peers.notePong(id: pong.id, on: connection, now: now) {
-        if format.hasHeartbeats, pong.clockMs > 0, let clock = Timestamp(wire: pong.clockMs) {
+        if pong.clockMs > 0, let clock = Timestamp(wire: pong.clockMs) {
           clocks.measure(clock, of: peer.node, askedAt: sentAt, now: now)
         }
         update(now: now, into: &effects) { membership, actions in

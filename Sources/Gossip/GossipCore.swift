@@ -11,12 +11,14 @@ import Wire
 /// sends; ignore, for what an honest node may send too (known, early, frozen, divergent).
 public struct GossipCore: Sendable {
   /// The protocol's version, exchanged in the hello.
-  public static let protocolVersion: UInt32 = 4
+  public static let protocolVersion: UInt32 = 5
+  /// The version of lease and account messages, which the hello of a node with a ledger names.
+  public static let ledgerVersion: UInt32 = 8
 
   /// The local constants.
   public let parameters: GossipParameters
-  /// The market's format.
-  let format: GenesisFormat
+  /// The lowest protocol version that a peer may have.
+  let minimumProtocol: UInt32
   /// The feeds.
   public internal(set) var feeds: Feeds
   /// This node.
@@ -29,8 +31,6 @@ public struct GossipCore: Sendable {
   public var advertisedHost: String?
   /// How this node delivers what it sells, as its hello says.
   public var delivery = Delivery.unknown
-  /// The highest version of lease and account messages that this node reads, as its hello says.
-  public var ledgerVersion: UInt32 = 0
   /// The optional parts of the protocol that this node speaks, as its hello says.
   public var features: PeerFeatures = []
 
@@ -53,6 +53,8 @@ public struct GossipCore: Sendable {
   var lastLinked: Timestamp
   /// The connected peers.
   public internal(set) var peers: PeerTable = PeerTable()
+  /// The nodes with which a connection has ended because one of the two is too old.
+  public internal(set) var versionConflicts: VersionConflicts = VersionConflicts()
   var proofs: FraudProofs = FraudProofs()
   var forks: ForkSearch = ForkSearch()
   var comparisons: Comparisons
@@ -79,13 +81,13 @@ public struct GossipCore: Sendable {
   ///   - seed: for the generator that draws backoff jitter and chooses peers.
   ///   - listenPort: 0 when the node cannot be dialled.
   public init(
-    own: NodeID, network: NetworkID, format: GenesisFormat, limits: GenesisLimits, agent: String, listenPort: UInt16,
+    own: NodeID, network: NetworkID, minimumProtocol: UInt32, limits: GenesisLimits, agent: String, listenPort: UInt16,
     advertisedHost: String?, bootstrap: [PeerAddress], seed: UInt64, now: Timestamp,
     parameters given: GossipParameters = .standard
   ) {
-    let parameters = format.hasHeartbeats ? given.sparingTraffic(tickMilliseconds: limits.tickMilliseconds) : given
+    let parameters = given.paced(byTick: limits.tickMilliseconds)
     self.own = own
-    self.format = format
+    self.minimumProtocol = minimumProtocol
     self.parameters = parameters
     self.agent = agent
     self.listenPort = listenPort
@@ -96,7 +98,7 @@ public struct GossipCore: Sendable {
     antiEntropy = AntiEntropy(own: own)
     ownFeed = OwnFeed(own: own)
     bulletins = BulletinExchange(
-      format: format, limits: limits, batchMilliseconds: parameters.heartbeatBatchMilliseconds, now: now)
+      limits: limits, batchMilliseconds: parameters.heartbeatBatchMilliseconds, now: now)
     archive = ArchiveIndex(now: now)
     newKeys = NewKeyPool(allowanceBytes: parameters.newKeyAllowanceBytes)
     lastLinked = now
@@ -201,8 +203,8 @@ public struct GossipCore: Sendable {
 
   mutating func greet(_ connection: UInt64, into effects: inout [GossipEffect]) {
     let sender = Hello.Sender(
-      version: Self.protocolVersion, agent: agent, listenPort: isResting ? 0 : listenPort,
-      advertisedHost: advertisedHost, delivery: delivery, ledgerVersion: ledgerVersion, features: offeredFeatures)
+      agent: agent, listenPort: isResting ? 0 : listenPort,
+      advertisedHost: advertisedHost, delivery: delivery, features: offeredFeatures)
     // A restored peer must not take a resting node's word for where its feed ends.
     let peerHead = isResting ? nil : peers[connection].map { feeds.head(of: $0.node) }
     effects.send(.hello(sender.wire(peerHead: peerHead)), to: connection, priority: .urgent)
@@ -301,7 +303,7 @@ public struct GossipCore: Sendable {
     return next
   }
 
-  var liveness: Liveness { Liveness(format: format, limits: feeds.limits) }
+  var liveness: Liveness { Liveness(limits: feeds.limits) }
 
   var holdings: Holdings { Holdings(own: own, feeds: feeds, intake: intake, archive: archive) }
 

@@ -286,16 +286,12 @@ public struct GossipParameters: Sendable {
     views.inboundLimit = members
   }
 
-  /// The values for a market without ticks. Its entries are few, so pings and single names would be a third of the traffic.
-  func sparingTraffic(tickMilliseconds tick: Int64) -> GossipParameters {
+  /// The values for a market with this tick. Entries are few, so pings and single names would be a third of the traffic.
+  func paced(byTick tick: Int64) -> GossipParameters {
     var parameters = self
     parameters.keepalive.busyPingMilliseconds = min(tick, antiEntropyMilliseconds)
     parameters.heartbeatBatchMilliseconds = min(tick / 3, heartbeatBatchMilliseconds)
     parameters.broadcast.flushMilliseconds = max(broadcast.flushMilliseconds, min(tick / 30, 1000))
-    // With few entries, a new link would otherwise carry duplicates for much of its life.
-    parameters.broadcast.window = 4
-    parameters.broadcast.lazyPercent = 50
-    parameters.broadcast.eagerPercent = 50
     return parameters
   }
 }

@@ -54,6 +54,8 @@ public enum DisconnectCause: Sendable, Equatable, CustomStringConvertible {
   case copied
   /// This node rests, or ends a call in order to wake.
   case resting
+  /// One of the two nodes is too old for the other.
+  case versionConflict
 
   /// The cause in words.
   public var description: String {
@@ -74,6 +76,7 @@ public enum DisconnectCause: Sendable, Equatable, CustomStringConvertible {
     case .givenUp: "the peer gave the link up"
     case .copied: "another node runs with this node's key"
     case .resting: "this node rests"
+    case .versionConflict: "one of the two nodes has to be upgraded"
     }
   }
 }
@@ -227,7 +230,7 @@ public enum GossipEffect: Sendable {
   /// Send these parts of feeds from the store, as answers to a peer's request.
   case serve(connection: UInt64, request: UInt64, ranges: [FeedRange])
   /// A peer has greeted, and said how it delivers.
-  case greeted(NodeID, Delivery, ledgerVersion: UInt32)
+  case greeted(NodeID, Delivery)
   /// A peer has sent a message about a lease.
   case heard(CounterpartyMessage, from: NodeID)
   /// Read and verify a bulletin; the result comes back as ``GossipCore/bulletinVerified(_:connection:now:into:)``.

@@ -11,7 +11,7 @@ public enum OutgoingMessage {
 
   /// A ping or pong that carries `summary`.
   ///
-  /// - Parameter clock: the time for a pong to tell, in a market where no ticks show it.
+  /// - Parameter clock: the time for a pong to tell.
   public static func summary(_ kind: SummaryKind, id: UInt64, summary: Summary, clock: Timestamp? = nil) -> [UInt8] {
     switch kind {
     case .ping, .pageEnd:

@@ -62,24 +62,19 @@ extension OrderBook {
     }
   }
 
-  /// The ids of the first `limit` resting orders of a class and side that expire after `time`, in price-time priority. At
-  /// most `share` of them belong to `owners`, so that these cannot hide the others.
+  /// The ids of the first `limit` resting orders of a class and side that expire after `time`, in price-time priority,
+  /// without those of `owners`.
   ///
   /// - Complexity: O(orders before the last of them).
   public func restingOrders(
-    gpuClass: GPUClassIndex, side: Side, expiringAfter time: Timestamp, limit: Int, share: Int, of owners: Set<NodeID>
+    gpuClass: GPUClassIndex, side: Side, expiringAfter time: Timestamp, limit: Int, without owners: Set<NodeID>
   ) -> [OrderID] {
     read { core in
-      let limited = core.slots(of: owners)
+      let skipped = core.slots(of: owners)
       var found: [OrderID] = []
-      var left = share
       guard limit > 0 else { return found }
       core.forEachResting(gpuClass, isBid: side == .bid) { order in
-        guard core.expires(order, after: time) else { return true }
-        if limited.contains(core.records[order].owner) {
-          guard left > 0 else { return true }
-          left -= 1
-        }
+        guard core.expires(order, after: time), !skipped.contains(core.records[order].owner) else { return true }
         found.append(core.orders[order])
         return found.count < limit
       }

@@ -61,7 +61,7 @@ struct TestnetCommand: AsyncParsableCommand {
   @Option(
     name: .customLong("network"),
     help: ArgumentHelp(
-      "The genesis file (default: Testnet/network-v3.json of the project; the earlier formats are beside it).",
+      "The genesis file (default: Testnet/network-v3.json of the project).",
       valueName: "file"),
     completion: .file(extensions: ["json"]))
   var networkFile: String?

@@ -106,6 +106,7 @@ package final class PlayedMember: TransportDelegate {
     var hello = WireHello()
     hello.protocol = GossipCore.protocolVersion
     hello.delivery = .byHand
+    hello.ledgerVersion = GossipCore.ledgerVersion
     hello.features = NodeConfiguration.allFeatures.rawValue
     send(.hello(hello))
     var request = WireNeighbour()

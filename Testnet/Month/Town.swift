@@ -49,7 +49,7 @@ struct Town: Sendable {
   var serverHost: String { lab.address(of: .server(0)) }
 
   func found() async throws {
-    try await server.type("network create town --at \(serverHost) --format 3")
+    try await server.type("network create town --at \(serverHost)")
     try await server.switchOn()
     for home in homes {
       try await home.type("join", "\(server.data)/network.json")

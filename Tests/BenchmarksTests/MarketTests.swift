@@ -3,7 +3,7 @@ import Testing
 @testable import Benchmarks
 
 @Suite("The reference market") struct ReferenceMarketTests {
-  private static let tiny = "providers=4,leases=12,members=20,trades=70,growth=2,flood=20,released=1"
+  private static let tiny = "providers=4,leases=12,members=20,trades=70,growth=2,flood=20"
 
   private func rows(of workload: String) async throws -> [Row] {
     let options = try Options(arguments: ["--only", workload, "--quick", "--runs", "1", "--market", Self.tiny])
@@ -26,14 +26,6 @@ import Testing
     #expect(rows.map(\.name) == names.map { "market/\($0)" })
     for row in rows where row.name.contains("/join/bytes/") { #expect(row.value > 0, "\(row)") }
     for row in rows where row.name.hasSuffix("/growth") { #expect(row.goal == .atMost(1.2), "\(row)") }
-  }
-
-  @Test("the feeds of released nodes are measured separately")
-  func released() async throws {
-    let rows = try await rows(of: "market/released")
-    #expect(rows.map(\.name) == ["join/provider", "join/first-plan", "disk/member"].map { "market/released/\($0)" })
-    #expect(rows[1].value == 1)
-    #expect(rows[2].value > 0)
   }
 
   @Test("the traffic of the third format is counted in the simulator")

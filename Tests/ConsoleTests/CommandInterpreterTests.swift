@@ -141,7 +141,7 @@ struct CommandInterpreterTests {
     let result = await run(line)
     #expect(result.isSuccess)
     #expect(!result.output.isEmpty)
-    #expect(node.requests.last == request)
+    #expect(node.requests.suffix(line.hasPrefix("book ") ? 2 : 1).first == request)
   }
 
   @Test("the network is asked for once")

@@ -27,7 +27,10 @@ extension FakeNode {
     var lease = try await lease(id)
     (lease.state, lease.reason) = (.ended, note)
     let ended = lease
-    return try answer("end \(id)") { _ in ended }
+    return try answer("end \(id)") { state in
+      state.leases = [ended]
+      return ended
+    }
   }
 
   func report(_ id: String, note: String) async throws(NodeClientError) -> LeaseDocument {
@@ -46,6 +49,8 @@ extension FakeNode {
   func load(ofLease id: String) async throws(NodeClientError) -> [GPULoadDocument] {
     try answer("load \(id)") { _ in [GPULoadDocument(id: "GPU-1", loadPercent: 87)] }
   }
+
+  static func rental(of lease: LeaseDocument) -> RentalDocument { RentalDocument(of: lease, nowMs: noon.milliseconds) }
 
   /// A lease of an hour from noon on.
   static func lease(_ state: LeaseDocument.State, change: (inout LeaseDocument) -> Void = { _ in }) -> LeaseDocument {

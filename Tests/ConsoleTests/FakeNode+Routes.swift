@@ -48,7 +48,12 @@ extension FakeNode {
     case API.lease: return try await lease(id)
     case API.setUpLease: return try await setUp(id, body())
     case API.endLease: return try await end(id, note: (body() as LeaseNote).note)
-    case API.planEnding: return EndingPlan(for: try await lease(id), extensions: [], nowMs: 0)
+    case API.rentals: return try answer("leases") { $0.leases.map(Self.rental) }
+    case API.rental: return Self.rental(of: try await lease(id))
+    case API.rentalLogin: return try await lease(id)
+    case API.workspaces, API.charges: return [String]()
+    case API.services: return ServicesDocument(services: [])
+    case API.planRentalEnding: return EndingPlan(for: try await lease(id), extensions: [], nowMs: 0)
     case API.reportLease: return try await report(id, note: (body() as LeaseNote).note ?? "")
     case API.checkLease: return try await check(lease: id)
     case API.leaseLoad: return try await load(ofLease: id)
@@ -56,7 +61,7 @@ extension FakeNode {
       try answer("stop") { $0.answersLeft = 2 }
       return Self.status
     default:
-      // Like a node of an earlier release, it has no accounts or profiles.
+      // It has no accounts or profiles.
       let problem = ProblemDocument(type: "urn:p2pnode:http", title: "Not Found", status: 404, detail: request.path)
       throw NodeClientError.problem(problem)
     }

@@ -20,8 +20,6 @@ final class FakeNode: NodeAPIClient {
     /// Each answer about a single lease takes the first of them while there are several.
     var leases: [LeaseDocument] = []
     var setups: [LeaseSetupDocument] = []
-    /// The topics that the node does not know, for which it refuses a listener.
-    var unknownTopics: Set<EventTopic> = []
     /// Whether new bids are bought between the first and the second look at them.
     var sells = false
     /// The events for the next listener.
@@ -144,10 +142,6 @@ final class FakeNode: NodeAPIClient {
   func events(
     _ topics: [EventTopic], gpuClass: String?, after last: String?, _ body: @Sendable (NodeEvent) async -> Void
   ) async throws(NodeClientError) {
-    let unknown = state.withLock { $0.unknownTopics }
-    guard unknown.isDisjoint(with: topics) else {
-      throw .problem(.init(type: "urn:p2pnode:bad-request", title: "Invalid request", status: 400, detail: "topics"))
-    }
     let events = try answer("events \(topics.map(\.rawValue).joined(separator: ","))") { state in
       defer { state.events = [] }
       return state.events

@@ -204,12 +204,11 @@ struct JobMachineTests {
     #expect(try owners(task("", "--interruptible"), offers) == ["half", "firm", "barely"])
   }
 
-  @Test("use_spot is ignored in a market without interruptible hours", arguments: [true, false])
-  func useSpot(isSupported: Bool) throws {
+  @Test("use_spot accepts interruptible hours")
+  func useSpot() throws {
     var file = TaskFile(classes: FakeNode.network.gpuClasses)
-    file.readsSpotFields = isSupported
     try file.read(Array("resources: {use_spot: true}\nrun: date".utf8))
     let task = try LaunchOptions.parse([]).task(from: file, environment: [:]).0
-    #expect(task.acceptsInterruptions == isSupported && file.ignored.isEmpty == isSupported)
+    #expect(task.acceptsInterruptions && file.ignored.isEmpty)
   }
 }

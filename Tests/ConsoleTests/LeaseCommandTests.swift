@@ -67,6 +67,7 @@ struct LeaseCommandTests {
     #expect(!(await interpreter { _ in false }.run(line: "end abab")).isSuccess)
     #expect(!node.requests.contains { $0.hasPrefix("end") })
     #expect(await interpreter { $0.contains("End it?") }.run(line: "end abab it broke").output.contains("It broke"))
+    give(FakeNode.lease(.ready))
     #expect(await interpreter().run(line: "end abab").isSuccess)
   }
 
@@ -105,30 +106,27 @@ struct LeaseCommandTests {
     #expect(lines.last?.hasSuffix("trade ababababab. Use it: ssh lease-abab") == true)
   }
 
-  @Test("each point of a lease is announced once, also by a node that does not know leases")
+  @Test("each point of a lease is announced once")
   func notices() async throws {
-    for unknown: Set<EventTopic> in [[], [.leases]] {
-      node.state.withLock { state in
-        (state.requests, state.unknownTopics) = ([], unknown)
-        state.events = [FakeNode.lease(.preparing), FakeNode.lease(.ready), FakeNode.lease(.ready)].enumerated().map {
-          NodeEvent(id: "\($0)", news: .lease($1))
-        }
+    node.state.withLock { state in
+      state.events = [FakeNode.lease(.preparing), FakeNode.lease(.ready), FakeNode.lease(.ready)].flatMap {
+        [NodeEvent(id: "", news: .lease($0)), NodeEvent(id: "", news: .rental(FakeNode.rental(of: $0)))]
       }
-      let feed = ConsoleFeed()
-      let listener = Task { [interpreter = interpreter()] in
-        await FillListener(interpreter: interpreter, feed: feed).run()
-      }
-      let deadline = ContinuousClock.now + .seconds(60)
-      while !node.requests.contains(where: { $0.hasPrefix("events") }) {
-        try #require(ContinuousClock.now < deadline, "the listener has not asked for events")
-        await Task.yield()
-      }
-      listener.cancel()
-      await listener.value
-      #expect(node.requests.contains("events trades,orders,owners\(unknown.isEmpty ? ",leases" : "")"))
-      #expect(feed.takeNotices() == ["lease abab ready: 4 x h100-sxm-80g. Use it: ssh lease-abab"])
-      #expect(feed.completion.leases == ["abab"])
     }
+    let feed = ConsoleFeed()
+    let listener = Task { [interpreter = interpreter()] in
+      await FillListener(interpreter: interpreter, feed: feed).run()
+    }
+    let deadline = ContinuousClock.now + .seconds(60)
+    while !node.requests.contains(where: { $0.hasPrefix("events") }) {
+      try #require(ContinuousClock.now < deadline, "the listener has not asked for events")
+      await Task.yield()
+    }
+    listener.cancel()
+    await listener.value
+    #expect(node.requests.contains("events trades,orders,owners,leases,rentals"))
+    #expect(feed.takeNotices() == ["lease abab ready: 4 x h100-sxm-80g. Use it: ssh lease-abab"])
+    #expect(feed.completion.leases == ["abab"])
   }
 
   @Test("ssh waits for a lease that is being prepared, and says so once")

@@ -82,16 +82,13 @@ struct PurchaseTests {
     #expect(ending.warnings.last == "Ending it forfeits 1h59m that you pay for.")
   }
 
-  @Test("a wallet pays ahead by default only to a provider that returns advances", arguments: [true, false])
-  func advance(isReturned: Bool) {
+  @Test("a wallet's plan is unattended by default, also at a provider that has not greeted")
+  func advance() {
     var piece = plan().quote
     piece.deposit = DepositDocument(noticeMs: hour)
-    piece.deposit?.returnsAdvances = isReturned
-    var request = PurchaseRequest(machines: [], durationMs: hour)
-    #expect(request.allowsUnattended(on: piece) == isReturned)
-    request.unattended = true
-    #expect(request.allowsUnattended(on: piece))
-    #expect(plan { $0 = piece }.details.contains("outdated") != isReturned)
+    piece.deposit?.returnsAdvances = false
+    #expect(PurchaseRequest(machines: [], durationMs: hour).allowsUnattended)
+    #expect(!plan { $0 = piece }.details.contains("outdated"))
   }
 
   @Test("a provider that would decline is passed over, with its reason")

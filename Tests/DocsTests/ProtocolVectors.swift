@@ -164,7 +164,8 @@ struct ProtocolVectors {
   /// What a provider's node that holds ``offerEntry`` says first to a node that it has dialled, and that accepts a link.
   private var greeting: [[UInt8]] {
     var gossip = GossipCore(
-      own: provider.nodeID, network: genesis.networkID, format: genesis.format, limits: genesis.limits,
+      own: provider.nodeID, network: genesis.networkID, minimumProtocol: genesis.format.minimumProtocol,
+      limits: genesis.limits,
       agent: "vectors 1", listenPort: 47_100,
       advertisedHost: "node.example", bootstrap: [], seed: 0, now: Self.start)
     _ = gossip.restore(offerEntry)

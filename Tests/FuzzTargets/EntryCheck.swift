@@ -8,11 +8,10 @@ import Wire
 /// An input is an encoded entry.
 ///
 /// Entries, operations, terms, acceptances and confirmations have one encoding each: what is read and written again is
-/// the same bytes. An order that is read keeps the rules of the market. In the third format, extension fields change
+/// the same bytes. An order that is read keeps the rules of the market. Extension fields change
 /// nothing about the rest: an entry reads as it would without them.
 enum EntryCheck {
-  private static let codec = OperationCodec(genesis: FuzzMarket.genesis)
-  private static let extensibleCodec = OperationCodec(genesis: FuzzMarket.extensible)
+  private static let markets: [Genesis] = [FuzzMarket.genesis, FuzzMarket.extensible]
 
   static func run(_ input: [UInt8]) throws(BrokenProperty) -> FuzzTarget.Verdict {
     let entry: SignedEntry
@@ -25,24 +24,27 @@ enum EntryCheck {
       return .refused
     }
     try require(encoded(entry) == input, "an entry is not written as it was read")
-    let extended = try checkExtended(entry)
-    let operations: [Operation]
-    do {
-      operations = try codec.operations(of: entry)
-    } catch {
-      try require(!error.description.isEmpty, "an error has no text")
-      return extended
+    var verdict = FuzzTarget.Verdict.refused
+    for genesis in markets {
+      let operations: [Operation]
+      do {
+        operations = try OperationCodec(genesis: genesis).operations(of: entry)
+      } catch {
+        try require(!error.description.isEmpty, "an error has no text")
+        continue
+      }
+      try checkEncoding(of: operations, in: entry, genesis: genesis)
+      for operation in operations { try check(operation, at: entry.time, genesis: genesis) }
+      let checks = OperationCodec.signatureChecks(of: entry, operations: operations)
+      try require(checks.first?.message == input, "the entry's own signature is not checked")
+      verdict = .accepted
     }
-    try require(
-      operations.flatMap { codec.encode($0) } == Array(entry.payload), "operations are not written as they were read")
-    for operation in operations { try check(operation, at: entry.time) }
-    let checks = OperationCodec.signatureChecks(of: entry, operations: operations)
-    try require(checks.first?.message == input, "the entry's own signature is not checked")
-    return .accepted
+    return verdict
   }
 
-  private static func checkExtended(_ entry: SignedEntry) throws(BrokenProperty) -> FuzzTarget.Verdict {
-    guard let operations = try? extensibleCodec.operations(of: entry) else { return .refused }
+  private static func checkEncoding(of operations: [Operation], in entry: SignedEntry, genesis: Genesis)
+    throws(BrokenProperty)
+  {
     guard var payload = try? WirePayload(serializedBytes: Array(entry.payload)) else {
       throw BrokenProperty(description: "operations were read from a payload that does not decode")
     }
@@ -55,9 +57,8 @@ enum EntryCheck {
       if case .propose(let terms) = operation { try check(terms) }
     }
     payload.operations = payload.operations.map { $0.kind == nil ? $0 : $0.withoutExtensions }
-    let written = operations.flatMap { extensibleCodec.encode($0) }
+    let written = operations.flatMap { OperationCodec(genesis: genesis).encode($0) }
     try require(written == payload.encoded(), "extension fields change what the other fields say")
-    return .accepted
   }
 
   private static func encoded(_ entry: SignedEntry) -> [UInt8] {
@@ -70,11 +71,11 @@ enum EntryCheck {
     return wire.encoded()
   }
 
-  private static func check(_ operation: Operation, at time: Timestamp) throws(BrokenProperty) {
+  private static func check(_ operation: Operation, at time: Timestamp, genesis: Genesis) throws(BrokenProperty) {
     switch operation {
     case .place(let body), .amend(_, let body):
       do {
-        try OrderRules.check(body, placedAt: time, genesis: FuzzMarket.genesis)
+        try OrderRules.check(body, placedAt: time, genesis: genesis)
       } catch {
         throw BrokenProperty(description: "an order that breaks a rule was read: \(error)")
       }

@@ -75,7 +75,7 @@ public enum LedgerCheck {
     var core = ledger(rows: [])
     var rows: [StoredRow] = []
     var events: ArraySlice<LedgerEvent> = [
-      .start, .greeted(buyer, .byHand, .current), .lease(.workerConnected(running: [:])),
+      .start, .greeted(buyer, .byHand), .lease(.workerConnected(running: [:])),
       .received(message, from: buyer),
     ]
     var steps = 0

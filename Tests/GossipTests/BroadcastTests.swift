@@ -93,11 +93,11 @@ struct BroadcastTests {
     #expect(broadcast.timer(now: at(1010)).messages.isEmpty && broadcast.nextDue == nil)
   }
 
-  @Test("a cell whose pushes are nearly all duplicates turns lazy, for this pair of neighbours alone")
+  @Test("a cell whose pushes are mostly duplicates turns lazy, for this pair of neighbours alone")
   mutating func lazy() {
     connect(1, 2, 3)
     let entries = entries(18)
-    for entry in entries.prefix(16) {
+    for entry in entries[12..<16] {
       #expect(relay(entry, from: 1) == [2, 3])
       broadcast.reportedDuplicates([name(entry)], by: 2)
     }
@@ -107,12 +107,12 @@ struct BroadcastTests {
     #expect(messages.map(\.connection) == [2] && messages[0].announcements == [name(entries[16])])
   }
 
-  @Test("a cell stays eager when a fifth of its pushes are no duplicates")
+  @Test("a cell stays eager when only a quarter of its pushes are duplicates")
   mutating func staysEager() {
     connect(1, 2)
     for (index, entry) in entries(60).enumerated() {
       #expect(relay(entry, from: 1) == [2])
-      if index % 5 != 0 { broadcast.reportedDuplicates([name(entry)], by: 2) }
+      if index % 4 == 3 { broadcast.reportedDuplicates([name(entry)], by: 2) }
     }
   }
 
@@ -121,7 +121,7 @@ struct BroadcastTests {
   mutating func eagerAgain() {
     connect(1, 2)
     let entries = entries(20)
-    for entry in entries.prefix(16) {
+    for entry in entries[12..<16] {
       _ = relay(entry, from: 1)
       broadcast.reportedDuplicates([name(entry)], by: 2)
     }

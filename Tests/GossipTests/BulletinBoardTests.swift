@@ -26,7 +26,7 @@ struct BulletinBoardTests {
     let profiles = [profile(at: 1), profile(at: 2, text: "a"), profile(at: 2, text: "b"), profile(of: 1, at: 0)]
     let all = profiles + (0..<100).map(brokenLease)
     var generator = SplitMix64(seed: seed)
-    var board = BulletinBoard(format: .v3, limits: .test())
+    var board = BulletinBoard(limits: .test())
     for bulletin in (all + all).shuffled(using: &generator) { _ = board.admit(bulletin, isExempt: false, now: start) }
     let tieWinner = profiles[1].name > profiles[2].name ? profiles[1] : profiles[2]
     let expected = [tieWinner, profiles[3]] + (36..<100).map(brokenLease)
@@ -37,7 +37,7 @@ struct BulletinBoardTests {
 
   @Test("an author gets 16 changes at once, and then one every 500 seconds")
   func rate() {
-    var board = BulletinBoard(format: .v3, limits: .test())
+    var board = BulletinBoard(limits: .test())
     let admitted = (0..<100).count { board.admit(profile(at: $0), isExempt: false, now: start) != .overLimit }
     #expect(admitted == 16)
     #expect(board.admit(profile(at: 200), isExempt: false, now: start + 499_000) == .overLimit)
@@ -46,7 +46,7 @@ struct BulletinBoardTests {
 
   @Test("a full board takes replacements and requested profiles, but no other new ones")
   func full() {
-    var board = BulletinBoard(format: .v3, limits: .test(), maximumBytes: 6)
+    var board = BulletinBoard(limits: .test(), maximumBytes: 6)
     #expect(board.admit(profile(at: 1), isExempt: false, now: start) == .kept(displacing: nil))
     #expect(board.admit(profile(of: 1, at: 1), isExempt: false, now: start) == .overLimit)
     #expect(board.admit(profile(at: 2), isExempt: false, now: start) == .kept(displacing: profile(at: 1)))
@@ -55,7 +55,7 @@ struct BulletinBoardTests {
 
   @Test("profiles expire after 30 days, and proofs do not")
   func expiry() {
-    var board = BulletinBoard(format: .v3, limits: .test())
+    var board = BulletinBoard(limits: .test())
     for bulletin in [profile(at: 0), brokenLease(0)] { _ = board.admit(bulletin, isExempt: false, now: start) }
     #expect(board.removeExpired(now: start + 30 * 86_400_000).isEmpty)
     #expect(board.removeExpired(now: start + 31 * 86_400_000) == [profile(at: 0)])
@@ -73,7 +73,7 @@ struct BulletinBoardTests {
 
   @Test("a bulletin is requested from one holder, and from the next when that one does not deliver")
   func nextHolder() {
-    var exchange = BulletinExchange(format: .v3, limits: .test(), batchMilliseconds: 1000, now: start)
+    var exchange = BulletinExchange(limits: .test(), batchMilliseconds: 1000, now: start)
     var effects: [GossipEffect] = []
     for connection: UInt64 in [1, 2] {
       exchange.start(on: connection, asksForHeartbeats: false, now: start, into: &effects)

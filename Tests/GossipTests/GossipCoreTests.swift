@@ -12,11 +12,12 @@ struct Driver {
   var effects: [GossipEffect] = []
 
   /// A core that starts no shuffles by itself.
-  init(own: NodeID, bootstrap: [PeerAddress] = []) {
+  init(own: NodeID, bootstrap: [PeerAddress] = [], minimumProtocol: UInt32 = GenesisFormat.v3.minimumProtocol) {
     var parameters = GossipParameters.standard
     parameters.walks.eagerShuffleMilliseconds = 1_000_000_000
     core = GossipCore(
-      own: own, network: networkID, format: .v1, limits: .test(), agent: "driver", listenPort: 4000,
+      own: own, network: networkID, minimumProtocol: minimumProtocol, limits: .test(), agent: "driver",
+      listenPort: 4000,
       advertisedHost: nil, bootstrap: bootstrap, seed: 1, now: now, parameters: parameters)
   }
 

@@ -26,12 +26,12 @@ struct MessageTests {
     #expect(driver.core.peers.connection(to: node(2)) == nil, sourceLocation: sourceLocation)
   }
 
-  @Test("invalid bytes and messages of an unknown kind end the connection")
+  @Test("invalid bytes end the connection, and a message of an unknown kind does not")
   mutating func garbage() {
     driver.core.received(PeerMessage([0xFF, 0x01]), on: 5, now: driver.now, into: &driver.effects)
     expectPunished("do not decode")
     driver.core.received(PeerMessage([0xA2, 0x06, 0x00]), on: 6, now: driver.now, into: &driver.effects)
-    #expect(driver.take().disconnects.map(\.connection) == [6])
+    #expect(driver.take().disconnects.isEmpty)
   }
 
   @Test("a message before the hello ends the connection")
@@ -42,12 +42,12 @@ struct MessageTests {
     #expect(driver.take().disconnects.map(\.cause) == [.misbehaved("a message before the hello")])
   }
 
-  @Test("a second hello, a long agent and another protocol end the connection")
+  @Test("a second hello, a long agent and invalid fields end the connection")
   mutating func hellos() {
     driver.receive(.hello(Driver.hello), on: 5)
     expectPunished("a second or oversized hello")
     for (connection, change) in [
-      (20, { $0.agent = String(repeating: "a", count: 65) }), (21, { $0.protocol = GossipCore.protocolVersion + 1 }),
+      (20, { $0.agent = String(repeating: "a", count: 65) }),
       (22, { $0.listenPort = 65_536 }), (24, { $0.yourSequence = 1 }),
       (23, { ($0.listenPort, $0.advertise) = (1, "no host") }),
     ] as [(UInt64, (inout WireHello) -> Void)] {

@@ -79,6 +79,7 @@ struct RelayedLinkTests {
     driver.connect(1, node(9))
     var hello = Driver.hello
     hello.delivery = .byHand
+    hello.ledgerVersion = GossipCore.ledgerVersion
     hello.features = features.rawValue
     driver.receive(.hello(hello), on: 1)
     _ = driver.take()

@@ -74,13 +74,9 @@ struct LedgerSimulationTests {
   @Test("jobs, services and workspaces keep the promises through kills, full disks, damage and restores")
   func jobs() {
     var coverage = Coverage()
-    let runs: [(UInt64, GenesisFormat)] = [
-      (1, .v3), (2, .v3), (3, .v3), (6, .v3), (10, .v3), (93, .v3), (103, .v3), (5, .v1), (18, .v1), (900_263, .v1),
-      (910_108, .v1),
-    ]
-    for (seed, format) in runs {
-      let run = LedgerSimulation(seed: seed, scenario: .jobs, format: format)
-      #expect(run.violations == [], "simulate ledger --scenario jobs --trace \(seed) --format \(format.number)")
+    for seed: UInt64 in [1, 2, 3, 5, 6, 10, 18, 19, 39, 93, 103, 900_263, 910_108] {
+      let run = LedgerSimulation(seed: seed, scenario: .jobs)
+      #expect(run.violations == [], "simulate ledger --scenario jobs --trace \(seed)")
       coverage.add(run.coverage)
     }
     let wanted: [Occurrence] = [

@@ -21,7 +21,7 @@ struct RestoredLeaseTests {
       rows: rows ?? [], trades: [(sale, Charge.lease(sale, agreed: 0).receipt)], now: start)
     var effects: [LedgerEffect] = []
     if rows == nil { ledger.handle(.restored, now: start, into: &effects) }
-    for event in [LedgerEvent.start, .greeted(sale.node(party.other), .worker, .current)] {
+    for event in [LedgerEvent.start, .greeted(sale.node(party.other), .worker)] {
       ledger.handle(event, now: start, into: &effects)
     }
     return (ledger, effects)
@@ -120,13 +120,5 @@ struct RestoredLeaseTests {
     pair.post(.met(renter.nodeID), to: 0)
     #expect(pair.desks[1].notes.filesLostAt == pair.now)
     #expect(pair.desks[0].core.access(to: pair.sale.trade, now: pair.now) == .shell)
-  }
-
-  @Test("a released node is not sent the loss, which it would refuse")
-  func releasedRenter() {
-    var message = LeaseMessage(trade: sale.trade, record: LeaseRecord())
-    message.filesLostAt = start
-    #expect(message.limited(to: .hashedInvoices).filesLostAt == nil)
-    #expect(message.limited(to: .current) == message)
   }
 }

@@ -48,7 +48,7 @@ struct GenesisRulesTests {
     let name = #"a "b" \c"#
     let markets = try [1, 2].map { (byte: UInt8) in
       try Genesis(
-        format: .v2, name: name, nonce: Array(repeating: byte, count: 16), currency: "EUR", slotSeconds: nil,
+        name: name, nonce: Array(repeating: byte, count: 16), currency: "EUR", slotSeconds: nil,
         bootstrap: "a.example:1")
     }
     #expect(markets[0].networkID != markets[1].networkID)

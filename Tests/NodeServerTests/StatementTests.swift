@@ -24,7 +24,7 @@ struct StatementTests {
   func strayFee(index: Int) {
     var changed = statement
     changed.lines.insert(statement.lines[0].routingFeeLine(micros: 1500), at: index)
-    changed.format = InvoiceFormat.routingFeeName
+    changed.format = StatementVersion.routingFee.rawValue
     let error = #expect(throws: InvoiceError.self) { try changed.verify() }
     #expect(error?.description.contains("not the fee of a Lightning payment") == true)
   }
@@ -36,8 +36,23 @@ struct StatementTests {
     let wrongFormat = #expect(throws: InvoiceError.self) { try changed.verify() }
     #expect(wrongFormat?.description.contains("format") == true)
 
-    changed.format = InvoiceFormat.extendedName
+    changed.format = StatementVersion.extended.rawValue
     let wrongRate = #expect(throws: InvoiceError.self) { try changed.verify() }
     #expect(wrongRate?.description.contains("tax rate") == true)
+  }
+
+  @Test("only today's format names accounts in doubt, and its page and table show them")
+  func doubt() throws {
+    var changed = statement
+    changed.accountsInDoubt = [statement.parties[0].keys[0]]
+    let error = #expect(throws: InvoiceError.self) { try changed.verify() }
+    #expect(error?.description.contains("format") == true)
+
+    changed.format = StatementVersion.current.rawValue
+    for format in [InvoiceFormat.html, .csv] {
+      let text = try format.text(changed)
+      let read = try #require(try InvoiceFormat.read(Array(text.utf8)))
+      #expect(text.contains("may be incomplete") && read.invoice == changed && read.isUnchanged)
+    }
   }
 }

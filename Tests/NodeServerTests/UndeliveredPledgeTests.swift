@@ -56,7 +56,7 @@ struct UndeliveredPledgeTests {
     let posting = ClaimPosting(
       claim: pledge.id, party: borrower.nodeID, kind: .hours, time: now, micros: 800, lease: lease)
     var statement = InvoiceDocument(
-      format: InvoiceFormat.setOffName, network: network.hex, month: "\(Month(of: now))", currency: "USD",
+      format: StatementVersion.setOff.rawValue, network: network.hex, month: "\(Month(of: now))", currency: "USD",
       issuer: party(borrower), parties: [party(provider)], lines: [], grossMicros: -800, taxMicros: -100, paidMicros: 0)
     statement.lines = try statement.postingLines(
       posting.signed(by: provider, network: network), lenderMicros: 300, taxBasisPoints: 2500)

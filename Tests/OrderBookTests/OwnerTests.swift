@@ -34,16 +34,14 @@ struct OwnerTests {
     #expect(late == nil)
   }
 
-  @Test("the left-out owners get their share of a list and no more")
-  func share() {
-    func numbers(_ limit: Int, _ share: Int) -> [OrderID] {
-      book.restingOrders(
-        gpuClass: classA, side: .offer, expiringAfter: .zero, limit: limit, share: share, of: [node(5)])
+  @Test("a list leaves them out before it is cut")
+  func list() {
+    func orders(_ limit: Int, without owners: Set<NodeID>) -> [OrderID] {
+      book.restingOrders(gpuClass: classA, side: .offer, expiringAfter: .zero, limit: limit, without: owners)
     }
-    #expect(numbers(9, 9) == [orderID(1), orderID(2), orderID(3)])
-    #expect(numbers(9, 1) == [orderID(1), orderID(2)])
-    #expect(numbers(1, 0) == [orderID(2)])
-    #expect(numbers(0, 9) == [])
+    #expect(orders(9, without: []) == [orderID(1), orderID(2), orderID(3)])
+    #expect(orders(1, without: [node(5)]) == [orderID(2)])
+    #expect(orders(0, without: []) == [])
   }
 
   @Test("depth leaves them out of all levels")

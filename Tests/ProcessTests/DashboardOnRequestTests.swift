@@ -1,24 +1,12 @@
 import Foundation
-import NIOCore
-import NIOPosix
-import NodeAPI
 import NodeClient
 import Testing
+
+@testable import NodeAPI
 
 extension NodeProcessTests {
   @Suite("The dashboard of a node that was started without --http", .serialized, .timeLimit(.minutes(5)))
   struct DashboardOnRequestTests {
-    /// Answers every request like a node that does not know the route.
-    private final class OlderNode: ChannelInboundHandler, Sendable {
-      typealias InboundIn = ByteBuffer
-
-      func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        let body = #"{"type":"urn:p2pnode:http","title":"Not Found","status":404,"detail":"Not Found"}"#
-        let head = "HTTP/1.1 404 Not Found\r\nContent-Type: application/problem+json\r\nContent-Length: \(body.count)"
-        context.channel.writeAndFlush(ByteBuffer(string: head + "\r\n\r\n" + body), promise: nil)
-      }
-    }
-
     @Test("it starts on request, is protected like --http, keeps its link, and ends with the node")
     func lifetime() async throws {
       try await TestMarket.with { market in
@@ -89,18 +77,17 @@ extension NodeProcessTests {
       }
     }
 
-    @Test("an older node has to be restarted, unless it runs with --http")
-    func olderNode() async throws {
-      let directory = try TemporaryDirectory()
-      let server = try await ServerBootstrap(group: .singletonMultiThreadedEventLoopGroup)
-        .childChannelInitializer { $0.pipeline.addHandler(OlderNode()) }
-        .bind(unixDomainSocketPath: directory.file("node.sock")).get()
-      let refused = try await NodeBinary.run(["dashboard", "--data", directory.path])
-      #expect(refused.exit == .status(1) && refused.error.contains("runs an older version"), "\(refused)")
-      try directory.write("http://127.0.0.1:1\nabcd\n".utf8, to: "api.cookie")
-      let served = try await NodeBinary.run(["dashboard", "--data", directory.path])
-      #expect(served.output == "http://127.0.0.1:1/?token=abcd\n", "\(served)")
-      try await server.close()
+    @Test("a request that the running node lacks names the node's version")
+    func missingRoute() async throws {
+      try await TestMarket.with { market in
+        let node = try market.node("node")
+        try await node.start()
+        let version = try await node.client.call(API.status).version
+        let error = await #expect(throws: NodeClientError.self) {
+          _ = try await node.client.call(APIRoute<NoBody, StatusDocument>(.get, "of-a-later-version"))
+        }
+        #expect(error?.description == "the running node is version \(version), which cannot do this; restart it")
+      }
     }
   }
 }

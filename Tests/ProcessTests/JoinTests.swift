@@ -25,17 +25,21 @@ extension NodeProcessTests {
       try await eventually("\(node.name) runs") { try await node.client.call(API.status).state == .running }
     }
 
-    @Test("a script gets the second format with a note, unless it asks for the third")
+    @Test("a new market has today's format, and an earlier one is refused")
     func formats() async throws {
       try await TestMarket.with { market in
-        for (options, format) in [([], "p2pnode-network-v2"), (["--format", "3"], "p2pnode-network-v3")] {
-          let server = market.uncreatedNode(format)
+        func create(_ name: String, _ options: String...) async throws -> (FinishedCommand, String?) {
+          let server = market.uncreatedNode(name)
           let words = ["network", "create", "Ours", "--at", "127.0.0.1", "--data", server.directory] + options
           let result = try await NodeBinary.run(words, environment: TestNode.environment)
-          #expect(result.exit == .status(0), "\(result)")
-          #expect(result.error.contains("--format 3") == options.isEmpty, "\(result)")
-          #expect(try String(contentsOfFile: server.file("network.json"), encoding: .utf8).contains(format))
+          return (result, try? String(contentsOfFile: server.file("network.json"), encoding: .utf8))
         }
+        for (result, file) in [try await create("plain"), try await create("third", "--format", "3")] {
+          #expect(result.isSuccess && !result.error.contains("format"), "\(result)")
+          #expect(file?.contains("p2pnode-network-v3") == true)
+        }
+        let (refusal, file) = try await create("second", "--format", "2")
+        #expect(!refusal.isSuccess && refusal.error.contains("--format") && file == nil, "\(refusal)")
       }
     }
 
@@ -44,7 +48,7 @@ extension NodeProcessTests {
       try await TestMarket.with { market in
         let server = market.uncreatedNode("server")
         let address = try LoopbackPort.findFree().description
-        let created = try await setUp(server, "network", "create", "Our market", "--at", address, "--format", "2")
+        let created = try await setUp(server, "network", "create", "Our market", "--at", address)
         let invitation = "\(address)/\(created.network)"
         #expect(created.invitation == invitation)
         try await run(server)

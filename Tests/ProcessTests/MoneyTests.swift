@@ -10,6 +10,7 @@ import Wire
 
 @testable import Accounts
 @testable import NodeClient
+@testable import Proofs
 
 /// At 900 USD an hour a renter has used up this credit with the first reading.
 private let shortCredit = "credit: {stranger: 1, known: 1, pause_after: 1s}\n"
@@ -209,6 +210,10 @@ extension NodeProcessTests {
 
         let line = try #require(try await payer.client.call(API.account, payee.id()).lines.first)
         #expect(line.text.hasSuffix("10.00 USD by bank"))
+        let month = "\(Month(of: Timestamp(milliseconds: line.timeMs)))"
+        let statement = try await payer.client.call(API.statementDocument, month)
+        #expect(statement.lines.map(\.text) == [line.text] && statement.format == StatementVersion.current.rawValue)
+        #expect(try statement.verify().lines == 1)
       }
     }
 

@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import NodeAPI
 import NodeClient
 import Testing
@@ -83,6 +84,66 @@ extension NodeProcessTests {
         try await released.expectSameAnswers(about: "leases")
         #expect(try await released.node.stop() == .status(0))
         try await expectSameForAYear(at: released, as: .ofCcba8330)
+      }
+    }
+
+    @Test("nodes that ccba8330 left in a market of the second format trade, and settle their old debt")
+    func tradesAfterCcba8330() async throws {
+      try await TestMarket.with { market in
+        var released: [ReleasedNode] = []
+        for name in ["seller", "provider", "renter"] {
+          released.append(try await ReleasedNode(name, of: .ofCcba8330, in: market))
+        }
+        try await ReleasedNode.launchTogether(released, daysLater: 30)
+        let (seller, provider, renter) = (released[0].node, released[1].node, released[2].node)
+        let earlier = try await renter.client.trades(.mine).count { $0.state == .settled }
+        try await eventually("the seller offers") {
+          try await seller.command("offer", "1", "h100-sxm-80g", "at", "1", "for", "2h").isSuccess
+        }
+        try await eventually("the renter bids") {
+          try await renter.command("bid", "1", "h100-sxm-80g", "at", "1", "for", "1h").isSuccess
+        }
+        try await eventually("they trade") {
+          try await renter.client.trades(.mine).count { $0.state == .settled } == earlier + 1
+        }
+
+        let creditor = try await provider.client.call(API.status).node
+        let debtor = try await renter.client.call(API.status).node
+        func balance(at node: TestNode, with other: String) async throws -> Int64 {
+          try await node.client.call(API.account, other).account.agreed.netMicros
+        }
+        let debt = try await balance(at: provider, with: debtor)
+        try #require(debt > 0)
+        let paid = try await renter.command("paid", creditor, Decimal.format(micros: debt), "reference", "old-debt")
+        try #require(paid.isSuccess, "\(paid)")
+        try await eventually("the provider confirms") {
+          let lines = try await provider.client.call(API.account, debtor).lines
+          guard let payment = lines.first(where: { $0.text.uppercased().contains("OLD-DEBT") }) else { return false }
+          return try await provider.command("confirm", payment.id).isSuccess
+        }
+        try await eventually("nothing is owed") {
+          try await [balance(at: provider, with: debtor), balance(at: renter, with: creditor)] == [0, 0]
+        }
+      }
+    }
+
+    @Test("a lease that the node no longer lists is found by its charge, and rentals are listed as JSON")
+    func forgottenLease() async throws {
+      try await TestMarket.with { market in
+        let released = try await ReleasedNode("renter", of: .ofCcba8330, in: market)
+        let node = released.node
+        try released.launch()
+        try await released.expectSameAnswers(about: "leases")
+        let rentals = try NodeJSON.decode(
+          [RentalDocument].self, from: await node.command("rentals", "all", "--json").output.utf8)
+        #expect(try await rentals.map(\.id) == node.client.call(API.rentals).map(\.id))
+        let id = try #require(rentals.first { $0.current.readyMs != nil }).current.id
+        #expect(try await node.stop() == .status(0))
+
+        try released.launch(daysLater: 30)
+        try await eventually("no lease is listed") { try await node.client.leases().isEmpty }
+        let shown = try await node.command("lease", String(id.prefix(8)), "--json")
+        #expect(try NodeJSON.decode(LeaseDocument.self, from: shown.output.utf8).id == id)
       }
     }
 

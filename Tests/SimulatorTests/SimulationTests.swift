@@ -23,39 +23,28 @@ struct SimulationTests {
     }
   }
 
-  @Test("seeds play every format, and the third at least half of the time")
-  func formats() {
-    let formats = (1...100).map { Plan(.swarm, seed: $0).format }
-    #expect(Set(formats) == Set(GenesisFormat.allCases))
-    #expect(formats.count { $0 == .v3 } >= 50)
-  }
+  @Test("the rules hold in a swarm", arguments: 1...15)
+  func swarm(seed: UInt64) { expectToHold(seed) }
 
-  @Test("the rules hold in each format", arguments: GenesisFormat.allCases)
-  func eachFormat(format: GenesisFormat) {
-    for seed: UInt64 in 1...5 { expectToHold(seed, in: format) }
-  }
-
-  private func expectToHold(_ seed: UInt64, in format: GenesisFormat) {
-    var plan = Plan(.swarm, seed: seed)
-    plan.format = format
-    #expect(SimulationRun(plan).run().violations.isEmpty, "simulate --seed \(seed) --format \(format.number)")
+  private func expectToHold(_ seed: UInt64) {
+    #expect(SimulationRun(Plan(.swarm, seed: seed)).run().violations.isEmpty, "simulate --seed \(seed)")
   }
 
   @Test("seed 71712, in which a node once had a direct link and no link of the overlay")
   func alone() {
-    expectToHold(71_712, in: .v1)
+    expectToHold(71_712)
   }
 
   @Test("seed 374, in which entries that waited before the peers' checkpoint kept a node from catching up")
   func waitingBeforeCheckpoint() {
-    expectToHold(374, in: .v1)
+    expectToHold(374)
   }
 
   @Test(
     "seeds that once ended with matching orders",
     arguments: [8292, 8588, 24_915, 32_692, 49_447] as [UInt64])
   func crossing(seed: UInt64) {
-    expectToHold(seed, in: .v1)
+    expectToHold(seed)
   }
 
   @Test("the log does not change a run")

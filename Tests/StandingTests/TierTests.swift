@@ -51,12 +51,6 @@ struct TierTests {
     #expect(throws: ValueError.self) { try makeSeller(line) }
   }
 
-  @Test("an older market refuses them with the reason")
-  func olderMarket() {
-    let error = #expect(throws: ValueError.self) { try Seller("all at 2 interruptible 1") }
-    #expect(String(describing: error).contains(GenesisFormat.v3.rawValue))
-  }
-
   @Test("the latest leases make way, and none that could stay")
   func victims() {
     let victims = [7, 6, 5, 3, 0].map { room in Preemption.victims(among: [4, 2, 1], room: room) { $0 } }

@@ -89,7 +89,7 @@ struct HistoryTests {
     }
   }
 
-  @Test("a peer that does not know interruptible hours gets none of their receipts")
+  @Test("receipts of interruptible hours are served like others")
   func tiers() throws {
     try inTemporaryDirectory { directory in
       let store = try EntryStore(in: directory)
@@ -98,8 +98,7 @@ struct HistoryTests {
         StoredHistory.receipt($1, bytes: [UInt8($0)], expiry: nil, isRecovered: false)
       }
       try store.append([], history: receipts)
-      #expect(try store.receipts(after: .zero, trades[0].id, of: nil, limit: 1) == [[1]])
-      #expect(try store.receipts(after: .zero, trades[0].id, of: nil, withInterruptible: true, limit: 2) == [[0], [1]])
+      #expect(try store.receipts(after: .zero, trades[0].id, of: nil, limit: 2) == [[0], [1]])
     }
   }
 }

@@ -87,7 +87,7 @@ struct ClusterCoreTests {
     #expect(phase(of: "eeeeeeee") == .wiping(.busy(reason: "its machine is not ready")))
     handle(.timer, afterSeconds: 300)
     #expect(phase(of: "aaaaaaaa") == .wiping(.failed(reason: "the machine has lost a/0")))
-    #expect(report.status?.condition == .ready)
+    #expect(report.status.condition == .ready)
   }
 
   @Test("GPUs of the owner's pods and unhealthy ones are taken from the free ones")

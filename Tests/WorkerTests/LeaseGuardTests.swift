@@ -43,8 +43,8 @@ extension LeaseTests {
     }
 
     private func connect(to worker: TestWorker) async throws -> (ControlConnection, MachineStatus) {
-      let node = try await worker.connect(as: ["aa"])
-      let report = try await node.report { $0.machine?.status.map { $0.condition != .testing } == true }
+      let node = try await worker.connect()
+      let report = try await node.testedMachine()
       let status = try #require(report.machine?.status)
       try #require(status.condition == .ready)
       return (node, status)
@@ -115,8 +115,8 @@ extension LeaseTests {
 
       let dropping = "table inet owner { chain forwarded { type filter hook forward priority 0; policy drop; }; }"
       try Program.run("env", internet.launcher + ["nft", dropping])
-      let report = try await node.report { $0.machine?.status?.condition.sentence.contains("-i podman0") == true }
-      #expect(report.machine?.status?.warnings.joined().contains("no internet: aaaaaaaa") == true)
+      let report = try await node.report { $0.machine?.status.condition.sentence.contains("-i podman0") == true }
+      #expect(report.machine?.status.warnings.joined().contains("no internet: aaaaaaaa") == true)
       #expect(try await worker.read(.progress, of: "aaaaaaaa").contains(#""is_offline":true"#))
       try await worker.remove()
     }

@@ -17,7 +17,7 @@ extension LeaseTests {
     func greed(engine: EngineKind) async throws {
       let worker = try await TestWorker(gpus: Self.gpus, engine: engine)
       let node = try await worker.connect()
-      _ = try await node.report()
+      try await node.testedMachine()
       // Each process becomes two, and none of them ends when it is asked to.
       let bomb = try worker.lease("aaaaaaaa", command: "trap '' TERM; bomb() { bomb | bomb & }; bomb; wait")
       #expect(try await node.send(.prepare(bomb)).outcome == .prepared)
@@ -41,7 +41,7 @@ extension LeaseTests {
     func fullDisk(engine: EngineKind) async throws {
       let worker = try await TestWorker(gpus: 1, engine: engine)
       let node = try await worker.connect()
-      _ = try await node.report()
+      try await node.testedMachine()
       let id = "cccccccc"
       #expect(try await node.send(.prepare(try worker.lease(id))).outcome == .prepared)
       let fill = "cat /dev/zero > full; head -c 1000000 /dev/zero > /var/more; echo $?; stat -c %s full"
@@ -60,7 +60,7 @@ extension LeaseTests {
     func rights(engine: EngineKind) async throws {
       let worker = try await TestWorker(gpus: 1, engine: engine)
       let node = try await worker.connect()
-      _ = try await node.report()
+      try await node.testedMachine()
       let id = "dddddddd"
       #expect(try await node.send(.prepare(try worker.lease(id))).outcome == .prepared)
 

@@ -10,7 +10,7 @@ extension LeaseTests {
   func brokenMachine() async throws {
     let worker = try await TestWorker(gpus: 2, options: ["--gpu", "1"])
     let node = try await worker.connect(as: ["aa"])
-    let first = try await node.report { $0.machine?.status?.condition == .ready }
+    let first = try await node.report { $0.machine?.status.condition == .ready }
     #expect(first.gpus == [worker.gpus[1]])
 
     try "".write(toFile: worker.folder + "/broken", atomically: true, encoding: .utf8)
@@ -25,7 +25,7 @@ extension LeaseTests {
     try FileManager.default.removeItem(atPath: worker.folder + "/broken")
     let repaired = try await worker.command("--check")
     #expect(repaired.isSuccess && repaired.output.contains("trial rsync"), "\(repaired.output)")
-    try await node.report { $0.machine?.status?.condition == .ready }
+    try await node.report { $0.machine?.status.condition == .ready }
     try await worker.remove()
   }
 
@@ -56,7 +56,7 @@ extension LeaseTests {
       #expect(try await !worker.command(place.0, place.1, "--drain", "a typo").isSuccess)
     }
     #expect(try await worker.command("--maintenance", "2099-01-05").isSuccess)
-    try await node.report { $0.machine?.status?.maintenance.count == 1 }
+    try await node.report { $0.machine?.status.maintenance.count == 1 }
     #expect(try await worker.command("--forget-node").isSuccess)
     _ = try await worker.connect(as: ["bb"])
     try await worker.remove()

@@ -48,7 +48,7 @@ extension LeaseTests {
     let image = try await SlowImage(for: worker)
     defer { image.registry.closeInput() }
     let node = try await worker.connect()
-    _ = try await node.report()
+    try await node.testedMachine()
     let id = "abcdef01"
     #expect(try await node.send(.prepare(try worker.lease(id))).outcome == .prepared)
     _ = try await worker.shell(id, "mkdir ~/.cache; echo mine > ~/.cache/own")
@@ -64,7 +64,7 @@ extension LeaseTests {
     lease.isPaused = nil
     node.post(.prepare(lease))
     try image.scratch.write("", to: "release")
-    #expect(try await node.report().outcome == .prepared)
+    #expect(try await node.leaseReport().outcome == .prepared)
     #expect(image.downloads == 1)
     #expect(try Folder.names(in: worker.storage + "/downloads").isEmpty)
 
@@ -79,7 +79,7 @@ extension LeaseTests {
     try image.scratch.write("", to: "limited")
     try await worker.start()
     let next = try await worker.connect()
-    _ = try await next.report()
+    try await next.testedMachine()
     #expect(try await next.send(.prepare(try worker.lease("abcdef02", image: image.name))).outcome == .prepared)
     #expect(try await worker.shell("abcdef02", "ls ~/.cache") == "model\n")
     try await worker.remove()
@@ -101,7 +101,7 @@ extension LeaseTests {
     try await worker.kill()
     try await worker.start(proxy: "http://127.0.0.1:\(port)")
     let node = try await worker.connect()
-    _ = try await node.report()
+    try await node.testedMachine()
     let login = ["REGISTRY_USERNAME": "name", "REGISTRY_PASSWORD": "secret"]
     let own = try worker.lease("abcdef01", environment: login, image: image.name)
     #expect(try await node.send(.prepare(own)).outcome == .prepared)

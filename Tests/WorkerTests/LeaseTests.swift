@@ -19,7 +19,7 @@ struct LeaseTests {
     let worker = try await TestWorker(gpus: 2, engine: engine)
     let id = "0123456789abcdef"
     var node = try await worker.connect()
-    let machine = try await node.report()
+    let machine = try await node.testedMachine()
     #expect(machine.gpus == worker.gpus)
     #expect(machine.running == [:])
 
@@ -40,7 +40,7 @@ struct LeaseTests {
     node = try await worker.connect()
     // It says that the lease runs at once, or as soon as it has taken it up.
     let restarted = try await node.report { $0.machine != nil }
-    if restarted.running?[id] == nil { #expect(try await node.report().outcome == .prepared) }
+    if restarted.running?[id] == nil { #expect(try await node.leaseReport().outcome == .prepared) }
     #expect(try await worker.shell(id, "ls /dev/shm/here /var/here kept") == "/dev/shm/here\n/var/here\nkept\n")
 
     var shared = first
@@ -63,7 +63,7 @@ struct LeaseTests {
 
     // It ends the renter's connection, too.
     _ = try? await worker.shell(id, "kill 1")
-    #expect(try await node.report().outcome == .prepared, "a container that ends starts again")
+    #expect(try await node.leaseReport().outcome == .prepared, "a container that ends starts again")
 
     #expect(try await node.send(.stop(lease: id)).outcome == .stopped)
     #expect(try await node.send(.prepare(try worker.lease("eeeeeeee"))).outcome == .prepared)
@@ -73,7 +73,7 @@ struct LeaseTests {
     #expect(try await node.send(.prepare(short)).outcome == .prepared)
     short.endMs = try worker.lease("eeeeeeee", milliseconds: 2000).endMs
     #expect(try await node.send(.prepare(short)).outcome == .prepared)
-    #expect(try await node.report() == .lease("eeeeeeee", .stopped(reason: "its time is over")))
+    #expect(try await node.leaseReport() == .lease("eeeeeeee", .stopped(reason: "its time is over")))
     try await Self.expectNothing(of: worker)
     try await worker.remove()
   }
@@ -85,7 +85,7 @@ struct LeaseTests {
   func device() async throws {
     let worker = try await TestWorker(gpus: 1, device: "nvidia0")
     let node = try await worker.connect()
-    #expect(try await node.report().gpus == worker.gpus)
+    #expect(try await node.testedMachine().gpus == worker.gpus)
     let lease = try worker.lease("ffffffff", environment: ["LD_LIBRARY_PATH": "/usr/local/cuda/compat"])
     #expect(try await node.send(.prepare(lease)).gpus == worker.gpus)
     #expect(try await worker.shell(lease.lease, "ls /dev \(worker.folder) | grep nvidia") == "nvidia0\n")
@@ -103,7 +103,7 @@ struct LeaseTests {
     _ = try await worker.shell(lease.lease, install)
     #expect(try await worker.check(lease.lease).found.problem?.contains("error 804") == true)
     _ = try? await worker.shell(lease.lease, "kill 1")
-    #expect(try await node.report().outcome == .prepared)
+    #expect(try await node.leaseReport().outcome == .prepared)
     #expect(
       try await worker.check(lease.lease).found.problem == nil, "a start removes the library that the GPU refuses")
 
@@ -121,7 +121,7 @@ struct LeaseTests {
   func fetching(engine: EngineKind) async throws {
     let worker = try await TestWorker(gpus: 1, engine: engine)
     let node = try await worker.connect()
-    _ = try await node.report()
+    try await node.testedMachine()
     var lease = try worker.lease("abababab")
     lease.fetchMs = 3_600_000
     #expect(try await node.send(.prepare(lease)).outcome == .prepared)
@@ -131,7 +131,7 @@ struct LeaseTests {
     #expect(try await worker.shell(lease.lease, look) == "result\n0\n")
 
     _ = try await node.send(.stop(lease: "00000000"), at: lease.endMs + 3_600_000)
-    #expect(try await node.report().reason == "its /workspace is wiped")
+    #expect(try await node.leaseReport().reason == "its /workspace is wiped")
     try await Self.expectNothing(of: worker)
     try await worker.remove()
   }
@@ -140,7 +140,7 @@ struct LeaseTests {
   func sandbox() async throws {
     let worker = try await TestWorker(gpus: 1, isSandbox: true)
     let node = try await worker.connect()
-    _ = try await node.report()
+    try await node.testedMachine()
     let report = try await node.send(.prepare(try worker.lease("cdcdcdcd")))
     try #require(report.outcome == .prepared, "\(report)")
     #expect(try await worker.shell("cdcdcdcd", "dmesg").contains("gVisor"))

@@ -138,20 +138,6 @@ struct MachineHealthTests {
     #expect(machine.answer == [])
   }
 
-  @Test("an older node hears only of GPUs that it may sell, and of those that its leases hold")
-  func olderNode() throws {
-    var machine = TestMachine()
-    _ = machine(.nodeConnected(readsStatus: false))
-    _ = machine.observe()
-    #expect(machine.report == nil)
-    try machine.finishCheck()
-    #expect(machine.report == MachineReport(gpus: TestMachine.gpus, running: [:]))
-    _ = machine(.command(.prepare(Self.lease())))
-    _ = machine(.trialRequested)
-    try machine.finishCheck([Self.failure])
-    #expect(machine.report?.gpus == [TestMachine.gpus[0]])
-  }
-
   @Test("the owner's wishes reach the node, and a file that cannot be read stops sales")
   func wishes() throws {
     var machine = try TestMachine.running(Self.lease())

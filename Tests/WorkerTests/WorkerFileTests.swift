@@ -103,7 +103,6 @@ struct WorkerFileTests {
     arguments: [
       (WorkerMessage.lease("ab", .busy(reason: "later")), #"{"lease":"ab","outcome":"busy","reason":"later"}"#),
       (.lease("ab", .stopped(reason: nil)), #"{"lease":"ab","outcome":"stopped"}"#),
-      (.machine(MachineReport(gpus: [], running: ["ab": ["g"]])), #"{"gpus":[],"running":{"ab":["g"]}}"#),
       (.meters(MeterReport(meters: [:], machine: "m", uses: [])), #"{"machine":"m","meters":{},"uses":[]}"#),
     ])
   func messages(message: WorkerMessage, text: String) throws {
@@ -111,10 +110,19 @@ struct WorkerFileTests {
     #expect(try WorkerJSON.decode(WorkerMessage.self, from: text.utf8) == message)
   }
 
+  @Test("a worker that reports no status is too old, and sells nothing")
+  func noStatus() throws {
+    let message = try WorkerJSON.decode(WorkerMessage.self, from: #"{"gpus":[],"running":{"ab":["g"]}}"#.utf8)
+    guard case .machine(let report) = message, case .broken(let cause, _) = report.status.condition else {
+      return #expect(Bool(false), "\(message)")
+    }
+    #expect(cause.contains("too old") && report.running == ["ab": ["g"]])
+  }
+
   @Test("greetings and commands of the release are understood, and those of the future skipped")
   func otherVersions() throws {
-    let greeting = try WorkerJSON.decode(WorkerGreeting.self, from: #"{"version":1}"#.utf8)
-    #expect(greeting == .control(nodeIDs: [], knowsMachines: false))
+    let greeting = try WorkerJSON.decode(WorkerGreeting.self, from: #"{"version":1,"node_ids":["ab"],"later":1}"#.utf8)
+    #expect(greeting == .control(nodeIDs: ["ab"]))
     let stop = try WorkerJSON.decode(TimedCommand.self, from: #"{"now_ms":5,"stop":"ab"}"#.utf8)
     #expect(stop == TimedCommand(.stop(lease: "ab"), nowMs: 5))
     #expect(try WorkerJSON.decode(TimedCommand.self, from: #"{"migrate":"ab"}"#.utf8).command == .unknown)

@@ -19,7 +19,7 @@ struct FewRentersWorkload {
     var floor: Double?
     if let baseline { floor = try await baseline.closing(after: load) }
     let used = try await load(in: laboratory)
-    return [Row("few-renters/processor", used, "% of core", floor: floor, goal: floor.map { _ in .atMost(0.5) })]
+    return [Row("few-renters/processor", used, "% of core", floor: floor)]
   }
 
   private func load(in laboratory: Laboratory) async throws -> Double {

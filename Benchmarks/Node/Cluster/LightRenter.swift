@@ -103,7 +103,7 @@ actor LightRenter {
   private func followLink(_ onEntries: @Sendable ([WireSignedEntry]) async throws -> Void) async {
     for await event in link.events {
       switch event {
-      case .greeted(let version): handle(.greeted(provider, .worker, version))
+      case .greeted: handle(.greeted(provider, .worker))
       case .heard(let message): handle(.received(message, from: provider))
       case .failed(let reason): failure = reason
       case .entries(let entries):

@@ -4,7 +4,7 @@ import Market
 import NodeCrypto
 import Settlement
 
-/// The members of a market of the third format that trade all day, and what they publish as time passes.
+/// The members of a market that trade all day, and what they publish as time passes.
 struct BusyMarket {
   /// What a member publishes.
   enum News {
@@ -44,8 +44,8 @@ struct BusyMarket {
   init(_ scale: MarketScale, genesis: Genesis, start: Timestamp, seed: UInt64) {
     var generator = SplitMix64(seed: seed)
     self.genesis = genesis
-    providers = (0..<scale.providers).map { _ in PlayedFeed(genesis: genesis, style: .current, using: &generator) }
-    renters = (0..<max(1, scale.leases)).map { _ in PlayedFeed(genesis: genesis, style: .current, using: &generator) }
+    providers = (0..<scale.providers).map { _ in PlayedFeed(genesis: genesis, using: &generator) }
+    renters = (0..<max(1, scale.leases)).map { _ in PlayedFeed(genesis: genesis, using: &generator) }
     meanGapMilliseconds = Milliseconds.day / Int64(max(1, scale.trades))
     for number in providers.indices {
       let phase = Int64.random(in: 1..<Milliseconds.day, using: &generator)

@@ -44,7 +44,7 @@ struct KeyFlood {
 
   private static func feed(genesis: Genesis, using generator: inout SplitMix64) -> [SignedEntry] {
     let now = Timestamp.present
-    var feed = PlayedFeed(genesis: genesis, style: .current, using: &generator)
+    var feed = PlayedFeed(genesis: genesis, using: &generator)
     feed.place(Listing.offer(gpus: 1, price: price, from: now, days: 1, genesis: genesis), at: now)
     return feed.entries
   }

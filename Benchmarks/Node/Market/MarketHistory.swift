@@ -21,7 +21,6 @@ struct MarketHistory: Sendable {
   let trades: Int
   let providers: [PlayedProvider]
   let genesis: Genesis
-  let style: FeedStyle
 
   private var groups: Int { max(1, members / Self.groupSize) }
 
@@ -43,9 +42,9 @@ struct MarketHistory: Sendable {
   func feeds(ofGroup group: Int, now: Timestamp, using generator: inout SplitMix64) -> [[SignedEntry]] {
     let tradeCount = trades.share(group, of: groups)
     var renters = (1..<members.share(group, of: groups)).map { _ in
-      PlayedFeed(genesis: genesis, style: style, using: &generator)
+      PlayedFeed(genesis: genesis, using: &generator)
     }
-    var seller = PlayedFeed(genesis: genesis, style: style, using: &generator)
+    var seller = PlayedFeed(genesis: genesis, using: &generator)
     var time = now - Int64.random(in: Self.ages, using: &generator)
     let offer = Listing.offer(
       gpus: Self.offeredGPUs, price: Self.price, from: time, days: Self.offerDays, genesis: genesis)

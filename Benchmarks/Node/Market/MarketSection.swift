@@ -7,16 +7,13 @@ struct MarketSection: Section {
   init(options: Options) { self.options = options }
 
   nonisolated func measure(progress: Progress) async throws -> [Row] {
-    let timing = Laboratory.Timing(tickMilliseconds: Int(FeedStyle.tickMilliseconds))
-    var ticking = timing
-    ticking.format = .v2
+    let timing = Laboratory.Timing(tickMilliseconds: Int(FeedRhythm.tickMilliseconds))
     var buying = timing
     buying.slotSeconds = 10
     let server = ServerWorkload(count: options.market.serverMembers, seconds: 2 * options.market.idleSeconds)
     let workloads: [LaboratoryWorkload] = [
       ("reference", timing, { try await ReferenceWorkload(options.market, runs: options.runs).measure(in: $0) }),
       ("rest", timing, { try await RestWorkload(options.market).measure(in: $0) }),
-      ("released", ticking, { try await ReleasedWorkload(options.market).measure(in: $0) }),
       ("traffic", timing, { try TrafficWorkload(options.market, in: $0).measure() }),
       ("unusable", buying, { try await UnusableWorkload(count: options.market.unusableOffers).measure(in: $0) }),
       ("race", buying, { try await RaceWorkload(count: options.market.racingRenters).measure(in: $0) }),

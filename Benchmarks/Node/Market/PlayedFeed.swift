@@ -10,7 +10,6 @@ import Wire
 struct PlayedFeed: Sendable {
   let identity: Identity
   let genesis: Genesis
-  private let style: FeedStyle
   private(set) var head: Head
   /// What has been written since the last call of ``takeEntries()``.
   private(set) var entries: [SignedEntry] = []
@@ -20,14 +19,13 @@ struct PlayedFeed: Sendable {
   private var clock: CheckpointClock
 
   /// The empty feed of a new key.
-  init(genesis: Genesis, style: FeedStyle, using generator: inout SplitMix64) {
-    self.init(of: Identity(seed: Digest.random(using: &generator).bytes), genesis: genesis, style: style)
+  init(genesis: Genesis, using generator: inout SplitMix64) {
+    self.init(of: Identity(seed: Digest.random(using: &generator).bytes), genesis: genesis)
   }
 
-  private init(of identity: Identity, genesis: Genesis, style: FeedStyle) {
+  private init(of identity: Identity, genesis: Genesis) {
     self.identity = identity
     self.genesis = genesis
-    self.style = style
     head = .origin(of: genesis.networkID)
     clock = CheckpointClock(genesis: genesis)
     clock.hasWritten = true
@@ -36,9 +34,9 @@ struct PlayedFeed: Sendable {
   /// A feed that begins with a checkpoint at `time`, because all nodes have pruned the entries up to `sequence`.
   init(
     of identity: Identity, prunedThrough sequence: UInt64, at time: Timestamp, counts: FeedCounts,
-    offer: PlayedOffer, genesis: Genesis, style: FeedStyle
+    offer: PlayedOffer, genesis: Genesis
   ) throws {
-    self.init(of: identity, genesis: genesis, style: style)
+    self.init(of: identity, genesis: genesis)
     self.counts = counts
     self.offer = offer
     // Only an entry has a head. Nobody holds this one, so it needs no signature.
@@ -89,9 +87,9 @@ struct PlayedFeed: Sendable {
 
   /// Writes the empty entries and checkpoints that are due up to `time`.
   mutating func tick(until time: Timestamp) {
-    while head.time + style.entryIntervalMilliseconds <= time {
-      write([], at: head.time + style.entryIntervalMilliseconds)
-      if entriesSinceCheckpoint >= style.entriesPerCheckpoint { writeCheckpoint(at: head.time + 1) }
+    while head.time + FeedRhythm.entryIntervalMilliseconds <= time {
+      write([], at: head.time + FeedRhythm.entryIntervalMilliseconds)
+      if entriesSinceCheckpoint >= FeedRhythm.entriesPerCheckpoint { writeCheckpoint(at: head.time + 1) }
     }
   }
 
@@ -128,7 +126,8 @@ struct PlayedFeed: Sendable {
 
   /// Writes the checkpoint of a member who has nothing open, if it is due by `now`.
   mutating func close(now: Timestamp) {
-    guard let pause = style.closingMilliseconds, head.time + pause < now else { return }
+    let pause = FeedRhythm.closingMilliseconds
+    guard head.time + pause < now else { return }
     writeCheckpoint(at: head.time + pause)
   }
 
@@ -137,7 +136,7 @@ struct PlayedFeed: Sendable {
   /// - Parameter isIdle: whether the member has nothing open.
   mutating func restateIfDue(at time: Timestamp, isIdle: Bool) {
     let closes = isIdle && clock.closingTime ?? .maximum <= time
-    guard time > head.time, closes || clock.isDue(isFrequent: true, restatesAccepts: false) else { return }
+    guard time > head.time, closes || clock.isDue(restatesAccepts: false) else { return }
     writeCheckpoint(at: time)
   }
 

@@ -11,7 +11,6 @@ final class PlayedMarket {
   let node: AgedNode
   let proxy: PacedProxy
   let peer: ProviderPeer
-  private let style: FeedStyle
   private let providers: [PlayedProvider]
 
   /// The provider that every plan should name.
@@ -24,9 +23,9 @@ final class PlayedMarket {
 
   /// Runs `body` with a market that has no history yet, and whose node is stopped.
   static func playing<Value>(
-    _ scale: MarketScale, style: FeedStyle, in laboratory: Laboratory, _ body: (PlayedMarket) async throws -> Value
+    _ scale: MarketScale, in laboratory: Laboratory, _ body: (PlayedMarket) async throws -> Value
   ) async throws -> Value {
-    let market = try await PlayedMarket(scale, style: style, in: laboratory)
+    let market = try await PlayedMarket(scale, in: laboratory)
     await market.peer.start()
     let result: Result<Value, any Error>
     do {
@@ -39,9 +38,8 @@ final class PlayedMarket {
     return try result.get()
   }
 
-  private init(_ scale: MarketScale, style: FeedStyle, in laboratory: Laboratory) async throws {
+  private init(_ scale: MarketScale, in laboratory: Laboratory) async throws {
     self.scale = scale
-    self.style = style
     self.laboratory = laboratory
     let genesis = laboratory.genesis
     let subject = try await Self.stoppedNode("aged", in: laboratory)
@@ -51,7 +49,7 @@ final class PlayedMarket {
     laboratory.tell("signing the feeds of \(scale.providers) providers and \(scale.leases) renters")
     let now = Timestamp.present
     let providers = concurrently(scale.providers, using: &laboratory.generator) { number, generator in
-      PlayedProvider(number, of: scale.providers, now: now, genesis: genesis, style: style, using: &generator)
+      PlayedProvider(number, of: scale.providers, now: now, genesis: genesis, using: &generator)
     }
     self.providers = providers
     let relay = NodeAddress(node: subject.identity.nodeID, address: proxy.address)
@@ -70,7 +68,7 @@ final class PlayedMarket {
     let bytesBefore = try node.diskBytes
     laboratory.tell("signing the feeds of \(members) members who left, with \(trades) trades")
     let history = MarketHistory(
-      members: members, trades: trades, providers: providers, genesis: laboratory.genesis, style: style)
+      members: members, trades: trades, providers: providers, genesis: laboratory.genesis)
     try node.subject.withStore(genesis: laboratory.genesis) { try history.write(to: $0, using: &laboratory.generator) }
     laboratory.tell("starting the node")
     try await node.start()

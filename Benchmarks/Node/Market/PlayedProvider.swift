@@ -19,17 +19,15 @@ struct PlayedProvider: Sendable {
   let identity: Identity
   let price: Price
   private let genesis: Genesis
-  private let style: FeedStyle
   private let since: Timestamp
   /// Its place among all providers, from 0 to below 1. It spreads their entries and checkpoints evenly.
   private let phase: Double
 
   /// Provider `number` of `count`. The first one is the cheapest by far.
   init(
-    _ number: Int, of count: Int, now: Timestamp, genesis: Genesis, style: FeedStyle, using generator: inout SplitMix64
+    _ number: Int, of count: Int, now: Timestamp, genesis: Genesis, using generator: inout SplitMix64
   ) {
     self.genesis = genesis
-    self.style = style
     identity = Identity(seed: Digest.random(using: &generator).bytes)
     price = Price(micros: number == 0 ? 2_000_000 : 2_200_000 + 1_000 * Int64(number))
     since = now - MarketHistory.ages.upperBound - Milliseconds.day
@@ -45,12 +43,12 @@ struct PlayedProvider: Sendable {
 
   /// What a node holds of the feed at `now`: everything from the last but one checkpoint on.
   func excerpt(at now: Timestamp, leases: Int, using generator: inout SplitMix64) throws -> Excerpt {
-    let cycle = Double(style.entriesPerCheckpoint) * Double(style.entryIntervalMilliseconds)
+    let cycle = Double(FeedRhythm.entriesPerCheckpoint) * Double(FeedRhythm.entryIntervalMilliseconds)
     let start = now - Int64(cycle * (1 + phase))
     let times = (0..<leases).map { _ in now - Int64.random(in: Self.leaseAges, using: &generator) }.sorted()
     var renters: [[SignedEntry]] = []
     func rent(from listing: Listing, at time: Timestamp, using generator: inout SplitMix64) -> PlayedSale {
-      var renter = PlayedFeed(genesis: genesis, style: style, using: &generator)
+      var renter = PlayedFeed(genesis: genesis, using: &generator)
       let slots = Listing.slots(hours: Self.leaseHours, proposedAt: time, genesis: genesis)
       let sale = renter.rent(slots, from: listing, at: time)
       renter.close(now: now)
@@ -65,7 +63,7 @@ struct PlayedProvider: Sendable {
     }
     var feed = try PlayedFeed(
       of: identity, prunedThrough: sequence(at: start), at: start, counts: earlierCounts, offer: offer,
-      genesis: genesis, style: style)
+      genesis: genesis)
     for time in times where time >= start {
       feed.tick(until: time)
       guard let listing = feed.listing else { preconditionFailure("a provider has no offer") }
@@ -75,7 +73,7 @@ struct PlayedProvider: Sendable {
     return Excerpt(feed: feed, renters: renters)
   }
 
-  private func sequence(at time: Timestamp) -> UInt64 { UInt64((time - since) / style.entryIntervalMilliseconds) }
+  private func sequence(at time: Timestamp) -> UInt64 { UInt64((time - since) / FeedRhythm.entryIntervalMilliseconds) }
 
   private func standingOffer(placedAt time: Timestamp, gpus: Int) -> PlayedOffer {
     let offer = Listing.offer(gpus: gpus, price: price, from: time, days: Self.offerDays, genesis: genesis)

@@ -57,7 +57,7 @@ actor ProviderPeer {
       let entries = feeds[number].takeEntries()
       if !entries.isEmpty { source.publish(entries) }
       let due = nextHeartbeats[number]
-      guard due <= now, feeds[number].genesis.format.hasHeartbeats else { continue }
+      guard due <= now else { continue }
       source.publish(feeds[number].heartbeat(at: due))
       nextHeartbeats[number] = due + feeds[number].genesis.liveness.intervalMilliseconds
     }

@@ -13,7 +13,7 @@ struct ReferenceWorkload {
   }
 
   func measure(in laboratory: Laboratory) async throws -> [Row] {
-    try await PlayedMarket.playing(scale, style: .current, in: laboratory) { market in
+    try await PlayedMarket.playing(scale, in: laboratory) { market in
       var rows: [Row] = []
       // The run is long, so its results are told as they come.
       func add(_ more: [Row]) {

@@ -16,7 +16,7 @@ struct RestWorkload {
   }
 
   func measure(in laboratory: Laboratory) async throws -> [Row] {
-    try await PlayedMarket.playing(scale, style: .current, in: laboratory) { market in
+    try await PlayedMarket.playing(scale, in: laboratory) { market in
       _ = try await market.age(members: scale.members, trades: scale.trades)
       try await market.node.connect()
       var joins = Series()

@@ -5,7 +5,7 @@ import NodeCrypto
 import Simulator
 import Wire
 
-/// What following and joining a busy market of the third format costs a renter, in bytes.
+/// What following and joining a busy market costs a renter, in bytes.
 ///
 /// Real cores form an overlay in the simulator, with the default limits and links. All other members are played, and each
 /// publishes through one of those nodes.
@@ -32,7 +32,7 @@ final class TrafficWorkload: Observer {
     self.scale = scale
     self.laboratory = laboratory
     let genesis = try Genesis(
-      format: .v3, name: "benchmark", nonce: Array(repeating: 0, count: 16), currency: nil, slotSeconds: nil,
+      name: "benchmark", nonce: Array(repeating: 0, count: 16), currency: nil, slotSeconds: nil,
       bootstrap: "127.0.0.1:1")
     network = VirtualNetwork(genesis: genesis, seed: laboratory.generator.next())
     market = BusyMarket(

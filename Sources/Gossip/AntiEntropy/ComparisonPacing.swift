@@ -30,7 +30,7 @@ struct ComparisonPacing: Sendable {
     unanswered = 0
   }
 
-  /// Whether comparisons have lately been mostly about feeds that this node does not want. A peer of an earlier version
+  /// Whether comparisons have lately been mostly about feeds that this node does not want. A peer
   /// names every feed that ever was, each time.
   func isPaused(now: Timestamp) -> Bool { pausedUntil > now }
 

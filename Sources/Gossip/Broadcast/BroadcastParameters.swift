@@ -17,12 +17,12 @@ public struct BroadcastParameters: Hashable, Sendable {
   public var silentEntries = 128
   /// See ``silentEntries``.
   public var silentMilliseconds: Int64 = 10_000
-  /// Sends over which a cell is judged.
-  public var window: UInt16 = 16
+  /// Sends over which a cell is judged. Entries are few, so with more a new link would carry duplicates for much of its life.
+  public var window: UInt16 = 4
   /// A cell turns lazy when at least this percentage of its sends were duplicates.
-  public var lazyPercent: Int = 87
+  public var lazyPercent: Int = 50
   /// A lazy cell turns eager when at least this percentage of its announcements were asked for.
-  public var eagerPercent: Int = 20
+  public var eagerPercent: Int = 50
   /// The fewest requests that turn a lazy cell eager: a single one may be due to a late packet.
   public var eagerRequests: UInt16 = 2
   /// Announced entries of one peer that are waited for; more are ignored.

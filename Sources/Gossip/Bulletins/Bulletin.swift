@@ -21,14 +21,6 @@ public struct Bulletin: Hashable, Sendable {
     public var isBrokenLease: Bool { if case .brokenLease = self { true } else { false } }
 
     var isUnknown: Bool { if case .unknown = self { true } else { false } }
-
-    func exists(in format: GenesisFormat) -> Bool {
-      switch self {
-      case .profile, .brokenLease: true
-      case .heartbeat: format.hasHeartbeats
-      case .unknown: format.isExtensible
-      }
-    }
   }
 
   /// The longest encoding in bytes.

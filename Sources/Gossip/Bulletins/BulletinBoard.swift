@@ -29,13 +29,11 @@ public struct BulletinBoard: Sendable {
   private let heartbeatLifetimeMilliseconds: Int64
   private let maximumBytes: Int
 
-  init(
-    format: GenesisFormat, limits: GenesisLimits, maximumBytes: Int = GossipParameters.Bulletins.maximumBoardBytes
-  ) {
+  init(limits: GenesisLimits, maximumBytes: Int = GossipParameters.Bulletins.maximumBoardBytes) {
     self.maximumBytes = maximumBytes
     heartbeatRate = TokenRate(
       perThousandSeconds: max(1, 1_000_000 / limits.tickMilliseconds), burst: GossipParameters.Bulletins.heartbeatBurst)
-    heartbeatLifetimeMilliseconds = Liveness(format: format, limits: limits).silenceMilliseconds
+    heartbeatLifetimeMilliseconds = Liveness(limits: limits).silenceMilliseconds
   }
 
   /// The wrapping sum of all names. Nodes with the same bulletins have the same digest.

@@ -23,7 +23,7 @@ struct BulletinExchange: Sendable {
     var serving: TokenBucket
     /// What may still be requested from the peer, and then has to be verified.
     var fetching: TokenBucket
-    /// Until when boards are not compared. A peer of an earlier version keeps bulletins about members who have left.
+    /// Until when boards are not compared. A peer may keep bulletins that this node does not want.
     var pausedUntil = Timestamp.zero
     /// How far the peer's heartbeats have been fetched.
     var heartbeats = HeartbeatFetch()
@@ -45,7 +45,6 @@ struct BulletinExchange: Sendable {
   /// How many names a peer is told for the price of one bulletin.
   private static let namesPerToken = 32
 
-  private let format: GenesisFormat
   private let limits: GenesisLimits
   private let liveness: Liveness
   /// How long the announcement of a routine heartbeat may wait.
@@ -62,12 +61,11 @@ struct BulletinExchange: Sendable {
   private var nextAnnouncement: Timestamp?
   private var nextComparison: Timestamp
 
-  init(format: GenesisFormat, limits: GenesisLimits, batchMilliseconds: Int64, now: Timestamp) {
-    self.format = format
+  init(limits: GenesisLimits, batchMilliseconds: Int64, now: Timestamp) {
     self.limits = limits
     self.batchMilliseconds = batchMilliseconds
-    liveness = Liveness(format: format, limits: limits)
-    board = BulletinBoard(format: format, limits: limits)
+    liveness = Liveness(limits: limits)
+    board = BulletinBoard(limits: limits)
     nextComparison = now + Limits.compareMilliseconds
   }
 
@@ -206,9 +204,6 @@ struct BulletinExchange: Sendable {
       throw Misbehaviour("an invalid bulletin: \(fault.reason)")
     case .success(let bulletin):
       let others = holders.removeValue(forKey: bulletin.name) ?? []
-      guard bulletin.slot.exists(in: format) else {
-        throw Misbehaviour("a kind of bulletin that this market does not have")
-      }
       guard !isEarly(bulletin, now: now), !board.hasExpired(bulletin, now: now) else { return nil }
       return (bulletin, others + [connection])
     }
@@ -349,7 +344,7 @@ struct BulletinExchange: Sendable {
   // MARK: Heartbeats
 
   mutating func askForHeartbeats(on connection: UInt64, into effects: inout [GossipEffect]) {
-    guard format.hasHeartbeats, links[connection]?.heartbeats.stage == .unasked else { return }
+    guard links[connection]?.heartbeats.stage == .unasked else { return }
     links[connection]?.heartbeats.stage = .asked
     effects.send(.heartbeatRequest, to: connection)
   }
@@ -367,7 +362,7 @@ struct BulletinExchange: Sendable {
 
   /// Whether all heartbeats that a peer has listed are here, or cannot be had. Amortised O(1).
   mutating func hasHeartbeats(from connection: UInt64) -> Bool {
-    guard format.hasHeartbeats, let stage = links[connection]?.heartbeats.stage else { return true }
+    guard let stage = links[connection]?.heartbeats.stage else { return true }
     guard stage == .listed, links[connection]?.wanted.isEmpty == true else { return false }
     while let name = links[connection]?.heartbeats.awaited.last {
       guard holders[name] == nil else { return false }

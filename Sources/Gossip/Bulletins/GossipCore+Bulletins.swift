@@ -85,9 +85,10 @@ extension GossipCore {
   mutating func receivedBulletins(
     _ wire: WireBulletins, from peer: Peer, now: Timestamp, into effects: inout [GossipEffect]
   ) throws(Misbehaviour) {
-    if wire.message == nil, format.isExtensible { return }
+    // A later version may add kinds.
+    if wire.message == nil { return }
     guard let message = BulletinMessage(wire: wire) else {
-      throw Misbehaviour("an unknown or oversized message about bulletins")
+      throw Misbehaviour("an oversized message about bulletins")
     }
     // The peer may consider the connection a link a moment before this node does.
     startBulletins(with: peer, now: now, into: &effects)

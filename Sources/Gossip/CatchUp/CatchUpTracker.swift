@@ -39,7 +39,7 @@ struct CatchUpTracker: Sendable {
     var attempt = 1
     var isCompared = false
     /// Whether the peer's heartbeats are here. Without them, every idle provider would count as silent.
-    var hasHeartbeats = false
+    var areHeartbeatsFetched: Bool = false
     /// Whether the peer was far behind itself.
     var isPeerPartial = false
     /// Whether the peer names all its feeds, the most urgent first.
@@ -144,7 +144,7 @@ struct CatchUpTracker: Sendable {
     rounds[connection]?.recentEntries += 1
   }
 
-  mutating func noteHeartbeats(from connection: UInt64) { rounds[connection]?.hasHeartbeats = true }
+  mutating func noteHeartbeats(from connection: UInt64) { rounds[connection]?.areHeartbeatsFetched = true }
 
   mutating func noteTimeout(on connection: UInt64) { rounds[connection]?.hasTimedOut = true }
 
@@ -180,7 +180,7 @@ struct CatchUpTracker: Sendable {
   private enum Outcome { case continues, complete, repeats, abandoned }
 
   private func judge(_ round: inout Round, now: Timestamp) -> Outcome {
-    if round.hasFeeds, round.hasHeartbeats { return outcome(ofEnded: round) }
+    if round.hasFeeds, round.areHeartbeatsFetched { return outcome(ofEnded: round) }
     guard let checkAt = round.checkAt, checkAt <= now else { return .continues }
     if firstCompletion != nil, round.recentEntries < Self.slowestEntries { return .abandoned }
     guard round.isCompared else { return .repeats }
@@ -195,7 +195,7 @@ struct CatchUpTracker: Sendable {
   }
 
   private func outcome(ofEnded round: Round) -> Outcome {
-    guard round.isPeerPartial || round.lostCount > 0 || !round.hasHeartbeats else { return .complete }
+    guard round.isPeerPartial || round.lostCount > 0 || !round.areHeartbeatsFetched else { return .complete }
     let wasWorthwhile = round.total - round.lostCount >= Self.worthwhileFeeds
     if firstCompletion != nil, !wasWorthwhile { return .abandoned }
     // Only a peer's own answer shows that it lacks a feed. Silence may be an overloaded peer, or line.

@@ -31,7 +31,6 @@ extension GossipCore {
       bulletins.forgetHeartbeats(from: connection)
       compareSoon(with: connection, now: now, into: &effects)
     }
-    guard format.hasHeartbeats else { return }
     // Only the heartbeats of held feeds are kept. Once it has caught up, the node asks the peers that it did not wait for.
     let sources = isCaughtUp ? neighbours.map(\.connection) : catchUp.rounds.filter(\.value.hasFeeds).keys.sorted()
     for connection in sources { bulletins.askForHeartbeats(on: connection, into: &effects) }

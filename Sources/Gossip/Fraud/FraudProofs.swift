@@ -131,8 +131,7 @@ struct FraudProofs: Sendable {
   /// Takes a piece of a proof, and returns the proof, not yet verified, when it is complete. After one of a kind that
   /// only a later version knows, the peer is asked for the next.
   mutating func assemble(
-    _ part: WireFraudProofPart, on connection: UInt64, feeds: Feeds, format: GenesisFormat,
-    into effects: inout [GossipEffect]
+    _ part: WireFraudProofPart, on connection: UInt64, feeds: Feeds, into effects: inout [GossipEffect]
   ) throws(Misbehaviour) -> FraudProof? {
     let maximumCount = (FraudProof.maximumBytes + Limits.chunkBytes - 1) / Limits.chunkBytes
     guard part.index < part.count, part.count <= maximumCount, !part.chunk.isEmpty,
@@ -145,7 +144,7 @@ struct FraudProofs: Sendable {
     do throws(FraudProofError) {
       proof = try FraudProof(decoding: bytes, maximumEntryBytes: feeds.limits.entryBytes)
     } catch {
-      guard case .kind(let kind, let author?) = error, kind > 0, format.isExtensible else {
+      guard case .kind(let kind, let author?) = error, kind > 0 else {
         throw Misbehaviour(error.description)
       }
       exchanges[connection]?.received(author)

@@ -26,7 +26,7 @@ extension GossipCore {
   mutating func receivedProof(
     _ part: WireFraudProofPart, from peer: Peer, now: Timestamp, into effects: inout [GossipEffect]
   ) throws(Misbehaviour) {
-    guard let proof = try proofs.assemble(part, on: peer.connection, feeds: feeds, format: format, into: &effects)
+    guard let proof = try proofs.assemble(part, on: peer.connection, feeds: feeds, into: &effects)
     else { return }
     if !feeds.isFrozen(proof.author, at: proof.sequence), isWelcome(proof.author, now: now) {
       effects.append(.verifyProof(proof, from: peer.node))

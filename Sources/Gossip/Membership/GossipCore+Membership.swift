@@ -120,7 +120,7 @@ extension GossipCore {
     if peer.link == .direct, kind != .direct, isCaughtUp { bulletins.askForHeartbeats(on: connection, into: &effects) }
     // History is not fetched at a relay's expense.
     guard peer.link == nil, peer.relay == nil else { return }
-    if features.contains(.history) { feedSearch.linked(peer, peers: peers, feeds: feeds, into: &effects) }
+    feedSearch.linked(peer, peers: peers, feeds: feeds, into: &effects)
     // A comparison shows to both sides what they lack, but only the side that begins it knows when it is over.
     let isDialled = peer.direction == .outbound
     if catchUp.isBehind { catchUp.add(connection, isDialled: isDialled, gap: now - feeds.latestTime) }
@@ -132,14 +132,17 @@ extension GossipCore {
   mutating func receivedHello(_ wire: WireHello, from peer: Peer, now: Timestamp, into effects: inout [GossipEffect])
     throws(Misbehaviour)
   {
-    let hello = try Hello(
-      wire, from: peer, version: Self.protocolVersion, format: format, maximumAgentBytes: parameters.maximumAgentBytes)
+    let hello = try Hello(wire, from: peer, maximumAgentBytes: parameters.maximumAgentBytes)
+    guard !hello.isOutdated(minimumProtocol: minimumProtocol) else {
+      return refuse(outdated: peer, agent: hello.agent, now: now, into: &effects)
+    }
+    versionConflicts.noteAccepted(peer.node)
     peers.noteGreeting(on: peer.connection)
     if ownFeed.noteHello(now: now) { clocks.awaitSummary(now: now) }
     if !isResting { receivedOwnHead(hello, from: peer, now: now, into: &effects) }
     peers.note(hello, on: peer.connection)
     if skipsHistory, hello.features.contains(.history) { antiEntropy.skippingPeers.insert(peer.node) }
-    effects.append(.greeted(peer.node, hello.delivery, ledgerVersion: hello.ledgerVersion))
+    effects.append(.greeted(peer.node, hello.delivery))
     guard let address = try hello.address(of: peer) else { return }
     if hello.isAddressBelieved(of: peer) {
       peers.note(listens: address, on: peer.connection)
@@ -168,11 +171,14 @@ extension GossipCore {
   mutating func receivedMembership(
     _ message: WirePeerMessage.OneOf_Message, from peer: Peer, now: Timestamp, into effects: inout [GossipEffect]
   ) throws(Misbehaviour) {
+    if case .disconnect(let farewell) = message, !farewell.refusal.isEmpty {
+      return receivedRefusal(farewell.refusal, from: peer, now: now, into: &effects)
+    }
     let read: MembershipMessage
     do {
       read = try MembershipMessage(wire: message, walks: parameters.walks)
     } catch {
-      if case .linkKind(let kind) = error, kind > 0, format.isExtensible { return }
+      if case .linkKind(let kind) = error, kind > 0 { return }
       throw Misbehaviour(error.description)
     }
     update(now: now, into: &effects) { membership, actions in

@@ -63,11 +63,7 @@ extension Membership {
       }
     case .disconnect(let addresses):
       hear(addresses, from: node, now: now)
-      if let address = contacts[node]?.address {
-        book.postpone(address, until: now + jittered(parameters.dialling.refusedMilliseconds))
-      }
-      close(node, .givenUp, addresses: nil, now: now, into: &actions)
-      plan(now: now, into: &actions)
+      dismiss(node, .givenUp, now: now, into: &actions)
     case .whois(let id, let wanted, let steps):
       receivedWhois(id, wanted, steps: steps, from: node, now: now, into: &actions)
     case .whoisAnswer(let id, let address):

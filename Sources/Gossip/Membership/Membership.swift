@@ -269,6 +269,17 @@ struct Membership: Sendable {
     actions.append(.close(node, cause))
   }
 
+  /// Ends a connection without another word, and leaves the node alone for a while.
+  mutating func dismiss(
+    _ node: NodeID, _ cause: DisconnectCause, now: Timestamp, into actions: inout [MembershipAction]
+  ) {
+    if let address = contacts[node]?.address {
+      book.postpone(address, until: now + jittered(parameters.dialling.refusedMilliseconds))
+    }
+    close(node, cause, addresses: nil, now: now, into: &actions)
+    plan(now: now, into: &actions)
+  }
+
   /// Refuses connections with a node for a while, because it sent what no honest node sends.
   mutating func ban(_ node: NodeID, now: Timestamp) {
     score.ban(node, now: now)

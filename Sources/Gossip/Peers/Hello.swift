@@ -6,23 +6,21 @@ import Wire
 struct Hello {
   /// What this node says of itself in its own hello.
   struct Sender {
-    let version: UInt32
     let agent: String
     let listenPort: UInt16
     let advertisedHost: String?
     let delivery: Delivery
-    let ledgerVersion: UInt32
     let features: PeerFeatures
 
     /// - Parameter peerHead: where the peer's feed ends here; nil for a peer that is turned away.
     func wire(peerHead: Head?) -> WireHello {
       var hello = WireHello()
-      hello.protocol = version
+      hello.protocol = GossipCore.protocolVersion
       hello.agent = agent
       hello.listenPort = UInt32(listenPort)
       hello.advertise = advertisedHost ?? ""
       hello.delivery = delivery.wire
-      hello.ledgerVersion = ledgerVersion
+      if delivery != .unknown { hello.ledgerVersion = GossipCore.ledgerVersion }
       hello.features = features.rawValue
       if let head = peerHead {
         hello.yourSequence = head.sequence
@@ -32,15 +30,11 @@ struct Hello {
     }
   }
 
+  static let minimumLedgerVersion: UInt32 = 8
+
   private let wire: WireHello
 
-  init(_ hello: WireHello, from peer: Peer, version: UInt32, format: GenesisFormat, maximumAgentBytes: Int)
-    throws(Misbehaviour)
-  {
-    let isLaterVersion = format.isExtensible && hello.protocol > version
-    guard hello.protocol == version || isLaterVersion else {
-      throw Misbehaviour("protocol \(hello.protocol); allowed: \(version)")
-    }
+  init(_ hello: WireHello, from peer: Peer, maximumAgentBytes: Int) throws(Misbehaviour) {
     guard hello.agent.utf8.count <= maximumAgentBytes, hello.listenPort <= UInt16.max, !peer.hasGreeted else {
       throw Misbehaviour("a second or oversized hello")
     }
@@ -48,13 +42,19 @@ struct Hello {
   }
 
   /// The name of the peer's software, in printable ASCII.
-  var agent: String { String(wire.agent.unicodeScalars.filter { (0x20...0x7E).contains($0.value) }) }
+  var agent: String { wire.agent.printableASCII }
+
+  /// Whether the peer is too old. No other code looks at a peer's versions, so all of it can rely on the minimum.
+  ///
+  /// A client that only trades names no way of delivering, and needs no ledger.
+  func isOutdated(minimumProtocol: UInt32) -> Bool {
+    let hasOldLedger = wire.delivery != .unspecified && wire.ledgerVersion < Self.minimumLedgerVersion
+    return wire.protocol < minimumProtocol || hasOldLedger
+  }
 
   var delivery: Delivery { Delivery(wire: wire.delivery) }
 
   var features: PeerFeatures { PeerFeatures(rawValue: wire.features) }
-
-  var ledgerVersion: UInt32 { wire.ledgerVersion }
 
   /// Where this node's own feed ends at the peer; nil when the peer holds none of it.
   func ownHead() throws(Misbehaviour) -> (sequence: UInt64, entry: EntryID)? {
@@ -78,4 +78,9 @@ struct Hello {
   /// A peer is believed which port it listens on at the host from which it dials. Another host is believed only after
   /// a dial, or anybody could pose as the nodes there.
   func isAddressBelieved(of peer: Peer) -> Bool { wire.advertise.isEmpty || wire.advertise == peer.address.host }
+}
+
+extension String {
+  /// A peer's text, without anything that a terminal or a log would interpret.
+  var printableASCII: String { String(unicodeScalars.filter { (0x20...0x7E).contains($0.value) }) }
 }

@@ -33,12 +33,11 @@ extension Job {
   }
 
   /// Whether the job lets a machine run unattended. A wallet pays for that in advance, and a provider that bills by
-  /// use could keep more than its bill. So there the user has to plan more than a step, and the provider has to return
-  /// advances.
+  /// use could keep more than its bill. So there the user has to plan more than a step.
   package func runsUnattended(on piece: QuoteDocument.Piece) -> Bool {
     guard let unattendedMs = task.unattendedMs else { return false }
     let canOverpay = piece.isPaidByDeposit && piece.terms?.earlyEnd == .timeUsed
-    return !canOverpay || (unattendedMs > task.stepMs && !piece.keepsAdvance)
+    return !canOverpay || unattendedMs > task.stepMs
   }
 
   /// Whether so much planned time waits for the trial period. A task without `run` is over before it needs its time.

@@ -131,15 +131,13 @@ extension PurchasePlan {
         quote.terms == nil
         ? "this provider's terms are unknown, so the lease" : "this provider cannot run a lease unattended, so it"
       let lease = isUnsupported ? cause : "the lease"
-      let reason = quote.keepsAdvance ? " This provider's outdated node would not return an unused advance." : ""
-      return "Keep your computer awake: \(lease) pauses while your node is off." + reason
+      return "Keep your computer awake: \(lease) pauses while your node is off."
     }
     let isWhole = terms.unattendedMs >= terms.durationMs
     let shownMs = terms.unattendedMs < 60_000 ? terms.unattendedMs : terms.unattendedMs / 60_000 * 60_000
     let whole = quote.interruptible == nil ? "to its end" : "until it ends or is interrupted,"
     let span = isWhole ? whole : "for up to \(DurationText.format(milliseconds: shownMs))"
-    let keeper = quote.keepsAdvance ? "this provider's outdated node keeps" : "a dishonest provider can keep"
-    let advance = " Your wallet prepays what your credit does not cover, and \(keeper) that."
+    let advance = " Your wallet prepays what your credit does not cover, and a dishonest provider can keep that."
     return "Once it is ready, the lease runs \(span) even while your computer sleeps, and you pay for that time."
       + (quote.isPaidByDeposit ? advance : "")
   }
@@ -161,8 +159,8 @@ extension PurchasePlan {
 }
 
 extension PurchaseRequest {
-  /// Whether the renter lets a new lease from this provider run while its node is off.
-  package func allowsUnattended(on piece: QuoteDocument.Piece) -> Bool { unattended ?? !piece.keepsAdvance }
+  /// Whether the renter lets a new lease run while its node is off.
+  package var allowsUnattended: Bool { unattended ?? true }
 }
 
 extension PurchasePlans {

@@ -47,9 +47,6 @@ extension PurchaseRequest {
     for (index, machine) in (machines ?? []).enumerated() {
       try require("gpus", machine.gpus, in: 1...Int64(genesis.limits.gpusPerOrder))
       try require("data_bytes", machine.dataBytes, in: 0...Self.mostDataBytes)
-      guard machine.interruptible != true || genesis.format.isExtensible else {
-        throw PurchaseRequestError(InterruptionNotice.unsupported)
-      }
       if let unknown = machine.gpuClasses.first(where: { genesis.gpuClass(named: $0) == nil }) {
         throw PurchaseRequestError("GPU class is \"\(unknown.excerpt)\"; allowed: a class that `classes` lists")
       }

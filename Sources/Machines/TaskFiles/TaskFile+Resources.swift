@@ -9,11 +9,11 @@ import Yams
 extension TaskFile {
   private static let resourceFields = [
     "accelerators", "any_of", "ordered", "cpus", "memory", "disk_size", "image_id", "ports", "max_hourly_cost",
-    "autostop",
+    "autostop", "use_spot",
   ]
   /// What chooses among clouds.
   private static let needlessResources = [
-    "infra", "cloud", "region", "zone", "instance_type", "use_spot", "disk_tier", "network_tier", "labels",
+    "infra", "cloud", "region", "zone", "instance_type", "disk_tier", "network_tier", "labels",
     "job_recovery", "spot_recovery", "accelerator_args", "local_disk", "priority", "priority_class", "volumes",
   ]
 
@@ -43,7 +43,7 @@ extension TaskFile {
         }
       case "max_hourly_cost":
         one.hourlyMicros = try value(field, key, allowed: "an amount such as 10.50") { TypedNumber.micros($0[...]) }
-      case "use_spot" where readsSpotFields:
+      case "use_spot":
         guard let usesSpot = field.bool else { throw refusal(field, key, allowed: "true or false") }
         one.interruptible = usesSpot ? true : nil
       case "autostop": one.idleMs = try idle(field)

@@ -16,7 +16,7 @@ package struct ServiceSection {
 extension TaskFile {
   private static let firmCountField = "base_ondemand_fallback_replicas"
   private static let needlessInPolicy = [
-    firmCountField, "dynamic_ondemand_fallback", "spot_placer", "num_overprovision",
+    "dynamic_ondemand_fallback", "spot_placer", "num_overprovision",
   ]
 
   package mutating func readService() throws -> ServiceSection {
@@ -70,10 +70,10 @@ extension TaskFile {
   }
 
   private mutating func readPolicy(_ node: Node) throws -> ScalingPolicy {
-    var known = [
+    let known = [
       "min_replicas", "max_replicas", "target_qps_per_replica", "upscale_delay_seconds", "downscale_delay_seconds",
+      Self.firmCountField,
     ]
-    if readsSpotFields { known.append(Self.firmCountField) }
     let fields = try section(node, "replica_policy", known: known, needless: Self.needlessInPolicy)
     var policy = ScalingPolicy()
     let minimum = try fields["min_replicas"].map { $0.int == 0 ? 0 : try replicaCount($0, "min_replicas") } ?? 1

@@ -24,8 +24,6 @@ package struct TaskFile {
   ]
 
   package let classes: [NetworkDocument.GPUClassDocument]
-  /// Whether the market has interruptible hours. Elsewhere the fields for spot instances are ignored.
-  package var readsSpotFields = false
   package var task = JobTask()
   /// `envs` and `secrets`; nil where the file leaves the value to whoever launches it.
   package var variables: [String: String?] = [:]

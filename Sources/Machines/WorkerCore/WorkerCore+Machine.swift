@@ -34,29 +34,16 @@ extension WorkerCore {
 
   /// Tells the node about the machine, if that has changed since the last report.
   mutating func reportChanges(into effects: inout [WorkerEffect]) {
-    guard machine.gpus != nil, let report = machineReport() else { return }
+    guard machine.gpus != nil else { return }
+    let report = machineReport()
     guard report.gpus != lastReport?.gpus || report.status != lastReport?.status else { return }
     lastReport = report
     effects.append(.report(.machine(report)))
   }
 
-  private func machineReport() -> MachineReport? {
-    let taken = taken
+  private func machineReport() -> MachineReport {
     let runningLeases = leases.values.filter { $0.phase == .running }
     let running = Dictionary(runningLeases.map { ($0.lease, $0.held.gpus.map(\.id)) }) { $1 }
-    let listed = machine.listed(held: taken)
-    if nodeReadsStatus {
-      return MachineReport(gpus: listed.map(\.document), running: running, status: status)
-    }
-
-    // An older node sells all GPUs that it is told of, and stops leases on all others.
-    let shown: [ObservedGPU]
-    switch machine.condition {
-    case .testing: return nil
-    case .drained: shown = []
-    case .broken: shown = listed.filter { taken.contains($0.id) }
-    case .ready: shown = listed.filter { taken.contains($0.id) || machine.obstacle(to: $0) == nil }
-    }
-    return MachineReport(gpus: shown.map(\.document), running: running)
+    return MachineReport(gpus: machine.listed(held: taken).map(\.document), running: running, status: status)
   }
 }

@@ -59,7 +59,6 @@ package struct WorkerCore: Sendable {
   private(set) var idleAllowed: Set<String> = []
   private(set) var idleUntilMs: Int64 = 0
   package private(set) var prefetchImages: [String] = []
-  private(set) var nodeReadsStatus = true
   /// What the machine can sell, as of the last event.
   package private(set) var status = MachineStatus(.testing)
   var lastReport: MachineReport?
@@ -80,9 +79,7 @@ package struct WorkerCore: Sendable {
     case .checked(let result):
       machine.noteMeasured(result)
       if machine.health.finish(result, now: now) { effects.append(.answerOwner(result.findings)) }
-    case .nodeConnected(let readsStatus):
-      nodeReadsStatus = readsStatus
-      lastReport = nil
+    case .nodeConnected: lastReport = nil
     case .command(let command): obey(command, now: now, into: &effects)
     case .started(let held): started(held, now: now, into: &effects)
     case .startFailed(let held, let failure): startFailed(held, failure, now: now, into: &effects)

@@ -18,8 +18,8 @@ package enum WorkerEvent: Sendable {
   case internetProbed(warning: String?)
   /// The check that ``WorkerEffect/check(_:)`` started has ended.
   case checked(MachineCheckResult)
-  /// The node's control connection has begun. An older node does not understand a ``MachineStatus``.
-  case nodeConnected(readsStatus: Bool)
+  /// The node's control connection has begun.
+  case nodeConnected
   /// The node wants something.
   case command(WorkerCommand)
   /// The container with this lease's setup serves ssh.

@@ -4,7 +4,7 @@ public enum IdleLimit {
   public static let allowedMs: ClosedRange<Int64> = 60_000...30 * 86_400_000
   /// The note with which either party ends an idle lease.
   public static let endNote: String = "it was idle"
-  /// The variable in a lease's setup that has the limit in milliseconds. Providers of earlier versions ignore it.
+  /// The variable in a lease's setup that has the limit in milliseconds.
   static let variable: String = "P2PNODE_STOP_IDLE_MS"
 }
 

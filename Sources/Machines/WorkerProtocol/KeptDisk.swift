@@ -7,7 +7,7 @@ public enum KeptDisk {
   public static let marker: String = ".p2pnode-kept"
   /// Where a container sees `/workspace` without the image's own files.
   public static let ownFilesPath: String = "/run/p2pnode/own"
-  /// The variable that has the key. Providers of earlier versions ignore it.
+  /// The variable that has the key.
   public static let variable: String = "P2PNODE_DISK"
 }
 

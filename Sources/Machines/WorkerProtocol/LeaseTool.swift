@@ -31,7 +31,7 @@ public struct LeaseTool: Codable, Hashable, Sendable {
     return hasValidPorts && path.map(Self.isPath) != false
   }
 
-  /// Programs that were written for version 0.2.0 send only the command of a template.
+  /// A setup that version 0.2.0 has stored has only the command of a template.
   fileprivate init?(releasedCommand command: String) {
     if command.contains("jupyter lab --allow-root --no-browser --ip 127.0.0.1 --port 8888") {
       self.init(ports: [8888])

@@ -41,7 +41,7 @@ public struct MachineSpecification: Codable, Hashable, Sendable {
   public var fitsPackages: Bool?
   /// The processors' instruction set.
   public var architecture: ProcessorArchitecture?
-  /// `true` if the worker serves ``WorkerStream/Service/activity``; nil from one of an earlier version.
+  /// `true` if the worker serves ``WorkerStream/Service/activity``.
   public var reportsActivity: Bool?
   /// `true` if the worker gives a ``KeptDisk`` to a later lease.
   public var keepsDisks: Bool?

@@ -22,7 +22,7 @@ public struct MachineStatus: Codable, Hashable, Sendable {
   public var driver: String?
   /// What needs the owner's attention but does not stop sales, each as a sentence.
   public var warnings: [String] = []
-  /// What leases get; nil until the worker has checked the machine, and from an older worker.
+  /// What leases get; nil until the worker has checked the machine.
   public var specification: MachineSpecification?
 
   /// A status with no restriction but its condition.

@@ -7,9 +7,8 @@ import Market
 public enum WorkerGreeting: Hashable, Sendable {
   /// Opens the control connection, on which the node sends ``WorkerCommand``s and the worker ``WorkerMessage``s.
   ///
-  /// `nodeIDs` holds the node's id in hexadecimal, followed by the ids of its former keys. Older nodes send none.
-  /// A node that does not know machines would sell a cluster as one, so a cluster's worker refuses it.
-  case control(nodeIDs: [String], knowsMachines: Bool = true)
+  /// `nodeIDs` holds the node's id in hexadecimal, followed by the ids of its former keys.
+  case control(nodeIDs: [String])
   /// Opens a service of a lease. After the answer, both sides send the service's bytes.
   case stream(WorkerStream)
   /// A request from `p2pnode worker`. One line follows the answer.
@@ -19,13 +18,13 @@ public enum WorkerGreeting: Hashable, Sendable {
 
   /// The version in which nodes greet.
   public static let currentVersion = 1
-  /// The version of an owner's request. An older worker refuses it, instead of taking it for a new node.
+  /// The version of an owner's request.
   private static let ownerVersion = 2
 }
 
 extension WorkerGreeting: Codable {
   private enum CodingKeys: CodingKey {
-    case version, stream, nodeIds, request, knowsMachines
+    case version, stream, nodeIds, request
   }
 
   /// Tells the kind of message by the fields that it has.
@@ -39,9 +38,7 @@ extension WorkerGreeting: Codable {
     } else if let stream = try fields.decodeIfPresent(WorkerStream.self, forKey: .stream) {
       self = .stream(stream)
     } else {
-      self = .control(
-        nodeIDs: try fields.decodeIfPresent([String].self, forKey: .nodeIds) ?? [],
-        knowsMachines: try fields.decodeIfPresent(Bool.self, forKey: .knowsMachines) ?? false)
+      self = .control(nodeIDs: try fields.decode([String].self, forKey: .nodeIds))
     }
   }
 
@@ -49,10 +46,9 @@ extension WorkerGreeting: Codable {
   public func encode(to encoder: any Encoder) throws {
     var fields = encoder.container(keyedBy: CodingKeys.self)
     switch self {
-    case .control(let nodeIDs, let knowsMachines):
+    case .control(let nodeIDs):
       try fields.encode(Self.currentVersion, forKey: .version)
       try fields.encode(nodeIDs, forKey: .nodeIds)
-      try fields.encode(knowsMachines, forKey: .knowsMachines)
     case .stream(let stream):
       try fields.encode(Self.currentVersion, forKey: .version)
       try fields.encode(stream, forKey: .stream)

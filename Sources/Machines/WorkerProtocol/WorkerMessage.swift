@@ -16,13 +16,13 @@ public struct MachineReport: Hashable, Sendable {
   public var gpus: [LeasedGPUDocument]
   /// The leases that run, with the ids of their GPUs.
   public var running: [String: [String]]
-  /// Nil from an older worker, which can sell all of ``gpus``.
-  public var status: MachineStatus?
+  /// What the machine can sell.
+  public var status: MachineStatus
   /// The machines, if the worker runs a cluster. ``status`` is then about the cluster as a whole.
   public var cluster: [ClusterMachineReport]?
 
   /// A report.
-  public init(gpus: [LeasedGPUDocument], running: [String: [String]], status: MachineStatus? = nil) {
+  public init(gpus: [LeasedGPUDocument], running: [String: [String]], status: MachineStatus) {
     self.gpus = gpus
     self.running = running
     self.status = status
@@ -54,7 +54,7 @@ public enum LeaseOutcome: Hashable, Sendable {
   case busy(reason: String)
   /// The machine cannot run it.
   case failed(reason: String)
-  /// It cannot run, and the renter may have caused that. An older node reads it as ``failed(reason:)``.
+  /// It cannot run, and the renter may have caused that.
   case unrunnable(reason: String)
   /// It no longer runs, and its GPUs are free.
   case stopped(reason: String?)
@@ -69,6 +69,9 @@ extension WorkerMessage: Codable {
     case prepared, busy, failed, stopped
   }
 
+  private static let tooOld: MachineStatus = MachineStatus(
+    .broken(cause: "the worker is too old for this node", fix: "upgrade p2pnode, and restart the worker"))
+
   /// Tells the kind of message by the fields that it has.
   public init(from decoder: any Decoder) throws {
     let fields = try decoder.container(keyedBy: CodingKeys.self)
@@ -78,7 +81,7 @@ extension WorkerMessage: Codable {
       self = .meters(MeterReport(meters: meters, machine: machine, uses: uses))
     } else if let running = try fields.decodeIfPresent([String: [String]].self, forKey: .running) {
       let gpus = try fields.decode([LeasedGPUDocument].self, forKey: .gpus)
-      let status = try fields.decodeIfPresent(MachineStatus.self, forKey: .status)
+      let status = try fields.decodeIfPresent(MachineStatus.self, forKey: .status) ?? Self.tooOld
       var report = MachineReport(gpus: gpus, running: running, status: status)
       report.cluster = try fields.decodeIfPresent([ClusterMachineReport].self, forKey: .cluster)
       self = .machine(report)
@@ -110,7 +113,7 @@ extension WorkerMessage: Codable {
     case .machine(let report):
       try fields.encode(report.gpus, forKey: .gpus)
       try fields.encode(report.running, forKey: .running)
-      try fields.encodeIfPresent(report.status, forKey: .status)
+      try fields.encode(report.status, forKey: .status)
       try fields.encodeIfPresent(report.cluster, forKey: .cluster)
     case .meters(let report):
       try fields.encode(report.meters, forKey: .meters)

@@ -57,9 +57,9 @@ public struct GPUCheckDocument: Codable, Hashable, Sendable {
 
   /// What did not work; nil when everything did.
   public var problem: String?
-  /// What else the container has; nil from an older worker.
+  /// What else the container has.
   public var resources: ResourcesDocument?
-  /// Whether a program was using the GPUs before the check; nil from an older worker.
+  /// Whether a program was using the GPUs before the check.
   public var isInUse: Bool?
 
   /// The result of a check.
@@ -83,7 +83,7 @@ public struct LeaseProgress: Codable, Hashable, Sendable {
   /// The container's memory limit; nil while no container runs.
   public var memoryLimitBytes: Int64?
   /// What the worker gave the container. Unlike the result of a check, nothing in the container can influence it. Nil
-  /// while no container runs, for an extension, and for a container that an older worker started.
+  /// while no container runs, for an extension, and for a container whose record has none.
   public var allocation: ResourcesDocument?
 
   /// The progress of a lease.

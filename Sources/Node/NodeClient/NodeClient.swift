@@ -19,6 +19,9 @@ public struct NodeClient: NodeAPIClient {
     .milliseconds(100), .milliseconds(400), .seconds(1), .seconds(3), .seconds(5),
   ]
 
+  /// The type of a problem that no route has handled.
+  private static let httpProblemType: String = "urn:p2pnode:http"
+
   let retryPauses: [Duration]
   /// The secret of the API token under which it asks; nil asks as the owner.
   public var token: String?
@@ -81,7 +84,17 @@ public struct NodeClient: NodeAPIClient {
         guard (200..<300).contains(answer.status) else { throw try await problem(in: &answer, to: request.description) }
         return try await read(&answer)
       }
-    } catch { throw failure(error, request: request.description) }
+    } catch { throw await namingVersion(in: failure(error, request: request.description), of: request) }
+  }
+
+  /// A node that lacks a route has kept running while its program was replaced.
+  private func namingVersion(in error: NodeClientError, of request: APIRequest) async -> NodeClientError {
+    guard case .problem(var problem) = error, problem.type == Self.httpProblemType,
+      [404, 405].contains(problem.status),
+      request.path != API.status.path, let status = try? await call(API.status)
+    else { return error }
+    problem.detail = "the running node is version \(status.version), which cannot do this; restart it"
+    return .problem(problem)
   }
 
   /// The error in an answer that reports a failure.

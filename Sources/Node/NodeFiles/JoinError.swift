@@ -33,7 +33,7 @@ package enum JoinError: Error, Equatable, CustomStringConvertible {
     case .otherMarket(let address):
       "the node at \(address) is not in the market that the invitation names. Ask for the invitation again"
     case .noFile(let address, let why):
-      "the node at \(address) did not send the network file: \(why). It may be busy or run an older version. "
+      "the node at \(address) did not send the network file: \(why). It may be busy. "
         + "You can also join with a copy of any member's network.json"
     case .wrongFile(let address, let why):
       "the node at \(address) sent a network file that does not match the invitation: \(why)"

@@ -37,7 +37,8 @@ package struct VerifiedEvidence {
 
   /// Checks everything but the file's summary and its own signature.
   package init(_ document: EvidenceDocument) throws {
-    guard document.format == document.requiredFormat, let network = NetworkID(hex: document.network),
+    guard [.current, document.earlierVersion].contains(EvidenceVersion(rawValue: document.format)),
+      let network = NetworkID(hex: document.network),
       let provider = NodeID(hex: document.provider), Field.isLine(document.currency, atMost: 16),
       0 <= document.startMs, document.startMs < document.endMs, document.endMs <= Timestamp.maximum.milliseconds
     else { throw EvidenceError("the format, the market, the provider or the period is malformed") }
@@ -191,5 +192,13 @@ extension Claim {
   fileprivate func isOn(_ sale: Sale) -> Bool {
     guard let hours, hours.lease == sale.trade, hours.gpuClass == sale.terms.gpuClass else { return false }
     return provider == sale.terms.provider && grantor == sale.terms.buyer && sale.hours.contains(hours.timetable)
+  }
+}
+
+extension EvidenceDocument {
+  /// The version that earlier releases gave such a file.
+  fileprivate var earlierVersion: EvidenceVersion {
+    if leases.contains(where: { $0.speed != nil }) { return .measured }
+    return leases.contains { $0.revenueMicros != nil } ? .extended : .first
   }
 }

@@ -87,12 +87,11 @@ extension EntryStore {
 
   /// The encoded receipts that follow a position, by time and then by trade; only those of `party` if it is given.
   public func receipts(
-    after time: Timestamp, _ trade: TradeID, of party: NodeID?, withInterruptible: Bool = false, limit: Int
+    after time: Timestamp, _ trade: TradeID, of party: NodeID?, limit: Int
   ) throws(StoreError)
     -> [[UInt8]]
   {
-    let tiers = withInterruptible ? "" : " AND class NOT LIKE '%\(SettledTrade.interruptibleSuffix)'"
-    let select = "SELECT time, trade, bytes FROM receipt WHERE time >= ?1 AND (time > ?1 OR trade > ?2)\(tiers)"
+    let select = "SELECT time, trade, bytes FROM receipt WHERE time >= ?1 AND (time > ?1 OR trade > ?2)"
     let order = "ORDER BY time, trade LIMIT ?3"
     let position: StatementArguments = [time.milliseconds, Data(trade.bytes), limit]
     guard let party else { return try read("\(select) \(order)", position, Self.receipt) }

@@ -13,8 +13,8 @@ actor FillListener {
   private var rentals: RentalNotices = RentalNotices(after: [])
   private var accounts = AccountNotices(after: [])
   private var claims = ClaimNotices(after: [])
-  /// What to listen to. A node refuses a topic that its version does not have.
-  private var topics: [EventTopic] = [.trades, .orders, .owners, .leases]
+  /// What to listen to. A token is refused the topics that only the owner may hear.
+  private var topics: [EventTopic] = [.trades, .orders, .owners, .leases, .rentals]
   private var lastEventID: String?
 
   init(interpreter: CommandInterpreter, feed: ConsoleFeed) {
@@ -25,16 +25,8 @@ actor FillListener {
   /// Listens until it is cancelled, through restarts of the node.
   func run() async {
     while !Task.isCancelled {
-      do throws(NodeClientError) {
-        try await begin()
-        try await interpreter.client.events(topics, gpuClass: nil, after: lastEventID) { await self.take($0) }
-      } catch {
-        if case .problem(let problem) = error {
-          // The node's version has no events.
-          if problem.status == 404 { return }
-          // It has events, and none of leases.
-          if problem.status == 400 { topics.removeAll { $0 == .leases } }
-        }
+      if (try? await begin()) != nil {
+        try? await interpreter.client.events(topics, gpuClass: nil, after: lastEventID) { await self.take($0) }
       }
       try? await Task.sleep(for: CommandInterpreter.reconnectPause)
     }
@@ -45,12 +37,7 @@ actor FillListener {
     switch event.news {
     case .trade(let trade): await tell(trade)
     case .order(let order): feed.note(order)
-    case .lease(let lease):
-      feed.note(lease)
-      // A node of an earlier version has no rentals.
-      if lease.rental == nil {
-        await tell(RentalDocument(of: lease, nowMs: interpreter.now.milliseconds))
-      }
+    case .lease(let lease): feed.note(lease)
     case .rental(let rental): await tell(rental)
     case .account(let account):
       guard let text = try? await interpreter.documentText() else { return }
@@ -65,7 +52,7 @@ actor FillListener {
     case .reset:
       // Events were missed, so all trades and leases are checked.
       for trade in (try? await interpreter.client.trades(.mine)) ?? [] { await tell(trade) }
-      for rental in (try? await interpreter.client.rentals()) ?? [] { await tell(rental) }
+      for rental in (try? await interpreter.client.call(API.rentals)) ?? [] { await tell(rental) }
     case .other: break
     }
   }
@@ -84,8 +71,7 @@ actor FillListener {
   private func begin() async throws(NodeClientError) {
     guard fills == nil else { return }
     fills = FillNotices(after: try await interpreter.client.trades(.mine))
-    rentals = RentalNotices(after: (try? await interpreter.client.rentals()) ?? [])
-    if (try? await interpreter.client.call(API.rentals, query: ["state": "failed"])) != nil { topics.append(.rentals) }
+    rentals = RentalNotices(after: (try? await interpreter.client.call(API.rentals)) ?? [])
     guard let known = try? await interpreter.client.call(API.accounts) else { return }
     accounts = AccountNotices(after: known)
     topics.append(.accounts)

@@ -5,15 +5,13 @@ import Simulator
 public struct LedgerRecording: Sendable {
   private let seed: UInt64
   private let scenario: LedgerSimulation.Scenario?
-  private let format: GenesisFormat
   private let turns: [RandomPlay.Turn]
 
   /// Plays the seed once, because what it draws depends on what its earlier moves have brought about.
-  public init(seed: UInt64, scenario: LedgerSimulation.Scenario? = nil, format: GenesisFormat? = nil) {
+  public init(seed: UInt64, scenario: LedgerSimulation.Scenario? = nil) {
     self.seed = seed
     self.scenario = scenario
-    self.format = format ?? LedgerSimulation.format(ofSeed: seed, in: scenario)
-    let world = World(seed: seed, format: self.format)
+    let world = World(seed: seed)
     turns = RandomPlay(world: world, scenario: scenario).play()
     world.network.discardEvents()
   }
@@ -23,7 +21,7 @@ public struct LedgerRecording: Sendable {
 
   /// Runs the seed to its end with only these moves.
   public func replay(_ moves: [Int], trace: ((String) -> Void)? = nil) -> LedgerSimulation {
-    let world = World(seed: seed, format: format, trace: trace)
+    let world = World(seed: seed, trace: trace)
     RandomPlay(world: world, scenario: scenario).replay(turns, keeping: Set(moves))
     return LedgerSimulation(finishing: world)
   }

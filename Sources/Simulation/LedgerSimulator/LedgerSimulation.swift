@@ -20,7 +20,7 @@ public struct LedgerSimulation: Sendable {
     case lightning
     /// Streams depend on a relay whose allowance runs out, and on routers that fail on one side.
     case paths
-    /// The market has the third format, and hours are sold both ways. The seed draws all other features.
+    /// Hours are sold both ways. The seed draws all other features.
     case interruptions
     /// One party always loses its disk during a lease, with its newer settings and its worker's files.
     case restores
@@ -37,10 +37,9 @@ public struct LedgerSimulation: Sendable {
   ///
   /// - Parameters:
   ///   - scenario: nil lets the seed decide.
-  ///   - format: nil lets the seed decide.
   ///   - trace: receives a line for each move and each of its results.
-  public init(seed: UInt64, scenario: Scenario? = nil, format: GenesisFormat? = nil, trace: ((String) -> Void)? = nil) {
-    let world = World(seed: seed, format: format ?? Self.format(ofSeed: seed, in: scenario), trace: trace)
+  public init(seed: UInt64, scenario: Scenario? = nil, trace: ((String) -> Void)? = nil) {
+    let world = World(seed: seed, trace: trace)
     RandomPlay(world: world, scenario: scenario).play()
     self.init(finishing: world)
   }
@@ -51,10 +50,6 @@ public struct LedgerSimulation: Sendable {
     coverage = world.coverage
     fingerprint = world.network.trace.value
     world.network.discardEvents()
-  }
-
-  static func format(ofSeed seed: UInt64, in scenario: Scenario?) -> GenesisFormat {
-    scenario == .interruptions ? .v3 : SimulatedMarket.format(ofSeed: seed)
   }
 
   /// The name of each move, with the routes and worker options that it stands for.

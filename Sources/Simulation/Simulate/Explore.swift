@@ -11,9 +11,6 @@ struct Explore: ParsableCommand {
   @Flag(help: "The large scenarios, which take minutes to hours, instead of those of the tests.")
   var deep = false
 
-  @Flag(help: "Explore markets of the third format, in which idle nodes write no ticks.")
-  var thirdFormat = false
-
   @Option(help: "Only this scenario; may be given several times.")
   var scenario: [String] = []
 
@@ -35,8 +32,7 @@ struct Explore: ParsableCommand {
   func run() throws {
     var reports: [String] = []
     var hasFailed = false
-    for var chosen in scenarios where scenario.isEmpty || scenario.contains(chosen.name) {
-      if thirdFormat { chosen.format = .v3 }
+    for chosen in scenarios where scenario.isEmpty || scenario.contains(chosen.name) {
       let begin = ContinuousClock.now
       var exploration = Exploration(chosen, maximumStates: states)
       let outcome = exploration.run()

@@ -36,7 +36,7 @@ struct Ledger: ParsableCommand {
   private var seedCount: Int { trace == nil ? seeds ?? Self.defaultSeeds : 1 }
 
   func validate() throws {
-    try options.validate(seeds: seedCount, needsThirdFormat: scenario == .interruptions)
+    try options.validate(seeds: seedCount)
     guard moves == nil || trace != nil else { throw ValidationError("--moves requires --trace") }
     if options.json { try SweepOptions.refuse(["--trace": trace != nil, "--coverage": coverage], with: "--json") }
     let range: KeyValuePairs<String, Bool> = ["--start": options.start != nil, "--seeds": seeds != nil]
@@ -45,7 +45,7 @@ struct Ledger: ParsableCommand {
     guard depth >= 0 else { throw ValidationError("--depth is \(depth); allowed: 0 or more") }
     let forSeeds: KeyValuePairs<String, Bool> = [
       "--scenario": scenario != nil, "--trace": trace != nil, "--coverage": coverage, "--json": options.json,
-      "--format": options.format != nil, "--time-limit": options.timeLimit != nil, "--shorten": options.shorten,
+      "--time-limit": options.timeLimit != nil, "--shorten": options.shorten,
     ]
     try SweepOptions.refuse(range, with: "--depth")
     try SweepOptions.refuse(forSeeds, with: "--depth")
@@ -90,12 +90,12 @@ struct Ledger: ParsableCommand {
   private func play(_ seed: UInt64, from recorded: LedgerRecording?) -> LedgerSimulation {
     let log: ((String) -> Void)? = trace == nil ? nil : { print($0) }
     if let moves, let recorded { return recorded.replay(moves, trace: log) }
-    return LedgerSimulation(seed: seed, scenario: scenario, format: options.format, trace: log)
+    return LedgerSimulation(seed: seed, scenario: scenario, trace: log)
   }
 
   private func recording(of seed: UInt64) -> LedgerRecording {
     CrashNote.runs(seed)
-    return LedgerRecording(seed: seed, scenario: scenario, format: options.format)
+    return LedgerRecording(seed: seed, scenario: scenario)
   }
 
   /// Each attempt takes seconds, so it prints every improvement, and can be stopped when one is short enough.
@@ -115,7 +115,6 @@ struct Ledger: ParsableCommand {
   private func command(replaying seed: UInt64, moves: [Int]?) -> String {
     var words = ["simulate ledger --trace \(seed)"]
     if let scenario { words.append("--scenario \(scenario.rawValue)") }
-    if let format = options.format { words.append("--format \(format.number)") }
     if let moves { words.append("--moves \(PlanCut.text(moves))") }
     return words.joined(separator: " ")
   }

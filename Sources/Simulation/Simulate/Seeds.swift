@@ -37,7 +37,7 @@ struct Seeds: ParsableCommand {
   var ci = false
 
   func validate() throws {
-    try options.validate(seeds: seeds, needsThirdFormat: scenario == .versions)
+    try options.validate(seeds: seeds)
     if let nodes, !(1...500).contains(nodes) { throw ValidationError("--nodes is \(nodes); allowed: 1 to 500") }
     if let seconds, !(1...86_400).contains(seconds) {
       throw ValidationError("--seconds is \(seconds); allowed: 1 to 86400")
@@ -56,7 +56,6 @@ struct Seeds: ParsableCommand {
 
   private var cut: PlanCut {
     var cut = PlanCut()
-    cut.format = options.format
     cut.nodes = nodes
     cut.seconds = seconds
     cut.steps = steps

@@ -1,14 +1,11 @@
 import ArgumentParser
 import Foundation
-import Market
 import Simulator
 
 /// The options that both simulations have for running many seeds.
 struct SweepOptions: ParsableArguments {
   @Option(help: "The first seed. (default: 1)")
   var start: UInt64?
-  @Option(help: "The market's format, instead of what the seed draws: 1, 2 or 3.", transform: Self.format(numbered:))
-  var format: GenesisFormat?
   @Option(help: "Number of threads.")
   var threads: Int = ProcessInfo.processInfo.activeProcessorCount
   @Option(help: ArgumentHelp("Stop after this time and report the finished seeds, as on Ctrl-C.", valueName: "seconds"))
@@ -29,13 +26,10 @@ struct SweepOptions: ParsableArguments {
   }
 
   /// Checks the options that each simulation declares for itself.
-  func validate(seeds: Int, needsThirdFormat: Bool) throws {
+  func validate(seeds: Int) throws {
     guard (1...10_000_000).contains(seeds) else { throw ValidationError("--seeds is \(seeds); allowed: 1 to 10000000") }
     guard firstSeed <= UInt64.max - UInt64(seeds - 1) else {
       throw ValidationError("--start is \(firstSeed), which leaves no room for \(seeds) seeds")
-    }
-    if needsThirdFormat, let format, format != .v3 {
-      throw ValidationError("--format is \(format.number); allowed in this scenario: 3")
     }
   }
 
@@ -50,12 +44,5 @@ struct SweepOptions: ParsableArguments {
       throw ValidationError("\(text) is not a list of numbers; allowed: numbers and ranges such as 1,4-7, or none")
     }
     return numbers
-  }
-
-  private static func format(numbered text: String) throws -> GenesisFormat {
-    guard let format = GenesisFormat.allCases.first(where: { "\($0.number)" == text }) else {
-      throw ValidationError("allowed: 1, 2 or 3")
-    }
-    return format
   }
 }

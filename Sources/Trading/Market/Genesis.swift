@@ -130,20 +130,19 @@ public struct Genesis: Sendable {
   /// A new market with the default limits.
   ///
   /// - Parameters:
-  ///   - format: one with a catalogue.
   ///   - nonce: 16 random bytes, which distinguish it from other markets with the same name.
   ///   - currency: nil for the default.
   ///   - slotSeconds: nil for the default.
   ///   - bootstrap: the address of its first node.
   /// - Throws: ``GenesisError`` naming the field, its value and what is allowed.
   public init(
-    format: GenesisFormat, name: String, nonce: [UInt8], currency: String?, slotSeconds: Int64?, bootstrap: String
+    name: String, nonce: [UInt8], currency: String?, slotSeconds: Int64?, bootstrap: String
   ) throws(GenesisError) {
     try GenesisRules.checkText(name, "name")
     try GenesisRules.checkText(currency ?? "", "currency")
     let text = """
       {
-        "format": "\(format.rawValue)",
+        "format": "\(GenesisFormat.v3.rawValue)",
         "name": \(GenesisRules.quoted(name)),
         "nonce": "\(Hex.encode(nonce))",
         "currency": \(GenesisRules.quoted(currency ?? GenesisRules.defaultCurrency)),
@@ -156,7 +155,7 @@ public struct Genesis: Sendable {
   }
 
   /// When members show that they are alive.
-  public var liveness: Liveness { Liveness(format: format, limits: limits) }
+  public var liveness: Liveness { Liveness(limits: limits) }
 
   /// The slot in which `time` lies.
   public func slot(containing time: Timestamp) -> Slot { Slot(time.milliseconds / slotMilliseconds) }

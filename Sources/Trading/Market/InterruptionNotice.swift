@@ -13,10 +13,6 @@ public enum Tier: CaseIterable, Sendable {
 public struct InterruptionNotice: Hashable, Sendable {
   /// A firm renter may have to wait for this long.
   public static let longestMilliseconds: Int64 = 600_000
-  /// Why the markets of the first two formats refuse interruptible orders.
-  public static let unsupported =
-    "this market has no interruptible hours, because its format cannot gain new kinds of orders; they need a market of "
-    + "the format \(GenesisFormat.v3.rawValue)"
 
   private let seconds: UInt16
 

@@ -145,11 +145,6 @@ public enum OrderRules {
     }
     guard !offer.attributes.isEmpty else { return }
     try check(offer.attributes)
-    try check(offer.tier, genesis)
-  }
-
-  private static func check(_ tier: Tier, _ genesis: Genesis) throws(OrderError) {
-    guard tier == .firm || genesis.format.isExtensible else { throw .invalid(InterruptionNotice.unsupported) }
   }
 
   /// Checks what an offer says of the machine.
@@ -196,10 +191,7 @@ public enum OrderRules {
           "post-only", value: "true", allowed: "false in an all-or-none bid that is split over several offers")
       }
     }
-    if !bid.requirements.isEmpty {
-      try check(bid.requirements.demands)
-      try check(bid.requirements.tier, genesis)
-    }
+    if !bid.requirements.isEmpty { try check(bid.requirements.demands) }
   }
 
   private static func check(_ demands: Requirements.Demands) throws(OrderError) {

@@ -23,7 +23,7 @@ public struct ProfileTerms: Hashable, Sendable {
     case keepsDisks
   }
 
-  /// The bit after those of ``PaymentKind``. Released nodes skip it, whereas they would refuse a new field.
+  /// The bit after those of ``PaymentKind``. Signed profiles have it there.
   private static let lightningBit: UInt32 = 1 << 5
   /// The allowed credit in micro-units: what every JSON reader takes exactly.
   public static let credits: ClosedRange<Int64> = 0...(1 << 53)

@@ -59,14 +59,12 @@ test("a side is ascending for offers and descending for bids, and the best comes
   equal(book.sorted("bid").map(({ id }) => id), ["d", "c"]);
 });
 
-test("what silent owners offer is not the best price, and can still be shown", () => {
+test("what silent owners offer is in no level", () => {
   const book = new Book("x");
   book.put(order("a", "offer", 100, 4, { stale: true }));
   book.put(order("b", "offer", 200, 1));
   book.put(order("c", "offer", 150, 4, { stale: true }));
   equal([book.best("offer"), book.levels("offer").length], [200, 1]);
-  equal(book.levels("offer", 9, 1).map(({ price, gpus, silent, sum }) => [price, gpus, silent, sum]),
-    [[100, 0, 4, 0], [200, 1, 0, 1]]);
 });
 
 test("an empty book has no levels and no best price", () => {

@@ -33,12 +33,9 @@ struct Books {
   var faultsLeft = 0
   var isConnected = true
   var policies = [MoneyPolicy(), MoneyPolicy()]
-  /// The version that each side believes the other to have.
-  let version: LedgerVersion
   private(set) var refusals = 0
 
-  init(version: LedgerVersion = .current, policy: MoneyPolicy = MoneyPolicy()) {
-    self.version = version
+  init(policy: MoneyPolicy = MoneyPolicy()) {
     policies[0] = policy
     sides = (0...1).map { Side(core: core($0, rows: [], trades: [])) }
     for side in 0...1 { post(.start, to: side) }
@@ -53,7 +50,7 @@ struct Books {
   }
 
   private mutating func greet() {
-    for side in 0...1 { post(.greeted(identities[1 - side].nodeID, .byHand, version), to: side) }
+    for side in 0...1 { post(.greeted(identities[1 - side].nodeID, .byHand), to: side) }
   }
 
   func accounts(_ side: Int) -> AccountCore { sides[side].core.accounts }

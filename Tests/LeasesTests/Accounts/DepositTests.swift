@@ -92,14 +92,6 @@ struct DepositTests {
     #expect(books.accounts(0).strangerBudget.spentMicros == spent * dollar)
   }
 
-  @Test("an older provider is not asked to pay gas")
-  mutating func olderSponsor() {
-    books = Books(version: .returnedAdvances)
-    _ = requestDeposit(afterGas: 0)
-    #expect(books.sides[0].core.walletDemand(now: books.now).requestedDeposits == [])
-    #expect(!books.accounts(1).paysGas(provider.nodeID))
-  }
-
   @Test("a deposit is cover, each charge is paid from it at once, and a restart counts nothing twice")
   mutating func paying() {
     #expect(!books.accounts(0).creditStatus(of: renter.nodeID).sells)

@@ -15,13 +15,13 @@ struct InvoiceTests {
   private static let month = Month(of: lease.time)
 
   /// A provider and a renter in one country, with a lease that is long over.
-  private func books(version: LedgerVersion = .current, trades: [Charge] = [lease]) -> Books {
+  private func books(trades: [Charge] = [lease]) -> Books {
     var policy = MoneyPolicy()
     let details = BusinessDetails(name: "Example", address: "Main Street 1", country: Country("US"), taxID: "12-345")
     policy.invoicing.seller = details
     policy.invoicing.taxBasisPoints = 2500
     policy.invoicing.customers[renter.nodeID] = .init(details: details)
-    var books = Books(version: version, policy: policy)
+    var books = Books(policy: policy)
     books.now = start + 20 * day
     for side in 0...1 { books.restart(side, with: trades.filter(\.isLease).map(\.row), trades: trades) }
     books.settle()
@@ -83,20 +83,6 @@ struct InvoiceTests {
     books.heal()
     #expect(invoices(on: 0, in: books) == issued)
     #expect(try next(in: books).isEmpty)
-  }
-
-  @Test("a customer of the first release gets no invoices, so a restored seller asks its owner before numbering again")
-  func olderCustomer() throws {
-    var books = books(version: .payments)
-    try books.perform(.issue(next(in: books)), by: 0)
-    books.settle()
-    #expect(invoices(on: 1, in: books).isEmpty && books.refusals == 0)
-
-    books.restart(0, with: [Self.lease.row], trades: [Self.lease], isRestored: true)
-    books.heal()
-    #expect(throws: InvoiceRefusal.invoicesNotReturned) { try next(in: books) }
-    try books.perform(.acceptBalance(renter.nodeID), by: 0)
-    #expect(try next(in: books).count == 1)
   }
 
   @Test("two invoices with one number are both kept, and a supplement credits what was billed twice")

@@ -26,7 +26,7 @@ struct RestingLedgerTests {
       books.post(.tick(connected: []), to: 1)
       guard books.sides[1].core.wantedPeers == [provider.nodeID] else { continue }
       count += 1
-      books.post(.greeted(provider.nodeID, .byHand, .current), to: 1)
+      books.post(.greeted(provider.nodeID, .byHand), to: 1)
       books.settle()
     }
     return count

@@ -12,10 +12,10 @@ struct RestoreTests {
   private let charges = (0..<3).map { Charge.lease(makeSale(from: Int64($0) * day, number: $0), agreed: 60) }
 
   /// A year after three leases, of which one is paid.
-  private func traded(version: LedgerVersion = .current) throws -> Books {
+  private func traded() throws -> Books {
     var policy = MoneyPolicy()
     policy.hasWorker = true
-    var books = Books(version: version, policy: policy)
+    var books = Books(policy: policy)
     books.now = start + 365 * day
     for side in 0...1 { books.restart(side, with: charges.map(\.row), trades: charges) }
     let payment = books.payment(4 * dollar)
@@ -132,15 +132,6 @@ struct RestoreTests {
     #expect(books.accounts(0).accounts[renter.nodeID]?.comparison.isFinished == false)
   }
 
-  @Test("a node with the first version returns the payments, and the leases are in doubt")
-  func olderSoftware() throws {
-    var books = try traded(version: .payments)
-    books.restart(0, with: [], trades: charges, isRestored: true)
-    books.settle()
-    #expect(books.journal(0).agreed.received == 4 * dollar && books.refusals == 0)
-    #expect(books.accounts(0).doubt(about: renter.nodeID) == .missingReadings(charges.map(\.sale.trade).sorted()))
-  }
-
   @Test("a restored renter's wallet may pay what its owner admits afterwards")
   func admittedDebt() throws {
     var books = try traded()
@@ -168,9 +159,9 @@ struct RestoreTests {
     #expect(allowance == (hoursBefore < 24 ? dollar : 0))
   }
 
-  @Test("a group with more payments than fit in a message comes back whole", arguments: LedgerVersion.allCases)
-  func largeGroup(version: LedgerVersion) {
-    var books = Books(version: version)
+  @Test("a group with more payments than fit in a message comes back whole")
+  func largeGroup() {
+    var books = Books()
     var payment = books.payment(1)
     payment.note = String(repeating: "n", count: 200)
     let payments = (0...).lazy.map { number in

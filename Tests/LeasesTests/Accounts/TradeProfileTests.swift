@@ -36,7 +36,7 @@ struct TradeProfileTests {
   }
 
   private var traded: LedgerEvent { .traded(charge.sale, charge.receipt) }
-  private var greeted: LedgerEvent { .greeted(provider.nodeID, .worker, .current) }
+  private var greeted: LedgerEvent { .greeted(provider.nodeID, .worker) }
 
   @Test("the renter keeps the profile by which it proposed, across restarts, whatever the provider publishes later")
   mutating func kept() {

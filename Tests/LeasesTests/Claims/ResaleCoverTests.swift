@@ -127,7 +127,7 @@ struct ResaleCoverTests {
     var books = Books()
     let sale = makeSale(from: 60 * minute, minutes: 60, number: 0)
     let newKey = Identity(seed: [UInt8](repeating: 9, count: 32)).nodeID
-    books.post(.greeted(provider.nodeID, .worker, .current), to: 1)
+    books.post(.greeted(provider.nodeID, .worker), to: 1)
     books.post(.traded(sale, Charge.lease(sale, agreed: 0).receipt), to: 1)
     books.settle()
     books.post(.handedOver(from: provider.nodeID, to: newKey), to: 1)
@@ -136,7 +136,7 @@ struct ResaleCoverTests {
     #expect(books.sides[1].core.wantedPeers.contains(newKey))
     #expect(books.journal(1).bookedMicros == 4 * dollar)
 
-    books.post(.greeted(newKey, .worker, .current), to: 1)
+    books.post(.greeted(newKey, .worker), to: 1)
     books.heal()
     #expect(books.sides[1].core.abandonedRentals.map(\.record.renterClaim?.end.fault) == [.provider])
     #expect(books.journal(1).bookedMicros == 0)

@@ -199,11 +199,4 @@ struct ShareTests {
     #expect(findings(after: 2 * day) == [.missingSale(hidden.trade), short])
     #expect(findings(after: 25 * day) == [.missingSale(hidden.trade), .missingStatement(Month(of: start)), short])
   }
-
-  @Test("a node of the first release is offered no share")
-  mutating func oldSoftware() {
-    books = Books(version: .payments)
-    let refusal = #expect(throws: ClaimRefusal.self) { try offer(1000) }
-    #expect(refusal?.description.hasSuffix("runs an older version that does not support this") == true)
-  }
 }

@@ -216,11 +216,4 @@ struct LightningTests {
     till.books.restart(1)
     #expect(others() == [0, 0])
   }
-
-  @Test("a released node is told nothing about Lightning")
-  func releasedNode() {
-    var till = Till(version: .claims)
-    till.buy()
-    #expect(!till.books.accounts(1).lightningStatus.isTaken(by: provider.nodeID) && till.invoices.isEmpty)
-  }
 }

@@ -27,10 +27,10 @@ struct Till {
     return wallet
   }
 
-  init(version: LedgerVersion = .current) {
+  init() {
     var policy = MoneyPolicy()
     policy.strangerMicros = 0
-    books = Books(version: version, policy: policy)
+    books = Books(policy: policy)
   }
 
   /// Six hours at 6 USD, of which ten minutes cost 1,000 satoshis.

@@ -138,16 +138,13 @@ struct WalletHabitTests {
     }
   }
 
-  @Test("an invoice with the hash of its description is paid, and is never sent to a node that cannot read it")
+  @Test("an invoice with the hash of its description is paid")
   func hashedDescription() {
-    for version in [LedgerVersion.current, .lightning] {
-      var till = Till(version: version)
-      till.hashesDescriptions = true
-      till.buy()
-      till.wait()
-      let isTaken = till.books.accounts(1).lightningStatus.isTaken(by: provider.nodeID)
-      #expect(till.satoshis == (version == .current ? [1000] : []) && isTaken == (version == .current))
-    }
+    var till = Till()
+    till.hashesDescriptions = true
+    till.buy()
+    till.wait()
+    #expect(till.satoshis == [1000] && till.books.accounts(1).lightningStatus.isTaken(by: provider.nodeID))
   }
 
   @Test("a fee that only the history states counts towards the daily limit and the earnings, also after a restart")

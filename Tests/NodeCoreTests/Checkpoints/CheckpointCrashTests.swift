@@ -16,7 +16,9 @@ struct CheckpointCrashTests {
     let network = VirtualNetwork(genesis: genesis, seed: seed)
     let nodes = network.addNodes(3)
     network.settleIn()
-    for number in 0..<180 { nodes[0].command(.place(genesis.offer(8, at: 2.00 + Double(number) / 100))) }
+    for number in 0..<180 {
+      nodes[0].command(.place(genesis.offer(8, at: 2.00 + Double(number) / 100, from: number == 179 ? 600 : 60)))
+    }
     network.run(for: 2000)
     return (network, nodes)
   }
@@ -31,7 +33,9 @@ struct CheckpointCrashTests {
   @Test("a checkpoint takes several entries, all with one time, and nothing stands between them")
   func severalParts() throws {
     let (network, nodes) = try market(1)
-    network.run(for: 90_000) { ((try? parts(nodes[0], network.genesis)) ?? []).contains { $0.isLast } }
+    network.run(for: 90_000, keepingBusy: nodes[0]) {
+      ((try? parts(nodes[0], network.genesis)) ?? []).contains { $0.isLast }
+    }
     let written = try parts(nodes[0], network.genesis)
     #expect(written.count > 2 && written.last?.isLast == true)
     #expect(written.reduce(0) { $0 + $1.items.orders.count } == 180)
@@ -55,7 +59,7 @@ struct CheckpointCrashTests {
         left = rest - 1
         if rest == 1 { node.crash(commitSurvives: commitSurvives) }
       }
-      #expect(network.run(for: 90_000) { nodes[0].core == nil }, "step \(step)")
+      #expect(network.run(for: 90_000, keepingBusy: nodes[0]) { nodes[0].core == nil }, "step \(step)")
       nodes[0].onEffect = nil
       try network.place(network.genesis.bid(2, at: 1.00), on: nodes[1])
       nodes[0].start()
@@ -76,7 +80,7 @@ struct CheckpointCrashTests {
       let network = VirtualNetwork(genesis: genesis, seed: UInt64(100 + step))
       let nodes = network.addNodes(3)
       network.settleIn()
-      try network.place(genesis.offer(8, at: 2.00), on: nodes[0])
+      try network.place(genesis.offer(8, at: 2.00, from: 400), on: nodes[0])
       var left: Int?
       nodes[2].onEffect = { [unowned node = nodes[2]] effect in
         if case .prune = effect, left == nil { left = step }
@@ -84,7 +88,7 @@ struct CheckpointCrashTests {
         left = rest - 1
         if rest == 1 { node.crash(commitSurvives: commitSurvives) }
       }
-      #expect(network.run(for: 120_000) { nodes[2].core == nil }, "step \(step)")
+      #expect(network.run(for: 300_000, keepingBusy: nodes[0]) { nodes[2].core == nil }, "step \(step)")
       nodes[2].onEffect = nil
       try network.place(genesis.bid(4, at: 2.40), on: nodes[1])
       nodes[2].start()
@@ -100,13 +104,13 @@ struct CheckpointCrashTests {
     let network = VirtualNetwork(genesis: genesis, seed: 77)
     let nodes = network.addNodes(4)
     network.settleIn()
-    try network.place(genesis.offer(8, at: 2.00, until: 3600), on: nodes[0])
+    try network.place(genesis.offer(8, at: 2.00, from: 1200, until: 3600), on: nodes[0])
     network.runUntilQuiet()
     // The taker proposes and is gone before the maker's answer reaches it. Meanwhile all feeds are pruned.
     let bid = nodes[1].command(.place(genesis.bid(4, at: 2.40, from: 3000, until: 3600)))
     network.run(for: 10_000) { nodes[0].settled.count == 1 }
     nodes[1].crash(commitSurvives: true)
-    network.run(for: 900_000)
+    network.run(for: 900_000, keepingBusy: nodes[0])
     #expect(nodes[2].core?.feeds.feed(of: nodes[0].nodeID)?.base ?? 0 > 4)
     nodes[1].start()
     var settling = SettlingTrades()

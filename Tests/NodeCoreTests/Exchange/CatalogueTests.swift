@@ -11,7 +11,7 @@ struct CatalogueTests {
 
   private static func genesis(catalogueSize: Int = .max) throws -> Genesis {
     let text = """
-      {"format": "p2pnode-network-v2", "name": "catalogues", "nonce": "00112233445566778899aabbccddeeff",
+      {"format": "p2pnode-network-v3", "name": "catalogues", "nonce": "00112233445566778899aabbccddeeff",
        "slot_seconds": 10, "limits": {"skew_ms": 2000, "tick_ms": 5000, "proposal_ms": 6000, "checkpoint_entries": 4}}
       """
     return try Genesis(file: Array(text.utf8), catalogueSize: catalogueSize)
@@ -39,7 +39,8 @@ struct CatalogueTests {
     #expect(renter.settled.count == 2)
 
     // After two checkpoints the provider's first entries are pruned, so a newcomer learns the offer from a checkpoint.
-    network.run(for: 400_000)
+    try network.place(genesis.offer(1, at: 9, from: 3600, until: 7200), on: provider)
+    network.run(for: 400_000, keepingBusy: provider)
     let newcomer = network.addNode(genesis: try Self.genesis(catalogueSize: 1))
     network.settleIn()
     network.settleDown()

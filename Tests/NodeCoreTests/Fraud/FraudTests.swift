@@ -136,7 +136,7 @@ struct FraudTests {
   @Test("a void entry's time does not count, so a node that took it has the book of one that got only the proof")
   func voidTime() throws {
     // A quiet market of the third format, in which no tick moves the book's time on.
-    let genesis = SimulatedMarket.genesis(format: .v3)
+    let genesis = SimulatedMarket.genesis()
     let network = VirtualNetwork(genesis: genesis, seed: 22)
     let witness = network.addNode()
     network.settleIn()

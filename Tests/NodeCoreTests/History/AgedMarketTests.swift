@@ -28,10 +28,10 @@ struct AgedMarketTests {
     }
   }
 
-  @Test("over two years, members who leave cost one entry on disk and no memory, beside nodes that forget nothing")
+  @Test("over two years, members who leave cost one entry on disk and no memory, beside a node that forgets nothing")
   func years() throws {
-    let released = network.addNode()
-    released.features = [.bulletins, .relay]
+    let withoutHistory = network.addNode()
+    withoutHistory.features = [.bulletins, .relay]
     let archivist = network.addNode()
     archivist.keepsAllFeeds = true
     try network.skip(1000)
@@ -46,7 +46,6 @@ struct AgedMarketTests {
     #expect(witness.store.history.archivedCount == 4 && witness.store.history.archivedEntryCount == 4)
     #expect(witness.store.history.prices.count == 4)
     #expect(provider.settled.count == 4 && archivist.settled.count == 4)
-    #expect(released.core?.feeds.count == 5)
 
     witness.post(.recall(visitors[0].nodeID))
     network.run(for: 1000)
@@ -54,8 +53,8 @@ struct AgedMarketTests {
 
     visitors[1].start()
     try network.trade(provider, visitors[1])
-    for node in [witness, released, archivist] { #expect(node.core?.record(of: visitors[1].nodeID).settled == 2) }
-    try network.trade(released, visitors[1])
+    for node in [witness, withoutHistory, archivist] { #expect(node.core?.record(of: visitors[1].nodeID).settled == 2) }
+    try network.trade(withoutHistory, visitors[1])
     checkNobodyIsAccused()
   }
 
@@ -90,8 +89,8 @@ struct AgedMarketTests {
 
   @Test("a provider's feed stays short, and a newcomer fetches it from its last checkpoint")
   func shortFeeds() throws {
-    try network.place(network.genesis.offer(8, at: 2, until: 86_400), on: provider)
-    network.run(for: 45 * minute)
+    try network.place(network.genesis.offer(8, at: 2, from: 3600, until: 86_400), on: provider)
+    network.run(for: 45 * minute, keepingBusy: provider)
     let held = try #require(witness.core?.feeds.feed(of: provider.nodeID))
     #expect(held.head.sequence > 500 && held.head.sequence - held.base < 250)
 
@@ -263,7 +262,7 @@ struct AgedMarketTests {
     try #require(network.run(for: 5000) { provider.ask { $0.state == .stopping && $0.hasFinished } })
     network.run(for: 1000)
     let feed = try #require(witness.core?.feeds.feed(of: provider.nodeID))
-    #expect(feed.head.sequence - feed.base == 2)
+    #expect(feed.head.sequence - feed.base == 1)
 
     let idle = network.addNode()
     try network.waitUntilCaughtUp([idle])

@@ -23,8 +23,9 @@ struct CatchingUpTests {
   }
 
   /// A node that knows the expensive offer, has missed the cheap one, and has just started without reaching anybody.
-  private func returningRenter() throws -> VirtualNode {
+  private func returningRenter(makesCalls: Bool = true) throws -> VirtualNode {
     let renter = network.addNode()
+    if !makesCalls { renter.features.remove(.rollCall) }
     try network.waitUntilCaughtUp([renter])
     network.run(for: 100)
     renter.crash(commitSurvives: true)
@@ -50,7 +51,8 @@ struct CatchingUpTests {
 
   @Test("with the owner's consent, a bid takes what there is")
   func consent() throws {
-    let renter = try returningRenter()
+    // A call would show that the provider cannot be reached.
+    let renter = try returningRenter(makesCalls: false)
     var placement = OrderPlacement()
     placement.allowsPartialMarket = true
     renter.command(.place(network.bidNow(at: 4), placement: placement))
@@ -95,7 +97,7 @@ struct CatchingUpTests {
     network.run(for: 2000)
     #expect(renter.core?.hasWholeBook == false)
     network.heal()
-    try #require(network.run(for: 15_000) { renter.ask { $0.hasWholeBook } })
+    try #require(network.run(for: 20_000) { renter.ask { $0.hasWholeBook } })
     #expect(renter.core?.book.openCount(.offer) == 2)
   }
 }

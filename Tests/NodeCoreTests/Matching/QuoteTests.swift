@@ -49,7 +49,7 @@ struct QuoteTests {
     try network.place(genesis.offer(4, at: 2.00), on: nodes[0])
     network.runUntilQuiet()
     nodes[2].crash(commitSurvives: true)
-    network.run(for: 20_000)
+    network.run(for: genesis.liveness.silenceMilliseconds + 5000)
     let quote = try quote(genesis.bid(4, at: 2.40), on: nodes[1])
     #expect(quote.cheapest.map(\.price.micros) == [2_000_000])
     let late = try #require(nodes[1].core?.quote(bid(4), now: epoch + 3_600_000))

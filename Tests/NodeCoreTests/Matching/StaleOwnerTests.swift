@@ -22,18 +22,18 @@ struct StaleOwnerTests {
     try node.running().staleness(of: owner.nodeID, now: node.time)
   }
 
-  @Test("the owner of an order is silent after three ticks, is named as the one for whom a bid waits, and comes back")
+  @Test("the owner of an order is silent after twenty ticks, is named as the one for whom a bid waits, and comes back")
   func silent() throws {
     try network.place(genesis.offer(4, at: 2.00, from: 600, until: 720), on: nodes[0])
     network.runUntilQuiet()
     #expect(try staleness(of: nodes[0], at: nodes[1]) == nil)
     #expect(try nodes[1].running().silentOwners(now: nodes[1].time) == [])
     nodes[0].crash(commitSurvives: true)
-    network.run(for: 20_000)
+    network.run(for: 21 * genesis.limits.tickMilliseconds)
     let silence = try #require(try staleness(of: nodes[0], at: nodes[1]))
     #expect(
       silence.reason == .silent && silence.until == nil
-        && nodes[1].ask { $0.lastSignOfLife(of: nodes[0].nodeID) } < nodes[1].time - 15_000)
+        && nodes[1].ask { $0.lastSignOfLife(of: nodes[0].nodeID) } < nodes[1].time - 100_000)
     let core = try nodes[1].running()
     #expect(core.silentOwners(now: nodes[1].time) == [nodes[0].nodeID])
     #expect(core.ownersNotTaken(now: nodes[1].time) == [nodes[0].nodeID])

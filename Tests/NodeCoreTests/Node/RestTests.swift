@@ -120,7 +120,7 @@ struct RestTests {
     var heard: [CounterpartyMessage] = []
     renter.onEffect = { if case .heard(let message, _) = $0 { heard.append(message) } }
     let entries = renter.core?.feeds.entryCount
-    renter.post(.delivering(.byHand, ledgerVersion: 1))
+    renter.post(.delivering(.byHand))
     renter.post(.leasesOpen(with: [cheap.nodeID]))
     network.run(for: 5000)
     #expect(renter.core?.peers.map(\.node) == [cheap.nodeID] && renter.core?.peers.map(\.link) == [.direct])

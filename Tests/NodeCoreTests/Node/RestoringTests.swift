@@ -54,10 +54,8 @@ struct RestoringTests {
       #expect(entry.count == 1)
       core.handle(.durable(sequence: UInt64(round + 1)), now: epoch, into: &effects)
     }
-    let tick = try #require(place(genesis.offer(8, at: 2.00), at: epoch + 59_999).first)
+    #expect(place(genesis.offer(8, at: 2.00), at: epoch + 59_999).isEmpty)
     #expect(refusals == [.tooManyOrders(maximum: 3)])
-    #expect(tick.payload.isEmpty)
-    core.handle(.durable(sequence: tick.sequence), now: epoch + 59_999, into: &effects)
     #expect(place(genesis.offer(8, at: 2.00), at: epoch + 60_000).count == 1)
   }
 

@@ -235,28 +235,6 @@ struct ExtensionTests {
     #expect(throws: OperationError.self) { try OperationCodec(genesis: genesis).operations(of: entry) }
   }
 
-  @Test("the earlier formats refuse all of it", arguments: [GenesisFormat.v1, .v2])
-  func earlierFormats(format: GenesisFormat) throws {
-    let earlier = SimulatedMarket.genesis(format: format)
-    var feed = emptyFeed
-    feed.append(payload: try offer(with: Self.optional), at: network.time)
-    feed.append([.unknown(Self.optional)], at: network.time)
-    sell(&feed, nonce: 1, extensions: [Self.optional])
-    for entry in feed.entries {
-      #expect(throws: OperationError.self) { try OperationCodec(genesis: earlier).operations(of: entry) }
-    }
-
-    let market = VirtualNetwork(genesis: earlier, seed: 1)
-    let reader = market.addNode()
-    let sender = market.addPuppet(identity: later.identity)
-    let link = sender.connect(to: reader)
-    market.run(for: 200)
-    let heartbeat = Heartbeat(time: market.time, sequence: 1).signed(by: later.identity, network: earlier.networkID)
-    reader.post(.bulletinVerified(.success(heartbeat.bulletin), connection: link))
-    market.run(for: 200)
-    #expect(!sender.openLinks.contains(link))
-  }
-
   @Test("interruptible hours go only to a bid that asks for them, and its receipt has the offer's notice")
   func interruptible() throws {
     let notice = InterruptionNotice(milliseconds: 60_000)

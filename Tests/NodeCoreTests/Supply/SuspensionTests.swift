@@ -224,8 +224,9 @@ struct SuspensionTests {
     try supplier.run(.cancel(try #require(try openOffers().first).id))
     try endLease(of: 1)
     #expect(try follow() == [])
-    try offer(1)
     network.run(for: 2 * genesis.limits.tickMilliseconds)
+    try offer(1)
+    network.runUntilQuiet()
     #expect(try buyer.running().exchange.authors[provider.nodeID]?.state.proposals.count == 0, "cutouts are released")
   }
 

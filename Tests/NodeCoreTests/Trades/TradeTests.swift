@@ -162,7 +162,7 @@ struct TradeTests {
     #expect(nodes[0].core?.ownOrderState(short, now: nodes[0].time)?.state == .expired)
   }
 
-  @Test("a node without open orders and trades writes nothing, one with open orders a tick at the interval")
+  @Test("an idle node writes nothing, except for a tick when its order expires")
   func ticks() throws {
     let nodes = network.addNodes(2)
     network.settleIn()
@@ -170,14 +170,10 @@ struct TradeTests {
     #expect(nodes[0].written.isEmpty && nodes[1].written.isEmpty)
     try network.place(genesis.offer(8, at: 2.00, until: 300), on: nodes[0])
     network.run(for: 30_000)
-    let times = nodes[0].written.map(\.time)
-    #expect((6...7).contains(times.count))
-    #expect(zip(times, times.dropFirst()).allSatisfy { (5000...5100).contains($1 - $0) })
-    #expect(nodes[0].written.dropFirst().allSatisfy { $0.payload.isEmpty })
+    #expect(nodes[0].written.count == 1)
     network.run(for: 400_000)
-    let ended = nodes[0].written.count
-    network.run(for: 60_000)
-    #expect(nodes[0].written.count == ended, "no ticks after the last order has expired")
+    #expect(nodes[0].written.dropFirst().map(\.time) == [epoch + 300_000])
+    #expect(nodes[0].written.dropFirst().allSatisfy { $0.payload.isEmpty })
   }
 
   @Test("a node does not trade with itself")

@@ -42,6 +42,8 @@ final class TestDesk: LeaseDesk {
     try change(lease) { ($0.state, $0.reason) = (.ended, note) }
   }
 
+  func forgottenLease(named digits: String) async -> LeaseDocument? { nil }
+
   func endingPlan(from lease: TradeID, countsEarlierLeases: Bool) async -> EndingPlan? {
     await leases(matching: lease.hex).first.map { EndingPlan(for: $0, extensions: [], nowMs: $0.startMs) }
   }

@@ -38,10 +38,10 @@ struct ProviderListingTests {
     return change != nil
   }
 
-  private mutating func report(_ condition: MachineStatus.Condition?, _ specification: MachineSpecification? = nil) {
+  private mutating func report(_ condition: MachineStatus.Condition, _ specification: MachineSpecification? = nil) {
     let gpus = (1...4).map { LeasedGPUDocument(id: "GPU-\($0)", name: "NVIDIA H100 80GB HBM3", memoryMib: 81_559) }
-    var status = condition.map(MachineStatus.init)
-    status?.specification = specification
+    var status = MachineStatus(condition)
+    status.specification = specification
     policy.hasWorker = true
     machine.update(MachineReport(gpus: gpus, running: [:], status: status), now: .zero)
   }
@@ -83,18 +83,6 @@ struct ProviderListingTests {
     report(.testing)
     publish()
     #expect(profile == before && !profile.machines.isEmpty)
-  }
-
-  @Test(
-    "after a change to an older worker nothing counts as measured", arguments: [nil, MachineStatus.Condition.ready])
-  mutating func olderWorker(condition: MachineStatus.Condition?) {
-    report(.ready, Self.specification)
-    publish()
-    report(condition)
-    publish()
-    var expected = MachineProfile(gpuClass: "h100-sxm-80g")
-    expected.largestMachineGPUs = 4
-    #expect(profile.machines == [expected])
   }
 
   @Test("without a worker the declared figures are published as such, until they are removed")

@@ -18,7 +18,7 @@ struct InvitationTests {
 
   private static func market(nonce: UInt8 = 1) throws -> Genesis {
     try Genesis(
-      format: .v2, name: "Ours", nonce: Array(repeating: nonce, count: 16), currency: nil, slotSeconds: nil,
+      name: "Ours", nonce: Array(repeating: nonce, count: 16), currency: nil, slotSeconds: nil,
       bootstrap: "old.example.org:47100")
   }
 

@@ -19,7 +19,7 @@ struct MachineHealthTests {
     machine = WorkerMachine(try SettingsDirectory().genesis, health: MachineHealth(socket: "/w.sock", now: now))
   }
 
-  private mutating func report(_ status: MachineStatus?, gpus: [LeasedGPUDocument] = Self.h100) {
+  private mutating func report(_ status: MachineStatus, gpus: [LeasedGPUDocument] = Self.h100) {
     machine.update(MachineReport(gpus: gpus, running: [:], status: status), now: now)
   }
 
@@ -72,11 +72,9 @@ struct MachineHealthTests {
     #expect(machine.problems.first?.message.contains("it serves node 1a2b") == true)
   }
 
-  @Test("a worker without a status sells its GPUs, and is down without any")
-  mutating func olderWorker() {
-    report(nil)
-    #expect(machine.availability.state == .selling && machine.sellable.gpus == [GPUClassIndex(2): 2])
-    report(nil, gpus: [])
+  @Test("a worker without GPUs is down")
+  mutating func noGPUs() {
+    report(MachineStatus(.ready), gpus: [])
     #expect(machine.health?.outage == .noGPUs)
   }
 

@@ -232,7 +232,7 @@ def main(genesis_path, address):
     author = bytes(identity.verify_key)
 
     connection = Connection((host, int(port)), network, identity)
-    connection.send(HELLO, encode({1: 4, 2: b"client.py"}))
+    connection.send(HELLO, encode({1: 5, 2: b"client.py"}))
     connection.send(NEIGHBOUR, encode({1: 1, 2: 1}))  # A random link, urgent: there is no other.
     if 1 not in connection.receive(NEIGHBOUR_ANSWER):
         sys.exit("the node has no room for a link")

@@ -56,7 +56,7 @@ for seed in range(5):
 empty(results, folder)
 for name in ("a b", "a+b", "blocked", "z"):
     Path(results, name).write_text(name)
-# The client of version 0.2.0 writes a space as a plus sign.
+# A query may have a plus sign for a space.
 for query, content in {"a+b": b"a b", "a%2Bb": b"a+b", "a%20b": b"a b"}.items():
     assert connection.send("GET", f"jobs/{job}/result?name={query}") == content, query
 (folder / "blocked").symlink_to("..")

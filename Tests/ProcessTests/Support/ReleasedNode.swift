@@ -48,6 +48,18 @@ struct ReleasedNode {
     try node.launch(listen: "0.0.0.0:0", through: { Self.offline + ["env"] + clock + $0 })
   }
 
+  /// Starts nodes on the loopback with one clock, for directories that name no other host. The others dial the first.
+  static func launchTogether(_ nodes: [ReleasedNode], daysLater: Int64) async throws {
+    let first = try #require(nodes.first)
+    let clock = try first.clockVariables(at: first.release.restartTime + daysLater * 86_400_000)
+    var peers: [String] = []
+    for node in nodes.map(\.node) {
+      try node.launch(peers: peers, through: { ["/usr/bin/env"] + clock + $0 })
+      try await eventually("\(node.name) listens") { try await node.client.call(API.status).listen != nil }
+      peers = [try await first.node.address()]
+    }
+  }
+
   /// Waits until the node gives the answers in `answers/NAME.json`, or in `answers/NAME-TOPIC.json`.
   func expectSameAnswers(about topic: String? = nil) async throws {
     let answers = try release.answers(topic.map { "\(node.name)-\($0)" } ?? node.name)

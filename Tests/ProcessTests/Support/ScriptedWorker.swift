@@ -24,7 +24,7 @@ final class ScriptedWorker: Sendable {
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
       // The greeting is one short write. Commands are ignored.
       let greeting = try? NodeJSON.decode(WorkerGreeting.self, from: unwrapInboundIn(data).readableBytesView)
-      guard case .control(let nodeIDs, _) = greeting else { return }
+      guard case .control(let nodeIDs) = greeting else { return }
       do {
         try worker.accept(context.channel, nodeIDs: nodeIDs)
       } catch {
@@ -50,6 +50,8 @@ final class ScriptedWorker: Sendable {
   func report(_ status: MachineStatus) throws {
     try state.withLock { state in
       state.status = status
+      state.status.specification =
+        status.specification ?? MachineSpecification(perGpu: ResourcesDocument(), maximumDiskBytes: 0)
       try Self.sendReport(state)
     }
   }

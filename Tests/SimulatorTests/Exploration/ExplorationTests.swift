@@ -9,11 +9,9 @@ struct ExplorationTests {
   private static let maximumStates = 1000
 
   @Test(
-    "no rule is broken in the first states, nor at the ends among them", arguments: SmallMarket.quick.map(\.name),
-    [GenesisFormat.v1, .v3])
-  func quick(name: String, format: GenesisFormat) throws {
-    var market = try #require(SmallMarket.quick.first { $0.name == name })
-    market.format = format
+    "no rule is broken in the first states, nor at the ends among them", arguments: SmallMarket.quick.map(\.name))
+  func quick(name: String) throws {
+    let market = try #require(SmallMarket.quick.first { $0.name == name })
     var exploration = Exploration(market, maximumStates: Self.maximumStates)
     let outcome = exploration.run()
     print("\(name): \(outcome.states) states, \(outcome.steps) steps, depth \(outcome.depth), \(outcome.ends) ends")

@@ -46,12 +46,21 @@ final class ControlConnection: Sendable {
     }
   }
 
+  /// Waits until the worker has tested the machine.
+  @discardableResult
+  func testedMachine() async throws -> WorkerMessage {
+    try await report { $0.machine.map { $0.status.condition != .testing } == true }
+  }
+
+  /// Waits for the next report about a lease.
+  func leaseReport() async throws -> WorkerMessage { try await report { $0.machine == nil } }
+
   /// Sends a command without waiting.
   func post(_ command: WorkerCommand) { connection.put(TimedCommand(command)) }
 
-  /// Sends a command and waits for the next report.
+  /// Sends a command and waits for the next report about a lease.
   func send(_ command: WorkerCommand, at nowMs: Int64? = nil) async throws -> WorkerMessage {
     connection.put(TimedCommand(command, nowMs: nowMs))
-    return try await report()
+    return try await leaseReport()
   }
 }

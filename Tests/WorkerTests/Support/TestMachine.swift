@@ -65,7 +65,7 @@ extension WorkerCore {
   /// The leases that a node is told to be running when it connects.
   var running: [String] {
     var machine = TestMachine(core: self)
-    _ = machine(.nodeConnected(readsStatus: true))
+    _ = machine(.nodeConnected)
     return (machine.report?.running ?? [:]).keys.sorted()
   }
 }

@@ -236,8 +236,7 @@ final class TestWorker: Sendable {
 
   /// Connects as the node.
   ///
-  /// - Parameter nodeIDs: none connects as a node that reads no status.
-  func connect(as nodeIDs: [String] = []) async throws -> ControlConnection {
+  func connect(as nodeIDs: [String] = ["aa"]) async throws -> ControlConnection {
     let socket = socket
     return try await blocking {
       guard let descriptor = try SocketFile.connection(to: socket) else { throw Failure(description: "nobody listens") }

@@ -18,7 +18,7 @@ package struct NetworkCommand: ParsableCommand {
       commandName: "create", abstract: "Create a market and its first node, and print the invitation.",
       discussion: """
         Run this on a machine that others can reach. Its node introduces members to each other and has no special \
-        rights. The market's name, currency, slot length and format cannot be changed later; its address can.
+        rights. The market's name, currency and slot length cannot be changed later; its address can.
         """)
 
     @Argument(help: "The market's name.")
@@ -36,27 +36,25 @@ package struct NetworkCommand: ParsableCommand {
     @Option(help: ArgumentHelp("The unit of delivery time (default: 60).", valueName: "seconds"))
     var slotSeconds: Int64?
 
-    @Option(
-      help: ArgumentHelp(
-        "The network format: 3 has interruptible hours and can gain new rules, 2 admits older versions "
-          + "(default: ask, or 2 in a script or with --json).",
-        valueName: "number"))
-    var format: NewMarketFormat?
+    @Option(help: .hidden) var format: Int?
 
     @OptionGroup var setup: NodeSetup
+
+    /// The manual of 0.3.0 has `--format 3` in its first command.
+    func validate() throws {
+      guard let format, format != 3 else { return }
+      throw ValidationError("Every market now has the same rules, so leave out --format.")
+    }
 
     func run() async throws {
       try await setup.reportingFailure(title: "The market was not created") {
         let own = try Invitation.address(address)
-        let isAsked = format == nil && Terminal.isInteractive && !setup.output.isJSON
-        let chosen = isAsked ? try await NewMarketFormat.ask() : format ?? .second
         let genesis = try Genesis(
-          format: chosen.genesisFormat, name: name, nonce: Sodium.randomBytes(count: 16), currency: currency,
-          slotSeconds: slotSeconds, bootstrap: own.description)
+          name: name, nonce: Sodium.randomBytes(count: 16), currency: currency, slotSeconds: slotSeconds,
+          bootstrap: own.description)
         var addresses = MarketAddresses()
         addresses.own = own
         try setup.createNode(in: genesis, from: name, addresses: addresses)
-        if format == nil, !isAsked { Terminal.write(NewMarketFormat.defaultNote, to: .error) }
       }
     }
   }

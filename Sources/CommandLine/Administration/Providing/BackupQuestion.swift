@@ -18,7 +18,7 @@ struct BackupQuestion {
     }
     guard let folder else { return }
     try node.save([BackupSettings.name: folder])
-    _ = try await node.reload()
+    try await node.reload()
   }
 
   private func checked(_ answer: String) throws -> String {

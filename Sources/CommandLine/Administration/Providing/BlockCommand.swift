@@ -28,9 +28,10 @@ package struct BlockCommand: ReportingCommand {
       if undo, others == blocked { throw CommandFailure("\(name) is not blocked") }
       blocked = undo ? others : others + [id]
     }
-    guard try await node.client.statusIfRunning() != nil, try await node.reload() else {
+    guard try await node.client.statusIfRunning() != nil else {
       return try Terminal.say("Saved. The change applies when the node next starts.")
     }
+    try await node.reload()
     guard !undo else { return try Terminal.say("\(name) can buy from you again.") }
     try Terminal.say("\(name) can no longer buy from you.")
     for lease in try await node.client.leases() where lease.role == .provider && lease.counterparty == id {

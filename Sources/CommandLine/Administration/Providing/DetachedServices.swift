@@ -24,7 +24,7 @@ struct DetachedServices: ProviderServices {
     try node.save(settings)
     if let worker { try await start(worker) }
     guard needsStart || hasNewSettings else { return }
-    if !needsStart, try await node.reload() { return }
+    guard needsStart else { return try await node.reload() }
     let secret = try known ?? passphrase.readVerified(opening: node.directory, as: node.owner)
     try await node.process.stop()
     try await node.process.startDetached(passphrase: secret)

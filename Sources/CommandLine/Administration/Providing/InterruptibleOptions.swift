@@ -19,7 +19,6 @@ struct InterruptibleOptions: ParsableArguments {
   /// Refuses what would be invalid with any firm price.
   func check(in genesis: Genesis) throws {
     guard isGiven, interruptible != StandingOfferDocument.noPrice else { return }
-    guard genesis.format.isExtensible else { throw CommandFailure(InterruptionNotice.unsupported) }
     var offer = StandingOfferDocument(gpus: "all", price: "index")
     offer.interruptible = "50%"
     apply(to: &offer, replacing: offer)

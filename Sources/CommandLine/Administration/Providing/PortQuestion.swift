@@ -13,7 +13,7 @@ struct PortQuestion {
   func run() async throws {
     if try node.statedSettings()[PortMappingSettings.name] == nil, !dialog.acceptsDefaults { try await ask() }
     // The owner may have turned UPnP on since the node last asked.
-    if try await node.client.call(API.status).reachability?.portMapping?.problem != nil { _ = try await node.reload() }
+    if try await node.client.call(API.status).reachability?.portMapping?.problem != nil { try await node.reload() }
     let status = try await status { $0.reachability?.portMapping != PortMappingDocument() }
     guard let mapping = status.reachability?.portMapping else { return }
     let fallback = mapping.problem == nil ? "" : " Renters can still reach you with the help of a relay."
@@ -29,7 +29,7 @@ struct PortQuestion {
         + "relays for others, unless you set relay.enabled to false.")
     let isWanted = await dialog.confirm("Ask your router to open the port?")
     try node.save([PortMappingSettings.name: "\(isWanted)"])
-    _ = try await node.reload()
+    try await node.reload()
   }
 
   private func status(until isSettled: (StatusDocument) -> Bool) async throws -> StatusDocument {

@@ -92,16 +92,7 @@ struct ProviderNode {
   }
 
   /// Has the running node apply its settings.
-  ///
-  /// - Returns: false if it is of an earlier version, which has to restart instead.
-  func reload() async throws -> Bool {
-    do {
-      _ = try await client.call(API.reloadSettings)
-      return true
-    } catch .problem(let problem) where problem.status == 404 {
-      return false
-    }
-  }
+  func reload() async throws { _ = try await client.call(API.reloadSettings) }
 
   /// Changes a list in `config.yaml`.
   func save(list name: String, _ change: (inout [String]) throws -> Void) throws {

@@ -105,9 +105,7 @@ struct ProviderWorker {
     guard command.options.engine != .kubernetes else { return }
     guard let isolation = findings.first(where: { $0.name == CheckFinding.isolation }),
       let guards = findings.first(where: { $0.name == CheckFinding.guards })
-    else {
-      return dialog.say("The running worker is an older version, without user namespaces or guards. Restart it.\n")
-    }
+    else { return }
     let isOnline = command.options.network != "none"
     let lines = [
       "Strangers will be able to run any program here, in a container with your GPUs.",

@@ -78,7 +78,8 @@ struct SystemdServices: ProviderServices {
     }
     if hasNewSettings, !needsRestart {
       // A node that is still starting may have read its settings already.
-      needsRestart = try await node.client.statusIfRunning() == nil ? true : !node.reload()
+      needsRestart = try await node.client.statusIfRunning() == nil
+      if !needsRestart { try await node.reload() }
     }
     try Self.start(Self.nodeUnit, restarting: needsRestart || hasNewDropIn)
     try await node.client.waitUntilRunning {

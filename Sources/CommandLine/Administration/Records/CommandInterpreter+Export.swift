@@ -16,7 +16,6 @@ extension CommandInterpreter {
     async -> CommandResult
   {
     var export: TradeExport
-    var warnings: [String] = []
     do {
       if let offline {
         let network = try DataDirectory(path: offline).genesis().networkID
@@ -30,12 +29,7 @@ extension CommandInterpreter {
         export = TradeExport(
           of: status.node, predecessors: status.predecessors ?? [], network: status.network,
           receipts: try await client.receipts(.mine), from: from, to: to)
-        do {
-          export.add(try await client.charges())
-        } catch {
-          guard error.problem.status == 404 else { throw error }
-          warnings = ["The running node is an older version that reports no charges. Restart it to export them."]
-        }
+        export.add(try await client.charges())
         if namesTokens { export.attribute(to: try await client.call(API.tokenPurchases)) }
       }
     } catch let error as NodeClientError {
@@ -43,6 +37,6 @@ extension CommandInterpreter {
     } catch {
       return failure(kind: "offline", title: "Could not read the database", status: 503, detail: "\(error)")
     }
-    return show(export) { $0.csv(isGerman: isGerman) }.with(labelled(warnings))
+    return show(export) { $0.csv(isGerman: isGerman) }
   }
 }

@@ -12,7 +12,7 @@ extension CommandInterpreter {
   func end(_ name: String, note: String?, _ text: DocumentText) async throws -> CommandResult {
     let rental = try await client.rental(named: name)
     let lease = try await client.openLease(named: name, in: rental)
-    var plan = try await client.endingPlan(for: lease)
+    var plan = try await client.call(API.planRentalEnding, lease.id)
     if let workspace = plan.workspace, let directory {
       plan.warnings += await WorkspaceFolder(workspace, in: directory).losses(on: lease)
     }

@@ -15,9 +15,10 @@ extension CommandInterpreter {
 
   private func peers(_ text: DocumentText) async throws -> CommandResult {
     let peers = try await client.call(API.peers)
-    let status = peers.isEmpty ? try await client.call(API.status) : nil
-    return show(peers) {
-      status?.isResting == true ? DocumentText.restingPeers : text.peers($0, unreached: status?.unreached ?? [])
+    let status = try await client.call(API.status)
+    return show(peers) { peers in
+      guard !peers.isEmpty || !status.isResting else { return DocumentText.restingPeers }
+      return text.peers(peers, unreached: status.unreached ?? [], conflicts: status.versionConflicts ?? [])
     }
   }
 }

@@ -14,6 +14,7 @@ extension CommandInterpreter {
   func perform(_ command: LeaseCommand, _ text: DocumentText) async throws -> CommandResult {
     switch command {
     case .list(let isAll): try await leases(isAll: isAll, text)
+    case .listRentals(let isAll): try await rentals(isAll: isAll, text)
     case .show(let name): try await lease(named: name, text)
     case .setUp(let name, let draft): try await setUp(name, draft, text)
     case .log(let name): try await log(of: client.rental(named: name))
@@ -29,10 +30,14 @@ extension CommandInterpreter {
 
   /// People see one row for each rental, and programs one element for each lease.
   private func leases(isAll: Bool, _ text: DocumentText) async throws -> CommandResult {
+    guard case .json = format else { return try await rentals(isAll: isAll, text) }
+    return show(try await client.leases().filter { isAll || $0.endMs > now.milliseconds }) { _ in "" }
+  }
+
+  private func rentals(isAll: Bool, _ text: DocumentText) async throws -> CommandResult {
     let now = now.milliseconds
-    if case .json = format { return show(try await client.leases().filter { isAll || $0.endMs > now }) { _ in "" } }
     // One that has ended early stays in sight for a while, so that its reason is seen.
-    let rentals = try await client.rentals().filter { rental in
+    let rentals = try await client.call(API.rentals).filter { rental in
       isAll || !rental.isOver || min(rental.current.endMs, rental.endMs + Self.endedRentalShownMs) > now
     }
     return show(rentals) { text.rentals($0, isAll: isAll) }
@@ -46,9 +51,7 @@ extension CommandInterpreter {
   /// A lease for programs, and its whole rental for people.
   package func show(_ lease: LeaseDocument, _ text: DocumentText) async throws -> CommandResult {
     if case .json = format { return show(lease) { _ in "" } }
-    let rental =
-      try await lease.rental == nil
-      ? RentalDocument(of: lease, nowMs: now.milliseconds) : client.rental(named: lease.id)
+    let rental = try await client.rental(named: lease.id)
     return show(rental) { text.rental($0, login: login($0)) }
   }
 
@@ -126,7 +129,6 @@ extension CommandInterpreter {
   /// A fill in one line, and how to use what was bought.
   package func fill(_ trade: TradeDocument, _ text: DocumentText) async -> String {
     let line = text.fill(trade)
-    // A node of an earlier version has no leases.
     guard trade.role == .buyer, let lease = try? await client.call(API.lease, trade.id) else { return line }
     return "\(line). \(text.use(lease, login: login(lease)))"
   }

@@ -38,9 +38,8 @@ extension CommandInterpreter {
     return show(book) { text.book($0, of: status, hiddenCount: hiddenCount) }
   }
 
-  /// Only a market with heartbeats leaves stale orders out of a class's book.
+  /// How many stale orders a class's book leaves out.
   private func hiddenOrderCount(of gpuClass: String) async throws -> Int {
-    guard try await network().format.flatMap(GenesisFormat.init)?.hasHeartbeats == true else { return 0 }
     let summary = try await client.call(API.bookSummaries).first { $0.gpuClass == gpuClass }
     return (summary?.staleOffers ?? 0) + (summary?.staleBids ?? 0)
   }

@@ -135,7 +135,7 @@ extension CommandInterpreter {
       guard case .problem(var problem) = error, problem.status == 404,
         let lease = try? await client.call(API.lease, id), !lease.isOver
       else { throw error }
-      let plan = try await client.endingPlan(for: lease)
+      let plan = try await client.call(API.planRentalEnding, lease.id)
       problem.detail = "\(lease.name) is a lease, which `end \(lease.name)` ends. \(plan.text)"
       throw .problem(problem)
     }
@@ -154,15 +154,10 @@ extension CommandInterpreter {
     return show(order, text.amended).with(warnings(about: order))
   }
 
-  /// What looks like a mistake before it is done. A node of an earlier version cannot tell.
+  /// What looks like a mistake before it is done.
   private func doubts(from request: APIRequest) async throws -> [String] {
-    do {
-      let check: OrderCheckDocument = try await client.answer(to: request)
-      return check.warnings
-    } catch {
-      guard case .problem(let problem) = error, problem.type == "urn:p2pnode:http" else { throw error }
-      return []
-    }
+    let check: OrderCheckDocument = try await client.answer(to: request)
+    return check.warnings
   }
 
   private func isWanted(despite doubts: [String], _ end: String) async -> Bool {

@@ -60,7 +60,7 @@ extension CommandInterpreter {
     if let gpuClass = classes.first(where: { $0.id == lease.gpuClass }), !image.supports(gpuClass) {
       return ["The template does not support the \(gpuClass.vendor) \(gpuClass.model)."]
     }
-    // A node of an earlier version has no profiles.
+    // The provider may have no profile.
     let profile = try? await client.call(API.profile, lease.counterparty)
     var driver = profile?.machines.first { $0.gpuClass == lease.gpuClass }?.machine.driver
     if driver == nil, let trade = try await client.trades(.mine).first(where: { $0.id == lease.id }) {

@@ -183,9 +183,9 @@ package struct CommandInterpreter: Sendable {
     var dependent: [String]
     do {
       orders = try await client.call(API.orders)
-      let leases = try await client.rentals().map(\.current)
-      let workspaces = try await client.ifSupported(API.workspaces) ?? []
-      let services = try await client.ifSupported(API.services)?.services ?? []
+      let leases = try await client.call(API.rentals).map(\.current)
+      let workspaces = try await client.call(API.workspaces)
+      let services = try await client.call(API.services).services
       dependent = DocumentText.leftBehind(orders: [], leases: leases, workspaces: workspaces, services: services)
     } catch {
       if case .noNode = error { throw error }

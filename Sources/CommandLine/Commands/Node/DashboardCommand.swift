@@ -31,7 +31,7 @@ package struct DashboardCommand: ReportingCommand {
     // A script may be waiting for a node that it has started itself.
     if Terminal.isInteractive, !output.isJSON { try await BackgroundNode(directory: data.directory).ensureRunning() }
     let link: String
-    do { link = try await self.link() } catch {
+    do { link = try await data.client.call(API.dashboard).url } catch {
       throw try output.report(error, kind: "no-dashboard", title: "There is no dashboard", status: 503)
     }
     try output.put(DashboardDocument(url: link), text: link)
@@ -39,19 +39,6 @@ package struct DashboardCommand: ReportingCommand {
       Terminal.write("To open the link on your own computer, run this there first:\n  \(tunnel.command)", to: .error)
     }
     if open { try Browser.open(link, by: data.directory) }
-  }
-
-  private func link() async throws -> String {
-    do {
-      return try await data.client.call(API.dashboard).url
-    } catch {
-      guard case .problem(let problem) = error, problem.status == 404 else { throw error }
-      // The node is an older version, which serves the page only if it was started with --http.
-      if let file = AccessFile(path: data.directory.accessFile) { return file.link }
-      throw CommandFailure(
-        "the node at \(data.directory.path) runs an older version, which cannot start the dashboard on request. "
-          + "Restart the node, then run this command again.")
-    }
   }
 }
 

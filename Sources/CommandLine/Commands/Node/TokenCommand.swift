@@ -123,7 +123,7 @@ package struct TokenCommand: AsyncParsableCommand {
       let token = try await data.client.call(API.revokeToken, name)
       let jobs = try await data.client.call(API.jobs).visible(to: token.name).jobs
       let leasesOfJobs = Set(jobs.flatMap(\.leases))
-      let running = try await data.client.rentals().filter { rental in
+      let running = try await data.client.call(API.rentals).filter { rental in
         rental.token == token.name && !rental.isOver && !leasesOfJobs.contains(rental.current.id)
       }
       let reminders = running.map(reminder)

@@ -135,7 +135,6 @@ extension WorkerCommand {
     case .applied(let summary):
       try say(result)
       try show(summary)
-    case .unconfirmed: try say("Saved in \(control.storage). The older worker that runs there reads it within seconds.")
     case .saved:
       try say("Saved in \(control.storage), but no worker runs there. Nothing changes until one starts.")
       // Without a name, the owner may have meant a worker that runs elsewhere.

@@ -91,8 +91,8 @@ extension LaunchPlan {
     let isLimitedByFlags = job.task.unattendedMs ?? 0 < job.task.workMs
     let advice = isLimitedByFlags ? "use --for to plan for longer" : "more time is not available or not covered"
     let advance =
-      "; your wallet prepays what your credit does not cover. What is not billed comes back, but a dishonest or "
-      + "outdated provider can take the whole advance"
+      "; your wallet prepays what your credit does not cover. What is not billed comes back, but a dishonest "
+      + "provider can take the whole advance"
     let payment = isPaidByDeposit ? advance : ""
     return [
       ("runs", "for \(span(plan.unattendedMs)) without your node\(trial)" + (isShort ? "; \(advice)" : "")),

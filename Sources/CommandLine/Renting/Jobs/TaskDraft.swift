@@ -37,11 +37,7 @@ struct TaskDraft {
       throw CommandFailure("\(name) is not installed; get it with: apt install openssh-client rsync git util-linux")
     }
     let network = try await client.call(API.network)
-    guard network.hasInterruptibleHours || !options.interruptible else {
-      throw CommandFailure(InterruptionNotice.unsupported)
-    }
     var file = TaskFile(classes: network.gpuClasses)
-    file.readsSpotFields = network.hasInterruptibleHours
     if let server {
       file = TaskFile(serving: server)
     } else {

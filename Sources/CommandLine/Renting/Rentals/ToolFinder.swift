@@ -61,7 +61,7 @@ struct ToolFinder {
     return try await hosts.client.call(API.setUpLease, current.id, body: setup)
   }
 
-  /// Nil in a cluster, and at a provider of version 0.2.0.
+  /// Nil in a cluster.
   private func program(of lease: LeaseDocument) async throws -> ImageProgram? {
     let ready = try await LeaseEntry.wait(for: lease.id, hosts.client, waitsForStart: true)
     let file = "\(StartCommand.folder)/\(ImageProgram.descriptionFile)"

@@ -57,11 +57,7 @@ struct ToolTunnel {
   func run(for remote: MembersComputer) async throws {
     let answering = try await waitForAnswer()
     let ordered = answering + tool.ports.filter { !answering.contains($0) }
-    guard let opened = try await remote.forward(ports: ordered, of: watch.lease, watch.hosts) else {
-      // A client of version 0.2.0 forwards one port, once this command has ended.
-      Terminal.write("\(name) is ready at:", to: .error)
-      return try Terminal.put(url(local: answering[0], remote: answering[0]), to: .output)
-    }
+    let opened = try await remote.forward(ports: ordered, of: watch.lease, watch.hosts)
     let localPorts = tool.ports.compactMap { ordered.firstIndex(of: $0) }.map { opened[$0] }
     for url in announce(localPorts, answering: answering) { try Terminal.put(url, to: .output) }
     try await watch.reportExits(of: name, on: tool.ports)

@@ -29,15 +29,16 @@ extension MembersComputer: RentersComputer {
 
   func open(_ tunnel: ToolTunnel) async throws { try await tunnel.run(for: self) }
 
-  /// - Returns: the client's local port for each; nil if it forwards only the first, and only after this command.
-  func forward(ports: [Int], of lease: LeaseDocument, _ hosts: SSHHosts) async throws -> [Int]? {
+  /// - Returns: the client's local port for each.
+  func forward(ports: [Int], of lease: LeaseDocument, _ hosts: SSHHosts) async throws -> [Int] {
     try await admitKey(to: lease, hosts)
     var request = ClientRequest(.tunnel, [lease.host])
     request.port = ports.first
     request.ports = ports
-    guard let answer = try ask(request) else { return nil }
-    let localPorts = answer.split(separator: ",").compactMap { Int($0) }
-    guard localPorts.count == ports.count else { throw CommandFailure("the client has not opened the tunnel") }
+    let localPorts = (try ask(request) ?? "").split(separator: ",").compactMap { Int($0) }
+    guard localPorts.count == ports.count else {
+      throw CommandFailure("the client has not opened the tunnel; upgrade it")
+    }
     return localPorts
   }
 

@@ -138,7 +138,7 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
   private func stop(_ folder: WorkspaceFolder) async throws {
     guard let lease = try await runningLease(of: folder) else { return try folder.dismissTrouble() }
     if !lease.isOver {
-      var plan = try await data.client.endingPlan(for: lease)
+      var plan = try await data.client.call(API.planRentalEnding, lease.id)
       plan.warnings += await folder.losses(on: lease)
       try await confirm(plan)
     }

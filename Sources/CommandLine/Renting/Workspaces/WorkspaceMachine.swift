@@ -31,7 +31,7 @@ struct WorkspaceMachine {
     remote.excluded = ["/.ssh/authorized_keys", "/.p2pnode-*", "/lost+found"]
     // Nothing writes after the end.
     remote.snapshotsDatabases = !lease.isOver
-    // At an earlier provider, the image's own files show through, and do not count against the disk.
+    // In a container that an earlier version has started, the image's own files show through, and do not count against the disk.
     remote.maximumBytes = lease.machine?.diskMib.map { Int64(clamping: Int128($0) << 21) }
     return remote
   }

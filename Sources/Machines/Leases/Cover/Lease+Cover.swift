@@ -103,7 +103,7 @@ extension Lease {
   /// The start command runs until a late check without being billed, as it does before the window.
   private var uncheckedGPUSeconds: Int64 {
     guard let ready = record.ready?.ready else { return 0 }
-    return sale.gpuSeconds(from: max(sale.terms.start, ready.time) + Self.checkMilliseconds, to: zeroReading.time)
+    return sale.gpuSeconds(from: max(sale.terms.start, ready.time) + Self.checkMilliseconds, to: billingStart)
   }
 
   /// An uncovered booking keeps others from buying its hours. That counts as if its GPUs were held for as long.

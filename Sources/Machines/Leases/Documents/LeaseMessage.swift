@@ -24,14 +24,6 @@ public struct LeaseMessage: Hashable, Sendable {
     self.asks = asks
     self.record = record
   }
-
-  /// The message without the fields that a reader of this version would refuse.
-  public func limited(to version: LedgerVersion) -> LeaseMessage {
-    guard version >= .wholeAccounts else { return LeaseMessage(trade: trade, asks: asks, record: record) }
-    var message = self
-    if version < .lostFiles { message.filesLostAt = nil }
-    return message
-  }
 }
 
 extension LeaseMessage: WireCoded {

@@ -71,10 +71,15 @@ public struct Check: CosignedStatement {
   public let memoryMiB: UInt32
   /// How long the capacity check took by the renter's clock, in milliseconds; 0 when it was left out.
   public let milliseconds: UInt32
+  /// For how many milliseconds of the window the machine had waited because the renter's node was off.
+  public let lateMilliseconds: UInt32
 
   /// A check that found `gpus` on the machine of `ready`.
-  public init(of ready: Ready, time: Timestamp, found gpus: [LeasedGPU], milliseconds: UInt32 = 0) {
+  public init(
+    of ready: Ready, time: Timestamp, found gpus: [LeasedGPU], milliseconds: UInt32 = 0, lateMilliseconds: UInt32 = 0
+  ) {
     self.milliseconds = milliseconds
+    self.lateMilliseconds = lateMilliseconds
     self.ready = Blake2b.hash(ready.encoded())
     self.time = time
     self.gpus = UInt32(clamping: gpus.count)
@@ -89,6 +94,7 @@ public struct Check: CosignedStatement {
     wire.gpus = gpus
     wire.memoryMib = memoryMiB
     wire.durationMs = milliseconds
+    wire.lateMs = lateMilliseconds
     return wire
   }
 
@@ -99,6 +105,7 @@ public struct Check: CosignedStatement {
     gpus = wire.gpus
     memoryMiB = wire.memoryMib
     milliseconds = wire.durationMs
+    lateMilliseconds = wire.lateMs
   }
 
   /// Checks have no order of their own; ``SignedReady`` orders them with their ready.

@@ -50,6 +50,8 @@ public struct LeaseNotes: Hashable, Sendable {
   public var earlyEnd: EarlyEndTerm?
   /// Whether the lease was sold under the rule that uncovered bookings lapse.
   public var mayLapse = false
+  /// Of a renter: whether it was bought under the rule that a late renter pays for the wait.
+  public var paysForLateness: Bool = false
 
   /// Of a provider: since when the booking lacks cover, until its deadline.
   var uncovered: Period?
@@ -86,6 +88,7 @@ extension LeaseNotes: WireCoded {
     wire.memoryMib = memoryMiB
     wire.earlyEnd = UInt32(earlyEnd?.rawValue ?? 0)
     wire.mayLapse = mayLapse
+    wire.paysForLateness = paysForLateness
     if let uncovered { wire.uncovered = uncovered.wire }
     wire.enteredMs = entered?.wire ?? 0
     if let downtime { wire.downtime = downtime.wire }
@@ -110,6 +113,7 @@ extension LeaseNotes: WireCoded {
     memoryMiB = wire.memoryMib
     if wire.earlyEnd > 0 { earlyEnd = try Field.choice(wire.earlyEnd, "early_end") as EarlyEndTerm }
     mayLapse = wire.mayLapse
+    paysForLateness = wire.paysForLateness
     if wire.hasUncovered { uncovered = try Period(wire: wire.uncovered) }
     entered = try Field.optionalTime(wire.enteredMs, "entered_ms")
     if wire.hasDowntime { downtime = try Period(wire: wire.downtime) }

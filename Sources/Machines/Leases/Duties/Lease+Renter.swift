@@ -32,7 +32,9 @@ extension Lease {
       if let fault = sale.fault(of: gpus, against: ready, at: now) ?? promise.shortfall(of: resources) {
         end(.notAsSold, fault: .provider, note: fault, signer, now: now)
       } else {
-        let check = Check(of: ready, time: now, found: gpus, milliseconds: milliseconds)
+        let check = Check(
+          of: ready, time: now, found: gpus, milliseconds: milliseconds,
+          lateMilliseconds: lateMilliseconds(for: ready, rules))
         add(known.countersigned(check, by: signer.identity, network: signer.network))
       }
     }

@@ -242,11 +242,13 @@ struct Lease: Hashable, Sendable {
     askWhetherDone(into: &effects)
     stopIfOver(context: context, now: now, into: &effects)
     if isKept, !mayLackClaims { prepare(rules, availability: context.availability, now: now, into: &effects) }
+    noteWaiting(now: now)
   }
 
   private mutating func actAsRenter(
     _ signer: LeaseSigner, _ rules: LeaseRules, context: Context, now: Timestamp, into effects: inout [LeaseEffect]
   ) {
+    noteAttendance(now: now)
     concludePendingEnd(signer, rules, now: now)
     if !record.hasEnd, sale.useTimes.contains(now) { decideAsRenter(signer, now: now) }
     probe(now: now, into: &effects)
@@ -318,6 +320,7 @@ struct Lease: Hashable, Sendable {
       record.reading?.pause?.deadline, watch.waiting.map { min($0.reading.time, stopTime) },
       notes.lockouts.isOngoing ? watch.nextProbe : nil, prefetchTime(rules), freeDownloadEnd(rules),
       sale.stage(at: now).end, record.noticePeriod?.until, notes.pendingEnd == nil ? nil : pendingEndTime(rules),
+      nextAttendance(now: now),
     ]
     return (times + coverWakes(rules, now: now)).compactMap { $0 }.filter { $0 > now }.min()
   }

@@ -19,6 +19,8 @@ public enum Objection: Hashable, Sendable {
 extension Lease {
   /// What a renter has seen of the machine.
   struct Watch: Hashable {
+    /// The last time in which this node has run without a break before the check.
+    var attendance: Period?
     var isLooking = false
     /// Whether the machine has answered since the last signature.
     var hasAnswered = false
@@ -65,7 +67,8 @@ extension Lease {
       let isAnswerRecent = watch.answerTime.map { ($0..<$0 + LeaseRules.lookMilliseconds).contains(now) } ?? false
       if isOneOfMany, isAnswerRecent { watch.hasAnswered = true }
       // A machine that is paused or wiped cannot answer.
-      if LeaseState(of: sale, record: record, now: now) == .ready, !watch.hasAnswered, !predatesLockout(reading, rules) {
+      if LeaseState(of: sale, record: record, now: now) == .ready, !watch.hasAnswered, !predatesLockout(reading, rules)
+      {
         look(now: now, into: &effects)
         return
       }

@@ -12,6 +12,8 @@ extension Lease {
     var goodwillMilliseconds: Int64 = 0
     /// The reading at which the worker was last asked whether the renter's work is done.
     var lastAskedReading: Int64?
+    /// Since when the machine has been usable without a break, as of the renter's check; nil if it was not usable.
+    var waitingSince: Timestamp?
     /// The latest pause. It has no end while it lasts.
     var pause: Period?
     /// Whether a blocked path has caused it.
@@ -26,9 +28,9 @@ extension Lease {
     (record.reading?.number ?? 0) - (record.agreedReading?.reading.number ?? 0) >= Self.maximumUnsigned
   }
 
-  /// The meter before the first reading. Money runs from the renter's check; in an extension the machine has run on.
+  /// The meter before the first reading. Money runs from the renter's check, less the time by which the renter was late.
   var zeroReading: Reading {
-    let checked = record.setup?.setup.continues == nil ? record.ready?.check?.time : nil
+    let checked = startingCheck.map { $0.time - Int64($0.lateMilliseconds) }
     return Reading(trade: sale.trade, number: 0, time: max(sale.terms.start, checked ?? .zero), gpuSeconds: 0)
   }
 
@@ -131,7 +133,9 @@ extension Lease {
     next.number = (record.readings.map(\.reading.number).max() ?? 0) + 1
     guard record.isAccepted, let usage = meter.usage else { return next }
     next.time = max(last.time, min(usage.until, billingEnd))
-    if !last.isPaused { next.gpuSeconds += sale.gpuSeconds(from: max(last.time, usage.since), to: next.time) }
+    if !last.isPaused {
+      next.gpuSeconds += sale.gpuSeconds(from: max(last.time, usage.since, billingStart), to: next.time)
+    }
     next.gpuSeconds = min(next.gpuSeconds, ceiling(at: next.time))
     next.evidence = usage.evidence ?? last.evidence
     return next
@@ -150,7 +154,7 @@ extension Lease {
     if isOutOfFunds(rules, now: now) { return begun(.credit) }
     if path.isBlocked(now: now) { return begun(.unsigned) }
     let isUnsigned = isRenterAbsent && !record.isUnattended
-    // A released renter signs again only once it has got in, so a pause for the path ends with a new notice.
+    // A renter signs again only once it has got in, so a pause for the path ends with a new notice.
     if isUnsigned, !meter.isPausedForPath, let current, current.hasBegun || current.reason == .unsigned {
       return current.hasBegun || now >= current.deadline ? begun(.unsigned) : current
     }

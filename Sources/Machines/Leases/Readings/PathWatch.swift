@@ -52,6 +52,6 @@ struct PathWatch: Hashable {
 extension End {
   static let pathFailureNote = "the two nodes could not connect to each other, which is neither side's fault"
 
-  /// Released nodes read no end without a fault. This kind costs nothing and counts against nobody.
+  /// Every end names a fault. This kind costs nothing and counts against nobody.
   public var isPathFailure: Bool { reason == .givenUp && fault == .renter && note == Self.pathFailureNote }
 }

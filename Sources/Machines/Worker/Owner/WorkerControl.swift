@@ -12,8 +12,6 @@ public struct WorkerControl {
     case applied(WorkerSummary)
     /// No worker runs on the storage. The change applies when one starts.
     case saved
-    /// An older worker runs on the storage, which cannot confirm anything.
-    case unconfirmed
   }
 
   /// The worker's storage.
@@ -30,7 +28,6 @@ public struct WorkerControl {
   ///   - isSocketNamed: whether the owner has named the socket, so that a worker there must match `storage`.
   public init(storage named: String?, socket: String, isSocketNamed: Bool) throws {
     let named = named.map { URL(fileURLWithPath: $0).standardizedFileURL.path }
-    // An older worker refuses the question, and is then found by its storage alone.
     let listening = try? Self.ask(.status, at: socket, for: WorkerSummary.self).storage
     if let named, let listening, isSocketNamed, Self.realPath(named) != Self.realPath(listening) {
       throw StorageError("the worker at \(socket) uses \(listening), not \(named); nothing was changed")
@@ -78,7 +75,6 @@ public struct WorkerControl {
 
   /// Adds a maintenance window, and forgets those that are over.
   public func planMaintenance(_ window: MaintenanceWindow, nowMs: Int64) throws -> Delivery {
-    try requireCurrentWorker()
     let others = try files.maintenance().filter { $0.endMs > nowMs && $0 != window }
     try files.setMaintenance(others + [window])
     return try deliver()
@@ -93,12 +89,9 @@ public struct WorkerControl {
   /// Turns the default guards on for the leases that start from now on.
   public func enableGuards() throws -> Delivery {
     try requireSingleMachine()
-    try requireCurrentWorker()
     try files.enableGuards()
     // The trial shows that the machine works with them, and its result updates the profile.
-    if isReachable, try !check().contains(where: { $0.name == CheckFinding.guards }) {
-      throw StorageError("the change is saved, but the running worker is an older version without guards; restart it")
-    }
+    if isReachable { _ = try check() }
     return try deliver()
   }
 
@@ -116,7 +109,6 @@ public struct WorkerControl {
 
   /// Wipes a lease whose record the worker cannot read.
   public func discard(_ id: String) throws -> Delivery {
-    try requireCurrentWorker()
     let unreadable = try LeaseFolder.all(in: storage).filter {
       if case .unreadable = $0.contents { true } else { false }
     }
@@ -159,14 +151,11 @@ public struct WorkerControl {
     throw StorageError("this command only applies to a single machine, and the worker runs a cluster")
   }
 
-  private func requireCurrentWorker() throws {
-    if holder == .worker(socket: nil) { _ = try socket() }
-  }
-
   private func socket() throws -> String {
     switch holder {
     case .worker(let socket?): return socket
-    case .worker(nil): throw StorageError("an older version of the worker is running on \(storage); restart it first")
+    case .worker(nil):
+      throw StorageError("the worker on \(storage) could not note its socket; free some disk space, and restart it")
     case .nobody, .neverUsed: throw StorageError("no worker is running on \(storage)")
     }
   }
@@ -174,7 +163,6 @@ public struct WorkerControl {
   private func deliver() throws -> Delivery {
     switch holder {
     case .nobody, .neverUsed: return .saved
-    case .worker(nil): return .unconfirmed
     case .worker:
       do { return .applied(try summary()) } catch {
         throw StorageError("the change is saved, but the worker has not confirmed it: \(error)")

@@ -4,8 +4,8 @@ import WorkerProtocol
 
 /// What serves the requests that arrive at a worker's socket.
 protocol WorkerBackend: Sendable {
-  /// The node's control connection has begun. An older node does not understand a ``MachineStatus``. On the queue only.
-  func nodeConnected(readsStatus: Bool)
+  /// The node's control connection has begun. On the queue only.
+  func nodeConnected()
   /// On the queue only.
   func obey(_ command: WorkerCommand)
   /// Serves a stream, on the thread of its connection.
@@ -22,8 +22,6 @@ final class NodeGateway: Sendable {
   /// The node that has the control connection.
   private struct ConnectedNode: Sendable {
     var connection: NodeConnection
-    /// Nil for an older node, which does not name itself.
-    var id: String?
     var process: pid_t?
   }
 
@@ -35,13 +33,11 @@ final class NodeGateway: Sendable {
   /// The queue on which the backend decides.
   let queue = DispatchQueue(label: "p2pnode.worker")
   private let files: OwnerFiles
-  private let isCluster: Bool
   private let log: @Sendable (String) -> Void
   private let state = Mutex(State())
 
-  init(storage: String, isCluster: Bool, log: @escaping @Sendable (String) -> Void) {
+  init(storage: String, log: @escaping @Sendable (String) -> Void) {
     files = OwnerFiles(storage: storage)
-    self.isCluster = isCluster
     self.log = log
   }
 
@@ -74,9 +70,7 @@ final class NodeGateway: Sendable {
     case .unsupported(let version):
       connection.put(WorkerAnswer(error: "version \(version); this worker speaks \(WorkerGreeting.currentVersion)"))
     case .stream(let stream): backend.serve(stream, on: connection)
-    case .control(_, knowsMachines: false) where isCluster:
-      connection.put(WorkerAnswer(error: "this worker runs a cluster, which needs a newer version of the node"))
-    case .control(let nodeIDs, _): serveNode(nodeIDs, on: connection, with: backend)
+    case .control(let nodeIDs): serveNode(nodeIDs, on: connection, with: backend)
     case .owner(let request):
       connection.put(WorkerAnswer())
       queue.async {
@@ -89,7 +83,7 @@ final class NodeGateway: Sendable {
   }
 
   private func serveNode(_ nodeIDs: [String], on connection: NodeConnection, with backend: some WorkerBackend) {
-    let node = ConnectedNode(connection: connection, id: nodeIDs.first, process: connection.peerProcess)
+    let node = ConnectedNode(connection: connection, process: connection.peerProcess)
     let isAdmitted = queue.sync {
       do { try admit(node, nodeIDs: nodeIDs) } catch {
         connection.put(WorkerAnswer(error: "\(error)"))
@@ -97,7 +91,7 @@ final class NodeGateway: Sendable {
       }
       connection.put(WorkerAnswer())
       state.withLock { exchange(&$0.node, with: node) }?.connection.end()
-      backend.nodeConnected(readsStatus: node.id != nil)
+      backend.nodeConnected()
       return true
     }
     guard isAdmitted else { return }
@@ -119,19 +113,18 @@ final class NodeGateway: Sendable {
   }
 
   /// Two nodes would sell the same GPUs. A node that is offline may have sold later hours, so the worker remembers the
-  /// first node that names itself.
+  /// first node.
   private func admit(_ node: ConnectedNode, nodeIDs: [String]) throws {
+    guard let id = nodeIDs.first else { throw StorageError("the node has not named itself") }
     let bound = try files.boundNode()
-    let isBoundNode = bound.map(nodeIDs.contains) ?? false
-    if let bound, node.id != nil, !isBoundNode {
+    if let bound, !nodeIDs.contains(bound) {
       throw StorageError(
         "this worker serves node \(bound.prefix(10)); if that node is retired, run sudo p2pnode worker --forget-node")
     }
     if let current = state.withLock({ $0.node }), current.process != node.process {
-      let replacesUnnamedNode = isBoundNode && current.id == nil
-      guard replacesUnnamedNode else { throw StorageError("another node is connected to this worker") }
+      throw StorageError("another node is connected to this worker")
     }
-    guard let id = node.id, id != bound else { return }
+    guard id != bound else { return }
     // A full disk must not keep the node from hearing about it.
     do { try files.bind(to: id) } catch { log("the node's id cannot be saved: \(error)") }
   }

@@ -3,7 +3,7 @@ import WorkerProtocol
 
 /// Serving the requests that arrive at the worker's socket.
 extension WorkerHost: WorkerBackend {
-  func nodeConnected(readsStatus: Bool) { handle(.nodeConnected(readsStatus: readsStatus)) }
+  func nodeConnected() { handle(.nodeConnected) }
 
   func obey(_ command: WorkerCommand) {
     if case .router(let addresses) = command { firewalls.noteRouter(at: addresses, for: runners) }

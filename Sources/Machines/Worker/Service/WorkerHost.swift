@@ -37,7 +37,7 @@ public final class WorkerHost: Sendable {
     guard geteuid() == 0 else { throw StorageError("only root can run containers with GPUs; use sudo") }
     surroundings = try Surroundings(settings, log: log)
     firewalls = FirewallRefresher(surroundings)
-    gateway = NodeGateway(storage: settings.storage, isCluster: false, log: log)
+    gateway = NodeGateway(storage: settings.storage, log: log)
     state = Mutex(State(meters: try MeterFile(in: settings.storage, log: log)))
   }
 

@@ -7,7 +7,7 @@ final class StorageLock: Sendable {
   enum Holder: Equatable {
     case neverUsed
     case nobody
-    /// An older worker does not name its socket.
+    /// A worker that has started on a full disk could not name its socket.
     case worker(socket: String?)
   }
 
@@ -26,7 +26,7 @@ final class StorageLock: Sendable {
       throw StorageError("another worker is using \(storage); stop it, or give each worker its own --storage")
     }
     descriptor = file
-    // A full disk must not keep the worker from starting. Its owner's commands then take it for an older one.
+    // A full disk must not keep the worker from starting.
     _ = ftruncate(file, 0)
     _ = write(file, socket, socket.utf8.count)
   }

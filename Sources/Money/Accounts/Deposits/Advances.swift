@@ -64,9 +64,6 @@ struct Advances {
 }
 
 extension AccountCore {
-  /// Whether a provider's node has said that it collects only what it has earned.
-  public func returnsAdvances(_ provider: NodeID) -> Bool { versions[provider] ?? .payments >= .returnedAdvances }
-
   /// A renter can withdraw an uncollected advance, so for its credit that is a deposit and not a payment.
   func countAdvancesAsDeposits(in funds: inout Funds, of journal: Journal, now: Timestamp) {
     for (id, micros) in Advances.received(in: journal).byChannel {

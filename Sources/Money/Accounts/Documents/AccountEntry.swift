@@ -52,15 +52,6 @@ public enum AccountEntry: Sendable {
     }
   }
 
-  /// The first version that can read it.
-  var version: LedgerVersion {
-    switch self {
-    case .payment: .payments
-    case .charge, .waiver, .invoice, .voucher, .deposit: .wholeAccounts
-    case .claim: .claims
-    }
-  }
-
   /// The bytes that two nodes compare. A trade can have several valid receipts, so a charge leaves its own out.
   var comparedBytes: [UInt8] {
     switch self {

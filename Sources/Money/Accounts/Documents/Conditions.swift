@@ -30,16 +30,10 @@ public struct Conditions: Signable, WireCoded {
   public let methods: [PaymentMethod]
   /// Who the author says it is.
   public let business: Business
-  /// How the author sells to the reader; nil when one of the two has only ``LedgerVersion/payments``.
+  /// How the author sells to the reader; nil in some stored conditions.
   public let terms: SalesTerms?
   /// The deposits that the author takes, stated to the parties of its claims and channels; nil without a wallet.
   public var deposits: ChannelTerms?
-
-  /// The first version that can read these conditions.
-  var version: LedgerVersion {
-    guard deposits == nil else { return .claims }
-    return terms == nil && business.country.isEmpty ? .payments : .wholeAccounts
-  }
 
   /// The conditions as a message.
   public var wire: WireConditions {

@@ -19,7 +19,7 @@ public struct PaymentMethod: Hashable, Sendable {
   /// The rate at which the payee takes it; nil when it states none.
   public var rate: Rate?
   /// Of a bank account: whose it is. An account in another currency than the euro has the kind ``Kind/other``, which
-  /// released nodes can show and pay.
+  /// every node can show and pay.
   public var holder = ""
   /// Of a token: its contract.
   public var contract = ""

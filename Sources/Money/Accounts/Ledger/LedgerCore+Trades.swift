@@ -126,6 +126,7 @@ extension LedgerCore {
     let stated = isProvider ? accounts.policy.earlyEnd : accounts.conditions(of: sale.terms.provider)?.terms?.earlyEnd
     notes.earlyEnd = sale.terms.tier == .firm ? stated : .timeUsed
     notes.mayLapse = isProvider
+    notes.paysForLateness = !isProvider
     return notes
   }
 
@@ -133,11 +134,6 @@ extension LedgerCore {
   mutating func receive(_ message: LeaseMessage, from node: NodeID, now: Timestamp, into effects: inout [LedgerEffect])
   {
     let wasUncompared = accounts.restore != nil && leases.lease(message.trade)?.isRestored == true
-    var message = message
-    if let version = accounts.versions[node], version < .lostFiles {
-      // Such a node cannot be told of lost files, so its shells do not wait for that.
-      message.filesLostAt = leases.lease(message.trade)?.filesLostAt
-    }
     post(.received(message, from: node), now: now, into: &effects)
     guard wasUncompared, let sale = sales[message.trade], sale.terms.buyer == own else { return }
     for next in [sale] + liveSales.filter(sale.canGoOn) { ensureSetup(of: next, now: now, into: &effects) }

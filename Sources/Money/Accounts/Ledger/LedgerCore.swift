@@ -117,10 +117,10 @@ public struct LedgerCore: Sendable {
       post(event, now: now, into: &effects)
     case .written(let token):
       didWrite(token, now: now, into: &effects)
-    case .greeted(let node, let delivery, let version):
+    case .greeted(let node, let delivery):
       deliveries[node] = delivery
       activity.noteChange(of: undelivered[node])
-      if delivery != .unknown { post(.met(node, version), now: now, into: &effects) }
+      if delivery != .unknown { post(AccountEvent.met(node), now: now, into: &effects) }
       takeUpPurchases(from: node, now: now, into: &effects)
       post(LeaseEvent.met(node), now: now, into: &effects)
     case .received(let message, let node):
@@ -134,9 +134,8 @@ public struct LedgerCore: Sendable {
       effects.append(.write([StoredRow(bid, purpose: purpose)], nil))
     case .handedOver(let old, let new):
       post(.handedOver(from: old, to: new), now: now, into: &effects)
-    case .history(let formerKeys, let replacedAt, let isFeedPartial):
+    case .history(let formerKeys, let replacedAt):
       accounts.keyReplacementTimes = replacedAt
-      accounts.isFeedPartial = isFeedPartial
       if formerKeys != Array(accounts.ownKeys.dropFirst()) { accounts.setFormerKeys(formerKeys) }
     case .feedRecovering(let isRecovering):
       accounts.isFeedRecovering = isRecovering
@@ -224,7 +223,7 @@ public struct LedgerCore: Sendable {
     guard deliveries.count > Self.maximumGreetings else { return }
     let kept = connected.union(accounts.accounts.keys)
     deliveries = deliveries.filter { kept.contains($0.key) }
-    accounts.versions = accounts.versions.filter { kept.contains($0.key) }
+    accounts.metNodes = accounts.metNodes.filter(kept.contains)
   }
 
   // MARK: Between the two cores
@@ -249,7 +248,7 @@ public struct LedgerCore: Sendable {
         let row = StoredRow(.lease, key: saved.trade.bytes, bytes: saved.encoded())
         effects.append(.write([row], WriteToken(subject: .lease(saved.trade, charge), revision: revision)))
       case .send(let message, let node):
-        effects.append(.send(.lease(message.limited(to: accounts.versions[node] ?? .payments).encoded()), to: node))
+        effects.append(.send(.lease(message.encoded()), to: node))
       case .refuse(let node, let error): effects.append(.refuse(node, error))
       case .booked(let booking): bookings.append(booking)
       case .prepare, .stop, .prefetch, .check, .look, .probe, .askWhetherDone, .tell: effects.append(.lease(effect))

@@ -25,8 +25,8 @@ public enum LedgerEvent: Sendable {
   case lease(LeaseEvent)
   /// The rows of ``LedgerEffect/write(_:_:)`` are on disk, where they survive a loss of power.
   case written(WriteToken)
-  /// A node is connected, and has said how it delivers and which messages it reads.
-  case greeted(NodeID, Delivery, LedgerVersion)
+  /// A node is connected, and has said how it delivers.
+  case greeted(NodeID, Delivery)
   /// A node has sent a message.
   case received(CounterpartyMessage, from: NodeID)
   /// The owner wants a node's present conditions; to pay it, the account is opened.
@@ -36,7 +36,7 @@ public enum LedgerEvent: Sendable {
   /// The feeds say that another node's key has taken over from an earlier one.
   case handedOver(from: NodeID, to: NodeID)
   /// The feeds say which keys this node had before, when each was replaced, and whether its own feed lacks its beginning.
-  case history(formerKeys: [NodeID], replacedAt: [NodeID: Timestamp], isFeedPartial: Bool)
+  case history(formerKeys: [NodeID], replacedAt: [NodeID: Timestamp])
   /// The node has begun or has finished looking for the end of its own feed.
   case feedRecovering(Bool)
   /// This node has placed an offer for a claim's hours.

@@ -145,6 +145,7 @@ struct StoredLedger {
     case .recovery:
       let note = try WireLedgerNote(canonical: bytes)
       let node: NodeID = try Field.identifier(row.key.dropLast(), "node")
+      guard row.key.last != Recovery.Stage.paymentsOnly else { return }
       recoveries.append((node, try Field.choice(row.key.last ?? 0, "stage"), try Field.time(note.timeMs)))
     case .profile:
       guard case .profile(let signed) = try BulletinContent(decoding: bytes) else {

@@ -14,8 +14,6 @@ struct LightningPayments: Sendable {
   /// The routing fee of each of this node's payments, in millisatoshis.
   private(set) var fees: [PaymentHash: Int64]
   private var strangers = StrangerPace()
-  /// Whether the wallet's last invoice had only the hash of its description.
-  private var hashesDescriptions = false
 
   init(historyReadAfter: Timestamp? = nil, fees: [PaymentHash: Int64] = [:]) {
     history = LightningHistory(readAfter: historyReadAfter)
@@ -24,8 +22,6 @@ struct LightningPayments: Sendable {
 
   mutating func note(_ new: LightningWallet?) {
     wallet = new
-    // Another wallet may have been connected.
-    if new?.abilities == nil { hashesDescriptions = false }
   }
 
   /// - Returns: the providers whose dues that changes.
@@ -44,9 +40,6 @@ struct LightningPayments: Sendable {
     let isWelcome = context.policy.admits(account.keys) || !account.isStranger || account.isWanted
     message.terms = isWelcome ? wallet?.terms : nil
     message.terms?.sellsAsPaid = context.credit.sellsAsPaid(to: account.node)
-    guard context.version(of: account.node) < .hashedInvoices else { return message }
-    if hashesDescriptions { message.terms?.canReceive = false }
-    if message.invoice?.separateDescription.isEmpty == false { message.invoice = nil }
     return message
   }
 
@@ -146,14 +139,9 @@ struct LightningPayments: Sendable {
     _ answer: WalletAnswer, to call: LightningCall, in account: inout Account, _ context: PayerContext, now: Timestamp,
     into effects: inout [AccountEffect]
   ) {
-    var answer = answer
     switch (call.request, answer) {
     case (.pay(let invoice, _), .paid(let fee?)): noteFee(fee, of: invoice.hash, into: &effects)
     case (.lookUp, .transfer(let transfer)): noteFee(of: transfer, into: &effects)
-    case (.makeInvoice, .invoice(let invoice)):
-      hashesDescriptions = !invoice.separateDescription.isEmpty
-      guard hashesDescriptions, context.version(of: account.node) < .hashedInvoices else { break }
-      answer = .failed("node \(account.node.short()) has to be updated to pay the kind of invoice that it makes")
     default: break
     }
     var steps: [LightningStep] = []

@@ -65,11 +65,7 @@ public struct LightningPlan: Sendable {
     guard conditions?.terms?.admission == .coveredOnly else { return }
     let sellsAsPaid = account.lightning.heard?.terms?.sellsAsPaid ?? true
     let journal = account.journal
-    // An earlier version overlooks a prepayment behind its own payments, and behind an advance in a channel.
-    let isHidden =
-      core.payerContext.version(of: account.node) < .hashedInvoices
-      && (journal.lightning.receivedMicros > journal.lightning.paidMicros || dues.paidAdvances.inChannelsMicros > 0)
-    guard (sellsAsPaid && !isHidden) || trustedMicros >= totalMicros else { throw .wholePriceFirst }
+    guard sellsAsPaid || trustedMicros >= totalMicros else { throw .wholePriceFirst }
     let unsigned = journal.openClaims.filter { !journal.isSold($0) && !journal.openPurchases.contains($0.sale.trade) }
     // A prepayment is topped up when half of it is left, so the provider may take some of that half.
     guard unsigned.sum(journal.claim(for:)) <= trustedMicros / 4 else { throw .unconfirmedTime }

@@ -3,7 +3,7 @@ import Market
 import NodeCrypto
 
 extension PaymentMethod {
-  /// An invoice has no address. This one marks its payments, in a form that released nodes can read and verify.
+  /// An invoice has no address. This one marks its payments.
   fileprivate static let invoiceAddress = "bolt11@invoice.invalid"
 
   /// Whether the nodes paid an invoice between themselves.

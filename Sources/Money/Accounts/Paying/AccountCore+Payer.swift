@@ -10,7 +10,7 @@ extension AccountCore {
   var payerContext: PayerContext {
     PayerContext(
       identity: identity, network: network, currency: currency, ownKeys: ownKeys, policy: policy, credit: credit,
-      restore: restore, isFeedPartial: isFeedPartial, versions: versions, accounts: accounts)
+      restore: restore, accounts: accounts)
   }
 
   var wallets: WalletFacts { payer.wallets }
@@ -22,8 +22,7 @@ extension AccountCore {
 
   /// Whether a provider would submit this node's deposits. One that has not been asked yet is expected to.
   public func paysGas(_ provider: NodeID) -> Bool {
-    guard versions[provider] ?? .current >= .sponsorship else { return false }
-    return accounts[provider]?.heardSponsorship?.sponsorship.paysGas ?? true
+    accounts[provider]?.heardSponsorship?.sponsorship.paysGas ?? true
   }
 
   /// Whether the present wallet's tokens could not follow the node to a new key.

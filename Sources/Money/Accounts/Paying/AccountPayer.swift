@@ -31,13 +31,10 @@ struct AccountPayer: Sendable {
     wallets.setAwaited(account.node, isAwaited)
   }
 
-  /// Adds what the other node of an account has to know about payments, as far as its version reads that.
+  /// Adds what the other node of an account has to know about payments.
   func complete(_ message: inout AccountMessage, for account: Account, in context: PayerContext) {
-    let version = context.version(of: account.node)
-    if version >= .sponsorship {
-      message.sponsorship = Sponsor(wallets: wallets, context: context).sponsorship(for: account)
-    }
-    if version >= .lightning { message.lightning = lightning.message(for: account, in: context) }
+    message.sponsorship = Sponsor(wallets: wallets, context: context).sponsorship(for: account)
+    message.lightning = lightning.message(for: account, in: context)
   }
 
   /// Stops waiting for a key that has been replaced.

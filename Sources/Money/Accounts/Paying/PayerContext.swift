@@ -14,21 +14,16 @@ struct PayerContext {
   let policy: MoneyPolicy
   let credit: CreditCore
   let restore: Restore?
-  let isFeedPartial: Bool
-  let versions: [NodeID: LedgerVersion]
   /// The account that is being changed may be missing.
   let accounts: [NodeID: Account]
 
   var own: NodeID { identity.nodeID }
 
-  /// A node that has not been met yet is expected to be up to date.
-  func version(of node: NodeID) -> LedgerVersion { versions[node] ?? .current }
-
   /// All accounts, with the one that is being changed.
   func accounts(with account: Account) -> [Account] { accounts.values.filter { $0.node != account.node } + [account] }
 
   func dues(in account: Account) -> AccountDues {
-    let doubt = restore.flatMap { account.doubt(after: $0, isFeedPartial: isFeedPartial, ownKeys: ownKeys) }
+    let doubt = restore.flatMap { account.doubt(after: $0, ownKeys: ownKeys) }
     return AccountDues(account: account, restore: restore, doubt: doubt)
   }
 }

@@ -71,10 +71,6 @@ extension LedgerCore {
     do { try claim.check() } catch { throw ClaimRefusal(error.description) }
     let admission = ClaimAdmission(leases: leases, accounts: accounts)
     if let obstacle = admission.obstacle(to: claim, terms: providerTerms, now: now) { throw ClaimRefusal(obstacle) }
-    let other = claim.kind == .share ? claim.beneficiary : claim.provider
-    if let version = accounts.versions[other], version < .claims {
-      throw ClaimRefusal("node \(other.short()) runs an older version that does not support this")
-    }
     return claim
   }
 

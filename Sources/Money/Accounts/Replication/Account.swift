@@ -189,11 +189,11 @@ struct Account: Sendable {
   }
 
   /// Notes a message, after its content was added.
-  mutating func heard(_ message: AccountMessage, in scope: AccountRecord.Scope, now: Timestamp) {
+  mutating func heard(_ message: AccountMessage, now: Timestamp) {
     let summary = AccountRecord.Summary(conditions: message.conditions, groups: message.groups)
     let hasChanged = summary != theirs
     theirs = summary
-    let isSame = summary == replica.absorb { $0.summary(in: scope) }
+    let isSame = summary == replica.absorb { $0.summary() }
     if isSame {
       news = []
       pass = .running(after: nil)
@@ -201,14 +201,14 @@ struct Account: Sendable {
       if pass == .finished { pass = .running(after: nil) }
       replica.compareAgain()
     }
-    if isSame { comparison = Comparison() } else { comparison.note(message, record, in: scope, now: now) }
+    if isSame { comparison = Comparison() } else { comparison.note(message, record, now: now) }
     replica.heard(isSame: isSame, asks: message.asks)
   }
 
   /// The message that is due, until the other node is known to have the same record.
-  mutating func takeMessage(in scope: AccountRecord.Scope, backoff: Backoff, now: Timestamp) -> AccountMessage? {
+  mutating func takeMessage(backoff: Backoff, now: Timestamp) -> AccountMessage? {
     guard let turn = replica.takeTurn(backoff: backoff, now: now) else { return nil }
-    let summary = replica.absorb { $0.summary(in: scope) }
+    let summary = replica.absorb { $0.summary() }
     var message = AccountMessage()
     message.asks = turn == .question
     message.isOpen = isOpen
@@ -216,12 +216,12 @@ struct Account: Sendable {
     message.groups = summary.groups
     // A repeated question means that something was lost or refused.
     if turn == .question, replica.questionCount > 1, pass == .finished { pass = .running(after: nil) }
-    let unsent = news.sorted().compactMap { record[$0] }.filter(scope.contains)
+    let unsent = news.sorted().compactMap { record[$0] }
     news = []
     if !unsent.isEmpty {
       _ = Self.fill(&message, with: unsent)
     } else if !replica.isShared, let theirs, case .running(let cursor) = pass {
-      let last = Self.fill(&message, with: record.entries(missingFrom: theirs, after: cursor, in: scope))
+      let last = Self.fill(&message, with: record.entries(missingFrom: theirs, after: cursor))
       pass = last.map { .running(after: $0) } ?? .finished
     }
     return message

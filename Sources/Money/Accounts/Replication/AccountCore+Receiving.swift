@@ -32,7 +32,7 @@ extension AccountCore {
     do throws(DocumentError) {
       try takeConditions(of: message, into: &account)
       if let error = takeEntries(of: message, into: &account, now: now) { effects.append(.refuse(node, error)) }
-      account.heard(message, in: scope(with: node), now: now)
+      account.heard(message, now: now)
     } catch {
       effects.append(.refuse(node, error))
     }

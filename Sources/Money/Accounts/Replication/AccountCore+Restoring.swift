@@ -64,11 +64,11 @@ extension AccountCore {
   }
 
   /// Notes that this node has seen all of the other's record for the first time since the restore.
-  func noteComparison(of account: inout Account, version: LedgerVersion, into effects: inout [AccountEffect]) {
+  func noteComparison(of account: inout Account, into effects: inout [AccountEffect]) {
     // Until the feed is back, entries under this node's former keys are refused.
     let hasSeenAll = account.replica.isShared || (account.comparison.isFinished && !isFeedRecovering)
     guard hasSeenAll, account.replica.isDurable else { return }
-    advanceRecovery(of: &account, to: version == .payments ? .paymentsCompared : .compared, into: &effects)
+    advanceRecovery(of: &account, to: .compared, into: &effects)
   }
 
   func advanceRecovery(of account: inout Account, to stage: Recovery.Stage, into effects: inout [AccountEffect]) {
@@ -89,6 +89,6 @@ extension AccountCore {
   public func doubt(about node: NodeID) -> Doubt? { accounts[presentKey(of: node)].flatMap(doubt(about:)) }
 
   func doubt(about account: Account) -> Doubt? {
-    restore.flatMap { account.doubt(after: $0, isFeedPartial: isFeedPartial, ownKeys: ownKeys) }
+    restore.flatMap { account.doubt(after: $0, ownKeys: ownKeys) }
   }
 }

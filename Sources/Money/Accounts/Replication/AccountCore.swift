@@ -28,14 +28,12 @@ public struct AccountCore: Sendable {
   var credit = CreditCore()
   var payer = AccountPayer()
   var restore: Restore?
-  /// Whether the own feed lacks its beginning, and with it the oldest trades.
-  var isFeedPartial = false
   /// When each of this node's former keys was replaced.
   var keyReplacementTimes: [NodeID: Timestamp] = [:]
   /// Whether the node is still fetching its own feed, and with it its own profile.
   public internal(set) var isFeedRecovering = false
-  /// The versions of the nodes that have been connected.
-  var versions: [NodeID: LedgerVersion] = [:]
+  /// The nodes that have been connected.
+  var metNodes: Set<NodeID> = []
   var numbers = AccountNumbers()
   private(set) var successors: [NodeID: NodeID] = [:]
   private(set) var calls: AccountCalls = AccountCalls()
@@ -85,8 +83,8 @@ public struct AccountCore: Sendable {
       hear(message.sponsorship, from: node, now: now, into: &effects)
       hear(message.lightning, from: node, now: now, into: &effects)
       proceed(node, now: now, into: &effects)
-    case .met(let node, let version):
-      versions[node] = version
+    case .met(let node):
+      metNodes.insert(node)
       accounts[node]?.compareAgain()
       proceed(node, now: now, into: &effects)
     case .handedOver(let old, let new):
@@ -257,18 +255,14 @@ public struct AccountCore: Sendable {
     if let write = account.takeWrite(own: own) {
       effects.append(.write(write.rows, of: node, revision: write.revision))
     }
-    if let version = versions[node] {
-      noteComparison(of: &account, version: version, into: &effects)
-      if var message = account.takeMessage(in: scope(with: node), backoff: policy.rules.backoff, now: now) {
+    if metNodes.contains(node) {
+      noteComparison(of: &account, into: &effects)
+      if var message = account.takeMessage(backoff: policy.rules.backoff, now: now) {
         payer.complete(&message, for: account, in: payerContext)
         effects.append(.send(message, to: node))
       }
     }
     calls.review(&account, own: own, isUncompared: doubt(about: account) == .notCompared, now: now)
-  }
-
-  func scope(with node: NodeID) -> AccountRecord.Scope {
-    AccountRecord.Scope(version: versions[node] ?? .payments, keys: [own, node])
   }
 
   /// Signs new conditions where the last ones no longer hold.
@@ -279,21 +273,18 @@ public struct AccountCore: Sendable {
     // The lost conditions have the account's number and say whether there were readings. New ones would replace them.
     if isRecovering, last == nil, account.theirs == nil { return }
     if account.number == 0, account.isOpen { account.number = numbers.take(preferring: last?.number) }
-    let version = versions[node] ?? last?.version ?? .payments
     let status = credit.status(of: node)
     let mayHaveMetered = last?.terms?.isMetered ?? (restore != nil && !account.recovery.unproven.isEmpty)
     let terms = SalesTerms(
       admission: status.admission, earlyEnd: policy.earlyEnd,
       coverWithinMilliseconds: policy.rules.coverWithinMilliseconds, isMetered: policy.hasWorker || mayHaveMetered)
-    var business = policy.business
-    if version == .payments { business.country = "" }
     var conditions = Conditions(
       reader: node, time: last?.time ?? .zero, limitMicros: status.limitMicros,
       pauseAfterMilliseconds: policy.rules.pauseAfterMilliseconds,
       endAfterMilliseconds: policy.rules.endAfterMilliseconds, number: account.number, methods: policy.methods,
-      business: business, terms: version == .payments ? nil : terms)
+      business: policy.business, terms: terms)
     let mayBePaid = account.hasClaims || !account.record.channels.isEmpty
-    if version >= .claims, mayBePaid { conditions.deposits = wallets.presentTerms }
+    if mayBePaid { conditions.deposits = wallets.presentTerms }
     guard conditions != last else { return }
     conditions.time = max(now, conditions.time + 1)
     account.add(conditions.signed(by: identity, network: network))

@@ -20,7 +20,7 @@ enum AccountEvent: Sendable {
   /// A node has sent a message.
   case received(AccountMessage, from: NodeID)
   /// A node is connected.
-  case met(NodeID, LedgerVersion)
+  case met(NodeID)
   /// The feeds say that a key has taken over from another.
   case handedOver(from: NodeID, to: NodeID)
   /// A wallet has started, or has read the chain.

@@ -9,19 +9,6 @@ import Settlement
 /// Entries are grouped by the first byte of their keys. Two nodes compare a hash of each group and send only the groups
 /// that differ, so a comparison costs little however long the history is.
 struct AccountRecord: Sendable {
-  /// The part of a record that the other node can read.
-  struct Scope: Hashable, Sendable {
-    let version: LedgerVersion
-    /// The two nodes' present keys.
-    let keys: Set<NodeID>
-
-    func contains(_ entry: AccountEntry) -> Bool {
-      guard entry.version <= version else { return false }
-      // The first version refuses what former keys have signed.
-      return version > .payments || keys == [entry.parties.0, entry.parties.1]
-    }
-  }
-
   /// What a message tells of its sender's whole record.
   struct Summary: Hashable, Sendable {
     let conditions: [NodeID: Signed<Conditions>]
@@ -45,9 +32,8 @@ struct AccountRecord: Sendable {
   private(set) var hasAgreedPayment = false
 
   private var groups: [UInt8: [Digest: AccountEntry]] = [:]
-  /// The hashes of the groups, as of the last ``summary(in:)``.
+  /// The hashes of the groups, as of the last ``summary()``.
   private(set) var hashes: [UInt8: Digest] = [:]
-  private var hashedScope: Scope?
   private var changedGroups: Set<UInt8> = []
 
   subscript(key: Digest) -> AccountEntry? { groups[key.bytes[0]]?[key] }
@@ -94,29 +80,23 @@ struct AccountRecord: Sendable {
     return merged
   }
 
-  /// The summary of the part that is in scope.
-  ///
   /// - Complexity: O(entries of the groups that have changed).
-  mutating func summary(in scope: Scope) -> Summary {
-    if scope != hashedScope { changedGroups = Set(groups.keys) }
-    hashedScope = scope
+  mutating func summary() -> Summary {
     for group in changedGroups {
-      let bytes = sortedEntries(in: group).map(\.value).filter(scope.contains).flatMap(\.comparedBytes)
-      hashes[group] = bytes.isEmpty ? nil : Blake2b.hash(bytes)
+      let bytes = sortedEntries(in: group).flatMap(\.value.comparedBytes)
+      hashes[group] = Blake2b.hash(bytes)
     }
     changedGroups = []
-    let readable = conditions.filter { $0.value.statement.version <= scope.version }
-    return Summary(conditions: readable, groups: Set(hashes.values))
+    return Summary(conditions: conditions, groups: Set(hashes.values))
   }
 
   /// The entries after a key in the groups that the other node does not have, by ascending keys. The hashes are those of
-  /// the last ``summary(in:)``.
-  func entries(missingFrom theirs: Summary, after cursor: Digest?, in scope: Scope) -> some Sequence<AccountEntry> {
+  /// the last ``summary()``.
+  func entries(missingFrom theirs: Summary, after cursor: Digest?) -> some Sequence<AccountEntry> {
     let first = cursor?.bytes[0] ?? 0
     let differing = hashes.filter { $0.key >= first && !theirs.groups.contains($0.value) }.keys.sorted()
     return differing.lazy.flatMap { group in
-      sortedEntries(in: group).filter { key, entry in (cursor.map { $0 < key } ?? true) && scope.contains(entry) }
-        .map(\.value)
+      sortedEntries(in: group).filter { key, _ in cursor.map { $0 < key } ?? true }.map(\.value)
     }
   }
 

@@ -77,15 +77,14 @@ struct Comparison: Sendable {
   }
 
   /// Notes a message whose summary differs from the record's, after its entries were taken or refused.
-  mutating func note(_ message: AccountMessage, _ record: AccountRecord, in scope: AccountRecord.Scope, now: Timestamp)
-  {
+  mutating func note(_ message: AccountMessage, _ record: AccountRecord, now: Timestamp) {
     let groups = Dictionary(grouping: message.sortedEntries) { $0.key.bytes[0] }
     for (group, entries) in groups.sorted(by: { $0.key < $1.key }) {
       for entry in entries { append(entry, known: record[entry.key]) }
       let hash: Digest = Blake2b.hash(arriving.bytes)
       guard message.groups.contains(hash) else { continue }
       let refusedHere = arriving.refused.map { RefusedEntry(entry: $0, refuser: .own) }
-      let example = refusedHere ?? record.refusedEntry(in: group, scope, except: arriving.commonKeys)
+      let example = refusedHere ?? record.refusedEntry(in: group, except: arriving.commonKeys)
       seen[group] = example.map { (hash, $0) }
     }
     seen = seen.filter { message.groups.contains($0.value.hash) && record.hashes[$0.key] != $0.value.hash }
@@ -101,7 +100,7 @@ struct Comparison: Sendable {
     isFinished = lasting != nil
     refusedEntry =
       switch lasting {
-      case .numbered(let group): seen[group]?.example ?? record.refusedEntry(in: group, scope, except: [])
+      case .numbered(let group): seen[group]?.example ?? record.refusedEntry(in: group, except: [])
       case .unreadable: .unreadable
       case nil: nil
       }
@@ -135,8 +134,8 @@ struct Comparison: Sendable {
 
 extension AccountRecord {
   /// An entry of a group that the other node lacks, if it has only some keys of that group.
-  fileprivate func refusedEntry(in group: UInt8, _ scope: Scope, except commonKeys: Set<Digest>) -> RefusedEntry? {
-    let missing = sortedEntries(in: group).first { scope.contains($0.value) && !commonKeys.contains($0.key) }
+  fileprivate func refusedEntry(in group: UInt8, except commonKeys: Set<Digest>) -> RefusedEntry? {
+    let missing = sortedEntries(in: group).first { !commonKeys.contains($0.key) }
     return missing.map { RefusedEntry(entry: $0.value, refuser: .other) }
   }
 }

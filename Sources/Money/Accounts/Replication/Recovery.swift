@@ -20,8 +20,6 @@ public enum Doubt: Hashable, Sendable {
   case notCompared
   /// The readings of these trades did not come back, or stop before the lease did.
   case missingReadings([TradeID])
-  /// The other node's software returns only recent leases, and this node's own feed does not list the older ones.
-  case olderSoftware
 }
 
 /// What is known of how complete an account is after a restore.
@@ -31,12 +29,13 @@ public enum Doubt: Hashable, Sendable {
 struct Recovery: Sendable {
   /// What has happened since the restore. A later stage replaces an earlier one.
   enum Stage: UInt8, Comparable, CaseIterable, Sendable {
-    /// The other node has returned the payments, which is all that its software can do.
-    case paymentsCompared = 1
     /// The other node has returned the whole account.
-    case compared
+    case compared = 2
     /// The owner has accepted the balance as it is.
     case accepted
+
+    /// What earlier releases stored when only payments had come back. Such an account counts as not compared.
+    static let paymentsOnly: UInt8 = 1
 
     static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
   }
@@ -71,22 +70,19 @@ struct Recovery: Sendable {
 
 extension Account {
   /// - Parameter ownKeys: this node's key, followed by those before it.
-  func doubt(after restore: Restore, isFeedPartial: Bool, ownKeys: [NodeID]) -> Doubt? {
+  func doubt(after restore: Restore, ownKeys: [NodeID]) -> Doubt? {
     guard recovery.stage != .accepted else { return nil }
     // What has come back counts only once it is on disk.
-    guard let stage = recovery.stage else { return replica.isShared && replica.isDurable ? nil : .notCompared }
+    guard recovery.stage != nil else { return replica.isShared && replica.isDurable ? nil : .notCompared }
     let hasMetered = record.conditions[ownKeys[0]]?.statement.terms?.isMetered ?? true
     let missing = recovery.unproven.filter { trade in
       guard let charge = journal.charges[trade] else { return false }
       // Hours that were resold or pledged have no readings.
       guard journal.withheldMicros[trade, default: 0] == 0 else { return false }
       // A provider gains nothing by leaving out what it is owed.
-      guard journal.isSold(charge) else { return stage == .paymentsCompared }
+      guard journal.isSold(charge) else { return false }
       return charge.isLease || hasMetered
     }
-    if !missing.isEmpty { return .missingReadings(missing.sorted()) }
-    let hasOtherKeys = ownKeys.count > 1 || keys.count > 1
-    let mayLackHistory = restore.backupTime == .zero && (isFeedPartial || hasOtherKeys)
-    return stage == .paymentsCompared && mayLackHistory ? .olderSoftware : nil
+    return missing.isEmpty ? nil : .missingReadings(missing.sorted())
   }
 }

@@ -15,8 +15,6 @@ public enum InvoiceOrder: Sendable {
 public enum InvoiceRefusal: Error, Equatable, Sendable {
   /// After a restore, sales or invoices may be missing.
   case inDoubt(Doubt)
-  /// After a restore, the customer's software could not return the invoices that were issued before.
-  case invoicesNotReturned
   /// A setting is missing, or the request is not possible.
   case invoicing(InvoicingError)
 }
@@ -75,16 +73,10 @@ extension AccountCore {
     return unbilled.filter { $0.month == month }.sum(\.micros)
   }
 
-  /// Whether this node was restored, and a customer's software cannot return the invoices that were issued before.
-  public func mayLackInvoices(to node: NodeID) -> Bool {
-    accounts[presentKey(of: node)]?.recovery.stage == .paymentsCompared
-  }
-
   /// The documents that an order adds, without signing them. There are none if it has been carried out before.
   public func newInvoices(to node: NodeID, _ order: InvoiceOrder, now: Timestamp) throws(InvoiceRefusal) -> [Invoice] {
     guard let account = accounts[presentKey(of: node)] else { return [] }
     if let doubt = doubt(about: account) { throw .inDoubt(doubt) }
-    if mayLackInvoices(to: node) { throw .invoicesNotReturned }
 
     let otherInvoices = accounts.values.filter { $0.node != account.node }.flatMap(\.record.invoices)
     let otherSeries = Set(otherInvoices.filter { side(of: $0) == .own }.map(\.number.series))

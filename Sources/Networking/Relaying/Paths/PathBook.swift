@@ -24,7 +24,7 @@ public struct Path: Sendable {
   public private(set) var rendezvous: NodeAddress?
   /// The relay that streams would use otherwise.
   public private(set) var relay: NodeID?
-  /// Nil for a relay of an earlier version.
+  /// Nil until the relay has stated them.
   public private(set) var terms: RelayTerms?
   /// When the running trial began.
   public private(set) var trialStart: Timestamp?

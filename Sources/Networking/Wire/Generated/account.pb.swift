@@ -62,13 +62,13 @@ public nonisolated struct WireAccount: @unchecked Sendable {
     set {_uniqueStorage()._groups = newValue}
   }
 
-  /// ledger version 1: all other entries, by ascending keys
+  /// all other entries, by ascending keys
   public var entries: [WireAccountEntry] {
     get {_storage._entries}
     set {_uniqueStorage()._entries = newValue}
   }
 
-  /// ledger version 4: never stored
+  /// never stored
   public var sponsorship: WireSponsorship {
     get {_storage._sponsorship ?? WireSponsorship()}
     set {_uniqueStorage()._sponsorship = newValue}
@@ -78,7 +78,7 @@ public nonisolated struct WireAccount: @unchecked Sendable {
   /// Clears the value of `sponsorship`. Subsequent reads from it will return its default value.
   public mutating func clearSponsorship() {_uniqueStorage()._sponsorship = nil}
 
-  /// ledger version 5: never stored
+  /// never stored
   public var lightning: WireLightning {
     get {_storage._lightning ?? WireLightning()}
     set {_uniqueStorage()._lightning = newValue}
@@ -144,7 +144,6 @@ public nonisolated struct WireAccountEntry: Sendable {
     set {entry = .deposit(newValue)}
   }
 
-  /// ledger version 2
   public var claim: WireClaimEntry {
     get {
       if case .claim(let v)? = entry {return v}
@@ -163,7 +162,6 @@ public nonisolated struct WireAccountEntry: Sendable {
     case voucher(WireAuthored)
     /// DepositReceipt
     case deposit(WireAuthored)
-    /// ledger version 2
     case claim(WireClaimEntry)
 
   }
@@ -286,7 +284,6 @@ public nonisolated struct WireConditions: @unchecked Sendable {
     set {_uniqueStorage()._taxBasisPoints = newValue}
   }
 
-  /// ledger version 1
   public var terms: WireSalesTerms {
     get {_storage._terms ?? WireSalesTerms()}
     set {_uniqueStorage()._terms = newValue}
@@ -296,13 +293,13 @@ public nonisolated struct WireConditions: @unchecked Sendable {
   /// Clears the value of `terms`. Subsequent reads from it will return its default value.
   public mutating func clearTerms() {_uniqueStorage()._terms = nil}
 
-  /// ledger version 1: ISO 3166-1 alpha-2, or none
+  /// ISO 3166-1 alpha-2, or none
   public var country: String {
     get {_storage._country}
     set {_uniqueStorage()._country = newValue}
   }
 
-  /// ledger version 2: how the author takes what claims pay it
+  /// how the author takes what claims pay it
   public var deposits: WireChannelTerms {
     get {_storage._deposits ?? WireChannelTerms()}
     set {_uniqueStorage()._deposits = newValue}

@@ -181,7 +181,7 @@ public nonisolated struct WireLease: @unchecked Sendable {
     set {_uniqueStorage()._readings = newValue}
   }
 
-  /// from the renter, ledger version 1: when it could not get in
+  /// from the renter: when it could not get in
   public var lockout: WirePeriod {
     get {_storage._lockout ?? WirePeriod()}
     set {_uniqueStorage()._lockout = newValue}
@@ -191,7 +191,7 @@ public nonisolated struct WireLease: @unchecked Sendable {
   /// Clears the value of `lockout`. Subsequent reads from it will return its default value.
   public mutating func clearLockout() {_uniqueStorage()._lockout = nil}
 
-  /// from the provider, ledger version 1: when the booking lapses unless it is covered
+  /// from the provider: when the booking lapses unless it is covered
   public var coverDeadlineMs: UInt64 {
     get {_storage._coverDeadlineMs}
     set {_uniqueStorage()._coverDeadlineMs = newValue}
@@ -207,7 +207,7 @@ public nonisolated struct WireLease: @unchecked Sendable {
   /// Clears the value of `interruption`. Subsequent reads from it will return its default value.
   public mutating func clearInterruption() {_uniqueStorage()._interruption = nil}
 
-  /// from the provider, ledger version 7: when the machine started without its files
+  /// from the provider: when the machine started without its files
   public var filesLostMs: UInt64 {
     get {_storage._filesLostMs}
     set {_uniqueStorage()._filesLostMs = newValue}
@@ -390,6 +390,12 @@ public nonisolated struct WireLeaseNotes: @unchecked Sendable {
     set {_uniqueStorage()._filesLostMs = newValue}
   }
 
+  /// it was bought under the rule that a late renter pays for the wait
+  public var paysForLateness: Bool {
+    get {_storage._paysForLateness}
+    set {_uniqueStorage()._paysForLateness = newValue}
+  }
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -532,6 +538,9 @@ public nonisolated struct WireCheck: Sendable {
 
   /// of the capacity check; 0: it was left out
   public var durationMs: UInt32 = 0
+
+  /// how long the machine had waited for the renter's node, which was off; that time is billed
+  public var lateMs: UInt32 = 0
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -953,7 +962,7 @@ nonisolated extension WirePeriod: SwiftProtobuf.Message, SwiftProtobuf._MessageI
 
 nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".LeaseNotes"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}memory_mib\0\u{3}early_end\0\u{3}may_lapse\0\u{1}uncovered\0\u{3}entered_ms\0\u{1}downtime\0\u{3}excused_gpu_seconds\0\u{1}lockout\0\u{3}is_locked_out\0\u{3}end_seen_ms\0\u{3}stopped_ms\0\u{3}end_cause\0\u{3}is_closed\0\u{3}earlier_lockouts\0\u{3}pending_end\0\u{3}idle_limit_ms\0\u{3}compared_ms\0\u{3}is_early_end_assumed\0\u{3}files_lost_ms\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}memory_mib\0\u{3}early_end\0\u{3}may_lapse\0\u{1}uncovered\0\u{3}entered_ms\0\u{1}downtime\0\u{3}excused_gpu_seconds\0\u{1}lockout\0\u{3}is_locked_out\0\u{3}end_seen_ms\0\u{3}stopped_ms\0\u{3}end_cause\0\u{3}is_closed\0\u{3}earlier_lockouts\0\u{3}pending_end\0\u{3}idle_limit_ms\0\u{3}compared_ms\0\u{3}is_early_end_assumed\0\u{3}files_lost_ms\0\u{3}pays_for_lateness\0")
 
   fileprivate class _StorageClass {
     var _memoryMib: UInt32 = 0
@@ -975,6 +984,7 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
     var _comparedMs: UInt64 = 0
     var _isEarlyEndAssumed: Bool = false
     var _filesLostMs: UInt64 = 0
+    var _paysForLateness: Bool = false
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -1004,6 +1014,7 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
       _comparedMs = source._comparedMs
       _isEarlyEndAssumed = source._isEarlyEndAssumed
       _filesLostMs = source._filesLostMs
+      _paysForLateness = source._paysForLateness
     }
   }
 
@@ -1041,6 +1052,7 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
         case 17: try { try decoder.decodeSingularUInt64Field(value: &_storage._comparedMs) }()
         case 18: try { try decoder.decodeSingularBoolField(value: &_storage._isEarlyEndAssumed) }()
         case 19: try { try decoder.decodeSingularUInt64Field(value: &_storage._filesLostMs) }()
+        case 20: try { try decoder.decodeSingularBoolField(value: &_storage._paysForLateness) }()
         default: break
         }
       }
@@ -1110,6 +1122,9 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
       if _storage._filesLostMs != 0 {
         try visitor.visitSingularUInt64Field(value: _storage._filesLostMs, fieldNumber: 19)
       }
+      if _storage._paysForLateness != false {
+        try visitor.visitSingularBoolField(value: _storage._paysForLateness, fieldNumber: 20)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -1138,6 +1153,7 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
         if _storage._comparedMs != rhs_storage._comparedMs {return false}
         if _storage._isEarlyEndAssumed != rhs_storage._isEarlyEndAssumed {return false}
         if _storage._filesLostMs != rhs_storage._filesLostMs {return false}
+        if _storage._paysForLateness != rhs_storage._paysForLateness {return false}
         return true
       }
       if !storagesAreEqual {return false}
@@ -1389,7 +1405,7 @@ nonisolated extension WireLeasedGPU: SwiftProtobuf.Message, SwiftProtobuf._Messa
 
 nonisolated extension WireCheck: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Check"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}ready\0\u{3}time_ms\0\u{1}gpus\0\u{3}memory_mib\0\u{3}duration_ms\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}ready\0\u{3}time_ms\0\u{1}gpus\0\u{3}memory_mib\0\u{3}duration_ms\0\u{3}late_ms\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1402,6 +1418,7 @@ nonisolated extension WireCheck: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
       case 3: try { try decoder.decodeSingularUInt32Field(value: &self.gpus) }()
       case 4: try { try decoder.decodeSingularUInt32Field(value: &self.memoryMib) }()
       case 5: try { try decoder.decodeSingularUInt32Field(value: &self.durationMs) }()
+      case 6: try { try decoder.decodeSingularUInt32Field(value: &self.lateMs) }()
       default: break
       }
     }
@@ -1423,6 +1440,9 @@ nonisolated extension WireCheck: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if self.durationMs != 0 {
       try visitor.visitSingularUInt32Field(value: self.durationMs, fieldNumber: 5)
     }
+    if self.lateMs != 0 {
+      try visitor.visitSingularUInt32Field(value: self.lateMs, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1432,6 +1452,7 @@ nonisolated extension WireCheck: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if lhs.gpus != rhs.gpus {return false}
     if lhs.memoryMib != rhs.memoryMib {return false}
     if lhs.durationMs != rhs.durationMs {return false}
+    if lhs.lateMs != rhs.lateMs {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

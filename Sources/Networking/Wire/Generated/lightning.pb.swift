@@ -62,7 +62,7 @@ public nonisolated struct WireLightning: Sendable {
   /// the sender's wallet has received the payment for that invoice
   public var isSettled: Bool = false
 
-  /// ledger version 6: the description of that invoice, if it has only the hash
+  /// the description of that invoice, if it has only the hash
   public var description_p: String = String()
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()

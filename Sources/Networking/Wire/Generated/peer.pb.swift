@@ -448,7 +448,7 @@ public nonisolated struct WireHello: Sendable {
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  /// 4
+  /// 5
   public var `protocol`: UInt32 = 0
 
   /// for people: name and version
@@ -1105,6 +1105,9 @@ public nonisolated struct WireDisconnect: Sendable {
   // methods supported on all messages.
 
   public var addresses: [WirePeerAddress] = []
+
+  /// for people: why the receiver is too old; empty for any other cause
+  public var refusal: String = String()
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -2923,7 +2926,7 @@ nonisolated extension WireShuffleAnswer: SwiftProtobuf.Message, SwiftProtobuf._M
 
 nonisolated extension WireDisconnect: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Disconnect"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}addresses\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}addresses\0\u{1}refusal\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -2932,6 +2935,7 @@ nonisolated extension WireDisconnect: SwiftProtobuf.Message, SwiftProtobuf._Mess
       // enabled. https://github.com/apple/swift-protobuf/issues/1034
       switch fieldNumber {
       case 1: try { try decoder.decodeRepeatedMessageField(value: &self.addresses) }()
+      case 2: try { try decoder.decodeSingularStringField(value: &self.refusal) }()
       default: break
       }
     }
@@ -2941,11 +2945,15 @@ nonisolated extension WireDisconnect: SwiftProtobuf.Message, SwiftProtobuf._Mess
     if !self.addresses.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.addresses, fieldNumber: 1)
     }
+    if !self.refusal.isEmpty {
+      try visitor.visitSingularStringField(value: self.refusal, fieldNumber: 2)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
   public static func ==(lhs: WireDisconnect, rhs: WireDisconnect) -> Bool {
     if lhs.addresses != rhs.addresses {return false}
+    if lhs.refusal != rhs.refusal {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

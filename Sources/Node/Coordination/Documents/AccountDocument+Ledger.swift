@@ -54,9 +54,6 @@ extension Doubt {
       let named = trades.prefix(3).map { $0.short() }.joined(separator: ", ")
       let others = trades.count > 3 ? " and \(trades.count - 3) more" : ""
       reason = "after the restore, \(node.short()) did not return all readings of lease \(named)\(others)"
-    case .olderSoftware:
-      reason =
-        "this node was restored, and \(node.short()) runs an older version that returns only the last week's leases"
     }
     return "the balance may be incomplete: \(reason)"
   }

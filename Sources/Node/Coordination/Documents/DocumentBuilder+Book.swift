@@ -9,12 +9,9 @@ extension DocumentBuilder {
   /// The ids of a class's open orders, the best first. The book keeps an order until the feeds' time has passed its
   /// expiry; the API goes by the clock.
   ///
-  /// - Parameter stale: the owners whose orders are not taken. At most a third of the list is theirs, since cheap offers of
-  ///   nodes that have gone would hide all others. In a market with heartbeats, they are not listed at all.
+  /// - Parameter stale: the owners whose orders are not taken, and therefore not listed.
   package func openOrders(_ gpuClass: GPUClassIndex, _ side: Side, limit: Int, stale: Set<NodeID>) -> [OrderID] {
-    let share = genesis.format.hasHeartbeats ? 0 : limit / 3
-    return core.book.restingOrders(
-      gpuClass: gpuClass, side: side, expiringAfter: now, limit: limit, share: share, of: stale)
+    core.book.restingOrders(gpuClass: gpuClass, side: side, expiringAfter: now, limit: limit, without: stale)
   }
 
   /// An order of the book; nil when it is no longer open.

@@ -20,7 +20,6 @@ package struct MachineHealth: Equatable, Sendable {
     case testing
     case broken(cause: String, fix: String)
     case drained(reason: String)
-    /// All that an older worker tells of being drained.
     case noGPUs
   }
 
@@ -44,12 +43,12 @@ package struct MachineHealth: Equatable, Sendable {
   }
 
   package mutating func handle(_ report: MachineReport, now: Timestamp) {
-    isTesting = report.status?.condition == .testing
-    switch report.status?.condition {
+    isTesting = report.status.condition == .testing
+    switch report.status.condition {
     case .testing: interrupt(.testing, now: now)
     case .broken(let cause, let fix): state = .down(.broken(cause: cause, fix: fix))
     case .drained(let reason): state = .down(.drained(reason: reason))
-    case .ready, nil: state = report.gpus.isEmpty ? .down(.noGPUs) : .selling
+    case .ready: state = report.gpus.isEmpty ? .down(.noGPUs) : .selling
     }
   }
 
@@ -110,7 +109,7 @@ package struct MachineHealth: Equatable, Sendable {
     case .broken(let cause, let fix): "the worker's trial lease failed: \(cause.asSentence) Fix: \(fix)"
     case .drained(let reason):
       "the machine is drained: \(reason.asSentence) To sell again, run `p2pnode worker --resume`."
-    case .noGPUs: "the worker reports no GPUs. It may be drained; `p2pnode worker --check` lists what it finds."
+    case .noGPUs: "the worker reports no GPUs. `p2pnode worker --check` lists what it finds."
     }
   }
 }

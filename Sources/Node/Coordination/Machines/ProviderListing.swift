@@ -70,11 +70,10 @@ package struct ProviderListing: Sendable {
 
   private func machines(of machine: WorkerMachine) -> [MachineProfile]? {
     let profiles = machine.idsByClass.keys.sorted().compactMap { gpuClass -> MachineProfile? in
-      let specification = machine.specification(of: gpuClass)
-      guard specification != nil || machine.isUnmeasured else { return nil }
+      guard let specification = machine.specification(of: gpuClass) else { return nil }
       var profile = declared.machine(of: gpuClass)
       profile.largestMachineGPUs = UInt32(clamping: machine.largestMachine(of: gpuClass))
-      if let specification { profile.overlay(specification) }
+      profile.overlay(specification)
       profile.speed = machine.speed(of: gpuClass)
       return profile
     }

@@ -30,7 +30,7 @@ package struct WorkerMachine: Sendable {
   private var reported = Sellable()
   package private(set) var idsByClass: [String: [String]] = [:]
   package private(set) var gpusWithoutClass: [LeasedGPUDocument] = []
-  /// The last status; nil before the first report, and from an older worker.
+  /// The last status; nil before the first report.
   package private(set) var status: MachineStatus?
   /// The machines; nil unless the worker runs a cluster.
   package private(set) var cluster: [MachineName: ClusterMachine]?
@@ -41,8 +41,6 @@ package struct WorkerMachine: Sendable {
   package var anySpecification: MachineSpecification? {
     cluster?.values.compactMap(\.status.specification).first ?? specification
   }
-  /// Whether the worker is too old to report a specification.
-  private(set) var isUnmeasured = false
   /// The ids of the single GPUs that the owner has taken back.
   package private(set) var takenBack: Set<String> = []
   private var ownersGPUsInUse: [TradeID: Int64] = [:]
@@ -64,14 +62,12 @@ package struct WorkerMachine: Sendable {
   package mutating func update(_ report: MachineReport, now: Timestamp) {
     status = report.status
     health?.handle(report, now: now)
-    let lacksSpecification = status.map { $0.condition == .ready && $0.specification == nil } ?? true
-    isUnmeasured = report.cluster == nil && lacksSpecification
-    specification = isUnmeasured ? nil : status?.specification ?? specification
+    specification = report.status.specification ?? specification
 
     cluster = report.cluster.map { machines in
       Dictionary(machines.map { (MachineName($0.name), ClusterMachine(status: $0.status)) }) { $1 }
     }
-    let statuses = report.cluster?.map(\.status) ?? [status].compactMap { $0 }
+    let statuses = report.cluster?.map(\.status) ?? [report.status]
     withheldIDs = Set(statuses.flatMap(\.withheld).map(\.id))
     classify(report.gpus)
     reported = stocks()

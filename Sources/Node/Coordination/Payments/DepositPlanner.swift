@@ -53,7 +53,7 @@ package struct DepositPlanner: AutomaticPayment {
     var document = DepositDocument(noticeMs: rental.terms?.noticeMilliseconds ?? 0)
     document.maximumMicros = bounds.maximumMicros
     document.availableMicros = bounds.availableMicros
-    document.returnsAdvances = situation.accounts.returnsAdvances(rental.provider)
+    document.returnsAdvances = true
     switch wallet.plan(for: rental, demand, now: situation.time) {
     case .covered: break
     case .deposit(let micros):

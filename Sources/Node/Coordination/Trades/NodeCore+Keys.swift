@@ -8,11 +8,9 @@ import NodeCrypto
 extension NodeCore {
   /// This node's former keys, and the handovers of other owners' keys.
   package func keyEvents(watching keys: [NodeID]) -> [LedgerEvent] {
-    let isPartial = ownKeys.contains { (feeds.feed(of: $0)?.base ?? 0) > 0 }
     let formerKeys = predecessors(of: own)
     let replacedAt = formerKeys.reduce(into: [NodeID: Timestamp]()) { $0[$1] = successor(of: $1)?.time }
-    return [.history(formerKeys: formerKeys, replacedAt: replacedAt, isFeedPartial: isPartial)]
-      + keys.flatMap(handovers)
+    return [.history(formerKeys: formerKeys, replacedAt: replacedAt)] + keys.flatMap(handovers)
   }
 
   /// What the ledger is told of a message. It must not pay a new key before it knows what it has paid the old one.

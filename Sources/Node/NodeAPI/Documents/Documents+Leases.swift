@@ -205,7 +205,7 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   /// Whether the provider of a rented lease that should be usable does not answer.
   public var isSilent: Bool { role == .renter && state == .ready && path?.kind == .unreachable }
 
-  /// What it costs if it ends now. A node of an earlier version states only the whole price.
+  /// What it costs if it ends now.
   package var microsIfEnded: Int64 { costMicros ?? totalMicros }
 
   /// When its machine stops, unless more time is bought; nil if it continues in an extension.

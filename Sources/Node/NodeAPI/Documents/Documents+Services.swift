@@ -77,7 +77,7 @@ public struct ReplicaDocument: Codable, Hashable, Sendable {
   public var openRequests = 0
   /// All requests that it has got.
   public var requests = 0
-  /// Those that have failed at this replica; nil from an older node.
+  /// Those that have failed at this replica.
   public var errors: Int?
   /// Why its probe fails, or else why the last of those requests has failed; nil if there is nothing to say.
   public var problem: String?

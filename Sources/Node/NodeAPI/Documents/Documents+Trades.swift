@@ -259,11 +259,11 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var waitsFor: String?
   /// How far the node has caught up with the market; nil once it has.
   public var catchUp: CatchUpDocument?
-  /// Whether the node rests; nil from an older node.
+  /// Whether the node rests.
   public var rest: RestDocument?
   /// The periods whose trades the node may have missed, the oldest first.
   public var unknownPeriods: [UnknownPeriodDocument]?
-  /// The use of the allowance for new keys; nil from an older node.
+  /// The use of the allowance for new keys.
   public var newKeys: NewKeysDocument?
   /// `host:port` on which peers reach the node. Nil when it does not listen.
   public var listen: String?
@@ -299,6 +299,8 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var predecessors: [String]?
   /// The initial peers that the node cannot reach. Present only while it has no peers.
   public var unreached: [UnreachedPeerDocument]?
+  /// The nodes that have lately been refused as too old, or have refused this one. Nil if there are none.
+  public var versionConflicts: [VersionConflictDocument]?
   /// How many GPU classes have open orders that only a newer version can show. Nil if there are none.
   public var unknownClasses: Int?
   /// The orders that only a newer version can trade; nil if there are none.

@@ -52,9 +52,6 @@ public struct NetworkDocument: Codable, Hashable, Sendable {
   /// The format of the market's network file, such as `p2pnode-network-v3`.
   public var format: String?
 
-  /// Whether hours can be sold as interruptible ones.
-  public var hasInterruptibleHours: Bool { format.flatMap(GenesisFormat.init)?.isExtensible == true }
-
   /// A network with the given facts.
   public init(
     id: String, name: String, currency: String, slotMs: Int64, gpuClasses: [GPUClassDocument],

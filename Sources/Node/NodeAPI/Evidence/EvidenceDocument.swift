@@ -10,13 +10,6 @@ public enum EvidenceSubject: Hashable, Sendable {
 
 /// The signed documents about a lease, a claim or a period, for a lender or an investor.
 public struct EvidenceDocument: Codable, Hashable, Sendable, SignedJSON {
-  /// The name and version of the format.
-  public static let formatName = "p2pnode-evidence-v1"
-  /// The format of a file in which the revenue of a lease differs from its reading.
-  public static let extendedFormatName = "p2pnode-evidence-v2"
-  /// The format of a file with the result of a speed test.
-  public static let measuredFormatName = "p2pnode-evidence-v3"
-
   /// What it is about.
   public enum Kind: String, Codable, CaseIterable, Sendable {
     case lease, claim, period
@@ -44,9 +37,8 @@ public struct EvidenceDocument: Codable, Hashable, Sendable, SignedJSON {
     }
   }
 
-  /// `p2pnode-evidence-v3` if a lease has `speed`, otherwise `p2pnode-evidence-v2` if one has `revenue_micros`, and
-  /// otherwise `p2pnode-evidence-v1`.
-  public var format = Self.formatName
+  /// `p2pnode-evidence-v4`, or an earlier version in a file that an earlier release has written.
+  public var format: String = EvidenceVersion.current.rawValue
   /// The network's id.
   public var network: String
   /// The currency's code.
@@ -77,12 +69,6 @@ public struct EvidenceDocument: Codable, Hashable, Sendable, SignedJSON {
   public var summary: EvidenceSummary?
   /// The issuer's signature over the other fields, encoded as JSON with sorted keys and no whitespace.
   public var signature: String?
-
-  /// The oldest format that can hold the leases.
-  public var requiredFormat: String {
-    if leases.contains(where: { $0.speed != nil }) { return Self.measuredFormatName }
-    return leases.contains { $0.revenueMicros != nil } ? Self.extendedFormatName : Self.formatName
-  }
 
   /// An empty file about the issuer's own business.
   public init(network: String, currency: String, issuer: String, writtenMs: Int64) {

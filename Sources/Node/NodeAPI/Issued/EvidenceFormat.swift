@@ -7,7 +7,7 @@ public enum EvidenceFormat: String, CaseIterable, Sendable {
   case json, html
 
   /// Stands before the document in a page, which follows as JSON in Base64.
-  private static let mark = EvidenceDocument.formatName + ":"
+  private static let mark = EvidenceVersion.first.rawValue + ":"
   private static let chartWidth = 600
   private static let chartHeight = 120
 
@@ -22,10 +22,7 @@ public enum EvidenceFormat: String, CaseIterable, Sendable {
     if bytes.first == UInt8(ascii: "{") {
       struct Head: Decodable { let format: String }
       let format = (try? NodeJSON.decode(Head.self, from: bytes))?.format
-      let known = [
-        EvidenceDocument.formatName, EvidenceDocument.extendedFormatName, EvidenceDocument.measuredFormatName,
-      ]
-      guard let format, known.contains(format) else { return nil }
+      guard format.flatMap(EvidenceVersion.init) != nil else { return nil }
       return (try NodeJSON.decodeStrictly(EvidenceDocument.self, from: Array(bytes)), true)
     }
     guard bytes.starts(with: "<!doctype".utf8) else { return nil }

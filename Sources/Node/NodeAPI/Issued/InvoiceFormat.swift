@@ -2,23 +2,17 @@ import Foundation
 import Market
 
 /// The files that a statement of account can be. Each has the whole document in it. `verify` takes that out, writes the file again and
-/// compares the two, so the layouts are part of the format `p2pnode-invoice-v1`.
+/// compares the two, so the layouts are part of the format.
 public enum InvoiceFormat: String, CaseIterable, Sendable {
   case csv
   /// With semicolons and decimal commas, for a spreadsheet with German settings.
   case germanCSV = "csv-de"
   case json, html
 
-  /// The name and version of the document's format.
-  public static let name = "p2pnode-invoice-v1"
-  /// The name of the same format when a line is a voucher or a claim, or has its own tax rate. The first release cannot verify those.
-  public static let extendedName = "p2pnode-invoice-v2"
-  /// The name of the same format when a line sets off a part of a posting against a loan.
-  public static let setOffName = "p2pnode-invoice-v3"
-  /// The name of the same format when a line is a routing fee.
-  public static let routingFeeName = "p2pnode-invoice-v4"
   /// Stands before each part of the document, which follows as JSON in Base64 at the end of a line.
-  private static let mark = name + ":"
+  private static let mark = StatementVersion.first.rawValue + ":"
+
+  private static let doubt: String = "After a restore this account may be incomplete."
 
   /// The file, without a line break at its end.
   public func text(_ invoice: InvoiceDocument) throws -> String {
@@ -37,7 +31,7 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
     if bytes.first == UInt8(ascii: "{") {
       struct Head: Decodable { let format: String }
       let format = (try? NodeJSON.decode(Head.self, from: bytes))?.format
-      guard [name, extendedName, setOffName, routingFeeName].contains(format) else { return nil }
+      guard format.flatMap(StatementVersion.init) != nil else { return nil }
       return (try NodeJSON.decode(from: bytes), true)
     }
     guard bytes.starts(with: "month".utf8) || bytes.starts(with: "<!doctype".utf8) else { return nil }
@@ -74,6 +68,9 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
       row += Self.amounts(line.grossMicros, line.taxMicros, line.paidMicros).map(amount)
       rows.append(row + [field(invoice.currency), line.id, part])
     }
+    for node in invoice.accountsInDoubt ?? [] {
+      rows.append([invoice.month, "", "doubt", field(node), "", "", "", Self.doubt] + Array(repeating: "", count: 8))
+    }
     return rows.map { $0.joined(separator: self == .csv ? "," : ";") }.joined(separator: "\n")
   }
 
@@ -100,6 +97,7 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
       let texts = [IssuedText.date(line.timeMs), IssuedText.id(line.counterparty), what]
       return row(texts, amounts(line.grossMicros, line.taxMicros, line.paidMicros))
     }
+    let doubts = (invoice.accountsInDoubt ?? []).map { "<p><strong>Node \(escaped($0)): \(doubt)</strong></p>" }
     let title = escaped("Invoice \(invoice.month)-\(invoice.signature?.prefix(8) ?? "")")
     return """
       <!doctype html>
@@ -109,7 +107,7 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
       td:first-child{white-space:nowrap}</style>
       <h1>\(title)</h1>
       <h2>From</h2>\(block(invoice.issuer))
-      <h2>With</h2>\(invoice.parties.map(block).joined())
+      <h2>With</h2>\((invoice.parties.map(block) + doubts).joined())
       <table>\(row(["Date", "Node", "What", "Net", "Tax", "Gross", "Paid"], cell: "th"))
       \(rows.joined(separator: "\n"))
       \(row(["Sum", "", invoice.currency], amounts(invoice.grossMicros, invoice.taxMicros, invoice.paidMicros), cell: "th"))</table>

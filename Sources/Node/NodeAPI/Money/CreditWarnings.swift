@@ -49,9 +49,6 @@ extension QuoteDocument.Piece {
 
   /// Whether the wallet would cover it with a deposit, and pay an unattended lease in advance.
   public var isPaidByDeposit: Bool { isPaidByWallet && !isPaidByLightning }
-
-  /// Whether the provider would keep all that the wallet pays ahead for an unattended lease, used or not.
-  public var keepsAdvance: Bool { isPaidByDeposit && deposit?.returnsAdvances != true }
 }
 
 extension AccountDocument {
@@ -65,9 +62,7 @@ extension AccountDocument {
   public var unusedCoverMicros: Int64 { coverBalanceMicros + (bookedMicros ?? 0) }
 
   private var coverBalanceMicros: Int64 {
-    // A node of an earlier version reports only its totals.
-    let estimate = (depositMicros ?? 0) + agreed.netMicros - claimed.boughtMicros - (returningMicros ?? 0)
-    return (credit?.limitMicros ?? 0) + (fundsMicros ?? estimate) - (bookedMicros ?? 0)
+    (credit?.limitMicros ?? 0) + (fundsMicros ?? 0) - (bookedMicros ?? 0)
   }
 }
 

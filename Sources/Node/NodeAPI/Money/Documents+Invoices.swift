@@ -1,7 +1,6 @@
 /// What both sides have signed in a month, with the proofs, as returned by `GET /v1/invoices/{month}`.
 public struct InvoiceDocument: Codable, Hashable, Sendable, SignedJSON {
-  /// `p2pnode-invoice-v1`, or `p2pnode-invoice-v2` if a line has a tax rate of its own. With a `set_off` line it is
-  /// `p2pnode-invoice-v3`, and with a `routing_fee` line `p2pnode-invoice-v4`.
+  /// `p2pnode-invoice-v5`, or an earlier version in a file that an earlier release has written.
   public var format: String
   /// The network's id.
   public var network: String
@@ -21,6 +20,8 @@ public struct InvoiceDocument: Codable, Hashable, Sendable, SignedJSON {
   public var taxMicros: Int64
   /// The sum of their payments.
   public var paidMicros: Int64
+  /// The nodes whose accounts may be incomplete after a restore; nil if there are none.
+  public var accountsInDoubt: [String]?
   /// The issuer's signature over the other fields, encoded as JSON with sorted keys and no whitespace.
   public var signature: String?
 

@@ -85,9 +85,9 @@ public struct RelayingDocument: Codable, Hashable, Sendable {
   public var maximumMonthBytes: Int64
   /// Whether streams are relayed. They stop shortly before the monthly limit.
   public var carriesStreams: Bool
-  /// Whether they may be faster than a shell; nil from an earlier version.
+  /// Whether they may be faster than a shell.
   public var carriesTransfers: Bool?
-  /// How many pairs of nodes have used up their share for transfers; nil from an earlier version.
+  /// How many pairs of nodes have used up their share for transfers.
   public var limitedPairs: Int?
 
   /// A relay's load.

@@ -224,7 +224,7 @@ public struct DepositDocument: Codable, Hashable, Sendable {
   public var noticeMs: Int64
   /// Why the wallet cannot make the deposit. Nil if it can.
   public var problem: String?
-  /// Whether the provider's node says that it returns the unused part of an advance. Older releases keep it.
+  /// Whether the unused part of an advance is returned. That is always so for a deposit.
   public var returnsAdvances: Bool?
   /// Whether the provider submits the deposit, because the wallet has no gas. If that provider disappears, withdrawing
   /// the deposit needs gas.

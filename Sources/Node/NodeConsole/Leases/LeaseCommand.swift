@@ -5,6 +5,8 @@ import WorkerProtocol
 public enum LeaseCommand: Hashable, Sendable {
   /// `leases`: those whose window is not over, or all.
   case list(isAll: Bool)
+  /// Lists the rentals, also for programs.
+  case listRentals(isAll: Bool)
   /// `lease LEASE`.
   case show(String)
   /// `lease LEASE image NAME …`: changes what a lease runs.
@@ -28,7 +30,7 @@ public enum LeaseCommand: Hashable, Sendable {
 extension CommandTopic {
   /// Commands for the leases that this node rents or rents out.
   package static let leases = CommandTopic(commands: [
-    LeasesDeclaration(), LeaseDeclaration(), ExtendDeclaration(), EndDeclaration(),
+    LeasesDeclaration(), RentalsDeclaration(), LeaseDeclaration(), ExtendDeclaration(), EndDeclaration(),
   ])
 }
 
@@ -40,7 +42,8 @@ struct LeasesDeclaration: CommandDeclaration {
   let details = """
     Lists each current and upcoming machine once, however often it was extended.
     With all, it also lists those that ended in the last week. With --json, each
-    extension is an element of its own. To open a shell, run `p2pnode ssh LEASE`.
+    extension is an element of its own, and `rentals` joins them. To open a shell,
+    run `p2pnode ssh LEASE`.
 
     Example: leases
     Example: leases all
@@ -50,6 +53,26 @@ struct LeasesDeclaration: CommandDeclaration {
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     .lease(.list(isAll: try parser.scope(&reader) == .all))
+  }
+}
+
+struct RentalsDeclaration: CommandDeclaration {
+  let name: String = "rentals"
+  let isForMembers: Bool = true
+  let usage: String = "rentals [all]"
+  let summary: String = "Like leases, with one JSON element for each machine."
+  let details: String = """
+    A rental is a lease with its extensions. This shows what `leases` shows, and
+    with --json it has the same rows.
+
+    Example: rentals
+    Example: rentals all
+    """
+  let isWatchable: Bool = true
+  let firstWords: [String] = ["all"]
+
+  func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
+    .lease(.listRentals(isAll: try parser.scope(&reader) == .all))
   }
 }
 

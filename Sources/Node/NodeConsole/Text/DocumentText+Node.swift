@@ -8,12 +8,10 @@ extension DocumentText {
     table.append("node", status.node, .cyan)
     for key in status.predecessors ?? [] { table.append("before", key) }
     table.append("market", "\(status.networkName) (\(Self.short(status.network)))")
-    if let networkFormat { table.append("format", networkFormat) }
     let uptime = DurationText.brief(milliseconds: status.uptimeMs)
     table.append("state", "\(status.state) for \(uptime), version \(status.version)", state(status.state))
     if let catchUp = status.catchUp { table.append("", catchUp.summary, .yellow) }
-    // An older node sends only the joined text.
-    for trouble in status.troubles ?? status.trouble.map({ [$0] }) ?? [] {
+    for trouble in status.troubles ?? [] {
       let isReminder = status.reminders?.contains(trouble) == true
       table.append(isReminder ? "to do" : "trouble", trouble, isReminder ? .yellow : .red)
     }
@@ -29,6 +27,7 @@ extension DocumentText {
     for (name, text, style) in reachabilityLines(status) { table.append(name, text, style) }
     table.append("peers", String(status.peers), status.peers == 0 && !status.isResting ? .yellow : .plain)
     for peer in status.unreached ?? [] { table.append("", "\(peer.address) is unreachable: \(peer.why)", .yellow) }
+    for conflict in status.versionConflicts ?? [] { table.append("", conflict.text, .yellow) }
     if let line = status.rest.flatMap(restLine) { table.append("rest", line) }
     table.append("book", status.bookDigest)
     // The book of a new market has no time until the first entry arrives.
@@ -54,10 +53,13 @@ extension DocumentText {
   private func entries(_ count: Int64) -> String { count == 1 ? "1 entry" : "\(count) entries" }
 
   /// The connected peers; without any, why those are not reached that the node starts from.
-  public func peers(_ peers: [PeerDocument], unreached: [UnreachedPeerDocument] = []) -> String {
+  public func peers(
+    _ peers: [PeerDocument], unreached: [UnreachedPeerDocument] = [], conflicts: [VersionConflictDocument] = []
+  ) -> String {
+    let upgrades = conflicts.map { style($0.text, .yellow) }
     guard !peers.isEmpty else {
       let first = "No peers are connected. The node keeps trying those it knows. Run `status` to see its address."
-      return ([first] + unreached.map { style("\($0.address) is unreachable: \($0.why)", .yellow) })
+      return ([first] + unreached.map { style("\($0.address) is unreachable: \($0.why)", .yellow) } + upgrades)
         .joined(separator: "\n")
     }
     var table = TextTable(
@@ -80,7 +82,7 @@ extension DocumentText {
         .init(DurationText.brief(milliseconds: peer.connectedMs)), record(peer.record),
       ])
     }
-    return render(table)
+    return ([render(table)] + upgrades).joined(separator: "\n")
   }
 
   /// What the console says when it opens.

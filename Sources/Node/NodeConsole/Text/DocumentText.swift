@@ -12,8 +12,6 @@ public struct DocumentText: Sendable {
   public let slotMs: Int64
   /// How many classes the network has.
   let classCount: Int
-  /// The network's format; nil if the node is too old to say.
-  let networkFormat: String?
   /// How moments are written.
   public let time: TimeText
   /// Whether the text goes to a terminal that shows colours.
@@ -32,7 +30,6 @@ public struct DocumentText: Sendable {
     currency = network.currency
     slotMs = network.slotMs
     classCount = network.gpuClasses.count
-    networkFormat = network.format
     time = TimeText(calendar: calendar, now: now, showsSeconds: network.slotMs % 60_000 != 0)
     self.colours = colours
   }

@@ -31,17 +31,22 @@ extension Payment {
     }
   }
 
-  package var text: String {
+  package var text: String { text(callingMethod: method?.isBankTransfer == true ? .bank : method?.kind) }
+
+  /// Statements up to `p2pnode-invoice-v4` call a bank transfer `other` unless it is in euros.
+  var textInEarlierStatements: String { text(callingMethod: method?.kind) }
+
+  private func text(callingMethod kind: PaymentMethod.Kind?) -> String {
     let amount = IssuedText.decimal(sent, scale: 8, minimumDecimals: 2)
-    let transfer = method.map { "\(amount) \($0.currency) by \($0.nameInStatement)" }
+    let transfer = method.map { "\(amount) \($0.currency) by \((kind ?? $0.kind).nameInStatement)" }
     let rate = method?.rate.map { "rate \(IssuedText.amount(micros: $0.micros)) from \($0.source)" }
     return [reference, transfer, rate, note.isEmpty ? nil : note].compactMap { $0 }.joined(separator: ", ")
   }
 }
 
-extension PaymentMethod {
+extension PaymentMethod.Kind {
   fileprivate var nameInStatement: String {
-    switch kind {
+    switch self {
     case .bitcoin: "bitcoin"
     case .lightning: "lightning"
     case .token: "token"

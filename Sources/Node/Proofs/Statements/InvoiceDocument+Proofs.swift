@@ -24,9 +24,11 @@ extension InvoiceDocument {
     network: NetworkID
   ) throws {
     self.init(
-      format: InvoiceFormat.name, network: network.hex, month: "\(month)", currency: core.currency,
+      format: StatementVersion.current.rawValue, network: network.hex, month: "\(month)", currency: core.currency,
       issuer: InvoicePartyDocument(core.policy.business, keys: core.ownKeys), parties: [], lines: [],
       grossMicros: 0, taxMicros: 0, paidMicros: 0)
+    let doubtful = (node.map { [$0] } ?? core.counterparties).filter { core.doubt(about: $0) != nil }
+    accountsInDoubt = doubtful.isEmpty ? nil : doubtful.map(\.hex)
     for other in core.counterparties where node == nil || node == other {
       let journal = core.journal(of: other)
       let charges = journal.charges.values.filter { month.times.contains($0.time) && $0.record.proof != LeaseRecord() }
@@ -68,13 +70,13 @@ extension InvoiceDocument {
     }
     lines.sort { ($0.timeMs, $0.id, $0.kind) < ($1.timeMs, $1.id, $1.kind) }
     (grossMicros, taxMicros, paidMicros) = sums
-    format = requiredFormat
     signature = identity.sign(try signedBytes(), domain: .invoice, network: network).hex
   }
 
   /// Checks all signatures, and that each line and each sum follows from what is signed.
   func verify() throws -> InvoiceSumDocument {
-    guard format == requiredFormat, let network = NetworkID(hex: network), let times = Month(month)?.times,
+    guard isCurrent || format == earlierVersion?.rawValue, let network = NetworkID(hex: network),
+      let times = Month(month)?.times,
       let author = issuer.keys.first.flatMap({ NodeID(hex: $0) }),
       ([issuer] + parties).allSatisfy({ (0...10_000).contains($0.taxBasisPoints) })
     else { throw InvoiceError("the format, the market, the month or a party is malformed") }
@@ -147,14 +149,17 @@ extension InvoiceDocument {
     return (try line(charge, receipt, taxBasisPoints: rate), sale.trade.hex)
   }
 
-  /// The oldest format that can hold the lines.
-  private var requiredFormat: String {
-    if lines.contains(where: { $0.kind == RoutingFee.lineKind }) { return InvoiceFormat.routingFeeName }
-    if lines.contains(where: { $0.kind == ClaimPosting.setOffKind }) { return InvoiceFormat.setOffName }
+  private var isCurrent: Bool { format == StatementVersion.current.rawValue }
+
+  /// The version that earlier releases gave such a statement; nil if they could not write it.
+  private var earlierVersion: StatementVersion? {
+    guard accountsInDoubt == nil else { return nil }
+    if lines.contains(where: { $0.kind == RoutingFee.lineKind }) { return .routingFee }
+    if lines.contains(where: { $0.kind == ClaimPosting.setOffKind }) { return .setOff }
     let isExtended = lines.contains {
       $0.taxBasisPoints != nil || [ChannelPayment.kind, ClaimPosting.lineKind].contains($0.kind)
     }
-    return isExtended ? InvoiceFormat.extendedName : InvoiceFormat.name
+    return isExtended ? .extended : .first
   }
 
   private var sums: (Int64, Int64, Int64) {
@@ -184,7 +189,7 @@ extension InvoiceDocument {
     let (waived, paid) = payment.kind == .correction ? (payment.micros, 0) : (0, payment.micros)
     var line = InvoiceLineDocument(
       id: payment.id.hex, kind: payment.lineKind, timeMs: payment.time.milliseconds, counterparty: side.other,
-      text: payment.text, gpuSeconds: 0,
+      text: isCurrent ? payment.text : payment.textInEarlierStatements, gpuSeconds: 0,
       grossMicros: -side.sign * waived, taxMicros: 0,
       paidMicros: side.sign * paid, proof: Data(signed.encoded()).base64EncodedString())
     line.setTax(basisPoints: taxBasisPoints, usual: side.seller.taxBasisPoints)
@@ -216,7 +221,7 @@ extension InvoicePartyDocument {
 extension InvoiceLineDocument {
   /// Sets the tax at the line's own rate, or else at the usual one.
   ///
-  /// The first release knows only the usual rate, so the line states its own only where that makes a difference.
+  /// The line states its own only where that makes a difference.
   fileprivate mutating func setTax(basisPoints: Int64?, usual: Int64) {
     taxBasisPoints = grossMicros == 0 || basisPoints == usual ? nil : basisPoints
     taxMicros = TaxTreatment.tax(includedIn: grossMicros, basisPoints: taxBasisPoints ?? usual)

@@ -42,7 +42,8 @@ final class LeaseDriver {
     case .probe(let trade): visit(trade) { outcome, _ in .entered(trade, outcome) }
     case .askWhetherDone(let trade):
       if world.happens(oneIn: 4) { node.after(100) { self.node.post(.lease(.done(trade))) } }
-    case .tell(let trade, _):
+    case .tell(let trade, let notice):
+      if notice == .ready, node.ledger.leases.lease(trade)?.own == .provider { world.deal(trade)?.wasOpened = true }
       guard let lease = node.ledger.leases.lease(trade), lease.own == .provider, let time = lease.endTime else {
         return
       }
@@ -72,7 +73,7 @@ final class LeaseDriver {
     if let paths = world.paths {
       guard paths.carriesStream(from: renter, to: deal.provider) else {
         PathAudit(deal: deal).noteBlockedAttempt()
-        if paths.doProvidersNotice { host.post(.lease(.path(to: renter.key, .callFailed))) }
+        host.post(.lease(.path(to: renter.key, .callFailed)))
         return .noPath
       }
       for other in world.deals(from: deal.provider, to: renter) { other.blockedAt = nil }
@@ -96,7 +97,7 @@ final class LeaseDriver {
     guard let worker = node.owner.machine, link == .closed else { return }
     guard worker.isRunning else { return loseWorker() }
     link = .awaitingReport
-    worker.handle(.nodeConnected(readsStatus: true))
+    worker.handle(.nodeConnected)
   }
 
   func loseWorker() {

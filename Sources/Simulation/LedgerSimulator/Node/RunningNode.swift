@@ -53,7 +53,7 @@ final class RunningNode {
     market.ask { settling.noteStart(of: $0) }
     market.onEffect = { [unowned self] in follow($0) }
     market.onBatch = { [unowned self] in takeTrades() }
-    market.post(.delivering(owner.machine == nil ? .byHand : .worker, ledgerVersion: LedgerVersion.current.rawValue))
+    market.post(.delivering(owner.machine == nil ? .byHand : .worker))
     leases.reportMachine()
     wallets?.start()
     purchases.start()
@@ -113,8 +113,8 @@ final class RunningNode {
       market.ask { settling.noteProposals(in: operations, board: $0.board) }
       supply?.wake()
       if operations.contains(where: \.reservesHours) { after(2 * .minute) { self.supply?.wake() } }
-    case .greeted(let peer, let delivery, let version):
-      after(0) { self.post(.greeted(peer, delivery, LedgerVersion(announced: version))) }
+    case .greeted(let peer, let delivery):
+      after(0) { self.post(.greeted(peer, delivery)) }
     case .heard(let message, let peer):
       let isFaulty = world.isFaulty && world.happens(oneIn: 30)
       for _ in 0..<(isFaulty ? world.draw(0...2) : 1) {

@@ -56,8 +56,7 @@ struct RandomPlay {
     let focus = scenario == .interruptions || scenario == .restores ? nil : scenario
     let hasJobs = focus.map { $0 == .jobs } ?? world.happens(oneIn: 2)
     let hasLightning = focus.map { $0 == .lightning } ?? world.happens(oneIn: 2)
-    let mayInterrupt = scenario == nil && world.genesis.format.isExtensible
-    world.hasInterruptions = scenario == .interruptions || (mayInterrupt && world.happens(oneIn: 2))
+    world.hasInterruptions = scenario == .interruptions || (scenario == nil && world.happens(oneIn: 2))
     if hasLightning { world.lightning = ModelLightning(world) }
     if scenario == .paths { world.paths = ModelPaths(world) }
     addParties(usingWallets: features.contains(.wallet))

@@ -25,6 +25,8 @@ final class Deal: CustomStringConvertible {
   var isSignedByHand = false
   /// The times in which its renter tried to get in and could not.
   var lockouts: [Period] = []
+  /// Whether its provider has let the renter in. A check that crosses the end is in the record too, but opens nothing.
+  var wasOpened: Bool = false
   /// When its renter last found no path to it; nil if a stream has got through since.
   var blockedAt: Timestamp?
   /// The times in which such attempts can keep it paused.

@@ -5,8 +5,6 @@ import Relaying
 /// What carries streams between owners whose messages get through: one relay with the real budget, and their routers.
 final class ModelPaths {
   var limits = RelayLimits()
-  /// A released provider concludes nothing from a failed call, and keeps billing.
-  let doProvidersNotice: Bool
 
   private unowned let world: World
   private var budget: RelayBudget
@@ -15,7 +13,6 @@ final class ModelPaths {
 
   init(_ world: World) {
     self.world = world
-    doProvidersNotice = !world.happens(oneIn: 3)
     budget = RelayBudget(usage: RelayUsage(month: Month(of: world.time)))
   }
 

@@ -9,8 +9,8 @@ final class World {
   /// Runs begin some hours before this moment, so that many cross into a new month.
   /// It is the end of January 2027, because a restored wallet searches no further back than December 2026.
   static let monthEnd = Month(of: Timestamp(milliseconds: 1_800_000_000_000)).times.upperBound
-  /// The slots and limits, which all formats share.
-  static let timing = genesis(of: .v3)
+  /// The market, which every world has.
+  static let timing: Genesis = SimulatedMarket.genesis(slotSeconds: .slot / 1000, tick: .hour, retry: 2 * .minute)
   static let gpuClassName = "h100-sxm-80g"
 
   let genesis: Genesis
@@ -43,9 +43,9 @@ final class World {
   var chance: SplitMix64
   private let trace: ((String) -> Void)?
 
-  init(seed: UInt64, format: GenesisFormat = .v3, trace: ((String) -> Void)? = nil) {
+  init(seed: UInt64, trace: ((String) -> Void)? = nil) {
     self.trace = trace
-    genesis = Self.genesis(of: format)
+    genesis = Self.timing
     guard let gpuClass = genesis.gpuClass(named: Self.gpuClassName) else { preconditionFailure("the class is unknown") }
     self.gpuClass = gpuClass
     chance = SplitMix64(seed: seed)
@@ -59,11 +59,6 @@ final class World {
     horizon = start + 210 * .minute
     network.run(for: start - network.time)
     witness = network.addNode()
-    log("the market has the format \(format.rawValue)")
-  }
-
-  private static func genesis(of format: GenesisFormat) -> Genesis {
-    SimulatedMarket.genesis(format: format, slotSeconds: .slot / 1000, tick: .hour, retry: 2 * .minute)
   }
 
   // MARK: Time and chance

@@ -15,7 +15,7 @@ final class ExplorationContext {
 
   init(_ market: SmallMarket) {
     self.market = market
-    genesis = SmallMarket.genesis(format: market.format)
+    genesis = SmallMarket.genesis()
     registry = EntryRegistry(genesis: genesis)
     identities = (0..<market.nodeCount).map { number in
       var seed = [UInt8](repeating: 0, count: Identity.seedByteCount)

@@ -26,8 +26,6 @@ public struct SmallMarket: Sendable {
   let lostOnDisk: Int
   /// Whether an entry may overtake the one before it.
   let hasOvertaking: Bool
-  /// The market's format. In the third, no tick follows a deadline unless the maker has seen the proposal.
-  public var format = GenesisFormat.v1
 
   var nodeCount: Int { makers.count + takers.count }
 
@@ -37,15 +35,10 @@ public struct SmallMarket: Sendable {
   static let epoch = Timestamp(milliseconds: 1_800_000_000_000)
 
   /// The genesis. Its limits are those of the local testnet, except that ticks come after every deadline.
-  static func genesis(format: GenesisFormat) -> Genesis {
-    let classes = """
-      "gpu_classes": [
-         {"id": "h100-sxm-80g", "vendor": "NVIDIA", "model": "H100", "interface": "SXM", "vram_mib": 81559,
-          "board_power_watts": 700}]
-      """
+  static func genesis() -> Genesis {
     let text = """
-      {"format": "\(format.rawValue)", "name": "explored", "currency": "USD", "slot_seconds": 10,
-       \(format.hasCatalogue ? SimulatedMarket.nonce : classes),
+      {"format": "p2pnode-network-v3", "name": "explored", "currency": "USD", "slot_seconds": 10,
+       \(SimulatedMarket.nonce),
        "limits": {"skew_ms": 2000, "tick_ms": 7001, "proposal_ms": 6000, "retry_ms": 60000,
          "operations_per_entry": 256, "entry_bytes": 32000, "entries_per_second": 1000, "entry_burst": 5000,
          "open_orders_per_author": 200, "newcomer_trades": 0, "gpus_per_order": 64, "lot_gpus": 1,

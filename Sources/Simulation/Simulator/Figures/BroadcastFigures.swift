@@ -138,7 +138,7 @@ public struct BroadcastFigures: Sendable {
 
 extension SimulatedMarket {
   /// The market for measurements. Orders last two seconds, so that books stay small.
-  static let figures = genesis(format: .v1, slotSeconds: 1, tick: 60_000, skew: 10_000, proposal: 30_000)
+  static let figures = genesis(slotSeconds: 1, tick: 60_000, skew: 10_000, proposal: 30_000)
 }
 
 extension Conditions {

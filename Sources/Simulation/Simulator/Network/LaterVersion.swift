@@ -1,7 +1,7 @@
 import Market
 import Wire
 
-/// A made-up later version of the third format. Each of its additions would mislead a node that merely skipped it.
+/// A made-up later version of the program. Each of its additions would mislead a node that merely skipped it.
 ///
 /// | it writes | as | a node that ignored it would |
 /// |---|---|---|

@@ -40,10 +40,7 @@ public struct VirtualHistory {
 
   /// The encoded receipts that answer a peer's request, without those that have expired.
   func receipts(for request: ReceiptRequest, of peer: NodeID, now: Timestamp) -> [[UInt8]] {
-    let readable = prices.values.filter {
-      request.readsInterruptible || !$0.gpuClass.hasSuffix(SettledTrade.interruptibleSuffix)
-    }
-    let wanted = readable.filter {
+    let wanted = prices.values.filter {
       ($0.time, $0.id) > (request.time, request.trade) && (!request.isOwn || $0.provider == peer || $0.buyer == peer)
     }
     let kept = wanted.sorted { ($0.time, $0.id) < ($1.time, $1.id) }.compactMap { receipts[$0.id] }

@@ -64,7 +64,7 @@ public final class VirtualNode: Participant {
   public var keepsSent = false
   /// Whether ``replies``, ``written`` and similar lists are filled. Switched off in long runs of many nodes.
   public var keepsHistory = true
-  /// The optional parts of the protocol that it speaks from its next start on. A released node speaks none.
+  /// The optional parts of the protocol that it speaks from its next start on. The smallest client speaks none.
   public var features = NodeConfiguration.allFeatures
   /// Whether it prunes, archives and forgets nothing from its next start on.
   public var keepsAllFeeds = false

@@ -42,9 +42,8 @@ struct PlanDraw {
     let steps = all.enumerated().map {
       Step(number: $0.offset, at: $0.element.element.at, action: $0.element.element.action)
     }
-    let format: GenesisFormat = scenario == .versions ? .v3 : SimulatedMarket.format(ofSeed: seed)
     return Plan(
-      scenario: scenario, seed: seed, format: format, nodes: nodes, hostile: hostile, hostilePersist: percent(50),
+      scenario: scenario, seed: seed, nodes: nodes, hostile: hostile, hostilePersist: percent(50),
       conditions: conditions,
       checkpointEntries: percent(40) ? number(2...12) : GenesisLimits.defaultCheckpointEntries,
       milliseconds: milliseconds, steps: steps)

@@ -7,8 +7,6 @@ public struct Plan: Sendable {
   public var scenario: Scenario
   /// The seed of the plan, which also seeds the run.
   public var seed: UInt64
-  /// The market's format.
-  public var format: GenesisFormat
   /// Number of honest nodes at the start.
   public var nodes: Int
   /// The hostile nodes.
@@ -103,7 +101,7 @@ public enum Scenario: String, CaseIterable, Sendable {
   case hostile
   /// Nodes that rest and wake.
   case rests
-  /// A swarm in a market of the third format. Half of the nodes run the ``LaterVersion``, and some upgrade to it.
+  /// A swarm in which half of the nodes run the ``LaterVersion``, and some upgrade to it.
   case versions
 }
 

@@ -13,8 +13,6 @@ public struct PlanCut: Sendable, Equatable {
     case processing
   }
 
-  /// The market's format; nil keeps the drawn one.
-  public var format: GenesisFormat?
   /// Number of honest nodes at the start; nil keeps the drawn number.
   public var nodes: Int?
   /// Numbers of the steps to keep, ascending; nil keeps all.
@@ -32,7 +30,6 @@ public struct PlanCut: Sendable, Equatable {
   /// Returns the plan with these changes.
   public func applied(to plan: Plan) -> Plan {
     var cut = plan
-    if let format { cut.format = format }
     if let nodes { cut.nodes = nodes }
     if let seconds { cut.milliseconds = seconds * 1000 }
     if let steps {
@@ -64,7 +61,6 @@ public struct PlanCut: Sendable, Equatable {
   /// The command-line options that describe this cut.
   public var arguments: String {
     var words: [String] = []
-    if let format { words.append("--format \(format.number)") }
     if let nodes { words.append("--nodes \(nodes)") }
     if let seconds { words.append("--seconds \(seconds)") }
     if let hostile { words.append("--hostile \(Self.text(hostile))") }

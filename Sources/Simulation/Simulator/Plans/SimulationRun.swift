@@ -70,7 +70,7 @@ public final class SimulationRun {
     calm.clockDriftPerMillion = plan.conditions.clockDriftPerMillion
     calm.slowLinkPercent = plan.conditions.slowLinkPercent
     calm.slowBytesPerSecond = plan.conditions.slowBytesPerSecond
-    let genesis = SimulatedMarket.genesis(format: plan.format, checkpointEntries: plan.checkpointEntries)
+    let genesis = SimulatedMarket.genesis(checkpointEntries: plan.checkpointEntries)
     network = VirtualNetwork(genesis: genesis, seed: plan.seed, conditions: calm)
     network.log = log
     inspector = Inspector(network: network)
@@ -179,7 +179,7 @@ public final class SimulationRun {
     let identity = VirtualNetwork.identity(number)
     let first = network.addNode(
       identity: identity, bootstrap: [0], misconduct: Misconduct(behaviour, seed: seed),
-      genesis: behaviour == .foreigner ? SimulatedMarket.genesis(format: plan.format, retry: 5001) : nil)
+      genesis: behaviour == .foreigner ? SimulatedMarket.genesis(retry: 5001) : nil)
     keepActing(first)
     switch behaviour {
     case .twins:

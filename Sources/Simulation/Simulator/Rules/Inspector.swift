@@ -135,7 +135,7 @@ final class Inspector: Observer {
 
   /// What an entry really says, even if only the later version can read it.
   private func operations(of entry: SignedEntry) -> [Operation]? {
-    try? network.pool.result(of: entry, isLater: network.genesis.format.isExtensible).get()
+    try? network.pool.result(of: entry, isLater: true).get()
   }
 
   private func checkChain(_ entry: SignedEntry) {

@@ -59,15 +59,14 @@ extension Feed {
 /// Others keep a feed from its last but one checkpoint on, and newcomers fetch it from the last. So frequent checkpoints
 /// keep a live feed short, and closing ones reduce a feed that has nothing open to its totals.
 package struct CheckpointClock: Sendable {
-  /// A checkpoint is written after eight times as many bytes as the last one had.
-  private static let bytesPerByte = 8
-  /// The same in a feed without ticks, where the entries after the checkpoint are most of what a newcomer fetches.
-  private static let bytesPerByteWithoutTicks = 4
-  /// The entries between two checkpoints, if the genesis does not ask for fewer. That is half an hour of ticks.
-  private static let entriesBetween: Int64 = 64
-  /// The same in a feed without ticks, in which most entries are trades.
-  private static let entriesBetweenWithoutTicks: Int64 = 4
-  /// The least time between two of those. It is how long others have the entries by which to prove a checkpoint false.
+  /// A checkpoint is written after four times as many bytes as the last one had. The entries after it are most of what a
+  /// newcomer fetches.
+  private static let bytesPerByte: Int = 4
+  /// The entries between two checkpoints, if the genesis does not ask for fewer. Most entries are trades.
+  private static let entriesBetween: Int64 = 4
+  /// The same while takers' receipts are on their way.
+  private static let entriesBetweenWithAccepts: Int64 = 64
+  /// The least time between two checkpoints. It is how long others have the entries by which to prove a checkpoint false.
   /// It is also how long a node has nothing open before it closes its feed.
   static let pauseMilliseconds: Int64 = 600_000
 
@@ -79,8 +78,8 @@ package struct CheckpointClock: Sendable {
   private var lastTime = Timestamp.zero
   /// The bytes of the last checkpoint.
   private var checkpointBytes = 0
-  /// The complete checkpoints with which the feed ends.
-  private var trailingCount = 0
+  /// Whether the feed ends with a complete checkpoint.
+  private var isClosed: Bool = false
   /// After a failed attempt: how many entries have to come before the next one.
   private var earliest: Int64 = 0
   /// Whether this process has written to the feed. Only then does it close the feed: a copy of a node that has nothing
@@ -100,7 +99,7 @@ package struct CheckpointClock: Sendable {
       lastTime = entry.time
       entries += 1
       bytes += entry.bytes.count
-      trailingCount = 0
+      isClosed = false
       if owedAt == nil, genesis.dialect?.needsCheckpoint(after: Array(entry.payload)) == true {
         owedAt = entry.time + genesis.limits.tickMilliseconds
       }
@@ -110,37 +109,30 @@ package struct CheckpointClock: Sendable {
       earliest = 0
       owedAt = nil
       checkpointBytes = entry.bytes.count
-      if isLast { trailingCount += 1 }
+      if isLast { isClosed = true }
     case .checkpointPart(_, let isLast):
       checkpointBytes += entry.bytes.count
-      if isLast { trailingCount += 1 }
+      if isLast { isClosed = true }
     }
   }
 
   /// Whether enough has been written since the last checkpoint.
   ///
-  /// - Parameters:
-  ///   - isFrequent: whether the node writes more of them than the genesis asks for.
-  ///   - restatesAccepts: whether takers' receipts are on their way. A checkpoint is much shorter once they are here.
-  package func isDue(isFrequent: Bool, restatesAccepts: Bool) -> Bool {
-    let hasTicks = !genesis.format.hasHeartbeats
-    let bytesPerByte = hasTicks ? Self.bytesPerByte : Self.bytesPerByteWithoutTicks
-    guard entries >= earliest, bytes >= bytesPerByte * checkpointBytes else { return false }
+  /// - Parameter restatesAccepts: whether takers' receipts are on their way. A checkpoint is much shorter once they are
+  ///   here.
+  package func isDue(restatesAccepts: Bool) -> Bool {
+    guard entries >= earliest, bytes >= Self.bytesPerByte * checkpointBytes else { return false }
     if entries >= genesis.limits.checkpointEntries { return true }
-    let between = hasTicks || restatesAccepts ? Self.entriesBetween : Self.entriesBetweenWithoutTicks
-    return isFrequent && entries >= between && lastTime - firstTime >= Self.pauseMilliseconds
+    let between = restatesAccepts ? Self.entriesBetweenWithAccepts : Self.entriesBetween
+    return entries >= between && lastTime - firstTime >= Self.pauseMilliseconds
   }
 
   /// When the feed is closed if nothing is open until then; nil if it is closed, or not this process's to close.
-  package var closingTime: Timestamp? {
-    // Released nodes have no archive, and need a second checkpoint to prune. They never join an extensible market.
-    let closingCount = genesis.format.isExtensible ? 1 : 2
-    return hasWritten && trailingCount < closingCount ? lastTime + Self.pauseMilliseconds : nil
-  }
+  package var closingTime: Timestamp? { hasWritten && !isClosed ? lastTime + Self.pauseMilliseconds : nil }
 
   /// Puts a checkpoint off that could not be written.
   mutating func postpone() {
-    earliest = entries + min(genesis.limits.checkpointEntries, Self.entriesBetween) / 4 + 1
+    earliest = entries + min(genesis.limits.checkpointEntries, Self.entriesBetweenWithAccepts) / 4 + 1
     hasWritten = false
     owedAt = nil
   }

@@ -10,16 +10,15 @@ extension NodeCore {
 
   /// Whether it is time for an own checkpoint.
   var isCheckpointDue: Bool {
-    let isFrequent = gossip.features.contains(.history)
     let restatesAccepts = !trader.maker.received.withoutReceipt.isEmpty
-    return state == .running && checkpoints.clock.isDue(isFrequent: isFrequent, restatesAccepts: restatesAccepts)
+    return state == .running && checkpoints.clock.isDue(restatesAccepts: restatesAccepts)
   }
 
   /// When to write a checkpoint that closes the feed; nil if there is no need.
   ///
   /// A node that stops writes them at once, since it may never come back. A feed that is minutes old is short anyway.
   var closingTime: Timestamp? {
-    guard let time = checkpoints.clock.closingTime, gossip.features.contains(.history), trader.hasNothingToDecide,
+    guard let time = checkpoints.clock.closingTime, trader.hasNothingToDecide,
       exchange.authors[own]?.state.purchase == nil
     else { return nil }
     guard state == .stopping else { return state == .running && !trader.hasOpenBusiness && hasWholeBook ? time : nil }

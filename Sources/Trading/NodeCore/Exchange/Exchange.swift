@@ -62,7 +62,7 @@ struct Exchange: Sendable {
   mutating func apply(_ operation: Operation, at position: OperationPosition, into changes: inout [Change]) {
     let count = changes.count
     enter(position.author, at: position.time, sequence: position.sequence, into: &changes)
-    if genesis.format.isExtensible, operation.needsLaterVersion { laterAuthors.insert(position.author) }
+    if operation.needsLaterVersion { laterAuthors.insert(position.author) }
     switch operation {
     case .place(let body): self.place(body, at: position, into: &changes)
     case .cancel(let id): cancel(id, at: position, into: &changes)

@@ -20,7 +20,6 @@ protocol FeedActivity {
 /// What ``ReceiptFetcher`` asks.
 protocol ReceiptSources {
   var own: NodeID { get }
-  var features: PeerFeatures { get }
   var feeds: Feeds { get }
   var neighbours: [Peer] { get }
   var isCaughtUp: Bool { get }

@@ -15,7 +15,7 @@ extension NodeCore {
   mutating func scheduleReviews(of authors: [NodeID], notBefore earliest: Timestamp, now: Timestamp) {
     for author in authors {
       let end = Retention.endOfLife(of: author, in: exchange, gossip: gossip, now: now)
-      if end <= now, gossip.features.contains(.history) { markDormant(author, since: end) }
+      if end <= now { markDormant(author, since: end) }
       retention.schedule(author, at: max(end, earliest))
     }
   }
@@ -42,7 +42,7 @@ extension NodeCore {
   }
 
   private mutating func reviewFeed(of author: NodeID, now: Timestamp, into effects: inout [NodeEffect]) {
-    guard gossip.features.contains(.history), let feed = gossip.feeds.feed(of: author) else {
+    guard let feed = gossip.feeds.feed(of: author) else {
       if author == own { retention.schedule(own, at: now + Retention.silenceMilliseconds) }
       return
     }

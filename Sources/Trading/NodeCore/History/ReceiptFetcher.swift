@@ -129,7 +129,6 @@ struct ReceiptFetcher: Sendable {
 
   /// The peer to ask for prices: one that this node chose, and of those the one that it has had for longest.
   private func priceSource(in gossip: some ReceiptSources) -> Peer? {
-    guard gossip.features.contains(.history) else { return nil }
     let able = gossip.neighbours.filter { $0.features.contains(.history) && !failedPeers.contains($0.node) }
     let dialled = able.filter { $0.direction == .outbound }
     return (dialled.isEmpty ? able : dialled).min { $0.connectedAt < $1.connectedAt }
@@ -170,11 +169,10 @@ struct ReceiptFetcher: Sendable {
 
   /// Takes a request for receipts, or a page of them.
   mutating func heard(
-    _ bytes: [UInt8], on connection: UInt64, from node: NodeID, features: PeerFeatures, into effects: inout [NodeEffect]
+    _ bytes: [UInt8], on connection: UInt64, from node: NodeID, into effects: inout [NodeEffect]
   ) {
     switch ReceiptMessage(decoding: bytes) {
-    case .request(var request)?:
-      request.readsInterruptible = features.contains(.interruptible)
+    case .request(let request)?:
       effects.append(.queryHistory(.serveReceipts(request, to: node, connection: connection)))
     case .page(let page)? where transfer?.connection == connection && transfer?.isVerifying == false:
       transfer?.isVerifying = true

@@ -15,8 +15,6 @@ public struct ReceiptRequest: Hashable, Sendable {
   public var trade = TradeID(word0: 0, word1: 0, word2: 0, word3: 0)
   /// Whether only the asking node's own trades are wanted.
   public var isOwn: Bool
-  /// Whether the asking node can read the receipts of interruptible leases. Its hello says so, and not the request.
-  public var readsInterruptible = false
 
   /// The message that answers a request with the first of these encoded receipts, as many as fit.
   public static func page(of receipts: [[UInt8]]) -> [UInt8] {

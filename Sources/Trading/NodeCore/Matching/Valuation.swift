@@ -71,7 +71,7 @@ struct Appraiser {
       valuation.add(genesis.total(best.price, gpus: best.gpus, slots: best.slots.count), isBid: true)
     }
     let resting = book.restingOrders(
-      gpuClass: gpuClass, side: .offer, expiringAfter: now, limit: Self.valuationOrders, share: 0, of: ignored)
+      gpuClass: gpuClass, side: .offer, expiringAfter: now, limit: Self.valuationOrders, without: ignored)
     let offers = resting.filter { !ownOffers.contains($0) }.compactMap { book.state(of: $0) }
     for block in blocks() {
       guard let cheapest = offers.first(where: { $0.order.body.window.common(with: block.slots) != nil }) else {

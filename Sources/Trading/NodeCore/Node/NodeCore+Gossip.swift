@@ -17,8 +17,7 @@ extension NodeCore {
     case .send(let connection, let message, let priority):
       effects.append(.send(connection: connection, message: message, priority: priority))
     case .sendSummary(let connection, let kind, let id):
-      let clock = genesis.format.hasHeartbeats ? now : nil
-      let message = OutgoingMessage.summary(kind, id: id, summary: summary(), clock: clock)
+      let message = OutgoingMessage.summary(kind, id: id, summary: summary(), clock: now)
       effects.append(.send(connection: connection, message: message, priority: kind.priority))
     case .verify(let entry): effects.append(.verify(entry))
     case .verifyProof(let proof, let peer): effects.append(.verifyProof(proof, from: peer))
@@ -54,9 +53,9 @@ extension NodeCore {
     case .discard(let author): discard(author, into: &effects)
     case .noteNewKey(let author, let since): effects.append(.changeHistory(.newKey(author, since: since)))
     case .heardReceipts(let bytes, let peer, let connection):
-      receipts.heard(bytes, on: connection, from: peer, features: gossip.peer(peer)?.features ?? [], into: &effects)
-    case .greeted(let node, let delivery, let version):
-      effects.append(.greeted(node, delivery, ledgerVersion: version))
+      receipts.heard(bytes, on: connection, from: peer, into: &effects)
+    case .greeted(let node, let delivery):
+      effects.append(.greeted(node, delivery))
       if trader.roster.isCalling { trader.note([node: .present], among: gossip.peers, now: now) }
       if isFeedEndKnown, restState != .resting { receipts.askForOwnReceipts(of: node, in: exchange, gossip: gossip) }
     case .heard(let message, let node): effects.append(.heard(message, from: node))

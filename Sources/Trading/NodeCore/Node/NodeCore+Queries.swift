@@ -133,6 +133,8 @@ extension NodeCore {
 
   /// The connected peers, ascending by node.
   public var peers: [Peer] { gossip.connectedPeers }
+  /// The nodes that this one has lately refused as too old, or that have refused it.
+  public var versionConflicts: VersionConflicts { gossip.versionConflicts }
 
   /// The connected peer with this id.
   public func peer(_ node: NodeID) -> Peer? { gossip.peer(node) }

@@ -56,7 +56,7 @@ extension NodeCore {
     let head = gossip.feeds.head(of: own)
     guard head.sequence > 0 else { return .zero }
     // A heartbeat is no closure, and expires no order. Only an entry does that.
-    let needsTicks = !genesis.format.hasHeartbeats || trader.maker.received.hasOpen
+    let needsTicks = trader.maker.received.hasOpen
     return needsTicks ? head.time + genesis.limits.tickMilliseconds : exchange.authors[own]?.state.orders.nextExpiry
   }
 

@@ -69,18 +69,18 @@ public struct NodeCore: Sendable {
     genesis = configuration.genesis
     keepsHistory = configuration.keepsHistory
     checkpoints = CheckpointWork(genesis: genesis)
-    retention = Retention(forgets: !keepsHistory && configuration.features.contains(.history))
+    retention = Retention(forgets: !keepsHistory)
     prices = PriceKeeper(keepsHistory: keepsHistory, newKeyAllowanceBytes: configuration.newKeyAllowanceBytes, now: now)
     var generator = SplitMix64(seed: configuration.seed)
     gossip = GossipCore(
       own: configuration.identity.nodeID, network: configuration.genesis.networkID,
-      format: configuration.genesis.format, limits: configuration.genesis.limits, agent: configuration.agent,
+      minimumProtocol: genesis.format.minimumProtocol, limits: configuration.genesis.limits, agent: configuration.agent,
       listenPort: configuration.listenPort, advertisedHost: configuration.advertisedHost,
       bootstrap: configuration.bootstrap, seed: generator.next(), now: now, parameters: configuration.gossip)
     trader = Trader(configuration, bookSeed: generator.next())
     writeGuard = WriteGuard(origin: configuration.store, limits: configuration.genesis.limits, now: now)
     gossip.features = configuration.features
-    gossip.skipsHistory = configuration.features.contains(.history) && !configuration.keepsHistory
+    gossip.skipsHistory = !configuration.keepsHistory
     gossip.withholdsOwnFeed = configuration.store == .copied
   }
 
@@ -172,9 +172,8 @@ public struct NodeCore: Sendable {
     case .listening(let port):
       gossip.listenPort = port
       return
-    case .delivering(let delivery, let ledgerVersion):
+    case .delivering(let delivery):
       gossip.delivery = delivery
-      gossip.ledgerVersion = ledgerVersion
       return
     case .delivered(let outcome):
       trader.note(outcome, now: now)

@@ -36,7 +36,7 @@ public enum NodeEffect: Sendable {
   /// Answer a peer's request with entries from the store.
   case serve(connection: UInt64, request: UInt64, ranges: [FeedRange])
   /// A peer is connected that takes messages about leases.
-  case greeted(NodeID, Delivery, ledgerVersion: UInt32)
+  case greeted(NodeID, Delivery)
   /// A peer has sent a message about a lease.
   case heard(CounterpartyMessage, from: NodeID)
   /// Check a bulletin with `Bulletin.verifying`; comes back as ``NodeEvent/bulletinVerified(_:connection:)``.

@@ -109,7 +109,7 @@ public enum NodeEvent: Sendable {
   /// The node can be dialled on this port. It comes before the first connection.
   case listening(port: UInt16)
   /// The hello is to say this about leases and accounts. It comes before the first connection.
-  case delivering(Delivery, ledgerVersion: UInt32)
+  case delivering(Delivery)
   /// A lease that this node rents has become ready, or has failed.
   case delivered(DeliveryOutcome)
   /// Start or stop noting changes for ``NodeCore/takeChanges()``.

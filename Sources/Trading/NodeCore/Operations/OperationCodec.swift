@@ -91,8 +91,7 @@ public struct OperationCodec: Sendable {
   }
 
   private func decode(_ bytes: [UInt8]) throws(WireError) -> WireOperation {
-    guard genesis.format.isExtensible else { return try WireOperation.decodeCanonical(bytes) }
-    return try WireOperation.decodeExtensible(genesis.dialect?.reading(bytes) ?? bytes)
+    try WireOperation.decodeExtensible(genesis.dialect?.reading(bytes) ?? bytes)
   }
 
   private func read(

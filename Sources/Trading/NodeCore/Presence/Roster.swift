@@ -10,7 +10,7 @@ import OrderBook
 struct Roster: Sendable {
   private let own: NodeID
   private let genesis: Genesis
-  /// Without heartbeats, a node that is off is stale after three ticks, and needs no call.
+  /// A node that does not offer roll calls makes none.
   private let makesCalls: Bool
   private var rollCall: RollCall = RollCall()
   private var deliveries: DeliveryHistory = DeliveryHistory()
@@ -20,7 +20,7 @@ struct Roster: Sendable {
   init(own: NodeID, genesis: Genesis, features: PeerFeatures) {
     self.own = own
     self.genesis = genesis
-    makesCalls = genesis.format.hasHeartbeats && features.contains(.rollCall)
+    makesCalls = features.contains(.rollCall)
   }
 
   /// The next moment at which a call is due, or a maker is tried again.
@@ -140,7 +140,7 @@ struct Roster: Sendable {
     before matches: some Sequence<Match>, of order: OrderBody, in book: OrderBook, feeds: Feeds, peers: PeerTable,
     now: Timestamp
   ) -> [NodeID] {
-    guard genesis.format.hasHeartbeats, !order.namesItsProvider else { return [] }
+    guard !order.namesItsProvider else { return [] }
     let unheard = matches.compactMap { book.order($0.maker)?.owner }.filter { presence(of: $0, among: peers) == nil }
     guard !unheard.isEmpty else { return [] }
     let unusable = nodes(.absent).union(nodes(.unreachable))
@@ -148,7 +148,7 @@ struct Roster: Sendable {
     let skipped = ownersRuledOut(in: feeds, now: now).union(unusable).union([own])
     let side: Side = order.side == .bid ? .offer : .bid
     let next = order.gpuClasses.flatMap {
-      book.restingOrders(gpuClass: $0, side: side, expiringAfter: now, limit: width, share: 0, of: skipped)
+      book.restingOrders(gpuClass: $0, side: side, expiringAfter: now, limit: width, without: skipped)
     }
     return unheard + next.compactMap { book.order($0)?.owner }
   }

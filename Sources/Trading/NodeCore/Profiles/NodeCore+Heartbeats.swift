@@ -8,7 +8,7 @@ import Settlement
 extension NodeCore {
   /// When the next own heartbeat is due; nil if none is.
   var nextHeartbeat: Timestamp? {
-    guard genesis.format.hasHeartbeats, gossip.publishedOwnSequence > 0, writeGuard.clockDifference == nil,
+    guard gossip.publishedOwnSequence > 0, writeGuard.clockDifference == nil,
       restState == .awake
     else { return nil }
     if needsProbe || needsGoodbye { return .zero }

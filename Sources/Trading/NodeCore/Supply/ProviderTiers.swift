@@ -29,7 +29,7 @@ public struct ProviderTiers {
     let unused = interruptible.filter { $0.offer.window.contains(match.firstSlot) }.map {
       $0.state.calendar?.minimumFree(in: match.firstSlot) ?? 0
     }
-    guard genesis.format.isExtensible, unused.min() ?? 0 < match.gpus else { return 0 }
+    guard unused.min() ?? 0 < match.gpus else { return 0 }
 
     // Early ends split the hours among several offers. Firm ones still count what interruptible leases use.
     let firm = offers(in: match.gpuClass).filter {
@@ -53,7 +53,7 @@ public struct ProviderTiers {
 
   /// O(the provider's orders).
   private func offers(in gpuClass: GPUClassIndex) -> [(offer: Offer, state: OrderState)] {
-    guard genesis.format.isExtensible, let live = exchange.authors[provider]?.state.orders.live else { return [] }
+    guard let live = exchange.authors[provider]?.state.orders.live else { return [] }
     return live.ids.compactMap(exchange.book.state).compactMap { state in
       guard case .offer(let offer) = state.order.body, offer.gpuClass == gpuClass else { return nil }
       return (offer, state)

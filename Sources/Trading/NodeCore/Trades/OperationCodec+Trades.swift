@@ -64,12 +64,9 @@ extension OperationCodec {
     }
     let terms: Terms
     do {
-      terms = try Terms(decoding: bytes, keepsExtensions: genesis.format.isExtensible)
+      terms = try Terms(decoding: bytes, keepsExtensions: true)
     } catch {
       throw .trade(index: index, error)
-    }
-    guard terms.tier == .firm || genesis.format.isExtensible else {
-      throw .trade(index: index, .laterVersion(field: InterruptionNotice.fieldNumber))
     }
     guard genesis.allowsClass(named: terms.gpuClass) else {
       throw .field(

@@ -20,9 +20,6 @@ struct InterruptibleTerms: Equatable, Sendable {
       }
       return nil
     }
-    guard genesis.format.isExtensible else {
-      throw ValueError("interruptible", text, allowed: "no value; \(InterruptionNotice.unsupported)")
-    }
     let prices =
       firmBasis == nil
       ? "an amount such as 0.20, since there is no firm price"

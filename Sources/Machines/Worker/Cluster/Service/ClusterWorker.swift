@@ -61,7 +61,7 @@ public final class ClusterWorker: Sendable {
 
     self.settings = settings
     self.log = log
-    gateway = NodeGateway(storage: settings.storage, isCluster: true, log: log)
+    gateway = NodeGateway(storage: settings.storage, log: log)
     storage = ClusterStorage(path: settings.storage, log: log)
     launcher = PodLauncher(api: KubernetesAPI(proxy: proxy, namespace: settings.namespace), pods: PodDirectory())
     idle = IdlePods(settings, launcher: launcher, log: log)
@@ -200,7 +200,7 @@ public final class ClusterWorker: Sendable {
 
   private func logChanges(in report: MachineReport) {
     var conditions = Dictionary((report.cluster ?? []).map { ("machine \($0.name)", $0.status.condition) }) { $1 }
-    conditions["the cluster"] = report.status?.condition
+    conditions["the cluster"] = report.status.condition
     let former = state.withLock { [conditions] in exchange(&$0.loggedConditions, with: conditions) }
     for (subject, condition) in conditions.sorted(by: { $0.key < $1.key }) where former[subject] != condition {
       log("\(subject): \(condition.sentence)")
@@ -209,7 +209,7 @@ public final class ClusterWorker: Sendable {
 }
 
 extension ClusterWorker: WorkerBackend {
-  func nodeConnected(readsStatus: Bool) {
+  func nodeConnected() {
     state.withLock { state in
       state.isNodeInformed = false
       state.core.hasNewUses = true

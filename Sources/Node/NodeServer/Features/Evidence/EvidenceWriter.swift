@@ -63,7 +63,6 @@ struct EvidenceWriter {
     evidence.startMs = period.since.milliseconds
     evidence.endMs = period.until.milliseconds
     evidence.leases = try leases(charges, in: accounts, network: network)
-    evidence.format = evidence.requiredFormat
     evidence.claims = claims.map { $0.map { Data($0.encoded()).base64EncodedString() } }
     let profile = await node.read { [provider] core, _ in
       core.succession(from: provider).last.flatMap(core.profile(of:))

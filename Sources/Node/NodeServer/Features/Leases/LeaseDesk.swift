@@ -7,6 +7,9 @@ protocol LeaseDesk: Sendable {
   /// The leases whose ids begin with these digits, in any order. ``LeaseDocument/endsSoon`` is left out.
   func leases(matching digits: String) async -> [LeaseDocument]
 
+  /// A lease that is no longer listed, as its charge describes it, if the caller may see it.
+  func forgottenLease(named digits: String) async -> LeaseDocument?
+
   /// Changes what a rented lease runs. A lease that is already running restarts with it.
   ///
   /// - Parameter setup: replaces the one before; it has passed ``LeaseSetupDocument/check()``.

@@ -100,6 +100,7 @@ struct LeaseRoutes: Sendable {
   private func lease(_ request: RouteRequest<some Any>) async throws -> LeaseDocument {
     let digits = try request.parameter("id").lowercased()
     let leases = await desk.documents(matching: digits, nowMs: clock.now.milliseconds)
+    if leases.isEmpty, let forgotten = await desk.forgottenLease(named: digits) { return tokens.marked(forgotten) }
     let id = try identifier(request, among: leases)
     guard let lease = leases.first(where: { $0.id == id.hex }) else { throw LeaseRefusal.unknown(id) }
     return tokens.marked(lease)

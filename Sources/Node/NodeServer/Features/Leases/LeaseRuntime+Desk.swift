@@ -48,7 +48,6 @@ extension LeaseRuntime: LeaseDesk {
       setup.addToolToken(presentToken ?? Self.randomToolToken())
     }
     try Self.checkSize(of: setup)
-    // A provider of an earlier version would take a setup with a field that it does not know for a forgery.
     let terms = ledger.core.profile(of: lease)?.profile.terms
     // A restore can lose the profile, but the provider has taken the present setup.
     guard setup.unattended != true || present?.isUnattended == true || terms?.unattendedKeepMilliseconds != nil else {

@@ -52,7 +52,7 @@ extension LeaseRuntime {
     }
   }
 
-  /// Asks once, and tells the core. Providers of earlier versions refuse, and then there is nothing to show.
+  /// Asks once, and tells the core.
   func refreshProgress(of sale: Sale) async {
     let progress = try? await progress(of: sale)
     handle(.progressed(sale.trade, progress))

@@ -84,7 +84,7 @@ final class LeaseRuntime {
     ledger.observe { self.ledgerUpdated($0) }
     node.acceptStream.set { [server] in server.accept($0.stream, from: $0.node) }
     await node.observe { self.nodeUpdated($0) }
-    await node.handle(.delivering(worker == nil ? .byHand : .worker, ledgerVersion: LedgerVersion.current.rawValue))
+    await node.handle(.delivering(worker == nil ? .byHand : .worker))
   }
 
   var own: NodeID { node.own }

@@ -63,7 +63,7 @@ struct RentalFeature: NodeFeature {
   }
 
   /// The lease with a name. One that is long over and was never extended is known only by its charge.
-  @LedgerActor private func sale(named digits: String) throws -> Sale {
+  @LedgerActor fileprivate func sale(named digits: String) throws -> Sale {
     let query = try IdentifierQuery("lease", digits)
     var found = leases.ledger.core.sales(named: query.text).filter(isVisible)
     if found.isEmpty {
@@ -83,5 +83,11 @@ struct RentalFeature: NodeFeature {
     let open = leases.rentalDocument(of: named).openLeases(named: named.trade.hex)
     guard let trade = open.first.flatMap({ TradeID(hex: $0) }) else { throw .over(named.trade) }
     return trade
+  }
+}
+
+extension LeaseRuntime {
+  @LedgerActor func forgottenLease(named digits: String) async -> LeaseDocument? {
+    (try? RentalFeature(leases: self).sale(named: digits)).map { document($0, now: clock.now) }
   }
 }

@@ -160,8 +160,7 @@ extension [SoldLease] {
 
   private var lastDelivered: SoldLease? { filter(\.isDelivered).max { $0.deliveryTime < $1.deliveryTime } }
 
-  /// Says that the latest leases have all failed because of the machine. A trial lease cannot find every fault, and an
-  /// older worker runs none.
+  /// Says that the latest leases have all failed because of the machine. A trial lease cannot find every fault.
   func failureStreakNotice(now: Timestamp) -> Notice? {
     let lastDelivery = lastDelivered?.deliveryTime ?? .zero
     let since = Swift.max(lastDelivery, now - 86_400_000)

@@ -133,7 +133,7 @@ extension AccountCore {
       id: payment.id.hex, kind: .init(payment.kind), state: .init(name: "\(signed.state)"),
       timeMs: payment.time.milliseconds,
       amountMicros: ownKeys.contains(payment.payer) ? payment.micros : -payment.micros,
-      text: payment.textWithBankWording)
+      text: payment.text)
     line.reference = payment.reference
     guard signed.state == .claimed, !ownKeys.contains(payment.author) else { return line }
     guard payment.paymentHash == nil else {

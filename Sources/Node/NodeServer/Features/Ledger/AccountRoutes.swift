@@ -74,9 +74,7 @@ struct AccountRoutes: Sendable {
       month, with: other, includingFees: includesFees, of: accounts, by: ledger.identity,
       network: ledger.node.genesis.networkID)
     var response = format == .json ? try Response.json(statement) : try file(of: statement, as: format)
-    // The format has no field for it, and a new one would not verify with the first release.
-    let doubtful = (other.map { [$0] } ?? accounts.counterparties).count { accounts.doubt(about: $0) != nil }
-    if doubtful > 0 { response.headers[Self.accountsInDoubt] = "\(doubtful)" }
+    if let doubtful = statement.accountsInDoubt { response.headers[Self.accountsInDoubt] = "\(doubtful.count)" }
     return response
   }
 

@@ -43,10 +43,6 @@ extension InvoiceRefusal {
     switch self {
     case .inDoubt(let doubt):
       return "\(doubt.text(about: customer)). Wait for that node, or \(remedy)"
-    case .invoicesNotReturned:
-      return
-        "this node was restored, and \(customer.short()) runs an older version that does not keep invoices, so a lost "
-        + "invoice and its number could be issued twice. To continue, \(remedy)"
     case .invoicing(let error):
       return error.description
     }

@@ -94,7 +94,7 @@ extension LedgerRuntime {
   /// Takes an account that is in doubt as complete.
   func acceptBalance(with other: NodeID) async throws -> AccountHistoryDocument {
     try perform { accounts in
-      guard accounts.doubt(about: other) != nil || accounts.mayLackInvoices(to: other) else {
+      guard accounts.doubt(about: other) != nil else {
         throw Problem.notNow(
           "Nothing to accept", "the balance with \(other.short()) is complete and does not need to be accepted")
       }

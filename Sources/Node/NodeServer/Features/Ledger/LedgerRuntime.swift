@@ -103,7 +103,7 @@ final class LedgerRuntime {
       // Before the first timer, at which the node may forget those trades.
       node.pinReceipts(of: LedgerActor.sync { self.claimedLeases })
       node.handle(.creditLimits(limits))
-    case .greeted(let peer, let delivery, let version): post(.greeted(peer, delivery, version))
+    case .greeted(let peer, let delivery): post(.greeted(peer, delivery))
     case .heard(.relay, _), .heard(.streamRequest, _), .disconnected, .offered: break
     case .heard(let message, let peer):
       for event in node.core.ledgerEvents(for: message, from: peer) { post(event) }

@@ -36,10 +36,6 @@ struct WalletTrial {
     guard invoice.description == memo.text, invoice.millisatoshis == memo.satoshis * 1000 else {
       return "it changes an invoice's amount or description"
     }
-    if !invoice.separateDescription.isEmpty {
-      limitations.append(
-        "This wallet's invoices hold only the hash of their description, so nodes of earlier versions cannot pay them.")
-    }
     let record = await client.ask(.lookUp(invoice.hash))
     guard case .transfer(let transfer) = record else { return "it cannot look up its invoice (\(record.failure))" }
     return transfer.state == .settled ? "it reports an unpaid invoice as paid" : nil

@@ -59,7 +59,7 @@ extension DocumentBuilder {
     if summary.bookDigest == digest { return true }
     // A later version lists orders that an earlier one cannot.
     if mayLackEntries || core.hasLaterAuthors { return nil }
-    if genesis.format.isExtensible, !peer.features.contains(.interruptible) { return nil }
+    if !peer.features.contains(.interruptible) { return nil }
     let hasSameEntries =
       summary.entries == UInt64(core.feeds.entryCount) && summary.bookTime == core.feeds.latestTime
     return hasSameEntries ? false : nil

@@ -109,11 +109,8 @@ final class EventCollector: EventSource {
 
   /// The owners of open orders that have fallen silent since the last call, and those that are back.
   private func owners(now: Timestamp) -> [TopicEvent] {
-    // A feed that has not arrived in full only looks silent.
-    var isFetching = if case .fetchingFeeds? = core.catchUp { true } else { false }
-    // A node that has just started has no heartbeats yet, and one that has rested has old feeds.
-    if core.genesis.format.hasHeartbeats || core.restState != .awake { isFetching = !core.hasWholeBook }
-    let fallen = isFetching ? [] : core.silentOwners(now: now).filter { silent[$0] == nil }
+    // Until its feed and its heartbeat have arrived, an owner only looks silent.
+    let fallen = core.hasWholeBook ? core.silentOwners(now: now).filter { silent[$0] == nil } : []
     let back = silent.keys.filter { !core.isOffline($0, now: now) }.sorted()
     guard !fallen.isEmpty || !back.isEmpty else { return [] }
     let open = core.book.openOrders(of: Set(fallen + back), expiringAfter: now)

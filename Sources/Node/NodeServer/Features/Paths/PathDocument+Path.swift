@@ -36,9 +36,6 @@ extension PathDocument {
   init?(expecting path: Path, to peer: NodeID, now: Timestamp) {
     if path.rendezvous == nil, let relay = path.relay, let refusal = path.terms?.refusal {
       self.init(.blocked(refusal.text(of: relay)), to: peer)
-    } else if path.terms == nil, let trouble = path.trouble(now: now), case .blocked = trouble {
-      // A relay of an earlier version shows its limits only by refusing.
-      self.init(trouble, to: peer)
     } else {
       self.init(working: path, to: peer, now: now)
     }

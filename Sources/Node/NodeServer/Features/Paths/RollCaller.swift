@@ -39,7 +39,7 @@ final class RollCaller: Sendable {
     report(missing: nodes.filter { openCalls[$0] == nil }, reaches: reaches)
     await withTaskGroup(of: Event.self) { [reaches] group in
       for call in calls {
-        let asking = Task { await ask(call, reaches: reaches) }
+        let asking = Task { await ask(call) }
         group.addTask {
           let found = call.isToPeer ? await asking.value : await asking.value(within: Self.timeout)
           return found.map { .answered(call.nodes, found: $0) } ?? .overdue(call.nodes, asking)
@@ -92,7 +92,7 @@ final class RollCaller: Sendable {
   }
 
   /// The nodes that are online, according to whoever answers at an address.
-  private func ask(_ call: Call, reaches: [NodeID: Reach]) async -> [NodeID: Presence] {
+  private func ask(_ call: Call) async -> [NodeID: Presence] {
     let hasRoom = dialCount.add(1, ordering: .relaxed).newValue <= Self.maximumDials
     defer { dialCount.subtract(1, ordering: .relaxed) }
     guard hasRoom || call.isToPeer,
@@ -100,12 +100,14 @@ final class RollCaller: Sendable {
         host: call.address.host, port: Int(call.address.port), expecting: nil)
     else { return [:] }
     defer { leg.close() }
-    guard let roll = try? await leg.ask(.rollCall(call.nodes)).roll else {
-      // An earlier version hangs up. It is there itself, and may well have the nodes that name it as their relay.
-      let likely = call.nodes.filter { $0 == leg.node || reaches[$0]?.relays.map(\.node).contains(leg.node) == true }
-      return Dictionary(uniqueKeysWithValues: likely.map { ($0, .present) })
-    }
-    let online = zip(call.nodes, roll).filter { $1 != .absent }
+    return Self.presence(of: call.nodes, askedAt: leg.node, roll: try? await leg.ask(.rollCall(call.nodes)).roll)
+  }
+
+  /// - Parameter roll: the answer of the node that was asked; nil if it has given none.
+  static func presence(of nodes: [NodeID], askedAt asked: NodeID, roll: [Attendance]?) -> [NodeID: Presence] {
+    // The handshake has shown that this one is there. Its silence says nothing about the others.
+    guard let roll else { return nodes.contains(asked) ? [asked: .present] : [:] }
+    let online = zip(nodes, roll).filter { $1 != .absent }
     return Dictionary(uniqueKeysWithValues: online.map { ($0, $1 == .withWorker ? .present : .manual) })
   }
 }

@@ -149,7 +149,7 @@ struct OfferSearch {
     let ids = await node.read { core, now in
       let owners = core.ownersRuledOut(now: now).union(skipped)
       return classes.flatMap {
-        core.book.restingOrders(gpuClass: $0, side: .offer, expiringAfter: now, limit: limit, share: 0, of: owners)
+        core.book.restingOrders(gpuClass: $0, side: .offer, expiringAfter: now, limit: limit, without: owners)
       }
     }
     let book = BookRoutes(node: node)

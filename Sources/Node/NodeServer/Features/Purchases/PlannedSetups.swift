@@ -66,7 +66,7 @@ final class PlannedSetups {
     let terms = plan.terms
     var setup = Self.setup(for: request, choice: terms.choice)
     setup.keys = try callersKeys()
-    if request.allowsUnattended(on: plan.quote), plan.quote.terms?.unattendedKeepMs != nil { setup.unattended = true }
+    if request.allowsUnattended, plan.quote.terms?.unattendedKeepMs != nil { setup.unattended = true }
     let entry = Entry(
       key: key.digest.hex, setup: setup, workspaceRequest: request.workspace == nil ? nil : request.forResuming,
       stopIdleMs: request.stopIdleMs, expiryMs: terms.startMs + terms.durationMs + Self.marginMs)

@@ -144,7 +144,7 @@ struct PurchasePlanner: Sendable {
     guard var piece = try? await quotes.quote(candidate.question).soonest.pieces.first else { return nil }
     // A group's bid has to reach its most expensive machine.
     if request.machineCount > 1 { piece.priceMicros = candidate.offer.priceMicros }
-    let isUnattended = request.allowsUnattended(on: piece)
+    let isUnattended = request.allowsUnattended
     var plan = await plan(piece, choice: candidate.choice, for: request, isUnattended: isUnattended)
     let freeMs = candidate.freeMs(from: piece.startMs)
     if let span = request.span(like: plan, freeMs: freeMs, slotMs: genesis.slotMilliseconds) {
@@ -172,7 +172,7 @@ struct PurchasePlanner: Sendable {
 
   /// Whether a provider has not answered the quote's call. Its last heartbeat can be minutes old, and so proves little.
   private func mayHaveDied(_ provider: String) async -> Bool {
-    guard genesis.format.hasHeartbeats, let id = NodeID(hex: provider) else { return false }
+    guard let id = NodeID(hex: provider) else { return false }
     return await node.read { core, _ in core.peer(id)?.hasGreeted != true }
   }
 

@@ -16,6 +16,8 @@ import Transport
 extension RelayRuntime {
   /// How long one way of connecting is tried alone.
   private static let headStart: Duration = .seconds(1)
+  /// A provider that has not answered in this time is not rented from.
+  private static let meetingTimeout: Duration = .seconds(4)
 
   /// Opens a stream to a counterparty through the first relay that can reach it.
   func openStream(
@@ -40,11 +42,8 @@ extension RelayRuntime {
         node.changes.signal()
       }
     }
-    await node.waitUntil(atMost: meetingTimeout) { core in hasGreeted(core) || hasFailed.withLock { $0 } }
+    await node.waitUntil(atMost: Self.meetingTimeout) { core in hasGreeted(core) || hasFailed.withLock { $0 } }
   }
-
-  /// It is longer where a provider that has not answered is not rented from.
-  private var meetingTimeout: Duration { .seconds(node.genesis.format.hasHeartbeats ? 4 : 1) }
 
   /// Connects to a node: directly if it answers at an address, otherwise through a relay.
   @discardableResult
@@ -121,24 +120,13 @@ extension RelayRuntime {
     _ request: CircuitRequest, at relay: NodeAddress, on eventLoop: (any EventLoop)?
   ) async throws -> RelayLeg {
     let leg = try await openLeg(to: relay, on: eventLoop)
-    do {
-      try await leg.ask(.circuit(request))
-      return leg
-    } catch is DisconnectReason where request.purpose == .lastSave {
-      // A relay of an earlier version hangs up on a request that it cannot read.
-      let plain = CircuitRequest(target: request.target, purpose: .stream, receipt: request.receipt)
-      return try await openCircuit(plain, at: relay, on: eventLoop)
-    }
+    try await leg.ask(.circuit(request))
+    return leg
   }
 
-  /// Asks a relay what it would carry to a node; nil from an earlier version, which is only asked whether it is there.
+  /// Asks a relay what it would carry to a node.
   func terms(of relay: NodeAddress, to peer: NodeID) async throws -> RelayTerms? {
-    do {
-      return try await openLeg(to: relay).ask(.terms(peer)).terms
-    } catch is DisconnectReason {
-      try await openLeg(to: relay).ask(.ping(peer))
-      return nil
-    }
+    try await openLeg(to: relay).ask(.terms(peer)).terms
   }
 
   /// The receipt of the trade with a node that ends last. Accounts keep receipts after the feeds have pruned them.

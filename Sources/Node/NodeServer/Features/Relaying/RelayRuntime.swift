@@ -75,7 +75,7 @@ final class RelayRuntime: Sendable {
 
   @WriterActor private func nodeUpdated(_ update: NodeUpdate) {
     switch update {
-    case .greeted(let id, _, _): if let peer = node.core.peer(id), peer.hasGreeted { greeted(peer) }
+    case .greeted(let id, _): if let peer = node.core.peer(id), peer.hasGreeted { greeted(peer) }
     case .heard(.relay(let bytes), let peer): received(bytes, from: peer)
     case .disconnected(let connection): post(.disconnected(connection: connection))
     default: break

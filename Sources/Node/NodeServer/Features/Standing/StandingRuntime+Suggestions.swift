@@ -19,7 +19,7 @@ extension StandingRuntime {
     for gpuClass in genesis.gpuClassIndices {
       let asks = await node.read { core, now in
         let offers = core.book.restingOrders(
-          gpuClass: gpuClass, side: .offer, expiringAfter: now, limit: Self.mostAsks, share: 0, of: ignored)
+          gpuClass: gpuClass, side: .offer, expiringAfter: now, limit: Self.mostAsks, without: ignored)
         let orders = offers.compactMap { core.book.state(of: $0)?.order }.filter { $0.body.tier == .firm }
         return orders.map { SuggestedPrice.Ask(provider: $0.owner, price: $0.body.price) }
       }

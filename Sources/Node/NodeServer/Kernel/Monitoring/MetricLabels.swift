@@ -45,6 +45,7 @@ extension DisconnectCause {
     case .misbehaved: "misbehaved"
     case .duplicate: "duplicate"
     case .banned: "banned"
+    case .versionConflict: "version_conflict"
     case .full: "full"
     case .silent: "silent"
     case .unreliable: "unreliable"

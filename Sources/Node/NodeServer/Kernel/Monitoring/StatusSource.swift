@@ -39,6 +39,8 @@ struct StatusSource: EventSource {
         frozenFeeds: core.feeds.frozenCount)
       let predecessors = core.ownKeys.dropFirst().map(\.hex)
       if core.peers.isEmpty, core.restState != .resting { document.unreached = runtime.unreached.documents }
+      let conflicts = core.versionConflicts.recent(now: now).map(VersionConflictDocument.init)
+      document.versionConflicts = conflicts.isEmpty ? nil : conflicts
       document.predecessors = predecessors.isEmpty ? nil : predecessors
       if !core.unknownPeriods.isEmpty { document.unknownPeriods = core.unknownPeriods.map(UnknownPeriodDocument.init) }
       let obstacle = core.obstacle(now: now)

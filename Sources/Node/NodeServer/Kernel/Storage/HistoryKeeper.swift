@@ -96,7 +96,7 @@ struct HistoryKeeper: Sendable {
       defer { done() }
       let party = request.isOwn ? connection.remoteNode : nil
       let receipts = try? store.receipts(
-        after: request.time, request.trade, of: party, withInterruptible: request.readsInterruptible,
+        after: request.time, request.trade, of: party,
         limit: ReceiptRequest.pageCount)
       guard let receipts else { return }
       _ = connection.send(ReceiptRequest.page(of: receipts), priority: .bulk)

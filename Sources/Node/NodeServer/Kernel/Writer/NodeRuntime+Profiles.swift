@@ -62,7 +62,7 @@ extension NodeCore {
     nodes.filter { board.profile(of: $0) == nil && mayHaveProfile($0) }
   }
 
-  /// False for this node, one without a feed, and one whose version has no profiles.
+  /// False for this node, one without a feed, and one that does not speak of profiles.
   fileprivate func mayHaveProfile(_ node: NodeID) -> Bool {
     if let peer = peer(node), peer.hasGreeted, !peer.features.contains(.bulletins) { return false }
     return node != own && feeds.head(of: node).sequence > 0

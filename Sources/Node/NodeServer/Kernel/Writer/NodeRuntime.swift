@@ -95,6 +95,7 @@ final class NodeRuntime {
   let instruments: NodeInstruments
   let watch: SettlementWatch
   let unreached: DialFailures
+  var loggedVersionConflicts: Set<NodeID> = []
 
   init(
     configuration: NodeConfiguration, store: EntryStore, directory: DataDirectory, memory: MachineMemory,
@@ -371,8 +372,8 @@ final class NodeRuntime {
     case .serve(let connection, let request, let ranges):
       keepEntries()
       if let open = connections[connection] { server.serve(open, id: connection, request: request, ranges: ranges) }
-    case .greeted(let node, let delivery, let version):
-      announce(.greeted(node, delivery, LedgerVersion(announced: version)))
+    case .greeted(let node, let delivery):
+      announce(.greeted(node, delivery))
     case .heard(let message, let node): announce(.heard(message, from: node))
     case .verifyBulletin(let bytes, let connection):
       pool.check(bulletin: bytes) { [weak self] in self?.post(.bulletinVerified($0, connection: connection)) }
@@ -390,6 +391,7 @@ final class NodeRuntime {
     case .disconnect(let connection, let cause):
       instruments.disconnects[cause.metricLabel].increment()
       connections[connection]?.close(cause.description)
+      if cause == .versionConflict { logVersionConflicts() }
       announce(.disconnected(connection: connection))
     case .reply(let id, let result): commands.answer(id, result)
     case .rotated(let id, let result): commands.answer(id, result)

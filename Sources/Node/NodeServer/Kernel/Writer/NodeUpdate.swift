@@ -8,7 +8,7 @@ import Records
 enum NodeUpdate {
   /// The node is about to trade. An event that an observer hands it now comes before all others.
   case beginning
-  case greeted(NodeID, Delivery, LedgerVersion)
+  case greeted(NodeID, Delivery)
   case heard(CounterpartyMessage, from: NodeID)
   case disconnected(connection: UInt64)
   case profile(SignedProfile)

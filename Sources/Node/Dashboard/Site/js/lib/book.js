@@ -100,23 +100,15 @@ export class Book {
     }
   }
 
-  /**
-   * The best `limit` levels of a side, each with the sum of all GPUs up to it. Of offers, both are the most at one time.
-   *
-   * @param silentLimit how many of them may be levels at which all owners are silent.
-   */
-  levels(side, limit = Infinity, silentLimit = 0) {
+  /** The best `limit` levels of a side, each with the sum of all GPUs up to it. Of offers, both are the most at one time. */
+  levels(side, limit = Infinity) {
     const { levels, prices } = this[side];
     const found = [];
     let sum = 0;
-    let silent = 0;
     for (const price of prices) {
       if (found.length >= limit) break;
       const level = levels.get(price);
-      if (level.gpus === 0) {
-        if (level.silent === 0 || silent === silentLimit) continue;
-        silent += 1;
-      }
+      if (level.gpus === 0) continue;
       sum += level.gpus;
       found.push({ ...level, sum });
     }

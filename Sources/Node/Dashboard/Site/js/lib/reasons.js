@@ -11,7 +11,7 @@ export const isCancellable = (order) => isOpen(order) || order.state === "suspen
 
 /** What is wrong with the node now, and what its owner can do, a sentence each. */
 export const nodeTroubles = (status) => [
-  ...(status.troubles ?? (status.trouble ? [status.trouble] : []))
+  ...(status.troubles ?? [])
     .filter((text) => !status.reminders?.includes(text))
     .map((text) => text.replaceAll("`", "")),
   ...(status.unreached ?? []).map((peer) => `${peer.address} is unreachable: ${peer.why}`),

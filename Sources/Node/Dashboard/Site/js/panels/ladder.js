@@ -23,10 +23,9 @@ export function ladderPanel() {
     h("div", { class: "ladder-head", "aria-hidden": "true" },
       ["Price", "GPUs", "Total"].map((text) => h("span", { text }))),
     asks, middle, bids, empty);
-  onView("market", ["book", "network"], () => {
+  onView("market", ["book"], () => {
     const limit = phone.matches ? FEW_LEVELS : LEVELS;
-    const silentLimit = state.network?.format === "p2pnode-network-v3" ? 0 : limit / 3;
-    const [above, below] = ["offer", "bid"].map((side) => state.book.levels(side, limit, silentLimit));
+    const [above, below] = ["offer", "bid"].map((side) => state.book.levels(side, limit));
     const most = Math.max(above.at(-1)?.sum ?? 0, below.at(-1)?.sum ?? 0, 1);
     const item = (level) => ({ ...level, share: level.sum / most });
     // The pool is filled from the top, and the best ask belongs at the bottom, beside the best bid.
@@ -53,11 +52,9 @@ function levelRow(side) {
   row.update = (item) => {
     level = item;
     setText(cells[0], price(item.price));
-    const isSilent = item.gpus === 0;
-    setText(cells[1], count(isSilent ? item.silent : item.gpus));
-    setText(cells[2], isSilent ? "offline" : count(item.sum));
-    setAttribute(row, "data-silent", isSilent);
-    setAttribute(row, "aria-label", `${side} ${price(item.price)}, ${isSilent ? "offline" : plural(item.gpus, "GPU")}`);
+    setText(cells[1], count(item.gpus));
+    setText(cells[2], count(item.sum));
+    setAttribute(row, "aria-label", `${side} ${price(item.price)}, ${plural(item.gpus, "GPU")}`);
     setProperty(row, "--share", item.share.toFixed(3));
     setAttribute(row, "data-own", item.own > 0);
     setAttribute(row, "title", [
