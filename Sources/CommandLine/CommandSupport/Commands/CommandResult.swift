@@ -6,7 +6,7 @@ package struct CommandResult: Equatable, Sendable {
   package var output = ""
   /// Text for standard error: what went wrong, and where in the line.
   package var failure: String?
-  /// What looks like a mistake in what was done all the same: lines for standard error.
+  /// Lines for standard error about a command that succeeded, but may not have done what the user meant.
   package var warnings: [String] = []
   /// Whether the command succeeded. Verifying an invalid receipt has output but no success.
   package var isSuccess = true
