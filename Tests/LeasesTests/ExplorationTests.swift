@@ -130,7 +130,7 @@ private struct Moment: Hashable {
       case .check(let ready, _): nodes[side].checking = ready
       case .refuse(_, let error): Issue.record("an honest node is refused: \(error)")
       case .look: nodes[side].isLooking = true
-      case .tell, .probe, .prefetch, .booked, .askWhetherDone: break
+      case .tell, .probe, .interrupt, .prefetch, .booked, .askWhetherDone: break
       }
     }
   }

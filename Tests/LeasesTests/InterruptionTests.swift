@@ -45,6 +45,16 @@ struct InterruptionTests {
     #expect(desk.disk.providerClaim?.end.reason == .interrupted)
   }
 
+  @Test("a restored provider that knows no setup still warns the container")
+  func noSetup() throws {
+    let sale = try Pair(notice: notice).sale
+    var desk = Desk(.provider)
+    _ = desk.post(.settled(sale, origin: .restored), .workerConnected(running: [sale.trade: makeGPUs(2)]))
+    let effects = desk.post(.reclaimed(sale.trade))
+    let stop = try #require(desk.disk.noticePeriod?.until)
+    #expect(desk.disk.setup == nil && effects.contains(.interrupt(sale.trade, at: stop)))
+  }
+
   /// An interruptible lease whose provider knows of an extension with a notice of 10 minutes.
   private func extended() throws -> (pair: Pair, next: Sale) {
     var pair = try Pair(notice: notice)

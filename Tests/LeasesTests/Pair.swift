@@ -58,7 +58,7 @@ struct Pair {
       case .probe(let trade):
         post(.entered(trade, isProviderUp && isConnected ? openStream(answers: !isFrozen) : .unreachable), to: 1)
       case .askWhetherDone(let trade): if isWorkDone { post(.done(trade), to: 0) }
-      case .keep, .booked, .prefetch, .tell: break
+      case .keep, .booked, .interrupt, .prefetch, .tell: break
       }
     }
   }

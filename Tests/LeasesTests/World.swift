@@ -140,7 +140,7 @@ final class World {
         let answers = $0.sides[0].isUp && $0.running[trade] != nil && !$0.fails(4)
         $0.post(.looked(trade, answers ? .succeeded : .unreachable), to: side)
       }
-    case .probe, .prefetch, .booked, .askWhetherDone: break
+    case .probe, .interrupt, .prefetch, .booked, .askWhetherDone: break
     case .tell(_, let notice): notices.append(notice)
     case .refuse(_, let error): violations.append("refused: \(error)")
     }

@@ -237,15 +237,15 @@ struct WorkerCoreTests {
     #expect(changed.values.map { $0.filesLostMs != nil } == [hadFiles])
   }
 
-  @Test("the meter stops at the notice of an interruption")
+  @Test("a notice warns the container, stops its meter, and brings its end forward")
   func notice() throws {
-    var machine = try Machine.running()
-    var lease = Self.lease()
-    _ = machine(.command(.prepare(lease)))
+    let lease = Self.lease()
+    var machine = try Machine.running(lease)
     #expect(machine.core.delivered.count == 1)
-    lease.isInterrupted = true
-    _ = machine(.command(.prepare(lease)))
-    #expect(machine.core.delivered.isEmpty)
+    let command = TimedCommand(.interrupt(lease: lease.lease, endMs: lease.endMs - 1))
+    let effects = machine(.command(try WorkerJSON.decode(TimedCommand.self, from: WorkerJSON.line(command)).command))
+    #expect(effects.contains(.announce(.interrupted, to: lease.lease)))
+    #expect(machine.core.delivered.isEmpty && machine.core.entry(of: lease.lease)?.held.lease.endMs == lease.endMs - 1)
   }
 
   @Test("a lease that has run waits for an engine that does not answer, however long that takes")

@@ -146,6 +146,11 @@ package struct WorkerCore: Sendable {
       guard let refusal = prepare(lease, now: now, into: &effects) else { return }
       effects.append(.report(.lease(lease.lease, refusal)))
     case .stop(let lease): stop(lease, now: now, into: &effects)
+    case .interrupt(let lease, let endMs):
+      guard let entry = entry(of: lease), !entry.isOver else { return }
+      var interrupted = entry.held.lease
+      interrupted.interrupt(atMs: endMs)
+      change(entry, to: interrupted, into: &effects)
     case .allowIdleWork(let gpus):
       idleAllowed = Set(gpus)
       idleUntilMs = now + Self.idlePermission

@@ -4,6 +4,8 @@ public enum WorkerCommand: Hashable, Sendable {
   case prepare(WorkerLease)
   /// Stop and wipe the lease with this id.
   case stop(lease: String)
+  /// Warn a running lease that it is interrupted, and stop it at this time. A restored node may not know its setup.
+  case interrupt(lease: String, endMs: Int64)
   /// Allow idle work on these GPUs while no lease has them. The work ends unless the node repeats this.
   case allowIdleWork(gpus: [String])
   /// Download these images for leases that start later, in this order, and keep them. Replaces the previous list.
@@ -32,7 +34,7 @@ public struct TimedCommand: Hashable, Sendable {
 
 extension TimedCommand: Codable {
   private enum CodingKeys: CodingKey {
-    case prepare, stop, idle, prefetch, router, measure, nowMs
+    case prepare, stop, interrupt, endMs, idle, prefetch, router, measure, nowMs
   }
 
   /// Tells the kind of message by the fields that it has.
@@ -43,6 +45,8 @@ extension TimedCommand: Codable {
       command = .prepare(lease)
     } else if let lease = try fields.decodeIfPresent(String.self, forKey: .stop) {
       command = .stop(lease: lease)
+    } else if let lease = try fields.decodeIfPresent(String.self, forKey: .interrupt) {
+      command = .interrupt(lease: lease, endMs: try fields.decode(Int64.self, forKey: .endMs))
     } else if let gpus = try fields.decodeIfPresent([String].self, forKey: .idle) {
       command = .allowIdleWork(gpus: gpus)
     } else if let images = try fields.decodeIfPresent([String].self, forKey: .prefetch) {
@@ -63,6 +67,9 @@ extension TimedCommand: Codable {
     switch command {
     case .prepare(let lease): try fields.encode(lease, forKey: .prepare)
     case .stop(let lease): try fields.encode(lease, forKey: .stop)
+    case .interrupt(let lease, let endMs):
+      try fields.encode(lease, forKey: .interrupt)
+      try fields.encode(endMs, forKey: .endMs)
     case .allowIdleWork(let gpus): try fields.encode(gpus, forKey: .idle)
     case .prefetch(let images): try fields.encode(images, forKey: .prefetch)
     case .router(let addresses): try fields.encode(addresses, forKey: .router)
@@ -113,5 +120,11 @@ public struct WorkerLease: Codable, Hashable, Sendable {
     self.endMs = endMs
     self.setup = setup
     self.after = after
+  }
+
+  /// Marks it as interrupted by a notice that ends at a time.
+  public mutating func interrupt(atMs noticeEndMs: Int64) {
+    isInterrupted = true
+    endMs = min(endMs, noticeEndMs)
   }
 }

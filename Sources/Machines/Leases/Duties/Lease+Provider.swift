@@ -63,6 +63,7 @@ extension Lease {
     nextTry = .zero
     givenSetup = nil
     givenStage = nil
+    givenNotice = nil
     imageState = ImageState(isPostponed: imageState.isPostponed)
     noteDowntime(now: now)
   }
@@ -174,8 +175,7 @@ extension Lease {
     case .stopping: return
     case .running(let running):
       // The setup in a backup may be outdated, and would restart the container.
-      let isUrgent = givenPause != isPaused || givenNotice != record.noticePeriod
-      guard hasChanged, isUrgent || maySign(on: .record) else { return }
+      guard hasChanged, givenPause != isPaused || maySign(on: .record) else { return }
       gpus = running
       former = nil
     case .asked, .nothing:

@@ -241,6 +241,7 @@ struct Lease: Hashable, Sendable {
     if isKept, !mayLackClaims { read(signer, rules, now: now) }
     askWhetherDone(into: &effects)
     stopIfOver(context: context, now: now, into: &effects)
+    if isKept { warnContainer(into: &effects) }
     if isKept, !mayLackClaims { prepare(rules, availability: context.availability, now: now, into: &effects) }
     noteWaiting(now: now)
   }

@@ -1,3 +1,4 @@
+import Market
 import NodeCrypto
 import Records
 
@@ -15,6 +16,8 @@ public enum LeaseEffect: Equatable, Sendable {
   case prepare(Sale, on: [String], Setup, after: TradeID?, isPaused: Bool = false)
   /// Let the worker stop a lease, whether it runs or is being prepared.
   case stop(TradeID)
+  /// Let the worker warn a running lease of its interruption, and stop it at this time.
+  case interrupt(TradeID, at: Timestamp)
   /// Let the worker download and keep these images, in this order. Replaces the previous list.
   case prefetch(images: [String])
   /// Look at the machine that the ready describes, as its renter or after a renter's report; always comes back as

@@ -31,6 +31,13 @@ extension Lease {
     add(SignedInterruption(notice, by: signer.identity, as: .provider, network: signer.network))
   }
 
+  /// Passes the notice on to a container that runs. One that has yet to start gets it with its setup.
+  mutating func warnContainer(into effects: inout [LeaseEffect]) {
+    guard work.isRunning, !record.hasEnd, let notice = record.noticePeriod, notice != givenNotice else { return }
+    givenNotice = notice
+    effects.append(.interrupt(sale.trade, at: notice.until))
+  }
+
   /// Ends a lease whose notice is over, or that was to continue an interrupted one.
   mutating func concludeInterruption(_ signer: LeaseSigner, context: Context, now: Timestamp) {
     if let stop = record.noticePeriod?.until {
@@ -49,7 +56,7 @@ extension Lease {
   /// What it adds to its provider's published figures; nil unless this node has sold it as interruptible.
   var interruptionHistory: InterruptionHistory? {
     guard own == .provider, sale.terms.tier == .interruptible else { return nil }
-    // A failure counts too, since it leaves no public proof.
+    // To its renter, a failure is an interruption without notice.
     let time = record.noticePeriod?.since ?? record.admittedFault?.time
     // The extensions that end with a lease are part of the same interruption.
     let counts = time.map { record.setup?.setup.continues == nil || sale.terms.start <= $0 } ?? false

@@ -251,7 +251,8 @@ public struct LedgerCore: Sendable {
         effects.append(.send(.lease(message.encoded()), to: node))
       case .refuse(let node, let error): effects.append(.refuse(node, error))
       case .booked(let booking): bookings.append(booking)
-      case .prepare, .stop, .prefetch, .check, .look, .probe, .askWhetherDone, .tell: effects.append(.lease(effect))
+      case .prepare, .stop, .interrupt, .prefetch, .check, .look, .probe, .askWhetherDone, .tell:
+        effects.append(.lease(effect))
       }
     }
     // Last, because what follows from a booking must not overtake the effects that were decided before it.

@@ -110,10 +110,7 @@ extension LeaseCore {
     // The files wait for the lease's next stage.
     lease.fetchMs = sale.terms.end - stage.end + (view?.fetchMilliseconds ?? rules.fetchMilliseconds)
     lease.isPaused = isPaused ? true : nil
-    if let notice = view?.record.noticePeriod {
-      lease.isInterrupted = true
-      lease.endMs = min(lease.endMs, notice.until.milliseconds)
-    }
+    if let notice = view?.record.noticePeriod { lease.interrupt(atMs: notice.until.milliseconds) }
     let hasRun = [view, former.flatMap(self.lease)].contains { $0?.record.isAccepted == true }
     lease.hasFiles = hasRun ? true : nil
     lease.minimumDiskBytes = view?.promise.diskBytes

@@ -24,7 +24,7 @@ struct InterruptionAudit {
     guard let notice = deal.terms.notice else { return world.require(false, .firmLease, "\(deal) is interrupted") }
     world.count(.interruption)
     let dueTime = stop - notice.milliseconds
-    guard lease.record.isAccepted, deal.wasOpened, lease.record.ends.allSatisfy({ $0.end.reason == .interrupted }),
+    guard deal.wasOpened, lease.record.ends.allSatisfy({ $0.end.reason == .interrupted }),
       isUndisturbed(since: dueTime - .minute), let container = provider.machine?.container(of: deal.trade)
     else { return }
     let isInTime = container.warnedMs.map { $0 <= dueTime.milliseconds + Self.deliveryMilliseconds } ?? false

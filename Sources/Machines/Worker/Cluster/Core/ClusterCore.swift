@@ -237,6 +237,8 @@ struct ClusterCore: Sendable {
     case .stop(let lease):
       guard let name = homes[lease] else { return effects.append(.report(lease: lease, .stopped(reason: nil))) }
       tell(name, .command(command), now: now, into: &effects)
+    case .interrupt(let lease, _):
+      if let name = homes[lease] { tell(name, .command(command), now: now, into: &effects) }
     case .allowIdleWork(let gpus):
       let byMachine = Dictionary(grouping: gpus, by: MachineName.init(ofGPU:))
       for name in members.keys.sorted() {

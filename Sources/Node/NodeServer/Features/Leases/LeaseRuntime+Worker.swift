@@ -57,10 +57,9 @@ extension LeaseRuntime {
     }
   }
 
-  func stop(_ trade: TradeID) {
-    let command = WorkerCommand.stop(lease: trade.hex)
+  /// Sends a command about a lease, which must not overtake the lease's start.
+  func sendAfterStart(_ command: WorkerCommand) {
     guard machine.cluster != nil else { return worker?.send(command) ?? () }
-    // It must not overtake the lease's start.
     WriterActor.post { self.worker?.send(command) }
   }
 
