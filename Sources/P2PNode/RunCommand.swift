@@ -30,6 +30,9 @@ struct RunCommand: AsyncParsableCommand, AccessDeclaring {
   @Flag(help: "Stop when standard input closes: for a program that starts nodes and must not leave any behind.")
   var stopWithStdin = false
 
+  @Flag(help: "Start with trading paused, to review your orders first. `resume` continues it.")
+  var paused: Bool = false
+
   var access: CommandAccess { .internal }
 
   func run() async throws {
@@ -48,7 +51,8 @@ struct RunCommand: AsyncParsableCommand, AccessDeclaring {
       let passphrase = passphrase.source
       let options = NodeHost.Options(
         directory: directory, settings: configuration, source: source, stopsWithStandardInput: stopWithStdin,
-        passphrase: { try passphrase.read(opening: directory) }, announce: { Terminal.write($0, to: .output) })
+        startsPaused: paused, passphrase: { try passphrase.read(opening: directory) },
+        announce: { Terminal.write($0, to: .output) })
       try await NodeHost(options: options, log: log, instruments: instruments).run()
       log.flush()
     } catch {

@@ -105,6 +105,7 @@ struct CommandInterpreterTests {
     var expected = QuoteRequest(gpuClasses: ["h100-sxm-80g"], gpus: 4)
     expected.durationMs = 10_800_000
     expected.withinMs = 86_400_000
+    expected.chains = true
     #expect(node.state.withLock { $0.quotes } == [expected])
     #expect(await run("depth h200-sxm-141g for 2h gpus 4").isSuccess)
     #expect(node.requests.filter { $0 != "network" } == ["status", "quote", "status", "depth h200-sxm-141g 7200000 4"])

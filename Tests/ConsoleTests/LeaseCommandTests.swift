@@ -76,7 +76,7 @@ struct LeaseCommandTests {
     var lease = FakeNode.lease(.scheduled)
     lease.earlyEnd = .used
     lease.costMicros = 4_200_000
-    let warning = "Cancelling it before it starts costs 4.20 USD."
+    let warning = "as you have held it for. Ending it costs 4.20 USD."
     lease.owesRest = false
     give(lease)
     #expect(await interpreter { $0.contains("You pay only for the time used") }.run(line: "end abab").isSuccess)

@@ -41,7 +41,7 @@ struct PurchaseCoreTests {
   /// Buys from an offer that is in the book from `offeredMs` on.
   private func buy(offeredMs: Int64 = 0, earlierBids: [Answer] = [], answers: [Answer]) throws -> PurchaseOutcome {
     var core = PurchaseCore(
-      PurchaseOrder(request: request, terms: plan.terms), isWithdrawn: false, slotMs: 60_000)
+      PurchaseOrder(request: request, terms: plan.terms), isWithdrawn: false, slotMs: 60_000, proposalMs: 10_000)
     var event = PurchaseCore.Event.requested
     var now: Int64 = 0
     while true {
@@ -58,7 +58,7 @@ struct PurchaseCoreTests {
       case .placeBid(_, _, let attempt):
         let answer = try #require(answers.dropFirst(attempt).first)
         event = .bid(status(after: answer == .acceptsAfterPause && now >= 4000 ? .accepts : answer))
-      case .reply(let outcome):
+      case .reply(let outcome), .cancel(_, let outcome):
         return outcome
       }
     }

@@ -38,17 +38,18 @@ struct PurchaseTests {
     #expect(ranking() == ["nearest", "taken"])
   }
 
-  @Test("a plan says what cancelling costs, unless that is free")
-  func cancelling() {
-    func warns(_ plan: PurchasePlan) -> Bool { plan.details.contains("before they start costs their whole price") }
-    func booking(_ plan: PurchasePlan) -> PurchasePlan {
-      let request = PurchaseRequest(
-        machines: [MachineRequest(gpuClasses: [plan.quote.gpuClass], gpus: 1)], durationMs: hour)
-      return PurchasePlan(plan.quote, choice: 0, for: request, isUnattended: true, isBooking: true, currency: "USD")
+  @Test("a plan that starts later states its commitment")
+  func commitment() {
+    func booked(hoursAhead: Int64, noticeMs: Int64? = nil) -> PurchasePlan {
+      plan {
+        $0.interruptible = noticeMs.map { InterruptibleDocument(noticeMs: $0) }
+        $0.noteCommitment(freeMs: 600_000, nowMs: $0.startMs - hoursAhead * hour - 600_000)
+      }
     }
-    #expect(!warns(plan()))
-    #expect(warns(booking(plan())))
-    #expect(!warns(booking(plan { $0.interruptible = InterruptibleDocument(noticeMs: 30_000) })))
+    #expect(booked(hoursAhead: 0).details.contains("only the time used"))
+    #expect(booked(hoursAhead: 1).details.contains("held it for: 2.00 USD by its start"))
+    #expect(booked(hoursAhead: 9).quote.commitmentMicros == plan().quote.totalMicros)
+    #expect(booked(hoursAhead: 1, noticeMs: 30_000).quote.commitmentMicros == nil)
   }
 
   @Test("a lease runs unattended for as long as it is covered")

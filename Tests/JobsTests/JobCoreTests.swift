@@ -232,34 +232,11 @@ struct JobCoreTests {
   func endedByHand() {
     var rig = replica()
     rig.run(seconds: 20 * 60)
-    rig.leases[1].endWaitsUntilMs = rig.leases[1].startMs
     rig.leases[0].state = .ended
     rig.leases[0].ending = .init(timeMs: rig.time, by: .renter, fault: .renter, reason: .givenUp)
     rig.phases[0] = .early
     rig.run(seconds: (rig.leases[1].startMs - rig.time) / 1000 - 1)
-    #expect(rig.stored.state == .stopped && !rig.leases[1].isOver)
-    #expect(rig.leases[1].isEnding == true)
-  }
-
-  @Test("a job that is stopped after it has left a machine stays open until that machine's last lease has ended")
-  func heldBackEnd() {
-    var rig = replica()
-    rig.run(seconds: 20 * 60)
-    rig.leases[1].endWaitsUntilMs = rig.leases[1].startMs
-    rig.leases[0].state = .ended
-    rig.leases[0].ending = .init(timeMs: rig.time, by: .provider, fault: .provider, reason: .notPrepared)
-    rig.silentProviders = ["aaaa"]
-    rig.prices = [:]
-    rig.run(seconds: 120)
-    rig.inbox.isStopRequested = true
-    rig.run(seconds: 30)
-    #expect(rig.stored.state.isOver && rig.leases[1].isEnding == true)
-    #expect(!rig.core.isFinished)
-
-    rig.leases[1].state = .ended
-    rig.leases[1].isEnding = nil
-    rig.run(seconds: 15)
-    #expect(rig.core.isFinished)
+    #expect(rig.stored.state == .stopped && rig.leases[1].isOver)
   }
 
   @Test("revoking its token ends a job and its lease, after the task has saved its work")

@@ -135,8 +135,7 @@ struct JobRig {
       reports.append(leases[Int(id)!].counterparty)
       return .done
     case .end(let id):
-      let isHeldBack = leases[Int(id)!].endWaitsUntilMs != nil
-      if isHeldBack { leases[Int(id)!].isEnding = true } else { leases[Int(id)!].state = .ended }
+      leases[Int(id)!].state = .ended
       return .lease(leases[Int(id)!])
     default: return nil
     }

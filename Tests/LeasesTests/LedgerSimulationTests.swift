@@ -27,6 +27,7 @@ struct LedgerSimulationTests {
       "PUT invoice-settings",
     ],
     "changes only what programs in a container may do": ["worker enableGuards"],
+    "only keeps the market's core from trading, which PauseTests play": ["POST pause", "DELETE pause"],
     "says where money goes outside the node": ["PUT payment-methods"],
     "deletes files and containers that the worker's core does not run": ["worker discard", "worker clear"],
   ]
@@ -74,7 +75,7 @@ struct LedgerSimulationTests {
   @Test("jobs, services and workspaces keep the promises through kills, full disks, damage and restores")
   func jobs() {
     var coverage = Coverage()
-    for seed: UInt64 in [1, 2, 3, 5, 6, 10, 18, 19, 39, 93, 103, 900_263, 910_108] {
+    for seed: UInt64 in [1, 2, 3, 5, 6, 10, 18, 19, 27, 39, 93, 103, 900_263, 910_108] {
       let run = LedgerSimulation(seed: seed, scenario: .jobs)
       #expect(run.violations == [], "simulate ledger --scenario jobs --trace \(seed)")
       coverage.add(run.coverage)
@@ -118,6 +119,18 @@ struct LedgerSimulationTests {
       coverage.add(run.coverage)
     }
     #expect([.pathBlocked, .pathFailure].filter { coverage.occurrences[$0] == nil } == [], "the runs are too easy")
+  }
+
+  @Test("bookings, chains and hours that are delivered by hand keep the promises")
+  func forwards() {
+    var coverage = Coverage()
+    for seed: UInt64 in 1...6 {
+      let run = LedgerSimulation(seed: seed, scenario: .forwards)
+      #expect(run.violations == [], "simulate ledger --scenario forwards --trace \(seed)")
+      coverage.add(run.coverage)
+    }
+    let wanted: [Occurrence] = [.chainBought, .chainCancelled, .deliveryConfirmed, .cancelledByHand, .holdingBilled]
+    #expect(wanted.filter { coverage.occurrences[$0] == nil } == [], "the runs are too easy")
   }
 
   @Test("a dead disk loses no money and changes no machine, whichever side has it")

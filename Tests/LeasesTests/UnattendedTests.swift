@@ -145,7 +145,7 @@ struct UnattendedTests {
     #expect(billedMinutes == (formerNumber == 0 ? 0 : 60))
   }
 
-  @Test("an extension that was bought before the lease was ready is free to give up as soon as it is")
+  @Test("an extension that was bought before the lease was ready is free to give up, before and after that")
   func extendedBeforeReady() {
     let sale = makeSale()
     let next = makeSale(from: 60 * minute, number: 1)
@@ -155,8 +155,7 @@ struct UnattendedTests {
     let setup = Setup(trade: next.trade, revision: 1, keys: [], continues: sale.trade, isUnattended: true)
     _ = desk.post(.settled(sale, kept: LeaseRecord(), notes: notes), .settled(next, kept: LeaseRecord(), notes: notes))
     _ = desk.post(.setUp(setup))
-    // Until then, its end would be held back until ten seconds after its start.
-    #expect(desk.core.lease(next.trade)?.micros(ifEndedAt: desk.now) == 11_112)
+    #expect(desk.core.lease(next.trade)?.micros(ifEndedAt: desk.now) == 0)
 
     let accepted = LeaseMessage(trade: sale.trade, record: LeaseRecord(sale.countersigned()))
     _ = desk.post(.received(accepted, from: provider.nodeID))

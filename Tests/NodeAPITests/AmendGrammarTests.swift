@@ -32,6 +32,7 @@ struct AmendGrammarTests {
         $0.gpus = 2
         $0.priceMicros = 2_300_000
         $0.durationMs = 6 * hour
+        $0.withinMs = side == .bid ? 6 * hour : nil
         $0.startMs = noon.milliseconds + 2 * hour
       }
       try expect("expires in 6h", of: side) { $0.expiryMs = noon.milliseconds + 6 * hour }
@@ -94,7 +95,8 @@ struct AmendGrammarTests {
   func wrongSide() {
     #expect(
       message("gpus 2 within 24h", of: .offer).hasPrefix(
-        "\"within\" cannot be used in an amendment to an offer; allowed here: gpus, at, for, from, until, in, pieces, ")
+        "\"within\" cannot be used in an amendment to an offer; allowed here: gpus, at, for, from, until, through, in, "
+      )
     )
     #expect(
       message("lease 1h", of: .bid).hasPrefix(
@@ -138,6 +140,7 @@ struct AmendGrammarTests {
   @Test("a quote reads as a bid; its price may be left out")
   func quotes() throws {
     var expected = QuoteRequest(gpuClasses: ["h100-sxm-80g"], gpus: 4)
+    expected.chains = true
     expected.durationMs = 3 * hour
     expected.withinMs = 24 * hour
     #expect(try quote("4 h100-sxm-80g for 3h within 24h") == expected)
@@ -168,10 +171,10 @@ struct AmendGrammarTests {
   @Test(
     "a quote has the errors of a bid",
     arguments: [
-      ("4 h100-sxm-80g", "quote needs \"for DURATION\"; usage: quote GPUS CLASS[,CLASS] [at PRICE] for "),
+      ("4 h100-sxm-80g", "quote needs \"for DURATION\" or \"until TIME\"; usage: quote GPUS CLASS"),
       ("4 h100-sxm-80 for 3h", "unknown GPU class \"h100-sxm-80\"; did you mean h100-sxm-80g?"),
       ("4 h100-sxm-80g co-located split for 3h", "\"co-located\" and \"split\" both set "),
-      ("4 h100-sxm-80g until 18:00", "\"until\" is not understood; allowed here: for, from, within, "),
+      ("4 h100-sxm-80g lease at least 1h", "\"lease\" is not understood; allowed here: for, from, "),
     ])
   func quoteErrors(words: String, expected: String) {
     #expect(NodeAPITests.message("quote \(words)").hasPrefix(expected))

@@ -5,18 +5,18 @@ import Testing
 @Suite("Errors of the grammar")
 struct CommandErrorTests {
   static let durations = "allowed: a duration such as 90s, 30m, 3h, 2d or 1h30m"
-  static let times = "allowed: now, +2h, 14:00 or 2026-11-24T14:00Z"
+  static let times = "allowed: now, +2h, 14:00, tue 9am, 12 Jan or 2026-11-24T14:00Z"
   static let price = "allowed: a number per GPU-hour with at most 6 decimals, such as 2.10"
   static let offerUsage =
     "usage: offer GPUS CLASS | from-hardware [GPUS] [CLASS] at PRICE for DURATION | until TIME [from TIME] […]"
   static let bidUsage =
-    "usage: bid GPUS CLASS[,CLASS] at PRICE for DURATION [within DURATION | by TIME] [from TIME] […]"
+    "usage: bid GPUS CLASS[,CLASS] at PRICE for DURATION | until TIME [from TIME] […]"
   static let offerParts =
-    "for, from, until, in, pieces, all-or-none, lease, interconnect, vram, driver, watts, co2, gtc, ioc, fok, "
+    "for, from, until, through, in, pieces, all-or-none, lease, interconnect, vram, driver, watts, co2, gtc, ioc, fok, "
     + "post-only, expires, partial-market"
   static let bidParts =
-    "for, from, within, by, in, pieces, split, apart, co-located, all-or-none, interconnect, vram, driver, watts, co2, "
-    + "cores, ram, disk, bandwidth, cuda, compute, usable-vram, vram-speed, disk-speed, "
+    "for, from, until, through, within, by, in, pieces, split, apart, co-located, all-or-none, interconnect, vram, "
+    + "driver, watts, co2, cores, ram, disk, bandwidth, cuda, compute, usable-vram, vram-speed, disk-speed, "
     + "measured, providers, not-providers, trades, failures, gtc, ioc, fok, "
     + "post-only, expires, partial-market, interruptible"
 
@@ -81,7 +81,7 @@ struct CommandErrorTests {
       "\"within\" and \"by\" both set when the window ends; use only one of them"
     ),
     ("offer 8 h100-sxm-80g at 2.10", "offer needs \"for DURATION\" or \"until TIME\"; \(offerUsage)"),
-    ("bid 8 h100-sxm-80g at 2.10 within 3h", "bid needs \"for DURATION\"; \(bidUsage)"),
+    ("bid 8 h100-sxm-80g at 2.10 within 3h", "bid needs \"for DURATION\" or \"until TIME\"; \(bidUsage)"),
     (
       "offer 8 h100-sxm-80g at 2.10 from +3h until +2h",
       "the end is \"+2h\"; allowed: a time after the start"
@@ -110,7 +110,7 @@ struct CommandErrorTests {
     ),
     (
       "offer 8 h100-sxm-80g at 2.10 for 1h expires in 100000000000d",
-      "the time is \"100000000000d\"; allowed: a time up to the end of the year 9999"
+      "the time is \"100000000000d\"; allowed: a day and a time that exist, up to the end of the year 9999"
     ),
     ("cancel", "expected an order's id after \"cancel\""),
     (

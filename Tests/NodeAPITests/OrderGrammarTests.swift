@@ -90,7 +90,7 @@ struct OrderGrammarTests {
       $0.endMs = noon.milliseconds + 20 * hour
     }
     #expect(try order("bid 4 h100-sxm-80g at 2.40 for 3h from 22:00 by 08:00") == expected)
-    #expect(try order("bid 4 h100-sxm-80g at 2.40 for 3h from now by +1d").startMs == noon.milliseconds)
+    #expect(try order("bid 4 h100-sxm-80g at 2.40 for 3h from now by +1d").startMs == nil)
   }
 
   @Test("a bid's demands are kept")

@@ -48,7 +48,7 @@ struct ProviderTextTests {
       ])
     #expect(shown.ranges(of: "128 GB").count == 1 && !shown.contains("535"))
     #expect(shown.contains("No machine details are published for: 7777777777."))
-    #expect(shown.contains("at aabbccddee: 5.00 USD credit; ending after the start costs the time used; accepts bank."))
+    #expect(shown.contains("at aabbccddee: 5.00 USD credit; ending early costs the time used or held; accepts bank."))
   }
 
   @Test("a quote shows the figures of the whole lease, and keeps its price in a narrow terminal", arguments: [60, 80])

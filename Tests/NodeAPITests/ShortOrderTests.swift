@@ -30,7 +30,7 @@ struct ShortOrderTests {
     #expect(try parse("book 5090") == parse("book rtx5090-32g"))
     for line in ["offer 1 4090 at 0.40 for 1h", "book 4090"] {
       let error = #expect(throws: CommandError.self) { try parse(line) }
-      #expect(error?.description.hasSuffix("allowed: rtx4090-48g or rtx4090-24g") == true)
+      #expect(error?.description.contains("can mean rtx4090-48g or rtx4090-24g") == true)
     }
   }
 

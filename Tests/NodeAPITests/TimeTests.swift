@@ -10,7 +10,7 @@ struct TimeTests {
     "durations are exact",
     arguments: [
       ("90s", 90_000), ("30m", 1_800_000), ("3h", 10_800_000), ("2d", 172_800_000), ("1h30m", 5_400_000),
-      ("1d2h3m4s", 93_784_000), ("90m", 5_400_000), ("106751991167d", 9_223_372_036_828_800_000),
+      ("1d2h3m4s", 93_784_000), ("90m", 5_400_000), ("1w2d", 777_600_000), ("106751991167d", 9_223_372_036_828_800_000),
     ] as [(String, Int64)])
   func durations(text: String, milliseconds: Int64) {
     #expect(DurationText.parse(text) == milliseconds)
@@ -44,15 +44,16 @@ struct TimeTests {
   }
 
   private func resolve(_ text: String, now: Timestamp = noon, in zone: TimeZone = .gmt) -> Int64? {
-    let calendar = LocalCalendar(timeZone: zone)
-    return TimeExpression(text, calendar: calendar)?.resolve(now: now, after: now, calendar: calendar)?.milliseconds
+    try? TimeExpression(text)?.resolve(as: .start, now: now, calendar: LocalCalendar(timeZone: zone)).milliseconds
   }
 
   @Test(
     "each form of a time is understood",
     arguments: [
       ("now", 0), ("+2h", 2 * hour), ("+90s", 90_000), ("14:00", 2 * hour), ("14:00:30", 2 * hour + 30_000),
-      ("9:30", 21 * hour + hour / 2), ("12:00", 24 * hour), ("11:59", 24 * hour - 60_000),
+      ("9:30", 21 * hour + hour / 2), ("10:59", 23 * hour - 60_000), ("tomorrow", 12 * hour), ("2026-11-24", 12 * hour),
+      ("fri", 84 * hour), ("Fri 14:00", 98 * hour), ("9am on Friday", 93 * hour), ("24 Nov 14:00", 26 * hour),
+      ("Tue, November 24th at 2 pm", 26 * hour), ("next mon 9am", 165 * hour),
       ("2026-11-24T14:00Z", 26 * hour), ("2026-11-24t14:00z", 26 * hour), ("2026-11-24T14:00:10Z", 26 * hour + 10_000),
       ("2026-11-24T14:00", 26 * hour), ("2026-11-24T14:00+01:00", 25 * hour),
       ("2026-11-24T14:00-05:30", 31 * hour + hour / 2),
@@ -65,11 +66,11 @@ struct TimeTests {
   @Test(
     "an invalid time is refused",
     arguments: [
-      "", "+", "+2", "2h", "24:00", "14:60", "14", "14:0", "14:00:60", "2026-11-24", "2026-02-30T10:00Z",
-      "2026-13-01T10:00Z", "2026-11-24T14:00+15:00", "2026-11-24T14:00Q", "26-11-24T14:00Z", "tomorrow", "T", "-1:00",
+      "", "+", "+2", "2h", "24:00", "14:60", "14", "14:0", "14:00:60", "Wed 24 Nov", "2026-02-30T10:00Z",
+      "2026-13-01T10:00Z", "2026-11-24T14:00+15:00", "2026-11-24T14:00Q", "26-11-24T14:00Z", "T", "-1:00",
     ])
   func notTimes(text: String) {
-    #expect(TimeExpression(text, calendar: utc) == nil)
+    #expect(resolve(text) == nil)
   }
 
   @Test("a clock time is in the local zone; on a day that skips it, it becomes the next time that exists")
@@ -93,8 +94,31 @@ struct TimeTests {
     #expect(text.short(first + hour) == "Sun 02:30+01:00")
     #expect(text.short(first + 2 * hour) == "Sun 03:30")
     #expect(
-      resolve("02:30", now: first, in: try #require(TimeZone(identifier: "Europe/Berlin")))
-        == (first + hour).milliseconds)
+      try TimeExpression("02:30")?.resolve(as: .end(after: first), now: first, calendar: calendar) == first + hour)
+  }
+
+  @Test(
+    "every printed moment reads back, in every zone and around its changes of the clock",
+    arguments: [
+      "UTC", "Europe/Berlin", "America/Santiago", "America/St_Johns", "Australia/Lord_Howe", "Asia/Kathmandu",
+    ])
+  func readsBack(zone name: String) throws {
+    let zone = try #require(TimeZone(identifier: name))
+    let calendar = LocalCalendar(timeZone: zone)
+    var chance = SplitMix64(seed: 120)
+    func draw(minutes: Int64) -> Int64 { Int64.random(in: -minutes...minutes, using: &chance) * 60_000 }
+    for round in 0..<400 {
+      let some = Date(timeIntervalSince1970: Double((noon + draw(minutes: 2_000_000)).milliseconds / 1000))
+      let change = round.isMultiple(of: 2) ? zone.nextDaylightSavingTimeTransition(after: some) ?? some : some
+      let moment = Timestamp(milliseconds: Int64(change.timeIntervalSince1970) * 1000) + draw(minutes: 90)
+      let now = moment + draw(minutes: [200, 10_000, 600_000][round % 3])
+      let text = TimeText(calendar: calendar, now: now, showsSeconds: round.isMultiple(of: 5)).short(moment)
+      let purposes: [TimeExpression.Purpose] = moment > now ? [.start, .end(after: now)] : [.past]
+      for purpose in purposes {
+        let read = try TimeExpression(text)?.resolve(as: purpose, now: now, calendar: calendar)
+        #expect(read == moment, "\(text) as \(purpose) at \(now)")
+      }
+    }
   }
 
   @Test("a moment is shown as short as possible without being ambiguous")
@@ -102,7 +126,7 @@ struct TimeTests {
     let text = TimeText(calendar: utc, now: noon, showsSeconds: true)
     #expect(text.short(noon) == "Mon 12:00:00")
     #expect(text.short(noon - 37 * hour) == "21 Nov 23:00:00")
-    #expect(text.short(noon - 36 * hour) == "Sun 00:00:00")
+    #expect(text.short(noon - 36 * hour) == "22 Nov 00:00:00")
     #expect(text.short(noon + 5 * 24 * hour) == "Sat 12:00:00")
     #expect(text.short(noon + 6 * 24 * hour) == "29 Nov 12:00:00")
     #expect(text.short(noon + 60 * 24 * hour) == "2027-01-22 12:00:00")

@@ -36,8 +36,8 @@ extension NodeProcessTests.TradeMade {
 
     @Test("an invalid time and a span that ends before it begins are refused with what is allowed")
     func refused() async throws {
-      let nonsense = try await renter.command("export", "--from", "yesterday")
-      #expect(nonsense.error.contains("--from is \"yesterday\"; allowed: 2026-11-24, 2026"), "\(nonsense.error)")
+      let nonsense = try await renter.command("export", "--from", "sometime")
+      #expect(nonsense.error.contains("--from is \"sometime\"; allowed: 2026-11-24, 2026"), "\(nonsense.error)")
       let future = try await renter.command("export", "--from", "2200-01-01")
       #expect(future.error.contains("--from (2200-01-01) is in the future"), "\(future.error)")
       let reversed = try await renter.command("export", "--from", "2026-02-01", "--to", "2026-01-01")

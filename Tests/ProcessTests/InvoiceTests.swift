@@ -197,7 +197,7 @@ extension NodeProcessTests {
         #expect(try await pair.issue().invoices == documents)
         #expect(try await pair.taxMicros() == [1_520_000, 1_520_000])
         let earnings = try await pair.seller.client.call(API.earnings)
-        #expect(earnings.map(\.agreedMicros) == [11_900_000, -2_380_000])
+        #expect(earnings.map(\.agreedMicros) == [0, 11_900_000, -2_380_000], "the first row has the booked trade")
         let standing = try await pair.seller.client.call(API.standing)
         #expect(standing.today.first?.earnedMicros == 8_000_000)
         #expect(try await pair.customer.client.call(API.earnings).isEmpty)

@@ -44,7 +44,7 @@ extension ContainerTests {
 
     @Test("a booking beyond the cover lapses, and a false report leaves a claim that the provider can waive")
     func lapseAndFalseReport() async throws {
-      try await RentalScene.with(price: 10, settings: "credit: {cover_within: 2s}") { rental in
+      try await RentalScene.with(price: 10, settings: "credit: {cover_within: 2s, early_end: window}") { rental in
         let (provider, renter) = (rental.provider, rental.renter)
         let booking = "2 h100-sxm-80g at 10 for 70m from +30m within 80m"
         try await eventually("the buyer is told") {

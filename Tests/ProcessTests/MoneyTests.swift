@@ -13,7 +13,7 @@ import Wire
 @testable import Proofs
 
 /// At 900 USD an hour a renter has used up this credit with the first reading.
-private let shortCredit = "credit: {stranger: 1, known: 1, pause_after: 1s}\n"
+private let shortCredit = "credit: {stranger: 1, known: 1, pause_after: 1s, early_end: window}\n"
 
 extension TestNode {
   /// Says something to another node under the key of this one, which does not run.

@@ -43,7 +43,7 @@ extension ContainerTests {
           let configured = try settings()
           #expect(configured.hasPrefix(original) && configured.contains(/strangers: "?100/))
 
-          #expect(configured.contains(/early_end: "?used/))
+          #expect(!configured.contains("early_end"), "billing by use is the default")
           let payee = try provider.id()
           let bill = try await eventually("the renter gets a bill without stating a rate") {
             let answer = try await renter.command("pay", payee, "1.50")

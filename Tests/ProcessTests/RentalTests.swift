@@ -10,7 +10,7 @@ extension ContainerTests {
   struct RentalTests {
     @Test("a member keeps a rental that the owner extends, and its first name ends it at one cost in every view")
     func oneName() async throws {
-      try await RentalScene.with(price: 36) { scene in
+      try await RentalScene.with(price: 36, settings: "credit: {early_end: window}\n") { scene in
         let renter = scene.renter
         let secret = try await renter.client.call(API.createToken, body: TokenRequest(spendMicros: 20_000_000)).secret
         func member(_ words: String...) async throws -> FinishedCommand {
@@ -29,7 +29,7 @@ extension ContainerTests {
 
         // The name of the last extension cancels only that one, however often it is used.
         let last = try #require(booked.upcoming.last)
-        #expect(try await member("end", last).error.contains("forfeits 5m"))
+        #expect(try await !member("end", last).error.contains("forfeits"), "its first minutes are free")
         #expect(try await renter.command("end", last).error.contains("already over"))
 
         try await eventually("the owner's extension has the machine", within: .seconds(120)) {
@@ -49,7 +49,8 @@ extension ContainerTests {
           let theirs = try await scene.provider.client.call(API.rental, name)
           return own.isCostFinal == true && own.claimedMicros == 0 && own.costMicros == theirs.costMicros ? own : nil
         }
-        #expect(bill.costMicros > 9_000_000, "this provider charges for all booked hours")
+        #expect(
+          (3_000_001...3_300_000).contains(bill.costMicros), "this provider charges for all of a lease that has begun")
         #expect(ended.output.contains("\(CostText.format(micros: bill.costMicros)) USD."), "\(ended)")
         let account = try #require(try await renter.client.call(API.accounts).first)
         #expect(account.agreed.boughtMicros == bill.costMicros)

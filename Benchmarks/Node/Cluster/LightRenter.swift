@@ -147,7 +147,7 @@ actor LightRenter {
         let answers = try? await link.answers(.load, of: trade)
         handle(.lease(.looked(trade, answers == true ? .succeeded : .refused)))
       }
-    case .write, .lease, .sold, .publish, .wakeWallet, .callWallet, .limits: break
+    case .write, .lease, .sold, .cancelled, .publish, .wakeWallet, .callWallet, .limits: break
     }
   }
 }

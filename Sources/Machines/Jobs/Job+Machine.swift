@@ -147,7 +147,6 @@ extension Job {
         members[rank].leases[index].ending = lease.ending
         members[rank].leases[index].state = lease.state
         members[rank].leases[index].owesRest = lease.owesRest
-        members[rank].leases[index].isEnding = lease.isEnding
         members[rank].leases[index].areFilesGone = lease.areFilesGone
         members[rank].leases[index].costMicros = lease.costMicros
         members[rank].leases[index].isCostFinal = lease.isCostFinal

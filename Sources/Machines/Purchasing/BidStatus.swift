@@ -16,6 +16,7 @@ package struct BidStatus: Sendable {
     self.rejections = rejections
   }
 
+  var placedMs: Int64 { bid.placedMs }
   package var provider: String? { bid.requirements?.providers?.first }
 
   /// Adds what this node's account with the provider says about a refusal.

@@ -16,6 +16,7 @@ package struct Candidate: Sendable {
   /// What the lease would get, as far as the provider states it.
   private var figures: MachineDocument
   private let requiredRegion: String?
+  private let allowsChains: Bool
   /// Nil until the node has quoted it.
   private var plan: PurchasePlan?
 
@@ -40,6 +41,7 @@ package struct Candidate: Sendable {
     self.choice = choice
     self.figures = figures
     requiredRegion = request.region
+    allowsChains = request.allowsChains && offer.tier == .firm
     machine = Placement.Machine(
       hourlyMicros: offer.priceMicros * kind.gpus, waitMs: period.startMs - now, freeMs: period.lengthMs, stepMs: stepMs
     )
@@ -52,6 +54,7 @@ package struct Candidate: Sendable {
     }
     machine.hasDownloads = !disks.isEmpty
     machine.hasFiles = disks.contains(where: \.isCurrent)
+    machine.billsWholeWindow = offer.tier == .firm && offer.terms?.earlyEnd == .wholeWindow
     machine.downloadMbps = figures.downloadMbps
     machine.kept = offer.ownerRecord.settled
     machine.broken = offer.ownerRecord.weightedFailures
@@ -98,6 +101,7 @@ package struct Candidate: Sendable {
       provider: offer.owner, region: requiredRegion, noticeMs: offer.noticeMs)
     question.priceMicros = offer.priceMicros
     question.startMs = groupStartMs
+    question.chains = allowsChains
     return question
   }
 
@@ -114,6 +118,7 @@ package struct Candidate: Sendable {
     if offer.machine == nil, let arrived = quote.machine { next.figures = arrived }
     guard kind.accepts(next.figures) else { return nil }
     next.machine.hourlyMicros = plan.hourlyMicros
+    next.machine.billsWholeWindow = plan.terms.earlyEnd == .window
     next.machine.waitMs = quote.startMs + (quote.waitMs ?? 0) - now
     if let count = quote.interruptible?.interruptions, let rentedMs = quote.interruptible?.rentedMs {
       // Nobody can check a provider's own figures, so they count only against it.

@@ -19,9 +19,8 @@ extension EndingPlan {
       ]
       alternatives = [.resell]
     case .booking:
-      warnings = ["Cancelling it before it starts costs \(cost)."]
-      notes = ["If you wait until it is ready, you pay only for the time used."]
-      alternatives = [.waitForStart, .resell]
+      warnings = ["You booked it ahead, and owe as many of its hours as you have held it for. Ending it costs \(cost)."]
+      alternatives = [.resell]
     case .reported:
       warnings = ["If the provider finds that the machine works, it will charge the rest, for \(cost) in all."]
     case .timeUsed, .sold, .unknown:
@@ -33,12 +32,11 @@ extension EndingPlan {
         "A restore has lost its terms. If it was sold as a whole window, the provider will claim \(total).")
     }
     if !lease.allowsResale { alternatives.removeAll { $0 == .resell } }
-    if lease.endWaitsUntilMs != nil { notes.append("It has not started yet, and ends as soon as it does.") }
     add(extensions)
     let owed = ([lease] + extensions).filter { $0.owesRest == true && $0.problem == nil }
     let resalableIDs = owed.filter(\.allowsResale).map(\.id)
     resalable = resalableIDs.isEmpty ? nil : resalableIDs
-    let forfeitedMs = owed.map { $0.endMs - max($0.startMs, nowMs) }.reduce(0, +)
+    let forfeitedMs = owed.map { ($0.committedUntilMs ?? $0.endMs) - max($0.startMs, nowMs) }.reduce(0, +)
     if forfeitedMs > 0 {
       warnings.append("Ending it forfeits \(DurationText.brief(milliseconds: forfeitedMs)) that you pay for.")
     }
@@ -59,8 +57,6 @@ extension EndingPlan {
     costMicros += micros
     if following.contains(where: { $0.owesRest == true }) {
       warnings.append("The hours that extend it end too, and you still owe \(Self.money(micros, currency)) for them.")
-    } else if micros > 0 {
-      notes.append("The hours that extend it end as soon as they start, for at most \(Self.money(micros, currency)).")
     } else {
       notes.append("The hours that extend it end too, at no cost.")
     }

@@ -37,6 +37,8 @@ package struct Placement {
     package var downloadMbps: Int64?
     /// Trades and leases in which its provider has kept its word, and those in which it has not.
     package var kept = 0, broken = 0
+    /// Whether ending early costs all of the hours.
+    package var billsWholeWindow: Bool = false
     /// Zero for firm hours.
     package var interruptionsPerHour = 0.0
 
@@ -55,6 +57,8 @@ package struct Placement {
   private static let usualDownloadMbps: Int64 = 200
   /// Nobody can check a provider's figure, and few hubs send faster.
   private static let highestDownloadMbps: Int64 = 1000
+  /// Plans change, so hours that cannot be given back have to be a quarter cheaper.
+  private static let wholeWindowFactor: Double = 4.0 / 3.0
   /// The work that a change of machines loses.
   package static let lostMs: Int64 = 600_000
 
@@ -107,7 +111,8 @@ package struct Placement {
       let lost =
         (failures + interruptions + (machine.freeMs < (buysWholeSteps ? bought : workMs) ? 1 : 0))
         * Double(preparation + Self.lostMs)
-      let price = Double(machine.hourlyMicros) * (1 + machine.distance.surcharge)
+      let termFactor = machine.billsWholeWindow ? Self.wholeWindowFactor : 1
+      let price = Double(machine.hourlyMicros) * (1 + machine.distance.surcharge) * termFactor
       return price * (Double(bought) + lost) + waiting * (Double(machine.waitMs + preparation) + lost)
     }
     return costs.indices.sorted { costs[$0] < costs[$1] }

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// Takes one confirmed purchase as far as it gets within a request.
@@ -17,7 +18,7 @@ package struct PurchaseCore: Sendable {
     /// Instead of a pause: the confirmed provider has just sold such hours to another buyer, so they will not be back.
     case soldToRival
     /// The bid was not placed, because a wallet has yet to pay ahead.
-    case awaitingPayment(PurchasePlan)
+    case awaitingPayment
     case invalidBid(reason: String)
     case bid(BidStatus)
   }
@@ -28,7 +29,9 @@ package struct PurchaseCore: Sendable {
     case plan(PurchaseRequest)
     case pause(milliseconds: Int64)
     /// Stores what a new machine is to run, and then places the bid and follows it.
-    case placeBid(OrderRequest, PurchasePlan, attempt: Int)
+    case placeBid(OrderRequest, PurchaseTerms, attempt: Int)
+    /// Ends the parts of a chain that has failed.
+    case cancel(leases: [String], thenReply: PurchaseOutcome)
     case reply(PurchaseOutcome)
   }
 
@@ -39,6 +42,9 @@ package struct PurchaseCore: Sendable {
   private let order: PurchaseOrder
   private let isWithdrawn: Bool
   private let slotMs: Int64
+  private var chain: ChainPurchase?
+  /// The plan of the last bid.
+  private var plan: PurchasePlan?
   private var attempt = 0
   private var pauseCount = 0
   private var hasLostRace: Bool = false
@@ -50,13 +56,15 @@ package struct PurchaseCore: Sendable {
   private var requests: ArraySlice<PurchaseRequest> = []
   private var shortage: String?
 
-  package init(_ order: PurchaseOrder, isWithdrawn: Bool, slotMs: Int64) {
+  package init(_ order: PurchaseOrder, isWithdrawn: Bool, slotMs: Int64, proposalMs: Int64) {
     self.order = order
     self.isWithdrawn = isWithdrawn
     self.slotMs = slotMs
+    chain = ChainPurchase(order, isWithdrawn: isWithdrawn, leadMs: proposalMs + slotMs)
   }
 
   package mutating func handle(_ event: Event, now: Int64) -> Effect {
+    if let effect = chain?.handle(event, now: now) { return effect }
     switch event {
     case .requested:
       return .findBid(attempt: 0)
@@ -75,10 +83,11 @@ package struct PurchaseCore: Sendable {
         shortage = shortage ?? found.reason ?? "the price, the start or the terms have changed"
         return planNext()
       }
-      return .placeBid(plan.terms.bid(for: order.request, slotMs: slotMs), plan, attempt: attempt)
-    case .awaitingPayment(let plan):
-      let provider = IdentifierPrefix.short(plan.terms.provider)
-      let money = plan.quote.isPaidByLightning ? "Lightning payment to" : "deposit with"
+      self.plan = plan
+      return .placeBid(plan.terms.bid(for: order.request, slotMs: slotMs), plan.terms, attempt: attempt)
+    case .awaitingPayment:
+      let provider = IdentifierPrefix.short((plan?.terms ?? order.terms).provider)
+      let money = plan?.quote.isPaidByLightning == true ? "Lightning payment to" : "deposit with"
       return reply(PurchaseOutcome(.waiting, reason: "the \(money) \(provider) is not confirmed yet"))
     case .invalidBid(let reason):
       return reply(PurchaseOutcome(.failed, reason: reason))
@@ -90,6 +99,7 @@ package struct PurchaseCore: Sendable {
   /// Other providers are asked only if the confirmed one has no plan that the terms allow.
   private var freshRequests: [PurchaseRequest] {
     var anywhere = order.request
+    anywhere.chains = nil
     anywhere.avoidedProviders = (anywhere.avoidedProviders ?? []) + refusals.map(\.provider)
     // More cover than at the time of the plan must not make the lease longer than was confirmed.
     if anywhere.atMostMicros != nil { anywhere.atMostMicros = order.terms.totalMicros }

@@ -7,10 +7,8 @@ extension PurchasePlan {
   /// - Parameters:
   ///   - quote: its total and its deposit are for all machines.
   ///   - isUnattended: whether the renter lets the lease run while its node is off.
-  ///   - isBooking: whether a new lease starts later than the next free hours would.
   package init(
-    _ quote: QuoteDocument.Piece, choice: Int, for request: PurchaseRequest, isUnattended: Bool,
-    isBooking: Bool = false, currency: String
+    _ quote: QuoteDocument.Piece, choice: Int, for request: PurchaseRequest, isUnattended: Bool, currency: String
   ) {
     let creditMicros = quote.account?.credit == nil ? quote.terms?.creditMicros : quote.account?.spareCoverMicros
     // Lightning covers only what it has paid ahead, which is what counts while the node is off.
@@ -18,7 +16,7 @@ extension PurchasePlan {
     let walletMicros = quote.isPaidByDeposit ? quote.deposit?.availableMicros : aheadMicros
     self.init(
       terms: PurchaseTerms(quote, choice: choice), quote: quote,
-      hourlyMicros: quote.priceMicros * quote.gpus * request.machineCount,
+      hourlyMicros: quote.hourlyMicros * request.machineCount,
       coverMicros: (creditMicros ?? 0) + (walletMicros ?? 0))
 
     let lackingMicros = max(0, terms.totalMicros - coverMicros)
@@ -27,8 +25,12 @@ extension PurchasePlan {
       terms.unattendedMs = lackingMicros == 0 ? terms.durationMs : coveredMs
     }
     notes = quote.interruptionNotes(currency: currency)
-    let endingNote = endingNote(isBooking: isBooking)
-    notes += [lockNote(currency), endingNote, absenceNote(isUnattended: isUnattended)].compactMap(\.self)
+    let commitment = request.extends == nil ? quote.commitmentNote(currency: currency) : nil
+    let byUse = "It costs only the time used, whenever you end it."
+    let endingNote = commitment ?? (terms.earlyEnd == .used ? byUse : terms.earlyEnd.text)
+    notes += [
+      quote.chainNote(currency: currency), lockNote(currency), endingNote, absenceNote(isUnattended: isUnattended),
+    ].compactMap(\.self)
     if let limitMs = request.stopIdleMs { notes.append(idleNote(limitMs: limitMs)) }
     if let limits = quote.machine?.limits?.summary { notes.append("The lease's limits: \(limits).") }
     if request.extends == nil, let machine = quote.machine { notes.append("Speed per GPU: \(machine.speedText).") }
@@ -79,13 +81,6 @@ extension PurchasePlan {
     guard terms.unattendedMs > 0 else { return "\(rule).\(saving)" }
     let absence = terms.earlyEnd == .used ? "also" : "but not"
     return "\(rule), \(absence) while your computer sleeps.\(saving)"
-  }
-
-  private func endingNote(isBooking: Bool) -> String {
-    let isFreeToCancel = !isBooking || terms.interruptionNoticeMs != nil
-    guard terms.earlyEnd == .used, !isFreeToCancel else { return terms.earlyEnd.text }
-    return
-      "Cancelling these hours before they start costs their whole price. After that, you pay only for the time used."
   }
 
   private func obstacle(for request: PurchaseRequest, isCovered: Bool) -> String? {

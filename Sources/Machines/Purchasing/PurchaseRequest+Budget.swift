@@ -20,7 +20,7 @@ extension PurchaseRequest {
     guard atMostMicros != nil else { return self }
     var request = self
     request.durationMs = min(durationMs, Self.rankedMs)
-    // A booking costs its whole price until it starts.
+    // Holding a booking would cost more than the time used.
     request.startsNow = true
     return request
   }

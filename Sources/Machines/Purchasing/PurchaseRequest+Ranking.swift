@@ -48,6 +48,7 @@ extension PurchaseRequest {
     question.durationMs = durationMs.roundedUp(to: slotMs)
     question.withinMs = question.durationMs
     question.startMs = lease.endMs
+    question.chains = allowsChains && lease.interruptionNoticeMs == nil
     question.requirements = RequirementsDocument(provider: lease.counterparty, noticeMs: lease.interruptionNoticeMs)
     return question
   }

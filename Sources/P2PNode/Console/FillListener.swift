@@ -9,6 +9,7 @@ actor FillListener {
   private let interpreter: CommandInterpreter
   private let feed: ConsoleFeed
   private var fills: FillNotices?
+  private var expiredBids: Set<String> = []
   private var owners = OwnerNotices()
   private var rentals: RentalNotices = RentalNotices(after: [])
   private var accounts = AccountNotices(after: [])
@@ -36,7 +37,12 @@ actor FillListener {
     if !event.id.isEmpty { lastEventID = event.id }
     switch event.news {
     case .trade(let trade): await tell(trade)
-    case .order(let order): feed.note(order)
+    case .order(let order):
+      feed.note(order)
+      guard order.state == .expired, order.side == .bid, expiredBids.insert(order.id).inserted,
+        let text = try? await interpreter.documentText()
+      else { return }
+      feed.post(text.order(order))
     case .lease(let lease): feed.note(lease)
     case .rental(let rental): await tell(rental)
     case .account(let account):

@@ -12,6 +12,7 @@ public enum Occurrence: CaseIterable, Sendable {
   case lightningPayment, lightningRefund, lateSettlement, killedWhilePaying, resolvedByOwner
   case jobSucceeded, jobTookOver, jobCostChecked, jobResumed, replicaReady, workspaceResumed, workspaceAttached
   case keptDiskResumed, keptDiskRescued, keptDiskEvicted
+  case chainBought, chainCancelled, deliveryConfirmed, cancelledByHand, holdingBilled
   case runnerKilled, runnerDiskFull, runnerFileDamaged
 }
 

@@ -24,6 +24,8 @@ public struct LedgerSimulation: Sendable {
     case interruptions
     /// One party always loses its disk during a lease, with its newer settings and its worker's files.
     case restores
+    /// Bookings, chains of offers, and a provider without a worker. The seed draws all other features.
+    case forwards
   }
 
   /// The first violation of each rule that the run has broken.
@@ -55,7 +57,7 @@ public struct LedgerSimulation: Sendable {
   /// The name of each move, with the routes and worker options that it stands for.
   public static var moves: [String: [String]] {
     let world = World(seed: 0)
-    let moves = Move.all(in: world) + LightningMoves(world: world).all
+    let moves = Move.all(in: world) + LightningMoves(world: world).all + ForwardMoves(world: world).all
     return Dictionary(uniqueKeysWithValues: moves.map { ($0.name, $0.commands) })
   }
 }

@@ -7,16 +7,18 @@ public enum DurationText {
     ("d", 86_400_000), ("h", 3_600_000), ("m", 60_000), ("s", 1000),
   ]
 
+  /// Weeks are read, but written as days.
+  private static let readUnits: [(name: Character, milliseconds: Int64)] = [("w", 7 * 86_400_000)] + units
   /// The longer names of the units, without a plural's s.
   private static let longNames: [String: Character] = [
-    "day": "d", "hour": "h", "hr": "h", "minute": "m", "min": "m", "second": "s", "sec": "s",
+    "week": "w", "wk": "w", "day": "d", "hour": "h", "hr": "h", "minute": "m", "min": "m", "second": "s", "sec": "s",
   ]
 
-  /// The milliseconds that `text` means; nil unless it has days, hours, minutes and seconds, each at most once, the larger
+  /// The milliseconds that `text` means; nil unless it has weeks, days, hours, minutes and seconds, each at most once, the larger
   /// first, and is a positive number of whole seconds.
   public static func parse(_ text: some StringProtocol) -> Int64? {
     var total: Int128 = 0
-    var remaining = units[...]
+    var remaining = readUnits[...]
     var rest = Substring(text)
     while !rest.isEmpty {
       let number = rest.prefix { !$0.isLetter }
@@ -25,8 +27,8 @@ public enum DurationText {
       guard let index = remaining.firstIndex(where: { $0.name == name }),
         let micros = TypedNumber.micros(number.hasSuffix(" ") ? number.dropLast() : number)
       else { return nil }
-      total += Int128(micros) * Int128(units[index].milliseconds)
-      remaining = units[(index + 1)...]
+      total += Int128(micros) * Int128(readUnits[index].milliseconds)
+      remaining = readUnits[(index + 1)...]
       rest = rest[word.endIndex...].trimmingPrefix(" ")
     }
     return total > 0 && total.isMultiple(of: 1_000_000_000) ? Int64(exactly: total / 1_000_000) : nil

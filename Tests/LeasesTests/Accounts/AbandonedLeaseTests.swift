@@ -43,6 +43,6 @@ struct AbandonedLeaseTests {
 
     shop.post(.handedOver(from: renter.nodeID, to: newKey))
     shop.post(.received(.account(AccountMessage(entries: [.charge(charge)]).encoded()), from: newKey))
-    #expect(shop.lease(sale)?.earlyEnding?.cause == .left)
+    #expect(shop.lease(sale)?.earlyEnding?.cause == .released)
   }
 }

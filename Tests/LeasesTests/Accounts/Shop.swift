@@ -23,6 +23,7 @@ struct Shop {
 
   init(_ configure: (inout MoneyPolicy) -> Void = { _ in }) {
     policy.hasWorker = true
+    policy.earlyEnd = .wholeWindow
     configure(&policy)
     core = LedgerCore(identity: provider, network: networkID, currency: "USD", policy: policy, now: now)
     restart()

@@ -109,6 +109,7 @@ struct PledgeTests {
   mutating func price() {
     let (_, claim) = borrow(debt: 6, isFunded: false)
     let sale = shop.sell(to: lender, from: 15 * minute, minutes: 6000)
+    shop.run(to: 15)
     shop.leave(sale, as: lender)
     shop.skip(second)
     shop.receive(dollar, from: lender)

@@ -46,6 +46,8 @@ struct ResaleCoverTests {
   mutating func manyKeys() {
     shop = Shop { $0.strangersMicros = 50 * dollar }
     var claims: [ClaimID] = []
+    // Ending is no longer free by then.
+    shop.skip(5 * minute)
     for number in UInt8(10)..<16 {
       let key = Identity(seed: [UInt8](repeating: number, count: 32))
       let sale = shop.sell(to: key, minutes: 6000)

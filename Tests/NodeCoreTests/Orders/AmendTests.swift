@@ -47,6 +47,18 @@ struct AmendTests {
     #expect(own.order.body.gpus == 4 && own.order.id == first)
   }
 
+  @Test("a bid that has bought some GPUs cannot be amended so that it would take the rest as all or none")
+  func partlyTaken() throws {
+    let split = try network.place(genesis.bid(8, at: 1.50, minimumGPUs: 1), on: nodes[3])
+    try network.place(genesis.offer(2, at: 1.50), on: nodes[1])
+    settle()
+    guard case .partlyTaken? = refuse(.amend(split, genesis.bid(8, at: 2.40)), on: nodes[3]) else {
+      Issue.record("the amendment was accepted")
+      return
+    }
+    #expect(nodes[0].settled.map(\.terms.gpus) == [2])
+  }
+
   @Test("any other amend loses it: an equal offer that came in between sells first")
   func losesPriority() throws {
     let first = try network.place(genesis.offer(8, at: 2.00), on: nodes[0])

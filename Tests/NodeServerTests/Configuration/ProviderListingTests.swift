@@ -105,7 +105,7 @@ struct ProviderListingTests {
     publish()
     #expect(
       profile.terms
-        == ProfileTerms(requiresCover: false, creditMicros: 20_000_000, earlyEnd: .wholeWindow, paymentKinds: []))
+        == ProfileTerms(requiresCover: false, creditMicros: 20_000_000, earlyEnd: .timeUsed, paymentKinds: []))
     policy.earlyEnd = .timeUsed
     policy.methods = [PaymentMethod(.other, address: "cash", currency: "USD")]
     publish(strangers: .upTo(micros: 7))

@@ -64,10 +64,20 @@ enum JSONValue: Decodable, Equatable, Sendable {
       earlierFields.flatMap { name, value in
         fields[name]?.changes(since: value, at: "\(path).\(name)") ?? ["\(path).\(name) is missing"]
       }
+    case (.array(let elements), .array) where elements.contains(where: \.isUnbilled):
+      JSONValue.array(elements.filter { !$0.isUnbilled }).changes(since: earlier, at: path)
     case (.array(let elements), .array(let earlierElements)) where elements.count == earlierElements.count:
       elements.indices.flatMap { elements[$0].changes(since: earlierElements[$0], at: "\(path)[\($0)]") }
     default:
       self == earlier ? [] : ["\(path) is \(self), but was \(earlier)"]
     }
+  }
+
+  /// Whether it is an account's line or a row of earnings that only lists trades without a bill. Releases left those out.
+  private var isUnbilled: Bool {
+    guard case .object(let fields) = self else { return false }
+    if fields["by_hand"] != nil, fields["amount_micros"] == .number(0) { return true }
+    let figures = ["agreed_micros", "claimed_micros", "sold_gpu_seconds", "idle_gpu_seconds"]
+    return fields["booked_micros"] != nil && figures.allSatisfy { fields[$0] == .number(0) }
   }
 }

@@ -44,14 +44,16 @@ struct ReleasedNode {
 
   /// Starts the node with its clock at the release's ``ReleasedFixtures/restartTime``, or that many days later.
   func launch(daysLater: Int64 = 0) throws {
-    let clock = try clockVariables(at: release.restartTime + daysLater * 86_400_000)
+    let clock = try market.clockVariables(at: release.restartTime + daysLater * 86_400_000).map { "\($0)=\($1)" }
     try node.launch(listen: "0.0.0.0:0", through: { Self.offline + ["env"] + clock + $0 })
   }
 
   /// Starts nodes on the loopback with one clock, for directories that name no other host. The others dial the first.
   static func launchTogether(_ nodes: [ReleasedNode], daysLater: Int64) async throws {
     let first = try #require(nodes.first)
-    let clock = try first.clockVariables(at: first.release.restartTime + daysLater * 86_400_000)
+    let clock = try first.market.clockVariables(at: first.release.restartTime + daysLater * 86_400_000).map {
+      "\($0)=\($1)"
+    }
     var peers: [String] = []
     for node in nodes.map(\.node) {
       try node.launch(peers: peers, through: { ["/usr/bin/env"] + clock + $0 })
@@ -79,17 +81,5 @@ struct ReleasedNode {
         #expect(try printed == release.text("printed/\(invoice.number).\(format)"))
       }
     }
-  }
-
-  /// Variables that set a process's clock to `time`, in milliseconds since the Unix epoch.
-  private func clockVariables(at time: Int64) throws -> [String] {
-    let directory = market.directory
-    let offset = time - Int64(Date().timeIntervalSince1970 * 1000)
-    // The offset is the first field of `p2pfaults_control`. Zeros turn the others off.
-    let control = withUnsafeBytes(of: offset) { Array($0) } + [UInt8](repeating: 0, count: 256)
-    try directory.write(control, to: "control")
-    let bundle = try FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
-    let library = URL(fileURLWithPath: bundle).deletingLastPathComponent().appendingPathComponent("libfaults.so")
-    return ["LD_PRELOAD=\(library.path)", "P2PFAULTS_ROOT=\(directory.path)", "P2PFAULTS_STATE=\(directory.path)"]
   }
 }

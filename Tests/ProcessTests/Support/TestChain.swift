@@ -22,7 +22,9 @@ extension LocalChain {
   }
 
   /// The settings of a provider that gives strangers no credit.
-  var providerSettings: String { settings("poll: 1s", "payout: '\(Self.payout)'") + "credit: {stranger: 0}\n" }
+  var providerSettings: String {
+    settings("poll: 1s", "payout: '\(Self.payout)'") + "credit: {stranger: 0, early_end: window}\n"
+  }
 
   /// Funds a node's wallet, and waits until it knows.
   ///

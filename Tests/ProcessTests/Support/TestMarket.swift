@@ -55,6 +55,17 @@ final class TestMarket: Sendable {
     return node
   }
 
+  /// Variables that set the clocks of processes to `time`, in milliseconds since the Unix epoch.
+  func clockVariables(at time: Int64) throws -> [String: String] {
+    let offset = time - Int64(Date().timeIntervalSince1970 * 1000)
+    // The offset is the first field of `p2pfaults_control`. Zeros turn the others off.
+    let control = withUnsafeBytes(of: offset) { Array($0) } + [UInt8](repeating: 0, count: 256)
+    try directory.write(control, to: "control")
+    let bundle = try FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
+    let library = URL(fileURLWithPath: bundle).deletingLastPathComponent().appendingPathComponent("libfaults.so")
+    return ["LD_PRELOAD": library.path, "P2PFAULTS_ROOT": directory.path, "P2PFAULTS_STATE": directory.path]
+  }
+
   /// A genesis file with short ticks, proposals and slots, which keep waits short, and small limits, which are easy to
   /// exceed.
   static func genesisText(name: String, format: GenesisFormat = .v3) -> String {

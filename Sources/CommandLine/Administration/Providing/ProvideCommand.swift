@@ -107,8 +107,7 @@ package struct ProvideCommand: ReportingCommand {
     let question = PaymentQuestion(node: node, dialog: dialog)
     var settings = try await question.completing(payment).settings(besides: stated, in: node.genesis.currency)
     // Somebody who sells already keeps the terms that renters know.
-    let isNew = try !node.isProviding && stated[BillingSetting.name] == nil
-    settings[BillingSetting.name] = (billing ?? (isNew ? .used : nil))?.rawValue
+    settings[BillingSetting.name] = billing?.rawValue
     settings.merge(StrangerCredit.settings(credit, besides: stated)) { $1 }
     settings[ConfigurationKey.worker.name] = worker.socket
     settings[PortMappingSettings.name] = openPort.map { "\($0)" }

@@ -80,7 +80,7 @@ struct ProviderSummary {
     let currency = node.genesis.currency
     let each = settings[StrangerCredit.eachKey] ?? ""
     let together = settings[StrangerCredit.togetherKey] ?? ""
-    let isByUse = settings[BillingSetting.name] == EarlyEndDocument.used.rawValue
+    let isByUse = settings[BillingSetting.name] != EarlyEndDocument.window.rawValue
     let billed = isByUse ? "only for the time used" : "for all of it"
     return """
       A renter who ends a lease early pays \(billed). A stranger can owe you \(each) \(currency) at most, and all \

@@ -69,9 +69,7 @@ package struct ExportCommand: AsyncParsableCommand {
     _ text: String?, _ option: String, _ now: Timestamp, _ calendar: LocalCalendar
   ) throws -> Timestamp? {
     guard let text else { return nil }
-    let expression = TimeExpression(text, calendar: calendar) ?? TimeExpression(text + "T00:00", calendar: calendar)
-    // Trades are in the past, so a time of day means the most recent one.
-    guard let moment = expression?.resolve(now: now, after: now - 86_400_000, calendar: calendar) else {
+    guard let moment = try? TimeExpression(text)?.resolve(as: .past, now: now, calendar: calendar) else {
       throw ValidationError("\(option) is \"\(text)\"; allowed: 2026-11-24, 2026-11-24T14:00Z, 14:00 or now")
     }
     return moment

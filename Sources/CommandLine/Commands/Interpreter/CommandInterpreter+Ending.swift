@@ -32,16 +32,15 @@ extension CommandInterpreter {
         warnings += ["Covered hours stay on sale. To change their price: resell \(rental.name) at PRICE"]
       }
     }
-    if lease.endWaitsUntilMs != nil, question != nil {
-      Terminal.write("Waiting for its start, so that ending it costs nothing.", to: .error)
-    }
     var ended = try await requestEnd(of: lease, note: note)
-    if let name = plan.workspace, isUnderWay(ended) || ended.isOver { warnings += try await followLastSave(of: name) }
-    while isUnderWay(ended) {
+    if let name = plan.workspace, ended.isEnding == true || ended.isOver {
+      warnings += try await followLastSave(of: name)
+    }
+    while ended.isEnding == true {
       try await Task.sleep(for: pollInterval)
       ended = try await client.call(API.lease, lease.id)
     }
-    guard ended.isOver || ended.isEnding == true else {
+    guard ended.isOver else {
       return .declined("The lease was not ended. Run the command again to see why.")
     }
     return try await show(ended, text).with(labelled(warnings))
@@ -63,11 +62,6 @@ extension CommandInterpreter {
     }
     _ = try await client.call(API.endRental, lease.id, body: body)
     return try await client.call(API.lease, lease.id)
-  }
-
-  /// An end that waits for a distant start is on the node's disk, and needs no command.
-  private func isUnderWay(_ lease: LeaseDocument) -> Bool {
-    lease.isEnding == true && lease.endWaitsUntilMs ?? 0 <= clock().milliseconds + LeaseDocument.readyTimeoutMs
   }
 
   /// - Returns: a warning if it has failed.

@@ -82,6 +82,7 @@ extension CommandInterpreter {
     }
     var request = PurchaseRequest(extending: lease.id, durationMs: milliseconds)
     request.priceMicros = priceMicros
+    request.chains = true
     let found = try await client.plans(for: request)
     guard let plan = found.plans.first else { return .declined(notExtended(found.reason)) }
     if let question {
@@ -96,9 +97,10 @@ extension CommandInterpreter {
     }
     let outcome = try await client.buy(PurchaseOrder(request: request, terms: plan.terms))
     guard let bought = outcome.leases.first, let bid = bought.bid else { return .declined(notExtended(outcome.reason)) }
-    let end = text.time.short(milliseconds: bought.endMs)
+    let parts = [bought] + (outcome.laterLeases ?? [])
+    let end = text.time.short(milliseconds: parts.last?.endMs ?? bought.endMs)
     let result = show(try await client.call(API.order, bid)) { _ in
-      "Lease \(rental.name) now runs until \(end), for \(text.cost(bought.totalMicros)) more. "
+      "Lease \(rental.name) now runs until \(end), for \(text.cost(parts.map(\.totalMicros).reduce(0, +))) more. "
         + "Your programs keep running, and you log in as before."
     }
     return result.with(question == nil ? labelled(plan.warnings) : [])

@@ -9,6 +9,7 @@ extension CommandInterpreter {
     switch command {
     case .accounts: try await accounts(text)
     case .pay(let node, let request): try await pay(node, request, text)
+    case .confirm(let id): try await confirm(id, text)
     case .sign(let id): try await sign(id, text)
     case .withdraw(let address): try await withdraw(to: address, text)
     case .connectLightning(let rate): try await connectLightning(rate: rate, text)
@@ -22,11 +23,30 @@ extension CommandInterpreter {
 
   /// Shows a bill. A person who pays it at once has it noted; for anybody else there is the line that does.
   private func pay(_ node: String, _ request: PaymentRequest, _ text: DocumentText) async throws -> CommandResult {
+    try await askAboutDeliveries(of: node, text)
     let bill = try await client.call(API.bill, node, body: request)
     guard bill.formerDestination == nil else { return show(bill, isSuccess: false, text.bill) }
     guard let question else { return show(bill) { text.bill($0) + "\n" + text.noting($0) } }
     guard await question(text.bill(bill) + "\nHave you paid it?") else { return show(bill, text.noting) }
     return show(try await client.call(API.notePayment, bill.node, body: bill.payment), text.line)
+  }
+
+  /// Lets a person confirm the hours that a provider has billed without a meter.
+  private func askAboutDeliveries(of node: String, _ text: DocumentText) async throws {
+    guard let question, let history = try? await client.call(API.account, node) else { return }
+    for line in history.lines.reversed() where line.awaitsConfirmation {
+      guard await question(text.line(line) + "\nDid you get these hours?") else { continue }
+      _ = try await client.call(API.confirmDelivery, line.id)
+    }
+  }
+
+  private func confirm(_ id: String, _ text: DocumentText) async throws -> CommandResult {
+    do {
+      return show(try await client.call(API.confirmPayment, id), text.line)
+    } catch {
+      guard error.problem.status == 404, (try? await client.call(API.trade, id)) != nil else { throw error }
+    }
+    return show(try await client.call(API.confirmDelivery, id), text.line)
   }
 
   private func sign(_ id: String, _ text: DocumentText) async throws -> CommandResult {

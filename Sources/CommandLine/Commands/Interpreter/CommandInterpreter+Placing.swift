@@ -8,7 +8,7 @@ import NodeConsole
 extension CommandInterpreter {
   func perform(_ command: TradingCommand) async throws -> CommandResult {
     switch command {
-    case .place(let request): try await placeSoonest(request)
+    case .place(let request): try await placeWithChains(request)
     case .proposeBid(let gpus, let classes): try await proposeBid(gpus: gpus, gpuClasses: classes)
     case .offerHardware(let offer): try await place(complete(offer), documentText())
     case .amend(let id, let draft): try await amend(id, draft)
@@ -34,7 +34,7 @@ extension CommandInterpreter {
     return await run(line: line)
   }
 
-  private func placeSoonest(_ request: OrderRequest) async throws -> CommandResult {
+  func placeSoonest(_ request: OrderRequest) async throws -> CommandResult {
     guard let narrowed = await startingSoonest(request) else {
       let doubt = "the soonest hours are not known yet, so the bid gets the cheapest; add `within` to limit its start"
       return try await place(request, documentText(), knownDoubts: [doubt])
@@ -47,8 +47,9 @@ extension CommandInterpreter {
   ///
   /// - Returns: nil if the node cannot tell those hours, because it is catching up.
   private func startingSoonest(_ request: OrderRequest) async -> OrderRequest? {
-    let namesTime = request.startMs != nil || request.endMs != nil || request.withinMs != nil
-    guard request.side == .bid, !namesTime, request.postOnly != true, request.apart != true else { return request }
+    guard request.side == .bid, !request.namesTime, request.postOnly != true, request.apart != true else {
+      return request
+    }
     let question = QuoteRequest(for: request, priceMicros: request.priceMicros)
     let quote: QuoteDocument
     do {
@@ -81,18 +82,25 @@ extension CommandInterpreter {
       doubts += try await self.doubts(from: APIRequest(API.checkOrder, body: request))
     }
     guard await isWanted(despite: doubts, "Place it?") else { return .declined("The order was not placed.") }
-    var order = try await client.place(request)
+    let order = try await placeAndFollow(request)
     let unasked = question == nil ? doubts.filter { order.warnings?.contains($0) != true } : []
     let warnings = self.warnings(about: order) + labelled(unasked)
-    if let answerTimeout, order.side == .bid {
-      let start = ContinuousClock.now
-      while order.undecided ?? 0 > 0, .now - start < answerTimeout {
-        guard (try? await Task.sleep(for: pollInterval)) != nil else { break }
-        order = try await client.call(API.order, order.id)
-      }
-      return try await showWithFills(order, text).with(warnings)
+    guard answerTimeout != nil, order.side == .bid else { return show(order, text.order).with(warnings) }
+    return try await showWithFills(order, text).with(warnings)
+  }
+
+  /// Places an order, and waits a while for the answers to a bid.
+  func placeAndFollow(_ request: OrderRequest) async throws -> OrderDocument {
+    let placed = try await client.place(request)
+    guard let answerTimeout, placed.side == .bid else { return placed }
+    var order = placed
+    let start = ContinuousClock.now
+    while order.undecided ?? 0 > 0, .now - start < answerTimeout {
+      guard (try? await Task.sleep(for: pollInterval)) != nil else { break }
+      order = try await client.call(API.order, order.id)
     }
-    return show(order, text.order).with(warnings)
+    order.warnings = placed.warnings
+    return order
   }
 
   /// A bid, and how to use what it has bought.
@@ -144,7 +152,7 @@ extension CommandInterpreter {
   /// Amends an own order. The allowed changes depend on its side, so the order is fetched first.
   private func amend(_ id: String, _ draft: AmendDraft) async throws -> CommandResult {
     let current = try await client.call(API.order, id)
-    let changes = try draft.request(for: current.side)
+    let changes = try draft.request(for: current.side, lasting: current.durationMs)
     let text = try await documentText()
     if question != nil {
       let doubts = try await doubts(from: APIRequest(API.checkAmendment, current.id, body: changes))
@@ -155,7 +163,7 @@ extension CommandInterpreter {
   }
 
   /// What looks like a mistake before it is done.
-  private func doubts(from request: APIRequest) async throws -> [String] {
+  func doubts(from request: APIRequest) async throws -> [String] {
     let check: OrderCheckDocument = try await client.answer(to: request)
     return check.warnings
   }

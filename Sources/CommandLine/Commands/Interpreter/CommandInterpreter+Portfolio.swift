@@ -30,6 +30,11 @@ extension CommandInterpreter {
 
   /// A claim is on one lease, so a resale of an extended rental makes several.
   private func grant(_ asked: ClaimRequest, _ text: DocumentText) async throws -> CommandResult {
+    if asked.kind == .resale, let name = asked.lease, case let byHand = try await holdingsByHand(ofRental: name),
+      !byHand.isEmpty
+    {
+      return try await sublet(byHand, as: asked, text)
+    }
     var requests = try await requests(for: asked)
     var repriced: [ClaimDocument] = []
     let namesOnlyPrice = asked.kind == .resale && asked.gpus == nil && asked.startMs == nil && asked.endMs == nil
@@ -86,6 +91,8 @@ extension CommandInterpreter {
   }
 
   private func stopReselling(_ lease: String, _ text: DocumentText) async throws -> CommandResult {
+    let sublets = try await holdingsByHand(ofRental: lease).flatMap { $0.subletting?.offers ?? [] }
+    guard sublets.isEmpty else { return try await withdrawSublets(sublets, text) }
     let onSale = try await openResales(of: lease)
     guard !onSale.isEmpty else {
       return failure(

@@ -100,7 +100,13 @@ package struct CommandInterpreter: Sendable {
     var parser = CommandParser(
       gpuClasses: catalogue.map(\.id), currency: network?.currency ?? "", now: now, calendar: calendar)
     parser.catalogue = catalogue
-    return try parser.parse(words)
+    do {
+      return try parser.parse(words)
+    } catch {
+      guard case .ambiguous = error.reason, let books = try? await client.call(API.bookSummaries) else { throw error }
+      parser.tradedClasses = Set(books.filter { $0.offers + $0.bids > 0 }.map(\.gpuClass))
+      return try parser.parse(words)
+    }
   }
 
   /// Runs a command that was parsed from `words`.

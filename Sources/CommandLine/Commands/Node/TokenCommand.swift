@@ -138,7 +138,7 @@ package struct TokenCommand: AsyncParsableCommand {
         return "Its lease \(rental.name) still costs money. To end it: \(data.directory.typed("end \(rental.name)"))"
       }
       let resale = data.directory.typed("resell \(rental.name) at PRICE")
-      return "Its booking \(rental.name) costs its whole price even if you end it. To sell the hours: \(resale)"
+      return "Its booking \(rental.name) costs more to end the longer you hold it. To sell the hours: \(resale)"
     }
   }
 

@@ -13,18 +13,16 @@ struct LeaseLookup {
   private let timeMs: Int64
 
   init(_ text: String) throws {
-    // Complaints write the zone in many ways.
-    let normalized = text.replacing(/(?i)\s*(UTC|GMT)$/, with: "Z")
-      .replacing(/\.[0-9]+/, with: "")
-      .replacing(/\s*([+-][0-9]{2}):?([0-9]{2})$/) { "\($0.1):\($0.2)" }
-    switch TimeExpression(normalized, calendar: LocalCalendar()) {
-    case .moment(let moment)?: timeMs = moment.milliseconds
-    case .now?: timeMs = SystemClock.now.milliseconds
-    default:
+    let expression = TimeExpression(text)
+    // A complaint may be about any day, so a time alone is not enough.
+    let isComplete = if case .day(.date, .some)? = expression { true } else { expression == .now }
+    guard isComplete, let moment = try? expression?.resolve(as: .past, now: SystemClock.now, calendar: LocalCalendar())
+    else {
       throw CommandFailure(
         "--who", is: text,
         allowed: "now, or a date and time such as \"2027-01-05 08:00\", optionally with UTC or +01:00")
     }
+    timeMs = moment.milliseconds
   }
 
   func lines(from history: LeaseHistory) throws -> [String] {

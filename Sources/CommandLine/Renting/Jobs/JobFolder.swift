@@ -66,11 +66,7 @@ extension JobFolder {
     try requestStop()
     let job = try job()
     guard job.state.isOver else { return try await waitUntilStopped() }
-    try await require("released its machine") { job in
-      guard let machine = job.machines.last, !machine.isReleased else { return true }
-      let open = job.leasesToEnd(now: SystemClock.now.milliseconds)
-      return !open.isEmpty && open.allSatisfy { $0.isEnding == true }
-    }
+    try await require("released its machine") { $0.machines.last?.isReleased ?? true }
   }
 
   /// Waits a while for a job that has been told to stop.

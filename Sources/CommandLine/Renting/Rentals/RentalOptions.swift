@@ -93,6 +93,7 @@ struct RentalOptions: ParsableArguments {
     request.atMostMicros = try atMost.map { try LaunchOptions.amount($0, "--at-most") }
     if atMost != nil, duration == nil { request.durationMs = Self.longestOpenEndedMs }
     request.stopIdleMs = try idleLimitMs()
+    request.chains = true
     request.partialMarket = partialMarket ? true : nil
     return request
   }

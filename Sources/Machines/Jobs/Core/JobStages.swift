@@ -13,7 +13,6 @@ struct JobStages: Sendable {
   private var search = MachineSearch()
   private var use: MachineUse?
   private var release = MachineRelease()
-  private var nextPollMs: ActiveTime = .zero
   /// Whether nothing is left to do but to close the job's folder.
   private(set) var isDone = false
 
@@ -48,18 +47,8 @@ struct JobStages: Sendable {
   private mutating func finish(_ context: inout JobContext) throws {
     context.work.cancelAll()
     if !context.job.machines.isEmpty {
-      guard try !awaitsEnd(context) else { return }
       context.job.updateBills(from: try context.calls.allLeases(), wasTakenOver: context.inbox.wasMachineTakenOver)
     }
     isDone = true
-  }
-
-  /// Whether the node still holds back the end of a lease, on any of the machines that the job has left.
-  private mutating func awaitsEnd(_ context: JobContext) throws -> Bool {
-    guard context.activeMs >= nextPollMs else { return true }
-    let heldBack = context.job.machines.flatMap(\.leases).filter { $0.isEnding == true && context.timeMs < $0.endMs }
-    guard try heldBack.contains(where: { try context.calls.knownLease($0.id)?.isEnding == true }) else { return false }
-    nextPollMs = context.activeMs + JobContext.quietPollMs
-    return true
   }
 }

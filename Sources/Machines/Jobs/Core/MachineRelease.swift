@@ -20,14 +20,10 @@ struct MachineRelease: Sendable {
       nextPollMs = .zero
     }
     guard context.activeMs >= nextPollMs else { return }
-    // Only a job that is over has the time to see a pending end through.
-    guard let startMs = try endLeases(&context).map(\.startMs).min(), context.job.state.isOver else {
-      // A purchase that is under way may add another lease.
-      context.machine.isReleased = !context.job.isBuying
-      nextPollMs = context.activeMs + JobContext.busyPollMs
-      return
-    }
-    nextPollMs = context.activeMs + min(max(startMs - context.timeMs, JobContext.busyPollMs), JobContext.quietPollMs)
+    try endLeases(&context)
+    // A purchase that is under way may add another lease.
+    context.machine.isReleased = !context.job.isBuying
+    nextPollMs = context.activeMs + JobContext.busyPollMs
   }
 
   private mutating func isKept(until endMs: Int64, _ context: JobContext) throws -> Bool {
@@ -39,22 +35,17 @@ struct MachineRelease: Sendable {
     return try context.calls.knownLease(lease.id)?.isOver == false
   }
 
-  /// - Returns: the leases whose ends wait for their starts.
-  private func endLeases(_ context: inout JobContext) throws -> [LeaseDocument] {
-    var postponed: [LeaseDocument] = []
+  private func endLeases(_ context: inout JobContext) throws {
     for held in context.job.leasesToEnd(now: context.timeMs) {
       guard let lease = try context.calls.knownLease(held.id) else { continue }
       context.machine.update(lease)
       guard !lease.isOver else { continue }
       do {
-        let ended = lease.isEnding == true ? lease : try end(lease, context)
-        context.machine.update(ended)
-        if !ended.isOver { postponed.append(ended) }
+        context.machine.update(try end(lease, context))
       } catch let failure as CallFailure where failure.isRefusal {
         context.log("could not end lease \(lease.name): \(failure)")
       }
     }
-    return postponed
   }
 
   private func end(_ lease: LeaseDocument, _ context: JobContext) throws -> LeaseDocument {

@@ -91,12 +91,15 @@ extension Lease {
     let earlyEnd = min(endTime ?? sale.terms.start, sale.terms.start)
     let earlyMicros = notes.entered.map { sale.micros(from: $0, to: earlyEnd) } ?? 0
     let unbilled = unbilledGPUSeconds(rules, now: now)
-    let unchecked = min(uncheckedGPUSeconds, unbilled)
+    // A restart of this node excuses the wait for the check, although the container has run on.
+    let longestWait = sale.gpuSeconds(from: sale.terms.start, to: sale.terms.start + unpaidWaitMilliseconds(rules))
+    let unchecked = min(uncheckedGPUSeconds, unbilled + min(notes.excusedGPUSeconds, longestWait))
+    let held = waitedGPUSeconds(now: now) + commitment.freelyHeldGPUSeconds(rules)
     return Booking(
       sale: sale, phase: isClosed ? .closed : now < dueTime(rules) ? .future : .due, stopTime: stopTime,
       meteredUntil: meteredUntil, wantsEarlyEntry: notes.entered == nil && now < sale.terms.start && !record.hasEnd,
       earlyMicros: earlyMicros + sale.micros(gpuSeconds: unchecked),
-      heldMicros: sale.micros(gpuSeconds: waitedGPUSeconds(now: now) + unbilled - unchecked),
+      heldMicros: sale.micros(gpuSeconds: held + max(0, unbilled - unchecked)),
       awaitsCover: notes.uncovered != nil)
   }
 

@@ -39,6 +39,9 @@ public struct LeaseRecord: Hashable, Sendable {
   /// Whether the renter has accepted the machine, so that it is let in and billed. It does so by signing the ready, or
   /// in advance for an unattended extension.
   public var isAccepted: Bool { isCountersigned || (isUnattendedExtension && ready != nil) }
+  /// Whether the provider has cancelled the booking because it was not covered.
+  public var hasLapsed: Bool { !isAccepted && reading == nil && ends.contains { $0.end.reason == .unpaid } }
+
   /// Whether a party has ended the lease before the end of its window.
   public var hasEnd: Bool { agreedEnd != nil || providerClaim != nil || renterClaim != nil }
 

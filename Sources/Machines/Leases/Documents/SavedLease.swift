@@ -53,7 +53,11 @@ public struct LeaseNotes: Hashable, Sendable {
   /// Of a renter: whether it was bought under the rule that a late renter pays for the wait.
   public var paysForLateness: Bool = false
 
-  /// Of a provider: since when the booking lacks cover, until its deadline.
+  /// Until when holding the booking is free; nil if it was sold under the rule that a booking costs its whole price.
+  public var freeUntil: Timestamp?
+  /// When the first of the leases that it extends starts.
+  var rentalStart: Timestamp?
+  /// Since when the booking lacks cover, until its deadline. A renter notes that only when it ends the booking.
   var uncovered: Period?
   /// Of a provider: when it let the renter in before the window.
   var entered: Timestamp?
@@ -66,7 +70,7 @@ public struct LeaseNotes: Hashable, Sendable {
   var stop: EarlyStop?
   /// Of a provider: whether it has made the final reading.
   var isClosed = false
-  /// Of a renter: the note of an end that waits for the lease's start.
+  /// Of a renter: the note of an end that was stored before it was signed.
   var pendingEnd: String?
   /// Of a renter: after how long without use its node ends the lease.
   var idleLimitMilliseconds: Int64?
@@ -89,6 +93,8 @@ extension LeaseNotes: WireCoded {
     wire.earlyEnd = UInt32(earlyEnd?.rawValue ?? 0)
     wire.mayLapse = mayLapse
     wire.paysForLateness = paysForLateness
+    wire.freeUntilMs = freeUntil?.wire ?? 0
+    wire.rentalStartMs = rentalStart?.wire ?? 0
     if let uncovered { wire.uncovered = uncovered.wire }
     wire.enteredMs = entered?.wire ?? 0
     if let downtime { wire.downtime = downtime.wire }
@@ -114,6 +120,8 @@ extension LeaseNotes: WireCoded {
     if wire.earlyEnd > 0 { earlyEnd = try Field.choice(wire.earlyEnd, "early_end") as EarlyEndTerm }
     mayLapse = wire.mayLapse
     paysForLateness = wire.paysForLateness
+    freeUntil = try Field.optionalTime(wire.freeUntilMs, "free_until_ms")
+    rentalStart = try Field.optionalTime(wire.rentalStartMs, "rental_start_ms")
     if wire.hasUncovered { uncovered = try Period(wire: wire.uncovered) }
     entered = try Field.optionalTime(wire.enteredMs, "entered_ms")
     if wire.hasDowntime { downtime = try Period(wire: wire.downtime) }

@@ -39,6 +39,8 @@ struct Lease: Hashable, Sendable {
   var mayLackClaims = false
   /// Whether it extends a lease that the renter has accepted, directly or through other extensions.
   private(set) var extendsAcceptedLease = false
+  /// That of ``LeaseRules``.
+  private(set) var immediateMilliseconds: Int64 = 0
   /// Whether the machine is being checked.
   var isChecking = false
   /// When the worker or the machine is tried again.
@@ -214,6 +216,7 @@ struct Lease: Hashable, Sendable {
   ) {
     hasWorker = context.availability != .unknown
     extendsAcceptedLease = context.extendsAcceptedLease
+    immediateMilliseconds = rules.immediateMilliseconds
     agreeToEnd(signer, rules)
     switch own {
     case .provider: actAsProvider(signer, rules, context: context, now: now, into: &effects)
@@ -250,7 +253,7 @@ struct Lease: Hashable, Sendable {
     _ signer: LeaseSigner, _ rules: LeaseRules, context: Context, now: Timestamp, into effects: inout [LeaseEffect]
   ) {
     noteAttendance(now: now)
-    concludePendingEnd(signer, rules, now: now)
+    if let note = notes.pendingEnd.take() { giveUp(note, signer, now: now) }
     if !record.hasEnd, sale.useTimes.contains(now) { decideAsRenter(signer, now: now) }
     probe(now: now, into: &effects)
     guard maySign(on: .record) else { return }
@@ -320,8 +323,7 @@ struct Lease: Hashable, Sendable {
       end + rules.memoryMilliseconds, nextTry, replica.nextQuestion, arrivalDeadline(rules, now: now),
       record.reading?.pause?.deadline, watch.waiting.map { min($0.reading.time, stopTime) },
       notes.lockouts.isOngoing ? watch.nextProbe : nil, prefetchTime(rules), freeDownloadEnd(rules),
-      sale.stage(at: now).end, record.noticePeriod?.until, notes.pendingEnd == nil ? nil : pendingEndTime(rules),
-      nextAttendance(now: now),
+      sale.stage(at: now).end, record.noticePeriod?.until, nextAttendance(now: now),
     ]
     return (times + coverWakes(rules, now: now)).compactMap { $0 }.filter { $0 > now }.min()
   }

@@ -138,7 +138,7 @@ public struct LeaseCore: Sendable {
       held[setup.trade]?.setUp(setup, signer, now: now)
       return [setup.trade]
     case .givenUp(let trade, let note):
-      held[trade]?.requestEnd(note, signer, rules, now: now)
+      held[trade]?.giveUp(note, signer, now: now)
       return [trade]
     case .limitedIdleTime(let trade, let milliseconds):
       held[trade]?.notes.idleLimitMilliseconds = milliseconds
@@ -270,6 +270,12 @@ public struct LeaseCore: Sendable {
       isOneOfMany: hasManyLeases(with: lease.counterparty))
     if let inherited = extended(by: lease)?.notes.idleLimitMilliseconds {
       lease.notes.idleLimitMilliseconds = inherited
+    }
+    // An old booking does not shed its commitment by following a rental that was bought later.
+    if let former = extended(by: lease),
+      former.sale.terms.deadline <= lease.sale.terms.deadline + rules.skewMilliseconds
+    {
+      lease.notes.rentalStart = former.notes.rentalStart ?? former.sale.terms.start
     }
     lease.noteLostFiles(at: extended(by: lease)?.notes.filesLostAt, rules)
     lease.proceed(signer, rules, context: context, now: now, into: &effects)

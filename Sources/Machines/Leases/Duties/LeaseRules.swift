@@ -71,4 +71,12 @@ public struct LeaseRules: Hashable, Sendable {
 
   /// A lease that starts within this time is a purchase of the next free hours, and not a booking for later.
   public var immediateMilliseconds: Int64 { 2 * (slotMilliseconds + saleLeadMilliseconds) }
+
+  /// For how long after its sale a booking is free to cancel. Both nodes derive it from the market alone.
+  public var freeHoldMilliseconds: Int64 { max(600_000, immediateMilliseconds) }
+
+  /// Until when a booking on these terms is free to cancel.
+  public func freeHoldEnd(of sale: Sale) -> Timestamp {
+    sale.terms.deadline - saleLeadMilliseconds + freeHoldMilliseconds
+  }
 }

@@ -75,14 +75,10 @@ public struct LeaseView: Sendable {
     return sale.micros(gpuSeconds: agreed.gpuSeconds + sale.gpuSeconds(from: agreed.time, to: sale.terms.end))
   }
 
-  /// Whether its renter has to pay for the rest of the window if it leaves a working machine at a moment.
-  public func owesRest(ifEndedAt time: Timestamp) -> Bool {
-    lease.owesRest(leavingAt: time) && !lease.endWaitsForStart(rules, now: time)
-  }
-
-  /// By when an end takes effect that has to wait for the start; nil if it would take effect at once.
-  public func pendingEndTime(ifEndedAt time: Timestamp) -> Timestamp? {
-    lease.endWaitsForStart(rules, now: time) ? lease.pendingEndTime(rules) : nil
+  /// Until when its renter pays if it leaves a working machine at a moment; nil if it pays only for the time used.
+  public func committedUntil(ifEndedAt time: Timestamp) -> Timestamp? {
+    let end = lease.commitment.end(leavingAt: time)
+    return end > max(time, sale.terms.start) ? end : nil
   }
 
   /// What the profile at the trade promised for each GPU.
@@ -93,9 +89,6 @@ public struct LeaseView: Sendable {
     guard own == .renter else { return record.speedReport?.isFailure == true ? promisedSpeed : nil }
     return rules.speedPolicy == .off || record.isAccepted || lease.extendsAcceptedLease ? nil : promisedSpeed
   }
-
-  /// Whether its renter has ended it, and that end waits for the start.
-  public var hasPendingEnd: Bool { lease.notes.pendingEnd != nil }
 
   /// Of a renter: after how long without use its node ends it.
   public var idleLimitMilliseconds: Int64? { lease.notes.idleLimitMilliseconds }
@@ -108,7 +101,8 @@ public struct LeaseView: Sendable {
 
   /// What a lease that is not over costs in all if its renter ends it at a moment.
   public func micros(ifEndedAt time: Timestamp) -> Int64 {
-    sale.micros(gpuSeconds: lease.gpuSeconds(ifEndedAt: time, rules))
+    let rest = sale.gpuSeconds(from: max(time, sale.terms.start), to: committedUntil(ifEndedAt: time) ?? .zero)
+    return sale.micros(gpuSeconds: lease.ceiling(at: time) + rest)
   }
 
   /// Of a renter: the most that it can cost without the owner's consent; nil once no more readings are expected.

@@ -4,8 +4,8 @@ import Market
 public enum EarlyEndTerm: UInt8, CaseIterable, Sendable {
   /// The whole window.
   case wholeWindow = 1
-  /// Only the time used, once the lease has started. Before that it costs the whole window, or every booking would be a
-  /// free option.
+  /// The time used, or the time for which the booking was held before its start if that is longer. Otherwise every
+  /// booking would be a free option.
   case timeUsed = 2
 }
 

@@ -26,22 +26,14 @@ extension Lease {
     return stop.cause == .renterLeft || (own == .renter && hasAgreedToLeave)
   }
 
-  /// Whether the renter has to pay for the rest of the window.
-  var owesRest: Bool { hasRenterLeft && owesRest(leavingAt: endTime ?? sale.terms.end) }
+  var commitment: Commitment { Commitment(of: self) }
 
-  /// Whether a renter that leaves a working machine at a moment has to pay for the rest of the window.
-  func owesRest(leavingAt time: Timestamp) -> Bool {
-    guard sale.terms.tier == .firm, notes.filesLostAt == nil else { return false }
-    // The hours that were bought ahead for an absence are one purchase with the lease that they extend.
-    let isPartOfStartedLease = (record.isUnattendedExtension && extendsAcceptedLease) || canCancelAsUnattended
-    let hasStarted = record.isAccepted || isPartOfStartedLease || time >= sale.terms.start
-    return !(notes.earlyEnd == .timeUsed && hasStarted)
-  }
+  /// The moment before which a renter that has left owes all hours.
+  var committedUntil: Timestamp { hasRenterLeft ? commitment.end(leavingAt: endTime ?? sale.terms.end) : .zero }
 
   /// The GPU-seconds after the stop that the renter still owes.
   var owedRest: Int64 {
-    guard owesRest else { return 0 }
-    return sale.gpuSeconds(from: max(stopTime, record.agreedReading?.reading.time ?? .zero), to: sale.terms.end)
+    sale.gpuSeconds(from: max(stopTime, record.agreedReading?.reading.time ?? .zero), to: committedUntil)
   }
 
   // MARK: This node's ends
@@ -66,9 +58,8 @@ extension Lease {
 
   /// Ends the lease for its owner. A renter that has reported a problem blames the provider.
   mutating func giveUp(_ note: String, _ signer: LeaseSigner, now: Timestamp) {
-    if canCancelAsUnattended, var setup = record.setup?.setup {
-      setup.isUnattended = true
-      setUp(setup, signer, now: now)
+    if own == .renter, !record.hasEnd, let coverDeadline {
+      notes.uncovered = Period(since: min(now, coverDeadline), until: coverDeadline)
     }
     if own == .renter, let problem = record.setup?.setup.problem, !problem.isEmpty {
       end(.notAsSold, fault: .provider, note: note.isEmpty ? problem : note, on: .request, signer, now: now)
@@ -95,8 +86,12 @@ extension Lease {
     guard !record.ends.contains(where: { $0.isSigned(by: own) }), let end = record.ends.first?.end else { return }
     // An end counts no later than its arrival. It counts earlier only if the meter has not run on since.
     let meteredUntil = min(now, record.reading?.time ?? .zero)
-    let isBackdated = own == .provider && end.time < meteredUntil - rules.skewMilliseconds
     let seen = min(now, sale.terms.end)
+    // Before the start no meter runs, but holding the booking costs. An end that has waited for this node is believed.
+    let hasWaited = !hasWorker || (end.time < runsSince && now < runsSince + rules.unseenMilliseconds)
+    let savesHolding = commitment.end(leavingAt: end.time) < commitment.end(leavingAt: seen - rules.skewMilliseconds)
+    let isBackdated =
+      own == .provider && (end.time < meteredUntil - rules.skewMilliseconds || savesHolding && !hasWaited)
     let time = isBackdated ? seen : min(seen, end.time)
     notes.stop = EarlyStop(seen: seen, time: time, cause: cause(of: end, rules, now: now))
     nextTry = .zero

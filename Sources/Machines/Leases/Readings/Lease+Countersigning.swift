@@ -88,7 +88,9 @@ extension Lease {
   }
 
   private func objection(to reading: Reading, adding added: Int64, _ rules: LeaseRules) -> Objection? {
-    if reading.gpuSeconds > ceiling(at: reading.time, countingLockout: true) { return .tooMuch }
+    // A commitment that the provider bills may be below the time that has passed, and still include pauses.
+    let billsCommitment = reading.time == sale.terms.end && owedRest == 0 && commitment.abandonedGPUSeconds > 0
+    if billsCommitment || reading.gpuSeconds > ceiling(at: reading.time, countingLockout: true) { return .tooMuch }
     if reading.gpuSeconds > ceiling(at: reading.time) { return watch.isSilent ? .noAnswer : .lockedOut }
     if added > 0, isDownloadOverdue(at: min(reading.time, stopTime)) { return .overdueDownload }
     if signsUnseenTime { return nil }

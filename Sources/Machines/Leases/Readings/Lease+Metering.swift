@@ -124,6 +124,10 @@ extension Lease {
       next.time = stopTime
       next.gpuSeconds = sale.gpuSeconds(from: max(sale.terms.start, record.ready?.ready.time ?? .zero), to: stopTime)
     }
+    if case let owed = commitment.abandonedGPUSeconds, owed > next.gpuSeconds {
+      next.time = sale.terms.end
+      next.gpuSeconds = owed
+    }
     return next.gpuSeconds == last.gpuSeconds ? nil : next
   }
 

@@ -39,7 +39,7 @@ extension Lease {
     effects.append(.askWhetherDone(sale.trade))
   }
 
-  /// Of a provider: ends the lease on behalf of its absent renter, who owes nothing for the rest.
+  /// Of a provider: ends the lease on behalf of its absent renter.
   mutating func endBecauseDone(note: String, _ signer: LeaseSigner, now: Timestamp) {
     guard own == .provider, record.isUnattended else { return }
     end(.givenUp, fault: .renter, note: note, on: .request, signer, now: now)

@@ -66,7 +66,7 @@ extension Lease {
   /// Nil while the lease has not ended early, or its provider is still checking why.
   var earlyEnding: EarlyEnding? {
     guard let endTime, !isUnderReview else { return nil }
-    if owesRest { return EarlyEnding(time: endTime, cause: .left) }
+    if committedUntil == sale.terms.end { return EarlyEnding(time: endTime, cause: .left) }
     if record.providerClaim?.end.reason == .renterAbsent { return EarlyEnding(time: endTime, cause: .absent) }
     return EarlyEnding(time: endTime, cause: hasProviderFailed ? .failure : .released)
   }

@@ -18,7 +18,7 @@ public struct MoneyPolicy: Hashable, Sendable {
   /// The nodes to which this node sells nothing.
   public var blocked: Set<NodeID> = []
   /// What ending a lease early costs a renter.
-  public var earlyEnd = EarlyEndTerm.wholeWindow
+  public var earlyEnd = EarlyEndTerm.timeUsed
   /// For how long the files of an unattended lease are kept after its end.
   public var keepFilesMilliseconds: Int64 = 86_400_000
   /// How the node resells its renters' hours; nil if it does not.

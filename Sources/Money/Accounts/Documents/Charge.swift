@@ -36,6 +36,20 @@ public final class Charge: Sendable {
     self.gpu = gpu
   }
 
+  /// Whether it was delivered by hand, and is billed or cancelled.
+  public var isByHand: Bool { record.isByHand }
+  /// Whether its documents say what it costs. Otherwise only its receipt does.
+  public var isBilled: Bool { isLease || isByHand }
+  /// From when on a correction counts as payment for it. The price of a trade that no meter measures is known at once.
+  var admissibleFrom: Timestamp { isLease && !isByHand && record != LeaseRecord() ? stopTime : sale.terms.deadline }
+
+  /// The same with more documents.
+  func adding(_ insert: (inout LeaseRecord) -> Void) -> Charge {
+    var record = record
+    insert(&record)
+    return Charge(sale, receipt, record, isLease: isLease, gpu: gpu)
+  }
+
   /// The reading that both have signed.
   public var reading: Reading? { record.agreedReading?.reading }
   /// What both have signed, in micro-units.
@@ -122,7 +136,8 @@ extension Charge: WireCoded {
       acceptanceBytes: Array(wire.acceptance),
       makerSignature: try Field.signature(wire.makerSignature, "maker_signature"), confirmation: confirmation)
     let record = try LeaseMessage(decoding: wire.lease).record.billing
-    self.init(Sale(terms, memoryMiB: 0), receipt, record, isLease: record != LeaseRecord(), gpu: nil)
+    let isLease = record != LeaseRecord() && !record.isByHand
+    self.init(Sale(terms, memoryMiB: 0), receipt, record, isLease: isLease, gpu: nil)
     guard leaseBytes.elementsEqual(wire.lease) else {
       throw .field("lease", value: "\(wire.lease.count) bytes", allowed: "this trade with only its ends and readings")
     }

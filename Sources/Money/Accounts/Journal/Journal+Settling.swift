@@ -20,20 +20,32 @@ extension Journal {
   private func allocateCorrections(toSold: Bool) -> [TradeID: Int64] {
     let admissions = corrections.filter { isIncoming($0.value) != toSold }
       .sorted { ($0.value.time, $0.key) < ($1.value.time, $1.key) }
-    var claims = unsigned.compactMap { charges[$0] }.filter { isSold($0) == toSold }
-      .sorted { ($0.stopTime, $0.sale.trade) < ($1.stopTime, $1.sale.trade) }[...]
+    var debts = admissibleDebts(ofSales: toSold)[...]
     var allocation: [TradeID: Int64] = [:]
     for (_, admission) in admissions {
       var left = admission.micros
-      while left > 0, let charge = claims.first, charge.stopTime <= admission.time + Self.settlementSkewMilliseconds {
-        let open = unwaivedClaim(for: charge) - allocation[charge.sale.trade, default: 0]
-        let taken = min(left, open)
-        allocation[charge.sale.trade, default: 0] += taken
-        left -= taken
-        if taken == open { claims.removeFirst() }
+      for index in debts.indices where left > 0 {
+        let charge = debts[index].charge
+        guard charge.admissibleFrom <= admission.time + Self.settlementSkewMilliseconds else { continue }
+        let taken = left.take(atMost: debts[index].micros)
+        debts[index].micros -= taken
+        if unsigned.contains(charge.sale.trade) { allocation[charge.sale.trade, default: 0] += taken }
       }
+      debts = debts.drop { $0.micros == 0 }
     }
     return allocation
+  }
+
+  /// What corrections may be meant for, the oldest first. Where trades are delivered by hand, that includes those without
+  /// a bill, or the admission of an earlier one would settle the bill of a later one.
+  private func admissibleDebts(ofSales: Bool) -> [(charge: Charge, micros: Int64)] {
+    let claimed = unsigned.compactMap { charges[$0] }.filter { isSold($0) == ofSales }
+    var debts = claimed.map { (charge: $0, micros: unwaivedClaim(for: $0)) }
+    if claimed.contains(where: \.isByHand) {
+      let unbilled = charges.values.filter { isSold($0) == ofSales && $0.record == LeaseRecord() }
+      debts += unbilled.map { ($0, $0.sale.terms.total.micros) }
+    }
+    return debts.sorted { ($0.charge.stopTime, $0.charge.sale.trade) < ($1.charge.stopTime, $1.charge.sale.trade) }
   }
 
   /// The leases for which the provider still claims something, the oldest first.

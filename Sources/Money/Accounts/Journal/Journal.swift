@@ -70,6 +70,9 @@ public struct Journal: Sendable {
   private var claimedTotals = RunningTotals()
   private var bookedTotal: Int128 = 0
   private var soldAheadTotal: Int128 = 0
+  /// The trades without a lease that are not over. They stay out of the sums above, for which wallets pay ahead.
+  private var bookedByHand = RunningTotals()
+  private var claimedByHand = RunningTotals()
   /// The ends of the windows that are not over. Conduct and bookings change when they pass.
   private var windows = Schedule<TradeID>()
   private var clock = Timestamp.zero
@@ -101,6 +104,17 @@ public struct Journal: Sendable {
   /// What the other node's open leases with this one will still cost it.
   var soldAheadMicros: Int64 { Int64(jsonClamping: soldAheadTotal) }
 
+  /// What the open trades will still come to, with or without a lease.
+  public var booked: (sold: Int64, bought: Int64) {
+    let byHand = bookedByHand.balance()
+    return (soldAheadMicros + byHand.sold, bookedMicros + byHand.bought)
+  }
+  /// What the other node has billed for hours that it delivered by hand, and this node's owner has not confirmed.
+  public var unconfirmedByHandMicros: Int64 { claimedByHand.balance().bought }
+  /// What each of the two has paid beyond its rent.
+  public var paidAhead: (ours: Int64, theirs: Int64) {
+    (max(0, min(agreed.net, -ours.rent.due)), max(0, min(-agreed.net, -theirs.rent.due)))
+  }
   /// What counts against the other node's limit. Claims do, or a renter that signs nothing would never reach it.
   public var creditGiven: Int64 { agreed.net + claimed.sold }
   /// What counts against this node's limit with the other.
@@ -136,7 +150,15 @@ public struct Journal: Sendable {
     unsigned.compactMap { charges[$0] }.filter { isSold($0) && !isOver($0) }.sum(claim(for:))
   }
 
-  private func isOver(_ charge: Charge) -> Bool { charge.record.hasEnd || charge.sale.terms.end <= clock }
+  /// What a trade will still come to.
+  public func remainingMicros(of charge: Charge) -> Int64 {
+    let withheld = withheldMicros[charge.sale.trade] ?? 0
+    return isOver(charge) ? 0 : max(0, charge.sale.terms.total.micros - charge.billedMicros - withheld)
+  }
+
+  private func isOver(_ charge: Charge) -> Bool {
+    charge.record.hasEnd || charge.isByHand || charge.sale.terms.end <= clock
+  }
 
   func unwaivedClaim(for charge: Charge) -> Int64 {
     max(0, charge.billedMicros - charge.agreedMicros - waived[charge.sale.trade, default: 0])
@@ -156,11 +178,12 @@ public struct Journal: Sendable {
       let wasUnsigned = unsigned.contains(trade)
       repost(trade) { $0.charges[trade] = merged }
       if merged.billedMicros > merged.agreedMicros { unsigned.insert(trade) } else { unsigned.remove(trade) }
-      if merged.isLease, merged.sale.terms.end > clock { windows.set(trade, to: merged.sale.terms.end) }
-      let isSettleable = latestCorrection.map { merged.stopTime <= $0 + Self.settlementSkewMilliseconds } ?? false
+      if merged.sale.terms.end > clock { windows.set(trade, to: merged.sale.terms.end) }
+      let isSettleable = latestCorrection.map { merged.admissibleFrom <= $0 + Self.settlementSkewMilliseconds } ?? false
+      let takesCorrections = wasUnsigned || unsigned.contains(trade) || (!merged.isLease && !settled.isEmpty)
       // An agreed end replaces the claimed ones, so the stop can also move past the correction that had settled it.
       let wasSettled = settled[trade] != nil
-      if wasSettled || (isSettleable && (wasUnsigned || unsigned.contains(trade))) { settleClaims() }
+      if wasSettled || (isSettleable && takesCorrections) { settleClaims() }
     case .payment(let signed):
       post(signed)
     case .waiver(let signed):
@@ -254,14 +277,17 @@ public struct Journal: Sendable {
   private mutating func apply(_ charge: Charge, sign: Int64) {
     let isSold = isSold(charge)
     apply(Posting(column: isSold ? .sold : .bought, isAgreed: true, micros: cost(of: charge)), sign: sign)
-    guard charge.isLease else { return }
+    guard charge.isBilled else {
+      return bookedByHand.add(sign * remainingMicros(of: charge), to: isSold ? .sold : .bought)
+    }
     let claim = claim(for: charge)
     apply(Posting(column: isSold ? .sold : .bought, isAgreed: false, micros: claim), sign: sign)
+    if charge.isByHand { claimedByHand.add(sign * claim, to: isSold ? .sold : .bought) }
     if isSold { soldMicrosByOffer[charge.sale.terms.offer, default: 0] += sign * charge.agreedMicros }
+
     let withheld = withheldMicros[charge.sale.trade]
     guard isOver(charge) else {
-      let remaining =
-        Int128(sign) * Int128(max(0, charge.sale.terms.total.micros - charge.billedMicros - (withheld ?? 0)))
+      let remaining = Int128(sign * remainingMicros(of: charge))
       if isSold { soldAheadTotal += remaining } else { bookedTotal += remaining }
       if !isSold, sign > 0 { openPurchases.insert(charge.sale.trade) } else { openPurchases.remove(charge.sale.trade) }
       if charge.record.isPaused, charge.record.reading?.pause?.reason == .credit {

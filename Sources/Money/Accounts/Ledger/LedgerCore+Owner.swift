@@ -14,6 +14,10 @@ public enum AccountAction: Sendable {
   case answer(Payment, wasReceived: Bool)
   /// Give up what is claimed for a lease.
   case waive(TradeID, renter: NodeID)
+  /// Sign that the hours of a purchase were delivered by hand.
+  case confirmDelivery(Sale)
+  /// Cancel such a purchase within its free minutes.
+  case cancel(Sale)
   /// Sign the documents from ``AccountCore/newInvoices(to:_:now:)``.
   case issue([Invoice])
   /// Take an account that is in doubt as complete.
@@ -55,6 +59,8 @@ extension LedgerCore {
       review(claims: accounts.claims.openClaims(with: payment.payer).map(\.id), now: now, into: &effects)
       try accounts.answer(payment, wasReceived: wasReceived, now: now, into: &produced)
     case .waive(let trade, let renter): try accounts.waive(trade, of: renter, now: now, into: &produced)
+    case .confirmDelivery(let sale): try confirmByHand(sale, now: now, into: &effects)
+    case .cancel(let sale): try cancelByHand(sale, now: now, into: &effects)
     case .issue(let invoices): accounts.issue(invoices, now: now, into: &produced)
     case .acceptBalance(let node): accounts.acceptBalance(with: node, now: now, into: &produced)
     case .resolvePayment(let hash, let wasPaid):

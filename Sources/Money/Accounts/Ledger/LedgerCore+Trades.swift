@@ -9,12 +9,17 @@ import Settlement
 extension LedgerCore {
   mutating func start(now: Timestamp, into effects: inout [LedgerEffect]) {
     post(.policy(accounts.policy), now: now, into: &effects)
+    startBillingByHand(into: &effects)
     // In the order of their sales, so that the same leases are covered as before the restart.
     let trades = startingTrades.sorted {
       ($0.sale.terms.deadline, $0.sale.trade) < ($1.sale.terms.deadline, $1.sale.trade)
     }
     startingTrades = []
-    for (sale, receipt) in trades { takeUp(sale, receipt, now: now, into: &effects) }
+    for (sale, receipt) in trades {
+      expectBill(for: sale)
+      takeUp(sale, receipt, now: now, into: &effects)
+      reviewByHand(sale, now: now, into: &effects)
+    }
     expireSales(now: now, into: &effects)
     forgetProfilesWithoutSale(into: &effects)
     hasStarted = true
@@ -30,6 +35,7 @@ extension LedgerCore {
     let isNew = receipts[sale.trade] == nil && savedLeases[sale.trade] == nil && !predatesRestore(sale)
     let hasLapsed = sale.terms.provider == own && sale.terms.hasReservationLapsed(at: now)
     let charge = Charge(sale, receipt: receipt, record: savedLeases[sale.trade]?.record)
+    if accounts.charge(of: sale)?.isLease != true { expectBill(for: sale) }
     post(.charged(charge), now: now, into: &effects)
     takeUp(sale, receipt, now: now, into: &effects)
     if isNew, hasLapsed { post(.voided(sale.trade, .lateAnswer), now: now, into: &effects) }
@@ -59,9 +65,9 @@ extension LedgerCore {
     // A known buyer whose node knows no leases gets its machine by hand. A stranger could say so to escape every limit.
     let needsHand = deliveries[terms.buyer] == .unknown && accounts.policy.known.contains(terms.buyer)
     let isDelivered = isProvider ? accounts.policy.hasWorker && !needsHand : deliveries[terms.provider] == .worker
-    if isDelivered || savedLeases[sale.trade] != nil {
-      begin(sale, now: now, into: &effects)
-    } else if !isProvider {
+    if isDelivered || savedLeases[sale.trade] != nil { return begin(sale, now: now, into: &effects) }
+    if isProvider || deliveries[terms.provider] != nil { joinByHand(sale) }
+    if !isProvider {
       undelivered.set(sale.trade, under: terms.provider, isMember: true)
       // Only a provider's hello tells whether it has a worker.
       if deliveries[terms.provider] == nil, now < terms.end {
@@ -78,12 +84,14 @@ extension LedgerCore {
   /// Begins the leases that waited for their provider's hello.
   mutating func takeUpPurchases(from provider: NodeID, now: Timestamp, into effects: inout [LedgerEffect]) {
     ungreeted[provider] = nil
-    guard deliveries[provider] == .worker else { return }
     let waiting = undelivered[provider].compactMap { sales[$0] }
-    undelivered.removeAll(under: provider)
-    for sale in waiting.sorted(by: { ($0.terms.end, $0.trade) < ($1.terms.end, $1.trade) }) {
-      begin(sale, now: now, into: &effects)
+      .sorted { ($0.terms.end, $0.trade) < ($1.terms.end, $1.trade) }
+    guard deliveries[provider] == .worker else {
+      for sale in waiting { joinByHand(sale) }
+      return
     }
+    undelivered.removeAll(under: provider)
+    for sale in waiting { begin(sale, now: now, into: &effects) }
   }
 
   /// A lease that is no longer shown still counts against the budget for strangers for a while.
@@ -100,6 +108,8 @@ extension LedgerCore {
 
   private mutating func begin(_ sale: Sale, now: Timestamp, into effects: inout [LedgerEffect]) {
     let saved = savedLeases.removeValue(forKey: sale.trade)
+    // Its provider has got a worker since.
+    guard saved != nil || accounts.charge(of: sale)?.isByHand != true else { return }
     let notes = saved.map { $0.notes ?? LeaseNotes() } ?? firstNotes(of: sale)
     let isUncompared = predatesRestore(sale) && notes.comparedAt ?? .zero < accounts.restoreTime ?? .zero
     let origin: LeaseOrigin = isUncompared ? .restored : saved == nil ? .new : .stored
@@ -117,6 +127,7 @@ extension LedgerCore {
   private func firstNotes(of sale: Sale) -> LeaseNotes {
     var notes = LeaseNotes()
     notes.memoryMiB = sale.memoryMiB
+    notes.freeUntil = rules.freeHoldEnd(of: sale)
     if predatesRestore(sale) {
       notes.earlyEnd = .timeUsed
       notes.isEarlyEndAssumed = sale.terms.tier == .firm
@@ -174,6 +185,7 @@ extension LedgerCore {
     for sale in sales.expire(memory: rules.memoryMilliseconds, now: now) {
       undelivered.set(sale.trade, under: sale.terms.provider, isMember: false)
       activity.noteChange(of: [sale.trade] + sales.neighbours(of: sale.trade))
+      byHand.unlink(sale)
       rows += profiles.forget(sale.trade, of: sale.terms.provider)
     }
     if !rows.isEmpty { effects.append(.write(rows, nil)) }

@@ -39,6 +39,7 @@ public struct LedgerCore: Sendable {
   /// Whether the stored leases have been taken up. Until then nothing is decided about claims on them.
   var hasStarted = false
   var rentals: RentalIndex = RentalIndex()
+  var byHand: HandDeliveries
   var registry: ClaimRegistry
   var activity = Activity<TradeID>()
   var profiles: TradeProfiles
@@ -60,6 +61,7 @@ public struct LedgerCore: Sendable {
     registry = ClaimRegistry(notes: stored.claimNotes)
     storeFaults = stored.faults
     savedLeases = stored.leases
+    byHand = stored.byHand
     profiles = TradeProfiles(stored: stored.profiles)
     extensions = stored.extensions
     for (bid, purpose) in extensions { extensionExpiries.set(bid, to: purpose.expiry) }
@@ -132,6 +134,9 @@ public struct LedgerCore: Sendable {
       extensions[bid] = purpose
       extensionExpiries.set(bid, to: expiry)
       effects.append(.write([StoredRow(bid, purpose: purpose)], nil))
+    case .sublet(let offer, let trade):
+      byHand.sublets.set(offer, under: trade, isMember: true)
+      effects.append(.write([StoredRow(offer, subletting: trade)], nil))
     case .handedOver(let old, let new):
       post(.handedOver(from: old, to: new), now: now, into: &effects)
     case .history(let formerKeys, let replacedAt):
@@ -163,6 +168,7 @@ public struct LedgerCore: Sendable {
       post(AccountEvent.timer, now: now, into: &effects)
     case .timer:
       post(LeaseEvent.timer, now: now, into: &effects)
+      billByHand(now: now, into: &effects)
     case .tick(let connected):
       tidy(connected: connected, now: now, into: &effects)
       endAbandonedRentals(now: now, into: &effects)
@@ -173,8 +179,8 @@ public struct LedgerCore: Sendable {
     }
   }
 
-  /// The next moment at which ``LedgerEvent/timer`` is due; nil without leases.
-  public var nextWake: Timestamp? { leases.nextWake }
+  /// The next moment at which ``LedgerEvent/timer`` is due; nil without open trades.
+  public var nextWake: Timestamp? { [leases.nextWake, byHand.nextBillingTime].compactMap(\.self).min() }
 
   /// The nodes with which this one has to be connected, the most important first.
   public var wantedPeers: [NodeID] {
@@ -289,7 +295,10 @@ public struct LedgerCore: Sendable {
       }
     }
     for event in events { post(event, now: now, into: &effects) }
-    for charge in recovered { takeUp(charge.sale, charge.receipt, now: now, into: &effects) }
+    for charge in recovered {
+      takeUp(charge.sale, charge.receipt, now: now, into: &effects)
+      reviewByHand(charge.sale, now: now, into: &effects)
+    }
     updateSalesToFormerKeys(among: recovered.compactMap { leases.lease($0.sale.trade) }, now: now, into: &effects)
     accounts.claims.activity.noteChange(of: claims)
     review(claims: claims, now: now, into: &effects)

@@ -33,6 +33,8 @@ public enum LedgerEvent: Sendable {
   case asked(NodeID, opens: Bool)
   /// A bid buys the hours after a lease, or with nil a new machine. It has left the book by `expiry`.
   case extends(OrderID, lease: TradeID?, expiry: Timestamp)
+  /// An own offer sells on the hours of a purchase that is delivered by hand.
+  case sublet(OrderID, of: TradeID)
   /// The feeds say that another node's key has taken over from an earlier one.
   case handedOver(from: NodeID, to: NodeID)
   /// The feeds say which keys this node had before, when each was replaced, and whether its own feed lacks its beginning.
@@ -75,6 +77,8 @@ public enum LedgerEffect: Sendable {
   case needsSetup(TradeID)
   /// A sale of this node's present key has become known.
   case sold(Sale)
+  /// A sale without a lease is cancelled, which frees its hours.
+  case cancelled(Sale)
   /// Publish that both parties have signed a lease as the provider's failure. After a restart it is repeated.
   case publish(BrokenLease)
   /// A renter has announced a deposit, or a claim has made a payment due. Have the wallet run a round.

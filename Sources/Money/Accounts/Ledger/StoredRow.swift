@@ -34,6 +34,10 @@ public struct StoredRow: Hashable, Sendable {
     case lightningHistory
     /// A note of a Lightning payment's fee, by its payment hash.
     case routingFee
+    /// A note of the last trade from before this node billed what it delivers by hand.
+    case lastUnbilledTrade
+    /// A note of the trade whose hours an own offer sells on, by the offer.
+    case sublet
   }
 
   /// What it holds.
@@ -84,6 +88,18 @@ public struct StoredRow: Hashable, Sendable {
     self.init(.routingFee, key: hash.bytes, bytes: note.encoded())
   }
 
+  init(lastUnbilledDeadline deadline: Timestamp) {
+    var note = WireLedgerNote()
+    note.timeMs = deadline.wire
+    self.init(.lastUnbilledTrade, key: [0], bytes: note.encoded())
+  }
+
+  init(_ offer: OrderID, subletting trade: TradeID) {
+    var note = WireLedgerNote()
+    note.lease = .init(trade.bytes)
+    self.init(.sublet, key: offer.bytes, bytes: note.encoded())
+  }
+
   init(_ bid: OrderID, purpose: BidExtension) {
     var note = WireLedgerNote()
     note.timeMs = purpose.expiry.wire
@@ -112,6 +128,7 @@ struct StoredLedger {
   private(set) var openInvoices: [OpenInvoice] = []
   private(set) var historyReadAfter: Timestamp?
   private(set) var routingFees: [PaymentHash: Int64] = [:]
+  private(set) var byHand: HandDeliveries = HandDeliveries()
   private var indexedProfiles: [TradeID: [(index: UInt8, signed: SignedProfile)]] = [:]
   /// Why rows could not be read.
   private(set) var faults: [DocumentError] = []
@@ -164,6 +181,11 @@ struct StoredLedger {
       historyReadAfter = try Field.time(WireLedgerNote(canonical: bytes).timeMs)
     case .routingFee:
       routingFees[try Field.identifier(row.key, "hash")] = Int64(clamping: try WireLedgerNote(canonical: bytes).feeMsat)
+    case .lastUnbilledTrade:
+      byHand.lastUnbilledDeadline = try Field.time(WireLedgerNote(canonical: bytes).timeMs)
+    case .sublet:
+      let trade: TradeID = try Field.identifier(WireLedgerNote(canonical: bytes).lease, "lease")
+      byHand.sublets.set(try Field.identifier(row.key, "offer"), under: trade, isMember: true)
     case .extendingBid:
       let note = try WireLedgerNote(canonical: bytes)
       let lease: TradeID? = note.lease.isEmpty ? nil : try Field.identifier(note.lease, "lease")

@@ -17,11 +17,12 @@ extension LedgerCore {
     let trade = Sale(terms, memoryMiB: 0).trade
     let isForgotten = now >= terms.end + rules.memoryMilliseconds
     let journal = accounts.journal(of: terms.provider)
-    guard let charge = journal.charges[trade], charge.isLease, accounts.doubt(about: terms.provider) == nil else {
+    guard let charge = journal.charges[trade], charge.isBilled, accounts.doubt(about: terms.provider) == nil else {
       return PurchaseCost(micros: terms.total.micros, isFinal: isForgotten)
     }
     let billed = journal.bill(for: charge)
     guard let lease = leases.lease(trade) else {
+      if charge.isByHand, charge.record.agreedEnd != nil { return PurchaseCost(micros: billed, isFinal: true) }
       return PurchaseCost(micros: isForgotten ? billed : terms.total.micros, isFinal: isForgotten)
     }
     guard let ceiling = lease.costCeilingMicros(now: now) else { return PurchaseCost(micros: billed, isFinal: true) }

@@ -115,9 +115,9 @@ extension LedgerCore {
     terms: ResaleTerms?, now: Timestamp
   ) throws(ClaimRefusal) -> Claim {
     guard let lease = leases.lease(trade), lease.own == .renter else {
-      throw ClaimRefusal("you can only resell or pledge a lease that you rented and that runs on a worker")
+      throw ClaimRefusal("a claim needs a lease that you rent from a worker; `resell` offers other hours directly")
     }
-    guard !lease.state(now: now).isOver, !lease.hasPendingEnd else { throw ClaimRefusal("the lease is over") }
+    guard !lease.state(now: now).isOver else { throw ClaimRefusal("the lease is over") }
     let timetable = try select(selection, of: lease, after: max(time, now), isPledge: beneficiary != own)
     let hours = Claim.LeaseHours(
       lease: trade, timetable: timetable, ask: ask ?? lease.sale.terms.price, gpuClass: lease.sale.terms.gpuClass)

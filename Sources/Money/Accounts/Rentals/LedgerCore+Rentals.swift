@@ -61,11 +61,9 @@ extension LedgerCore {
     }
     let state = lease.state(now: now)
     let hasFailed = state.isOver && !lease.record.isAccepted
-    // Such an extension only waits for the moment at which ending it is free.
-    let isCancelled = isExtension && lease.hasPendingEnd
     return Rental.Part(
-      sale: lease.sale, lease: lease, end: lease.endTime ?? sale.terms.end, isOpen: !state.isOver && !isCancelled,
-      hasFailed: hasFailed || isCancelled, keepsFiles: leases.keepsFiles(of: lease, now: now) && !lease.areFilesGone)
+      sale: lease.sale, lease: lease, end: lease.endTime ?? sale.terms.end, isOpen: !state.isOver,
+      hasFailed: hasFailed, keepsFiles: leases.keepsFiles(of: lease, now: now) && !lease.areFilesGone)
   }
 
   private func add(_ part: Rental.Part, from journal: Journal, to bill: inout RentalBill, now: Timestamp) {
@@ -75,9 +73,11 @@ extension LedgerCore {
     let billedMicros = charge.map(journal.bill(for:)) ?? 0
     let cost: PurchaseCost
     if accounts.ownKeys.contains(terms.provider) {
-      let isMetered = part.lease != nil || charge?.isLease == true
+      let isMetered = part.lease != nil || charge?.isBilled == true
       let isFinal = part.lease?.isFinished(rules, now: now) ?? !part.isOpen
       cost = PurchaseCost(micros: isMetered ? billedMicros : terms.total.micros, isFinal: isFinal)
+    } else if canCancelByHand(part.sale, now: now) {
+      cost = PurchaseCost(micros: 0, isFinal: false)
     } else {
       cost = part.lease.map { self.cost(of: $0, now: now) } ?? self.cost(ofPurchase: terms, now: now)
     }

@@ -1,3 +1,4 @@
+import Leases
 import Market
 import NodeCrypto
 import Records
@@ -5,16 +6,12 @@ import Settlement
 
 /// What the owner asks of the accounts.
 extension AccountCore {
-  /// The owners with whom there is something to show: a lease, a payment, a deposit, or a trade whose lease may be missing.
+  /// The owners with whom there is something to show: a trade, a payment, a deposit, or a doubt.
   public var counterparties: [NodeID] {
     accounts.values.filter { account in
       let journal = account.journal
-      if !journal.payments.isEmpty || account.record.receiptCount > 0 || !journal.claimPostings.isEmpty
-        || (account.isOpen && journal.charges.values.contains(where: \.isLease))
-      {
-        return true
-      }
-      return !account.isStranger && doubt(about: account) != nil
+      return !journal.charges.isEmpty || !journal.payments.isEmpty || account.record.receiptCount > 0
+        || !journal.claimPostings.isEmpty || (!account.isStranger && doubt(about: account) != nil)
     }.map(\.node).sorted()
   }
 
@@ -31,6 +28,16 @@ extension AccountCore {
 
   /// Changes with each entry that is posted, so that a sum over the journals can be kept until then.
   public var journalVersion: Int { accounts.values.reduce(0) { $0 + $1.journal.version } }
+
+  /// What the accounts know of a trade.
+  public func charge(of trade: TradeID, between provider: NodeID, and buyer: NodeID) -> Charge? {
+    counterparty(of: (provider, buyer)).flatMap { accounts[$0]?.journal.charges[trade] }
+  }
+
+  /// The same for a sale.
+  public func charge(of sale: Sale) -> Charge? {
+    charge(of: sale.trade, between: sale.terms.provider, and: sale.terms.buyer)
+  }
 
   /// The trades with all owners, in any order.
   public var charges: [Charge] { accounts.values.flatMap(\.journal.charges.values) }

@@ -34,12 +34,17 @@ public struct Income: Sendable {
   public private(set) var sales: [SalesEntry] = []
   /// All other amounts.
   public private(set) var adjustments: [Adjustment] = []
+  /// The sales that are not over, each with what it will still bring, in any order.
+  public private(set) var booked: [(charge: Charge, micros: Int64)] = []
 
   /// Adds up a node's accounts.
   ///
   /// - Complexity: O(n log n) in their entries.
   public init(of accounts: AccountCore) {
     for node in accounts.counterparties {
+      let journal = accounts.journal(of: node)
+      let open = journal.charges.values.filter(journal.isSold).map { ($0, journal.remainingMicros(of: $0)) }
+      booked += open.filter { $1 > 0 }
       sales += accounts.sales(with: node, by: .own)
       for purchase in accounts.sales(with: node, by: .other) {
         guard case .resale = purchase.source else { continue }

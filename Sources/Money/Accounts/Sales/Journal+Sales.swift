@@ -9,7 +9,7 @@ extension Journal {
   ///
   /// - Complexity: O(n log n) in the account's entries.
   func sales(by seller: AccountSide, _ rules: LeaseRules, claims: ClaimBook) -> [SalesEntry] {
-    let leases = charges.values.filter { $0.isLease && provider(of: $0) == seller }
+    let leases = charges.values.filter { $0.isBilled && provider(of: $0) == seller }
       .sorted { $0.sale.trade < $1.sale.trade }
     let adjustments = attributedCorrections(rules).filter { $0.seller == seller }
     return leases.map { SalesEntry(.lease($0), claimedMicros: claim(for: $0)) }
@@ -58,7 +58,7 @@ extension Journal {
 
   /// What a trade has delivered, or may have, beyond its agreed reading.
   func uncoveredMicros(of charge: Charge) -> Int64 {
-    charge.isLease ? unwaivedClaim(for: charge) : charge.sale.terms.total.micros
+    charge.isBilled ? unwaivedClaim(for: charge) : charge.sale.terms.total.micros
   }
 
   /// Decides whose sales each correction belongs to.

@@ -356,7 +356,7 @@ public nonisolated struct WireLeaseNotes: @unchecked Sendable {
     set {_uniqueStorage()._earlierLockouts = newValue}
   }
 
-  /// the note of an end that waits for the lease's start
+  /// the note of an end that release 0.3 was holding back
   public var pendingEnd: String {
     get {_storage._pendingEnd ?? String()}
     set {_uniqueStorage()._pendingEnd = newValue}
@@ -394,6 +394,18 @@ public nonisolated struct WireLeaseNotes: @unchecked Sendable {
   public var paysForLateness: Bool {
     get {_storage._paysForLateness}
     set {_uniqueStorage()._paysForLateness = newValue}
+  }
+
+  /// holding it is free until then; 0: it was sold before holding counted
+  public var freeUntilMs: UInt64 {
+    get {_storage._freeUntilMs}
+    set {_uniqueStorage()._freeUntilMs = newValue}
+  }
+
+  /// the start of the first lease that it extends; 0: it extends none
+  public var rentalStartMs: UInt64 {
+    get {_storage._rentalStartMs}
+    set {_uniqueStorage()._rentalStartMs = newValue}
   }
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
@@ -962,7 +974,7 @@ nonisolated extension WirePeriod: SwiftProtobuf.Message, SwiftProtobuf._MessageI
 
 nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".LeaseNotes"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}memory_mib\0\u{3}early_end\0\u{3}may_lapse\0\u{1}uncovered\0\u{3}entered_ms\0\u{1}downtime\0\u{3}excused_gpu_seconds\0\u{1}lockout\0\u{3}is_locked_out\0\u{3}end_seen_ms\0\u{3}stopped_ms\0\u{3}end_cause\0\u{3}is_closed\0\u{3}earlier_lockouts\0\u{3}pending_end\0\u{3}idle_limit_ms\0\u{3}compared_ms\0\u{3}is_early_end_assumed\0\u{3}files_lost_ms\0\u{3}pays_for_lateness\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}memory_mib\0\u{3}early_end\0\u{3}may_lapse\0\u{1}uncovered\0\u{3}entered_ms\0\u{1}downtime\0\u{3}excused_gpu_seconds\0\u{1}lockout\0\u{3}is_locked_out\0\u{3}end_seen_ms\0\u{3}stopped_ms\0\u{3}end_cause\0\u{3}is_closed\0\u{3}earlier_lockouts\0\u{3}pending_end\0\u{3}idle_limit_ms\0\u{3}compared_ms\0\u{3}is_early_end_assumed\0\u{3}files_lost_ms\0\u{3}pays_for_lateness\0\u{3}free_until_ms\0\u{3}rental_start_ms\0")
 
   fileprivate class _StorageClass {
     var _memoryMib: UInt32 = 0
@@ -985,6 +997,8 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
     var _isEarlyEndAssumed: Bool = false
     var _filesLostMs: UInt64 = 0
     var _paysForLateness: Bool = false
+    var _freeUntilMs: UInt64 = 0
+    var _rentalStartMs: UInt64 = 0
 
       // This property is used as the initial default value for new instances of the type.
       // The type itself is protecting the reference to its storage via CoW semantics.
@@ -1015,6 +1029,8 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
       _isEarlyEndAssumed = source._isEarlyEndAssumed
       _filesLostMs = source._filesLostMs
       _paysForLateness = source._paysForLateness
+      _freeUntilMs = source._freeUntilMs
+      _rentalStartMs = source._rentalStartMs
     }
   }
 
@@ -1053,6 +1069,8 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
         case 18: try { try decoder.decodeSingularBoolField(value: &_storage._isEarlyEndAssumed) }()
         case 19: try { try decoder.decodeSingularUInt64Field(value: &_storage._filesLostMs) }()
         case 20: try { try decoder.decodeSingularBoolField(value: &_storage._paysForLateness) }()
+        case 21: try { try decoder.decodeSingularUInt64Field(value: &_storage._freeUntilMs) }()
+        case 22: try { try decoder.decodeSingularUInt64Field(value: &_storage._rentalStartMs) }()
         default: break
         }
       }
@@ -1125,6 +1143,12 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
       if _storage._paysForLateness != false {
         try visitor.visitSingularBoolField(value: _storage._paysForLateness, fieldNumber: 20)
       }
+      if _storage._freeUntilMs != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._freeUntilMs, fieldNumber: 21)
+      }
+      if _storage._rentalStartMs != 0 {
+        try visitor.visitSingularUInt64Field(value: _storage._rentalStartMs, fieldNumber: 22)
+      }
     }
     try unknownFields.traverse(visitor: &visitor)
   }
@@ -1154,6 +1178,8 @@ nonisolated extension WireLeaseNotes: SwiftProtobuf.Message, SwiftProtobuf._Mess
         if _storage._isEarlyEndAssumed != rhs_storage._isEarlyEndAssumed {return false}
         if _storage._filesLostMs != rhs_storage._filesLostMs {return false}
         if _storage._paysForLateness != rhs_storage._paysForLateness {return false}
+        if _storage._freeUntilMs != rhs_storage._freeUntilMs {return false}
+        if _storage._rentalStartMs != rhs_storage._rentalStartMs {return false}
         return true
       }
       if !storagesAreEqual {return false}

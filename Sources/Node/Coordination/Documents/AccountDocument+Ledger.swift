@@ -13,6 +13,12 @@ extension AccountCore {
       buys: status.buys, leasesKept: journal.conduct.kept, leasesBroken: journal.conduct.broken,
       leasesAccused: journal.conduct.accused)
     document.bookedMicros = journal.bookedMicros
+    func stated(_ micros: Int64) -> Int64? { micros > 0 ? micros : nil }
+    document.openSalesMicros = stated(journal.booked.sold)
+    document.openPurchasesMicros = stated(journal.booked.bought)
+    document.toConfirmMicros = stated(journal.unconfirmedByHandMicros)
+    document.paidAheadMicros = stated(journal.paidAhead.ours)
+    document.receivedAheadMicros = stated(journal.paidAhead.theirs)
     document.fundsMicros = fundsMicros(at: node)
     if !journal.channels.channels.isEmpty {
       document.depositMicros = depositMicros(with: node) + coverMicros(of: node)

@@ -6,45 +6,90 @@ import NodeCrypto
 import OrderBook
 import Profiles
 
+/// What a quote depends on besides its bid.
+package struct QuoteOptions: Sendable {
+  let isApart: Bool
+  /// Whether the request stated a price.
+  let hasLimit: Bool
+  let takesChains: Bool
+
+  package init(_ request: QuoteRequest) {
+    isApart = request.apart == true
+    hasLimit = request.priceMicros != nil
+    takesChains = request.chains == true
+  }
+
+  /// Those of a bid that is about to be placed.
+  package init(isApart: Bool) {
+    self.isApart = isApart
+    hasLimit = true
+    takesChains = false
+  }
+}
+
 /// Quotes.
 extension DocumentBuilder {
-  /// A quote of `bid`.
-  ///
-  /// - Parameter hasLimit: whether the request stated a price.
-  package func quote(_ bid: Bid, _ quote: Quote, hasLimit: Bool) -> QuoteDocument {
+  /// What a bid would buy now, and the providers that its node would call first.
+  package func quote(_ bid: Bid, _ options: QuoteOptions) -> (document: QuoteDocument, unheard: [NodeID]) {
+    let quote =
+      options.takesChains && !options.isApart
+      ? core.chainedQuote(bid, now: now) : ChainedQuote(core.quote(bid, isApart: options.isApart, now: now))
+    let unheard = core.nodesToCall(before: quote.matches, of: .bid(bid), now: now)
+    return (self.quote(bid, quote, hasLimit: options.hasLimit), unheard)
+  }
+
+  /// Each provider's soonest chain for a new machine, as if it were one offer at its highest price.
+  package func chainOffers(for request: PurchaseRequest) -> [OrderDocument] {
+    let bids = request.chainQuestions.compactMap { try? OrderResolver(genesis: genesis, now: now).resolve($0) }
+    return bids.flatMap { core.chains(for: $0, by: .soonest, now: now) }.compactMap { chain in
+      guard var offer = openOrder(chain.parts[0].offer), let piece = piece(chain) else { return nil }
+      offer.startMs = piece.startMs
+      offer.endMs = piece.endMs
+      offer.priceMicros = piece.priceMicros
+      offer.calendar = nil
+      offer.minimumMs = nil
+      return offer
+    }
+  }
+
+  /// A chain as one piece of a quote.
+  package func piece(_ chain: Chain) -> QuoteDocument.Piece? {
+    let pieces = chain.parts.compactMap(piece)
+    return pieces.count == chain.parts.count ? QuoteDocument.Piece(joining: pieces) : nil
+  }
+
+  private func quote(_ bid: Bid, _ quote: ChainedQuote, hasLimit: Bool) -> QuoteDocument {
     QuoteDocument(
       gpuClasses: bid.gpuClasses.map { genesis.gpuClass(at: $0).id }, gpus: Int64(bid.gpus),
       durationMs: bid.durationSlots * genesis.slotMilliseconds, startMs: milliseconds(bid.window.start),
       endMs: milliseconds(bid.window.end), priceMicros: hasLimit ? bid.price.micros : nil,
       minimumGpus: Int64(bid.minimumGPUs), requirements: requirements(bid.requirements), currency: genesis.currency,
-      cheapest: plan(quote.cheapest), soonest: plan(quote.soonest))
+      cheapest: QuoteDocument.Plan(pieces: quote.cheapest.compactMap(piece)),
+      soonest: QuoteDocument.Plan(pieces: quote.soonest.compactMap(piece)))
   }
 
-  private func plan(_ matches: [Match]) -> QuoteDocument.Plan {
-    let pieces = matches.compactMap { match -> QuoteDocument.Piece? in
-      guard let provider = core.book.order(match.offer)?.owner,
-        let total = genesis.total(match.price, gpus: match.gpus, slots: match.slots.count)
-      else { return nil }
-      var piece = QuoteDocument.Piece(
-        offer: match.offer.hex, provider: provider.hex, providerRecord: record(of: provider),
-        gpuClass: genesis.gpuClass(at: match.gpuClass).id, gpus: Int64(match.gpus),
-        startMs: milliseconds(match.slots.start), endMs: milliseconds(match.slots.end),
-        priceMicros: match.price.micros, totalMicros: total.micros)
-      piece.machine = machine(of: provider, gpuClass: match.gpuClass, gpus: match.gpus)
-      if piece.machine?.speed != nil { piece.machine?.medianSpeed = medianSpeed(of: match.gpuClass) }
-      piece.terms = terms(of: provider)
-      piece.providerName = profile(of: provider)?.name
-      piece.providerFailure = recentFailure(of: provider)
-      piece.interruptible = interruptible(match, of: provider)
-      if piece.interruptible == nil {
-        let waitSeconds = (core.tiers(of: provider).wait(for: match, now: now) + 999) / 1000
-        piece.waitMs = waitSeconds > 0 ? waitSeconds * 1000 : nil
-      } else {
-        piece.terms?.restrictToInterruptibleHours()
-      }
-      return piece
+  private func piece(_ match: Match) -> QuoteDocument.Piece? {
+    guard let provider = core.book.order(match.offer)?.owner,
+      let total = genesis.total(match.price, gpus: match.gpus, slots: match.slots.count)
+    else { return nil }
+    var piece = QuoteDocument.Piece(
+      offer: match.offer.hex, provider: provider.hex, providerRecord: record(of: provider),
+      gpuClass: genesis.gpuClass(at: match.gpuClass).id, gpus: Int64(match.gpus),
+      startMs: milliseconds(match.slots.start), endMs: milliseconds(match.slots.end),
+      priceMicros: match.price.micros, totalMicros: total.micros)
+    piece.machine = machine(of: provider, gpuClass: match.gpuClass, gpus: match.gpus)
+    if piece.machine?.speed != nil { piece.machine?.medianSpeed = medianSpeed(of: match.gpuClass) }
+    piece.terms = terms(of: provider)
+    piece.providerName = profile(of: provider)?.name
+    piece.providerFailure = recentFailure(of: provider)
+    piece.interruptible = interruptible(match, of: provider)
+    if piece.interruptible == nil {
+      let waitSeconds = (core.tiers(of: provider).wait(for: match, now: now) + 999) / 1000
+      piece.waitMs = waitSeconds > 0 ? waitSeconds * 1000 : nil
+    } else {
+      piece.terms?.restrictToInterruptibleHours()
     }
-    return QuoteDocument.Plan(pieces: pieces)
+    return piece
   }
 
   private func interruptible(_ match: Match, of provider: NodeID) -> InterruptibleDocument? {

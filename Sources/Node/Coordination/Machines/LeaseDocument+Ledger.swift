@@ -28,7 +28,19 @@ extension LeaseDocument {
     if role == .renter { providerName = profile?.name }
     self.terms = profile?.terms.map(ProviderTermsDocument.init)
     if terms.tier == .interruptible { self.terms?.restrictToInterruptibleHours() }
-    if let lease = ledger.leases.lease(sale.trade) { addStatus(of: lease, in: ledger, now: now) }
+    if let lease = ledger.leases.lease(sale.trade) {
+      addStatus(of: lease, in: ledger, now: now)
+    } else if let record = ledger.accounts.charge(of: sale)?.record, record.isByHand, record.hasEnd,
+      record.reading == nil
+    {
+      self.state = .failed
+      isCancelled = true
+      isAgreed = record.agreedEnd != nil
+      reason = "the renter ended it"
+    } else if ledger.canCancelByHand(sale, now: now) {
+      costMicros = 0
+      owesRest = false
+    }
   }
 
   /// Adds the state of a lease that a worker delivers, and what it costs its renter.
@@ -37,6 +49,7 @@ extension LeaseDocument {
     readyMs = lease.record.ready?.check?.time.milliseconds
     speed = lease.record.speedReport
     ending = Ending(lease)
+    isLapsed = lease.record.hasLapsed ? true : nil
     filesLostMs = lease.filesLostAt?.milliseconds
     if lease.record.isInterrupted { interruptionMs = (lease.record.noticePeriod?.until ?? lease.endTime)?.milliseconds }
     earlyEnd = lease.earlyEnd.map(EarlyEndDocument.init)
@@ -56,9 +69,8 @@ extension LeaseDocument {
     costMicros = cost.micros
     isCostFinal = cost.isFinal ? true : nil
     guard !isOver else { return }
-    owesRest = lease.owesRest(ifEndedAt: now)
-    endWaitsUntilMs = lease.pendingEndTime(ifEndedAt: now)?.milliseconds
-    isEnding = lease.hasPendingEnd ? true : nil
+    committedUntilMs = lease.committedUntil(ifEndedAt: now)?.milliseconds
+    owesRest = committedUntilMs != nil
     stopIdleMs = lease.idleLimitMilliseconds
   }
 }

@@ -135,10 +135,14 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var costMicros: Int64?
   /// `true` once `cost_micros` is the provider's last bill, about a minute after the end.
   public var isCostFinal: Bool?
-  /// For a renter, until the lease is over: whether `cost_micros` includes the remaining time.
+  /// For a renter, until the lease is over: whether `cost_micros` includes time that has not been used.
   public var owesRest: Bool?
-  /// For a renter: until when an end waits at most, because it is free once the lease has started.
-  public var endWaitsUntilMs: Int64?
+  /// Until when the hours are owed if the lease is ended now. Present with `owes_rest`.
+  public var committedUntilMs: Int64?
+  /// `true` if the provider has cancelled the booking because it was not paid for.
+  public var isLapsed: Bool?
+  /// For a renter: the payment that keeps the booking from lapsing, apart from what the provider has yet to confirm.
+  public var coverDueMicros: Int64?
   /// `true` from a request to end the lease until the node has finished that.
   public var isEnding: Bool?
   /// For a renter: after how long without use its node ends the lease.

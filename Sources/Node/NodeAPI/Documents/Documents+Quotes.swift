@@ -29,6 +29,8 @@ public struct QuoteRequest: Codable, Hashable, Sendable {
   /// `true` uses the orders that have arrived while the node is catching up, instead of waiting for the whole market. A
   /// better price may be missing.
   public var partialMarket: Bool?
+  /// `true` also quotes chains: adjacent offers of one provider, which `POST /v1/purchases` buys together.
+  public var chains: Bool?
 
   /// A bid with only what every quote needs.
   public init(gpuClasses: [String], gpus: Int64) {
@@ -39,7 +41,30 @@ public struct QuoteRequest: Codable, Hashable, Sendable {
 
 /// The current cost of a bid. A quote reserves nothing. It repeats the bid after rounding and defaults.
 public struct QuoteDocument: Codable, Hashable, Sendable {
-  /// The part of a plan that comes from one offer.
+  /// The hours that a chain takes from one offer.
+  public struct Part: Codable, Hashable, Sendable {
+    /// The offer's id.
+    public var offer: String
+    /// When the part starts.
+    public var startMs: Int64
+    /// When it ends.
+    public var endMs: Int64
+    /// The offer's price in micro-units per GPU-hour.
+    public var priceMicros: Int64
+    /// What the part costs, in micro-units.
+    public var totalMicros: Int64
+
+    /// The hours of a piece from one offer.
+    public init(_ piece: Piece) {
+      offer = piece.offer
+      startMs = piece.startMs
+      endMs = piece.endMs
+      priceMicros = piece.priceMicros
+      totalMicros = piece.totalMicros
+    }
+  }
+
+  /// The GPUs of a plan that come from one offer, or from one chain.
   public struct Piece: Codable, Hashable, Sendable {
     /// The offer's id.
     public var offer: String
@@ -69,6 +94,10 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
     public var deposit: DepositDocument?
     /// How long the provider holds these hours if they are not covered. Nil when they start before that.
     public var coverWithinMs: Int64?
+    /// For how long after the purchase a booking is free to cancel. Nil when it starts before that.
+    public var freeToCancelMs: Int64?
+    /// What ending such a booking costs at its start, in micro-units.
+    public var commitmentMicros: Int64?
     /// The saving and the risk of interruptible hours. Nil for firm hours.
     public var interruptible: InterruptibleDocument?
     /// How long after its start a firm lease may wait for an interruptible one to leave. The wait is not billed.
@@ -85,6 +114,8 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
     public var priceMicros: Int64
     /// The price of the whole lease, in micro-units.
     public var totalMicros: Int64
+    /// The parts of a chain, the earliest first. `offer` is then that of the first, and `price_micros` the highest.
+    public var parts: [Part]?
 
     /// A piece with the given terms.
     public init(

@@ -19,6 +19,8 @@ public struct TradeDocument: Codable, Hashable, Sendable {
   /// does not show yet whether it accepted. `purchase_undecided`: the maker has accepted, and the purchase that the
   /// trade is a leg of is not decided yet.
   public var heldBecause: String?
+  /// `true` if the booking of an own trade has lapsed because it was not paid for. The trade itself stays settled.
+  public var lapsed: Bool?
   /// This node's role: `provider`, `buyer` or `observer`.
   public var role: Role
   /// The offer's id.
@@ -150,6 +152,12 @@ public struct WhyDocument: Codable, Hashable, Sendable {
   public var matching: Int
   /// The best counter-price in an acceptable class, in micro-units per GPU-hour.
   public var bestCounterPriceMicros: Int64?
+  /// The price at which an own order would trade now. Nil unless its price is the only obstacle.
+  public var matchingPriceMicros: Int64?
+  /// `true` if an own order does not trade because trading is paused.
+  public var paused: Bool?
+  /// A chain that would fill an own bid, which rests because no single offer does.
+  public var chain: QuoteDocument.Piece?
   /// The number of this order's pending trades.
   public var undecided: Int
   /// The open purchase for this bid. Nil when there is none.
@@ -240,6 +248,8 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var trouble: String?
   /// The same problems as a list.
   public var troubles: [String]?
+  /// `true` while trading is paused.
+  public var paused: Bool?
   /// Those of the troubles that only wait for the owner, such as a payment to confirm.
   public var reminders: [String]?
   /// The latest backup. It is empty if there is none, and absent while there is also nothing to lose.

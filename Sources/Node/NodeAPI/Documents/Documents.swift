@@ -199,6 +199,8 @@ public struct OrderRequest: Codable, Hashable, Sendable {
   /// The id of a rented lease to continue, with the same machine and files. Needed only if several leases qualify.
   /// `none` asks for a new machine.
   public var extends: String?
+  /// Of an offer: the id of a purchase without a worker whose hours it sells on. It may offer no more than you hold.
+  public var resells: String?
   /// For a bid with `fok` and one provider: how many leases of `gpus` GPUs it buys for the same hours, all or none. With
   /// ``extends`` it extends all leases of that lease's group.
   public var machines: Int64?
@@ -278,6 +280,10 @@ public struct OrderDocument: Codable, Hashable, Sendable {
   public var gpusLeftThroughout: Int64?
   /// For your bid, the GPUs bought. For your offer, the most GPUs sold in any slot. Nil for other nodes' orders.
   public var gpusTraded: Int64?
+  /// Of an own bid: the traded GPUs whose bookings have lapsed. Nil without any.
+  public var gpusLapsed: Int64?
+  /// Only from the `bid` command: the ids of the other bids that it has placed to buy chains.
+  public var placedWith: [String]?
   /// The number of pending trades. Nil for other nodes' orders.
   public var undecided: Int?
   /// Start of the window, rounded to slots.

@@ -4,7 +4,7 @@ public struct EndingPlan: Codable, Hashable, Sendable {
   public enum Reason: String, OpenEnum {
     case timeUsed = "time_used"
     case wholeWindow = "whole_window"
-    /// The provider bills by use, but the lease is booked for later.
+    /// The provider bills by use, but the lease was booked ahead.
     case booking
     /// The rest is owed only if the reported machine turns out to work.
     case reported
@@ -15,7 +15,6 @@ public struct EndingPlan: Codable, Hashable, Sendable {
 
   /// How a renter can pay less.
   public enum Alternative: String, OpenEnum {
-    case waitForStart = "wait_for_start"
     case resell, unknown
   }
 

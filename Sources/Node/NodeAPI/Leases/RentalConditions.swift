@@ -38,6 +38,9 @@ package struct RentalConditions {
     if reason.hasSuffix(": \(IdleLimit.endNote)") {
       return RentalCondition(.ended, .info, "It ended because it was idle.")
     }
+    if lease.isLapsed == true {
+      return RentalCondition(.ended, .problem, "The booking has lapsed, and nothing is owed for it (\(reason)).")
+    }
     if isRenter, lease.state == .failed, let speed = lease.speed, speed.verdict == .missed {
       let finding = speed.text(promised: lease.machine?.speed)
       return RentalCondition(.ended, .problem, "This machine was too slow. You owe nothing for it. It \(finding).")
@@ -113,8 +116,11 @@ package struct RentalConditions {
     let payer = isRenter ? "you pay" : "its renter pays"
     let payment = isRenter ? "To pay: p2pnode pay \(IdentifierPrefix.short(lease.counterparty))" : nil
     if let deadline = lease.coverDeadlineMs {
-      return RentalCondition(.paused, .warning, at: deadline, advice: payment.map { $0 + " AMOUNT" }) {
-        "The booking will be cancelled \($0) unless \(payer) for it."
+      let sum = lease.coverDueMicros.map { " \(Decimal.format(micros: $0)) \(lease.currency)" } ?? ""
+      let isPaid = lease.coverDueMicros == 0
+      let remedy = isPaid ? "the provider confirms your payment" : "\(payer)\(sum) for it"
+      return RentalCondition(.paused, .warning, at: deadline, advice: isPaid ? nil : payment) {
+        "The booking will be cancelled \($0) unless \(remedy)."
       }
     }
     guard let reading = lease.reading, let deadline = reading.deadlineMs else { return nil }

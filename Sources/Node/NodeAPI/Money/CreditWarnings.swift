@@ -58,6 +58,12 @@ extension AccountDocument {
   /// What this node would have to pay a provider to cover its open leases.
   public var lackingCoverMicros: Int64 { max(0, -coverBalanceMicros) }
 
+  /// The same in whole cents, less the payments that the provider has yet to confirm.
+  public var coverDueMicros: Int64 {
+    let cent = Decimal.microsPerUnit / 100
+    return (max(0, lackingCoverMicros - claimed.paidMicros) + cent - 1) / cent * cent
+  }
+
   /// What this node can still use at a provider before it is paused, whatever it has booked.
   public var unusedCoverMicros: Int64 { coverBalanceMicros + (bookedMicros ?? 0) }
 
@@ -71,7 +77,8 @@ extension EarlyEndDocument {
   public var text: String {
     switch self {
     case .window: "If you end a lease early, you still pay for all of it."
-    case .used: "A rental for now costs only the time used, whenever you end it."
+    case .used:
+      "Ending early costs the time used, or the time for which you held it before its start if that is longer."
     }
   }
 }
@@ -101,12 +108,11 @@ extension DepositDocument {
       returnsAdvances == true
       ? "The provider's node returns what is not used, while yours is running."
       : "What is not used cannot come back automatically, and stays in your account with the provider."
-    let cancelling = lightning.aheadMs == nil ? " Cancelling a booking before it starts costs its whole price." : ""
     let takeover = lightning.laterDepositMicros.map { micros in
       " If your USDC wallet becomes able to pay, it may lock up to \(Decimal.format(micros: micros)) \(currency) instead."
     }
     return "Your Lightning wallet pays provider \(provider) \(span ?? "for the whole booking now")\(rate). There is no "
-      + "escrow, so up to \(trusted) rests on trust. \(rest)\(cancelling)\(takeover ?? "")"
+      + "escrow, so up to \(trusted) rests on trust. \(rest)\(takeover ?? "")"
   }
 
   /// Who pays how much gas, to follow the name of the provider; empty if gas is free.

@@ -30,6 +30,16 @@ public struct AccountDocument: Codable, Hashable, Sendable {
   public var leasesAccused: Int
   /// What this node's open leases with it will still cost.
   public var bookedMicros: Int64?
+  /// What this node's open sales to it will still bring, with or without a worker. Nil without any.
+  public var openSalesMicros: Int64?
+  /// What this node's open purchases from it will still cost, with or without a worker. Nil without any.
+  public var openPurchasesMicros: Int64?
+  /// What it has billed for hours that it delivered by hand, and you have not confirmed. Nil without any.
+  public var toConfirmMicros: Int64?
+  /// The part of the balance that this node has paid ahead. Nil without any.
+  public var paidAheadMicros: Int64?
+  /// The part of the balance that the other node has paid ahead. Nil without any.
+  public var receivedAheadMicros: Int64?
   /// The unspent deposit in channels with the other node that counts as cover.
   public var depositMicros: Int64?
   /// The part of `agreed.paid_micros` and `agreed.received_micros` together that vouchers have paid.
@@ -163,6 +173,8 @@ public struct AccountLineDocument: Codable, Hashable, Sendable {
   public var reference: String?
   /// What the owner should check about a payment; nil when there is nothing.
   public var warnings: [String]?
+  /// `true` for a trade that no worker delivers. Its buyer confirms a `claimed` line.
+  public var byHand: Bool?
   /// The unpaid part of an agreed lease. Payments settle the oldest leases first.
   public var unpaidMicros: Int64?
   /// On a `voucher` line, the transactions that have claimed its vouchers.
@@ -325,6 +337,8 @@ public struct EarningsDocument: Codable, Hashable, Sendable {
   public var taxMicros: Int64
   /// What only this node has signed.
   public var claimedMicros: Int64
+  /// What the sales that are not over will still bring, with tax. Nil without any.
+  public var bookedMicros: Int64?
   /// The energy of the leases in which it was measured.
   public var joules: Int64?
   /// What those leases have earned for each kWh, with tax.
@@ -367,6 +381,9 @@ extension API {
   /// Confirms that a payment arrived.
   public static let confirmPayment = APIRoute<NoBody, AccountLineDocument>(
     .post, "payments/:id/confirm", repetition: .restartable)
+  /// Confirms that the hours of a trade were delivered by hand, which makes their bill a debt.
+  public static let confirmDelivery: APIRoute<NoBody, AccountLineDocument> = APIRoute(
+    .post, "trades/:id/confirm", repetition: .atMostOnce)
   /// Reports that a payment did not arrive.
   public static let declinePayment = APIRoute<NoBody, AccountLineDocument>(
     .post, "payments/:id/decline", repetition: .restartable)

@@ -1,7 +1,7 @@
 import Market
 
 /// Applies an amend to an order. What it leaves out keeps its meaning, not its number: an order without an expiry, a
-/// bid in one piece and an all-or-none order stay so when their sizes change.
+/// bid for exact hours or in one piece, and an all-or-none order stay so when their sizes change.
 extension OrderResolver {
   /// The terms of the amended order.
   ///
@@ -81,7 +81,8 @@ extension OrderResolver {
     if let duration = request.durationMs { new.durationSlots = try slots(duration, "duration") }
     let start = try request.startMs.map { value throws(OrderError) in try startSlot(value) } ?? old.window.start
     let end = try endSlot(from: start, lengthMs: request.withinMs, named: "within", endMs: request.endMs)
-    new.window = try window(start, end ?? old.window.end)
+    let wasExact = old.window.count == old.durationSlots
+    new.window = try window(start, end ?? (wasExact ? start + new.durationSlots : old.window.end))
 
     if request.minimumGpus != nil || request.split != nil || request.allOrNone == true {
       let stated = BidPieces(

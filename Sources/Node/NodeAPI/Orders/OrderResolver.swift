@@ -4,8 +4,8 @@ import NodeCrypto
 /// Turns a request into the order that is signed: rounds times to slots and fills in what was left out. The API answers
 /// with the result, so that the person sees what was understood.
 public struct OrderResolver: Sendable {
-  /// The window of a bid without an end: a day, or its duration when that is longer.
-  static let defaultBidWindowMilliseconds: Int64 = 86_400_000
+  /// How long after its earliest start a bid without an end may start.
+  private static let defaultBidWaitMilliseconds: Int64 = 86_400_000
 
   /// The moment that a left-out time counts from.
   public let now: Timestamp
@@ -68,9 +68,7 @@ public struct OrderResolver: Sendable {
     let timeInForce = try timeInForce(request.timeInForce, expiryMs: request.expiryMs)
     try checkPostOnly(request.postOnly, timeInForce)
     let isWhole = try isWhole(request.allOrNone, timeInForce)
-    // The whole window can be delivered only if it starts after a trade can be settled.
-    let earliest = genesis.slot(startingFrom: now + genesis.limits.proposalMilliseconds) + 1
-    let start = isWhole && request.startMs == nil ? earliest : try startSlot(request.startMs)
+    let start = isWhole && request.startMs == nil ? firstSellableSlot : try startSlot(request.startMs)
     let end = try endSlot(from: start, lengthMs: request.durationMs, named: "duration", endMs: request.endMs)
     guard let end else { throw .invalid("an offer needs duration_ms or end_ms") }
     let window = try window(start, end)
@@ -99,19 +97,9 @@ public struct OrderResolver: Sendable {
     guard request.attributes == nil, request.minimumMs == nil else {
       throw .invalid("attributes and minimum_ms can only be used in an offer")
     }
-    guard let span = request.durationMs else {
-      throw .invalid("a bid needs duration_ms")
-    }
     let timeInForce = try timeInForce(request.timeInForce, expiryMs: request.expiryMs)
     try checkPostOnly(request.postOnly, timeInForce)
-    let duration = try slots(span, "duration")
-    let start = try startSlot(request.startMs)
-    let statedEnd = try endSlot(from: start, lengthMs: request.withinMs, named: "within", endMs: request.endMs)
-    let end =
-      if let statedEnd { statedEnd } else {
-        start + max(try slots(Self.defaultBidWindowMilliseconds, "within"), duration)
-      }
-    let window = try window(start, end)
+    let (window, duration) = try hours(ofBid: request)
     let gpus = try count(request.gpus, "gpus")
     let isWhole = try isWhole(request.allOrNone, timeInForce)
     try checkApart(request.apart, isSplit: request.split == true)
@@ -124,6 +112,27 @@ public struct OrderResolver: Sendable {
       requirements: try requirements(request.requirements, onto: Requirements()),
       expiry: try expiry(request.expiryMs, latest: latestExpiry(window, duration: duration)),
       timeInForce: timeInForce, isPostOnly: request.postOnly ?? false, isWhole: pieces.isWhole)
+  }
+
+  /// An order for its whole window can trade only if that starts after a trade can be settled.
+  private var firstSellableSlot: Slot { genesis.slot(startingFrom: now + genesis.limits.proposalMilliseconds) + 1 }
+
+  /// A bid's window, and how many slots of it the bid wants: all of them, unless it has a duration.
+  private func hours(ofBid request: OrderRequest) throws(OrderError) -> (window: SlotRange, duration: Int64) {
+    guard let span = request.durationMs else {
+      guard let endMs = request.endMs, request.withinMs == nil else {
+        throw .invalid("a bid needs duration_ms, or end_ms to buy all hours until then")
+      }
+      let start = request.startMs == nil ? firstSellableSlot : try startSlot(request.startMs)
+      let all = try window(start, genesis.slot(containing: try time(endMs, "end_ms")))
+      return (all, all.count)
+    }
+    let duration = try slots(span, "duration")
+    let start = try startSlot(request.startMs)
+    let statedEnd = try endSlot(from: start, lengthMs: request.withinMs, named: "within", endMs: request.endMs)
+    let horizon = genesis.slot(containing: now + genesis.limits.horizonMilliseconds)
+    let defaultEnd = min(start + duration + Self.defaultBidWaitMilliseconds / genesis.slotMilliseconds, horizon)
+    return (try window(start, statedEnd ?? max(defaultEnd, start + duration)), duration)
   }
 
   /// The end of a window, which a request gives as a length or as a time; nil when it gives neither.

@@ -12,6 +12,8 @@ public struct HoldingDocument: Codable, Hashable, Sendable {
   public var priceMicros: Int64 = 0
   /// What the provider keeps of a resale, in hundredths of a percent. Nil when it does not resell.
   public var feeBasisPoints: Int64?
+  /// Present if the provider has no worker. You then resell the hours with offers of your own.
+  public var subletting: SublettingDocument?
   /// The GPU time that is still ahead and is not sold, including what is on sale or pledged.
   public var heldGpuSeconds: Int64 = 0
   /// The part of that which is on sale.
@@ -22,8 +24,8 @@ public struct HoldingDocument: Codable, Hashable, Sendable {
   public var costMicros: Int64 = 0
   /// What the bids in the book would pay for it now, after the fee.
   public var bidMicros: Int64 = 0
-  /// The bid value, plus the remaining hours at the lowest price that others ask for them. Nil if the book has no price
-  /// for them.
+  /// The bid value, plus each remaining hour at the lowest price that others ask for it, or at its cost if nobody does.
+  /// Nil if the book has no price for any of them.
   public var valueMicros: Int64?
   /// The value less the cost.
   public var gainMicros: Int64?
@@ -38,6 +40,20 @@ public struct HoldingDocument: Codable, Hashable, Sendable {
     self.provider = provider
     self.gpuClass = gpuClass
     self.block = block
+  }
+}
+
+/// How the holder of hours that are delivered by hand sells them on.
+public struct SublettingDocument: Codable, Hashable, Sendable {
+  /// The ids of its open offers for them.
+  public var offers: [String]
+  /// The hours that are neither sold nor on sale.
+  public var free: [GPUBlockDocument]
+
+  /// Its offers, and what is left.
+  public init(offers: [String], free: [GPUBlockDocument]) {
+    self.offers = offers
+    self.free = free
   }
 }
 

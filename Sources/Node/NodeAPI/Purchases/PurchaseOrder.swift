@@ -31,6 +31,8 @@ public struct PurchaseOutcome: Codable, Hashable, Sendable {
   public var state: State
   /// A lease for each machine; empty unless it is bought.
   public var leases: [LeaseDocument]
+  /// The leases that continue the first part of a chain, the earliest first.
+  public var laterLeases: [LeaseDocument]?
   /// What it waits for, why it has failed, or why another provider was taken.
   public var reason: String?
   /// `true` if it has failed because another buyer was faster.

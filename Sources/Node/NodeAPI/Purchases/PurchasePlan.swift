@@ -27,6 +27,10 @@ public struct PurchaseTerms: Codable, Hashable, Sendable {
   /// `true` if the length follows from `at_most_micros`. The end is then confirmed, and a later start shortens the
   /// lease.
   public var isOpenEnded: Bool?
+  /// The parts of a chain. Exactly these are bought, or none.
+  public var parts: [QuoteDocument.Part]?
+  /// What the offers of those parts have to meet.
+  public var requirements: RequirementsDocument?
 
   /// The terms of a quote.
   public init(_ quote: QuoteDocument.Piece, choice: Int) {
@@ -40,8 +44,8 @@ public struct PurchaseTerms: Codable, Hashable, Sendable {
     totalMicros = quote.totalMicros
     lockedMicros = max(quote.deposit?.maximumMicros ?? 0, quote.deposit?.lightning?.laterDepositMicros ?? 0)
     interruptionNoticeMs = quote.interruptible?.noticeMs
-    let firmTerm = quote.account?.credit?.earlyEnd ?? (quote.terms?.earlyEnd == .timeUsed ? .used : .window)
-    earlyEnd = quote.interruptible == nil ? firmTerm : .used
+    earlyEnd = quote.earlyEnd
+    parts = quote.parts
   }
 }
 

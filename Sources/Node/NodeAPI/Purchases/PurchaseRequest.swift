@@ -50,6 +50,9 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   /// `true` uses the orders that have arrived while the node is catching up, instead of waiting for the whole market. A
   /// better price may be missing.
   public var partialMarket: Bool?
+  /// `true` also accepts a chain: adjacent offers of one provider, as one rental with a lease for each. It does not
+  /// apply with `count` or `at_most_micros`.
+  public var chains: Bool?
 
   /// A request for a new machine.
   public init(machines: [MachineRequest], durationMs: Int64) {

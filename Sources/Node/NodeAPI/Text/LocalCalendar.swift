@@ -36,16 +36,6 @@ public struct LocalCalendar: Sendable {
     package var second: Int
     /// From 1, Sunday, to 7, Saturday.
     package var weekday: Int
-
-    package init(year: Int, month: Int, day: Int, hour: Int, minute: Int, second: Int, weekday: Int = 1) {
-      self.year = year
-      self.month = month
-      self.day = day
-      self.hour = hour
-      self.minute = minute
-      self.second = second
-      self.weekday = weekday
-    }
   }
 
   package func reading(at moment: Timestamp) -> Reading {
@@ -59,35 +49,39 @@ public struct LocalCalendar: Sendable {
 
   /// The first moment after `moment` at which the clock shows the given time; on a day that skips that time, the next
   /// one that exists.
-  package func next(hour: Int, minute: Int, second: Int, after moment: Timestamp) -> Timestamp? {
+  package func next(secondOfDay: Int, after moment: Timestamp) -> Timestamp? {
     let today = day(of: moment)
-    let clock = Int64(hour * 3600 + minute * 60 + second)
-    for day in today...today + 2 {
-      let wanted = day * Self.daySeconds + clock
-      let shown = moments(showing: wanted)
-      let found = shown.isEmpty ? [end(ofGapAround: wanted)] : shown
-      if let next = found.first(where: { Timestamp(milliseconds: $0 * 1000) > moment }) {
-        return Timestamp(milliseconds: next * 1000)
-      }
+    return (today...today + 2).lazy.flatMap { existingMoments(onDay: $0, secondOfDay: secondOfDay) }.first {
+      $0 > moment
     }
-    return nil
   }
 
-  /// The moment at which calendar and clock show `reading`, the first one in the hour that comes twice; nil when there is
-  /// no such day or time.
-  package func moment(of reading: Reading) -> Timestamp? {
-    var parts = tm()
-    parts.tm_year = Int32(reading.year - 1900)
-    parts.tm_mon = Int32(reading.month - 1)
-    parts.tm_mday = Int32(reading.day)
-    parts.tm_hour = Int32(reading.hour)
-    parts.tm_min = Int32(reading.minute)
-    parts.tm_sec = Int32(reading.second)
-    let local = Int64(timegm(&parts))
-    // The library turns a day such as 30 February into the one that it would be.
-    guard Int(parts.tm_mday) == reading.day else { return nil }
-    return moments(showing: local).first.map { Timestamp(milliseconds: $0 * 1000) }
+  /// The moments at which the clock shows a time of a day; see ``moments(showing:)``.
+  package func moments(onDay day: Int64, secondOfDay: Int) -> [Timestamp] {
+    moments(showing: day * Self.daySeconds + Int64(secondOfDay)).map { Timestamp(milliseconds: $0 * 1000) }
   }
+
+  private func existingMoments(onDay day: Int64, secondOfDay: Int) -> [Timestamp] {
+    let shown = moments(onDay: day, secondOfDay: secondOfDay)
+    guard shown.isEmpty else { return shown }
+    return [Timestamp(milliseconds: 1000 * end(ofGapAround: day * Self.daySeconds + Int64(secondOfDay)))]
+  }
+
+  /// The first moment of a day.
+  package func start(ofDay day: Int64) -> Timestamp { existingMoments(onDay: day, secondOfDay: 0)[0] }
+
+  /// The days from 1 January 1970 to a date; nil if there is no such date.
+  package static func day(year: Int, month: Int, day: Int) -> Int64? {
+    var parts = tm()
+    parts.tm_year = Int32(year - 1900)
+    parts.tm_mon = Int32(month - 1)
+    parts.tm_mday = Int32(day)
+    let seconds = Int64(timegm(&parts))
+    // The library turns a day such as 30 February into the one that it would be.
+    return Int(parts.tm_mday) == day && Int(parts.tm_mon) == month - 1 && seconds >= 0 ? seconds / daySeconds : nil
+  }
+
+  package static func year(ofDay day: Int64) -> Int { utc.reading(at: utc.start(ofDay: day)).year }
 
   /// The minutes since Monday 00:00 by the local clock.
   package func minuteOfWeek(at moment: Timestamp) -> Int {
@@ -96,10 +90,7 @@ public struct LocalCalendar: Sendable {
   }
 
   /// The first moment of the local day.
-  package func midnight(before moment: Timestamp) -> Timestamp {
-    let local = day(of: moment) * Self.daySeconds
-    return Timestamp(milliseconds: 1000 * (moments(showing: local).first ?? end(ofGapAround: local)))
-  }
+  package func midnight(before moment: Timestamp) -> Timestamp { start(ofDay: day(of: moment)) }
 
   /// Days from the day of `start` to the day of `end`.
   func days(from start: Timestamp, to end: Timestamp) -> Int { Int(day(of: end) - day(of: start)) }
@@ -120,7 +111,8 @@ public struct LocalCalendar: Sendable {
     return seconds + offset(seconds)
   }
 
-  private func day(of moment: Timestamp) -> Int64 {
+  /// The days from 1 January 1970 to the local day of a moment.
+  package func day(of moment: Timestamp) -> Int64 {
     let local = local(moment)
     return (local - ((local % Self.daySeconds) + Self.daySeconds) % Self.daySeconds) / Self.daySeconds
   }
@@ -160,18 +152,27 @@ public struct TimeText: Sendable {
     self.showsSeconds = showsSeconds
   }
 
-  /// `Mon 14:00:10` from yesterday to five days ahead, `24 Nov 14:00:10` in the same year, else
+  /// `Mon 14:00:10` from today to five days ahead, `24 Nov 14:00:10` for nearby days of the same year, else
   /// `2027-01-03 14:00:10`. In the hour that comes twice when summer time ends, the offset follows: `Sun 02:30+01:00`.
   public func short(_ moment: Timestamp) -> String {
     let reading = calendar.reading(at: moment)
     let clock = clock(reading) + (calendar.distinction(of: moment) ?? "")
-    if (-1...5).contains(calendar.days(from: now, to: moment)) {
+    let days = calendar.days(from: now, to: moment)
+    if (0...5).contains(days) {
       return "\(Self.weekdays[reading.weekday - 1]) \(clock)"
     }
-    if reading.year == calendar.reading(at: now).year {
+    // A date without a year is read as the nearest one.
+    if reading.year == calendar.reading(at: now).year, abs(days) <= 180 {
       return "\(reading.day) \(Self.months[reading.month - 1]) \(clock)"
     }
     return "\(reading.year)-\(Self.padded(reading.month))-\(Self.padded(reading.day)) \(clock)"
+  }
+
+  /// `Tue 12 Jan 09:00`.
+  package func dated(_ moment: Timestamp) -> String {
+    let reading = calendar.reading(at: moment)
+    return "\(Self.weekdays[reading.weekday - 1]) \(reading.day) \(Self.months[reading.month - 1]) "
+      + clock(reading) + (calendar.distinction(of: moment) ?? "")
   }
 
   /// ``short(_:)`` for a field in milliseconds.

@@ -16,6 +16,8 @@ public struct CommandError: Error, Equatable, Sendable {
     case notAllowed(name: String, value: String, allowed: String)
     /// The word breaks a rule, which the sentence explains.
     case invalid(String)
+    /// Words that people mean in more than one way.
+    case ambiguous(String, readings: [String])
     /// A clause of an order is there twice.
     case repeated(String)
     /// Two clauses of an order say the same thing.
@@ -73,6 +75,8 @@ extension CommandError: CustomStringConvertible {
       return "the \(name) is \(quoted(value)); allowed: \(allowed)"
     case .invalid(let explanation):
       return explanation
+    case .ambiguous(let words, let readings):
+      return "\(quoted(words)) can mean \(readings.joined(separator: " or ")); write the one that you want"
     case .repeated(let word):
       return "\(quoted(word)) is given twice"
     case .conflict(let first, let second, let both):

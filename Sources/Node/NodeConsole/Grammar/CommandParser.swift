@@ -8,6 +8,8 @@ public struct CommandParser: Sendable {
   public let gpuClasses: [String]
   /// The same classes with their models, so that a line may name them as `rent` does, such as `4090`.
   public var catalogue: [NetworkDocument.GPUClassDocument] = []
+  /// The classes with orders in the book. A command that only reads takes a model to mean the one that is traded.
+  public var tradedClasses: Set<String> = []
   /// The currency's code, which may follow a price.
   public let currency: String
   /// When the line was written, from which `+2h` counts.
@@ -107,10 +109,21 @@ public struct CommandParser: Sendable {
   /// The one class that a word names.
   func gpuClass(_ word: String, _ reader: WordReader) throws(CommandError) -> String {
     let ids = try gpuClasses(named: word, reader)
-    guard ids.count == 1 else {
-      throw reader.failure(.notAllowed(name: "GPU class", value: word, allowed: ids.joined(separator: " or ")))
-    }
+    guard ids.count == 1 else { throw reader.failure(.ambiguous(word, readings: ids)) }
     return ids[0]
+  }
+
+  /// Reads the class that a command shows. An order must not rest on what is traded, since strangers decide that.
+  func shownClass(_ reader: inout WordReader) throws(CommandError) -> String {
+    joinModelName(&reader)
+    let word = try reader.next("a GPU class")
+    let traded = try gpuClasses(named: word, reader).filter(tradedClasses.contains)
+    return traded.count == 1 ? traded[0] : try gpuClass(word, reader)
+  }
+
+  /// Makes one word of a name such as `RTX 4090` or `H100 SXM 80GB`.
+  func joinModelName(_ reader: inout WordReader) {
+    reader.join(atMost: 5) { !AcceleratorName($0).matches(among: catalogue).isEmpty }
   }
 
   /// The class with that id, or else those of that model.

@@ -2,125 +2,128 @@ import Foundation
 import Market
 import NodeAPI
 
-/// A moment as a person writes it, before it is resolved with a clock.
+/// A moment as a person writes it, before it is resolved with a clock. It reads whatever ``TimeText`` prints.
 public enum TimeExpression: Hashable, Sendable {
   /// `now`.
   case now
   /// `+2h`: a span from now, in milliseconds.
   case fromNow(milliseconds: Int64)
-  /// `14:00`, `14:00:30` or `2pm`: the next moment at which a local clock shows it.
-  case clock(hour: Int, minute: Int, second: Int)
-  /// `today 14:00`, `tomorrow 9am`: that time of day, so many days from now.
-  case day(after: Int, hour: Int, minute: Int, second: Int)
-  /// `2026-11-24T14:00Z`, with `+01:00`, or without either in local time; a blank may stand for the `T`.
-  case moment(Timestamp)
+  /// `14:00` or `2pm`.
+  case clock(ClockTime)
+  /// `tomorrow`, `next tue 9am`, `12 Jan 00:00` or `2026-11-24T14:00Z`.
+  case day(DayExpression, ClockTime?)
+
+  /// What a moment is for. That decides which `14:00` or which Tuesday is meant.
+  public enum Purpose: Hashable, Sendable {
+    /// The beginning of a period that lies ahead.
+    case start
+    /// The end of a period. A day ends it as that day begins.
+    case end(after: Timestamp)
+    /// The same, but a day is included.
+    case lastDay(after: Timestamp)
+    /// Something that has happened.
+    case past
+  }
+
+  /// Why an expression names no single moment.
+  public enum Problem: Error, Equatable {
+    /// Such as 30 February, or a time that daylight saving skips.
+    case nonexistent
+    /// People may mean any of these.
+    case ambiguous([Timestamp])
+  }
 
   /// The forms that are allowed, for an error.
-  public static let allowed = "now, +2h, 14:00 or 2026-11-24T14:00Z"
+  public static let allowed: String = "now, +2h, 14:00, tue 9am, 12 Jan or 2026-11-24T14:00Z"
+  /// The most words of one, as in `tue 12 jan 2027 at 9 am utc`.
+  static let maximumWords: Int = 8
+  /// For so long after a time of day, somebody who types it may well mean the one that has passed.
+  private static let justPassedMilliseconds: Int64 = 3_600_000
+  private static let dayMilliseconds: Int64 = 86_400_000
 
-  /// Reads `text`; nil when it has none of the forms, or names a day or time that does not exist.
-  ///
-  /// - Parameter calendar: the calendar of dates without a time zone.
-  public init?(_ text: String, calendar: LocalCalendar) {
-    let text = text.lowercased()
-    let words = text.split(separator: " ", maxSplits: 1)
-    if text == "now" {
+  /// Reads `text`; nil when it has none of the forms.
+  public init?(_ text: String) {
+    let plain = text.lowercased().replacing(/([0-9]{4}-[0-9]{2}-[0-9]{2})t/) { "\($0.1) " }
+    let words = plain.split { $0 == " " || $0 == "," }
+    if words == ["now"] {
       self = .now
-    } else if text.hasPrefix("+") {
-      guard let span = DurationText.parse(text.dropFirst()) else { return nil }
+    } else if plain.hasPrefix("+") {
+      guard let span = DurationText.parse(plain.dropFirst()) else { return nil }
       self = .fromNow(milliseconds: span)
-    } else if words.count == 2, let days = ["today", "tomorrow"].firstIndex(of: words[0]) {
-      guard let time = Self.timeOfDay(words[1]) else { return nil }
-      self = .day(after: days, hour: time.hour, minute: time.minute, second: time.second)
-    } else if let time = Self.timeOfDay(text[...]) {
-      self = .clock(hour: time.hour, minute: time.minute, second: time.second)
-    } else if let moment = Self.iso8601(text, calendar: calendar) {
-      self = .moment(moment)
+    } else if let clock = ClockTime(words == ["midnight"] ? ["0:00"] : words[...]) {
+      self = .clock(clock)
+    } else if let day = DayExpression(words[...]) {
+      self = .day(day, nil)
+    } else if let both = words.indices.dropFirst().lazy.compactMap({ Self(words[..<$0], words[$0...]) }).first {
+      self = both
     } else {
       return nil
     }
   }
 
-  /// The moment meant.
-  ///
-  /// - Parameters:
-  ///   - now: the moment at which the text was written.
-  ///   - reference: a clock time means the first one after this moment, which is the start when it is an end.
-  public func resolve(now: Timestamp, after reference: Timestamp, calendar: LocalCalendar) -> Timestamp? {
-    switch self {
-    case .now: return now
-    case .fromNow(let span):
-      return span <= Timestamp.maximum.milliseconds - now.milliseconds ? now + span : nil
-    case .clock(let hour, let minute, let second):
-      return calendar.next(hour: hour, minute: minute, second: second, after: reference)
-    case .day(let days, let hour, let minute, let second):
-      // By way of noon, since a day may have 23 or 25 hours.
-      var reading = calendar.reading(at: now)
-      reading.hour = 12
-      guard let noon = calendar.moment(of: reading) else { return nil }
-      reading = calendar.reading(at: noon + Int64(days) * 86_400_000)
-      (reading.hour, reading.minute, reading.second) = (hour, minute, second)
-      return calendar.moment(of: reading)
-    case .moment(let moment): return moment
-    }
-  }
-
-  /// A time on a clock of 24 hours, or of 12 with `am` or `pm`.
-  private static func timeOfDay(_ text: Substring) -> (hour: Int, minute: Int, second: Int)? {
-    guard let half = ["am", "pm"].firstIndex(of: text.suffix(2)) else { return clockTime(text) }
-    let digits = text.dropLast(text.dropLast(2).hasSuffix(" ") ? 3 : 2)
-    guard let time = clockTime(digits.contains(":") ? digits : digits + ":00"), (1...12).contains(time.hour) else {
+  /// A day and a time, in either order.
+  private init?(_ first: ArraySlice<Substring>, _ second: ArraySlice<Substring>) {
+    if let day = DayExpression(first), let clock = ClockTime(second.trimmingPrefix(["at"])) {
+      self = .day(day, clock)
+    } else if let clock = ClockTime(first), let day = DayExpression(second.trimmingPrefix(["on"])) {
+      self = .day(day, clock)
+    } else {
       return nil
     }
-    return (time.hour % 12 + half * 12, time.minute, time.second)
   }
 
-  private static func clockTime(_ text: Substring) -> (hour: Int, minute: Int, second: Int)? {
-    let parts = text.split(separator: ":", omittingEmptySubsequences: false)
-    guard
-      (2...3).contains(parts.count), let hour = number(parts[0], digits: 1...2, in: 0...23),
-      let minute = number(parts[1], digits: 2...2, in: 0...59),
-      let second = parts.count == 3 ? number(parts[2], digits: 2...2, in: 0...59) : 0
-    else { return nil }
-    return (hour, minute, second)
+  /// Whether it names a day without a time.
+  var isWholeDay: Bool {
+    if case .day(_, nil) = self { true } else { false }
   }
 
-  private static func iso8601(_ text: String, calendar: LocalCalendar) -> Timestamp? {
-    let halves = text.split(maxSplits: 1, whereSeparator: { $0 == "t" || $0 == " " })
-    guard halves.count == 2 else { return nil }
-    let date = halves[0].split(separator: "-", omittingEmptySubsequences: false)
-    guard
-      date.count == 3, let year = number(date[0], digits: 4...4, in: 1970...9999),
-      let month = number(date[1], digits: 2...2, in: 1...12), let day = number(date[2], digits: 2...2, in: 1...31)
-    else { return nil }
+  /// The moment meant by somebody who writes it at `now`.
+  public func resolve(as purpose: Purpose, now: Timestamp, calendar: LocalCalendar) throws(Problem) -> Timestamp {
+    let readings: [Timestamp] =
+      switch self {
+      case .now: [now]
+      case .fromNow(let span): span <= Timestamp.maximum - now ? [now + span] : []
+      case .clock(let clock): Self.readings(of: clock, as: purpose, now: now, calendar: clock.calendar ?? calendar)
+      case .day(let day, let clock): Self.readings(of: day, at: clock, as: purpose, now: now, calendar: calendar)
+      }
+    guard readings.count <= 1 else { throw .ambiguous(readings) }
+    guard let moment = readings.first, (.zero ... .maximum).contains(moment) else { throw .nonexistent }
+    return moment
+  }
 
-    var clock = halves[1]
-    var zoned = calendar
-    if clock.hasSuffix("z") {
-      clock = clock.dropLast()
-      zoned = .utc
-    } else if let sign = clock.lastIndex(where: { $0 == "+" || $0 == "-" }) {
-      guard
-        let offset = clockTime(clock[clock.index(after: sign)...]), offset.hour <= 14,
-        let zone = TimeZone(
-          secondsFromGMT: (clock[sign] == "-" ? -1 : 1) * (offset.hour * 3600 + offset.minute * 60))
-      else { return nil }
-      clock = clock[..<sign]
-      zoned = LocalCalendar(timeZone: zone)
+  private static func readings(of clock: ClockTime, as purpose: Purpose, now: Timestamp, calendar: LocalCalendar)
+    -> [Timestamp]
+  {
+    let references: [Timestamp] =
+      switch purpose {
+      case .start: [now - justPassedMilliseconds, now]
+      case .end(let start), .lastDay(let start): [start]
+      case .past: [now - dayMilliseconds]
+      }
+    return Set(references.compactMap { calendar.next(secondOfDay: clock.secondOfDay, after: $0) }).sorted()
+  }
+
+  private static func readings(
+    of day: DayExpression, at clock: ClockTime?, as purpose: Purpose, now: Timestamp, calendar: LocalCalendar
+  ) -> [Timestamp] {
+    let today = calendar.day(of: now)
+    func moments(on day: Int64) -> [Timestamp] {
+      if let clock { return (clock.calendar ?? calendar).moments(onDay: day, secondOfDay: clock.secondOfDay) }
+      if case .lastDay = purpose { return [calendar.start(ofDay: day + 1)] }
+      return [purpose == .start && day == today ? now : calendar.start(ofDay: day)]
     }
-    guard let time = timeOfDay(clock) else { return nil }
-    return zoned.moment(
-      of: LocalCalendar.Reading(
-        year: year, month: month, day: day, hour: time.hour, minute: time.minute, second: time.second))
-  }
-
-  private static func number(
-    _ text: Substring, digits: ClosedRange<Int>, in allowed: ClosedRange<Int>
-  ) -> Int? {
-    guard
-      digits.contains(text.utf8.count), text.isDigits, let value = Int(text),
-      allowed.contains(value)
-    else { return nil }
-    return value
+    let start: Timestamp
+    switch purpose {
+    case .past: return day.days(from: today - 6, today: today).flatMap(moments)
+    case .start: start = now
+    case .end(let time), .lastDay(let time): start = time
+    }
+    let first = calendar.day(of: start)
+    let named = day.days(from: first, today: today).flatMap(moments)
+    let ahead = named.filter { $0 > start }
+    guard ahead.isEmpty else { return ahead }
+    guard case .weekday = day, !named.isEmpty else { return Array(named.suffix(1)) }
+    let aWeekLater = day.days(from: first + 1, today: today).flatMap(moments)
+    return purpose == .start ? named + aWeekLater : aWeekLater
   }
 }

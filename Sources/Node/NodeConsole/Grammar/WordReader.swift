@@ -3,7 +3,7 @@ import NodeAPI
 
 /// Reads a command line word by word, and reports errors at the current word.
 package struct WordReader {
-  let words: [String]
+  private(set) var words: [String]
   /// The index of the next word. Reading starts after the command's name.
   private(set) var position = 1
 
@@ -78,6 +78,9 @@ package struct WordReader {
   /// Reads a span of time, such as `1h30m` or `12 hours`, in milliseconds.
   mutating func duration() throws(CommandError) -> Int64 {
     let word = try next(DurationText.allowed)
+    if let count = word.wholeMatch(of: /([0-9]+)M/)?.1 {
+      throw failure(.ambiguous(word, readings: ["minutes (\(count)m)", "months, which you give in days (30d)"]))
+    }
     guard let span = longest(ofWords: 8, Self.span) else {
       throw failure(.notAllowed(name: "duration", value: word, allowed: DurationText.allowed))
     }
@@ -85,12 +88,33 @@ package struct WordReader {
   }
 
   /// Reads a moment.
-  mutating func time(in calendar: LocalCalendar) throws(CommandError) -> TimeExpression {
+  mutating func time() throws(CommandError) -> TypedTime {
+    let start = position
     let word = try next("a time such as " + TimeExpression.allowed)
-    guard let time = longest(ofWords: 3, { TimeExpression($0.joined(separator: " "), calendar: calendar) }) else {
+    guard let time = longest(ofWords: TimeExpression.maximumWords, { TimeExpression($0.joined(separator: " ")) }) else {
       throw failure(.notAllowed(name: "time", value: word, allowed: TimeExpression.allowed))
     }
-    return time
+    return TypedTime(expression: time, text: words[start..<position].joined(separator: " "), position: start)
+  }
+
+  /// Whether the next words are a day, with or without a time.
+  var isAtDay: Bool {
+    var ahead = self
+    if case .day? = try? ahead.time().expression { return true }
+    return false
+  }
+
+  /// Splits the next word after a match of `prefix`, if anything follows that match.
+  mutating func separate(_ prefix: Regex<Substring>) {
+    guard !isAtEnd, let head = words[position].prefixMatch(of: prefix)?.output, head != words[position] else { return }
+    words[position...position] = [String(head), String(words[position].dropFirst(head.count))]
+  }
+
+  /// Makes one word of as many of the next ones as have a meaning together.
+  mutating func join(atMost count: Int, where hasMeaning: (String) -> Bool) {
+    let ends = stride(from: min(position + count, words.count), to: position + 1, by: -1)
+    guard let end = ends.first(where: { hasMeaning(words[position..<$0].joined(separator: " ")) }) else { return }
+    words[position..<end] = [words[position..<end].joined(separator: " ")]
   }
 
   /// Reads on from the last word for as far as the words together have a meaning.

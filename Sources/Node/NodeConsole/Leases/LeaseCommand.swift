@@ -228,7 +228,8 @@ struct EndDeclaration: CommandDeclaration {
     extension that has not begun cancels only that one and those after it. NOTE
     tells the other party why.
 
-    A firm booking that has not started still costs its whole price.
+    It costs the time used, or the time for which you held the booking before it
+    began, whichever is longer. The first ten minutes of holding are free.
     If you have to pay for the remaining hours anyway, you can resell them. In a
     terminal, end offers to do that. In a script, run resell first.
 

@@ -26,7 +26,7 @@ extension CommandTopic {
 struct QuoteDeclaration: CommandDeclaration {
   let name = "quote"
   let isForMembers: Bool = true
-  let usage = "quote GPUS CLASS[,CLASS] [at PRICE] for DURATION [within DURATION | by TIME] [from TIME] […]"
+  let usage = "quote GPUS CLASS[,CLASS] [at PRICE] for DURATION | until TIME [from TIME] […]"
   let summary = "Show what a bid would cost, without placing it."
   let details = """
     Shows the cost, the providers, the start time and how much you would save by
@@ -79,7 +79,7 @@ struct BookDeclaration: CommandDeclaration {
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     guard !reader.isAtEnd else { return .market(.summary) }
-    let gpuClass = try parser.gpuClass(try reader.next("a GPU class"), reader)
+    let gpuClass = try parser.shownClass(&reader)
     var limit = Self.defaultLimit
     if !reader.isAtEnd {
       _ = try reader.expect("top")
@@ -134,7 +134,7 @@ struct DepthDeclaration: CommandDeclaration {
   let isWatchable = true
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    let gpuClass = try parser.gpuClass(try reader.next("a GPU class"), reader)
+    let gpuClass = try parser.shownClass(&reader)
     var span: Int64?
     var gpus: Int64?
     while !reader.isAtEnd {
@@ -193,7 +193,7 @@ struct CandlesDeclaration: CommandDeclaration {
   let isWatchable = true
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    let gpuClass = try parser.gpuClass(try reader.next("a GPU class"), reader)
+    let gpuClass = try parser.shownClass(&reader)
     var span: Int64?
     var interval: Int64?
     while !reader.isAtEnd {

@@ -7,19 +7,21 @@ extension DocumentText {
   public func accounts(_ accounts: [AccountDocument], ledger: LedgerStatusDocument? = nil) -> String {
     let notes = ledger.map(notes) ?? []
     guard !accounts.isEmpty else {
-      return (["No accounts yet. Your first lease opens one."] + notes).joined(separator: "\n")
+      return (["No accounts yet. Your first trade opens one."] + notes).joined(separator: "\n")
     }
-    let titles = ["CHARGED", "PAID", "BALANCE", "UNCONFIRMED"]
+    let titles = ["CHARGED", "PAID", "BALANCE", "UNCONFIRMED", "BOOKED"]
     var table = TextTable([.init("NODE")] + titles.map { .init($0, .decimal) } + [.init("NAME")], spare: ["NAME"])
     for account in accounts {
       let (net, paid) = (account.agreed.netMicros, account.agreed.receivedMicros - account.agreed.paidMicros)
+      let booked = (account.openSalesMicros ?? 0) - (account.openPurchasesMicros ?? 0)
       table.append([
         .init(Self.short(account.node), .cyan), cell(net + paid), cell(paid), cell(net, .bold),
-        cell(account.claimed.netMicros, .yellow), .init(account.name ?? ""),
+        cell(account.claimed.netMicros, .yellow), booked == 0 ? "" : cell(booked), .init(account.name ?? ""),
       ])
     }
     let legend = "In \(currency). A positive balance is owed to you; a negative one is what you owe."
-    let lines = [render(table, notes: [legend])] + accounts.flatMap(tasks) + notes
+    let advances = accounts.filter { $0.paidAheadMicros != nil || $0.receivedAheadMicros != nil }.map(balance)
+    let lines = [render(table, notes: [legend])] + advances + accounts.flatMap(tasks) + notes
     return lines.joined(separator: "\n")
   }
 
@@ -54,12 +56,19 @@ extension DocumentText {
     // A renter that gets no credit and owes nothing pays ahead again with its next purchase.
     let paysAhead = account.limitMicros == 0 && account.agreed.netMicros + account.claimed.netMicros <= 0
     let remedy = account.sendingMicros.map { "A Lightning payment of \(money($0)) is under way, so do not pay again." }
+    let hasBought = account.agreed.boughtMicros + account.claimed.boughtMicros > 0
+    let owesOnlyAdvance = account.receivedAheadMicros != nil && !hasBought
+    let allowing = "To buy more, it has to confirm and pay, or you add it to credit.nodes in config.yaml."
     return [
+      account.toConfirmMicros.map {
+        "\(node) has billed \(cost($0)) for hours that it delivered by hand. To confirm and pay: pay \(node)"
+      },
       account.doubt.map { "\(node): \($0). To accept the balance as it is: accept \(node)" },
       claimed > 0 ? "\(node) says it has paid \(money(claimed)). To review the payment: accounts \(node)" : nil,
       account.sells || !hasRented || paysAhead
-        ? nil : "\(node) has no credit left or is not allowed to rent. To buy more, it has to pay first or be allowed.",
-      account.buys ? nil : "You have used up your credit with \(node). \(remedy ?? "To pay: pay \(node)")",
+        ? nil : "\(node) has no credit left or is not allowed to rent. \(allowing)",
+      account.buys || owesOnlyAdvance
+        ? nil : "You have used up your credit with \(node). \(remedy ?? "To pay: pay \(node)")",
     ].compactMap { $0 }
   }
 
@@ -71,6 +80,8 @@ extension DocumentText {
     let isCustomer = !hasBought && history.lines.contains { $0.kind == .lease || $0.kind == .correction }
     var lines = [balance(account), "Its credit limit with you is \(money(account.limitMicros))."]
     lines += (isCustomer ? [] : credit(account)) + [conduct(account), ""]
+    if let micros = account.openSalesMicros { lines.insert("It has booked hours for \(cost(micros)).", at: 1) }
+    if let micros = account.openPurchasesMicros { lines.insert("You have booked hours for \(cost(micros)).", at: 1) }
     if let deposit = account.depositMicros, deposit > 0 {
       lines.insert("A deposit of \(money(deposit)) covers further leases.", at: 1)
     }
@@ -78,6 +89,9 @@ extension DocumentText {
     lines += history.lines.map(line)
     if account.claimed.soldMicros > 0 {
       lines.append("To waive the unconfirmed amount: waive \(Self.short(account.node))")
+    }
+    for line in history.lines where line.awaitsConfirmation {
+      lines.append("If you got these hours: confirm \(Self.short(line.id))")
     }
     for line in history.lines
     where line.state == .claimed && line.amountMicros < 0 && [.payment, .refund].contains(line.kind) {
@@ -100,6 +114,8 @@ extension DocumentText {
   public func balance(_ account: AccountDocument) -> String {
     let node = TerminalText.clean(Self.short(account.node) + (account.name.map { " (\($0))" } ?? ""))
     let net = account.agreed.netMicros
+    if account.paidAheadMicros == net { return "You have paid \(node) \(cost(net)) ahead." }
+    if account.receivedAheadMicros == -net { return "\(node) has paid you \(cost(-net)) ahead." }
     return net == 0
       ? "You are even with \(node)." : net > 0 ? "\(node) owes you \(cost(net))." : "You owe \(node) \(cost(-net))."
   }
@@ -182,7 +198,9 @@ extension DocumentText {
   /// The table that `earnings` shows.
   public func earnings(_ rows: [EarningsDocument]) -> String {
     guard !rows.isEmpty else { return "No earnings yet. A sale counts once both nodes have signed for its amount." }
-    let figures = ["SOLD", "IDLE", "EARNED", "TAX", "UNCONFIRMED", "PER kWh"].map { TextTable.Column($0, .decimal) }
+    let figures = ["SOLD", "IDLE", "EARNED", "TAX", "UNCONFIRMED", "BOOKED", "PER kWh"].map {
+      TextTable.Column($0, .decimal)
+    }
     var table = TextTable(
       [.init("MONTH"), .init("CLASS"), .init("MACHINE")] + figures, spare: ["UNCONFIRMED", "MACHINE", "IDLE"])
     let hasTax = rows.contains { $0.taxMicros != 0 }
@@ -194,7 +212,8 @@ extension DocumentText {
       cells.append(.init(String(row.machine.prefix(16))))
       cells += [row.soldGpuSeconds, row.idleGpuSeconds].map { .init(isMetered ? gpuHours($0) : "") }
       cells += [cell(row.agreedMicros - row.taxMicros, .bold), hasTax ? cell(row.taxMicros) : ""]
-      cells += [cell(row.claimedMicros, .yellow), row.perKwhMicros.map { cell($0 / 10_000 * 10_000) } ?? ""]
+      cells += [cell(row.claimedMicros, .yellow), row.bookedMicros.map { cell($0) } ?? ""]
+      cells += [row.perKwhMicros.map { cell($0 / 10_000 * 10_000) } ?? ""]
       table.append(cells)
     }
     let legend = "In GPU-hours and \(currency)." + (hasTax ? " Customers owe EARNED plus TAX." : "")

@@ -7,6 +7,8 @@ public enum MoneyCommand: Hashable, Sendable {
   case accounts
   /// `pay NODE …`.
   case pay(String, PaymentRequest)
+  /// `confirm PAYMENT` or `confirm TRADE`.
+  case confirm(id: String)
   /// `lease LEASE sign`.
   case sign(lease: String)
   /// `wallet withdraw ADDRESS`.
@@ -79,12 +81,18 @@ struct PaidDeclaration: CommandDeclaration {
 
 struct ConfirmDeclaration: CommandDeclaration {
   let name = "confirm"
-  let usage = "confirm PAYMENT"
-  let summary = "Confirm that you received a payment."
-  let details = "\(paymentIDHelp)\nA confirmed payment is final.\n\nExample: confirm 9c1e"
+  let usage = "confirm PAYMENT | TRADE"
+  let summary = "Confirm that you received a payment, or hours by hand."
+  let details = """
+    \(paymentIDHelp)
+    TRADE is one that a provider without a worker has billed. You owe its price
+    once you have confirmed it. A confirmation is final.
+
+    Example: confirm 9c1e
+    """
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    .call(API.confirmPayment, try parser.paymentID(&reader)) { $0.line($1) }
+    .money(.confirm(id: try parser.paymentID(&reader)))
   }
 }
 

@@ -19,8 +19,11 @@ public struct AmendDraft: Hashable, Sendable {
 
   /// The request for an order on `side`.
   ///
+  /// - Parameter durationMs: the present duration of a bid.
   /// - Throws: ``CommandError`` at the first clause that an order on that side cannot have.
-  public func request(for side: OrderDocument.Side) throws(CommandError) -> AmendRequest {
+  public func request(for side: OrderDocument.Side, lasting durationMs: Int64? = nil) throws(CommandError)
+    -> AmendRequest
+  {
     let market: Side = side == .offer ? .offer : .bid
     try check(on: market)
     var request = AmendRequest()
@@ -30,7 +33,7 @@ public struct AmendDraft: Hashable, Sendable {
     request.durationMs = clauses.durationMs
     request.startMs = times.startMs
     request.endMs = times.endMs
-    request.withinMs = clauses.withinMs
+    request.withinMs = market == .bid ? clauses.bidWindowMs(times, lasting: clauses.durationMs ?? durationMs) : nil
     request.minimumGpus = clauses.minimumGpus
     request.minimumMs = clauses.minimumMs
     request.expiryMs = times.expiryMs

@@ -17,6 +17,12 @@ extension CommandParser {
   private func clause(
     _ form: OrderForm, _ reader: inout WordReader, _ clauses: inout OrderClauses
   ) throws(CommandError) {
+    if !clauses.has(.from), reader.isAtDay {
+      _ = clauses.note(.from, at: reader.position)
+      clauses.start = try reader.time()
+      return
+    }
+    reader.separate(/@/)
     let word = try reader.next("an order option")
     let position = reader.position - 1
     guard var clause = OrderClause(word: word.lowercased()), clause.isAllowed(in: form) else {
@@ -33,8 +39,8 @@ extension CommandParser {
     case .for: clauses.durationMs = try reader.duration()
     case .within: clauses.withinMs = try reader.duration()
     case .lease: clauses.minimumMs = try reader.duration()
-    case .from: clauses.start = try moment(&reader)
-    case .until, .by: clauses.end = try moment(&reader)
+    case .from: clauses.start = try reader.time()
+    case .until, .through, .by: clauses.end = try reader.time()
     case .expires: clauses.expiry = try expiry(&reader)
     case .split, .apart, .coLocated, .allOrNone, .probed, .gtc, .ioc, .fok, .postOnly, .partialMarket, .interruptible:
       break
@@ -58,15 +64,11 @@ extension CommandParser {
     }
   }
 
-  private func expiry(_ reader: inout WordReader) throws(CommandError) -> OrderClauses.Moment {
-    if try reader.expect("in", "at") == "at" { return try moment(&reader) }
+  private func expiry(_ reader: inout WordReader) throws(CommandError) -> TypedTime {
+    if try reader.expect("in", "at") == "at" { return try reader.time() }
+    let position = reader.position
     let span = try reader.duration()
-    return .init(expression: .fromNow(milliseconds: span), position: reader.position - 1)
-  }
-
-  private func moment(_ reader: inout WordReader) throws(CommandError) -> OrderClauses.Moment {
-    let expression = try reader.time(in: calendar)
-    return .init(expression: expression, position: reader.position - 1)
+    return TypedTime(expression: .fromNow(milliseconds: span), text: reader.words[position], position: position)
   }
 
   /// The value of an attribute that the last word names.

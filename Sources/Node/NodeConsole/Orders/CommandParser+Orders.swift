@@ -14,6 +14,7 @@ extension CommandParser {
     }
     var named: String?
     if let word = reader.upcoming, OrderClause(word: word) == nil {
+      joinModelName(&reader)
       named = try gpuClass(try reader.next("a GPU class"), reader)
     }
     let order = try order(.offer, gpus: stated ?? 0, gpuClasses: named.map { [$0] } ?? [], &reader)
@@ -39,7 +40,8 @@ extension CommandParser {
     _ side: Side, gpus: Int64, gpuClasses classes: [String], _ reader: inout WordReader
   ) throws(CommandError) -> OrderRequest {
     // What is no clause is most likely a price without its word.
-    if reader.upcoming.flatMap(OrderClause.init) == nil { _ = try reader.expect("at") }
+    reader.separate(/@/)
+    if reader.upcoming.flatMap(OrderClause.init) == nil, !reader.isAtDay { _ = try reader.expect("at") }
     let clauses = try clauses(OrderForm(side), &reader)
     guard clauses.priceMicros != nil else {
       throw reader.failure(lacking: "\"at PRICE\"", in: OrderForm(side).command)
@@ -58,9 +60,10 @@ extension CommandParser {
     var request = OrderRequest(
       side: OrderDocument.Side(side), gpuClasses: classes, gpus: gpus, priceMicros: clauses.priceMicros ?? 0)
     request.durationMs = clauses.durationMs
-    request.startMs = times.startMs
+    // A bid for now is one that names no time.
+    request.startMs = side == .bid && !times.isStartFixed ? nil : times.startMs
     request.endMs = times.endMs
-    request.withinMs = clauses.withinMs
+    request.withinMs = side == .bid ? clauses.bidWindowMs(times, lasting: clauses.durationMs) : nil
     request.expiryMs = times.expiryMs
     request.minimumGpus = clauses.minimumGpus
     request.minimumMs = clauses.minimumMs
@@ -83,7 +86,9 @@ extension CommandParser {
     let classes = try gpuClasses(.quote, &reader)
     let clauses = try clauses(.quote, &reader)
     let bid = try request(.quote, gpus: gpus, gpuClasses: classes, clauses, reader)
-    return QuoteRequest(for: bid, priceMicros: clauses.priceMicros)
+    var question = QuoteRequest(for: bid, priceMicros: clauses.priceMicros)
+    question.chains = true
+    return question
   }
 
   /// Reads `ORDER` and the clauses that change it.
@@ -99,6 +104,7 @@ extension CommandParser {
   }
 
   private func gpus(_ reader: inout WordReader) throws(CommandError) -> Int64 {
+    reader.separate(/[0-9]+[xX×]/)
     let gpus = try reader.number("number of GPUs", in: 1...Int64.max, suffixes: "xX×")
     _ = reader.accept("x") || reader.accept("×")
     return gpus
@@ -109,6 +115,7 @@ extension CommandParser {
     if form != .offer, !gpuClasses.contains(OrderRequest.anyClass), reader.accept(OrderRequest.anyClass) {
       return [OrderRequest.anyClass]
     }
+    joinModelName(&reader)
     let named: [[String]] = try reader.distinctList("a GPU class") { (word, isFirst, reader) throws(CommandError) in
       if form != .offer, !isFirst, word.lowercased() == OrderRequest.anyClass {
         throw reader.failure(.invalid("\"any\" cannot be combined with other GPU classes"))
@@ -126,7 +133,9 @@ extension CommandParser {
   func price(_ reader: inout WordReader) throws(CommandError) -> Int64 {
     let allowed = "a number per GPU-hour with at most 6 decimals, such as 2.10"
     let micros = try reader.value("price", expecting: "a price", allowed: allowed) { word in
-      TypedNumber.micros(word.hasPrefix("$") ? word.dropFirst() : word.hasSuffix("$") ? word.dropLast() : word[...])
+      let amount = word.lowercased().replacing(/\/(gpu[\/-]?)?(h|hr|hour)$/, with: "")
+      let digits = amount.hasPrefix("$") ? amount.dropFirst() : amount.hasSuffix("$") ? amount.dropLast() : amount[...]
+      return TypedNumber.micros(digits.hasPrefix(".") ? "0" + digits : digits)
     }
     _ = reader.accept(currency) || reader.accept("$")
     return micros
@@ -138,40 +147,36 @@ extension CommandParser {
   private func checkLength(
     _ form: OrderForm, _ clauses: OrderClauses, _ reader: WordReader
   ) throws(CommandError) {
-    if clauses.has(.for) { return }
-    if form == .offer, clauses.has(.until) { return }
-    let part = form == .offer ? "\"for DURATION\" or \"until TIME\"" : "\"for DURATION\""
-    throw reader.failure(lacking: part, in: form.command)
+    guard ![.for, .until, .through].contains(where: clauses.has) else { return }
+    throw reader.failure(lacking: "\"for DURATION\" or \"until TIME\"", in: form.command)
   }
 
   private func times(_ clauses: OrderClauses, _ reader: WordReader) throws(CommandError) -> OrderTimes {
-    let start = try resolve(clauses.start, after: now, reader)
-    let end = try resolve(clauses.end, after: start ?? now, reader)
-    if let end, let moment = clauses.end, end <= start ?? now {
-      throw reader.failure(
-        .notAllowed(
-          name: "end", value: reader.words[moment.position],
-          allowed: "a time after the start\(start == nil ? ", which is now" : "")"),
-        at: moment.position)
+    var times = OrderTimes()
+    var start = now
+    if let typed = clauses.start {
+      start = try resolve(typed, as: .start, reader)
+      times.startMs = start.milliseconds
+      times.isStartFixed = start != now
     }
-    let expiry = try resolve(clauses.expiry, after: now, reader)
-    return OrderTimes(
-      startMs: start?.milliseconds, endMs: end?.milliseconds, expiryMs: expiry?.milliseconds)
+    if let typed = clauses.end { times.endMs = try end(typed, after: start, in: clauses, reader).milliseconds }
+    if let typed = clauses.expiry { times.expiryMs = try resolve(typed, as: .end(after: now), reader).milliseconds }
+    return times
   }
 
-  private func resolve(
-    _ moment: OrderClauses.Moment?, after reference: Timestamp, _ reader: WordReader
-  ) throws(CommandError) -> Timestamp? {
-    guard let moment else { return nil }
-    guard
-      let time = moment.expression.resolve(now: now, after: reference, calendar: calendar), time <= .maximum
-    else {
-      throw reader.failure(
-        .notAllowed(
-          name: "time", value: reader.words[moment.position], allowed: "a time up to the end of the year 9999"),
-        at: moment.position)
+  private func end(_ typed: TypedTime, after start: Timestamp, in clauses: OrderClauses, _ reader: WordReader)
+    throws(CommandError) -> Timestamp
+  {
+    let end = try resolve(typed, as: clauses.has(.through) ? .lastDay(after: start) : .end(after: start), reader)
+    if typed.expression.isWholeDay, reader.words[typed.position - 1].lowercased() == "to" {
+      let readings = ["until \(typed.text), which leaves that day out", "through \(typed.text), which includes it"]
+      throw reader.failure(.ambiguous("to \(typed.text)", readings: readings), at: typed.position)
     }
-    return time
+    guard end > start else {
+      let allowed = "a time after the start\(clauses.start == nil ? ", which is now" : "")"
+      throw reader.failure(.notAllowed(name: "end", value: typed.text, allowed: allowed), at: typed.position)
+    }
+    return end
   }
 }
 

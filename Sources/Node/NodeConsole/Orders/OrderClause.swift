@@ -21,7 +21,7 @@ enum OrderForm: Sendable {
 
 /// A part of an order, behind its class; in an amend, behind the order's id.
 enum OrderClause: Hashable {
-  case gpus, `class`, at, `for`, from, until, within, by, pieces, split, apart, coLocated, allOrNone, lease
+  case gpus, `class`, at, `for`, from, until, through, within, by, pieces, split, apart, coLocated, allOrNone, lease
   /// What an offer states of its machine, or what a bid demands of it.
   case attribute(Attribute)
   /// What a bid requires of a provider's profile. The driver is an attribute, since an offer can state it too.
@@ -33,7 +33,8 @@ enum OrderClause: Hashable {
   private static let words: [(clause: OrderClause, word: String)] =
     [
       (.gpus, "gpus"), (.class, "class"), (.at, "at"), (.for, "for"), (.from, "from"), (.until, "until"),
-      (.within, "within"), (.by, "by"), (.attribute(.region), "in"), (.pieces, "pieces"), (.split, "split"),
+      (.through, "through"), (.within, "within"), (.by, "by"), (.attribute(.region), "in"), (.pieces, "pieces"),
+      (.split, "split"),
       (.apart, "apart"), (.coLocated, "co-located"), (.allOrNone, "all-or-none"), (.lease, "lease"),
     ] + Attribute.inLineOrder.filter { $0 != .region }.map { (.attribute($0), $0.name) } + figureWords
     + [
@@ -46,9 +47,9 @@ enum OrderClause: Hashable {
   private static let figureWords: [(clause: OrderClause, word: String)] =
     MachineDemand.Figure.allCases.filter { $0 != .driver }.map { (.figure($0), $0.word) }
 
-  /// The word that `word` stands for. `probed` is accepted for `measured`, but never suggested.
+  /// The word that `word` stands for. These other spellings are never suggested.
   static func canonical(_ word: String) -> String {
-    word == "probed" ? "measured" : word
+    ["probed": "measured", "@": "at", "to": "until", "till": "until", "thru": "through"][word] ?? word
   }
 
   /// The part that `word` begins; nil when it begins none.
@@ -69,14 +70,14 @@ enum OrderClause: Hashable {
   func isAllowed(in form: OrderForm) -> Bool {
     switch self {
     case .gpus, .class, .without: form == .amend
-    case .until, .lease: form == .offer || form == .amend
+    case .lease: form == .offer || form == .amend
     case .within, .by, .split, .apart, .coLocated, .figure, .probed, .providers, .notProviders, .trades, .failures:
       form != .offer
     case .gtc, .postOnly, .expires: form != .quote
     case .partialMarket: form != .amend
     case .interruptible: form == .bid || form == .quote
     case .ioc, .fok: form == .offer || form == .bid
-    case .at, .for, .from, .pieces, .allOrNone, .attribute: true
+    case .at, .for, .from, .until, .through, .pieces, .allOrNone, .attribute: true
     }
   }
 
@@ -85,6 +86,7 @@ enum OrderClause: Hashable {
     switch self {
     case .gpus, .at, .without: true
     case .class: side == .bid
+    case .until, .through: side == .offer
     default: isAllowed(in: OrderForm(side))
     }
   }
@@ -114,7 +116,8 @@ enum OrderClause: Hashable {
     case .lease, .attribute(.number), .figure, .trades, .failures: ["at"]
     case .expires: ["in", "at"]
     case .without: AmendDraft.removable.map(\.word)
-    case .gpus, .class, .at, .for, .from, .until, .within, .by, .split, .apart, .coLocated, .allOrNone, .attribute,
+    case .gpus, .class, .at, .for, .from, .until, .through, .within, .by, .split, .apart, .coLocated, .allOrNone,
+      .attribute,
       .probed, .providers, .notProviders, .gtc, .ioc, .fok, .postOnly, .partialMarket, .interruptible:
       []
     }
@@ -169,7 +172,9 @@ extension OrderClause {
     let pieces = Conflict.Kind.both("whether the bid can be split")
     let providers = Conflict.Kind.both("which providers are acceptable")
     let pairs: [(OrderClause, OrderClause, Conflict.Kind)] = [
-      (.for, .until, ends), (.within, .by, ends), (.gtc, .ioc, works), (.gtc, .fok, works), (.ioc, .fok, works),
+      (.for, .until, ends), (.for, .through, ends), (.until, .through, ends), (.until, .within, ends),
+      (.until, .by, ends), (.through, .within, ends), (.through, .by, ends), (.within, .by, ends), (.gtc, .ioc, works),
+      (.gtc, .fok, works), (.ioc, .fok, works),
       (.gtc, .expires, works), (.ioc, .expires, works), (.fok, .expires, works), (.ioc, .postOnly, takes),
       (.fok, .postOnly, takes), (.fok, .lease, whole), (.allOrNone, .lease, whole),
       (.coLocated, .split, pieces), (.coLocated, .pieces, pieces), (.providers, .notProviders, providers),
@@ -193,12 +198,6 @@ extension OrderClause {
 
 /// The parts of an order as they were read, before their times are resolved.
 struct OrderClauses: Hashable, Sendable {
-  /// A moment, and the word that wrote it.
-  struct Moment: Hashable, Sendable {
-    var expression: TimeExpression
-    var position: Int
-  }
-
   /// Where each part begins in the line.
   private(set) var positions: [OrderClause: Int] = [:]
   var gpus: Int64?
@@ -208,9 +207,9 @@ struct OrderClauses: Hashable, Sendable {
   var withinMs: Int64?
   var minimumGpus: Int64?
   var minimumMs: Int64?
-  var start: Moment?
-  var end: Moment?
-  var expiry: Moment?
+  var start: TypedTime?
+  var end: TypedTime?
+  var expiry: TypedTime?
   var regions: [String] = []
   var interconnect: String?
   var driver: String?
@@ -254,6 +253,11 @@ struct OrderClauses: Hashable, Sendable {
     [OrderClause.gtc, .ioc, .fok].first(where: has)?.word
   }
 
+  /// The length of a bid's window, unless its end is a moment. Only `within` and `by` let a stated start move.
+  func bidWindowMs(_ times: OrderTimes, lasting durationMs: Int64?) -> Int64? {
+    withinMs ?? (times.isStartFixed && times.endMs == nil ? durationMs : nil)
+  }
+
   /// Whether a bid may be split, as the line says it; nil when it does not.
   var split: Bool? { has(.split) ? true : has(.coLocated) ? false : nil }
 
@@ -290,6 +294,8 @@ struct OrderClauses: Hashable, Sendable {
 /// The times of an order, resolved; in milliseconds.
 struct OrderTimes: Hashable, Sendable {
   var startMs: Int64?
+  /// Whether the start is another moment than now.
+  var isStartFixed: Bool = false
   var endMs: Int64?
   var expiryMs: Int64?
 }

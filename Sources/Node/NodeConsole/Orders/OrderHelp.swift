@@ -54,10 +54,11 @@ enum OrderHelp {
   static let anyClass = "Use any as the CLASS to accept every GPU class."
 
   static let bidTimes = """
-      for DURATION           how long you need the GPUs, without a break
-      from TIME              the earliest start (default: now)
-      within DURATION        the latest end, counted from the earliest start; or:
-      by TIME                the latest end
+      from TIME              the start (default: as soon as possible)
+      for DURATION           how long you need the GPUs, without a break; or:
+      until TIME             the end; or: through DAY, which includes that day
+      within DURATION        let the start move, and end within this time; or:
+      by TIME                let the start move, and end by then
     """
 
   static let pieces = """
@@ -97,8 +98,8 @@ enum OrderHelp {
 
   static let words = """
     PRICE is per GPU-hour, with at most 6 decimals.
-    DURATION and SPAN look like 90s, 30m, 3h, 2d or 1h30m.
-    TIME is now, +2h, 14:00 (the next one, in local time) or 2026-11-24T14:00Z.
+    DURATION and SPAN look like 90s, 30m, 3h, 2d, 1w or 1h30m.
+    TIME is now, +2h, 14:00, tomorrow 9am, next tue, 12 Jan or 2026-11-24T14:00Z.
     SIZE looks like 80g, 80000m or 2t (decimal), or 80gib or 81920mib (binary).
     """
 }

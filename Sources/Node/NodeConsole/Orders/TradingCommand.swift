@@ -20,7 +20,8 @@ public enum TradingCommand: Hashable, Sendable {
 extension CommandTopic {
   /// Commands that place and change orders.
   package static let orders = CommandTopic(commands: [
-    OfferDeclaration(), BidDeclaration(), AmendDeclaration(), CancelDeclaration(),
+    OfferDeclaration(), BidDeclaration(), AmendDeclaration(), CancelDeclaration(), PauseDeclaration(),
+    ResumeDeclaration(),
   ])
 }
 
@@ -34,7 +35,7 @@ struct OfferDeclaration: CommandDeclaration {
 
       from TIME              the start of the window (default: as soon as possible)
       for DURATION           the length of the window; or:
-      until TIME             the end of the window
+      until TIME             the end of the window; or: through DAY
     \(OrderHelp.region)
       pieces of COUNT        the minimum number of GPUs per trade (default: 1)
       lease at least SPAN    the minimum lease length (default: one slot)
@@ -72,7 +73,7 @@ struct OfferDeclaration: CommandDeclaration {
 struct BidDeclaration: CommandDeclaration {
   let name = "bid"
   let aliases = ["buy"]
-  let usage = "bid GPUS CLASS[,CLASS] at PRICE for DURATION [within DURATION | by TIME] [from TIME] […]"
+  let usage = "bid GPUS CLASS[,CLASS] at PRICE for DURATION | until TIME [from TIME] […]"
   let summary = "Place a bid to buy GPU time."
   let details = """
     \(OrderHelp.bidTimes)
@@ -84,7 +85,7 @@ struct BidDeclaration: CommandDeclaration {
     \(OrderHelp.words)
     \(OrderHelp.anyClass)
 
-    A bid that names no time gets the soonest hours within its price. With from,
+    A bid that names no time gets the soonest hours within its price. With
     within or by, it gets the cheapest.
 
     CLASS can also be a model, such as 4090. With nothing after it, bid proposes an
@@ -93,6 +94,7 @@ struct BidDeclaration: CommandDeclaration {
     In a terminal, you are asked to confirm if the price is far from the market
     price. A script gets a warning instead.
 
+    Example: bid 8 h100-sxm-80g from +7d for 4d @ 2.10 split
     Example: bid 4 h100-sxm-80g,h200-sxm-141g at 2.40 for 3h within 24h in EU,NA
     Example: bid 2 any at 1.50 for 1h vram at least 80g failures at most 2% ioc
     Example: bid 2 h100-sxm-80g at 2.40 for 3h ram at least 256g cuda at least 12.8

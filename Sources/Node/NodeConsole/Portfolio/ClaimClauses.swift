@@ -5,15 +5,16 @@ import NodeAPI
 struct ClaimClauses {
   /// How a line says when the hours or the period end.
   enum End {
-    case time(TimeExpression)
+    case time(TypedTime)
+    case lastDay(TypedTime)
     case duration(Int64)
     case months(Int)
   }
 
   var request: ClaimRequest
   var end: End?
-  var due: TimeExpression?
-  private var start: TimeExpression?
+  var due: TypedTime?
+  private var start: TypedTime?
   private var seen: Set<String> = []
   private let keywords: [String]
   private let parser: CommandParser
@@ -46,22 +47,7 @@ struct ClaimClauses {
     if keyword == "gpus" {
       request.gpus = try reader.number("number of GPUs", in: 1...Int64(Int32.max))
     } else {
-      start = try time(&reader)
-    }
-  }
-
-  /// Reads a moment. A date alone means the start of that day.
-  func time(_ reader: inout WordReader) throws(CommandError) -> TimeExpression {
-    let before = reader
-    do {
-      return try reader.time(in: parser.calendar)
-    } catch {
-      reader = before
-      guard let word = reader.upcoming, let day = TimeExpression(word + " 00:00", calendar: parser.calendar) else {
-        throw error
-      }
-      _ = reader.accept(word)
-      return day
+      start = try reader.time()
     }
   }
 
@@ -86,21 +72,19 @@ struct ClaimClauses {
   /// The request with its times.
   func resolved(_ reader: WordReader) throws(CommandError) -> ClaimRequest {
     let now = parser.now
-    func moment(_ time: TimeExpression, after reference: Timestamp) throws(CommandError) -> Timestamp {
-      guard let moment = time.resolve(now: now, after: reference, calendar: parser.calendar) else {
-        throw reader.failure(.invalid("the time is too far in the future"))
-      }
-      return moment
-    }
     var request = request
-    if let due { request.dueMs = try moment(due, after: now).milliseconds }
-    if let start { request.startMs = try moment(start, after: now).milliseconds }
+    if let due { request.dueMs = try parser.resolve(due, as: .end(after: now), reader).milliseconds }
+    if let start { request.startMs = try parser.resolve(start, as: .start, reader).milliseconds }
     let first = request.startMs.map(Timestamp.init(milliseconds:)) ?? now
     switch end {
-    case .time(let time): request.endMs = try moment(time, after: first).milliseconds
+    case .time(let time): request.endMs = try parser.resolve(time, as: .end(after: first), reader).milliseconds
+    case .lastDay(let day): request.endMs = try parser.resolve(day, as: .lastDay(after: first), reader).milliseconds
     case .duration(let milliseconds):
       guard request.kind == .share || start != nil else { throw reader.failure(.alone("for", with: "from TIME")) }
-      request.endMs = try moment(.fromNow(milliseconds: milliseconds), after: now) - now + first.milliseconds
+      guard milliseconds <= Timestamp.maximum - first else {
+        throw reader.failure(.invalid("the time is too far in the future"))
+      }
+      request.endMs = (first + milliseconds).milliseconds
     case .months(let count): request.endMs = Self.adding(months: count, to: first).milliseconds
     case nil: break
     }

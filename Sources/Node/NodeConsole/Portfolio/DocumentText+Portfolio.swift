@@ -10,7 +10,7 @@ extension DocumentText {
   public func portfolio(_ portfolio: PortfolioDocument) -> String {
     guard !portfolio.holdings.isEmpty || !portfolio.claims.isEmpty else {
       return
-        "You hold no hours, shares or pledges. Leases that you rent appear here, and you can sell them with `resell`."
+        "You hold no hours, shares or pledges. Hours that you buy appear here, and you can sell them with `resell`."
     }
     let parts = [
       portfolio.holdings.isEmpty ? nil : holdings(portfolio.holdings),
@@ -34,7 +34,8 @@ extension DocumentText {
     }
     let legend = [
       "In GPU-hours and \(currency), after the provider's fee. For hours that no bid would",
-      "buy, VALUE uses the lowest price at which others offer them.",
+      "buy, VALUE uses the lowest price at which others offer them. If only some hours",
+      "have a price, the rest count at their cost.",
     ]
     return render(table, notes: legend)
   }
@@ -46,7 +47,7 @@ extension DocumentText {
       holding.pledgedGpuSeconds > 0 ? "\(gpuHours(holding.pledgedGpuSeconds)) pledged" : nil,
       holding.soldGpuSeconds > 0
         ? "\(gpuHours(holding.soldGpuSeconds)) sold at a \(result) of \(money(abs(holding.soldGainMicros)))" : nil,
-      holding.feeBasisPoints == nil ? "its provider does not allow resale" : nil,
+      holding.feeBasisPoints == nil && holding.subletting == nil ? "its provider does not allow resale" : nil,
     ]
     return parts.compactMap { $0 }.joined(separator: "; ")
   }

@@ -47,7 +47,7 @@ struct HoldingsDeclaration: CommandDeclaration {
 }
 
 struct ResellDeclaration: CommandDeclaration {
-  private static let keywords = ["at", "gpus", "from", "until", "for"]
+  private static let keywords = ["at", "gpus", "from", "until", "through", "for"]
 
   let name = "resell"
   let usage = "resell LEASE at PRICE [gpus N] [from TIME] [until TIME | for DURATION] | off"
@@ -74,14 +74,16 @@ struct ResellDeclaration: CommandDeclaration {
     while let keyword = try clauses.nextKeyword(&reader) {
       switch keyword {
       case "at": clauses.request.askMicros = try parser.price(&reader)
-      case "until": clauses.end = .time(try clauses.time(&reader))
+      case "until": clauses.end = .time(try reader.time())
+      case "through": clauses.end = .lastDay(try reader.time())
       case "for": clauses.end = .duration(try reader.duration())
       default: try clauses.readHours(keyword, &reader)
       }
     }
     try clauses.require("at", as: "a price", reader, in: self)
-    guard !clauses.has("until") || !clauses.has("for") else {
-      throw reader.failure(.conflict("until", "for", both: "when the hours end"))
+    let ends = ["until", "through", "for"].filter(clauses.has)
+    guard ends.count <= 1 else {
+      throw reader.failure(.conflict(ends[0], ends[1], both: "when the hours end"))
     }
     return .portfolio(.grant(try clauses.resolved(reader)))
   }
@@ -125,7 +127,7 @@ struct PledgeDeclaration: CommandDeclaration {
     while let keyword = try clauses.nextKeyword(&reader) {
       switch keyword {
       case "to": clauses.request.node = try parser.nodeID(&reader)
-      case "until": clauses.due = try clauses.time(&reader)
+      case "until": clauses.due = try reader.time()
       case "for": clauses.request.priceMicros = try parser.amount("loan", &reader)
       case "repay": clauses.request.capMicros = try parser.amount("debt", &reader)
       case "at": clauses.request.askMicros = try parser.price(&reader)

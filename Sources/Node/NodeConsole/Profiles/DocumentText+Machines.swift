@@ -23,7 +23,7 @@ extension DocumentText {
     }
     switch terms.earlyEnd {
     case .wholeWindow: parts.append("ending early costs the whole lease")
-    case .timeUsed: parts.append("ending after the start costs the time used")
+    case .timeUsed: parts.append("ending early costs the time used or held")
     case nil: break
     }
     if let span = terms.unattendedKeepMs {

@@ -21,7 +21,7 @@ extension DocumentText {
       let lease = rental.current
       let cells: [TextTable.Cell] = [
         .init(rental.name, .cyan), .init(lease.stateText, stateStyle(of: lease)), .init(Self.verb(lease)),
-        .init(lease.gpuClass), .init(lease.gpus), .init(start(of: rental)),
+        .init(lease.gpuClass), .init(lease.keptGPUsText), .init(start(of: rental)),
         .init(time.short(milliseconds: rental.endMs)),
       ]
       table.append(cells + (hasTokens ? [.init(rental.token ?? "")] : []))
@@ -200,8 +200,18 @@ extension DocumentText {
 }
 
 extension LeaseDocument {
+  /// The GPUs that are not resold or pledged: `4-8` if that changes over time.
+  fileprivate var keptGPUsText: String {
+    guard let stages else { return "\(gpus)" }
+    let isThroughout = stages.map { $0.endMs - $0.startMs }.reduce(0, +) == endMs - startMs
+    let fewest = isThroughout ? stages.map(\.gpus).min() ?? 0 : 0
+    let most = stages.map(\.gpus).max() ?? 0
+    return fewest == most ? "\(most)" : "\(fewest)-\(most)"
+  }
+
   fileprivate var stateText: String {
     if isSilent { return "unreachable" }
+    if isLapsed == true { return "lapsed" }
     return isCancelled == true ? "cancelled" : state.rawValue
   }
 }

@@ -111,7 +111,8 @@ extension DocumentText {
       ], spare: ["TO", "BUYER", "PROVIDER", "PURCHASE", "FOR", "TOTAL"])
     for trade in trades.reversed() {
       table.append([
-        .init(Self.short(trade.id), .cyan), .init(trade.state.rawValue, state(trade.state)),
+        .init(Self.short(trade.id), .cyan),
+        trade.lapsed == true ? .init("lapsed", .red) : .init(trade.state.rawValue, state(trade.state)),
         .init(Self.part(in: trade)), .init(trade.gpuClass), .init(trade.gpus),
         .init(Decimal.format(micros: trade.priceMicros)), .init(Decimal.format(micros: trade.totalMicros)),
         .init(time.short(milliseconds: trade.startMs)), .init(time.short(milliseconds: trade.endMs)),

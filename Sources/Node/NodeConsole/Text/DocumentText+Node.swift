@@ -2,6 +2,8 @@ import Market
 import NodeAPI
 
 extension DocumentText {
+  static let pausedNote: String = "Trading is paused: your orders stay in the book, but none trades until `resume`."
+
   /// The node at a glance.
   public func status(_ status: StatusDocument) -> String {
     var table = TextTable(["", ""])
@@ -10,6 +12,7 @@ extension DocumentText {
     table.append("market", "\(status.networkName) (\(Self.short(status.network)))")
     let uptime = DurationText.brief(milliseconds: status.uptimeMs)
     table.append("state", "\(status.state) for \(uptime), version \(status.version)", state(status.state))
+    if status.paused == true { table.append("", Self.pausedNote, .yellow) }
     if let catchUp = status.catchUp { table.append("", catchUp.summary, .yellow) }
     for trouble in status.troubles ?? [] {
       let isReminder = status.reminders?.contains(trouble) == true

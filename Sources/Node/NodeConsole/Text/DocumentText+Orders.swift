@@ -29,9 +29,13 @@ extension DocumentText {
   private func progress(_ order: OrderDocument) -> String {
     var parts: [String] = []
     if let traded = order.gpusTraded, traded > 0, order.state != .filled {
+      let isThroughout =
+        order.calendar.map { $0.map { $0.endMs - $0.startMs } == [order.endMs - order.startMs] } ?? true
       parts.append(
-        "; \(traded) of \(counted(order.gpus, "GPU")) \(traded == 1 ? "is" : "are") \(Self.traded(order))")
+        "; \(traded) of \(counted(order.gpus, "GPU")) \(traded == 1 ? "is" : "are") \(Self.traded(order))"
+          + (isThroughout ? "" : " for a part of that time"))
     }
+    if let lapsed = order.gpusLapsed { parts.append("; the booking of \(counted(lapsed, "GPU")) has lapsed") }
     if let undecided = order.undecided, undecided > 0, order.state == .cancelled || order.state == .expired {
       parts.append("; \(counted(undecided, "trade")) proposed earlier may still settle")
     }
@@ -81,8 +85,13 @@ extension DocumentText {
         "sell \(order.gpus) x \(style(classes(order.gpuClasses), .bold)) at \(price(order.priceMicros))",
         "\(window(order)) (\(length))",
       ] + pieces(order) + attributeWords(order) + working(order)
-    let worth = total(order, milliseconds: order.endMs - order.startMs).map { "; worth \($0) if all is sold" } ?? ""
-    return parts.joined(separator: ", ") + worth
+    guard order.gpusTraded ?? 0 > 0 || order.calendar?.isEmpty == false else {
+      let worth = total(order, milliseconds: order.endMs - order.startMs).map { "; worth \($0) if all is sold" }
+      return parts.joined(separator: ", ") + (worth ?? "")
+    }
+    let unsoldMicros = Price(micros: order.priceMicros).total(gpus: 1, seconds: order.gpuSecondsLeft ?? 0)?.micros ?? 0
+    return parts.joined(separator: ", ")
+      + (unsoldMicros > 0 ? "; its unsold hours are worth \(cost(unsoldMicros))" : "")
   }
 
   private func bid(_ order: OrderDocument) -> String {
@@ -91,7 +100,7 @@ extension DocumentText {
       [
         "buy \(order.gpus) x \(style(classes(order.gpuClasses), .bold)) for "
           + "\(DurationText.format(milliseconds: duration)) at \(price(order.priceMicros)) or less",
-        "within \(window(order))",
+        "\(duration == order.endMs - order.startMs ? "from" : "within") \(window(order))",
       ] + pieces(order) + (order.requirements.map(words) ?? []) + working(order)
     let cost = total(order, milliseconds: duration).map { "; costs \($0) at most" } ?? ""
     return parts.joined(separator: ", ") + cost
@@ -200,6 +209,7 @@ extension DocumentText {
     if let traded = order.gpusTraded, traded > 0, order.state == .cancelled || order.state == .expired {
       parts.append("\(traded) \(Self.traded(order))")
     }
+    if let lapsed = order.gpusLapsed, lapsed < order.gpus { parts.append("\(lapsed) lapsed") }
     let waits = ["gtc", "gtt"].contains(order.timeInForce)
     if !waits { parts.append(TerminalText.clean(order.timeInForce)) }
     if order.postOnly { parts.append("post-only") }
@@ -236,7 +246,8 @@ extension DocumentText {
     for order in scope == .mine ? orders.reversed() : orders {
       table.append([
         .init(Self.short(order.id), .cyan), .init(order.side.rawValue, side(order.side)),
-        .init(order.state.rawValue, state(order.state)), .init(classes(order.gpuClasses, separator: ",")),
+        order.gpusLapsed == order.gpus ? .init("lapsed", .red) : .init(order.state.rawValue, state(order.state)),
+        .init(classes(order.gpuClasses, separator: ",")),
         .init(order.gpus),
         left(order), .init(gpuHours(order.gpuSecondsLeft)), .init(Decimal.format(micros: order.priceMicros)),
         .init(time.short(milliseconds: order.startMs)), .init(time.short(milliseconds: order.endMs)),
@@ -270,6 +281,7 @@ extension DocumentText {
     if order.side == .offer, !order.own { lines += offerFacts(of: order) }
     if let purchase = document.purchase { lines.append(purchaseText(purchase)) }
     if let newcomer = document.newcomer { lines.append(newcomerText(newcomer)) }
+    if document.paused == true { lines.append("Trading is paused, so nothing below happens until you run `resume`.") }
     lines += awaited(document)
     guard order.state == .open else { return lines.joined(separator: "\n") }
     if document.waitsForPurchase == true {
@@ -291,9 +303,14 @@ extension DocumentText {
     lines.append(render(table))
     if let best = document.bestCounterPriceMicros {
       lines.append("The best \(counter) in an acceptable class is at \(price(best)).")
-      if order.own, document.matching == 0, order.side == .bid ? best > order.priceMicros : best < order.priceMicros {
-        lines.append("To match it: amend \(Self.short(order.id)) at \(Decimal.format(micros: best))")
-      }
+    }
+    if let piece = document.chain {
+      let hours = "from \(time.short(milliseconds: piece.startMs)) until \(time.short(milliseconds: piece.endMs))"
+      let bid = "bid \(piece.gpus) \(piece.gpuClass) at \(Decimal.format(micros: piece.priceMicros)) \(hours)"
+      lines.append("\(chain(piece)) A waiting bid takes only single offers. Cancel it, and run: \(bid)")
+    }
+    if let micros = document.matchingPriceMicros {
+      lines.append("To trade now: amend \(Self.short(order.id)) at \(Decimal.format(micros: micros))")
     }
     if document.undecided > 0 { lines.append("\(counted(document.undecided, "trade")) proposed and undecided.") }
     return lines.joined(separator: "\n")

@@ -30,7 +30,9 @@ extension DocumentText {
         if owner.trades > 0 {
           "\(counted(owner.trades, "trade")) proposed to it \(owner.trades == 1 ? "is" : "are") still undecided"
         } else if owner.because == AwaitedOwnerDocument.credit {
-          "its matching \(counter) is skipped until the debt is paid"
+          "its matching \(counter) is skipped until the debt is paid; "
+            + (counter == "offer"
+              ? "run `pay \(Self.short(owner.owner))`" : "credit.nodes in config.yaml raises its limit")
         } else if let retry = owner.retryMs {
           "its matching \(counter) is skipped until \(time.short(milliseconds: retry))"
         } else {

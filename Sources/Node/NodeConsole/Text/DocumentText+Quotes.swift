@@ -5,7 +5,9 @@ extension DocumentText {
   /// What a bid would cost now.
   public func quote(_ quote: QuoteDocument) -> String {
     let limit = quote.priceMicros.map { "at \(price($0)) or less" } ?? "at any price"
-    let window = "within \(time.short(milliseconds: quote.startMs)) to \(time.short(milliseconds: quote.endMs))"
+    let isExact = quote.durationMs == quote.endMs - quote.startMs
+    let hours = "\(time.short(milliseconds: quote.startMs)) to \(time.short(milliseconds: quote.endMs))"
+    let window = "\(isExact ? "from" : "within") \(hours)"
     let bid =
       [
         "\(quote.gpus) x \(style(classes(quote.gpuClasses), .bold)) for "
@@ -39,20 +41,32 @@ extension DocumentText {
     lines.append(saving(quote, isOnePlan: isOnePlan))
     lines += providers(quote.cheapest.pieces + quote.soonest.pieces)
     lines += quote.cheapest.pieces.flatMap { $0.interruptionNotes(currency: currency) }
+    lines += quote.cheapest.pieces.compactMap { piece in
+      piece.commitmentNote(currency: currency).map { "\(Self.short(piece.provider)): \($0)" }
+    }
     lines += quote.cheapest.pieces.creditWarnings.map { style($0, .yellow) }
     lines += (quote.cheapest.pieces + quote.soonest.pieces).deliveryWarnings.map { style($0, .yellow) }
     return lines.joined(separator: "\n")
   }
 
   private func append(_ plan: QuoteDocument.Plan, _ name: String, to table: inout TextTable) {
-    for (index, piece) in plan.pieces.enumerated() {
+    let rows = plan.pieces.flatMap { piece in piece.allParts.map { (piece: piece, part: $0) } }
+    for (index, (piece, part)) in rows.enumerated() {
+      let label = index == 0 ? name : part.startMs > piece.startMs ? "  then" : ""
       table.append([
-        .init(index == 0 ? name : "", .bold), .init(piece.gpus), .init(piece.gpuClass),
-        .init(Decimal.format(micros: piece.priceMicros)), .init(Decimal.format(micros: piece.totalMicros)),
-        .init(time.short(milliseconds: piece.startMs)), .init(time.short(milliseconds: piece.endMs)),
-        .init(Self.short(piece.provider)), record(piece.providerRecord), .init(Self.short(piece.offer), .cyan),
+        .init(label, .bold), .init(piece.gpus), .init(piece.gpuClass),
+        .init(Decimal.format(micros: part.priceMicros)), .init(Decimal.format(micros: part.totalMicros)),
+        .init(time.short(milliseconds: part.startMs)), .init(time.short(milliseconds: part.endMs)),
+        .init(Self.short(piece.provider)), record(piece.providerRecord), .init(Self.short(part.offer), .cyan),
       ])
     }
+  }
+
+  /// What a chain has, and from whom.
+  public func chain(_ piece: QuoteDocument.Piece) -> String {
+    let hours = "\(time.short(milliseconds: piece.startMs)) to \(time.short(milliseconds: piece.endMs))"
+    return "\(Self.short(piece.provider)) has \(piece.gpus) x \(piece.gpuClass) from \(hours) for "
+      + "\(cost(piece.totalMicros)). \(piece.chainNote(currency: currency) ?? "")"
   }
 
   /// The total cost of each plan, and what waiting for the cheapest would save.

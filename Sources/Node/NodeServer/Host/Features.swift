@@ -11,7 +11,7 @@ struct Features {
     Portfolio.self, MarketFeature.self, OrderFeature.self,
     PurchaseFeature.self, EvidenceFeature.self, KeyFeature.self, JobFeature.self, WorkspaceFeature.self,
     ServiceFeature.self, RunnerFeature.self, JoiningFeature.self, BackupFeature.self, RestoreFeature.self,
-    TeamFeature.self, RentalFeature.self, RestFeature.self,
+    TeamFeature.self, RentalFeature.self, PauseFeature.self, RestFeature.self,
   ]
   static let settingsSections = types.flatMap { $0.settingsSections }
   static let metrics = NodeMetricsCatalog.kernel + types.flatMap { $0.metrics }
@@ -45,7 +45,7 @@ struct Features {
     let restores = RestoreFeature(leases: leases, context: context)
     await notices.follow([
       LeaseNotices(leases: leases), wallet, lightning, claimNotices, jobs, services, workspaces, market, backups,
-      restores, SpeedWatch(leases: leases),
+      restores, SpeedWatch(leases: leases), BookingNotices(leases: leases),
     ])
     rest = await RestFeature(
       context, gate: market.gate, payments: payments, sources: [standing, relays, ledger, wallet, jobs, services])
@@ -65,6 +65,7 @@ struct Features {
       RunnerFeature(directory: context.directory, logger: context.logger),
       JoiningFeature(node: context.node, directory: context.directory),
       TeamFeature(context, tokens: tokens),
+      await PauseFeature(context),
       rest,
     ]
   }

@@ -21,6 +21,7 @@ package struct NodeHost {
     let settings: NodeSettings
     let source: ConfigurationSource
     let stopsWithStandardInput: Bool
+    let startsPaused: Bool
     let passphrase: @Sendable () throws -> SecretBytes
     let announce: @Sendable (String) -> Void
 
@@ -28,16 +29,19 @@ package struct NodeHost {
     ///   - settings: the settings at the start.
     ///   - source: where they come from, to read them again on SIGHUP.
     ///   - stopsWithStandardInput: whether the node stops when standard input closes.
+    ///   - startsPaused: whether to pause trading first. Without it, an earlier pause lasts.
     ///   - passphrase: asks for the identity's passphrase, once everything else is known to be in order.
     ///   - announce: tells a person what the node has started, in place of a log line.
     package init(
       directory: DataDirectory, settings: NodeSettings, source: ConfigurationSource, stopsWithStandardInput: Bool,
-      passphrase: @escaping @Sendable () throws -> SecretBytes, announce: @escaping @Sendable (String) -> Void
+      startsPaused: Bool, passphrase: @escaping @Sendable () throws -> SecretBytes,
+      announce: @escaping @Sendable (String) -> Void
     ) {
       self.directory = directory
       self.settings = settings
       self.source = source
       self.stopsWithStandardInput = stopsWithStandardInput
+      self.startsPaused = startsPaused
       self.passphrase = passphrase
       self.announce = announce
     }
@@ -72,6 +76,7 @@ package struct NodeHost {
     _ = try IdentityFile.nodeID(inDirectory: directory.path)
     let lock = try DirectoryLock(directory: directory.path)
     defer { withExtendedLifetime(lock) {} }
+    if options.startsPaused { try directory.setPaused(true) }
     let socketPath = try NodeSocket.path(inDataDirectory: directory.path)
     let addresses = try MarketAddresses(in: directory)
     let passphrase = try options.passphrase()

@@ -11,7 +11,8 @@ import Settlement
 extension Charge {
   package var text: String {
     let terms = sale.terms
-    let duration = IssuedText.duration(seconds: (reading?.gpuSeconds ?? 0) / Int64(terms.gpus))
+    let billed = isByHand ? record.reading : reading
+    let duration = IssuedText.duration(seconds: (billed?.gpuSeconds ?? 0) / Int64(terms.gpus))
     let price = IssuedText.amount(micros: terms.price.micros)
     let parties: [(Party, String)] = [(.provider, "provider"), (.renter, "renter")]
     let faults = parties.compactMap { party, name in

@@ -15,6 +15,7 @@ struct Audit {
       }
       DeliveryAudit(world: world).checkLenders()
       DeliveryAudit(world: world).checkAdvances()
+      CommitmentAudit(world: world).watch()
       PriceAudit(world: world).check()
       PaymentAudit(world: world).checkCover()
       watch()

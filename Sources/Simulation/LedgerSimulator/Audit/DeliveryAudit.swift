@@ -13,6 +13,7 @@ struct DeliveryAudit {
       checkReading(of: deal, papers)
       checkEnding(of: deal, papers)
       checkTerm(of: deal, papers)
+      checkCancelledPart(deal, papers)
       checkClaimedHours(of: deal, papers)
       checkCollateral(of: deal, papers)
     }
@@ -52,13 +53,26 @@ struct DeliveryAudit {
 
   /// A bill for the rest counts even if the renter does not sign it.
   private func checkTerm(of deal: Deal, _ papers: Papers) {
-    guard deal.earlyEnd == .timeUsed, let end = papers.endTime(of: deal), end >= deal.terms.start,
+    guard deal.earlyEnd == .timeUsed, let end = papers.endTime(of: deal), deal.provider.machine != nil,
       let reading = papers.leases[deal.trade]?.reading, reading.time == deal.terms.end
     else { return }
-    let used = deal.delivered.union(deal.sale.hours.part(to: end))
+    // A provider believes an end only from when it has heard of it.
+    let heard =
+      deal.provider.isUndisturbed(since: end) && deal.renter.isUndisturbed(since: end) ? end + .minute : .maximum
+    let held = deal.heldHours(until: heard)
+    let isResold = !papers.claims(on: deal).isEmpty && !held.isEmpty
+    let used = isResold ? deal.sale.hours : deal.delivered.union(deal.sale.hours.part(to: end)).union(held)
+    if !held.isEmpty { world.count(.holdingBilled) }
     world.require(
       reading.gpuSeconds, atMost: used.gpuSeconds, allowing: [(.rounding, 3 * Int64(deal.terms.gpus))], .saleTerms,
       "\(deal): \(reading.gpuSeconds) GPU-seconds for \(world.text(used))")
+  }
+
+  private func checkCancelledPart(_ deal: Deal, _ papers: Papers) {
+    let parties = [deal.renter, deal.provider]
+    guard deal.isCancelledPart, parties.allSatisfy({ $0.isUndisturbed(since: deal.soldAt) }) else { return }
+    let micros = papers.cost(of: deal) + papers.unsignedMicros(of: deal)
+    world.require(micros == 0, .brokenChain, "\(deal) is billed with \(money(micros))")
   }
 
   private func checkReading(of deal: Deal, _ papers: Papers) {

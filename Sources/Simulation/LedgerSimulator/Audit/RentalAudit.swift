@@ -17,7 +17,7 @@ struct RentalAudit {
     guard let leases = named.renter.node?.ledger.leases else { return }
     func history(of deal: Deal) -> [Deal] { self.history(of: deal) { leases.lease($0)?.record } }
     for deal in openBefore where history(of: deal).last === history(of: named).last {
-      let isEnded = named.renter.openLease(deal)?.hasPendingEnd ?? true
+      let isEnded = named.renter.openLease(deal) == nil
       let detail = "\(deal) is \(isEnded ? "ended" : "still open") after `end` with the name of \(named)"
       if history(of: deal).contains(where: { $0 === named }) {
         world.require(isEnded, .rentalEnds, detail)
@@ -37,8 +37,12 @@ struct RentalAudit {
         let known = owner.restoredAt == nil ? papers : papersOnDisk(of: owner)
         let firsts = deals.map { history(of: $0) { known.leases[$0] }.last }
         for (deal, first) in zip(deals, firsts) {
-          let members = zip(deals, firsts).filter { $1 === first }.map(\.0)
-          checkBill(of: node.purchases.rental(of: deal), as: members, papers, shownBy: owner)
+          let rental = node.purchases.rental(of: deal)
+          // Without a worker there are no setups, and adjacent trades are one rental.
+          let members = zip(deals, firsts).filter {
+            provider.machine == nil ? $0 === deal || rental.leases.contains($0.trade.hex) : $1 === first
+          }.map(\.0)
+          checkBill(of: rental, as: members, papers, shownBy: owner)
         }
       }
     }

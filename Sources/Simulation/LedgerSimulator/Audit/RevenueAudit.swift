@@ -46,12 +46,12 @@ struct RevenueAudit {
     let unpaid =
       papers.micros(.correction, from: renter, to: provider) + max(0, papers.balance(of: renter, with: provider))
     var cost = revenue(of: deal)
-    if provider.machine == nil {
+    if provider.machine == nil, papers.leases[deal.trade]?.agreedEnd == nil {
       let others = world.deals(from: provider, to: renter).filter { $0 !== deal }.sum(\.terms.total.micros)
       let admittedSince = papers.payments.values.filter {
         $0.kind == .correction && provider.has($0.payer) && renter.has($0.payee) && $0.time > deal.soldAt
       }
-      cost = max(0, min(deal.terms.total.micros, admittedSince.sum(\.micros) - others))
+      cost = max(cost, min(deal.terms.total.micros, admittedSince.sum(\.micros) - others))
     }
     // A restored provider has lost what a cheat had signed and paid.
     if renter.cheat != nil {

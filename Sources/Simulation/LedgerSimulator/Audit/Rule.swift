@@ -12,6 +12,7 @@ public enum Rule: String, CaseIterable, Sendable {
   case budget = "2: all strangers together cost no more than the budget"
   case credit = "2: a stranger uses no more than its credit"
   case ending = "2: no way of ending a lease makes it cheaper"
+  case laterEnding = "2: ending later never costs less"
   case endTime = "2: no end time is believed unchecked"
   case ownDeposit = "2: a deposit covers only its own renter"
 
@@ -24,7 +25,7 @@ public enum Rule: String, CaseIterable, Sendable {
   case lenderFirst = "3: the credit for undelivered collateral goes to the lender first"
   case lenderWarned = "3: a lender is told when its collateral cannot be delivered"
   case total = "3: no lease costs more than its total"
-  case saleTerms = "3: a lease that was sold by use is billed by use"
+  case saleTerms = "3: a lease that was sold by use is billed for the time used or held"
   case advance = "3: a provider collects only what it has earned"
   case advanceReturned = "3: what a wallet has paid too much comes back by itself"
   case prepaymentReturned = "3: an unused Lightning prepayment comes back by itself"
@@ -58,6 +59,9 @@ public enum Rule: String, CaseIterable, Sendable {
   case unpricedCollateral = "5: a lender is warned of collateral without a price"
 
   case plannedCost = "6: no purchase costs more than its confirmed plan"
+  case plannedPart = "6: no part of a chain costs more than its confirmed price"
+  case chainIsOneRental = "6: the parts of a chain are one rental"
+  case brokenChain = "6: a chain that could not be bought costs nothing"
   case plannedEnding = "6: no ending costs more than its plan"
   case plannedLock = "6: no purchase locks more than its confirmed plan"
   case dailyLimit = "6: no node pays more by Lightning than its daily limit"

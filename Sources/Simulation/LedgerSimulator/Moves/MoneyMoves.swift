@@ -39,7 +39,7 @@ struct MoneyMoves {
     world.after(10_000) { deal.provider.perform(.answer(payment, wasReceived: false)) }
   }
 
-  /// The only way to bill hours that were delivered by hand. The two need not have traded.
+  /// An owner may admit hours that were delivered by hand instead of confirming their bill. The two need not have traded.
   private func admitDebt() {
     let byHand = world.pick(world.deals.filter { $0.provider.machine == nil && $0.renter.cheat == nil })
     guard let renter = byHand?.renter ?? world.pick(world.customers),

@@ -60,6 +60,24 @@ extension Owner {
     node.post(.lease(.givenUp(deal.trade, note: "")))
   }
 
+  /// Cancels a purchase without a worker, if that is still free.
+  @discardableResult
+  func cancelByHand(_ deal: Deal) -> Bool {
+    guard node?.ledger.canCancelByHand(deal.sale, now: world.time) == true, perform(.cancel(deal.sale)) else {
+      return false
+    }
+    world.did(.ending, by: self, on: deal, "cancels")
+    world.count(.cancelledByHand)
+    return true
+  }
+
+  /// Gives back a part of a chain that could not be bought.
+  func cancel(part deal: Deal) {
+    world.count(.chainCancelled)
+    deal.isCancelledPart = world.time < deal.terms.start - .minute
+    if !cancelByHand(deal) { end(deal) }
+  }
+
   func report(_ deal: Deal) {
     guard let lease = openLease(deal) else { return }
     world.did(.ending, by: self, on: deal, "reports a problem")

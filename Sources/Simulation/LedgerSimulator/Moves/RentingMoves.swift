@@ -80,7 +80,7 @@ struct RentingMoves {
   private func endRental(named: Deal) {
     let renter = named.renter
     guard let node = renter.node else { return }
-    let open = world.deals.filter { $0.renter === renter && renter.openLease($0)?.hasPendingEnd == false }
+    let open = world.deals.filter { $0.renter === renter && renter.openLease($0) != nil }
     let affected = node.purchases.rental(of: named).openLeases(named: named.trade.hex).compactMap(world.deal(named:))
     let isPledged = affected.compactMap(renter.openLease).contains { node.ledger.pledge(blockingEndOf: $0) != nil }
     guard !isPledged else { return }

@@ -109,7 +109,10 @@ final class PurchaseDriver {
     {
       return []
     }
-    let offers = document { $0.openOrders(world.gpuClass, .offer, limit: 100, stale: []).compactMap($0.openOrder) }
+    let offers = document {
+      $0.openOrders(world.gpuClass, .offer, limit: 100, stale: []).compactMap($0.openOrder)
+        + $0.chainOffers(for: request)
+    }
     let withinMs: Int64 = request.startsNow == true ? .slot + .minute : .max
     let candidates = request.candidates(among: offers, leases: [], withinMs: withinMs, slotMs: .slot, now: nowMs)
     let quoted = candidates.compactMap { candidate in
@@ -127,8 +130,7 @@ final class PurchaseDriver {
   private func plan(_ question: QuoteRequest, for request: PurchaseRequest, isUnattended: Bool = false) -> PurchasePlan?
   {
     guard let bid = try? OrderResolver(genesis: world.genesis, now: world.time).resolve(question) else { return nil }
-    let quote = node.market.ask { $0.quote(bid, isApart: false, now: world.time) }
-    guard var piece = document({ $0.quote(bid, quote, hasLimit: true) }).soonest.pieces.first,
+    guard var piece = document({ $0.quote(bid, QuoteOptions(question)) }).document.soonest.pieces.first,
       let provider = NodeID(hex: piece.provider)
     else { return nil }
     piece.account = node.accounts.document(of: provider)
@@ -147,7 +149,7 @@ final class PurchaseDriver {
     var order = asked
     let isWithdrawn = order.isWithdrawn.take() == true
     let core = PurchaseCore(
-      order, isWithdrawn: isWithdrawn, slotMs: .slot)
+      order, isWithdrawn: isWithdrawn, slotMs: .slot, proposalMs: world.genesis.limits.proposalMilliseconds)
     replies.append(reply)
     handle(.requested, of: Request(number: replies.count - 1, order: order, key: key, useLease: useLease, core: core))
   }
@@ -163,6 +165,9 @@ final class PurchaseDriver {
     case .plan(let wanted): handle(.plans(plans(for: wanted)), of: request)
     case .pause(let milliseconds): pause(request, for: milliseconds)
     case .placeBid(let bid, _, let attempt): place(bid, under: "\(request.key)-\(attempt)", for: request)
+    case .cancel(let leases, let outcome):
+      for deal in leases.compactMap(world.deal(named:)) { owner.cancel(part: deal) }
+      reply(to: request.number, .success(outcome))
     case .reply(let outcome): reply(to: request.number, .success(outcome))
     }
   }
@@ -198,7 +203,7 @@ final class PurchaseDriver {
           }
           return reply(to: request.number, .failure(CallFailure(.unavailable, "the bid is not on disk yet")))
         }
-        let extended = request.order.request.extends.flatMap { TradeID(hex: $0) }
+        let extended = wanted.extends.flatMap { TradeID(hex: $0) }
         node.post(.extends(id, lease: extended, expiry: .maximum))
         follow(id, for: request)
       } whenSigned: { [self] id in
@@ -206,6 +211,9 @@ final class PurchaseDriver {
         owner.plans[id] = { [world] deal in
           let total = deal.terms.total.micros
           world.require(total <= request.order.terms.totalMicros, .plannedCost, "\(deal) costs \(money(total))")
+          if let part = request.order.terms.parts?.first(where: { $0.endMs == deal.terms.end.milliseconds }) {
+            world.require(total <= part.totalMicros, .plannedPart, "\(deal) costs \(money(total))")
+          }
           let isAsConfirmed = deal.terms.tier == .firm || request.order.terms.interruptionNoticeMs != nil
           world.require(isAsConfirmed, .firmLease, "\(deal) was confirmed as a firm one")
           request.useLease(deal)

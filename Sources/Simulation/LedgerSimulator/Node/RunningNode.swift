@@ -181,6 +181,9 @@ final class RunningNode {
         tickSoon()
       }
     case .sold(let sale): market.post(.supply(.sold(sale.trade, sale.terms)))
+    case .cancelled(let sale):
+      market.post(.supply(.leaseEnded(sale.trade, at: .zero)))
+      noteChange()
     case .publish(let proof): market.post(.leaseBroken(proof))
     }
   }

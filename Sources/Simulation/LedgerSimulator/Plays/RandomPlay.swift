@@ -53,19 +53,21 @@ struct RandomPlay {
   /// Sets the market up, and returns the moves to draw from, each as often as its weight says.
   private func begin() -> [Move] {
     let features = drawFeatures()
-    let focus = scenario == .interruptions || scenario == .restores ? nil : scenario
+    let focus = [.interruptions, .restores, .forwards].contains(scenario) ? nil : scenario
     let hasJobs = focus.map { $0 == .jobs } ?? world.happens(oneIn: 2)
     let hasLightning = focus.map { $0 == .lightning } ?? world.happens(oneIn: 2)
     world.hasInterruptions = scenario == .interruptions || (scenario == nil && world.happens(oneIn: 2))
+    let hasForwards = scenario == .forwards || (scenario == nil && world.happens(oneIn: 2))
     if hasLightning { world.lightning = ModelLightning(world) }
     if scenario == .paths { world.paths = ModelPaths(world) }
-    addParties(usingWallets: features.contains(.wallet))
+    addParties(usingWallets: features.contains(.wallet), deliveringByHand: hasForwards)
     let jobMoves = hasJobs ? RunnerMoves(world: world).all : []
     let lightningMoves = hasLightning ? LightningMoves(world: world).all : []
     let pathMoves = scenario == .paths ? PathMoves(world: world).all : []
     let interruptionMoves = world.hasInterruptions ? InterruptionMoves(world: world).all : []
+    let forwardMoves = hasForwards ? ForwardMoves(world: world).all : []
     let usualMoves = Move.all(in: world).filter { $0.feature.map(features.contains) ?? true }
-    let moves = usualMoves + jobMoves + lightningMoves + pathMoves + interruptionMoves
+    let moves = usualMoves + jobMoves + lightningMoves + pathMoves + interruptionMoves + forwardMoves
     world.run(for: .minute)
     world.isFaulty = world.happens(oneIn: 2)
     world.killsRunners = hasJobs && !world.happens(oneIn: 4)
@@ -101,12 +103,13 @@ struct RandomPlay {
     case .paths: features.insert(.unattended)
     case .interruptions: features.insert(.offers)
     case .restores: features = features.subtracting([.restore]).union([.ending, .unattended])
+    case .forwards: features.formUnion([.ending, .payment, .correction])
     case nil: break
     }
     return features
   }
 
-  private func addParties(usingWallets: Bool) {
+  private func addParties(usingWallets: Bool, deliveringByHand: Bool) {
     var wallet = WalletPolicy()
     wallet.gasRateMicros = (world.happens(oneIn: 2) ? 4000 : 40_000) * .dollar
     wallet.pollMilliseconds = .slot
@@ -118,7 +121,8 @@ struct RandomPlay {
       world.add(.customer, settings)
     }
     if world.happens(oneIn: 2) { world.financier = world.customers.last }
-    let machines = [Int(world.draw(4...10))] + (world.happens(oneIn: 3) ? [world.happens(oneIn: 2) ? 0 : 2] : [])
+    var machines = [Int(world.draw(4...10))] + (world.happens(oneIn: 3) ? [world.happens(oneIn: 2) ? 0 : 2] : [])
+    if deliveringByHand { machines = [machines[0], 0] }
     for gpus in machines {
       var settings = Settings()
       settings.wallet = usingWallets ? wallet : nil

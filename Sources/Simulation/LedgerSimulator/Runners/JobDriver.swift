@@ -121,7 +121,7 @@ final class JobDriver {
     case .end(let lease):
       owner.end(try openDeal(lease))
       let ended = try document(of: lease)
-      guard ended.isOver || ended.isEnding == true else {
+      guard ended.isOver else {
         throw CallFailure(.refused(status: 409), "its hours are pledged")
       }
       return .lease(ended)

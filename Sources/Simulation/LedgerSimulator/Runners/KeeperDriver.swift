@@ -38,7 +38,7 @@ struct KeeperDriver {
     case .endLease(let id):
       guard let deal = world.deal(named: id) else { return nil }
       host.owner.end(deal)
-      if host.owner.openLease(deal)?.hasPendingEnd == false { return .endRefused("its hours are pledged") }
+      if host.owner.openLease(deal) != nil { return .endRefused("its hours are pledged") }
     case .forget(let request): host.files.workspace.requests.remove(request)
     }
     return nil

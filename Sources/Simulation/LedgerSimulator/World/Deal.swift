@@ -21,6 +21,10 @@ final class Deal: CustomStringConvertible {
   var endingPlan: EndingPlan?
   /// When its provider replaced the key that had sold it, before the end of its window.
   var abandonedAt: Timestamp?
+  /// Whether it is a part of a chain that could not be bought.
+  var isCancelledPart: Bool = false
+  /// The most that its renter's node has named as the cost of ending it.
+  var highestEndingMicros: Int64 = 0
   /// Whether its renter has signed a reading that its node would not.
   var isSignedByHand = false
   /// The times in which its renter tried to get in and could not.
@@ -54,6 +58,14 @@ final class Deal: CustomStringConvertible {
     guard terms.tier == .firm else { return delivered.removing(lockouts) }
     let givenBack = givenBackAt.map { sale.hours.part(from: $0) } ?? Timetable()
     return delivered.removing(lockouts).union(givenBack)
+  }
+
+  /// The most hours that holding it until a moment can cost, by the manual's rule.
+  func heldHours(until end: Timestamp) -> Timetable {
+    let rules = provider.settings.policy.rules
+    // The nodes count from the proposal, which is made a little before the sale.
+    let heldMilliseconds = min(end, terms.start) - soldAt + rules.saleLeadMilliseconds - 10 * .minute
+    return sale.hours.part(to: terms.start + max(0, terms.tier == .firm ? heldMilliseconds : 0))
   }
 
   /// The hours that ran while the renter could not get in.

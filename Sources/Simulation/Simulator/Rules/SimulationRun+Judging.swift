@@ -95,6 +95,7 @@ extension SimulationRun {
       judgeTrades(node, first, market)
       judgePurchases(node)
       judgeHours(node)
+      judgeWholeBids(node)
     }
     judgeReplay(nodes[Int(plan.seed % UInt64(nodes.count))])
     judgeOrders(first, market)
@@ -256,8 +257,9 @@ extension OrderBody {
       offer.minimumGPUs = min(offer.minimumGPUs, offer.gpus)
       body = .offer(offer)
     case (.gpus(let more), .bid(var bid)):
+      let isOnePiece = bid.minimumGPUs == bid.gpus
       bid.gpus = max(1, bid.gpus + more)
-      bid.minimumGPUs = min(bid.minimumGPUs, bid.gpus)
+      bid.minimumGPUs = isOnePiece ? bid.gpus : min(bid.minimumGPUs, bid.gpus)
       if bid.minimumGPUs == bid.gpus { bid.isWhole = false }
       body = .bid(bid)
     case (.expiry(let milliseconds), .offer(var offer)):

@@ -48,6 +48,19 @@ extension SimulationRun {
     }
   }
 
+  /// Checks that a bid for all or none, or for one piece, has bought just that, however it was amended.
+  func judgeWholeBids(_ node: VirtualNode) {
+    guard let core = node.process?.core else { return }
+    for own in core.ownOrders(now: node.time) {
+      guard case .bid(let bid) = own.order.body, bid.isWhole || bid.minimumGPUs == bid.gpus else { continue }
+      let bought = core.traded(of: own.order).gpus(of: own.order.body)
+      if bought != 0, bought != Int64(bid.gpus) {
+        inspector.report(
+          .partOfWholeBid, "bid \(own.order.id.short(6)) of node \(node.index): \(bought) of \(bid.gpus)")
+      }
+    }
+  }
+
   /// Checks that a node has bought all pieces of a bid for the same hours, unless they may lie apart.
   func judgeHours(_ node: VirtualNode) {
     guard let core = node.process?.core else { return }

@@ -20,6 +20,7 @@ public struct Violation: Sendable, Equatable, CustomStringConvertible {
     case brokenPurchase = "a purchase is neither whole nor nothing"
     /// A bid has bought pieces for different hours, and they belong together.
     case scatteredPieces = "pieces of a bid lie apart that belong together"
+    case partOfWholeBid = "a bid for all or none has bought a part"
     /// A trade signed by both parties is not settled on every node.
     case receiptLost = "a receipt is lost"
     /// A receipt does not verify.

@@ -164,14 +164,8 @@ struct OrderSearch {
   func quote(
     _ bid: Bid, isApart: Bool, skipping skipped: Set<NodeID>, in exchange: Exchange, feeds: Feeds, now: Timestamp
   ) -> Quote {
-    let head = feeds.head(of: exchange.own)
-    let time = max(now, head.time)
-    let position = OperationPosition(author: exchange.own, time: time, sequence: head.sequence + 1, index: 0)
-    let id = position.orderID(network: exchange.genesis.networkID)
-    let order = Order(id: id, priority: position.priority, body: .bid(bid))
-
-    let unusable = roster.staleOwners(in: feeds, now: now).union(credit.limits.providers).union(skipped)
-      .union(roster.absentOwners(for: order.body))
+    let order = trialOrder(.bid(bid), in: exchange, feeds: feeds, now: now)
+    let unusable = unusableProviders(for: order, feeds: feeds, now: now).union(skipped)
     let anywhere = quote(order, isApart: isApart, without: unusable, in: exchange)
     let lastResorts = roster.lastResorts(for: order.body, now: now)
     let providers = (anywhere.cheapest + anywhere.soonest).compactMap { exchange.book.order($0.offer)?.owner }
@@ -180,6 +174,45 @@ struct OrderSearch {
     func gpus(in quote: Quote) -> Int32 { quote.cheapest.reduce(0) { $0 + $1.gpus } }
     let isSooner = deservesAnotherTry(anywhere.cheapest.first, before: preferred.cheapest.first, in: exchange.book)
     return isSooner || gpus(in: preferred) < gpus(in: anywhere) ? anywhere : preferred
+  }
+
+  func chainSearch(for bid: Bid, in exchange: Exchange, feeds: Feeds, now: Timestamp) -> ChainSearch {
+    let order = trialOrder(.bid(bid), in: exchange, feeds: feeds, now: now)
+    let unusable = unusableProviders(for: order, feeds: feeds, now: now)
+    let context = context(at: order.priority.time, staleOwners: unusable, excluding: sent.orders, in: exchange)
+    return ChainSearch(order: order, context: context, exchange: exchange)
+  }
+
+  private func unusableProviders(for order: Order, feeds: Feeds, now: Timestamp) -> Set<NodeID> {
+    roster.staleOwners(in: feeds, now: now).union(credit.limits.providers).union(roster.absentOwners(for: order.body))
+  }
+
+  func matchingPrice(for id: OrderID, in exchange: Exchange, feeds: Feeds, now: Timestamp) -> Price? {
+    guard let state = exchange.book.state(of: id), state.isOpen else { return nil }
+    let limits = exchange.genesis.limits
+    switch state.order.body {
+    case .bid(var bid):
+      bid.price = Price(micros: limits.priceMicros)
+      bid.gpus = state.remainingGPUs
+      bid.minimumGPUs = min(bid.minimumGPUs, bid.gpus)
+      let matches = quote(bid, isApart: pieces.isApart(id), skipping: [], in: exchange, feeds: feeds, now: now).cheapest
+      return matches.map(\.price).max().flatMap { $0 > state.price ? $0 : nil }
+    case .offer(var offer):
+      offer.price = Price(micros: limits.priceTickMicros)
+      let order = trialOrder(.offer(offer), in: exchange, feeds: feeds, now: now)
+      guard let match = exchange.book.match(order, context: context(for: id, at: now, in: exchange)),
+        state.calendar?.minimumFree(in: match.slots) ?? 0 >= match.gpus, match.price < state.price
+      else { return nil }
+      return match.price
+    }
+  }
+
+  /// An order as it would be if this node placed it now.
+  private func trialOrder(_ body: OrderBody, in exchange: Exchange, feeds: Feeds, now: Timestamp) -> Order {
+    let head = feeds.head(of: exchange.own)
+    let time = max(now, head.time)
+    let position = OperationPosition(author: exchange.own, time: time, sequence: head.sequence + 1, index: 0)
+    return Order(id: position.orderID(network: exchange.genesis.networkID), priority: position.priority, body: body)
   }
 
   private func quote(_ order: Order, isApart: Bool, without owners: Set<NodeID>, in exchange: Exchange) -> Quote {

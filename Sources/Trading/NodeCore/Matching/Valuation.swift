@@ -17,8 +17,10 @@ public struct Valuation: Equatable, Sendable {
   public fileprivate(set) var parts: [Part] = []
   /// What the bids in the book would pay, in micro-units.
   public private(set) var bidMicros: Int64 = 0
-  /// That, and the other hours at the lowest price at which they are offered; nil without any bid or offer for them.
+  /// That, and each other hour at the lowest price at which it is offered; nil without any bid or offer for them.
   public private(set) var micros: Int64?
+  /// The GPU time that ``micros`` is for.
+  public fileprivate(set) var pricedGPUSeconds: Int64 = 0
 
   fileprivate mutating func add(_ amount: Amount?, isBid: Bool) {
     let added = Int128(amount?.micros ?? 0)
@@ -56,6 +58,11 @@ struct Appraiser {
       let seconds = range.count * genesis.slotMilliseconds / 1000
       valuation.parts.append(Valuation.Part(price: price, gpuSeconds: gpus * seconds))
     }
+    func value(_ gpus: Int64, _ range: SlotRange, at price: Price, isBid: Bool) {
+      valuation.add(genesis.total(price, gpus: Int32(clamping: gpus), slots: range.count), isBid: isBid)
+      valuation.pricedGPUSeconds += gpus * range.count * genesis.slotMilliseconds / 1000
+    }
+
     let ignored = search.roster.staleOwners(in: feeds, now: now).union(parties.flatMap(exchange.succession))
     let attributes = self.attributes(ofOffersBy: provider, gpuClass: gpuClass)
     var used: Set<OrderID> = []
@@ -68,21 +75,19 @@ struct Appraiser {
       used.insert(best.bid)
       guard exchange.isOpen(best.bid, at: now) else { continue }
       take(Int64(best.gpus), best.slots, at: best.price)
-      valuation.add(genesis.total(best.price, gpus: best.gpus, slots: best.slots.count), isBid: true)
+      value(Int64(best.gpus), best.slots, at: best.price, isBid: true)
     }
     let resting = book.restingOrders(
       gpuClass: gpuClass, side: .offer, expiringAfter: now, limit: Self.valuationOrders, without: ignored)
     let offers = resting.filter { !ownOffers.contains($0) }.compactMap { book.state(of: $0) }
-    for block in blocks() {
-      guard let cheapest = offers.first(where: { $0.order.body.window.common(with: block.slots) != nil }) else {
-        continue
-      }
-      valuation.add(
-        genesis.total(cheapest.price, gpus: Int32(clamping: block.gpus), slots: block.slots.count), isBid: false)
-    }
+    var unpriced = left
     for offer in offers {
       for run in offer.calendar?.runs.prefix(Self.valuationOrders) ?? [] where run.free > 0 {
         guard let range = run.slots.common(with: slots) else { continue }
+        for block in OfferBlock.covering([unpriced], in: range, minimumGPUs: 1, minimumSlots: 1, lotGPUs: 1) {
+          unpriced.add(-block.gpus, block.slots)
+          value(block.gpus, block.slots, at: offer.price, isBid: false)
+        }
         let free = StepCalendar([OfferBlock(gpus: Int64(run.free), slots: range)])
         for block in OfferBlock.covering([left, free], in: range, minimumGPUs: 1, minimumSlots: 1, lotGPUs: 1) {
           take(block.gpus, block.slots, at: offer.price)

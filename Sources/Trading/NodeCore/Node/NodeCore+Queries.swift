@@ -165,6 +165,9 @@ extension NodeCore {
   /// Whether the pieces of an own split bid may lie apart; nil for any other order.
   public func mayLieApart(_ id: OrderID) -> Bool? { trader.pieces.mayLieApart(id, in: exchange) }
 
+  /// Whether the owner has paused trading.
+  public var isPaused: Bool { trader.isPaused }
+
   // MARK: Searching the book
 
   /// How many counter-orders each condition rules out for an order; nil if the order is not in the book.
@@ -181,6 +184,11 @@ extension NodeCore {
   public func quote(_ bid: Bid, isApart: Bool = false, skipping skipped: Set<NodeID> = [], now: Timestamp) -> Quote {
     trader.search(among: gossip.peers).quote(
       bid, isApart: isApart, skipping: skipped, in: exchange, feeds: gossip.feeds, now: now)
+  }
+
+  /// The price at which an own order would trade now; nil unless its price is the only obstacle.
+  public func matchingPrice(for id: OrderID, now: Timestamp) -> Price? {
+    trader.search(among: gossip.peers).matchingPrice(for: id, in: exchange, feeds: gossip.feeds, now: now)
   }
 
   /// What a provider's hours would fetch if it offered them now. Places nothing.

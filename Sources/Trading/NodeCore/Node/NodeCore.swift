@@ -148,6 +148,7 @@ public struct NodeCore: Sendable {
       trader.apply(limits, unpublished: beingWritten.filter { $0.state == .settled && !isPublished($0) })
     case .sellOnly(let renters):
       trader.sellOnly(to: renters)
+    case .paused(let isPaused): trader.setPaused(isPaused)
     case .tell(let node, let message): gossip.send(message, to: node, into: &gossipEffects)
     case .bulletinVerified(let result, let connection):
       gossip.bulletinVerified(result, connection: connection, now: now, into: &gossipEffects)

@@ -61,6 +61,8 @@ public enum NodeEvent: Sendable {
   case leasesOpen(with: [NodeID])
   /// The node has as many renters as it can connect: sell only to these. Nil lifts that.
   case sellOnly(to: Set<NodeID>?)
+  /// Stop or resume trading. The own orders stay in the book meanwhile.
+  case paused(Bool)
   /// Stay connected with these relays.
   case keepRelays([NodeID])
   /// Measure the round trip to a peer now.

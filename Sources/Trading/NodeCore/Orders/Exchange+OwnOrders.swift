@@ -40,8 +40,12 @@ extension Exchange {
     guard let body, let live = authors[own]?.state.orders.live[order.id] else { return nil }
     // What is reserved for undecided trades counts too.
     let taken = live.taken.maximum(in: order.side == .offer ? body.window : nil)
-    guard Int64(body.gpus) < taken else { return nil }
-    return .fewerThanTraded(gpus: body.gpus, traded: taken, order.side, trades: traded.trades)
+    if Int64(body.gpus) < taken {
+      return .fewerThanTraded(gpus: body.gpus, traded: taken, order.side, trades: traded.trades)
+    }
+    // Matching takes what remains of a bid for all of it.
+    guard case .bid(let bid) = body, bid.isWhole || bid.minimumGPUs == bid.gpus else { return nil }
+    return (1..<Int64(bid.gpus)).contains(taken) ? .partlyTaken(gpus: taken, trades: traded.trades) : nil
   }
 
   /// Own bids of which nothing is left or undecided. The protocol counts them as open until they expire or are

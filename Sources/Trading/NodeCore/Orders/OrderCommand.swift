@@ -45,10 +45,14 @@ public enum CommandRefusal: Error, Equatable, CustomStringConvertible {
   case alreadyTraded(OrderID, Side, trades: [TradeID])
   /// The amend is to fewer GPUs than are traded already, or reserved for undecided trades.
   case fewerThanTraded(gpus: Int32, traded: Int64, Side, trades: [TradeID])
+  /// The amended bid would want all of its GPUs at once, but some are traded or reserved already.
+  case partlyTaken(gpus: Int64, trades: [TradeID])
   /// The bid has bought a piece for hours that the amend does not allow, and its pieces belong together.
   case otherHours(OrderID)
   /// No open order of this node has that id.
   case noSuchOrder(OrderID)
+  /// The order has to trade at once, and the owner has paused trading.
+  case paused
   /// The node does not write now.
   case notWriting(NodeState)
   /// The node waits for something before it writes, which may take long.
@@ -83,10 +87,14 @@ public enum CommandRefusal: Error, Equatable, CustomStringConvertible {
     case .fewerThanTraded(let gpus, let traded, let side, let trades):
       "cannot reduce gpus to \(gpus): \(traded) are already \(Self.traded(side)) in \(Self.names(of: trades)). Use "
         + "\(traded) or more, or cancel the remainder of the order"
+    case .partlyTaken(let gpus, let trades):
+      "the bid has \(gpus) of its GPUs in \(Self.names(of: trades)), so it can no longer get them all at once. Place a "
+        + "second bid for the others"
     case .otherHours(let id):
       "order \(id) has already bought GPUs for different hours, and all its pieces must run at the same time. Keep "
         + "those hours and their duration in the window, or allow separate times with `split apart`"
     case .noSuchOrder(let id): "order \(id) is not one of this node's open orders; `orders` lists them"
+    case .paused: "trading is paused on this node; `resume` continues it"
     case .badHandover(let successor):
       "the handover to \(successor) must name a new key and be signed by that key"
     case .staleHandover(let sequence):

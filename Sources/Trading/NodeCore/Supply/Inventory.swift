@@ -18,7 +18,9 @@ struct Inventory: Sendable {
   mutating func apply(_ event: SupplyEvent, in exchange: inout Exchange, knowsOwnOrders: Bool, now: Timestamp) -> Bool {
     let genesis = exchange.genesis
     switch event {
-    case .policy(let policy): offerPolicy = policy
+    case .policy(let policy):
+      let former = Swift.exchange(&offerPolicy, with: policy)
+      return former.shedUntil != policy.shedUntil || former.shedMachines != policy.shedMachines
     case .machineChanged(let gpus, let availability, let cluster):
       machine.whole = MachineStock(gpus: gpus, availability: availability)
       machine.cluster = cluster

@@ -83,6 +83,10 @@ public struct OwnOffers {
     let name = machine.machine(selling: id)
     guard machine.stock(of: name).availability.state == .selling else { return false }
     if isResale(id) { return hasNotice(forReselling: offer, id: id, at: time) }
+    // Withdrawing the hours of a power event takes a moment, and a waiting bid could be faster.
+    let policy = inventory.offerPolicy
+    let first = max(offer.window.start, genesis.slot(startingFrom: time))
+    if let end = policy.shedUntil ?? policy.shedMachines[name], first < end { return false }
     // A firm sale takes hours from an interruptible offer before that can be changed.
     guard machine.needsReview || offer.tier == .interruptible else { return true }
     return !isOutdated(offer, on: name, at: time) && shortage(for: offer, replacing: id, on: name, at: time) == nil

@@ -37,6 +37,7 @@ struct Trader: Sendable {
   private(set) var roster: Roster
   private(set) var credit: CreditGate = CreditGate()
   private(set) var inventory: Inventory = Inventory()
+  private(set) var isPaused: Bool = false
   /// The other parties of the own trades that have changed since ``takeCounterparties()``.
   private var counterparties: [NodeID] = []
 
@@ -196,6 +197,11 @@ struct Trader: Sendable {
   mutating func noteWholeBook() {
     roster.expireStaleOwners()
     matchAgain()
+  }
+
+  mutating func setPaused(_ isPaused: Bool) {
+    self.isPaused = isPaused
+    if !isPaused { matchAgain() }
   }
 
   mutating func sellOnly(to renters: Set<NodeID>?) {
@@ -459,6 +465,7 @@ extension Trader {
     // While the own feed is being recovered, commands wait. That takes a moment, rarely some seconds.
     guard node.state == .running || node.state == .recovering else { return .notWriting(node.state) }
     if let storeTrouble = node.storeTrouble { return .storeFailing(storeTrouble) }
+    if isPaused, case .place(let body, _, _) = command, body.timeInForce.isImmediate { return .paused }
     let order: Order?
     do { order = try OrderCheck(ownOffers, pieces, at: nextPosition(at: time, node)).check(command) } catch {
       return error
@@ -593,6 +600,8 @@ extension Trader {
 
   private func answer(to trade: Trade, _ builder: EntryBuilder, _ node: NodeFacts) -> Operation {
     guard node.state == .running else { return .reject(trade.id, .stopping, gpusLeft: 0) }
+    // Unlike silence or a shutdown, this reason does not count against the public record.
+    guard !isPaused else { return .reject(trade.id, .noHold, gpusLeft: 0) }
     let judge = ProposalJudge(
       offers: ownOffers, pieces: pieces, limits: credit.salesLimits, roster: roster, feeds: node.feeds)
     return judge.answer(to: trade, builder, by: identity)
@@ -696,6 +705,7 @@ extension Trader {
     guard node.hasWholeBook || matching.placements[id]?.allowsPartialMarket == true else {
       return matching.postpone(id)
     }
+    guard !isPaused else { return finishMatching(id) }
     let time = builder.time
     while builder.hasRoom, !proposePurchase(id, &builder, node) {
       guard exchange.isOpen(id, at: time), ownOffers.machineAllowsTrading(id, at: time),

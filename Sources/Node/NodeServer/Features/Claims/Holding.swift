@@ -1,4 +1,5 @@
 import Accounts
+import Coordination
 import Leases
 import Market
 import NodeAPI
@@ -14,12 +15,24 @@ struct Holding: Sendable {
   private let held: Timetable
   private let offers: [OrderID]
   private var document: HoldingDocument
+  private var subletting: Subletting?
+
+  /// Nil if none of its hours are ahead, and none were sold.
+  init?(_ subletting: Subletting, now: Timestamp) {
+    self.subletting = subletting
+    sale = subletting.sale
+    held = subletting.heldHours(now: now)
+    offers = subletting.offers.sorted()
+    guard !held.isEmpty || !subletting.resales.isEmpty else { return nil }
+    document = HoldingDocument(
+      sale, held: held, soldGPUSeconds: subletting.soldHours.gpuSeconds,
+      proceedsMicros: subletting.resales.sum(\.terms.total.micros))
+  }
 
   /// Nil for a lease that this node provides, or of which it neither holds nor has sold anything.
   init?(_ lease: LeaseView, in ledger: LedgerCore, now: Timestamp) {
     guard lease.own == .renter else { return nil }
     sale = lease.sale
-    let terms = sale.terms
     let files = ledger.accounts.claims(on: sale)
     func unsold(_ isIncluded: (ClaimFile) -> Bool) -> Timetable {
       files.filter { $0.isOpen && isIncluded($0) }.reduce(Timetable()) { $0.adding($1.unsoldHours) }.part(from: now)
@@ -28,15 +41,10 @@ struct Holding: Sendable {
     held = (lease.record.hasEnd ? Timetable() : uncommitted.part(from: now)).adding(unsold { _ in true })
     offers = files.flatMap { $0.status?.offers ?? [] }
     document = HoldingDocument(
-      lease: sale.trade.hex, provider: terms.provider.hex, gpuClass: terms.gpuClass, block: GPUBlockDocument(terms))
-    document.priceMicros = terms.price.micros
-    document.heldGpuSeconds = held.gpuSeconds
+      sale, held: held, soldGPUSeconds: files.sum(\.reportedHours.gpuSeconds),
+      proceedsMicros: files.sum { $0.earnedMicros + $0.expectedMicros })
     document.onSaleGpuSeconds = unsold { $0.ask(now: now) != nil }.gpuSeconds
     document.pledgedGpuSeconds = unsold { $0.claim.kind == .pledge }.gpuSeconds
-    document.costMicros = terms.price.cost(gpuSeconds: held.gpuSeconds)
-    document.soldGpuSeconds = files.sum(\.reportedHours.gpuSeconds)
-    let proceeds = files.sum { $0.earnedMicros + $0.expectedMicros }
-    document.soldGainMicros = proceeds - terms.price.cost(gpuSeconds: document.soldGpuSeconds)
     guard !held.isEmpty || document.soldGpuSeconds > 0 else { return nil }
   }
 
@@ -44,13 +52,35 @@ struct Holding: Sendable {
   func document(_ core: NodeCore, now: Timestamp) -> HoldingDocument {
     let terms = sale.terms
     var valued = document
-    valued.feeBasisPoints = core.profile(of: terms.provider)?.profile.terms?.resale?.feeBasisPoints
+    if let subletting {
+      let free = subletting.freeHours(in: core, now: now)
+      valued.onSaleGpuSeconds = held.gpuSeconds - free.gpuSeconds
+      valued.subletting = SublettingDocument(
+        offers: subletting.openOffers(in: core, now: now).map(\.hex), free: free.blocks.map(GPUBlockDocument.init))
+    } else {
+      valued.feeBasisPoints = core.profile(of: terms.provider)?.profile.terms?.resale?.feeBasisPoints
+    }
     let kept = Claim.whole - (valued.feeBasisPoints ?? 0)
     let valuation = core.valuation(
       of: held, gpuClass: terms.gpuClass, provider: terms.provider, offers: offers, parties: [terms.buyer], now: now)
     valued.bidMicros = valuation?.bidMicros.scaled(by: kept, over: Claim.whole) ?? 0
-    valued.valueMicros = held.isEmpty ? 0 : valuation?.micros?.scaled(by: kept, over: Claim.whole)
+    let unpricedMicros = terms.price.cost(gpuSeconds: max(0, held.gpuSeconds - (valuation?.pricedGPUSeconds ?? 0)))
+    let pricedMicros = valuation?.micros?.scaled(by: kept, over: Claim.whole)
+    valued.valueMicros = held.isEmpty ? 0 : pricedMicros.map { $0 + unpricedMicros }
     valued.gainMicros = valued.valueMicros.map { $0 - valued.costMicros }
     return valued
+  }
+}
+
+extension HoldingDocument {
+  fileprivate init(_ sale: Sale, held: Timetable, soldGPUSeconds: Int64, proceedsMicros: Int64) {
+    let terms = sale.terms
+    self.init(
+      lease: sale.trade.hex, provider: terms.provider.hex, gpuClass: terms.gpuClass, block: GPUBlockDocument(terms))
+    priceMicros = terms.price.micros
+    heldGpuSeconds = held.gpuSeconds
+    costMicros = terms.price.cost(gpuSeconds: held.gpuSeconds)
+    soldGpuSeconds = soldGPUSeconds
+    soldGainMicros = proceedsMicros - terms.price.cost(gpuSeconds: soldGPUSeconds)
   }
 }

@@ -139,9 +139,13 @@ final class Portfolio: Sendable {
   /// The rented leases that still have hours ahead, or whose hours were sold, in the order of their starts.
   func holdings() async -> [HoldingDocument] {
     let holdings = await LedgerActor.run {
-      ledger.core.leases.leases.compactMap { Holding($0, in: ledger.core, now: clock.now) }
+      let (core, now) = (ledger.core, clock.now)
+      let byHand = core.sales.trades.compactMap { core.sales[$0].flatMap { Subletting($0, in: core) } }
+      return core.leases.leases.compactMap { Holding($0, in: core, now: now) }
+        + byHand.compactMap { Holding($0, now: now) }
     }
     return await node.read { core, now in holdings.map { $0.document(core, now: now) } }
+      .sorted { ($0.block.startMs, $0.lease) < ($1.block.startMs, $1.lease) }
   }
 }
 

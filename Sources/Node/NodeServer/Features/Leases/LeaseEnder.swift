@@ -1,3 +1,4 @@
+import Accounts
 import Keeping
 import Leases
 import Logging
@@ -39,6 +40,16 @@ final class LeaseEnder {
     }
   }
 
+  /// Cancels a purchase that no worker delivers, and waits a moment for its provider's signature.
+  func cancelByHand(_ sale: Sale, keepsExtensions: Bool) async {
+    let following = leases.ledger.core.sales(inRentalOf: sale).filter { $0.terms.start > sale.terms.start }
+    for part in (keepsExtensions ? [] : following) + [sale] {
+      // A later part may have been cancelled before.
+      try? leases.ledger.perform { _ in ([.cancel(part)], ()) }
+    }
+    await wait(for: sale.trade, atMost: Self.answerTimeout) { $0.isAgreed == true }
+  }
+
   private func carryOut(_ trade: TradeID, note: String, keepsExtensions: Bool) async {
     do { if !keepsExtensions { try await saveWorkspace(on: trade) } } catch {
       leases.logger.warning("a lease ends before its workspace is saved", metadata: ["why": "\(error)"])
@@ -49,12 +60,6 @@ final class LeaseEnder {
       }
     } catch {
       return leases.logger.warning("a lease was not ended", metadata: ["why": "\(error)"])
-    }
-    // A job ends its leases one by one, and must not wait for any while it pays for another.
-    if !keepsExtensions, let untilMs = document(of: trade)?.endWaitsUntilMs {
-      let waitMs = untilMs - leases.clock.now.milliseconds
-      guard waitMs <= LeaseDocument.readyTimeoutMs else { return }
-      await wait(for: trade, atMost: .milliseconds(waitMs) + Self.answerTimeout) { $0.isOver }
     }
     // The final bill comes with the other party's signature, which takes a moment if its node is online.
     await wait(for: trade, atMost: Self.answerTimeout) { $0.isAgreed != false }

@@ -142,7 +142,7 @@ extension RentalDocument {
     return ["Lease \(name):", text, condition.advice].compactMap(\.self).joined(separator: " ")
   }
 
-  private func notice(_ kind: Notice.Kind, subject: String, about condition: RentalCondition) -> Notice {
+  func notice(_ kind: Notice.Kind, subject: String, about condition: RentalCondition) -> Notice {
     Notice(
       kind, subject: subject, message(about: condition), lease: TradeID(hex: current.id),
       counterparty: NodeID(hex: current.counterparty))

@@ -74,6 +74,10 @@ extension LeaseRuntime: LeaseDesk {
   }
 
   func end(_ lease: TradeID, note: String, keepsExtensions: Bool) async throws(LeaseRefusal) -> LeaseDocument {
+    if let sale = sales[lease], ledger.core.canCancelByHand(sale, now: clock.now) {
+      await ender.cancelByHand(sale, keepsExtensions: keepsExtensions)
+      return try document(of: lease)
+    }
     _ = try openLease(lease, of: nil)
     try leasesToEnd(with: lease, keepsExtensions: keepsExtensions)
     await ender.end(lease, note: note, keepsExtensions: keepsExtensions)
@@ -96,7 +100,8 @@ extension LeaseRuntime: LeaseDesk {
 
   func sign(_ trade: TradeID, upTo micros: Int64) async throws(LeaseRefusal) -> LeaseDocument {
     guard let lease = core.lease(trade), let claim = lease.record.claimedReading else {
-      throw .notNow("lease \(trade.short()) has no meter reading waiting for your signature")
+      let advice = sales[trade].map(ledger.core.isByHand) == true ? "; to confirm its hours, use `confirm`" : ""
+      throw .notNow("lease \(trade.short()) has no meter reading waiting for your signature\(advice)")
     }
     guard lease.own == .renter else { throw .rentersOnly(trade) }
     let claimed = ledger.core.claim(for: lease)
@@ -135,9 +140,11 @@ extension LeaseRuntime: LeaseDesk {
     if let party, sale.node(party) != own { throw .rentersOnly(lease) }
     guard clock.now < sale.terms.end else { throw .over(lease) }
     guard let known = core.lease(lease) else {
-      throw .notNow(
-        "the provider of lease \(lease.short()) delivers the machine manually; arrange this with the provider "
-          + "directly")
+      let advice =
+        sale.terms.provider == own
+        ? "arrange this with its buyer; `correct` or `waive` lowers its bill"
+        : "arrange this with the provider directly. `end` works only in the first minutes, and not after `resell`"
+      throw .notNow("lease \(lease.short()) is delivered manually; \(advice)")
     }
     guard !known.state(now: clock.now).isOver else { throw .over(lease) }
     return known
@@ -189,6 +196,9 @@ extension LeaseRuntime: LeaseDesk {
     let lightning = ledger.core.accounts.lightningStatus
     document.reading?.explainPause(of: lease, by: lightning, now: now)
     document.coverDeadlineMs = state.isOver ? nil : lease.manualCoverDeadline(lightning, now: now)?.milliseconds
+    if !isProvider, document.coverDeadlineMs != nil {
+      document.coverDueMicros = ledger.core.accounts.document(of: terms.provider).coverDueMicros
+    }
     document.devices = (lease.record.ready?.ready.gpus ?? []).map(LeasedGPUDocument.init)
     if !isProvider, let command = document.setup?.command { document.setup?.command = RestoreMarker.ungated(command) }
     if !isProvider { document.tool = document.setup.flatMap(ToolDocument.init) }
@@ -199,7 +209,6 @@ extension LeaseRuntime: LeaseDesk {
   /// What a lease waits for, for people.
   private func waiting(_ lease: LeaseView, _ state: LeaseState) -> String? {
     if lease.record.isInterrupted { return "the provider \(state.isOver ? "interrupted" : "is interrupting") it" }
-    if lease.hasPendingEnd { return "you have ended it, which takes effect as soon as it starts" }
     if state == .withheld { return "its GPUs are currently resold or pledged" }
     guard state == .preparing || state == .scheduled else { return nil }
     if lease.own == .provider, worker?.isConnected == false { return "the worker is not connected" }

@@ -89,6 +89,12 @@ extension LeaseRuntime: LeaseGate {
     }
     if known.isUnderReview, [.check, .speed, .progress].contains(service) { return nil }
     if service == .progress, !known.state(now: clock.now).isOver { return nil }
+    if known.state(now: clock.now) == .ready {
+      // The renter may come while the documents that admit it are still being written.
+      await ledger.changes.waitUntil(atMost: .seconds(5)) { @Sendable in
+        await LedgerActor.run { self.core.access(to: lease, now: self.clock.now) != .none }
+      }
+    }
     switch core.access(to: lease, now: clock.now) {
     case .shell: return nil
     case .check where service == .check || service == .speed: return nil

@@ -109,6 +109,7 @@ final class LeaseRuntime {
       publishListing()
     case .termsChanged: publishListing()
     case .sold(let sale): reportSupply(.sold(sale.trade, sale.terms))
+    case .cancelled(let sale): reportSupply(.leaseEnded(sale.trade, at: .zero))
     case .lease(let effect): perform(effect)
     case .counterparties, .traded, .needsSetup, .needsWallet, .callWallet, .changed: break
     }

@@ -1,4 +1,5 @@
 import Accounts
+import Coordination
 import Market
 import NodeAPI
 import NodeCrypto
@@ -7,11 +8,14 @@ import Records
 
 /// The payer's side: from a request to a payment, and to the bill that shows how to make it.
 extension AccountCore {
-  func bill(_ payee: NodeID, _ request: PaymentRequest, now: Timestamp) throws -> BillDocument {
+  /// - Parameter hasUncoveredBooking: whether a booking with the payee is about to lapse.
+  func bill(_ payee: NodeID, _ request: PaymentRequest, hasUncoveredBooking: Bool = false, now: Timestamp) throws
+    -> BillDocument
+  {
     let choices = PaymentChoices(conditions(of: payee)?.methods ?? [], currency: currency)
     let used = methodsUsed(toPay: payee)
     var completed = request
-    completed.amountMicros = try request.amountMicros ?? amountOwed(to: payee, now: now)
+    completed.amountMicros = try request.amountMicros ?? amountOwed(to: payee, withCover: hasUncoveredBooking, now: now)
     completed.way = request.way ?? choices.preferredMethod(lastUsed: used.last).map(choices.name(of:))
 
     // Cash has no fractions of a cent either. What goes by bank or token is rounded in its own currency.
@@ -89,13 +93,26 @@ extension AccountCore {
     return payment
   }
 
-  private func amountOwed(to payee: NodeID, now: Timestamp) throws -> Int64 {
+  private func amountOwed(to payee: NodeID, withCover: Bool, now: Timestamp) throws -> Int64 {
     if let doubt = doubt(about: payee) {
       throw Problem.notNow("The balance may be incomplete", "\(doubt.text(about: payee)); specify the amount to pay")
     }
     let journal = journal(of: payee)
-    let owed = suggestedPaymentMicros(to: payee, now: now)
+    // What a renter has paid for hours that are still to be billed is no debt to it.
+    let neededAdvance = min(journal.paidAhead.theirs, journal.booked.sold + journal.claimed.sold)
+    let debt = min(
+      suggestedPaymentMicros(to: payee, now: now), neededAdvance > 0 ? -journal.agreed.net - neededAdvance : .max)
+    let owed = max(debt, withCover ? document(of: payee).coverDueMicros : 0)
     guard owed > 0 else {
+      if journal.unconfirmedByHandMicros > 0 {
+        throw Problem.notNow(
+          "Nothing is confirmed",
+          "\(payee.short()) has billed hours that you have not confirmed; `accounts \(payee.short())` shows how to")
+      }
+      if neededAdvance > 0 {
+        throw Problem.notNow(
+          "Nothing is owed", "\(payee.short()) has paid ahead for its bookings; specify an amount to refund")
+      }
       let waiting = journal.claimed.paid > 0 ? " apart from payments that it has not confirmed yet" : ""
       throw Problem.notNow(
         "Nothing is owed", "you owe \(payee.short()) nothing\(waiting); specify an amount to pay in advance")

@@ -16,10 +16,10 @@ extension AccountCore {
     }
   }
 
-  /// The charges for all leases, in the order of their ids. A trade that is delivered by hand has none.
+  /// The charges for all leases, in the order of their ids. A trade that is delivered by hand has one once it is billed.
   func chargeDocuments(rentalIDs: [TradeID: TradeID], now: Timestamp) -> [ChargeDocument] {
     let documents = journals.flatMap { journal in
-      journal.charges.values.filter(\.isLease).map { charge in
+      journal.charges.values.filter(\.isBilled).map { charge in
         let hasEnded = charge.record.hasEnd || charge.stopTime <= now
         return ChargeDocument(
           trade: charge.sale.trade.hex, rental: (rentalIDs[charge.sale.trade] ?? charge.sale.trade).hex,
@@ -43,11 +43,11 @@ extension AccountCore {
     let journal = journal(of: node)
     let sold = revenue(with: node, by: .own)
     let bought = revenue(with: node, by: .other)
-    let leases = journal.charges.values.filter { $0.isLease && ($0.sale.terms.start <= now || $0.record.hasEnd) }
+    let leases = journal.charges.values.filter { $0.sale.terms.start <= now || $0.record.hasEnd }
     let leaseLines = leases.flatMap { charge in
       let figures = (journal.isSold(charge) ? sold : bought)[charge.sale.trade]
       // What the renter has admitted for a lease is on the correction's line.
-      return self.lines(charge, in: journal, unpaid: min(figures.unpaidMicros, journal.cost(of: charge)))
+      return self.lines(charge, in: journal, unpaid: min(figures.unpaidMicros, journal.cost(of: charge)), now: now)
     }
     let lines =
       leaseLines
@@ -61,17 +61,26 @@ extension AccountCore {
       lines: lines.sorted { ($0.timeMs, $0.id, $0.state.rawValue) > ($1.timeMs, $1.id, $1.state.rawValue) })
   }
 
-  private func lines(_ charge: Charge, in journal: Journal, unpaid: Int64) -> [AccountLineDocument] {
+  private func lines(_ charge: Charge, in journal: Journal, unpaid: Int64, now: Timestamp) -> [AccountLineDocument] {
     let sign: Int64 = journal.isSold(charge) ? 1 : -1
     var agreed = AccountLineDocument(
       id: charge.sale.trade.hex, kind: .lease, state: .agreed,
       timeMs: (charge.reading?.time ?? charge.sale.terms.start).milliseconds,
       amountMicros: sign * charge.agreedMicros, text: charge.text)
+    if !charge.isLease || charge.isByHand { agreed.byHand = true }
     var claimed = agreed
+    if !charge.isBilled {
+      let terms = charge.sale.terms
+      let duration = DurationText.format(milliseconds: charge.sale.milliseconds)
+      agreed.text =
+        "\(terms.gpus) x \(terms.gpuClass) for \(duration) at \(Decimal.format(micros: terms.price.micros)); "
+        + (terms.end <= now ? "not billed" : "billed at its end")
+    }
     agreed.unpaidMicros = unpaid
     claimed.state = .claimed
     claimed.amountMicros = sign * journal.claim(for: charge)
-    claimed.text = "the renter has not signed this part"
+    claimed.text = charge.isByHand ? charge.text : "the renter has not signed this part"
+    if charge.isByHand, charge.agreedMicros == 0, claimed.amountMicros != 0 { return [claimed] }
     return claimed.amountMicros == 0 ? [agreed] : [agreed, claimed]
   }
 

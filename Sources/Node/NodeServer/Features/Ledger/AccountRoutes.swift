@@ -30,6 +30,7 @@ struct AccountRoutes: Sendable {
     }
     routes.add(API.acceptBalance) { try await ledger.acceptBalance(with: counterparty($0)) }
     routes.add(API.confirmPayment) { try await ledger.answer(payment($0), wasReceived: true) }
+    routes.add(API.confirmDelivery) { try await ledger.confirmDelivery($0.parameter("id")) }
     routes.add(API.declinePayment) { try await ledger.answer(payment($0), wasReceived: false) }
     routes.add(API.charges) { request in
       let (accounts, rentalIDs) = await LedgerActor.run { (ledger.core.accounts, ledger.core.rentalIDs) }
@@ -38,7 +39,7 @@ struct AccountRoutes: Sendable {
     routes.add(API.earnings) { _ in
       let (log, accounts) = await LedgerActor.run { (ledger.service, ledger.core.accounts) }
       let income = Income(of: accounts)
-      return log.earnings(income.sales, adjustments: income.adjustments)
+      return log.earnings(income.sales, adjustments: income.adjustments, booked: income.booked)
     }
     routes.addResponse(API.statement) { request in try await statement(request) }
   }

@@ -1,5 +1,6 @@
 import Accounts
 import Dispatch
+import Leases
 import NodeAPI
 import NodeCrypto
 
@@ -11,7 +12,11 @@ extension LedgerRuntime {
   nonisolated func bill(_ payee: NodeID, _ request: PaymentRequest) async throws -> BillDocument {
     await outlooks(of: [payee])
     await ask([payee], opens: true)
-    return try await snapshot.bill(payee, request, now: clock.now)
+    let (accounts, hasUncoveredBooking) = await LedgerActor.run {
+      let leases = self.core.leases.trades(with: payee).compactMap(self.core.leases.lease)
+      return (self.core.accounts, leases.contains { $0.own == .renter && $0.coverDeadline != nil && !$0.record.hasEnd })
+    }
+    return try accounts.bill(payee, request, hasUncoveredBooking: hasUncoveredBooking, now: clock.now)
   }
 
   /// An account's history, with what the program has noted about its payments.

@@ -91,6 +91,23 @@ extension LedgerRuntime {
     }
   }
 
+  /// Confirms the delivery of the purchase whose id begins with `digits`.
+  func confirmDelivery(_ digits: String) async throws -> AccountLineDocument {
+    let query = try IdentifierQuery("trade", digits)
+    let found = core.accounts.charges.map(\.sale).filter { query.matches($0.trade) }
+    let trade = try query.only(among: found.map(\.trade), hint: "`accounts NODE` lists them")
+    let provider = found[0].terms.provider
+    let paymentCount = core.accounts.journal(of: provider).payments.count
+    try perform { _ in ([.confirmDelivery(found[0])], ()) }
+    return try await whenStored("the confirmation") { accounts in
+      let journal = accounts.journal(of: provider)
+      guard let charge = journal.charges[trade],
+        journal.claim(for: charge) == 0 || journal.payments.count > paymentCount
+      else { return nil }
+      return accounts.history(of: accounts.presentKey(of: provider), now: clock.now).lines.first { $0.id == trade.hex }
+    }
+  }
+
   /// Takes an account that is in doubt as complete.
   func acceptBalance(with other: NodeID) async throws -> AccountHistoryDocument {
     try perform { accounts in

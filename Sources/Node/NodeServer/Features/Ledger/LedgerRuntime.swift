@@ -239,6 +239,7 @@ final class LedgerRuntime {
     case .wakeWallet: announce(.needsWallet)
     case .callWallet(let call): announce(.callWallet(call))
     case .needsSetup(let trade): announce(.needsSetup(trade))
+    case .cancelled(let sale): announce(.cancelled(sale))
     case .sold(let sale):
       changeRenterCount { $0.noteSale(to: sale.terms.buyer) }
       announce(.sold(sale))

@@ -15,6 +15,8 @@ enum LedgerUpdate {
   case traded([Sale])
   /// A sale takes up hours of a machine. Reported again after each restart.
   case sold(Sale)
+  /// A sale without a lease is cancelled.
+  case cancelled(Sale)
   case lease(LeaseEffect)
   case needsSetup(TradeID)
   case needsWallet

@@ -95,7 +95,7 @@ extension MoneySettings {
     "credit.cover_within", standard: "1h", allowed: aSpan,
     "How long to hold a booking that the renter's credit and deposit do not cover")
   private static let earlyEnd = ConfigurationKey.live(
-    "credit.early_end", standard: "window", allowed: "window or used",
+    "credit.early_end", standard: "used", allowed: "window or used",
     "What a renter pays after ending a lease early: the whole window or the time used")
   private static let known = ConfigurationKey.live(
     "credit.known", standard: "500", allowed: anAmount,

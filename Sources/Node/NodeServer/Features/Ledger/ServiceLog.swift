@@ -62,7 +62,9 @@ struct ServiceLog: Sendable {
   }
 
   /// A row for each month, class and machine, and rows for each month's other sources. The latest month comes first.
-  func earnings(_ sales: [SalesEntry], adjustments: [Income.Adjustment] = []) -> [EarningsDocument] {
+  func earnings(
+    _ sales: [SalesEntry], adjustments: [Income.Adjustment] = [], booked: [(charge: Charge, micros: Int64)] = []
+  ) -> [EarningsDocument] {
     var rows: [EarningsRow.Key: EarningsRow] = [:]
     for time in times {
       for (month, span) in Month.pieces(from: .zero + time.sinceMs, to: .zero + time.untilMs) {
@@ -81,6 +83,7 @@ struct ServiceLog: Sendable {
         rows[key]?.idleMilliseconds -= Int128(reading.gpuSeconds) * 1000 * Int128(span) / Int128(reading.time - start)
       }
     }
+    for (charge, micros) in booked { rows[rowKey(of: charge), default: EarningsRow()].bookings.append(micros) }
     for adjustment in adjustments {
       let key = EarningsRow.Key(month: Month(of: adjustment.time), source: .init(adjustment.kind))
       rows[key, default: EarningsRow()].adjustments.append(adjustment)
@@ -91,11 +94,15 @@ struct ServiceLog: Sendable {
     }
   }
 
+  private func rowKey(of charge: Charge) -> EarningsRow.Key {
+    let machine = charge.gpu.flatMap { latest[$0] }.map { times[$0].machine } ?? ""
+    return .init(month: Month(of: charge.time), source: .leases, gpuClass: charge.sale.terms.gpuClass, machine: machine)
+  }
+
   private func rowKey(of entry: SalesEntry) -> EarningsRow.Key {
     switch entry.source {
     case .lease(let charge):
-      let machine = charge.gpu.flatMap { latest[$0] }.map { times[$0].machine } ?? ""
-      return .init(month: entry.month, source: .leases, gpuClass: charge.sale.terms.gpuClass, machine: machine)
+      return rowKey(of: charge)
     case .unmeteredSale:
       return .init(month: entry.month, source: .unmetered)
     case .correction:
@@ -122,6 +129,7 @@ private struct EarningsRow {
   var entries: [SalesEntry] = []
   var idleMilliseconds: Int128 = 0
   var adjustments: [Income.Adjustment] = []
+  var bookings: [Int64] = []
 
   func document(for key: Key) -> EarningsDocument {
     var document = EarningsDocument(
@@ -130,6 +138,7 @@ private struct EarningsRow {
       idleGpuSeconds: Int64(clamping: max(0, idleMilliseconds / 1000)),
       agreedMicros: entries.sum(\.micros) + adjustments.sum(\.micros),
       taxMicros: entries.sum(\.taxMicros) + adjustments.sum(\.taxMicros), claimedMicros: entries.sum(\.claimedMicros))
+    if !bookings.isEmpty { document.bookedMicros = bookings.sum(\.self) }
     let measured = entries.filter { $0.joules > 0 }
     guard !measured.isEmpty else { return document }
     let joules = measured.sum(\.joules)

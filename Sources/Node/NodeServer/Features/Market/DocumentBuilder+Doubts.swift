@@ -19,9 +19,11 @@ extension DocumentBuilder {
   }
 
   /// The doubts about a new order.
-  func doubts(about body: OrderBody) -> Doubts {
+  ///
+  /// - Parameter isSublet: whether it offers hours that the node holds, which are checked exactly.
+  func doubts(about body: OrderBody, isSublet: Bool = false) -> Doubts {
     var doubts = Doubts(warnings: doubtsAboutPrice(of: body))
-    guard case .offer(let offer) = body, !offer.timeInForce.isImmediate else { return doubts }
+    guard case .offer(let offer) = body, !offer.timeInForce.isImmediate, !isSublet else { return doubts }
     let others = core.book.offers(of: core.own, gpuClass: offer.gpuClass, during: offer.window)
     let gpus = Int64(offer.gpus)
     doubts.gpusOnOffer = OrderDoubts.gpusOnOffer(

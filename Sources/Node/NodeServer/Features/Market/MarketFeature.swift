@@ -10,7 +10,7 @@ struct MarketFeature: NodeFeature {
 
   func addRoutes(to routes: inout Routes) {
     BookRoutes(node: node).addRoutes(to: &routes)
-    TradeRoutes(node: node).addRoutes(to: &routes)
+    TradeRoutes(node: node, ledger: ledger).addRoutes(to: &routes)
     PriceRoutes(node: node, spotIndex: spotIndex).addRoutes(to: &routes)
     RecordRoutes(node: node, ledger: ledger).addRoutes(to: &routes)
     routes.add(API.network) { _ in await node.document { $0.network() } }

@@ -8,18 +8,19 @@ import Settlement
 /// Trades and receipts, one page at a time, because their number only grows.
 struct TradeRoutes: Sendable {
   let node: NodeRuntime
+  let ledger: LedgerRuntime
 
   func addRoutes(to routes: inout Routes) {
     routes.add(API.trades) { request in
       let page = try TradePage(request)
-      return try await node.document { try page.trades(in: $0.core).map($0.trade) }
+      return try await ledger.markingLapses(in: node.document { try page.trades(in: $0.core).map($0.trade) })
     }
     routes.add(API.receipts) { request in
       let page = try TradePage(request)
       let trades = try await node.document { try page.trades(in: $0.core, where: $0.core.hasPublishedReceipt) }
       return try trades.compactMap(\.receipt).map { try ReceiptDocument($0, network: node.genesis.networkID) }
     }
-    routes.add(API.trade) { request in try await trade(request).document }
+    routes.add(API.trade) { request in try await ledger.markingLapses(in: [trade(request).document])[0] }
     routes.add(API.receipt) { request in
       let (document, receipt) = try await trade(request)
       guard let receipt else {

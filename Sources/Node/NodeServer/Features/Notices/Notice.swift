@@ -8,6 +8,9 @@ struct Notice: Equatable, Sendable {
   /// What a notice is about. The raw values are labels of metrics and input to owners' scripts, so they never change.
   enum Kind: String, CaseIterable, Codable, Sendable {
     case sale
+    case purchase
+    case bookingLapsed = "booking_lapsed"
+    case bill
     case leaseFailed = "lease_failed"
     case leaseEnding = "lease_ending"
     case speed
@@ -22,6 +25,7 @@ struct Notice: Equatable, Sendable {
     case maintenanceConflict = "maintenance_conflict"
     case machineShrank = "machine_shrank"
     case leasesFailing = "leases_failing"
+    case bookingUnpaid = "booking_unpaid"
     case leasePaused = "lease_paused"
     case leaseIdle = "lease_idle"
     case filesLost = "files_lost"
@@ -44,7 +48,8 @@ struct Notice: Equatable, Sendable {
 
     /// Whether it is a problem that lasts, and so is trouble in `status`.
     var isTrouble: Bool {
-      ![.sale, .leaseFailed, .leaseEnding, .speed, .claim, .advance, .invoice, .test].contains(self)
+      ![.sale, .purchase, .bookingLapsed, .bill, .leaseFailed, .leaseEnding, .speed, .claim, .advance, .invoice, .test]
+        .contains(self)
     }
   }
 
@@ -95,7 +100,8 @@ struct Notice: Equatable, Sendable {
   var kind: Kind { key.kind }
 
   var logLevel: Logger.Level {
-    state == .resolved || [.sale, .leaseEnding, .claim, .advance, .invoice, .test].contains(kind) ? .notice : .warning
+    state == .resolved || [.sale, .purchase, .bill, .leaseEnding, .claim, .advance, .invoice, .test].contains(kind)
+      ? .notice : .warning
   }
 
   /// - Parameter skipped: how many earlier notices of the kind a rate limit has left out.

@@ -54,9 +54,11 @@ struct OrderFeature: NodeFeature {
       }
       let own = try await request.page(
         of: node.read { core, now in core.ownOrders(now: now).map(\.order.id) }, id: \.hex)
-      return await node.document { own.compactMap($0.ownOrder) }.map(tokens.marked)
+      return await leases.ledger.markingLapses(in: node.document { own.compactMap($0.ownOrder) }).map(tokens.marked)
     }
-    routes.add(API.order) { request in try await document(of: identifier(request)) }
+    routes.add(API.order) { request in
+      try await leases.ledger.markingLapses(in: [document(of: identifier(request))])[0]
+    }
     routes.add(API.cancelOrder) { request in
       let id = try await identifier(request)
       try await refuseIfResale(id)
@@ -133,6 +135,9 @@ struct OrderFeature: NodeFeature {
     let outcome = if let key { await keyedOrders.place(key, read) } else { await keyedOrders.place(read) }
     // A token's bid must not take over one of the owner's machines by chance.
     if case .placed(let id) = outcome, asked.extends != nil || token != nil { leases.extend(lease, by: id) }
+    if case .placed(let id) = outcome, let trade = asked.resells.flatMap({ TradeID(hex: $0) }) {
+      await leases.ledger.handle(.sublet(id, of: trade))
+    }
     if let token { tokens.conclude(ticket, of: token, outcome) }
     if case .known(let id) = outcome { return (id, nil) }
     return (try outcome.order(), found)
@@ -199,9 +204,10 @@ struct OrderFeature: NodeFeature {
 
   /// What looks like a mistake in an order. It is worked out before the order is in the book, where it would be compared
   /// with itself.
-  @WriterActor private func doubts(about command: OrderCommand) -> DocumentBuilder.Doubts {
+  @WriterActor private func doubts(about command: OrderCommand, isSublet: Bool = false) -> DocumentBuilder.Doubts {
     guard case .place(let body, _, _) = command else { return DocumentBuilder.Doubts() }
-    var doubts = node.document { $0.doubts(about: body) }
+    var doubts = node.document { $0.doubts(about: body, isSublet: isSublet) }
+    if node.core.isPaused { doubts.warnings.append("trading is paused, so this order trades only after `resume`") }
     if waitsForCatchUp(command) { doubts.warnings.append(Self.catchUpWarning) }
     return doubts
   }
@@ -218,10 +224,10 @@ struct OrderFeature: NodeFeature {
     let displaced = await standing.offersGivingWay(to: command)
     let refusal = await node.refusal(ofTrying: command)
     if let refusal, displaced.isEmpty || !refusal.isAboutOpenGPUs { throw Problem(refusal) }
-    let ownDoubts = await doubts(about: command).warnings
+    let ownDoubts = await doubts(about: command, isSublet: request.resells != nil).warnings
     var warnings = Self.warnings(displacing: displaced)
     if case .place(.bid(let bid), let isApart, _) = command {
-      let pieces = await quotes.quote(bid, isApart: isApart, hasLimit: true).cheapest.pieces
+      let pieces = await quotes.quote(bid, QuoteOptions(isApart: isApart)).cheapest.pieces
       warnings += pieces.deliveryWarnings + pieces.creditWarnings
     }
     return OrderCheckDocument(doubts: ownDoubts, warnings: warnings)
@@ -247,14 +253,17 @@ struct OrderFeature: NodeFeature {
     if request.side == .offer { await leases.waitWhileMachineIsUndecided() }
     if request.dependsOnPresentBook { try await gate.waitForWholeBook(unless: request.acceptsPartialMarket) }
     let resolver = await demands.resolver(for: request.requirements)
+    let command: OrderCommand
     do {
       let placement = try await placement(for: request)
       let lease = try await demands.applying(MachineDemand(request.requirements), to: resolver.resolve(request))
       let body = try lease.repeated(placement.leases, limits: node.genesis.limits)
-      return .place(body, isApart: request.apart ?? false, placement: placement)
+      command = .place(body, isApart: request.apart ?? false, placement: placement)
     } catch {
       throw error.problem
     }
+    if let id = request.resells, case .place(let body, _, _) = command { try await checkSublet(body, of: id) }
+    return command
   }
 
   /// An own order as it is, what a change makes of it, and what looks like a mistake in the change.

@@ -33,14 +33,14 @@ struct QuoteRoutes: Sendable {
     let demand = try MachineDemand(request.requirements)
     let bid = try await demands.applying(demand, to: resolver.resolve(request))
     try OrderRules.check(.bid(bid), placedAt: resolver.now, genesis: node.genesis)
-    var answer = await quote(bid, isApart: request.apart ?? false, hasLimit: request.priceMicros != nil)
+    var answer = await quote(bid, QuoteOptions(request))
     answer.requirements = demand.added(to: answer.requirements)
     return answer
   }
 
   /// What a bid would buy now, and how its providers deliver.
-  func quote(_ bid: Bid, isApart: Bool, hasLimit: Bool) async -> QuoteDocument {
-    var quote = await quoteAmongPresent(bid, isApart: isApart, hasLimit: hasLimit)
+  func quote(_ bid: Bid, _ options: QuoteOptions) async -> QuoteDocument {
+    var quote = await quoteAmongPresent(bid, options)
     let providers = (quote.cheapest.pieces + quote.soonest.pieces).compactMap { NodeID(hex: $0.provider) }
     await node.fetchProfiles(of: providers)
     await paths.prepare(for: Set(providers))
@@ -48,7 +48,8 @@ struct QuoteRoutes: Sendable {
     let pathOutlooks = await pathOutlooks(of: outlooks.filter { $1 != .byHand }.map(\.key))
     await ledger.ask(Set(outlooks.filter { $1 == .worker }.keys), opens: false)
     let accounts = await ledger.read { core in Dictionary(providers.map { ($0, core.document(of: $0)) }) { $1 } }
-    let soonest = await ledger.read { node.clock.now + $0.policy.rules.immediateMilliseconds }
+    let rules = await ledger.read { $0.policy.rules }
+    let soonest = node.clock.now + rules.immediateMilliseconds
     func complete(_ pieces: inout [QuoteDocument.Piece]) async {
       let deposits = await payments.deposits(for: pieces)
       for index in pieces.indices {
@@ -56,6 +57,7 @@ struct QuoteRoutes: Sendable {
         pieces[index].delivery = outlooks[provider]
         pieces[index].path = pathOutlooks[provider]
         pieces[index].deposit = deposits[provider]
+        defer { pieces[index].noteCommitment(freeMs: rules.freeHoldMilliseconds, nowMs: node.clock.now.milliseconds) }
         let isMetered = outlooks[provider] != .byHand
         guard isMetered || deposits[provider] != nil, let account = accounts[provider] else { continue }
         pieces[index].account = account
@@ -70,14 +72,10 @@ struct QuoteRoutes: Sendable {
   }
 
   /// Calls the providers first, as the bid itself would.
-  private func quoteAmongPresent(_ bid: Bid, isApart: Bool, hasLimit: Bool) async -> QuoteDocument {
+  private func quoteAmongPresent(_ bid: Bid, _ options: QuoteOptions) async -> QuoteDocument {
     let deadline = ContinuousClock.now + NodeRuntime.rollCallTimeout
     while true {
-      let (document, unheard) = await node.read { core, now in
-        let quote = core.quote(bid, isApart: isApart, now: now)
-        let unheard = core.nodesToCall(before: quote.cheapest + quote.soonest, of: .bid(bid), now: now)
-        return (DocumentBuilder(core: core, now: now).quote(bid, quote, hasLimit: hasLimit), unheard)
-      }
+      let (document, unheard) = await node.document { $0.quote(bid, options) }
       guard !unheard.isEmpty, ContinuousClock.now < deadline else { return document }
       await node.callRoll(unheard, awaiting: 1)
     }

@@ -155,6 +155,8 @@ struct OfferSearch {
     let book = BookRoutes(node: node)
     var offers = await book.openOrders(ids)
     if await fetchProfiles(of: offers) { offers = await book.openOrders(ids) }
+    let chained = await node.document { [request] in $0.chainOffers(for: request) }
+    offers += chained.filter { NodeID(hex: $0.owner).map(skipped.contains) == false }
     // Those of absent providers, if they were asked for.
     for index in offers.indices { offers[index].stale = false }
     return offers

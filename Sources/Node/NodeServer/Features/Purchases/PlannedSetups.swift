@@ -62,11 +62,12 @@ final class PlannedSetups {
     }
   }
 
-  func add(for request: PurchaseRequest, _ plan: PurchasePlan, under key: IdempotencyKey) throws {
-    let terms = plan.terms
+  func add(for request: PurchaseRequest, _ terms: PurchaseTerms, under key: IdempotencyKey) async throws {
+    let provider = NodeID(hex: terms.provider)
+    let offered = await leases.node.read { core, _ in provider.flatMap { core.profile(of: $0)?.profile.terms } }
     var setup = Self.setup(for: request, choice: terms.choice)
     setup.keys = try callersKeys()
-    if request.allowsUnattended, plan.quote.terms?.unattendedKeepMs != nil { setup.unattended = true }
+    if request.allowsUnattended, offered?.unattendedKeepMilliseconds != nil { setup.unattended = true }
     let entry = Entry(
       key: key.digest.hex, setup: setup, workspaceRequest: request.workspace == nil ? nil : request.forResuming,
       stopIdleMs: request.stopIdleMs, expiryMs: terms.startMs + terms.durationMs + Self.marginMs)

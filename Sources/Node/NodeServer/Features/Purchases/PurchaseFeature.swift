@@ -2,6 +2,7 @@ import HTTPTypes
 import Hummingbird
 import Market
 import NodeAPI
+import NodeCore
 import NodeFiles
 import Purchasing
 
@@ -34,6 +35,7 @@ struct PurchaseFeature: NodeFeature {
       guard let text = call.http.headers[.idempotencyKey] else {
         throw Problem.badRequest("a purchase needs an Idempotency-Key, with which you can ask for its outcome again")
       }
+      try check(chainOf: order.terms)
       // It is the same request with or without this.
       let isWithdrawn = order.isWithdrawn.take() == true
       let key = try IdempotencyKey(text, request: order, token: Caller.token)
@@ -46,6 +48,15 @@ struct PurchaseFeature: NodeFeature {
 
   func run() async throws {
     await Periodic.run(every: .seconds(600)) { await setups.forgetExpired() }
+  }
+
+  private func check(chainOf terms: PurchaseTerms) throws {
+    guard let parts = terms.parts else { return }
+    let isGapless = zip(parts, parts.dropFirst()).allSatisfy { $0.endMs == $1.startMs }
+    guard (2...Chain.maximumParts).contains(parts.count), isGapless else {
+      throw Problem.badRequest(
+        "terms.parts must be 2 to \(Chain.maximumParts) parts that follow each other without a gap")
+    }
   }
 
   /// The bid would be refused too, but perhaps only after hours of waiting for a machine.

@@ -108,12 +108,10 @@ struct PurchasePlanner: Sendable {
     if request.machineCount > 1 {
       let each = Billing.micros(hourly: piece.priceMicros * piece.gpus, for: piece.endMs - piece.startMs)
       all.totalMicros = Int64(clamping: Int128(each) * Int128(request.machineCount))
+      all.commitmentMicros = piece.commitmentMicros.map { Int64(clamping: Int128($0) * Int128(request.machineCount)) }
       all.deposit = await quotes.payments.deposits(for: [all]).first?.value
     }
-    let immediateMs = await LedgerActor.run { leases.core.rules.immediateMilliseconds }
-    let isBooking = request.extends == nil && piece.startMs - nowMs > immediateMs
-    var plan = PurchasePlan(
-      all, choice: choice, for: request, isUnattended: isUnattended, isBooking: isBooking, currency: genesis.currency)
+    var plan = PurchasePlan(all, choice: choice, for: request, isUnattended: isUnattended, currency: genesis.currency)
     if let obstacle = await spending.obstacle(toSpending: all.totalMicros) { plan.obstacle = obstacle }
     return plan
   }

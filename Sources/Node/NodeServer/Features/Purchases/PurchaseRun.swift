@@ -23,7 +23,8 @@ struct PurchaseRun: Sendable {
 
   func advance() async throws -> PurchaseOutcome {
     var core = PurchaseCore(
-      order, isWithdrawn: isWithdrawn, slotMs: node.genesis.slotMilliseconds)
+      order, isWithdrawn: isWithdrawn, slotMs: node.genesis.slotMilliseconds,
+      proposalMs: node.genesis.limits.proposalMilliseconds)
     var event = PurchaseCore.Event.requested
     while true {
       switch core.handle(event, now: node.clock.now.milliseconds) {
@@ -31,7 +32,8 @@ struct PurchaseRun: Sendable {
       case .plan(let request): event = .plans(try await planner.plans(for: request))
       case .pause(let milliseconds):
         event = try await pause(for: .milliseconds(milliseconds))
-      case .placeBid(let bid, let plan, let attempt): event = try await place(bid, for: plan, under: key(of: attempt))
+      case .placeBid(let bid, let terms, let attempt): event = try await place(bid, on: terms, attempt: attempt)
+      case .cancel(let parts, let outcome): return await cancel(parts, after: outcome)
       case .reply(let outcome): return outcome
       }
     }
@@ -39,7 +41,7 @@ struct PurchaseRun: Sendable {
 
   private func pause(for duration: Duration) async throws -> PurchaseCore.Event {
     let terms = order.terms
-    let isNewFirmLease = order.request.extends == nil && terms.interruptionNoticeMs == nil
+    let isNewFirmLease = order.request.extends == nil && terms.interruptionNoticeMs == nil && terms.parts == nil
     let isSold = await node.read { core, now in
       let sales = core.ledger.tape.trades(of: terms.gpuClass, from: now - Self.raceMilliseconds, until: .maximum)
       return sales.contains { $0.buyer != core.own && $0.provider.hex == terms.provider }
@@ -58,16 +60,29 @@ struct PurchaseRun: Sendable {
     return .bid(try await follow(earlier))
   }
 
-  private func place(_ bid: OrderRequest, for plan: PurchasePlan, under key: IdempotencyKey) async throws
-    -> PurchaseCore.Event
-  {
-    if order.request.extends == nil { try await setups.add(for: order.request, plan, under: key) }
+  private func cancel(_ parts: [String], after outcome: PurchaseOutcome) async -> PurchaseOutcome {
+    var explained = outcome
+    for part in parts.compactMap({ TradeID(hex: $0) }) {
+      do {
+        _ = try await planner.leases.end(part, note: "a later part could not be bought", keepsExtensions: false)
+      } catch {
+        explained.reason = "\(explained.reason ?? ""), except lease \(part.short()): \(error)"
+      }
+    }
+    return explained
+  }
+
+  private func place(_ bid: OrderRequest, on terms: PurchaseTerms, attempt: Int) async throws -> PurchaseCore.Event {
+    let key = try key(of: attempt)
+    if bid.extends == OrderRequest.newMachine { try await setups.add(for: order.request, terms, under: key) }
+    // Any refusal of a chain's later part has to cancel the earlier ones.
+    let isLaterPart = terms.parts != nil && attempt > 0
     do {
       let placed = try await orders.place(bid, under: key)
       return .bid(try await follow(placed.id))
     } catch let problem as Problem where problem.kind == OrderFeature.pendingDeposit {
-      return .awaitingPayment(plan)
-    } catch let problem as Problem where problem.status == .unprocessableContent {
+      return .awaitingPayment
+    } catch let problem as Problem where problem.status == .unprocessableContent || isLaterPart {
       return .invalidBid(reason: problem.detail)
     }
   }

@@ -63,6 +63,8 @@ actor StandingRuntime {
     self.journal = journal
     saved = (journal, clock.now)
     supply = try await SupplyDriver(context, ledger: leases.ledger, standing: journal.record)
+    // Before the first trade. If a report cannot be written, the first step says so.
+    try? followEvent(now: clock.now)
     await node.handle(.supply(.policy(inputs.effectivePolicy)))
     await withholdTakenGPUs()
   }

@@ -92,7 +92,8 @@ extension Problem {
         status: .unprocessableContent, kind: "policy", title: "The machine cannot deliver the offer",
         detail: refusal.description)
     case .suspended: self = .notNow("The offer is suspended", refusal.description)
-    case .alreadyTraded, .fewerThanTraded, .otherHours:
+    case .paused: self = .notNow("Trading is paused", refusal.description)
+    case .alreadyTraded, .fewerThanTraded, .partlyTaken, .otherHours:
       self.init(status: .conflict, kind: "traded", title: "The order has already traded", detail: refusal.description)
     case .noSuchOrder: self = .notFound(refusal.description)
     case .notWriting, .waiting:

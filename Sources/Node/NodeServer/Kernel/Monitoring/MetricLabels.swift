@@ -19,11 +19,11 @@ extension CommandRefusal {
   var metricLabel: String {
     switch self {
     case .order: "order_rule"
-    case .alreadyTraded, .fewerThanTraded, .otherHours: "traded"
+    case .alreadyTraded, .fewerThanTraded, .partlyTaken, .otherHours: "traded"
     case .tooManyOrders: "too_many_orders"
     case .newcomer: "newcomer"
     case .wouldTake: "would_take"
-    case .policy, .machineUnavailable, .maintenance: "policy"
+    case .policy, .machineUnavailable, .maintenance, .paused: "policy"
     case .noSuchOrder, .suspended: "no_such_order"
     case .badHandover: "bad_handover"
     case .staleHandover: "stale_handover"

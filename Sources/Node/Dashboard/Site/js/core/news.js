@@ -20,10 +20,15 @@ const readyIDs = new Set();
 
 /**
  * @param {Rental} rental
- * @returns {string[]} That it is new, or ready for the first time.
+ * @returns {string[]} That it is new, ready for the first time, about to lapse or lapsed.
  */
-function progressOf({ id, host, current }) {
+function progressOf(rental) {
+  const { id, host, current } = rental;
   const isRented = current.role === "renter";
+  const before = known.get(id)?.current ?? {};
+  if (current.is_lapsed && !before.is_lapsed) return [`The booking ${host} has lapsed`];
+  const warning = isRented && current.cover_deadline_ms && !before.cover_deadline_ms && conditionOf(rental, "paused");
+  if (warning) return [`${host}: ${conditionText(warning, now())}`];
   if (isRented && current.state === "ready" && !readyIDs.has(id)) return [`${host} is ready`];
   return known.has(id) ? [] : [`${isRented ? "Bought" : "Sold"} ${current.gpus} × ${current.gpu_class}`];
 }

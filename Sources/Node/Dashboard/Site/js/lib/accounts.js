@@ -6,8 +6,10 @@ import { shortID } from "./text.js";
 import { duration } from "./time.js";
 
 /** Who owes whom, by what both have signed. */
-export function balanceText({ agreed, currency }) {
+export function balanceText({ agreed, currency, paid_ahead_micros: paidAhead, received_ahead_micros: receivedAhead }) {
   const net = micros(agreed.net_micros);
+  if (paidAhead && micros(paidAhead) === net) return `you have paid ${centsText(net)} ${currency} ahead`;
+  if (receivedAhead && micros(receivedAhead) === -net) return `has paid ${centsText(-net)} ${currency} ahead`;
   return net === 0n ? "settled" : `${net > 0n ? "owes you" : "you owe"} ${centsText(net > 0n ? net : -net)} ${currency}`;
 }
 
@@ -28,6 +30,7 @@ export function taskText(account) {
   return [
     doubt && `Caution: ${doubt}`,
     awaitsConfirmation(account) && "Confirm its payment under History",
+    account.to_confirm_micros && "Confirm the hours that it has billed under History",
     !sells && hasRented && !paysAhead(account) && "It has reached its credit limit",
     !buys && "You have reached your credit limit",
     !buys && sending && "A Lightning payment is under way, so do not pay again",
@@ -36,7 +39,7 @@ export function taskText(account) {
 
 const earlyEnds = {
   window: "If you end the lease early, you still pay for all of it.",
-  used: "A rental for now costs only the time used, whenever you end it.",
+  used: "Ending early costs the time used, or the time for which you held it before its start if that is longer.",
 };
 
 /** What ending a lease early costs; "" when the provider has not said. */

@@ -27,12 +27,13 @@ export function holdingNote(holding) {
     holding.on_sale_gpu_seconds > 0 && `${gpuHours(holding.on_sale_gpu_seconds)} on sale`,
     holding.pledged_gpu_seconds > 0 && `${gpuHours(holding.pledged_gpu_seconds)} pledged`,
     holding.sold_gpu_seconds > 0 && `${gpuHours(holding.sold_gpu_seconds)} sold, ${gainText(holding.sold_gain_micros)}`,
-    holding.fee_basis_points === undefined && "the provider does not resell hours",
+    holding.fee_basis_points === undefined && !holding.subletting && "the provider does not resell hours",
   ].filter(Boolean).join("; ");
 }
 
 /** Whether a holding has hours that can still be resold or pledged. */
 export function hasFreeHours(holding) {
+  if (holding.subletting) return holding.subletting.free.length > 0;
   const committed = Math.max(holding.on_sale_gpu_seconds, holding.pledged_gpu_seconds);
   return holding.fee_basis_points !== undefined && holding.held_gpu_seconds > committed;
 }

@@ -46,9 +46,8 @@ export function lightningFacts(wallet, currency) {
 export function prepaymentNote({ lightning, maximum_micros: trusted, returns_advances: isReturned }, provider, currency) {
   const span = lightning.ahead_ms ? `up to ${duration(lightning.ahead_ms)} ahead` : "for the whole booking now";
   const rest = isReturned ? "What is not used comes back." : "What is not used stays in your account with it.";
-  const cancelling = lightning.ahead_ms ? "" : " Cancelling a booking before it starts costs its whole price.";
   const risk = `Up to ${formatMicros(trusted)} ${currency} rests on trust.`;
   const later = lightning.later_deposit_micros;
   const takeover = later ? ` If your USDC wallet becomes able to pay, it may lock up to ${formatMicros(later)} ${currency} instead.` : "";
-  return `Your Lightning wallet pays ${provider} ${span}. ${risk} ${rest}${cancelling}${takeover}`;
+  return `Your Lightning wallet pays ${provider} ${span}. ${risk} ${rest}${takeover}`;
 }

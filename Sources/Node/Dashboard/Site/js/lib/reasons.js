@@ -1,6 +1,6 @@
 // The meaning of states and conditions, in sentences.
 
-import { formatMicros, micros } from "./money.js";
+import { formatMicros } from "./money.js";
 import { plural, shortID } from "./text.js";
 
 /** Whether something of an order can still be traded or proposed. */
@@ -34,6 +34,7 @@ export const orderStates = {
 
 /** Why a trade is in its state. */
 export function tradeReason(trade, clock) {
+  if (trade.lapsed) return "but its booking has lapsed, because it was not paid for";
   switch (trade.state) {
     case "proposed": return `waiting until ${clock(trade.deadline_ms)} for the other side to answer`;
     case "held": return trade.held_because === "purchase_undecided"
@@ -82,12 +83,14 @@ const remedies = {
   ...Object.fromEntries(["vram", "interconnect", "watts", "co2", "probed", "provider", "record"].map((name) => [name, "relax this requirement"])),
 };
 
-function remedy(condition, { order, best_counter_price_micros: best }) {
+function remedy(condition, { order, matching_price_micros: matching, chain }) {
   const isBid = order.side === "bid";
-  if (condition !== "price") return isBid && remedies[condition] ? `${conditions[condition]}: ${remedies[condition]}` : null;
-  const gap = best === undefined ? 0n : micros(best) - micros(order.price_micros);
-  return (isBid ? "ask more than your limit: raise it" : "bid less than your price: lower it")
-    + ((isBid ? gap > 0n : gap < 0n) ? ` to ${formatMicros(best)}` : "");
+  if (condition !== "price") {
+    if (chain && condition === "window") return "cover only a part of its hours: the console's `bid` can buy adjacent offers together";
+    return isBid && remedies[condition] ? `${conditions[condition]}: ${remedies[condition]}` : null;
+  }
+  const problem = isBid ? "ask more than your limit" : "bid less than your price";
+  return matching === undefined ? problem : `${problem}: ${isBid ? "raise" : "lower"} it to ${formatMicros(matching)}`;
 }
 
 const absences = {
@@ -109,6 +112,7 @@ function awaited({ waits_for_owners: owners = [] }, others) {
 export function whySentence(why) {
   const isBid = why.order.side === "bid";
   const others = isBid ? "offer" : "bid";
+  if (why.paused) return "Trading is paused. To continue, run: p2pnode resume";
   if (why.waits_for_purchase) return "The order is waiting for another purchase to finish. A node makes one at a time.";
   if (why.purchase) {
     return `A purchase in ${plural(why.purchase.legs, "part")} is in progress, with ${why.purchase.accepted} accepted so far.`;

@@ -40,6 +40,31 @@ async function submit(request) {
   }
 }
 
+/** Hours without a worker are sold on with the holder's own offers. */
+export function sublet({ lease, gpu_class: gpuClass, price_micros: paid }) {
+  const price = number({ required: true, value: formatMicros(paid) });
+  const gpus = number();
+  const offer = (block) => ({
+    side: "offer", gpu_classes: [gpuClass], gpus: countIn(gpus, "number of GPUs") ?? block.gpus, price_micros: amountIn(price, "price"),
+    start_ms: block.start_ms > now() ? block.start_ms : undefined, end_ms: block.end_ms, resells: lease,
+  });
+  return ask({
+    title: `Resell lease ${shortID(lease)}`, action: "Put on sale",
+    body: [
+      field(`Price in ${currency()} per GPU-hour`, price), field("GPUs", gpus, "Default: all available GPUs."),
+      h("p", { text: "You still owe the provider. You bill your buyer, and pass the login on to it." }),
+    ],
+    run: async () => {
+      const { free } = state.holdings.find((holding) => holding.lease === lease).subletting;
+      try {
+        for (const block of free) await post("orders", offer(block));
+      } finally {
+        refresh("portfolio");
+      }
+    },
+  });
+}
+
 export function resell(holding) {
   const price = number({ required: true, value: formatMicros(holding.price_micros) });
   const gpus = number();

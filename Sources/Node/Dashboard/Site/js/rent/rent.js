@@ -124,7 +124,7 @@ export function extend(rental) {
     title: `Extend ${rental.host}`,
     action: "Extend",
     fields: [length.element, h("p", { text: "The machine keeps running, with all its files and programs." })],
-    question: () => ({ extends: latest().upcoming.at(-1) ?? latest().current.id, duration_ms: length.read() }),
+    question: () => ({ extends: latest().upcoming.at(-1) ?? latest().current.id, duration_ms: length.read(), chains: true }),
     warnings: () => (conditionOf(latest(), "idle") ? ["More hours do not keep an idle machine running. To keep it, use it."] : []),
   });
 }

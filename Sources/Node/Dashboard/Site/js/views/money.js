@@ -29,6 +29,7 @@ function accountsPanel() {
     ["Node", "what", ({ name = "" }) => ` ${name}`, ({ node }) => idButton("node", node)],
     ["Balance", "strong", balanceText],
     ["Unconfirmed", "number", ({ claimed }) => roundMicros(claimed.net_micros)],
+    ["Booked", "number", ({ open_sales_micros: sold = 0, open_purchases_micros: bought = 0 }) => roundMicros(micros(sold) - micros(bought))],
     ["Received", "number", ({ agreed }) => roundMicros(agreed.received_micros)],
     ["Paid", "number", ({ agreed }) => roundMicros(agreed.paid_micros)],
     ["Deposit", "what", accountDepositText],
@@ -41,7 +42,7 @@ function accountsPanel() {
     button("Pay", `Pay ${shortID(node)}`, () => pay(state.accounts.get(node))),
     button("Invoice", `Invoice ${shortID(node)}`, () => issueInvoice(node)),
   ]);
-  const empty = emptyLine("accounts", "No accounts yet. Your first lease with another node opens one.");
+  const empty = emptyLine("accounts", "No accounts yet. Your first trade with another node opens one.");
   onView("money", ["accounts"], () => {
     rows.show([...state.accounts.values()]);
     empty.update(state.accounts.size === 0);
@@ -82,7 +83,7 @@ function historyPanel() {
     ["Amount", "number", (line) => entryText(line.amount_micros)],
     ["State", "strong", (line) => (line.state === "claimed" ? "unconfirmed" : line.state)],
     ["Details", "what", ({ text, warnings = [] }) => [text, ...warnings].join(" — ")],
-  ], (line) => [answers(line), claimList(line)]);
+  ], (line) => [answers(line), deliveryAnswer(line), claimList(line)]);
   const element = panel("History", { tools: statementTools(() => ({ node: chosen })) }, rows, follow(rows, async () => {
     chosen ??= state.accounts.keys().next().value;
     setAttribute(element, "hidden", !chosen);
@@ -104,6 +105,17 @@ function answers(line) {
   }));
   return [answer("Confirm", "Check your wallet or bank account first. A confirmation cannot be undone."),
     line.state === "claimed" ? answer("Decline", "If the payment arrives later, you can still confirm it.") : null];
+}
+
+/** The button for hours that a provider without a worker has billed. */
+function deliveryAnswer(line) {
+  if (!line.by_hand || line.state !== "claimed" || line.amount_micros >= 0) return null;
+  return button("Confirm", `Confirm the hours of ${shortID(line.id)}`, () => ask({
+    title: "Did you get these hours?", action: "Confirm",
+    body: [facts([["Amount", `${roundMicros(-micros(line.amount_micros))} ${currency()}`, "strong"], ["Details", line.text]]),
+      h("p", { text: "You owe their price once you have confirmed them. That cannot be undone." })],
+    run: () => post(`trades/${line.id}/confirm`, {}),
+  }));
 }
 
 function invoicesPanel() {
@@ -141,6 +153,7 @@ function earningsPanel() {
     ["Tax", "number", (row) => roundMicros(row.tax_micros)],
     ["Total", "number", (row) => roundMicros(row.agreed_micros)],
     ["Unconfirmed", "number", (row) => roundMicros(row.claimed_micros)],
+    ["Booked", "number", (row) => roundMicros(row.booked_micros ?? 0)],
     ["Per kWh", "number", (row) => (row.joules ? roundMicros(row.per_kwh_micros) : "not measured")],
   ]);
   return panel("Earnings", {}, rows, follow(rows, () => get("earnings")));

@@ -9,7 +9,7 @@ import { roundMicros } from "../lib/money.js";
 import { gpuHours, shortID } from "../lib/text.js";
 import { button, emptyLine, idButton, list, onView, panel } from "../panels/ui.js";
 import { ACTIONS, instruct, showClaim } from "../portfolio/details.js";
-import { offerShare, pledge, resell } from "../portfolio/granting.js";
+import { offerShare, pledge, resell, sublet } from "../portfolio/granting.js";
 import { monthInput } from "../ticket/fields.js";
 
 export const portfolioView = () => h("div", { class: "stack" }, holdingsPanel(), claimsPanel());
@@ -23,7 +23,7 @@ const evidenceButton = (id) => button("Evidence", `Evidence for ${shortID(id)}`,
 
 function holdingActions(holding) {
   const name = shortID(holding.lease);
-  const offers = [
+  const offers = holding.subletting ? [button("Resell", `Resell ${name}`, () => sublet(holding))] : [
     button("Resell", `Resell ${name}`, () => resell(holding)),
     button("Pledge", `Pledge ${name}`, () => pledge(holding)),
   ];
@@ -42,7 +42,7 @@ function holdingsPanel() {
     ["Gain", "number", ({ gain_micros: gain }) => (gain === undefined ? "" : gainText(gain))],
     ["Note", "what", holdingNote],
   ], holdingActions);
-  const empty = emptyLine("portfolio", "You hold no GPU hours. Leases that you rent appear here.");
+  const empty = emptyLine("portfolio", "You hold no GPU hours. Hours that you buy appear here.");
   onView("portfolio", ["portfolio", "holdings"], () => {
     rows.show(state.holdings);
     empty.update(state.holdings.length === 0);

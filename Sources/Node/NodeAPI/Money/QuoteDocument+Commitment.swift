@@ -1,0 +1,33 @@
+import Market
+
+extension QuoteDocument.Piece {
+  /// What ending the hours early costs, as their provider states it.
+  public var earlyEnd: EarlyEndDocument {
+    guard interruptible == nil else { return .used }
+    return account?.credit?.earlyEnd ?? (terms?.earlyEnd == .timeUsed ? .used : .window)
+  }
+
+  /// Notes what a buyer commits to by booking the hours now.
+  package mutating func noteCommitment(freeMs: Int64, nowMs: Int64) {
+    let heldMs = startMs - nowMs - freeMs
+    guard interruptible == nil, heldMs > 0 else { return }
+    let owedMs = earlyEnd == .used && delivery != .byHand ? heldMs : endMs - startMs
+    freeToCancelMs = freeMs
+    commitmentMicros = allParts.reduce(0) { micros, part in
+      let seconds = max(0, min(startMs + owedMs, part.endMs) - part.startMs) / 1000
+      return micros + (Price(micros: part.priceMicros).total(gpus: gpus, seconds: seconds)?.micros ?? 0)
+    }
+  }
+
+  /// The commitment of a booking in words; nil for hours that start now.
+  public func commitmentNote(currency: String) -> String? {
+    guard let freeToCancelMs, let commitmentMicros else { return nil }
+    let free = "You can cancel this booking for nothing within \(DurationText.brief(milliseconds: freeToCancelMs))."
+    let cost = "\(CostText.format(micros: commitmentMicros)) \(currency)"
+    guard delivery != .byHand else { return "\(free) After that you owe all of it, \(cost)." }
+    let later =
+      earlyEnd == .used
+      ? "you owe as many of its hours as you have held it for: \(cost) by its start" : "you owe all of it, \(cost)"
+    return "\(free) After that \(later). Staying away costs the same, so keep your node on at the start."
+  }
+}
