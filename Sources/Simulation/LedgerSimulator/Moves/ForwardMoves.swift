@@ -104,7 +104,9 @@ struct ForwardMoves {
       }
       guard let later = outcome.laterLeases, let first = world.deal(named: outcome.leases[0].id) else { return }
       world.count(.chainBought)
-      guard renter.isUndisturbed(since: min(time, first.soldAt)), first.givenBackAt == nil,
+      // Another move may end a part while the later ones are being bought.
+      let isKept = (outcome.leases + later).allSatisfy { world.deal(named: $0.id)?.givenBackAt == nil }
+      guard renter.isUndisturbed(since: min(time, first.soldAt)), isKept,
         let rental = renter.node?.purchases.rental(of: first), !rental.isOver
       else { return }
       world.require(
