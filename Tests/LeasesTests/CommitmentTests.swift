@@ -73,6 +73,25 @@ struct CommitmentTests {
     #expect(seller.disk.agreedReading == nil)
   }
 
+  @Test("ending a booking whose machine has waited for the check saves nothing", arguments: [2, 12] as [Int64])
+  func unchecked(waitedMinutes: Int64) {
+    let kept = LeaseRecord(sale.ready())
+    let time = start + waitedMinutes * minute
+    var buyer = Desk(.renter, at: time)
+    _ = buyer.post(.settled(sale, kept: kept, notes: notes(bookedHoursAhead: 2)))
+    #expect(buyer.core.lease(sale.trade)?.micros(ifEndedAt: time) == sale.micros(gpuSeconds: 13_200))
+
+    _ = buyer.post(.givenUp(sale.trade, note: ""))
+    var seller = Desk(.provider, at: time)
+    _ = seller.post(.workerConnected(running: [:]), .settled(sale, kept: kept, notes: notes(bookedHoursAhead: 2)))
+    _ = seller.post(.received(LeaseMessage(trade: sale.trade, record: buyer.disk), from: renter.nodeID))
+    _ = seller.wait(until: time + minute)
+    #expect(seller.disk.reading?.gpuSeconds == 13_200)
+
+    _ = buyer.post(.received(LeaseMessage(trade: sale.trade, record: seller.disk), from: provider.nodeID))
+    #expect(buyer.disk.reading?.gpuSeconds == 13_200 && buyer.disk.agreedReading == nil)
+  }
+
   @Test("a lease that an earlier release has stored keeps the terms of its sale")
   func earlierTerms() {
     #expect(cost(notes(bookedHoursAhead: nil), endedAt: start - 2 * Self.hour) == sale.terms.total.micros)

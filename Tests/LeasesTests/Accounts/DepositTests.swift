@@ -398,6 +398,21 @@ struct DepositTests {
     #expect(books.journal(1).agreed.net == 0)
   }
 
+  @Test("a restored renter pays a new lease from a new channel, and not from one that it is withdrawing")
+  mutating func channelUnderNotice() {
+    let old = funded()
+    let leaving = ChannelState(balanceMicros: 10 * dollar, withdrawal: .init(micros: 10 * dollar, time: books.now))
+    books.now = books.now + minute
+    books.restart(1, with: [], isRestored: true)
+    books.post(.asked(provider.nodeID, opens: true), to: 1)
+    observe(old, leaving, isRetired: true)
+    books.now = books.now + minute
+    let new = funded()
+    rentAnHour()
+    #expect(books.journal(1).channels.channels[old.id]?.spentMicros == 0)
+    #expect(books.journal(1).channels.channels[new.id]?.spentMicros == 4 * dollar)
+  }
+
   @Test("a restored renter still pays an unattended lease ahead")
   mutating func advanceAfterRestore() {
     books.restart(1, with: [], isRestored: true)

@@ -102,14 +102,16 @@ public struct LeaseView: Sendable {
   /// What a lease that is not over costs in all if its renter ends it at a moment.
   public func micros(ifEndedAt time: Timestamp) -> Int64 {
     let rest = sale.gpuSeconds(from: max(time, sale.terms.start), to: committedUntil(ifEndedAt: time) ?? .zero)
-    return sale.micros(gpuSeconds: lease.ceiling(at: time) + rest)
+    let abandoned = lease.commitment.abandonedGPUSeconds(leavingAt: time)
+    return sale.micros(gpuSeconds: max(lease.ceiling(at: time) + rest, abandoned))
   }
 
-  /// Of a renter: the most that it can cost without the owner's consent; nil once no more readings are expected.
+  /// Of a renter: the most that it can rightly be billed; nil once no more readings are expected.
   public func costCeilingMicros(now: Timestamp) -> Int64? {
     guard state(now: now).isOver, !awaitsClaims(now: now) else { return sale.terms.total.micros }
     let awaitsReading = now < fetchEnd || lease.hasUrgentNews || lease.owedRest > 0
-    return awaitsReading ? sale.micros(gpuSeconds: lease.ceiling(at: sale.terms.end)) : nil
+    let gpuSeconds = max(lease.ceiling(at: sale.terms.end), lease.commitment.abandonedGPUSeconds)
+    return awaitsReading ? sale.micros(gpuSeconds: gpuSeconds) : nil
   }
 
   /// Whether hours that are resold, pledged or on sale may still be charged.

@@ -8,6 +8,8 @@ struct Commitment {
   private let notes: LeaseNotes
   private let isUncovered: Bool
   private let immediateMilliseconds: Int64
+  /// A renter that is there checks its machine within this time.
+  private static let checkMilliseconds: Int64 = 60_000
 
   init(of lease: Lease) {
     sale = lease.sale
@@ -40,13 +42,29 @@ struct Commitment {
     return notes.earlyEnd != .timeUsed || (isNewMachine && sale.terms.start - time > immediateMilliseconds)
   }
 
-  /// What is owed if the provider has ended the lease because its renter stayed away, did not pay, or named an image that
-  /// does not start. That is as much as leaving would have cost, and the renter's node does not sign for it by itself.
+  /// What is owed if the renter stayed away, did not pay, or named an image that does not start, whoever ended the lease
+  /// then. That is as much as leaving would have cost, and the renter's node does not sign for it by itself.
   var abandonedGPUSeconds: Int64 {
-    guard notes.freeUntil != nil, let claim = record.providerClaim?.end, claim.fault == .renter, !claim.isPathFailure,
-      !record.hasLapsed
-    else { return 0 }
-    return max(0, sale.gpuSeconds(from: sale.terms.start, to: end(leavingAt: claim.time)) - notes.excusedGPUSeconds)
+    if let claim = record.providerClaim?.end, claim.fault == .renter, !claim.isPathFailure, !record.hasLapsed {
+      return committedGPUSeconds(at: claim.time)
+    }
+    guard let stop = notes.stop, stop.cause == .renterLeft else { return 0 }
+    return abandonedGPUSeconds(leavingAt: stop.time)
+  }
+
+  /// No meter runs while a machine waits for its renter's check or payment, but leaving then must not save that time.
+  func abandonedGPUSeconds(leavingAt time: Timestamp) -> Int64 {
+    let pause = record.reading?.pause
+    let isUnpaid = pause?.hasBegun == true && pause?.reason == .credit
+    let checkDeadline = sale.terms.start + Self.checkMilliseconds
+    let wasReadyInTime = record.ready.map { $0.ready.time <= checkDeadline } ?? false
+    let isUnchecked = !record.isAccepted && wasReadyInTime && time > checkDeadline
+    return isUnpaid || isUnchecked ? committedGPUSeconds(at: time) : 0
+  }
+
+  private func committedGPUSeconds(at time: Timestamp) -> Int64 {
+    guard notes.freeUntil != nil else { return 0 }
+    return max(0, sale.gpuSeconds(from: sale.terms.start, to: end(leavingAt: time)) - notes.excusedGPUSeconds)
   }
 
   /// The free minutes of a booking that its renter has cancelled, in which nobody else could buy the hours.

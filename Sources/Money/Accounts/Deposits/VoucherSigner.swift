@@ -14,7 +14,10 @@ struct VoucherSigner {
     guard !wallets.reports.isEmpty, account.replica.isDurable else { return }
     let channels = account.journal.channels.active
     for ledger in channels where ledger.isIncoming { acknowledge(ledger, in: &account) }
-    pay(from: channels.filter { !$0.isIncoming }, in: &account, now: now)
+    // A restored node can find a channel under notice. Its withdrawal would also take back vouchers that are not redeemed.
+    let outgoing = channels.filter { !$0.isIncoming }
+    let underNotice = outgoing.filter { $0.status?.state.withdrawal != nil }
+    pay(from: outgoing.filter { $0.status?.state.withdrawal == nil } + underNotice, in: &account, now: now)
   }
 
   private func acknowledge(_ ledger: ChannelLedger, in account: inout Account) {
@@ -25,7 +28,7 @@ struct VoucherSigner {
     account.add(.deposit(receipt.signed(by: context.identity, network: context.network)), isOwn: true)
   }
 
-  /// Pays the debt from the oldest channels first, and announces new deposits.
+  /// Pays the debt from the channels in their order, and announces new deposits.
   private func pay(from channels: [ChannelLedger], in account: inout Account, now: Timestamp) {
     guard !channels.isEmpty else { return }
     var debt = context.dues(in: account).voucherMicros

@@ -109,10 +109,11 @@ final class JobAudit {
 
   /// What providers charge for the time after the job has reported and left their machines. Its node does not sign that.
   private func disputedMicros(of job: Job) -> Int64 {
-    job.machines.filter { $0.problem != nil }.flatMap(\.leases).sum { lease in
-      guard let costMicros = lease.costMicros, let endMs = lease.ending?.timeMs else { return 0 }
-      let usedMicros = Billing.micros(hourly: lease.priceMicros * lease.gpus, for: max(0, endMs - lease.startMs))
-      return max(0, costMicros - usedMicros)
+    let reported = Set(job.machines.filter { $0.problem != nil }.flatMap(\.leases).map(\.id))
+    let papers = renter.papers
+    return purchases.map(\.deal).filter { reported.contains($0.trade.hex) }.sum { deal in
+      guard let end = papers.endTime(of: deal), let reading = papers.leases[deal.trade]?.reading else { return 0 }
+      return deal.micros(for: deal.sale.hours.part(from: end, to: reading.time))
     }
   }
 
