@@ -65,16 +65,20 @@ extension OrderBook {
   /// The ids of the first `limit` resting orders of a class and side that expire after `time`, in price-time priority,
   /// without those of `owners`.
   ///
+  /// - Parameter slots: leaves out the orders whose windows share no slot with these.
   /// - Complexity: O(orders before the last of them).
   public func restingOrders(
-    gpuClass: GPUClassIndex, side: Side, expiringAfter time: Timestamp, limit: Int, without owners: Set<NodeID>
+    gpuClass: GPUClassIndex, side: Side, expiringAfter time: Timestamp, limit: Int, without owners: Set<NodeID>,
+    during slots: SlotRange? = nil
   ) -> [OrderID] {
     read { core in
       let skipped = core.slots(of: owners)
       var found: [OrderID] = []
       guard limit > 0 else { return found }
       core.forEachResting(gpuClass, isBid: side == .bid) { order in
-        guard core.expires(order, after: time), !skipped.contains(core.records[order].owner) else { return true }
+        let record = core.records[order]
+        guard core.expires(order, after: time), !skipped.contains(record.owner) else { return true }
+        if let slots, Int64(record.end) <= slots.start.index || slots.end.index <= Int64(record.start) { return true }
         found.append(core.orders[order])
         return found.count < limit
       }
@@ -177,5 +181,5 @@ public struct OpenOrders: Hashable, Sendable {
 
 extension BookCore {
   /// The slots of those of `owners` that the book knows.
-  fileprivate func slots(of owners: Set<NodeID>) -> Set<Int32> { Set(owners.compactMap { self.owners.slot(of: $0) }) }
+  func slots(of owners: Set<NodeID>) -> Set<Int32> { Set(owners.compactMap { self.owners.slot(of: $0) }) }
 }

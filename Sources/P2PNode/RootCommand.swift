@@ -23,7 +23,8 @@ struct P2PNode: AsyncParsableCommand {
   static let everydaySection = HelpSection(
     title: "Everyday",
     entries: [
-      .command(JoinCommand.self), .command(RentCommand.self), .command(LaunchCommand.self), .declared("leases"),
+      .command(JoinCommand.self), .command(ConsoleCommand.self), .command(RentCommand.self),
+      .command(LaunchCommand.self), .declared("leases"),
       .command(SSHCommand.self), .declared("extend"), .command(EndCommand.self), .declared("pay"),
       .command(ProvideCommand.self), .command(DashboardCommand.self), .declared("status"),
     ])
@@ -49,7 +50,8 @@ struct P2PNode: AsyncParsableCommand {
     HelpSection(
       title: "Trading",
       entries: [
-        .command(ConsoleCommand.self), .command(OfferCommand.self), .topic(.orders), .declared("devices"),
+        .command(DeskSubcommand.self), .topic(.desk), .command(OfferCommand.self), .command(BidCommand.self),
+        .topic(.orders), .declared("devices"),
         .topic(.market), .command(ReceiptsCommand.self), .declared("why"), .declared("watch"), .declared("classes"),
         .command(StandingCommand.self), .topic(.standing),
       ]),

@@ -57,9 +57,11 @@ extension NodeAPIClient {
     try await allPages(of: API.leases, scope: nil, id: \.id)
   }
 
-  /// All trades of `scope`, the oldest first.
-  public func trades(_ scope: ListScope) async throws(NodeClientError) -> [TradeDocument] {
-    try await allPages(of: API.trades, scope: scope, id: \.id)
+  /// All trades of `scope` that the query parameters of `filter` select, the oldest first.
+  public func trades(_ scope: ListScope, filter: [String: String] = [:]) async throws(NodeClientError)
+    -> [TradeDocument]
+  {
+    try await allPages(of: API.trades, scope: scope, filter: filter, id: \.id)
   }
 
   /// All receipts of `scope`, the oldest first.
@@ -74,9 +76,10 @@ extension NodeAPIClient {
 
   /// Reads a list that keeps its items and their order, from the last page backwards.
   private func allPages<Document: Decodable>(
-    of route: APIRoute<NoBody, [Document]>, scope: ListScope?, id: (Document) -> String
+    of route: APIRoute<NoBody, [Document]>, scope: ListScope?, filter: [String: String] = [:], id: (Document) -> String
   ) async throws(NodeClientError) -> [Document] {
     var query: APIRequest.Query = ["scope": scope?.rawValue, "limit": ListPage.defaultLimit]
+    for (name, value) in filter { query[name] = value }
     var pages = [try await call(route, query: query)]
     while let page = pages.last, page.count == ListPage.defaultLimit, let earliest = page.first {
       query["before"] = id(earliest)

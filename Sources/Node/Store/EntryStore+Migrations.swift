@@ -141,6 +141,19 @@ extension EntryStore {
           BEGIN SELECT RAISE(ABORT, 'this store needs p2pnode 0.4.0 or later'); END
           """)
     }
+    migrator.registerMigration("16 activity") { database in
+      try database.execute(
+        sql: """
+          CREATE TABLE activity (
+            number INTEGER PRIMARY KEY, name TEXT UNIQUE, kind TEXT NOT NULL, time INTEGER NOT NULL, order_id BLOB,
+            is_news INTEGER NOT NULL, is_bid INTEGER, class TEXT, gpus INTEGER, price INTEGER, start INTEGER,
+            finish INTEGER, trade BLOB, counterparty BLOB, amount INTEGER, notice TEXT, message TEXT);
+          CREATE INDEX activity_order ON activity (order_id);
+          CREATE INDEX activity_news ON activity (number) WHERE is_news;
+          CREATE TABLE news_mark (number INTEGER NOT NULL, since INTEGER NOT NULL);
+          INSERT INTO news_mark VALUES (0, 1000 * strftime('%s', 'now'));
+          """)
+    }
     return migrator
   }
 }

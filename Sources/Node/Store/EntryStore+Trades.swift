@@ -136,7 +136,7 @@ extension EntryStore {
     }
   }
 
-  private func read<Value>(
+  func read<Value>(
     _ sql: String, _ arguments: StatementArguments, _ convert: (Row) throws -> Value?
   ) throws(StoreError) -> [Value] {
     try using { pool in

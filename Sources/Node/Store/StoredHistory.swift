@@ -24,6 +24,8 @@ public enum StoredHistory: Sendable {
   case pricesMissing(since: Timestamp?)
   /// Replaces the periods whose trades the node may have missed.
   case unknownPeriods([Range<Timestamp>])
+  /// Adds to the log of activity.
+  case activity(StoredActivity)
 }
 
 extension EntryStore {
@@ -42,6 +44,7 @@ extension EntryStore {
     case .dropTrade(let trade): try delete(trade, from: database)
     case .pricesMissing(let since?):
       try database.run("INSERT OR REPLACE INTO missing_prices VALUES (1, ?)", [since.milliseconds])
+    case .activity(let activity): try insert(activity, into: database)
     case .pricesMissing(nil): try database.run("DELETE FROM missing_prices", [])
     case .unknownPeriods(let periods):
       try database.run("DELETE FROM unknown_period", [])

@@ -3,14 +3,24 @@ import NodeAPI
 import NodeConsole
 import Synchronization
 
-/// Information for the console while a line is being typed: notices to show, and completions for the Tab key.
+/// Information for the console while a line is being typed: notices to show, the desk, the preview of an order, and
+/// completions for the Tab key.
 final class ConsoleFeed: Sendable {
   /// The most notices that wait; older ones are dropped.
   static let maximumNotices = 100
 
+  /// Makes the lines of the desk for a terminal.
+  typealias Panes = @Sendable (_ rows: Int, _ columns: Int) -> [String]
+
   private struct State {
     var notices: [String] = []
     var completion = CommandCompletion()
+    var desk: DeskCommand = .close
+    var panes: Panes?
+    var typed: String = ""
+    var typingListener: AsyncStream<String>.Continuation?
+    var preview: StyledLine?
+    var wasInterrupted: Bool = false
   }
 
   private let state = Mutex(State())
@@ -22,8 +32,63 @@ final class ConsoleFeed: Sendable {
   /// The completions for the Tab key.
   var completion: CommandCompletion {
     get { state.withLock { $0.completion } }
-    set { state.withLock { $0.completion = newValue } }
+    set {
+      state.withLock { state in
+        let nodes = state.completion.nodes
+        state.completion = newValue
+        state.completion.nodes = nodes
+      }
+    }
   }
+
+  /// The last command about the desk.
+  var desk: DeskCommand {
+    get { state.withLock { $0.desk } }
+    set { state.withLock { $0.desk = newValue } }
+  }
+
+  /// Replaces the desk's panes, unless the task that has made them is cancelled.
+  func show(_ panes: Panes?) {
+    state.withLock { if !Task.isCancelled { $0.panes = panes } }
+    pipe.wake()
+  }
+
+  /// The lines above the prompt. The desk keeps a line for the preview, so that typing does not move it.
+  func area(rows: Int, columns: Int) -> [String] {
+    let (panes, preview) = state.withLock { ($0.panes, $0.preview) }
+    let line = preview?.rendered(width: columns, colours: Terminal.showsColours(.output))
+    return panes.map { $0(rows, columns) + [line ?? ""] } ?? line.map { [$0] } ?? []
+  }
+
+  /// The line that is being typed, after each change. There is one listener at a time.
+  func typedLines() -> AsyncStream<String> {
+    let (lines, listener) = AsyncStream<String>.makeStream(bufferingPolicy: .bufferingNewest(1))
+    state.withLock { $0.typingListener = listener }
+    return lines
+  }
+
+  func note(typed line: String) {
+    state.withLock { state in
+      guard exchange(&state.typed, with: line) != line else { return }
+      if line.isEmpty { state.preview = nil }
+      state.typingListener?.yield(line)
+    }
+  }
+
+  var typed: String { state.withLock { $0.typed } }
+
+  /// Shows a preview, unless its line has changed meanwhile.
+  func show(_ preview: StyledLine?, of line: String) {
+    state.withLock { if $0.typed == line { $0.preview = preview } }
+    pipe.wake()
+  }
+
+  func note(_ nodes: [NodeNameDocument]) { state.withLock { $0.completion.nodes = nodes } }
+
+  /// Notes that ^C has cancelled a command, after which no more pasted lines should run.
+  func noteInterruption() { state.withLock { $0.wasInterrupted = true } }
+
+  func takeInterruption() -> Bool { state.withLock { exchange(&$0.wasInterrupted, with: false) } }
 
   /// Shows a line above the one that is being typed, or above the next one.
   func post(_ notice: String) {

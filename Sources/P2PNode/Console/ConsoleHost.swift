@@ -28,6 +28,8 @@ final class ConsoleHost: Sendable {
     Dictionary(commands.map { ($0.name, $0.usage == $0.name ? [] : nodeNames) }) { first, _ in first }
   }
 
+  var commandNames: [String] { commands.map(\.name) }
+
   func hasCommand(_ name: String) -> Bool { commands.contains { $0.name == name } }
 
   /// Its commands, or only the named one.

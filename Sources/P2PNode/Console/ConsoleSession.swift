@@ -11,6 +11,8 @@ struct ConsoleSession: Sendable {
   var feed = ConsoleFeed()
   var shell: ConsoleShell?
   var host: ConsoleHost?
+  /// Whether a script ends at its first error.
+  var stopsOnError: Bool = false
   /// Writes text, without a line break at its end, to a stream. False when that failed, which ends the session.
   let write: @Sendable (Terminal.Stream, String) -> Bool
 
@@ -22,11 +24,24 @@ struct ConsoleSession: Sendable {
     // A host greets the user itself, and can start a node that is not running.
     if host == nil, await !welcome() { return false }
     let node = host?.node
-    let listener = Task { [interpreter, feed] in await FillListener(interpreter: interpreter, feed: feed).run() }
-    defer { listener.cancel() }
+    let typed = feed.typedLines()
+    let listeners = [
+      Task { await FillListener(interpreter: interpreter, feed: feed).run() },
+      Task { await TypingListener(interpreter: interpreter, feed: feed).run(typed) },
+    ]
+    var desk = startDesk()
+    defer { for task in listeners + [desk].compactMap(\.self) { task.cancel() } }
     let interrupts = InterruptHandler()
     while let line = await nextLine(lines) {
-      let result = await interrupts.run { await run(line) }
+      let shownDesk = feed.desk
+      let result = await interrupts.run {
+        defer { if Task.isCancelled { feed.noteInterruption() } }
+        return await run(line)
+      }
+      if feed.desk != shownDesk {
+        desk?.cancel()
+        desk = startDesk()
+      }
       guard show(result, line: nil) else { return false }
       if result.endsSession || host?.node != node { return true }
     }
@@ -35,7 +50,13 @@ struct ConsoleSession: Sendable {
     return true
   }
 
-  /// Runs a script to its end, also after errors.
+  private func startDesk() -> Task<Void, Never>? {
+    feed.show(nil)
+    guard case .open(let gpuClass) = feed.desk else { return nil }
+    return Task { await DeskUpdater(interpreter: interpreter, feed: feed, gpuClass: gpuClass).run() }
+  }
+
+  /// Runs a script to its end, or with ``stopsOnError`` to its first error.
   ///
   /// - Returns: whether every line succeeded.
   func runScript(_ lines: some LineSource) async -> Bool {
@@ -46,7 +67,7 @@ struct ConsoleSession: Sendable {
       let result = await run(line)
       guard show(result, line: number) else { return false }
       isSuccess = isSuccess && result.isSuccess
-      if result.endsSession { break }
+      if result.endsSession || (stopsOnError && !isSuccess) { break }
     }
     return isSuccess
   }
@@ -55,7 +76,8 @@ struct ConsoleSession: Sendable {
     do {
       let status = try await interpreter.client.call(API.status)
       guard let text = try? await interpreter.documentText() else { return true }
-      return write(.output, text.welcome(status))
+      let headline = text.headline((try? await interpreter.client.call(API.news)) ?? [])
+      return write(.output, ([text.welcome(status)] + [headline].compactMap(\.self)).joined(separator: "\n"))
     } catch {
       _ = write(.error, "error: \(TerminalText.clean(error.description))")
       return false
@@ -70,9 +92,15 @@ struct ConsoleSession: Sendable {
       if let shell, shell.hasTerminal, line.hasPrefix("!") {
         return try await shell.run(script: String(line.dropFirst()))
       }
+      if let shell, shell.hasTerminal, let script = shell.script(forRedirected: line) {
+        return try await shell.run(script: script)
+      }
+      if let shell, shell.hasTerminal, words == ["clear"] {
+        return try await shell.run(script: #"printf '\033[H\033[2J'"#)
+      }
       if let host, host.hasCommand(name) { return try await host.run(words) }
       if let shell, shell.hasCommand(name) { return try await shell.run([name] + words.dropFirst()) }
-      if name == "help" { return try await help(words) }
+      if CommandCatalog.command(for: name)?.name == "help" { return try await help(words) }
     } catch {
       return interpreter.failure(problem: .badCommand("\(error)"))
     }
@@ -92,7 +120,11 @@ struct ConsoleSession: Sendable {
     }
     if let topic, let shell, shell.hasCommand(topic) { return try await shell.run([topic, "--help"]) }
     var result = await interpreter.run(words)
-    guard words.count == 1 else { return result }
+    guard let topic else {
+      if let host, words.count == 1 { result.output += "\nAlso   " + host.commandNames.joined(separator: ", ") }
+      return result
+    }
+    guard topic.lowercased() == CommandCatalog.allTopics else { return result }
     if let shell, shell.hasTerminal { result.output += "\n\n" + Terminal.wrapped(shell.help, for: .output) }
     if let host {
       result.output += "\n\nFor the whole network:\n" + host.help(for: nil, colours: interpreter.colours)
@@ -114,7 +146,7 @@ struct ConsoleSession: Sendable {
   private func nextLine(_ lines: some LineSource) async -> String? {
     let client = interpreter.client
     async let status = try? client.call(API.status)
-    async let orders = try? client.call(API.orders)
+    async let orders = try? client.call(API.orders, query: ["state": "open"])
     async let leases = try? client.leases()
     async let network = try? interpreter.network()
     var completion = CommandCompletion(
@@ -132,8 +164,19 @@ struct ConsoleSession: Sendable {
       return TextStyle.red.apply(to: host.map { "\($0.node.name) stopped" } ?? "no node", colours: colours) + "> "
     }
     let name = TextStyle.bold.apply(to: TerminalText.clean(host?.node.name ?? status.networkName), colours: colours)
-    guard status.trouble != nil || status.state != .running else { return "\(name)> " }
-    let state = status.trouble == nil ? status.state.rawValue : "trouble"
-    return "\(name) \(TextStyle.yellow.apply(to: TerminalText.clean(state), colours: colours))> "
+    let note = Self.note(about: status).map { " " + TextStyle.yellow.apply(to: "(\($0))", colours: colours) }
+    return "\(name)\(note ?? "")> "
+  }
+
+  /// A payment that waits for its confirmation is no problem.
+  private static func note(about status: StatusDocument) -> String? {
+    let problemCount = (status.troubles ?? []).count { status.reminders?.contains($0) != true }
+    if problemCount > 0 { return "\(counted(problemCount, "problem")), see status" }
+    return switch status.state {
+    case .running: status.paused == true ? "trading paused" : nil
+    case .recovering: "waiting for peers"
+    case .stopping: "stopping"
+    default: "cannot trade, see status"
+    }
   }
 }

@@ -18,7 +18,8 @@ struct ConsoleShell: Sendable {
   let hasTerminal: Bool
 
   var help: String {
-    "These work as in the shell: \(Self.runnable.joined(separator: ", ")). So does any line that starts with !."
+    "These work as in the shell: \(Self.runnable.joined(separator: ", ")). So does any line that starts with !. "
+      + "A command that only shows something can end in --json, | PROGRAM or > FILE."
   }
 
   func hasCommand(_ name: String) -> Bool {
@@ -33,6 +34,16 @@ struct ConsoleShell: Sendable {
         "\(words[0]) is a command of the shell. Type there: \(line.map(\.shellWord).joined(separator: " "))")
     }
     return try await runInForeground(Program.ownPath, words)
+  }
+
+  /// The line of the shell for a command whose output goes to a program or a file; nil for any other line. In a pipe
+  /// nothing is asked, so only commands that change nothing qualify.
+  func script(forRedirected line: String) -> String? {
+    guard let (words, rest) = try? CommandParser.words(of: line, before: ["|", ">", ">>"]), !rest.isEmpty,
+      let command = words.first.flatMap(CommandCatalog.command(for:)),
+      command.isWatchable || ["quote", "receipts", "news", "classes", "watch"].contains(command.name)
+    else { return nil }
+    return (["p2pnode", command.name] + words.dropFirst()).map(\.shellWord).joined(separator: " ") + " " + rest
   }
 
   /// Runs a line of the shell, in which `p2pnode` is this program and means the console's node.

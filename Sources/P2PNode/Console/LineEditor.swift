@@ -2,6 +2,7 @@ import CLibedit
 import CommandSupport
 import Foundation
 import NodeAPI
+import NodeConsole
 
 /// Edits lines on the terminal with libedit, and stores their history in a file.
 ///
@@ -19,6 +20,15 @@ final class LineEditor {
   private let feed: ConsoleFeed
   /// The state of a character whose bytes have not all arrived.
   private var decoder = mbstate_t()
+  private var keyboard: Keyboard = Keyboard()
+  private var area: PromptArea = PromptArea()
+  /// The size for which libedit draws.
+  private var size: (rows: Int, columns: Int) = Terminal.size
+
+  /// Is readable after the window has changed its size.
+  private static let resizes: WakePipe = WakePipe()
+  /// Enter, ^D and ^L. They can end the line or clear the screen, so the area is erased before them.
+  private static let erasingKeys: Set<wchar_t> = [0x0A, 0x0D, 0x04, 0x0C]
 
   /// Encloses the parts of a prompt that take no column; prompts do not contain it otherwise.
   private static let escape: Character = "\u{1}"
@@ -56,6 +66,12 @@ final class LineEditor {
     libedit_bind(editor, "^I", "p2pnode-complete")
     libedit_bind(editor, "^C", "em-kill-line")
     libedit_bind(editor, "^R", "em-inc-search-prev")
+    // Ctrl and Alt with the arrows.
+    for modifier in [5, 3] {
+      libedit_bind(editor, "\\e[1;\(modifier)D", "ed-prev-word")
+      libedit_bind(editor, "\\e[1;\(modifier)C", "em-next-word")
+    }
+    libedit_bind(editor, "\\e[3~", "ed-delete-next-char")
   }
 
   deinit {
@@ -68,7 +84,12 @@ final class LineEditor {
   func readLine(prompt text: String) -> String? {
     free(prompt)
     prompt = strdup(Self.marked(text))
-    promptWidth = TerminalText.width(text.replacing(Self.colourCode, with: ""))
+    promptWidth = TextWrap.columns(of: text)
+    if feed.takeInterruption(), keyboard.discard() { feed.post("The rest of the pasted text was discarded.") }
+    size = Terminal.size
+    el_resize(editor)
+    BracketedPaste.set(isOn: true)
+    defer { BracketedPaste.set(isOn: false) }
     var count: Int32 = 0
     guard let characters = el_gets(editor, &count), count > 0 else { return nil }
     let line = String(cString: characters)
@@ -102,35 +123,63 @@ final class LineEditor {
 
   // MARK: While a line is being typed
 
-  /// Waits for the next character, and shows notices in the meantime.
+  /// Waits for the next character, and keeps the area above the prompt up to date in the meantime.
   private func read(into character: UnsafeMutablePointer<wchar_t>) -> Int32 {
     while true {
-      showNotices()
-      var polled = [
-        pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0),
-        pollfd(fd: feed.descriptor, events: Int16(POLLIN), revents: 0),
-      ]
-      guard poll(&polled, 2, -1) >= 0 else {
-        guard errno == EINTR else { return -1 }
-        // The terminal was resized, or the process was suspended and continues.
-        showAbove([])
+      guard let next = keyboard.next() else {
+        guard waitForKey() else { return 0 }
         continue
       }
-      guard polled[0].revents != 0 else { continue }
-      var byte: CChar = 0
-      let count = Glibc.read(STDIN_FILENO, &byte, 1)
-      if count < 0, errno == EINTR { continue }
-      guard count == 1 else { return Int32(count) }
+      var byte = CChar(truncatingIfNeeded: next)
       // A negative length means an invalid character, which is skipped, or an incomplete one.
       let length = mbrtowc(character, &byte, 1, &decoder)
-      if length >= 0 { return 1 }
       if length == -1 { decoder = mbstate_t() }
+      guard length >= 0 else { continue }
+      if Self.erasingKeys.contains(character.pointee) {
+        keyboard.readAhead()
+        feed.note(typed: "")
+        if !area.lines.isEmpty { draw([]) }
+      }
+      return 1
     }
   }
 
-  private func showNotices() {
-    let notices = feed.takeNotices()
-    if !notices.isEmpty { showAbove(notices) }
+  /// - Returns: false at the end of the input.
+  private func waitForKey() -> Bool {
+    // libedit's own handler would change the editor from whichever thread gets the signal. It removes ours after each line.
+    let resizes = Self.resizes
+    signal(SIGWINCH) { _ in LineEditor.resizes.wake() }
+    feed.note(typed: wholeLine)
+    while true {
+      resizes.clear()
+      if !Terminal.hasInput() { update(notices: feed.takeNotices()) }
+      var polled = [STDIN_FILENO, feed.descriptor, resizes.descriptor].map {
+        pollfd(fd: $0, events: Int16(POLLIN), revents: 0)
+      }
+      guard poll(&polled, nfds_t(polled.count), -1) >= 0 || errno == EINTR else { return false }
+      if polled[0].revents != 0 { return keyboard.read() }
+    }
+  }
+
+  private func update(notices: [String]) {
+    let present = Terminal.size
+    // In the last column, terminals disagree about where the cursor is.
+    let lines = Terminal.takesEscapeCodes ? feed.area(rows: present.rows, columns: present.columns - 1) : []
+    if lines != area.lines || !notices.isEmpty || present != size { draw(lines, below: notices) }
+  }
+
+  private func draw(_ lines: [String], below notices: [String] = []) {
+    let present = Terminal.size
+    let cursor = promptWidth + TerminalText.width(textBeforeCursor ?? "")
+    libedit_print(editor, area.replace(with: lines, below: notices, cursor: cursor, columns: present.columns))
+    if present != size { el_resize(editor) }
+    size = present
+    libedit_refresh(editor)
+  }
+
+  private var wholeLine: String {
+    guard let line = el_line(editor)?.pointee, let buffer = line.buffer, let end = line.lastchar else { return "" }
+    return String(decoding: UnsafeRawBufferPointer(start: buffer, count: end - buffer), as: UTF8.self)
   }
 
   private var textBeforeCursor: String? {
@@ -138,26 +187,18 @@ final class LineEditor {
     return String(decoding: UnsafeRawBufferPointer(start: buffer, count: cursor - buffer), as: UTF8.self)
   }
 
-  /// Writes lines above the line that is being typed.
-  private func showAbove(_ lines: [String]) {
-    // libedit draws from the cursor on, so its old line is cleared first.
-    let row = (promptWidth + TerminalText.width(textBeforeCursor ?? "")) / Terminal.size.columns
-    let up = row > 0 ? "\u{1B}[\(row)A" : ""
-    libedit_print(editor, up + "\r\u{1B}[J" + lines.map { $0 + "\r\n" }.joined())
-    libedit_refresh(editor)
-  }
-
   /// Completes the word before the cursor, or lists the candidates.
   private func complete() -> Int32 {
     guard let typed = textBeforeCursor else { return CC_ERROR }
     let candidates = feed.completion.candidates(before: typed)
     guard let first = candidates.words.first else { return CC_ERROR }
-    let isOnly = candidates.words.count == 1
-    let addition = (isOnly ? first + " " : candidates.commonPrefix).dropFirst(candidates.typed.count)
-    guard addition.isEmpty else {
-      return el_insertstr(editor, String(addition)) == 0 ? CC_REFRESH : CC_ERROR
+    let completed = candidates.words.count == 1 ? first + " " : candidates.commonPrefix
+    guard candidates.words.count == 1 || (completed.hasPrefix(candidates.typed) && completed != candidates.typed) else {
+      update(notices: [candidates.labels.joined(separator: "  ")])
+      return CC_NORM
     }
-    showAbove([candidates.words.joined(separator: "  ")])
-    return CC_NORM
+    // A node's name is replaced by its id.
+    el_deletestr(editor, Int32(candidates.typed.unicodeScalars.count))
+    return el_insertstr(editor, completed) == 0 ? CC_REFRESH : CC_ERROR
   }
 }

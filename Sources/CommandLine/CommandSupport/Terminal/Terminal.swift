@@ -15,11 +15,22 @@ package enum Terminal {
   /// Whether standard input and output are a terminal.
   package static var isInteractive: Bool { User.computer.isInteractive }
 
+  /// Whether standard output is a terminal that can move its cursor.
+  package static var takesEscapeCodes: Bool {
+    isatty(STDOUT_FILENO) == 1 && !["", "dumb"].contains(ProcessInfo.processInfo.environment["TERM", default: ""])
+  }
+
   /// Whether `stream` is a terminal with colours and `NO_COLOR` is not set (https://no-color.org).
   package static func showsColours(
     _ stream: Stream, environment: [String: String] = ProcessInfo.processInfo.environment
   ) -> Bool {
     isatty(stream.descriptor) == 1 && environment["TERM"] != "dumb" && environment["NO_COLOR", default: ""].isEmpty
+  }
+
+  /// Whether standard input can be read now, or within so many milliseconds.
+  package static func hasInput(withinMs: Int32 = 0) -> Bool {
+    var polled = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
+    return poll(&polled, 1, withinMs) > 0
   }
 
   /// The terminal's size; 24 x 80 when it is unknown.

@@ -17,6 +17,12 @@ package struct NodesComputer: UsersComputer {
     isatty(stream.descriptor) == 1 ? Terminal.size(of: stream).columns : nil
   }
 
+  package func discardInput() -> Bool {
+    guard isInteractive else { return false }
+    defer { tcflush(STDIN_FILENO, TCIFLUSH) }
+    return Terminal.hasInput()
+  }
+
   /// Bytes are read one by one, so that what follows the line is left to the console.
   package func readLine(until wake: WakePipe) -> String? {
     var line: [UInt8] = []

@@ -16,6 +16,10 @@ package protocol UsersComputer: Sendable {
 
   /// Nil unless the stream is a terminal.
   func columns(of stream: Terminal.Stream) -> Int?
+  /// Forgets what has been typed or pasted, and not read yet.
+  ///
+  /// - Returns: whether there was a whole line.
+  func discardInput() -> Bool
   /// Nil when the input ends, or `wake` is readable first.
   func readLine(until wake: WakePipe) -> String?
   func read(_ path: UserPath, limit: Int) throws -> [UInt8]
@@ -61,6 +65,8 @@ extension NodesComputer {
 }
 
 extension MembersComputer {
+  package func discardInput() -> Bool { false }
+
   package func read(_ path: UserPath, limit: Int) throws -> [UInt8] {
     guard let text = try ask(ClientRequest(.file, [path.text])) else {
       throw CommandFailure("cannot read \(path.quoted)")

@@ -9,8 +9,12 @@ extension CommandInterpreter {
   func perform(_ command: MarketCommand, _ text: DocumentText) async throws -> CommandResult {
     switch command {
     case .summary: try await showMarket { try await summary(of: $0, text) }
-    case .book(let id, let limit): try await showMarket { try await book(of: id, limit: limit, status: $0, text) }
-    case .trades(let scope): show(try await client.trades(scope)) { text.trades($0, scope: scope) }
+    case .book(let id, let limit, let hours):
+      try await showMarket { try await book(of: id, limit: limit, during: hours, status: $0, text) }
+    case .trades(let scope, let filter):
+      show(try await client.trades(scope, filter: filter)) {
+        $0.isEmpty && !filter.isEmpty ? "No trade matches." : text.trades($0, scope: scope)
+      }
     case .receipts(let scope): receipts(try await client.receipts(scope), scope: scope)
     }
   }
@@ -30,10 +34,16 @@ extension CommandInterpreter {
     show(try await client.call(API.bookSummaries)) { text.summary($0, of: status) }
   }
 
-  private func book(of gpuClass: String, limit: Int, status: StatusDocument, _ text: DocumentText) async throws
+  private func book(
+    of gpuClass: String, limit: Int, during hours: Range<Timestamp>?, status: StatusDocument, _ text: DocumentText
+  ) async throws
     -> CommandResult
   {
-    let book = try await client.call(API.classBook, query: ["gpu_class": gpuClass, "limit": limit])
+    let query: APIRequest.Query = [
+      "gpu_class": gpuClass, "limit": limit, "start_ms": hours?.lowerBound.milliseconds,
+      "end_ms": hours?.upperBound.milliseconds,
+    ]
+    let book = try await client.call(API.classBook, query: query)
     let hiddenCount = try await hiddenOrderCount(of: gpuClass)
     return show(book) { text.book($0, of: status, hiddenCount: hiddenCount) }
   }

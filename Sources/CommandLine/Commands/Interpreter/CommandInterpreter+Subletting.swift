@@ -27,7 +27,7 @@ extension CommandInterpreter {
     var warnings: [String] = []
     for offer in offers { warnings += try await client.call(API.checkOrder, body: offer).warnings }
     let duties = "You still owe the provider. You bill your buyer, and pass the login on to it."
-    if let question, await !question((warnings + [duties, "Put it on sale?"]).joined(separator: "\n")) {
+    guard await isWanted(despite: warnings + [duties], "Put it on sale?") else {
       return .declined("Nothing was offered.")
     }
 

@@ -25,10 +25,10 @@ extension CommandInterpreter {
 
   func watch(_ command: Command, words: [String]) async -> CommandResult {
     let line = words.joined(separator: " ")
-    guard let screen, case .text = format else {
+    guard let screen, format == .text(colours: colours) || screen is PipedScreen else {
       return failure(
         kind: "no-terminal", title: "No terminal", status: 400,
-        detail: "watch needs a terminal and cannot be used with --json. Run the command without watch: \(line)")
+        detail: "here, watch needs a terminal and no --json. To follow the answer in a pipe: p2pnode watch \(line)")
     }
     await screen.show(title: line) { changed in
       await self.listen(command, changed)
@@ -68,7 +68,7 @@ extension Command {
   fileprivate var watchedClass: String? {
     switch self {
     case .route(let command): command.request.query["gpu_class"]
-    case .market(.book(let gpuClass, _)): gpuClass
+    case .market(.book(let gpuClass, _, _)): gpuClass
     default: nil
     }
   }
@@ -78,8 +78,8 @@ extension Command {
 
   /// The command with its answer limited to so many rows, if it is a book.
   fileprivate func fitting(rows: Int) -> Command {
-    guard case .market(.book(let gpuClass, let limit)) = self else { return self }
+    guard case .market(.book(let gpuClass, let limit, let hours)) = self else { return self }
     let ordersPerSide = (rows - Self.linesOfBook) / 2
-    return .market(.book(gpuClass: gpuClass, limit: max(1, min(limit, ordersPerSide))))
+    return .market(.book(gpuClass: gpuClass, limit: max(1, min(limit, ordersPerSide)), during: hours))
   }
 }

@@ -27,7 +27,7 @@ package struct CommandInterpreter: Sendable {
   static let stopDeadline = Duration.seconds(60)
 
   package let client: any NodeAPIClient
-  let format: Format
+  var format: Format
   var calendar = LocalCalendar()
   /// The screen for `watch`; nil without a terminal.
   var screen: (any LiveScreen)?
@@ -35,10 +35,14 @@ package struct CommandInterpreter: Sendable {
   var readsStandardInput = false
   /// How long to wait for a new bid's trades; nil answers at once.
   var answerTimeout: Duration?
-  /// The pause between two requests to a node that is stopping or trading.
+  /// The pause between two requests to a node that is stopping, or ending a lease.
   var pollInterval = Duration.milliseconds(50)
   /// Asks a person whether to do something that looks like a mistake; nil where nobody can answer.
   var question: (@Sendable (String) async -> Bool)?
+  /// Whether an order is only shown, and not placed.
+  var isDryRun: Bool = false
+  /// Opens or closes the desk; nil outside a console on a terminal.
+  package var desk: (@Sendable (DeskCommand) -> Void)?
   package var clock: @Sendable () -> Timestamp = { SystemClock.now }
   /// Reads this machine's GPUs.
   var probe: @Sendable () async -> HardwareReport = { await HardwareProbe.read() }
@@ -67,11 +71,30 @@ package struct CommandInterpreter: Sendable {
 
   /// Runs the command in `words`, which are not empty.
   package func run(_ words: [String]) async -> CommandResult {
+    let (interpreter, words) = applyingFlags(in: words)
     do {
-      return try await perform(try await parse(words), words: words)
+      return try await interpreter.perform(try await parse(words), words: words)
     } catch {
-      return failure(error)
+      return interpreter.failure(error)
     }
+  }
+
+  /// The interpreter for a line with the flags of the shell, and the line without them.
+  func applyingFlags(in words: [String]) -> (interpreter: CommandInterpreter, words: [String]) {
+    let isOrder = ["bid", "offer"].contains(CommandCatalog.command(for: words[0])?.name)
+    var interpreter = self
+    var rest = [words[0]]
+    for word in words.dropFirst() {
+      switch word {
+      case "--yes": interpreter.question = nil
+      case "--dry-run" where isOrder: interpreter.isDryRun = true
+      case "--json":
+        if case .text = format { interpreter.format = .json(.pretty) }
+        interpreter.question = nil
+      default: rest.append(word)
+      }
+    }
+    return (interpreter, rest)
   }
 
   /// The result of a command that has thrown an error.
@@ -94,7 +117,7 @@ package struct CommandInterpreter: Sendable {
     return network
   }
 
-  private func parse(_ words: [String]) async throws -> Command {
+  func parse(_ words: [String]) async throws -> Command {
     let network = CommandCatalog.needsNetwork(toParse: words) ? try await network() : nil
     let catalogue = network?.gpuClasses ?? []
     var parser = CommandParser(
@@ -115,6 +138,7 @@ package struct CommandInterpreter: Sendable {
     case .route(let command): try await perform(command, documentText())
     case .order(let command): try await perform(command)
     case .market(let command): try await perform(command, documentText())
+    case .desk(let command): try await perform(command, documentText())
     case .lease(let command): try await perform(command, documentText())
     case .standing(let command): try await perform(command, documentText())
     case .money(let command): try await perform(command, documentText())
@@ -154,12 +178,13 @@ package struct CommandInterpreter: Sendable {
   }
 
   private func help(_ name: String?) -> CommandResult {
-    guard let name else {
-      let documents = CommandCatalog.commands.map { CommandDocument($0) }
-      return show(documents) { _ in DocumentText.help(colours: colours, width: width()) }
+    let text = HelpText(colours: colours, width: width())
+    if let command = name.flatMap(CommandCatalog.command(for:)) {
+      return show([CommandDocument(command)]) { _ in text.explanation(of: command) }
     }
-    let command = CommandCatalog[name]
-    return show([CommandDocument(command)]) { _ in DocumentText.help(command, colours: colours) }
+    let topics = CommandCatalog.topics.filter { name == nil || name == CommandCatalog.allTopics || name == $0.name }
+    let documents = topics.flatMap { $0.commands }.map { CommandDocument($0) }
+    return show(documents) { _ in name == nil ? text.brief : text.list(topics) }
   }
 
   private func verify(_ path: String) async throws -> CommandResult {

@@ -53,6 +53,10 @@ extension NodeCommand {
       line.data.client, in: line.data.directory, format: line.format, mayAsk: !line.output.isJSON && !isConfirmed)
     interpreter.readsStandardInput = true
     interpreter.answerTimeout = Self.answerTimeout
+    if Terminal.width == nil {
+      interpreter.screen = PipedScreen()
+      if Self.declaration.name == "watch", line.output.isJSON { interpreter.format = .json(.singleLine) }
+    }
     let result = await interpreter.run([Self.declaration.name] + beginning + words)
     try result.finish()
   }
@@ -85,16 +89,41 @@ extension CommandDeclaration {
   package var subcommand: any ParsableCommand.Type { DeclaredCommand<Self>.self }
 }
 
-/// `p2pnode offer`, which has a flag of its own.
+/// The flags of the commands that place an order.
+struct TicketOptions: ParsableArguments {
+  @Flag(name: [.short, .long], help: "Do not ask. Without a terminal, nothing is asked.")
+  var yes: Bool = false
+
+  @Flag(help: "Show the ticket, and place nothing.")
+  var dryRun: Bool = false
+
+  var words: [String] { dryRun ? ["--dry-run"] : [] }
+}
+
+/// `p2pnode offer`, which has flags of its own.
 package struct OfferCommand: NodeCommand {
   package static let declaration = CommandCatalog["offer"]
   @Flag(help: "Read from this machine what it offers, as the word from-hardware at the line's beginning does.")
   var fromHardware = false
+  @OptionGroup var ticket: TicketOptions
   @OptionGroup package var line: NodeCommandLine
 
   package init() {}
 
-  package var beginning: [String] { fromHardware ? [HardwareOffer.word] : [] }
+  package var beginning: [String] { ticket.words + (fromHardware ? [HardwareOffer.word] : []) }
+  package var isConfirmed: Bool { ticket.yes }
+}
+
+/// `p2pnode bid`, which has flags of its own.
+package struct BidCommand: NodeCommand {
+  package static let declaration: any CommandDeclaration = CommandCatalog["bid"]
+  @OptionGroup var ticket: TicketOptions
+  @OptionGroup package var line: NodeCommandLine
+
+  package init() {}
+
+  package var beginning: [String] { ticket.words }
+  package var isConfirmed: Bool { ticket.yes }
 }
 
 /// `p2pnode end`, which has a flag of its own.

@@ -80,8 +80,9 @@ final class TerminalScreen: LiveScreen {
     let help = TextStyle.dim.apply(to: "q leaves", colours: colours)
     let lines =
       ["\(head)  \(help)", ""] + text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
-    let (home, endOfLine, below) = ("\u{1B}[H", "\u{1B}[K", "\u{1B}[J")
-    return home + lines.prefix(rows).joined(separator: "\(endOfLine)\r\n") + endOfLine + below
+    // Each line is erased first. After a full line the cursor is on its last character, which would be erased too.
+    let filled = (lines + Array(repeating: "", count: rows)).prefix(rows)
+    return "\u{1B}[H" + filled.map { "\u{1B}[K" + $0 }.joined(separator: "\r\n")
   }
 }
 

@@ -7,6 +7,8 @@ struct LastingShell {
   /// What the container's ssh server runs for a login.
   private static let login = "/run/p2pnode/lease/shell"
   private static let sockets = "/tmp/.p2pnode-shells"
+  /// dtach ends with a line of its own, "[EOF - dtach terminating]", and has no option against that.
+  private static let erasingLastLine: String = #"\033[A\033[K"#
 
   /// What a new shell prints first.
   let greeting: String
@@ -29,7 +31,7 @@ struct LastingShell {
       for socket in \(Self.sockets)/*; do
         [ -e \(own) ] || [ ! -S "$socket" ] || [ -L "$socket" ] || [ -x "$socket" ] || ln -sf "$socket" \(own)
       done
-      exec dtach -A \(own) -E -z /bin/sh -c \(start.shellWord)
+      dtach -A \(own) -E -z /bin/sh -c \(start.shellWord) && printf '\(Self.erasingLastLine)'
       """
   }
 

@@ -10,8 +10,11 @@ extension DocumentBuilder {
   /// expiry; the API goes by the clock.
   ///
   /// - Parameter stale: the owners whose orders are not taken, and therefore not listed.
-  package func openOrders(_ gpuClass: GPUClassIndex, _ side: Side, limit: Int, stale: Set<NodeID>) -> [OrderID] {
-    core.book.restingOrders(gpuClass: gpuClass, side: side, expiringAfter: now, limit: limit, without: stale)
+  package func openOrders(
+    _ gpuClass: GPUClassIndex, _ side: Side, limit: Int, stale: Set<NodeID>, during slots: SlotRange? = nil
+  ) -> [OrderID] {
+    core.book.restingOrders(
+      gpuClass: gpuClass, side: side, expiringAfter: now, limit: limit, without: stale, during: slots)
   }
 
   /// An order of the book; nil when it is no longer open.

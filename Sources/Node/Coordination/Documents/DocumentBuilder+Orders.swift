@@ -48,6 +48,7 @@ extension DocumentBuilder {
       document.durationMs = bid.durationSlots * genesis.slotMilliseconds
       document.minimumGpus = Int64(bid.minimumGPUs)
       document.requirements = requirements(bid.requirements)
+      document.buyerName = name(of: order.owner)
       document.apart = core.mayLieApart(order.id)
     }
     return document

@@ -55,6 +55,9 @@ extension DocumentBuilder {
     return document
   }
 
+  /// The name that a node gives itself.
+  package func name(of node: NodeID) -> String? { profile(of: node)?.name }
+
   func profile(of node: NodeID) -> Profile? {
     if let decoded = profiles.byNode[node] { return decoded }
     let profile = core.profile(of: node)?.profile

@@ -31,6 +31,10 @@ public struct TradeDocument: Codable, Hashable, Sendable {
   public var provider: String
   /// The buyer's node id.
   public var buyer: String
+  /// The name in the provider's profile. Anybody can take any name, so show it only with the id.
+  public var providerName: String?
+  /// The same for the buyer.
+  public var buyerName: String?
   /// Which of the two is the taker: `provider` or `buyer`.
   public var taker: String
   /// The class's id.

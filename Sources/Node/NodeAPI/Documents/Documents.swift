@@ -51,6 +51,8 @@ public struct NetworkDocument: Codable, Hashable, Sendable {
   public var hasCatalogue: Bool?
   /// The format of the market's network file, such as `p2pnode-network-v3`.
   public var format: String?
+  /// How far ahead an order may reach.
+  public var horizonMs: Int64?
 
   /// A network with the given facts.
   public init(
@@ -306,6 +308,8 @@ public struct OrderDocument: Codable, Hashable, Sendable {
   public var terms: ProviderTermsDocument?
   /// The name in the provider's profile. Anybody can take any name, so show it only with the id.
   public var providerName: String?
+  /// The same for the owner of a bid.
+  public var buyerName: String?
   /// A bid's requirements. Nil for an offer.
   public var requirements: RequirementsDocument?
   /// The order's time priority: when it was placed, or last amended in a way that was not a reduction.

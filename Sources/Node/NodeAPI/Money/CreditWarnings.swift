@@ -30,6 +30,9 @@ extension [QuoteDocument.Piece] {
       return ["Provider \(provider) requires payment in advance. To pay: \(payment)"] + alternative + lightning
     }
     guard let hold = compactMap(\.coverWithinMs).first else {
+      guard cover > 0 else {
+        return ["Provider \(provider) will pause the lease at once, unless you pay first: \(payment)"]
+      }
       let amount = "\(Decimal.format(micros: cover)) \(account.currency)"
       return ["Provider \(provider) will pause the lease once it has cost \(amount), unless you pay before then."]
     }

@@ -95,6 +95,14 @@ public struct LocalCalendar: Sendable {
   /// Days from the day of `start` to the day of `end`.
   func days(from start: Timestamp, to end: Timestamp) -> Int { Int(day(of: end) - day(of: start)) }
 
+  /// The zone's offset at a moment, such as `UTC+1` or `UTC-3:30`.
+  package func zone(at moment: Timestamp) -> String {
+    let minutes = Int(offset(moment.milliseconds / 1000) / 60)
+    guard minutes != 0 else { return "UTC" }
+    let rest = minutes.magnitude % 60
+    return "UTC\(minutes < 0 ? "-" : "+")\(minutes.magnitude / 60)" + (rest == 0 ? "" : ":\(rest)")
+  }
+
   /// What tells `moment` from the other one at which the clock shows the same, such as `+02:00`; nil without another one.
   func distinction(of moment: Timestamp) -> String? {
     guard moments(showing: local(moment)).count > 1 else { return nil }
@@ -170,10 +178,28 @@ public struct TimeText: Sendable {
 
   /// `Tue 12 Jan 09:00`.
   package func dated(_ moment: Timestamp) -> String {
-    let reading = calendar.reading(at: moment)
-    return "\(Self.weekdays[reading.weekday - 1]) \(reading.day) \(Self.months[reading.month - 1]) "
-      + clock(reading) + (calendar.distinction(of: moment) ?? "")
+    "\(date(moment)) \(clock(calendar.reading(at: moment)))\(calendar.distinction(of: moment) ?? "")"
   }
+
+  /// `Tue 12 Jan`.
+  package func date(_ moment: Timestamp) -> String {
+    let reading = calendar.reading(at: moment)
+    return "\(Self.weekdays[reading.weekday - 1]) \(reading.day) \(Self.months[reading.month - 1])"
+  }
+
+  /// `Tue12`, for the heading of a narrow column.
+  package func day(_ moment: Timestamp) -> String {
+    let reading = calendar.reading(at: moment)
+    return "\(Self.weekdays[reading.weekday - 1])\(reading.day)"
+  }
+
+  /// `09:00` today, and ``day(_:)`` on any other day.
+  package func brief(_ moment: Timestamp) -> String {
+    calendar.days(from: now, to: moment) == 0 ? withoutSeconds.clock(calendar.reading(at: moment)) : day(moment)
+  }
+
+  /// The same moments, to the minute.
+  package var withoutSeconds: TimeText { TimeText(calendar: calendar, now: now, showsSeconds: false) }
 
   /// ``short(_:)`` for a field in milliseconds.
   public func short(milliseconds: Int64) -> String { short(Timestamp(milliseconds: milliseconds)) }

@@ -6,6 +6,8 @@ public enum Command: Equatable, Sendable {
   case order(TradingCommand)
   /// A line that shows the market.
   case market(MarketCommand)
+  /// A line that needs more than one route to answer a trader's question.
+  case desk(DeskCommand)
   /// A line about leases.
   case lease(LeaseCommand)
   /// A line about standing offers.
@@ -24,7 +26,7 @@ public enum Command: Equatable, Sendable {
   case devices
   /// `watch`, of a command that changes nothing.
   indirect case watch(Command)
-  /// `help`, for the named command or for all.
+  /// `help`, for the named command or topic, for `all`, or else its first screen.
   case help(String?)
   /// `stop`.
   case stop

@@ -1,13 +1,19 @@
 /// Commands that belong together. Each topic is defined in its own folder, next to its declarations.
 package struct CommandTopic: Sendable {
+  /// The word after `help`.
+  package let name: String
+  let title: String
   /// The topic's commands, in the order in which `help` lists them.
   package let commands: [any CommandDeclaration]
 }
 
 /// All commands of the console.
 package enum CommandCatalog {
-  private static let topics: [CommandTopic] = [
-    .orders, .market, .leases, .standing, .money, .portfolio, .inspection, .session,
+  /// The word after `help` that lists every topic.
+  package static let allTopics: String = "all"
+
+  package static let topics: [CommandTopic] = [
+    .desk, .orders, .market, .leases, .standing, .money, .portfolio, .inspection, .session,
   ]
 
   /// Every command, in the order in which `help` lists them.

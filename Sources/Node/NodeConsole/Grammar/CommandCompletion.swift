@@ -10,6 +10,14 @@ public struct CommandCompletion: Sendable {
   public var leases: [String]
   /// The commands that the console takes besides its own, with the words that can follow each.
   public var otherCommands: [String: [String]] = [:]
+  /// The nodes whose ids can be completed from their names or first digits.
+  public var nodes: [NodeNameDocument] = []
+
+  /// The commands whose first argument is a node, and the keywords that a node follows.
+  private static let commandsWithNode: Set<String> = [
+    "accept", "accounts", "balance", "correct", "paid", "pay", "ping", "profile", "proofs", "record", "waive",
+  ]
+  private static let keywordsBeforeNode: Set<String> = ["providers", "not-providers"]
 
   /// Completion among the given classes, orders and leases.
   public init(gpuClasses: [String] = [], ownOrders: [String] = [], leases: [String] = []) {
@@ -45,8 +53,15 @@ public struct CommandCompletion: Sendable {
   public struct Candidates: Equatable, Sendable {
     /// The text between the last blank or comma and the cursor.
     public let typed: String
-    /// The allowed words that begin with it.
+    /// The allowed words that begin with it, and the ids of the nodes whose names do.
     public let words: [String]
+    /// The names of those nodes, by their ids.
+    var names: [String: String] = [:]
+
+    /// The words as a list shows them.
+    public var labels: [String] {
+      words.map { word in names[word].map { TerminalText.field("\(word) (\($0))") } ?? word }
+    }
 
     /// The longest beginning that all the words share.
     public var commonPrefix: String {
@@ -60,8 +75,17 @@ public struct CommandCompletion: Sendable {
     var words = cursor.split(separator: " ", omittingEmptySubsequences: true).map { $0.lowercased() }
     var typed = cursor.last.map { $0 == " " } ?? true ? "" : words.removeLast()
     if let comma = typed.lastIndex(of: ",") { typed = String(typed[typed.index(after: comma)...]) }
-    let allowed = self.words(after: words)
-    return Candidates(typed: typed, words: allowed.filter { $0.hasPrefix(typed) })
+    let allowed = self.words(after: words).filter { $0.hasPrefix(typed) }
+    guard Self.expectsNode(after: words) else { return Candidates(typed: typed, words: allowed) }
+    let named = nodes.filter { $0.node.hasPrefix(typed) || $0.name.lowercased().hasPrefix(typed) }
+    let names = Dictionary(named.map { (IdentifierPrefix.short($0.node), $0.name) }) { first, _ in first }
+    return Candidates(typed: typed, words: allowed + names.keys.sorted(), names: names)
+  }
+
+  /// Whether a node's id can follow some lowercase words.
+  public static func expectsNode(after words: [String]) -> Bool {
+    guard let last = words.last else { return false }
+    return words.count == 1 ? commandsWithNode.contains(last) : keywordsBeforeNode.contains(last)
   }
 
   /// The words that can follow `line`, whose words are complete.

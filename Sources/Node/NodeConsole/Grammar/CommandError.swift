@@ -60,15 +60,17 @@ extension CommandError: CustomStringConvertible {
   public var description: String {
     switch reason {
     case .unknownCommand(let word):
-      let near = NearestWord.question(for: word, among: CommandCatalog.names)
+      let near = NearestWord.question(for: word, among: CommandCatalog.names + ["buy", "sell"])
       return "\(quoted(word)) is not a command\(near.map { "; " + $0 } ?? ".") Run `help` to list the commands."
     case .unknownClass(let word, let allowed):
       let near = NearestWord.question(for: word, among: allowed)
       return "unknown GPU class \(quoted(word))\(near.map { "; " + $0 } ?? ".") Run `classes` to list them."
     case .unknownWord(let word, let allowed):
-      let near = NearestWord.question(for: word, among: allowed)
-      return "\(quoted(word)) is not understood; \(near.map { $0 + " " } ?? "")allowed here: "
-        + allowed.joined(separator: ", ")
+      let near = NearestWord.question(for: word, among: allowed).map { $0 + " " } ?? ""
+      let isFew = allowed.count <= Self.mostListedWords
+      let others =
+        isFew ? "allowed here: " + allowed.joined(separator: ", ") : "`help \(command)` lists what is allowed"
+      return "\(quoted(word)) is not understood; \(near)\(others)"
     case .missing(let what, let after):
       return "expected \(what) after \(quoted(after))"
     case .notAllowed(let name, let value, let allowed):
@@ -97,6 +99,10 @@ extension CommandError: CustomStringConvertible {
       return "the line is too long: the limit is \(limit) bytes"
     }
   }
+
+  private static let mostListedWords: Int = 12
+
+  private var command: String { words.first.flatMap(CommandCatalog.command(for:))?.name ?? "all" }
 
   private func quoted(_ word: String) -> String { "\"\(TerminalText.clean(word.excerpt))\"" }
 }

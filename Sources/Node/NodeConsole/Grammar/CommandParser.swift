@@ -31,16 +31,26 @@ public struct CommandParser: Sendable {
   /// The marks that open a quotation, also those of web pages, each with the one that closes it.
   private static let closingQuotes: [Character: Character] = ["\"": "\"", "'": "'", "“": "”", "‘": "’", "„": "“"]
 
-  /// The words of `line`, separated by blanks; single or double quotes keep blanks in a word. An empty line and a
-  /// comment, which begins with `#`, have none.
-  public static func words(of line: String) throws(CommandError) -> [String] {
+  /// The words of `line`, separated by blanks; single or double quotes keep blanks in a word. A comment begins with a `#`
+  /// that starts the line or stands alone.
+  public static func words(of line: String) throws(CommandError) -> [String] { try words(of: line, before: []).words }
+
+  /// The same up to the first of `marks` that is a word without quotes, and the text from there on.
+  package static func words(of line: String, before marks: Set<Substring>) throws(CommandError) -> (
+    words: [String], rest: Substring
+  ) {
     guard line.utf8.count <= maximumLineBytes else {
       throw CommandError(reason: .tooLong(limit: maximumLineBytes), words: [], position: 0)
     }
     var words: [String] = []
     var word: String?
     var quote: Character?
-    for character in line {
+    for (index, character) in zip(line.indices, line) {
+      if quote == nil, word == nil, !character.isWhitespace {
+        let next = line[index...].prefix { !$0.isWhitespace }
+        if next == "#" || (character == "#" && words.isEmpty) { return (words, "") }
+        if marks.contains(next) { return (words, line[index...]) }
+      }
       if let open = quote {
         if character == open { quote = nil } else { word?.append(character) }
       } else if let closing = closingQuotes[character] {
@@ -49,8 +59,6 @@ public struct CommandParser: Sendable {
       } else if character.isWhitespace {
         if let complete = word { words.append(complete) }
         word = nil
-      } else if character == "#", word == nil, words.isEmpty {
-        return []
       } else {
         if word == nil { word = "" }
         word?.append(character)
@@ -58,7 +66,7 @@ public struct CommandParser: Sendable {
     }
     if let last = word { words.append(last) }
     if quote != nil { throw CommandError(reason: .openQuote, words: words, position: words.count - 1) }
-    return words
+    return (words, "")
   }
 
   /// The command in `words`, which are not empty.
@@ -85,6 +93,37 @@ public struct CommandParser: Sendable {
   func scope(_ reader: inout WordReader) throws(CommandError) -> ListScope {
     guard !reader.isAtEnd else { return .mine }
     return try reader.expect("all", "mine") == "all" ? .all : .mine
+  }
+
+  /// Reads the words that narrow a list, in any order: `all` or `mine`, a class, and keywords.
+  ///
+  /// - Parameter keywords: the query parameter that each one sets, and its value.
+  func listQuery(_ reader: inout WordReader, keywords: KeyValuePairs<String, (name: String, value: String)>)
+    throws(CommandError) -> [String: String]
+  {
+    var query: [String: String] = [:]
+    while let word = reader.upcoming {
+      let parameter: (name: String, value: String)
+      if reader.accept("all") || reader.accept("mine") {
+        parameter = ("scope", word)
+      } else if let keyword = keywords.first(where: { $0.key == word }), reader.accept(word) {
+        parameter = keyword.value
+      } else {
+        parameter = ("gpu_class", try shownClass(&reader, orOneOf: ["all", "mine"] + keywords.map(\.key)))
+      }
+      guard query.updateValue(parameter.value, forKey: parameter.name) == nil else {
+        throw reader.failure(.repeated(word))
+      }
+    }
+    return query
+  }
+
+  /// Reads a class where `keywords` are allowed too, which the error for an unknown word names.
+  func shownClass(_ reader: inout WordReader, orOneOf keywords: [String]) throws(CommandError) -> String {
+    do { return try shownClass(&reader) } catch {
+      guard case .unknownClass(let word, _) = error.reason, !word.contains(where: \.isNumber) else { throw error }
+      throw reader.failure(.unknownWord(word, allowed: keywords + ["a GPU class"]))
+    }
   }
 
   func orderID(_ reader: inout WordReader) throws(CommandError) -> String {

@@ -2,9 +2,11 @@ import NodeAPI
 
 extension CommandTopic {
   /// Commands that control the console or the node.
-  package static let session = CommandTopic(commands: [
-    WatchDeclaration(), HelpDeclaration(), ReloadDeclaration(), StopDeclaration(), QuitDeclaration(),
-  ])
+  package static let session = CommandTopic(
+    name: "console", title: "The console",
+    commands: [
+      WatchDeclaration(), HelpDeclaration(), ReloadDeclaration(), StopDeclaration(), QuitDeclaration(),
+    ])
 }
 
 struct WatchDeclaration: CommandDeclaration {
@@ -18,7 +20,7 @@ struct WatchDeclaration: CommandDeclaration {
     COMMAND is one of these, followed by its usual arguments:
     \(CommandCatalog.watchableNames.joined(separator: ", ")).
 
-    watch needs a terminal. Press q or Ctrl-C to quit.
+    Press q or Ctrl-C to quit. From the shell into a pipe, it prints each new answer.
 
     Example: watch book h100-sxm-80g
     Example: watch orders
@@ -40,20 +42,24 @@ struct WatchDeclaration: CommandDeclaration {
 
 struct HelpDeclaration: CommandDeclaration {
   let name = "help"
-  let usage = "help [COMMAND]"
+  let aliases = ["?"]
+  let usage = "help [COMMAND | TOPIC | all]"
   let summary = "List the commands, or explain one."
   let details = "Example: help bid"
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    guard !reader.isAtEnd, !reader.accept("all") else { return .help(nil) }
+    guard !reader.isAtEnd else { return .help(nil) }
     let word = try reader.next("a command")
+    if Self.topicNames.contains(word.lowercased()) { return .help(word.lowercased()) }
     guard let command = CommandCatalog.command(for: word) else { throw reader.failure(.unknownCommand(word)) }
     return .help(command.name)
   }
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
-    arguments.isEmpty ? CommandCatalog.names : []
+    arguments.isEmpty ? CommandCatalog.names + Self.topicNames : []
   }
+
+  private static var topicNames: [String] { CommandCatalog.topics.map(\.name) + [CommandCatalog.allTopics] }
 }
 
 struct ReloadDeclaration: CommandDeclaration {

@@ -97,6 +97,24 @@ package struct WordReader {
     return TypedTime(expression: time, text: words[start..<position].joined(separator: " "), position: start)
   }
 
+  /// Reads `this week` or `next week`, if that follows. A week begins on Monday.
+  mutating func week() -> (start: TypedTime, end: TypedTime)? {
+    let text = words[position...].prefix(2).joined(separator: " ").lowercased()
+    guard text == "this week" || text == "next week" else { return nil }
+    position += 2
+    let start: TimeExpression = text == "this week" ? .now : .day(.nextWeekday(0), nil)
+    return (
+      TypedTime(expression: start, text: text, position: position - 2),
+      TypedTime(expression: .day(.weekday(0), nil), text: text, position: position - 1)
+    )
+  }
+
+  /// Whether the next words are a week or a day.
+  var isAtPeriod: Bool {
+    var ahead = self
+    return ahead.week() != nil || isAtDay
+  }
+
   /// Whether the next words are a day, with or without a time.
   var isAtDay: Bool {
     var ahead = self

@@ -10,11 +10,13 @@ public enum InspectionCommand: Hashable, Sendable {
 
 extension CommandTopic {
   /// Commands that explain and check things.
-  package static let inspection = CommandTopic(commands: [
-    WhyDeclaration(), RecordDeclaration(), VerifyDeclaration(), ProofsDeclaration(), PeersDeclaration(),
-    PingDeclaration(),
-    StatusDeclaration(), ClassesDeclaration(), DevicesDeclaration(), NotifyDeclaration(),
-  ])
+  package static let inspection = CommandTopic(
+    name: "node", title: "Your node and its peers",
+    commands: [
+      WhyDeclaration(), RecordDeclaration(), VerifyDeclaration(), ProofsDeclaration(), PeersDeclaration(),
+      PingDeclaration(),
+      StatusDeclaration(), ClassesDeclaration(), DevicesDeclaration(), NotifyDeclaration(),
+    ])
 }
 
 struct WhyDeclaration: CommandDeclaration {

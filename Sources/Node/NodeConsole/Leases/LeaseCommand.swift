@@ -29,9 +29,11 @@ public enum LeaseCommand: Hashable, Sendable {
 
 extension CommandTopic {
   /// Commands for the leases that this node rents or rents out.
-  package static let leases = CommandTopic(commands: [
-    LeasesDeclaration(), RentalsDeclaration(), LeaseDeclaration(), ExtendDeclaration(), EndDeclaration(),
-  ])
+  package static let leases = CommandTopic(
+    name: "renting", title: "Leases",
+    commands: [
+      LeasesDeclaration(), RentalsDeclaration(), LeaseDeclaration(), ExtendDeclaration(), EndDeclaration(),
+    ])
 }
 
 struct LeasesDeclaration: CommandDeclaration {

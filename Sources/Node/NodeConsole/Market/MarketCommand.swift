@@ -6,21 +6,23 @@ import NodeClient
 public enum MarketCommand: Hashable, Sendable {
   /// `book`.
   case summary
-  /// `book CLASS`, with at most `limit` orders on each side.
-  case book(gpuClass: String, limit: Int)
-  /// `trades`.
-  case trades(ListScope)
+  /// `book CLASS`, with at most `limit` orders on each side, and only those for some hours.
+  case book(gpuClass: String, limit: Int, during: Range<Timestamp>? = nil)
+  /// `trades`, with the query that narrows the list.
+  case trades(ListScope, filter: [String: String] = [:])
   /// `receipts`.
   case receipts(ListScope)
 }
 
 extension CommandTopic {
   /// Commands that show prices, orders and trades.
-  package static let market = CommandTopic(commands: [
-    QuoteDeclaration(), BookDeclaration(), ProfileDeclaration(), DepthDeclaration(), IndexDeclaration(),
-    CandlesDeclaration(),
-    OrdersDeclaration(), TradesDeclaration(), ReceiptsDeclaration(),
-  ])
+  package static let market = CommandTopic(
+    name: "market", title: "Prices, orders and trades",
+    commands: [
+      QuoteDeclaration(), BookDeclaration(), ProfileDeclaration(), DepthDeclaration(), IndexDeclaration(),
+      CandlesDeclaration(),
+      OrdersDeclaration(), TradesDeclaration(), ReceiptsDeclaration(),
+    ])
 }
 
 struct QuoteDeclaration: CommandDeclaration {
@@ -60,19 +62,21 @@ struct BookDeclaration: CommandDeclaration {
 
   let name = "book"
   let isForMembers: Bool = true
-  let usage = "book [CLASS [top COUNT]]"
+  let usage = "book [CLASS [PERIOD] [top COUNT]]"
   let summary = "Show the market, or the order book of one class."
   let details = """
     Your orders are marked own. Orders from nodes that have gone silent are not
-    matched: they are marked stale or, in network format 3, left out. TRADES
-    summarizes the owner's public record. COUNT is the number of orders to show on
-    each side, best first (default: 20).
+    matched, and are left out. TRADES summarizes the owner's public record. COUNT is
+    the number of orders to show on each side, best first (default: 20).
+
+    \(DeliveryPeriod.help)
 
     Each provider's hardware and terms are listed below the orders. MBIT/S is its
     download and upload speed, and MAX GPUS is the size of its largest machine.
 
     Example: book
     Example: book h100-sxm-80g top 5
+    Example: book h100-sxm-80g next week
     """
   let needsNetwork = true
   let isWatchable = true
@@ -81,11 +85,11 @@ struct BookDeclaration: CommandDeclaration {
     guard !reader.isAtEnd else { return .market(.summary) }
     let gpuClass = try parser.shownClass(&reader)
     var limit = Self.defaultLimit
-    if !reader.isAtEnd {
+    let period = try parser.period(&reader, defaultDays: 1) { (reader) throws(CommandError) in
       _ = try reader.expect("top")
       limit = Int(try reader.number("number of orders", in: 1...10_000))
     }
-    return .market(.book(gpuClass: gpuClass, limit: limit))
+    return .market(.book(gpuClass: gpuClass, limit: limit, during: period.isNamed ? period.range : nil))
   }
 
   func complete(after arguments: [String], with completion: CommandCompletion) -> [String] {
@@ -228,31 +232,52 @@ struct CandlesDeclaration: CommandDeclaration {
 
 struct OrdersDeclaration: CommandDeclaration {
   let name = "orders"
-  let usage = "orders [all]"
+  let usage = "orders [all] [open | closed] [offers | bids] [CLASS]"
   let summary = "List your orders, or all open orders."
-  let details = listDetails(command: "orders", noun: "order", all: "every open order in the book")
+  let details = """
+    Lists your node's orders, the open ones first. With all, it lists every open
+    order in the book.
+
+    Example: orders
+    Example: orders open bids
+    Example: orders all
+    """
+  let needsNetwork = true
   let isWatchable = true
-  let firstWords = ["all"]
+  let firstWords = ["all", "open", "closed", "offers", "bids"]
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    let scope = try parser.scope(&reader)
+    let filter = try parser.listQuery(
+      &reader,
+      keywords: [
+        "open": ("state", "open"), "closed": ("state", "closed"), "offers": ("side", "offer"), "bids": ("side", "bid"),
+      ])
+    let scope: ListScope = filter["scope"] == "all" ? .all : .mine
+    let isFiltered = filter.keys.contains { $0 != "scope" }
     let topics: [EventTopic]? = scope == .mine ? [.orders, .trades] : nil
-    return .call(API.orders, query: ["scope": scope.rawValue], topics: topics, showsMarket: scope == .all) {
-      $0.orders($1, scope: scope)
+    var query: APIRequest.Query = filter.mapValues { $0 }
+    query["scope"] = scope.rawValue
+    return .call(API.orders, query: query, topics: topics, showsMarket: scope == .all) {
+      $1.isEmpty && isFiltered ? "No order matches." : $0.orders($1, scope: scope, shortens: !isFiltered)
     }
   }
 }
 
 struct TradesDeclaration: CommandDeclaration {
   let name = "trades"
-  let usage = "trades [all]"
+  let aliases = ["fills"]
+  let usage = "trades [all] [bought | sold] [settled] [CLASS]"
   let summary = "List your trades, or all known trades."
   let details = listDetails(command: "trades", noun: "trade", all: "every trade that the node knows")
+  let needsNetwork = true
   let isWatchable = true
-  let firstWords = ["all"]
+  let firstWords = ["all", "bought", "sold", "settled"]
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    .market(.trades(try parser.scope(&reader)))
+    var filter = try parser.listQuery(
+      &reader, keywords: ["bought": ("role", "buyer"), "sold": ("role", "provider"), "settled": ("state", "settled")])
+    let scope: ListScope = filter.removeValue(forKey: "scope") == "all" ? .all : .mine
+    return .market(.trades(scope, filter: filter))
   }
 }
 

@@ -10,13 +10,13 @@ extension DocumentText {
       return (["No accounts yet. Your first trade opens one."] + notes).joined(separator: "\n")
     }
     let titles = ["CHARGED", "PAID", "BALANCE", "UNCONFIRMED", "BOOKED"]
-    var table = TextTable([.init("NODE")] + titles.map { .init($0, .decimal) } + [.init("NAME")], spare: ["NAME"])
+    var table = TextTable([.init("NODE")] + titles.map { .init($0, .decimal) }, spare: ["CHARGED", "PAID"])
     for account in accounts {
       let (net, paid) = (account.agreed.netMicros, account.agreed.receivedMicros - account.agreed.paidMicros)
       let booked = (account.openSalesMicros ?? 0) - (account.openPurchasesMicros ?? 0)
       table.append([
-        .init(Self.short(account.node), .cyan), cell(net + paid), cell(paid), cell(net, .bold),
-        cell(account.claimed.netMicros, .yellow), booked == 0 ? "" : cell(booked), .init(account.name ?? ""),
+        .init(node(account.node, named: account.name), .cyan), cell(net + paid), cell(paid), cell(net, .bold),
+        cell(account.claimed.netMicros, .yellow), booked == 0 ? "" : cell(booked),
       ])
     }
     let legend = "In \(currency). A positive balance is owed to you; a negative one is what you owe."
@@ -156,7 +156,7 @@ extension DocumentText {
     }
     let others = bill.ways.filter { $0 != payment.way }
     let rows: [String?] = [
-      bill.link, "send       \(bill.sent ?? money(bill.amountMicros))",
+      bill.link, "send       \(bill.sent ?? "\(Decimal.format(micros: bill.amountMicros)) \(currency)")",
       "to         \(bill.destination ?? "\(node), which lists no payment method; ask its owner")",
       payment.reference.map { "reference  \($0)" },
       payment.rateMicros.map {
@@ -221,6 +221,6 @@ extension DocumentText {
   }
 
   func cell(_ micros: Int64, _ style: TextStyle = .plain) -> TextTable.Cell {
-    .init(Decimal.format(micros: micros), micros == 0 ? .dim : style)
+    .init(CostText.format(micros: micros), micros == 0 ? .dim : style)
   }
 }

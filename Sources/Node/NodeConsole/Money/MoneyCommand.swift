@@ -22,15 +22,18 @@ public enum MoneyCommand: Hashable, Sendable {
 
 extension CommandTopic {
   /// Commands for accounts and payments.
-  package static let money = CommandTopic(commands: [
-    WalletDeclaration(), AccountsDeclaration(), PayDeclaration(), PaidDeclaration(), ConfirmDeclaration(),
-    DeclineDeclaration(),
-    CorrectDeclaration(), WaiveDeclaration(), AcceptDeclaration(), EarningsDeclaration(), InvoicesDeclaration(),
-  ])
+  package static let money = CommandTopic(
+    name: "money", title: "Money",
+    commands: [
+      WalletDeclaration(), AccountsDeclaration(), PayDeclaration(), PaidDeclaration(), ConfirmDeclaration(),
+      DeclineDeclaration(),
+      CorrectDeclaration(), WaiveDeclaration(), AcceptDeclaration(), EarningsDeclaration(), InvoicesDeclaration(),
+    ])
 }
 
 struct AccountsDeclaration: CommandDeclaration {
   let name = "accounts"
+  let aliases = ["balance"]
   let usage = "accounts [NODE]"
   let summary = "Show balances, or your history with one node."
   let details = """

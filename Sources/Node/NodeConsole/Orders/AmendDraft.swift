@@ -51,6 +51,15 @@ public struct AmendDraft: Hashable, Sendable {
     return request
   }
 
+  /// The price that a percentage makes of the present one, to the nearest tick; nil if the line has none.
+  public func price(changing presentMicros: Int64, tickMicros: Int64) -> Int64? {
+    clauses.priceChange.map { change in
+      let whole = Int128(100 * Decimal.microsPerUnit)
+      let micros = Int128(presentMicros) * (whole + Int128(change)) / whole
+      return Int64(clamping: (micros + Int128(tickMicros / 2)) / Int128(tickMicros) * Int128(tickMicros))
+    }
+  }
+
   private func check(on side: Side) throws(CommandError) {
     let order = side == .offer ? "an offer" : "a bid"
     for clause in clauses.inOrder where !clause.isAmendable(on: side) {

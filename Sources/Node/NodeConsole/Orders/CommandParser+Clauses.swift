@@ -6,6 +6,13 @@ extension CommandParser {
   func clauses(_ form: OrderForm, _ reader: inout WordReader) throws(CommandError) -> OrderClauses {
     var clauses = OrderClauses()
     while !reader.isAtEnd { try clause(form, &reader, &clauses) }
+    return try completing(clauses, in: form, reader)
+  }
+
+  /// The clauses of a whole line, if they fit together.
+  func completing(_ read: OrderClauses, in form: OrderForm, _ reader: WordReader) throws(CommandError) -> OrderClauses {
+    var clauses = read
+    clauses.endWithWeek(in: form)
     if let conflict = clauses.conflict(in: form) { throw reader.failure(conflict.reason, at: conflict.position) }
     for clause in clauses.inOrder {
       guard let companion = clause.companion, !clauses.has(companion) else { continue }
@@ -14,9 +21,15 @@ extension CommandParser {
     return clauses
   }
 
-  private func clause(
+  func clause(
     _ form: OrderForm, _ reader: inout WordReader, _ clauses: inout OrderClauses
   ) throws(CommandError) {
+    if !clauses.has(.from), let week = reader.week() {
+      _ = clauses.note(.from, at: week.start.position)
+      clauses.start = week.start
+      clauses.weekEnd = week.end
+      return
+    }
     if !clauses.has(.from), reader.isAtDay {
       _ = clauses.note(.from, at: reader.position)
       clauses.start = try reader.time()
@@ -39,13 +52,19 @@ extension CommandParser {
     case .for: clauses.durationMs = try reader.duration()
     case .within: clauses.withinMs = try reader.duration()
     case .lease: clauses.minimumMs = try reader.duration()
-    case .from: clauses.start = try reader.time()
+    case .from: clauses.start = if let week = reader.week() { week.start } else { try reader.time() }
     case .until, .through, .by: clauses.end = try reader.time()
     case .expires: clauses.expiry = try expiry(&reader)
     case .split, .apart, .coLocated, .allOrNone, .probed, .gtc, .ioc, .fok, .postOnly, .partialMarket, .interruptible:
       break
     case .gpus: clauses.gpus = try reader.number("number of GPUs", in: 1...Int64.max)
     case .class: clauses.gpuClasses = try gpuClasses(form, &reader)
+    case .at where form == .amend && reader.upcoming?.hasSuffix("%") == true:
+      clauses.priceChange = try reader.value("change of the price", allowed: "a percentage with a sign, such as +5%") {
+        word in
+        guard let match = word.wholeMatch(of: /([+-])(.+)%/), let size = TypedNumber.micros(match.2) else { return nil }
+        return match.1 == "-" ? -size : size
+      }
     case .at: clauses.priceMicros = try price(&reader)
     case .pieces:
       _ = try reader.expect("of")

@@ -41,7 +41,7 @@ extension CommandParser {
   ) throws(CommandError) -> OrderRequest {
     // What is no clause is most likely a price without its word.
     reader.separate(/@/)
-    if reader.upcoming.flatMap(OrderClause.init) == nil, !reader.isAtDay { _ = try reader.expect("at") }
+    if reader.upcoming.flatMap(OrderClause.init) == nil, !reader.isAtPeriod { _ = try reader.expect("at") }
     let clauses = try clauses(OrderForm(side), &reader)
     guard clauses.priceMicros != nil else {
       throw reader.failure(lacking: "\"at PRICE\"", in: OrderForm(side).command)
@@ -151,7 +151,7 @@ extension CommandParser {
     throw reader.failure(lacking: "\"for DURATION\" or \"until TIME\"", in: form.command)
   }
 
-  private func times(_ clauses: OrderClauses, _ reader: WordReader) throws(CommandError) -> OrderTimes {
+  func times(_ clauses: OrderClauses, _ reader: WordReader) throws(CommandError) -> OrderTimes {
     var times = OrderTimes()
     var start = now
     if let typed = clauses.start {
@@ -177,23 +177,5 @@ extension CommandParser {
       throw reader.failure(.notAllowed(name: "end", value: typed.text, allowed: allowed), at: typed.position)
     }
     return end
-  }
-}
-
-extension QuoteRequest {
-  /// Asks what a bid would cost with the given price limit, or with none.
-  package init(for bid: OrderRequest, priceMicros: Int64?) {
-    self.init(gpuClasses: bid.gpuClasses, gpus: bid.gpus)
-    self.priceMicros = priceMicros
-    durationMs = bid.durationMs
-    startMs = bid.startMs
-    endMs = bid.endMs
-    withinMs = bid.withinMs
-    minimumGpus = bid.minimumGpus
-    allOrNone = bid.allOrNone
-    split = bid.split
-    apart = bid.apart
-    requirements = bid.requirements
-    partialMarket = bid.partialMarket
   }
 }

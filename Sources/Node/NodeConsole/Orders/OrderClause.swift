@@ -202,6 +202,8 @@ struct OrderClauses: Hashable, Sendable {
   private(set) var positions: [OrderClause: Int] = [:]
   var gpus: Int64?
   var priceMicros: Int64?
+  /// By how much an amendment changes the price, in millionths of a percent.
+  var priceChange: Int64?
   var gpuClasses: [String]?
   var durationMs: Int64?
   var withinMs: Int64?
@@ -209,6 +211,8 @@ struct OrderClauses: Hashable, Sendable {
   var minimumMs: Int64?
   var start: TypedTime?
   var end: TypedTime?
+  /// The end of the week that the line names.
+  var weekEnd: TypedTime?
   var expiry: TypedTime?
   var regions: [String] = []
   var interconnect: String?
@@ -226,6 +230,13 @@ struct OrderClauses: Hashable, Sendable {
     guard positions[clause] == nil else { return false }
     positions[clause] = position
     return true
+  }
+
+  /// Lets a named week end the order, unless the line has another end. A bid with a duration may move within it.
+  mutating func endWithWeek(in form: OrderForm) {
+    guard let weekEnd, ![.until, .through, .by, .within].contains(where: has) else { return }
+    _ = note(has(.for) && form != .offer ? .by : .until, at: weekEnd.position)
+    end = weekEnd
   }
 
   /// Whether the part stands in the line.

@@ -51,6 +51,12 @@ enum OrderHelp {
       failures at most N%    the failure rate in the provider's public record
     """
 
+  static let ticket = """
+    In a terminal, you are asked to confirm an order that is large, books future
+    hours or looks like a mistake. A script is never asked. Add --yes to skip the
+    question, or --dry-run to see the ticket and place nothing.
+    """
+
   static let anyClass = "Use any as the CLASS to accept every GPU class."
 
   static let bidTimes = """
@@ -58,7 +64,8 @@ enum OrderHelp {
       for DURATION           how long you need the GPUs, without a break; or:
       until TIME             the end; or: through DAY, which includes that day
       within DURATION        let the start move, and end within this time; or:
-      by TIME                let the start move, and end by then
+      by TIME                let the start move, and end by then; or:
+      next week, this week   all of that week, or with for, its cheapest hours
     """
 
   static let pieces = """

@@ -13,16 +13,18 @@ public enum TradingCommand: Hashable, Sendable {
   case amend(order: String, AmendDraft)
   /// `cancel ORDER`.
   case cancel(order: String)
-  /// `cancel all`.
-  case cancelAll
+  /// `cancel all`, `cancel offers` or `cancel bids`.
+  case cancelAll(OrderDocument.Side?)
 }
 
 extension CommandTopic {
   /// Commands that place and change orders.
-  package static let orders = CommandTopic(commands: [
-    OfferDeclaration(), BidDeclaration(), AmendDeclaration(), CancelDeclaration(), PauseDeclaration(),
-    ResumeDeclaration(),
-  ])
+  package static let orders = CommandTopic(
+    name: "trading", title: "Trading",
+    commands: [
+      OfferDeclaration(), BidDeclaration(), AmendDeclaration(), CancelDeclaration(), PauseDeclaration(),
+      ResumeDeclaration(),
+    ])
 }
 
 struct OfferDeclaration: CommandDeclaration {
@@ -46,9 +48,7 @@ struct OfferDeclaration: CommandDeclaration {
 
     \(OrderHelp.words)
 
-    In a terminal, you are asked to confirm if the price is far from the market
-    price, or if you already offer such GPUs for that time. A script gets a warning
-    instead.
+    \(OrderHelp.ticket)
 
     from-hardware reads the class, number of GPUs, memory, interconnect, driver and
     power limit from this machine, and marks them as measured. Values that you type
@@ -91,9 +91,9 @@ struct BidDeclaration: CommandDeclaration {
     CLASS can also be a model, such as 4090. With nothing after it, bid proposes an
     hour at the best price.
 
-    In a terminal, you are asked to confirm if the price is far from the market
-    price. A script gets a warning instead.
+    \(OrderHelp.ticket)
 
+    Example: bid 16 h100-sxm-80g at 2.30 for 4d next week split
     Example: bid 8 h100-sxm-80g from +7d for 4d @ 2.10 split
     Example: bid 4 h100-sxm-80g,h200-sxm-141g at 2.40 for 3h within 24h in EU,NA
     Example: bid 2 any at 1.50 for 1h vram at least 80g failures at most 2% ioc
@@ -125,7 +125,7 @@ struct AmendDeclaration: CommandDeclaration {
     queue. The output says which happened.
 
       gpus COUNT             the number of GPUs, including those already traded
-      at PRICE               the limit price
+      at PRICE               the limit price; or a change, such as at +5%
       class CLASS[,CLASS]    the classes that a bid accepts
       for DURATION           the length of an offer's window, or a bid's duration
       from TIME              the start of the window
@@ -156,12 +156,14 @@ struct AmendDeclaration: CommandDeclaration {
 
 struct CancelDeclaration: CommandDeclaration {
   let name = "cancel"
-  let usage = "cancel ORDER | all"
+  let usage = "cancel ORDER | all | offers | bids"
   let summary = "Cancel one of your open orders, or all."
   let details = "\(OrderHelp.orderID)\nTo cancel a booking, use end.\n\nExample: cancel 3f2a9c"
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    guard !reader.accept("all") else { return .order(.cancelAll) }
+    guard !reader.accept("all") else { return .order(.cancelAll(nil)) }
+    guard !reader.accept("offers") else { return .order(.cancelAll(.offer)) }
+    guard !reader.accept("bids") else { return .order(.cancelAll(.bid)) }
     return .order(.cancel(order: try parser.orderID(&reader)))
   }
 

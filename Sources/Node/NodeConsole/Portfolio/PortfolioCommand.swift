@@ -17,10 +17,12 @@ public enum PortfolioCommand: Hashable, Sendable {
 
 extension CommandTopic {
   /// Commands that treat GPU hours as an asset.
-  package static let portfolio = CommandTopic(commands: [
-    HoldingsDeclaration(), ResellDeclaration(), PledgeDeclaration(), ShareDeclaration(), ClaimDeclaration(),
-    ProveDeclaration(),
-  ])
+  package static let portfolio = CommandTopic(
+    name: "assets", title: "Reselling and financing",
+    commands: [
+      HoldingsDeclaration(), ResellDeclaration(), PledgeDeclaration(), ShareDeclaration(), ClaimDeclaration(),
+      ProveDeclaration(),
+    ])
 }
 
 struct HoldingsDeclaration: CommandDeclaration {

@@ -13,9 +13,11 @@ public enum StandingLine: Hashable, Sendable {
 
 extension CommandTopic {
   /// Commands for standing offers and power events.
-  package static let standing = CommandTopic(commands: [
-    StandingDeclaration(), ShedDeclaration(),
-  ])
+  package static let standing = CommandTopic(
+    name: "selling", title: "Selling automatically",
+    commands: [
+      StandingDeclaration(), ShedDeclaration(),
+    ])
 }
 
 struct StandingDeclaration: CommandDeclaration {

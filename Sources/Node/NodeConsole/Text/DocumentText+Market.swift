@@ -33,7 +33,9 @@ extension DocumentText {
     let leftOut = count == 0 ? "" : " " + hiddenOrders(count, isPartial: isPartial)
     let isCrossed = busy.contains { ($0.bestBidMicros ?? .min) >= ($0.bestOfferMicros ?? .max) }
     return render(
-      table, notes: ["Prices in \(currency) per GPU-hour.\(leftOut)"] + (isCrossed ? [Self.crossedNote] : []))
+      table,
+      notes: ["Prices in \(currency) per GPU-hour, for any delivery time; `curve` has them by day.\(leftOut)"]
+        + (isCrossed ? [Self.crossedNote] : []))
   }
 
   func hiddenOrders(_ count: Int, isPartial: Bool) -> String {
@@ -52,13 +54,13 @@ extension DocumentText {
       [
         "", .init("PRICE", .decimal), .init("GPUS", .right), .init("GPUH LEFT", .decimal), .init("FOR", .right), "FROM",
         "TO", "OWNER", "TRADES", "ORDER", "DETAILS",
-      ], spare: ["TRADES", "GPUH LEFT", "FOR", "TO"])
+      ], spare: ["TRADES", "GPUH LEFT", "TO", "FOR"])
     for order in book.offers.reversed() { table.append(rung(order)) }
     table.appendRule(spread(book))
     for order in book.bids { table.append(rung(order)) }
     let offers = book.offers.map {
       OfferFacts(
-        provider: $0.own ? ownerName($0) : IdentifierPrefix.short($0.owner, named: $0.providerName),
+        provider: ownerName($0),
         machine: $0.machine, terms: $0.terms)
     }
     let facts = offers.isEmpty ? [] : [""] + offerFacts(offers, scope: "per GPU")
@@ -104,21 +106,29 @@ extension DocumentText {
         ? "You have no trades yet. Run `why ORDER` to see why an open order has not traded."
         : "No recent trades are known. Run `candles CLASS` for earlier prices."
     }
+    let columns: [TextTable.Column] = [
+      "TRADE", "TIME", "STATE", "YOU", .init("GPUS", .right), "CLASS", .init("PRICE", .decimal),
+      .init("TOTAL", .decimal),
+      "FROM", "TO", .init("FOR", .right), "WITH", "PROVIDER", "BUYER", "PURCHASE",
+    ]
+    let areSettled = trades.allSatisfy { $0.state == .settled && $0.lapsed != true }
     var table = TextTable(
-      [
-        "TRADE", "STATE", "YOU", "CLASS", .init("GPUS", .right), .init("PRICE", .decimal), .init("TOTAL", .decimal),
-        "FROM", "TO", .init("FOR", .right), "PROVIDER", "BUYER", "PURCHASE",
-      ], spare: ["TO", "BUYER", "PROVIDER", "PURCHASE", "FOR", "TOTAL"])
+      columns, spare: ["TO", "PURCHASE"] + (areSettled ? ["STATE"] : []) + ["BUYER", "TOTAL", "TRADE", "FOR", "YOU"])
     for trade in trades.reversed() {
-      table.append([
+      let provider = node(trade.provider, named: trade.providerName)
+      let buyer = node(trade.buyer, named: trade.buyerName)
+      let parties = scope == .mine ? [trade.role == .buyer ? provider : buyer, "", ""] : ["", provider, buyer]
+      let cells: [TextTable.Cell] = [
         .init(Self.short(trade.id), .cyan),
+        .init(time.brief(Timestamp(milliseconds: trade.settledMs ?? trade.deadlineMs))),
         trade.lapsed == true ? .init("lapsed", .red) : .init(trade.state.rawValue, state(trade.state)),
-        .init(Self.part(in: trade)), .init(trade.gpuClass), .init(trade.gpus),
-        .init(Decimal.format(micros: trade.priceMicros)), .init(Decimal.format(micros: trade.totalMicros)),
-        .init(time.short(milliseconds: trade.startMs)), .init(time.short(milliseconds: trade.endMs)),
-        .init(span(trade.startMs, trade.endMs)), .init(Self.short(trade.provider)), .init(Self.short(trade.buyer)),
-        .init(trade.purchase.map(Self.short) ?? ""),
-      ])
+        .init(Self.part(in: trade)), .init(trade.gpus), .init(trade.gpuClass),
+        .init(Decimal.format(micros: trade.priceMicros)),
+        cell(trade.totalMicros), .init(time.short(milliseconds: trade.startMs)),
+        .init(time.short(milliseconds: trade.endMs)),
+        .init(span(trade.startMs, trade.endMs)),
+      ]
+      table.append(cells + (parties + [trade.purchase.map(Self.short) ?? ""]).map { TextTable.Cell($0) })
     }
     let notes = held(trades) + ["Money in \(currency), prices per GPU-hour."]
     return render(table, notes: notes)
@@ -139,11 +149,12 @@ extension DocumentText {
   /// A fill in one line.
   public func fill(_ trade: TradeDocument) -> String {
     let isSale = trade.role == .provider
-    let (order, other) = isSale ? (trade.offer, trade.buyer) : (trade.bid, trade.provider)
+    let order = isSale ? trade.offer : trade.bid
+    let other = isSale ? node(trade.buyer, named: trade.buyerName) : node(trade.provider, named: trade.providerName)
     let what = "\(trade.gpus) x \(trade.gpuClass) at \(Decimal.format(micros: trade.priceMicros))"
     let lease = "\(time.short(milliseconds: trade.startMs)) to \(time.short(milliseconds: trade.endMs))"
     let sides =
-      "\(isSale ? "to" : "from") \(Self.short(other)), order \(Self.short(order)), trade \(Self.short(trade.id))"
+      "\(isSale ? "to" : "from") \(other), order \(Self.short(order)), trade \(Self.short(trade.id))"
     return "\(style(Self.role(trade.role), isSale ? .red : .green)) "
       + TerminalText.clean("\(what), \(lease), for \(cost(trade.totalMicros)), \(sides)")
   }

@@ -94,7 +94,7 @@ extension DocumentText {
     let figures = "\(counted(status.peers, "peer")), \(counted(status.orders, "open order"))"
     let isStale = status.rest.map { $0.state != .awake } ?? false
     return "\(style(status.networkName, .bold)): node \(node), \(isStale ? "waking from a rest" : figures)\n"
-      + style("Press Tab to complete, or type help.", .dim)
+      + style("Type desk to see the market, or help. Tab completes.", .dim)
   }
 
   private func state(_ state: StatusDocument.State) -> TextStyle {

@@ -102,8 +102,8 @@ extension DocumentText {
           + "\(DurationText.format(milliseconds: duration)) at \(price(order.priceMicros)) or less",
         "\(duration == order.endMs - order.startMs ? "from" : "within") \(window(order))",
       ] + pieces(order) + (order.requirements.map(words) ?? []) + working(order)
-    let cost = total(order, milliseconds: duration).map { "; costs \($0) at most" } ?? ""
-    return parts.joined(separator: ", ") + cost
+    let most = total(order, milliseconds: duration).map { "; costs \($0) at most" } ?? ""
+    return parts.joined(separator: ", ") + most
   }
 
   /// In which pieces an order may be filled; empty when there is no limit.
@@ -150,7 +150,7 @@ extension DocumentText {
   }
 
   private func total(_ order: OrderDocument, milliseconds: Int64) -> String? {
-    Price(micros: order.priceMicros).total(gpus: order.gpus, seconds: milliseconds / 1000).map { money($0.micros) }
+    Price(micros: order.priceMicros).total(gpus: order.gpus, seconds: milliseconds / 1000).map { cost($0.micros) }
   }
 
   private func words(_ attributes: AttributesDocument) -> [String] {
@@ -232,7 +232,9 @@ extension DocumentText {
   }
 
   /// The list that `orders` shows.
-  public func orders(_ orders: [OrderDocument], scope: ListScope) -> String {
+  ///
+  /// - Parameter shortens: whether a terminal gets only the latest of the closed orders.
+  public func orders(_ orders: [OrderDocument], scope: ListScope, shortens: Bool = false) -> String {
     guard !orders.isEmpty else {
       return scope == .mine
         ? "You have no orders. Place one: offer 8 h100-sxm-80g at 2.10 for 12h"
@@ -242,8 +244,11 @@ extension DocumentText {
       [
         "ORDER", "SIDE", "STATE", "CLASS", .init("GPUS", .right), .init("LEFT", .right), .init("GPUH LEFT", .decimal),
         .init("PRICE", .decimal), "FROM", "TO", .init("FOR", .right), "EXPIRES", "OWNER", "TRADES", "TOKEN", "DETAILS",
-      ], spare: ["TRADES", "EXPIRES", "TO", "GPUH LEFT", "LEFT", "FOR", "FROM"])
-    for order in scope == .mine ? orders.reversed() : orders {
+      ],
+      spare: ["TRADES", "EXPIRES", "TO", "GPUH LEFT"] + (scope == .mine ? ["TOKEN"] : ["STATE", "GPUS", "FOR"]))
+    let closed = orders.reversed().filter { !$0.canTrade }
+    let shownCount = shortens && width != nil ? Self.shownClosedOrders : closed.count
+    for order in scope == .mine ? orders.reversed().filter(\.canTrade) + closed.prefix(shownCount) : orders {
       table.append([
         .init(Self.short(order.id), .cyan), .init(order.side.rawValue, side(order.side)),
         order.gpusLapsed == order.gpus ? .init("lapsed", .red) : .init(order.state.rawValue, state(order.state)),
@@ -256,8 +261,11 @@ extension DocumentText {
         scope == .all ? record(order.ownerRecord) : "", .init(order.token ?? ""), .init(details(order)),
       ])
     }
-    return render(table)
+    let older = closed.count - shownCount
+    return render(table, notes: older > 0 ? ["`orders closed` also has \(counted(older, "older order"))."] : [])
   }
+
+  private static let shownClosedOrders: Int = 10
 
   /// GPU-hours with two decimals, rounded down; empty when they are not known.
   func gpuHours(_ gpuSeconds: Int64?) -> String {
@@ -266,7 +274,9 @@ extension DocumentText {
 
   func side(_ side: OrderDocument.Side) -> TextStyle { side == .offer ? .red : .green }
 
-  func ownerName(_ order: OrderDocument) -> String { order.own ? "own" : Self.short(order.owner) }
+  func ownerName(_ order: OrderDocument) -> String {
+    order.own ? "own" : node(order.owner, named: order.providerName ?? order.buyerName)
+  }
 
   func owner(_ order: OrderDocument) -> TextTable.Cell {
     let name = ownerName(order)
@@ -275,21 +285,26 @@ extension DocumentText {
 
   /// Why an order has not traded.
   public func why(_ document: WhyDocument) -> String {
+    ([order(document.order)] + obstacles(document)).joined(separator: "\n")
+  }
+
+  /// The lines of that which follow the order itself.
+  func obstacles(_ document: WhyDocument) -> [String] {
     let order = document.order
     let counter = order.side == .offer ? "bid" : "offer"
-    var lines = [self.order(order)]
+    var lines: [String] = []
     if order.side == .offer, !order.own { lines += offerFacts(of: order) }
     if let purchase = document.purchase { lines.append(purchaseText(purchase)) }
     if let newcomer = document.newcomer { lines.append(newcomerText(newcomer)) }
     if document.paused == true { lines.append("Trading is paused, so nothing below happens until you run `resume`.") }
     lines += awaited(document)
-    guard order.state == .open else { return lines.joined(separator: "\n") }
+    guard order.state == .open else { return lines }
     if document.waitsForPurchase == true {
       lines.append("This order is waiting for your node's other purchase, because a node makes one purchase at a time.")
     }
     guard document.counterOrders > 0 else {
       lines.append("There is no \(counter) in the book to trade with. Run `orders all` to see all open orders.")
-      return lines.joined(separator: "\n")
+      return lines
     }
     lines.append("Of \(counted(document.counterOrders, counter)) in the book:")
     var table = TextTable([.init("", .right), ""])
@@ -313,7 +328,7 @@ extension DocumentText {
       lines.append("To trade now: amend \(Self.short(order.id)) at \(Decimal.format(micros: micros))")
     }
     if document.undecided > 0 { lines.append("\(counted(document.undecided, "trade")) proposed and undecided.") }
-    return lines.joined(separator: "\n")
+    return lines
   }
 
   /// The progress of an open purchase.
@@ -345,4 +360,8 @@ extension DocumentText {
         ?? TerminalText.clean(name).replacing("_", with: " ")
     }
   }
+}
+
+extension OrderDocument {
+  package var canTrade: Bool { [.open, .reserved, .suspended].contains(state) }
 }

@@ -17,7 +17,8 @@ extension DocumentText {
     var lines = [bid.joined(separator: ", ")]
     guard quote.available != "none" else {
       lines.append(
-        "No offer matches right now, so a bid would have to wait. Run `book CLASS` to see what is available.")
+        "No offer matches right now, so a bid would have to wait. Run `curve CLASS` to see what is available."
+          + (quote.minimumGpus > 1 ? " Add split to combine several offers." : ""))
       return lines.joined(separator: "\n")
     }
     if quote.available == "part" {
@@ -55,9 +56,10 @@ extension DocumentText {
       let label = index == 0 ? name : part.startMs > piece.startMs ? "  then" : ""
       table.append([
         .init(label, .bold), .init(piece.gpus), .init(piece.gpuClass),
-        .init(Decimal.format(micros: part.priceMicros)), .init(Decimal.format(micros: part.totalMicros)),
+        .init(Decimal.format(micros: part.priceMicros)), cell(part.totalMicros),
         .init(time.short(milliseconds: part.startMs)), .init(time.short(milliseconds: part.endMs)),
-        .init(Self.short(piece.provider)), record(piece.providerRecord), .init(Self.short(part.offer), .cyan),
+        .init(node(piece.provider, named: piece.providerName)), record(piece.providerRecord),
+        .init(Self.short(part.offer), .cyan),
       ])
     }
   }
@@ -73,7 +75,7 @@ extension DocumentText {
   private func saving(_ quote: QuoteDocument, isOnePlan: Bool) -> String {
     func cost(_ plan: QuoteDocument.Plan) -> String {
       let start = plan.startMs.map { " from \(time.short(milliseconds: $0))" } ?? ""
-      return "\(money(plan.totalMicros))\(start)"
+      return "\(self.cost(plan.totalMicros))\(start)"
     }
     if isOnePlan { return "It costs \(cost(quote.cheapest)). Waiting would save nothing." }
     let both = "The cheapest costs \(cost(quote.cheapest)), the soonest \(cost(quote.soonest))."
@@ -82,8 +84,8 @@ extension DocumentText {
     }
     guard saving > 0 else { return "\(both) Waiting would save nothing." }
     return wait > 0
-      ? "\(both) Waiting \(DurationText.format(milliseconds: wait)) saves \(money(saving))."
-      : "\(both) The cheapest saves \(money(saving)) and starts no later."
+      ? "\(both) Waiting \(DurationText.format(milliseconds: wait)) saves \(self.cost(saving))."
+      : "\(both) The cheapest saves \(self.cost(saving)) and starts no later."
   }
 
   /// What a class's orders add up to, by delivery hour.

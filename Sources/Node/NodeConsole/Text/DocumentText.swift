@@ -36,6 +36,14 @@ public struct DocumentText: Sendable {
 
   static func short(_ id: String) -> String { IdentifierPrefix.short(id) }
 
+  /// A node's short id, with its name if it has one.
+  func node(_ id: String, named name: String?) -> String { TerminalText.field(IdentifierPrefix.short(id, named: name)) }
+
+  /// Delivery hours with their dates, such as `Tue 12 Jan 00:00 to Sat 16 Jan 00:00`.
+  func period(_ startMs: Int64, _ endMs: Int64) -> String {
+    [startMs, endMs].map { time.withoutSeconds.dated(Timestamp(milliseconds: $0)) }.joined(separator: " to ")
+  }
+
   func style(_ text: String, _ style: TextStyle) -> String {
     style.apply(to: TerminalText.clean(text), colours: colours)
   }
@@ -45,7 +53,7 @@ public struct DocumentText: Sendable {
     ([table.render(colours: colours, width: width)] + notes.map { style($0, .dim) }).joined(separator: "\n")
   }
 
-  package func money(_ micros: Int64) -> String { "\(Decimal.format(micros: micros)) \(currency)" }
+  package func money(_ micros: Int64) -> String { "\(CostText.grouped(micros: micros)) \(currency)" }
 
   package func cost(_ micros: Int64) -> String { "\(CostText.format(micros: micros)) \(currency)" }
 
@@ -76,20 +84,5 @@ public struct DocumentText: Sendable {
       ])
     }
     return table.render(colours: colours, width: width)
-  }
-
-  /// The commands, a line each.
-  public static func help(colours: Bool, width: Int? = nil) -> String {
-    var table = TextTable(["", ""])
-    for command in CommandCatalog.commands { table.append([.init(command.name, .bold), .init(command.summary)]) }
-    let example = "offer 8 h100-sxm-80g at 2.10 for 12h"
-    return table.render(colours: colours, width: width)
-      + "\n\nType help COMMAND for details.\nExample: \(example)"
-  }
-
-  /// One command, explained.
-  package static func help(_ command: any CommandDeclaration, colours: Bool) -> String {
-    let head = TextStyle.bold.apply(to: command.usage, colours: colours) + "\n" + command.summary
-    return head + "\n\n" + command.details
   }
 }

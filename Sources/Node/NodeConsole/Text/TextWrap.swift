@@ -84,7 +84,8 @@ public enum TextWrap {
     }
   }
 
-  private static func columns(of text: String) -> Int { TerminalText.width(withoutStyles(text)) }
+  /// The columns that a line with colours takes.
+  package static func columns(of text: String) -> Int { TerminalText.width(withoutStyles(text)) }
 
   private static func withoutStyles(_ text: String) -> String {
     text.contains("\u{1B}") ? text.replacing(/\u{1B}\[[0-9;]*m/, with: "") : text

@@ -11,7 +11,7 @@ struct Features {
     Portfolio.self, MarketFeature.self, OrderFeature.self,
     PurchaseFeature.self, EvidenceFeature.self, KeyFeature.self, JobFeature.self, WorkspaceFeature.self,
     ServiceFeature.self, RunnerFeature.self, JoiningFeature.self, BackupFeature.self, RestoreFeature.self,
-    TeamFeature.self, RentalFeature.self, PauseFeature.self, RestFeature.self,
+    TeamFeature.self, RentalFeature.self, PauseFeature.self, DeskFeature.self, ActivityFeature.self, RestFeature.self,
   ]
   static let settingsSections = types.flatMap { $0.settingsSections }
   static let metrics = NodeMetricsCatalog.kernel + types.flatMap { $0.metrics }
@@ -66,6 +66,8 @@ struct Features {
       JoiningFeature(node: context.node, directory: context.directory),
       TeamFeature(context, tokens: tokens),
       await PauseFeature(context),
+      DeskFeature(portfolio: portfolio),
+      try await ActivityFeature(node: context.node, notices: notices),
       rest,
     ]
   }

@@ -50,9 +50,6 @@ struct Appraiser {
     var valuation = Valuation()
     guard let end = hours.map(\.slots.end).max(), first < end else { return valuation }
     let slots = SlotRange(start: first, end: end)
-    func blocks() -> [OfferBlock] {
-      OfferBlock.covering([left], in: slots, minimumGPUs: 1, minimumSlots: 1, lotGPUs: 1)
-    }
     func take(_ gpus: Int64, _ range: SlotRange, at price: Price) {
       left.add(-gpus, range)
       let seconds = range.count * genesis.slotMilliseconds / 1000
@@ -64,18 +61,12 @@ struct Appraiser {
     }
 
     let ignored = search.roster.staleOwners(in: feeds, now: now).union(parties.flatMap(exchange.succession))
-    let attributes = self.attributes(ofOffersBy: provider, gpuClass: gpuClass)
-    var used: Set<OrderID> = []
-    for _ in 0..<Self.valuationOrders {
-      let matching = search.context(at: now, staleOwners: ignored, excluding: used, in: exchange)
-      let matches = blocks().compactMap { block in
-        book.match(trialOffer(of: block, gpuClass, provider, attributes, now: now), context: matching)
-      }
-      guard let best = matches.max(by: { $0.price < $1.price }) else { break }
-      used.insert(best.bid)
-      guard exchange.isOpen(best.bid, at: now) else { continue }
-      take(Int64(best.gpus), best.slots, at: best.price)
-      value(Int64(best.gpus), best.slots, at: best.price, isBid: true)
+    let anyPrice = Offer(
+      gpuClass: gpuClass, gpus: 1, window: slots, price: Price(micros: genesis.limits.priceTickMicros),
+      attributes: attributes(ofOffersBy: provider, gpuClass: gpuClass), expiry: genesis.start(of: slots.end))
+    for match in bids(taking: left, of: anyPrice, by: provider, ignoring: ignored, now: now) {
+      take(Int64(match.gpus), match.slots, at: match.price)
+      value(Int64(match.gpus), match.slots, at: match.price, isBid: true)
     }
     let resting = book.restingOrders(
       gpuClass: gpuClass, side: .offer, expiringAfter: now, limit: Self.valuationOrders, without: ignored)
@@ -97,6 +88,30 @@ struct Appraiser {
     return valuation
   }
 
+  /// The bids that would take some hours if they were offered on the terms of `offer`, the best first.
+  func bids(
+    taking hours: StepCalendar, of offer: Offer, by provider: NodeID, ignoring owners: Set<NodeID>, now: Timestamp
+  )
+    -> [Match]
+  {
+    var left = hours
+    var used: Set<OrderID> = []
+    var found: [Match] = []
+    for _ in 0..<Self.valuationOrders {
+      let matching = search.context(at: now, staleOwners: owners, excluding: used, in: exchange)
+      let blocks = OfferBlock.covering([left], in: offer.window, minimumGPUs: 1, minimumSlots: 1, lotGPUs: 1)
+      let matches = blocks.compactMap {
+        book.match(trialOffer(of: $0, like: offer, provider, now: now), context: matching)
+      }
+      guard let best = matches.max(by: { $0.price < $1.price }) else { break }
+      used.insert(best.bid)
+      guard exchange.isOpen(best.bid, at: now) else { continue }
+      left.add(-Int64(best.gpus), best.slots)
+      found.append(best)
+    }
+    return found
+  }
+
   private func attributes(ofOffersBy provider: NodeID, gpuClass: GPUClassIndex) -> Attributes {
     for state in book.orders(ownedBy: provider) {
       if case .offer(let offer) = state.order.body, offer.gpuClass == gpuClass { return offer.attributes }
@@ -104,15 +119,13 @@ struct Appraiser {
     return Attributes()
   }
 
-  private func trialOffer(
-    of block: OfferBlock, _ gpuClass: GPUClassIndex, _ provider: NodeID, _ attributes: Attributes, now: Timestamp
-  ) -> Order {
+  private func trialOffer(of block: OfferBlock, like terms: Offer, _ provider: NodeID, now: Timestamp) -> Order {
     let head = feeds.head(of: provider)
     let position = OperationPosition(author: provider, time: max(now, book.time), sequence: head.sequence + 1, index: 0)
-    let offer = Offer(
-      gpuClass: gpuClass, gpus: Int32(clamping: block.gpus), window: block.slots,
-      price: Price(micros: genesis.limits.priceTickMicros), attributes: attributes,
-      expiry: genesis.start(of: block.slots.end))
+    var offer = terms
+    offer.gpus = Int32(clamping: block.gpus)
+    offer.window = block.slots
+    offer.expiry = genesis.start(of: block.slots.end)
     return Order(id: position.orderID(network: genesis.networkID), priority: position.priority, body: .offer(offer))
   }
 }

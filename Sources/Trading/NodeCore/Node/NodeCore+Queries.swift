@@ -73,6 +73,11 @@ extension NodeCore {
     }
   }
 
+  /// Whether each trade of an order is decided, and may be shown as that.
+  public func hasOutcome(_ order: OrderID) -> Bool {
+    undecidedCount(of: order) == 0 && ledger.trades(of: order).compactMap { ledger[$0] }.allSatisfy(isPublished)
+  }
+
   /// Whether an own bid waits until the open purchase is decided.
   public func isWaitingForPurchase(_ id: OrderID) -> Bool { trader.matching.waiting.contains(id) }
 
@@ -200,8 +205,18 @@ extension NodeCore {
     of hours: [OfferBlock], gpuClass: GPUClassIndex, provider: NodeID, ownOffers: [OrderID], parties: Set<NodeID>,
     now: Timestamp
   ) -> Valuation {
+    appraiser.valuation(
+      of: hours, gpuClass: gpuClass, provider: provider, ownOffers: ownOffers, parties: parties, now: now)
+  }
+
+  /// The trades that an own offer would make if it were placed now.
+  public func sales(ifPlacing offer: Offer, now: Timestamp) -> [Match] {
+    let hours = StepCalendar([OfferBlock(gpus: Int64(offer.gpus), slots: offer.window)])
+    return appraiser.bids(taking: hours, of: offer, by: own, ignoring: ownersNotTaken(now: now), now: now)
+  }
+
+  private var appraiser: Appraiser {
     Appraiser(exchange: exchange, feeds: gossip.feeds, search: trader.search(among: gossip.peers))
-      .valuation(of: hours, gpuClass: gpuClass, provider: provider, ownOffers: ownOffers, parties: parties, now: now)
   }
 
   // MARK: Supply

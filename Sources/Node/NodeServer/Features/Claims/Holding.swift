@@ -12,10 +12,12 @@ import Settlement
 struct Holding: Sendable {
   private let sale: Sale
   /// The hours that are ahead and not sold.
-  private let held: Timetable
+  let held: Timetable
   private let offers: [OrderID]
   private var document: HoldingDocument
   private var subletting: Subletting?
+
+  var gpuClass: String { sale.terms.gpuClass }
 
   /// Nil if none of its hours are ahead, and none were sold.
   init?(_ subletting: Subletting, now: Timestamp) {

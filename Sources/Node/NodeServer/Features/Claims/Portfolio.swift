@@ -137,14 +137,19 @@ final class Portfolio: Sendable {
   // MARK: Holdings
 
   /// The rented leases that still have hours ahead, or whose hours were sold, in the order of their starts.
-  func holdings() async -> [HoldingDocument] {
-    let holdings = await LedgerActor.run {
-      let (core, now) = (ledger.core, clock.now)
-      let byHand = core.sales.trades.compactMap { core.sales[$0].flatMap { Subletting($0, in: core) } }
-      return core.leases.leases.compactMap { Holding($0, in: core, now: now) }
-        + byHand.compactMap { Holding($0, now: now) }
-    }
-    return await node.read { core, now in holdings.map { $0.document(core, now: now) } }
+  func holdings() async -> [HoldingDocument] { await documents(of: heldHours()) }
+
+  /// The same before they are valued, in no order.
+  @LedgerActor func heldHours() -> [Holding] {
+    let core = ledger.core
+    let now = clock.now
+    let byHand = core.sales.trades.compactMap { core.sales[$0].flatMap { Subletting($0, in: core) } }
+    return core.leases.leases.compactMap { Holding($0, in: core, now: now) }
+      + byHand.compactMap { Holding($0, now: now) }
+  }
+
+  func documents(of holdings: [Holding]) async -> [HoldingDocument] {
+    await node.read { core, now in holdings.map { $0.document(core, now: now) } }
       .sorted { ($0.block.startMs, $0.lease) < ($1.block.startMs, $1.lease) }
   }
 }

@@ -96,7 +96,8 @@ final class LeaseRuntime {
     case .beginning:
       let hasOffer = node.core.book.orders(ownedBy: node.own).contains { $0.order.side == .offer }
       if hasOffer { LedgerActor.post { self.noteOffer() } }
-    case .offered: LedgerActor.post { self.noteOffer() }
+    case .wrote(_, let operations) where operations.contains(where: \.placesOffer):
+      LedgerActor.post { self.noteOffer() }
     case .heard(.streamRequest(let ticket), let renter): Task { await call(renter, ticket) }
     default: break
     }

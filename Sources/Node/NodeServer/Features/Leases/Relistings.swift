@@ -18,7 +18,7 @@ final class Relistings {
 
   /// An offer that has other GPUs to spare is about to be replaced.
   private static let replacementTimeout: Duration = .seconds(2)
-  /// Providers of earlier versions review their offers only every five seconds.
+  /// A busy provider may take this long to review its offers.
   private static let timeout: Duration = .seconds(8)
 
   private let node: NodeRuntime

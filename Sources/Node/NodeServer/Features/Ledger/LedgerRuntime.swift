@@ -104,7 +104,7 @@ final class LedgerRuntime {
       node.pinReceipts(of: LedgerActor.sync { self.claimedLeases })
       node.handle(.creditLimits(limits))
     case .greeted(let peer, let delivery): post(.greeted(peer, delivery))
-    case .heard(.relay, _), .heard(.streamRequest, _), .disconnected, .offered: break
+    case .heard(.relay, _), .heard(.streamRequest, _), .disconnected, .wrote: break
     case .heard(let message, let peer):
       for event in node.core.ledgerEvents(for: message, from: peer) { post(event) }
     case .profile(let profile): post(.profile(profile))

@@ -18,11 +18,16 @@ struct BookRoutes: Sendable {
         return try await Response.json(node.document { $0.bookSummaries() })
       }
       let gpuClass = try node.genesis.requireClass(named: name)
+      let times = 0...Int(Timestamp.maximum.milliseconds)
+      let start = Timestamp(milliseconds: Int64(try request.number("start_ms", allowed: times) ?? times.lowerBound))
+      let end = Timestamp(milliseconds: Int64(try request.number("end_ms", allowed: times) ?? times.upperBound))
+      let slots = SlotRange(
+        start: node.genesis.slot(containing: start), end: node.genesis.slot(startingFrom: max(start, end)))
       let (offers, bids) = await node.document { builder in
         let stale = builder.core.ownersNotTaken(now: builder.now)
         return (
-          builder.openOrders(gpuClass, .offer, limit: limit, stale: stale),
-          builder.openOrders(gpuClass, .bid, limit: limit, stale: stale)
+          builder.openOrders(gpuClass, .offer, limit: limit, stale: stale, during: slots),
+          builder.openOrders(gpuClass, .bid, limit: limit, stale: stale, during: slots)
         )
       }
       return try Response.json(
@@ -45,10 +50,12 @@ struct BookRoutes: Sendable {
   }
 
   /// All open orders, each once, although a bid is in the ladder of every class that it accepts.
-  func openOrderIDs() async -> [OrderID] {
+  func openOrderIDs(where isIncluded: @Sendable (OrderBody) -> Bool) async -> [OrderID] {
     await node.read { core, now in
       var seen: Set<OrderID> = []
-      return core.restingOrders(expiringAfter: now).filter { seen.insert($0).inserted }
+      return core.restingOrders(expiringAfter: now).filter { id in
+        seen.insert(id).inserted && core.book.order(id).map { isIncluded($0.body) } == true
+      }
     }
   }
 }

@@ -15,6 +15,7 @@ extension DocumentBuilder {
       priceTickMicros: genesis.limits.priceTickMicros, lotGpus: Int64(genesis.limits.lotGPUs))
     document.hasCatalogue = genesis.format.hasCatalogue ? true : nil
     document.format = genesis.format.rawValue
+    document.horizonMs = genesis.limits.horizonMilliseconds
     return document
   }
 

@@ -19,6 +19,8 @@ extension DocumentBuilder {
       startMs: terms.start.milliseconds, endMs: terms.end.milliseconds, priceMicros: terms.price.micros,
       totalMicros: terms.total.micros, currency: terms.currency, deadlineMs: terms.deadline.milliseconds,
       settledMs: isSettled ? trade.acceptance?.statement.time.milliseconds : nil)
+    document.providerName = name(of: terms.provider)
+    document.buyerName = name(of: terms.buyer)
     document.heldBecause = heldBecause
     document.interruptionNoticeMs = terms.notice?.milliseconds
     if let leg = terms.leg {

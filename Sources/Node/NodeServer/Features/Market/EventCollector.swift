@@ -16,7 +16,9 @@ final class EventCollector: EventSource {
     let agrees: Bool?
   }
 
+  nonisolated let topics: Set<EventTopic> = [.book, .trades, .orders, .peers, .owners]
   private let node: NodeRuntime
+  private var followed: Set<EventTopic> = []
   /// The classes in which clients were told of each open order: the book no longer knows them when the order has left.
   /// For look-up only.
   private var shown: [OrderID: [GPUClassIndex]] = [:]
@@ -34,59 +36,62 @@ final class EventCollector: EventSource {
   init(node: NodeRuntime) { self.node = node }
 
   func collect(isTick: Bool) async -> EventBatch {
-    let started = ContinuousClock.now
     let log = node.takeChanges()
-    if log.isLost { reset() }
+    if log.isLost { reset(followed) }
     var batch = EventBatch(events: log.isLost ? [] : events(in: log, now: node.clock.now), isLost: log.isLost)
     if isTick { batch.events += tick(now: node.clock.now) }
-    batch.cost = .now - started
     return batch
   }
 
-  func begin() async {
-    node.handle(.noteChanges(true))
-    reset()
+  func begin(_ topics: Set<EventTopic>) async {
+    if followed.isEmpty { node.handle(.noteChanges(true)) }
+    followed.formUnion(topics)
+    reset(topics)
   }
 
   func end() async {
     node.handle(.noteChanges(false))
+    followed = []
     shown = [:]
   }
 
-  /// Begins with the present orders, trades and peers.
+  /// Begins some topics with the present orders, trades and peers.
   ///
   /// - Complexity: O(orders + trades).
-  private func reset() {
+  private func reset(_ topics: Set<EventTopic>) {
     let now = node.clock.now
-    _ = node.takeChanges()
-    shown = [:]
-    proposed = [:]
-    silent = [:]
-    for gpuClass in core.genesis.gpuClassIndices {
-      for side in [Side.offer, .bid] {
-        for id in core.book.restingOrders(gpuClass: gpuClass, side: side) { shown[id, default: []].append(gpuClass) }
+    if topics.contains(.book) {
+      shown = [:]
+      for gpuClass in core.genesis.gpuClassIndices {
+        for side in [Side.offer, .bid] {
+          for id in core.book.restingOrders(gpuClass: gpuClass, side: side) { shown[id, default: []].append(gpuClass) }
+        }
       }
     }
-    for trade in core.ledger.sorted where trade.state == .proposed && now <= trade.terms.deadline {
-      proposed[trade.id] = trade.terms.deadline
+    if topics.contains(.trades) {
+      let undecided = core.ledger.latest(.max, before: nil) { $0.state == .proposed && now <= $0.terms.deadline }
+      proposed = Dictionary(uniqueKeysWithValues: undecided.map { ($0.id, $0.terms.deadline) })
     }
-    peers = peerStates
+    if topics.contains(.peers) { peers = peerStates }
     // Clients fetch the book now, which shows them.
-    for owner in core.silentOwners(now: now) { silent[owner] = true }
+    if topics.contains(.owners) {
+      silent = Dictionary(uniqueKeysWithValues: core.silentOwners(now: now).map { ($0, true) })
+    }
   }
 
   private func events(in log: ChangeLog, now: Timestamp) -> [TopicEvent] {
     guard !log.isEmpty else { return [] }
     let builder = DocumentBuilder(core: core, now: now)
     var news: [TopicEvent] = []
-    for id in log.orders { tell(id, builder, into: &news) }
+    for id in log.orders where followed.contains(.book) { tell(id, builder, into: &news) }
     var own = log.orders
     var seen = Set(own)
     for id in log.trades {
       guard let trade = core.ledger[id] else { continue }
-      tell(trade, builder, into: &news)
+      if followed.contains(.trades) { tell(trade, builder, into: &news) }
       for order in [trade.terms.offer, trade.terms.bid] where seen.insert(order).inserted { own.append(order) }
     }
+    guard followed.contains(.orders) else { return news }
     return news + own.compactMap(builder.ownOrder).map { TopicEvent(.orders, $0) }
   }
 
@@ -99,12 +104,11 @@ final class EventCollector: EventSource {
       proposed[id] = nil
       if let trade = core.ledger[id] { tell(trade, builder, into: &news) }
     }
-    let states = peerStates
-    if states != peers {
+    if followed.contains(.peers), case let states = peerStates, states != peers {
       peers = states
       news.append(TopicEvent(.peers, PeersEventDocument(peers: states.count)))
     }
-    return news + owners(now: now)
+    return followed.contains(.owners) ? news + owners(now: now) : news
   }
 
   /// The owners of open orders that have fallen silent since the last call, and those that are back.

@@ -14,6 +14,15 @@ struct MarketFeature: NodeFeature {
     PriceRoutes(node: node, spotIndex: spotIndex).addRoutes(to: &routes)
     RecordRoutes(node: node, ledger: ledger).addRoutes(to: &routes)
     routes.add(API.network) { _ in await node.document { $0.network() } }
+    routes.add(API.names) { _ in
+      let profiles = await node.read { core, _ in
+        core.board.sortedSubjects.filter { !core.isOwn($0) }.map { (node: $0, bulletin: core.board.profile(of: $0)) }
+      }
+      // Decoding thousands of profiles must not hold up the writer.
+      return profiles.compactMap { node, bulletin in
+        bulletin?.signedProfile?.profile.name.map { NodeNameDocument(node: node.hex, name: $0) }
+      }
+    }
     routes.add(API.peers) { _ in await node.peerDocuments() }
   }
 

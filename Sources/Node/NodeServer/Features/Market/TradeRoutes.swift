@@ -12,11 +12,11 @@ struct TradeRoutes: Sendable {
 
   func addRoutes(to routes: inout Routes) {
     routes.add(API.trades) { request in
-      let page = try TradePage(request)
+      let page = try TradePage(request, in: node.genesis)
       return try await ledger.markingLapses(in: node.document { try page.trades(in: $0.core).map($0.trade) })
     }
     routes.add(API.receipts) { request in
-      let page = try TradePage(request)
+      let page = try TradePage(request, in: node.genesis)
       let trades = try await node.document { try page.trades(in: $0.core, where: $0.core.hasPublishedReceipt) }
       return try trades.compactMap(\.receipt).map { try ReceiptDocument($0, network: node.genesis.networkID) }
     }
@@ -57,9 +57,15 @@ private struct TradePage: Sendable {
   let isOwnOnly: Bool
   let limit: Int
   let before: TradeID?
+  let gpuClass: String?
+  let role: TradeDocument.Role?
+  let isSettledOnly: Bool
 
   /// - Throws: `Problem`, which names a value that is not allowed.
-  init(_ request: RouteRequest<some Any>) throws {
+  init(_ request: RouteRequest<some Any>, in genesis: Genesis) throws {
+    gpuClass = try request.gpuClass(in: genesis).map { genesis.gpuClass(at: $0).id }
+    role = try request.word("role", among: ["buyer", "provider"]).map(TradeDocument.Role.init(name:))
+    isSettledOnly = try request.word("state", among: ["settled"]) != nil
     isOwnOnly = try request.isOwnScope()
     limit = try request.number("limit", allowed: 1...ListPage.maximumLimit) ?? ListPage.defaultLimit
     guard let text = request.query("before") else {
@@ -80,7 +86,9 @@ private struct TradePage: Sendable {
     }
     return core.ledger.latest(limit, before: cursor) { trade in
       let isInScope = !isOwnOnly || core.isOwn(trade.terms.provider) || core.isOwn(trade.terms.buyer)
-      return isInScope && isIncluded(trade)
+      let hasRole = role.map { core.isOwn($0 == .buyer ? trade.terms.buyer : trade.terms.provider) } ?? true
+      let isOfClass = gpuClass == nil || gpuClass == trade.terms.gpuClass
+      return isInScope && hasRole && isOfClass && (!isSettledOnly || trade.state == .settled) && isIncluded(trade)
     }
   }
 }

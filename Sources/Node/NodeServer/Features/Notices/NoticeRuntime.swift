@@ -15,6 +15,7 @@ actor NoticeRuntime {
   private let saver: StateSaver<NoticeBoard.Memory>
   private let logger: Logger
   private var sources: [any NoticeSource] = []
+  private var listener: (@Sendable ([Notice]) async -> Void)?
   private(set) var board: NoticeBoard
   private var logThrottle = NoticeThrottle(burst: 100, intervalMilliseconds: 10_000)
 
@@ -33,6 +34,9 @@ actor NoticeRuntime {
 
   func follow(_ sources: [any NoticeSource]) { self.sources = sources }
 
+  /// Also passes what is new to `listener`.
+  func report(to listener: @escaping @Sendable ([Notice]) async -> Void) { self.listener = listener }
+
   private func observe() async {
     let now = node.clock.now
     var found: [Findings] = []
@@ -45,6 +49,7 @@ actor NoticeRuntime {
       isMachineSelling: found.allSatisfy(\.isMachineSelling), now: now)
     for notice in news { sender.noticeCounts[notice.kind.rawValue].increment() }
     for release in logThrottle.admit(news, now: now) { log(release) }
+    if !news.isEmpty { await listener?(news) }
     await sender.enqueue(news, now: now)
   }
 

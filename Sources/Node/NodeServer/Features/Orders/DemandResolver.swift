@@ -41,6 +41,11 @@ struct DemandResolver: Sendable {
     }
   }
 
+  /// The same without asking any node for its profile.
+  func applyingKnownProfiles(_ demand: MachineDemand, to bid: Bid) async throws(OrderError) -> Bid {
+    demand.isEmpty ? bid : try demand.applied(to: bid, among: await listings(for: bid))
+  }
+
   private func listings(for bid: Bid) async -> [OfferListing] {
     await node.document { $0.listings(for: bid) }
   }

@@ -14,6 +14,8 @@ struct OrderFeature: NodeFeature {
   private static let catchUpWarning =
     "the node is catching up with the market, and matches this order once it has caught up"
 
+  private static let longestWaitMs: Int = 10_000
+
   /// The kind of the problem with which a bid is refused while its deposit is on its way.
   static let pendingDeposit = "deposit"
 
@@ -46,18 +48,31 @@ struct OrderFeature: NodeFeature {
 
   func addRoutes(to routes: inout Routes) {
     quotes.addRoutes(to: &routes)
+    routes.add(API.preview) { request in
+      let order = try await request.body()
+      return try await OrderPreview(leases: leases, confirmAboveMicros: spending.confirmAboveMicros).document(
+        for: order)
+    }
     routes.addResponse(API.placeOrder) { request in try await place(request) }
     routes.add(API.orders) { request in
+      let filter = try OrderFilter(request, in: node.genesis)
       guard try request.isOwnScope() else {
         let book = BookRoutes(node: node)
-        return try await book.openOrders(request.page(of: book.openOrderIDs(), id: \.hex))
+        return try await book.openOrders(
+          request.page(of: book.openOrderIDs { filter.includes($0, in: .open) }, id: \.hex))
       }
-      let own = try await request.page(
-        of: node.read { core, now in core.ownOrders(now: now).map(\.order.id) }, id: \.hex)
+      let ids = await node.read { core, now in
+        core.ownOrders(now: now).filter { filter.includes($0.order.body, in: $0.state) }.map(\.order.id)
+      }
+      let own = try request.page(of: ids, id: \.hex)
       return await leases.ledger.markingLapses(in: node.document { own.compactMap($0.ownOrder) }).map(tokens.marked)
     }
     routes.add(API.order) { request in
-      try await leases.ledger.markingLapses(in: [document(of: identifier(request))])[0]
+      let id = try await identifier(request)
+      if let waitMs = try request.number("wait_ms", allowed: 0...Self.longestWaitMs) {
+        await node.waitUntil(atMost: .milliseconds(waitMs)) { $0.hasOutcome(id) }
+      }
+      return try await leases.ledger.markingLapses(in: [document(of: id)])[0]
     }
     routes.add(API.cancelOrder) { request in
       let id = try await identifier(request)
@@ -235,7 +250,12 @@ struct OrderFeature: NodeFeature {
 
   /// `POST /v1/orders/{id}/check`: the same for a change to an own order.
   private func check(_ id: OrderID, by request: AmendRequest) async throws -> OrderCheckDocument {
-    let (_, body, warnings) = try await amended(id, by: request)
+    var (before, body, warnings) = try await amended(id, by: request)
+    if case let micros = body.totalMicros(in: node.genesis),
+      micros > max(spending.confirmAboveMicros, before.body.totalMicros(in: node.genesis))
+    {
+      warnings.append("The order would then be for \(CostText.format(micros: micros)) \(node.genesis.currency).")
+    }
     let refusal = await node.refusal(ofTrying: .amend(id, body, isApart: request.apart))
     if let refusal { throw Problem(refusal) }
     return await OrderCheckDocument(doubts: warnings, warnings: standing.keeps(id) ? [Self.standingWarning] : [])

@@ -21,6 +21,8 @@ final class SpendingLimit: NodeFeature {
 
   private var limitMicros: Int64? { settings.withLock { $0.monthlyMicros } }
 
+  var confirmAboveMicros: Int64 { settings.withLock { $0.confirmAboveMicros } }
+
   func apply(_ new: NodeSettings) async { settings.withLock { $0 = new.section() } }
 
   func addStatus(to status: inout StatusDocument) async {

@@ -16,7 +16,9 @@ actor DocumentEvents<Document: Encodable & Equatable & Sendable>: EventSource {
     self.candidates = candidates
   }
 
-  func begin() async { _ = await collect(isTick: true) }
+  nonisolated var topics: Set<EventTopic> { [topic] }
+
+  func begin(_ topics: Set<EventTopic>) async { _ = await collect(isTick: true) }
 
   func collect(isTick: Bool) async -> EventBatch {
     var batch = EventBatch()

@@ -1,20 +1,24 @@
 import Foundation
 import NIOCore
+import NodeAPI
 import NodeCore
 import NodeCrypto
 import Synchronization
 
 /// Sends the clients of `GET /v1/events` what happens in the node.
 ///
-/// Sources are followed only while a client listens, and for some time after, so that a client can reconnect and
-/// resume. There is a short pause between two collections, so several changes of one order in between are one event.
+/// A topic is followed from when a client asks for it until some time after the last client has left, so that a client can
+/// reconnect and resume. A quiet node reports a change at once. A busy one pauses between two collections, so several
+/// changes of one order in between are one event.
 final class EventHub: Sendable {
   /// The most clients at a time.
   static let maximumListeners = 64
   /// How long the sources are still followed after the last client has left, so that a client can resume.
   static let resumableSpan = Duration.seconds(60)
-  /// The shortest time between two collections, and the time between two looks at what only time changes.
-  static let shortestPause = Duration.milliseconds(50)
+  /// The average time between two collections with events, and by how much a burst of them may run ahead of that.
+  static let averagePause = Duration.milliseconds(50)
+  static let burst = Duration.seconds(1)
+  /// The time between two looks at what only time changes.
   static let tick = Duration.seconds(1)
   /// The writer spends at most one part in this many of its time on making documents.
   static let pauseFactor = 10
@@ -23,9 +27,10 @@ final class EventHub: Sendable {
     var log: EventLog
     var listeners: [UInt64: AsyncStream<Void>.Continuation] = [:]
     var nextListener: UInt64 = 0
-    /// Ends when the sources have begun; nil while nothing is collected.
-    var beginning: Task<Void, Never>?
-    var collecting: Task<Void, Never>?
+    var topics: Set<EventTopic> = []
+    /// Ends when the sources have caught up with the last change of ``topics``.
+    var transition: Task<Void, Never>?
+    var followers: [Task<Void, Never>] = []
     var isClosed = false
     /// When the last client left.
     var idleSince = ContinuousClock.now
@@ -60,19 +65,20 @@ final class EventHub: Sendable {
   /// Subscribes a client, which gets all events from here on.
   ///
   /// - Throws: a problem when the node is stopping or has too many clients.
-  func listen(to sources: [any EventSource]) async throws(Problem) -> Listener {
+  func listen(to topics: Set<EventTopic>, of sources: [any EventSource]) async throws(Problem) -> Listener {
     let (wakes, continuation) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
-    let (number, beginning) = try state.withLock { state throws(Problem) -> (UInt64, Task<Void, Never>) in
+    let (number, transition) = try state.withLock { state throws(Problem) -> (UInt64, Task<Void, Never>?) in
       guard !state.isClosed else { throw Problem(.notWriting(.stopping)) }
       guard state.listeners.count < Self.maximumListeners else { throw .tooManyListeners }
       let number = state.nextListener
       state.nextListener += 1
       state.listeners[number] = continuation
-      return (number, state.beginning ?? startCollecting(from: sources, &state))
+      startFollowing(topics.subtracting(state.topics), of: sources, &state)
+      return (number, state.transition)
     }
     let listener = Listener(hub: self, number: number, wakes: wakes)
     // Before the client fetches the present state, so that it misses no change.
-    await beginning.value
+    await transition?.value
     continuation.yield()
     return listener
   }
@@ -115,41 +121,58 @@ final class EventHub: Sendable {
 
   // MARK: Collecting
 
-  private func startCollecting(from sources: [any EventSource], _ state: inout State) -> Task<Void, Never> {
-    let beginning = Task { [previous = state.collecting] in
+  private func startFollowing(_ added: Set<EventTopic>, of sources: [any EventSource], _ state: inout State) {
+    guard !added.isEmpty else { return }
+    let known = state.topics
+    let concerned = sources.filter { !$0.topics.isDisjoint(with: added) }
+    let beginning = Task { [previous = state.transition] in
       await previous?.value
-      for source in sources { await source.begin() }
-      self.state.withLock { $0.log.breakOff() }
+      for source in concerned { await source.begin(added) }
+      if known.isEmpty { self.state.withLock { $0.log.breakOff() } }
     }
-    state.beginning = beginning
-    state.collecting = Task {
-      await beginning.value
-      await withDiscardingTaskGroup { group in
-        for source in sources { group.addTask { await self.follow(source) } }
-        while !self.stopIfUnused() { try? await Task.sleep(for: Self.tick) }
-        group.cancelAll()
+    state.topics.formUnion(added)
+    state.transition = beginning
+    for source in concerned where source.topics.isDisjoint(with: known) {
+      state.followers.append(Task { await self.follow(source, after: beginning) })
+    }
+    guard known.isEmpty else { return }
+    Task {
+      while !self.stopIfUnused() {
+        try? await Task.sleep(for: Self.tick)
+        for continuation in self.state.withLock({ $0.listeners }).values { continuation.yield() }
       }
     }
-    return beginning
   }
 
   private func stopIfUnused() -> Bool {
     state.withLock { state in
-      let isUnused = state.isClosed || (state.listeners.isEmpty && .now - state.idleSince > Self.resumableSpan)
-      if isUnused { state.beginning = nil }
-      return isUnused
+      guard state.isClosed || (state.listeners.isEmpty && .now - state.idleSince > Self.resumableSpan) else {
+        return false
+      }
+      state.topics = []
+      state.transition = Task { [followers = exchange(&state.followers, with: [])] in
+        for follower in followers { follower.cancel() }
+        for follower in followers { await follower.value }
+      }
+      return true
     }
   }
 
-  private func follow(_ source: any EventSource) async {
+  private func follow(_ source: any EventSource, after beginning: Task<Void, Never>) async {
+    await beginning.value
     let changes = source.changes ?? ChangeSignal()
+    // When the pauses that the collections so far have earned would be over.
+    var restedAt = ContinuousClock.now
     while !Task.isCancelled {
       var isTick = true
-      await changes.waitUntil(atMost: Self.tick - Self.shortestPause) {
+      await changes.waitUntil(atMost: Self.tick) {
+        let started = ContinuousClock.now
         let batch = await source.collect(isTick: isTick)
+        let pause = max(batch.events.isEmpty ? .zero : Self.averagePause, (.now - started) * Self.pauseFactor)
         isTick = false
         publish(batch)
-        try? await Task.sleep(for: max(Self.shortestPause, batch.cost * Self.pauseFactor))
+        restedAt = max(restedAt, started) + min(pause, Self.burst)
+        if restedAt - Self.burst > .now { try? await Task.sleep(until: restedAt - Self.burst) }
         return Task.isCancelled
       }
     }

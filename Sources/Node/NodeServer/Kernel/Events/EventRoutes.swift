@@ -17,7 +17,7 @@ struct EventRoutes: Sendable {
     routes.addResponse(API.events) { request in
       let filter = try eventFilter(request)
       let position = request.http.headers[.lastEventID].flatMap(events.position(ofID:))
-      let listener = try await events.listen(to: sources)
+      let listener = try await events.listen(to: filter.topics, of: sources)
       return Response(
         status: .ok, headers: [.contentType: "text/event-stream", .cacheControl: "no-store"],
         body: ResponseBody { writer in

@@ -3,11 +3,12 @@ import NodeAPI
 
 /// Finds the events of some topics, while the ``EventHub`` has clients.
 protocol EventSource: Sendable {
+  var topics: Set<EventTopic> { get }
   /// Signals when there may be events. Without it the source is asked only at each tick.
   var changes: ChangeSignal? { get }
 
-  /// Takes the present state as known to all clients.
-  func begin() async
+  /// Starts to report further topics, whose present state counts as known to all clients.
+  func begin(_ topics: Set<EventTopic>) async
   /// The events since the last call. A tick also asks for those that time alone brings about.
   func collect(isTick: Bool) async -> EventBatch
   func end() async
@@ -16,7 +17,7 @@ protocol EventSource: Sendable {
 extension EventSource {
   var changes: ChangeSignal? { nil }
 
-  func begin() async {}
+  func begin(_ topics: Set<EventTopic>) async {}
   func end() async {}
 }
 
@@ -24,8 +25,6 @@ struct EventBatch: Sendable {
   var events: [TopicEvent] = []
   /// Whether there were too many changes to report each of them.
   var isLost = false
-  /// How long collecting them has held up the writer.
-  var cost = Duration.zero
 }
 
 /// An event before its document is encoded.

@@ -30,6 +30,15 @@ struct RouteRequest<Body>: Sendable {
     throw Problem.badRequest("\(name) contains \"\(unknown.excerpt)\"; allowed: \(allowed)")
   }
 
+  /// One of the `known` words.
+  func word(_ name: String, among known: [String]) throws -> String? {
+    guard let word = query(name), !known.contains(word) else { return query(name) }
+    throw Problem.badRequest("\(name) is \"\(word.excerpt)\"; allowed: \(known.joined(separator: ", "))")
+  }
+
+  /// The class that `gpu_class` names.
+  func gpuClass(in genesis: Genesis) throws -> GPUClassIndex? { try query("gpu_class").map(genesis.requireClass) }
+
   /// - Parameter empty: what a request without a body stands for, if that is allowed.
   func body(ifEmpty empty: Body? = nil) async throws -> Body where Body: Decodable {
     let bytes = try await bytes(limit: APIServer.maximumBodyBytes)

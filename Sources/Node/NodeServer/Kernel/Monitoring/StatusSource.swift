@@ -12,6 +12,8 @@ struct StatusSource: EventSource {
   let startedAt: Timestamp
   let operations: NodeOperations
 
+  var topics: Set<EventTopic> { [.status] }
+
   func collect(isTick: Bool) async -> EventBatch { EventBatch(events: [TopicEvent(.status, await document())]) }
 
   func document() async -> StatusDocument {

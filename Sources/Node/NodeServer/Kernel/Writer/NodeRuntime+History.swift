@@ -96,7 +96,7 @@ extension NodeRuntime {
     return byAuthor.values.sorted { $0.author < $1.author }
   }
 
-  private nonisolated func waitForStore() async {
+  nonisolated func waitForStore() async {
     await withCheckedContinuation { continuation in writer.afterCommits { _ in continuation.resume() } }
   }
 }

@@ -311,6 +311,9 @@ final class NodeRuntime {
     keepEntries()
   }
 
+  /// Adds to the log of activity. What an observer adds for an own entry shares the commit of that entry.
+  func log(_ activity: [StoredActivity]) { toWrite.append(activity.map(StoredHistory.activity)) }
+
   /// Hands the entries so far to the disk.
   func keepEntries() { toWrite.write(to: writer) }
 
@@ -348,7 +351,7 @@ final class NodeRuntime {
       if entry.author == own {
         pool.trust(entry, operations: operations)
         settling.noteProposals(in: operations, board: core.board)
-        if operations.contains(where: \.placesOffer) { announce(.offered) }
+        announce(.wrote(entry, operations))
       }
       if entry.author == own, core.state == .recovering { announce(.foundOwnEntry) }
       toWrite.append(entry, isOwn: entry.author == own)

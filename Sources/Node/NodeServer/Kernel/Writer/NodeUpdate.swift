@@ -1,8 +1,10 @@
 import Coordination
 import Gossip
+import NodeCore
 import NodeCrypto
 import Profiles
 import Records
+import Settlement
 
 /// What the writer tells its observers.
 enum NodeUpdate {
@@ -12,8 +14,8 @@ enum NodeUpdate {
   case heard(CounterpartyMessage, from: NodeID)
   case disconnected(connection: UInt64)
   case profile(SignedProfile)
-  /// This node has placed an offer.
-  case offered
+  /// An entry of this node's feed is on its way to the disk.
+  case wrote(SignedEntry, [Operation])
   case settled([NewTrade])
   /// A peer has returned an entry of this node's feed, so the store was an old one.
   case foundOwnEntry

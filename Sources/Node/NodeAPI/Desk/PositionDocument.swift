@@ -1,0 +1,68 @@
+/// What this node holds and owes. Amounts are in micro-units.
+public struct PositionDocument: Codable, Hashable, Sendable {
+  /// The holdings of one class, taken together.
+  public struct Hours: Codable, Hashable, Sendable {
+    /// The class.
+    public var gpuClass: String
+    /// The GPUs that are held at each time from now on.
+    public var blocks: [GPUBlockDocument]
+    /// Their GPU time.
+    public var gpuSeconds: Int64 = 0
+    /// What it has cost.
+    public var costMicros: Int64 = 0
+    /// What it is worth by the book, as in `GET /v1/holdings`. Hours without a price count at their cost.
+    public var valueMicros: Int64 = 0
+    /// The gain from hours that were sold on.
+    public var soldGainMicros: Int64 = 0
+
+    /// Hours that have not been valued.
+    public init(gpuClass: String, blocks: [GPUBlockDocument]) {
+      self.gpuClass = gpuClass
+      self.blocks = blocks
+    }
+  }
+
+  /// What one provider gets from this node.
+  public struct Due: Codable, Hashable, Sendable {
+    /// The provider.
+    public var node: String
+    /// The name that it reports.
+    public var name: String?
+    /// Your debt, less the payments that it has yet to confirm.
+    public var owedMicros: Int64 = 0
+    /// Its bills for hours that it delivered by hand, which you have not confirmed.
+    public var toConfirmMicros: Int64 = 0
+    /// What your open purchases will still cost, less what you have paid ahead.
+    public var laterMicros: Int64 = 0
+    /// What you have to pay by `deadline_ms`, or a booking lapses.
+    public var urgentMicros: Int64?
+    /// When the first booking would lapse.
+    public var deadlineMs: Int64?
+
+    /// A provider that gets nothing.
+    public init(node: String, name: String?) {
+      self.node = node
+      self.name = name
+    }
+  }
+
+  /// By class.
+  public var hours: [Hours]
+  /// The providers that get anything, the most urgent first.
+  public var dues: [Due]
+  /// What others owe this node.
+  public var receivableMicros: Int64 = 0
+  /// What its open sales will still bring.
+  public var bookedSalesMicros: Int64 = 0
+
+  /// The position of a node that has sold nothing.
+  public init(hours: [Hours], dues: [Due]) {
+    self.hours = hours
+    self.dues = dues
+  }
+}
+
+extension API {
+  /// What the node holds and owes.
+  public static let position: APIRoute<NoBody, PositionDocument> = APIRoute(.get, "position", need: .book)
+}
