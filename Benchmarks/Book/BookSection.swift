@@ -33,6 +33,7 @@ struct BookSection: Section {
       ("rebuild", { [RebuildWorkload(scale, seed: seed)] }),
       ("growth", { [GrowthWorkload(scale, seed: seed)] }),
       ("expiry", { [ExpiryWorkload(scale, seed: seed)] }),
+      ("curve", { [CurveWorkload(scale, seed: seed)] }),
       ("digest", { [DigestWorkload(scale, seed: seed)] }),
     ]
     return makers.filter { options.selection.includes($0.name, of: name) }.flatMap { maker in

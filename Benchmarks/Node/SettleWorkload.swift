@@ -1,9 +1,4 @@
-import Gossip
-import Market
 import NodeAPI
-import NodeCore
-import NodeCrypto
-import Store
 
 /// From the request for a bid, sent to one node's API, until the receipt is durable on both: over loopback, one
 /// trade at a time on an idle network.
@@ -22,33 +17,15 @@ struct SettleWorkload {
     _ = try await provider.client.place(offer)
     try await renter.wait("the renter sees the offer") { status in status.orders == 1 ? () : nil }
     let bare = try BareSettlement(file: laboratory.path("bare"), network: laboratory.genesis.networkID)
-    let watch = try FeedWatch(of: provider.identity.nodeID, in: renter, laboratory.genesis)
-    let copies = try FeedWatch(of: renter.identity.nodeID, in: provider, laboratory.genesis)
-    let ownEntry = try OwnEntrySignal(of: renter.identity.nodeID)
+    let buyer = try TimedBuyer(renter, from: provider, in: laboratory)
     var spans: [Double] = []
     var floors: [Double] = []
     laboratory.tell("\(trades) trades, one at a time")
-    let connection = try OrderConnection(to: renter)
-    for number in 1...trades {
-      let request = try OrderConnection.request(placing: Self.bid, key: "bid-\(number)")
+    for _ in 1...trades {
       floors.append(try bare.run() * 1000)
-      var sequence = try ownEntry.sequence() + 1
-      let start = ContinuousClock.now
-      var end = start
-      try connection.send(request)
-      // The maker's entry carries the whole receipt, and is durable there before it leaves. The taker stores it
-      // together with the entry after its bid, unless a tick comes between the two.
-      repeat {
-        sequence += 1
-        try ownEntry.wait(for: sequence)
-        end = .now
-      } while try !watch.hasNew({ if case .accept = $0 { true } else { false } })
-      spans.append((end - start).seconds * 1000)
-      try connection.readAnswer()
-      // The network is idle again once the taker's copy has come as well.
-      try await provider.poll("it stores the receipt", seconds: 30, every: .milliseconds(1)) {
-        try copies.hasNew { if case .receipt = $0 { true } else { false } } ? () : nil
-      }
+      let span = try buyer.buy(Self.bid)
+      spans.append((span.upperBound - span.lowerBound).seconds * 1000)
+      try await buyer.waitUntilIdle()
     }
     spans.sort()
     floors.sort()
@@ -64,28 +41,5 @@ struct SettleWorkload {
     bid.durationMs = 3_600_000
     bid.withinMs = 590 * 3_600_000
     return bid
-  }
-}
-
-/// Looks for operations of one node in the store of another, where they are durable.
-private final class FeedWatch {
-  private let author: NodeID
-  private let codec: OperationCodec
-  private let reader: StoreReader
-  private var sequence: UInt64 = 0
-
-  init(of author: NodeID, in subject: Subject, _ genesis: Genesis) throws {
-    self.author = author
-    codec = OperationCodec(genesis: genesis)
-    reader = try StoreReader(path: subject.storeFile)
-  }
-
-  /// Whether an entry that was not seen before has an operation that is `wanted`.
-  func hasNew(_ wanted: (Operation) -> Bool) throws -> Bool {
-    for entry in try reader.entries(of: author, after: sequence) {
-      sequence = entry.sequence
-      if try codec.operations(of: entry).contains(where: wanted) { return true }
-    }
-    return false
   }
 }

@@ -185,10 +185,9 @@ final class Fleet: Sendable {
   /// The settings that a node gets as variables, unless the user has set them.
   private func settings(of number: Int) -> [String: String] {
     guard isLiving else { return treasury == nil ? Self.replaySettings : [:] }
-    guard cast.role(of: number) == .provider else { return [:] }
-    var settings = Self.usualTerms.merging(treasury == nil ? Self.playMoney : [:]) { $1 }
-    settings["P2PNODE_PROFILE_NAME"] = cast.name(of: number)
-    return settings
+    let name = ["P2PNODE_PROFILE_NAME": cast.name(of: number)]
+    guard cast.role(of: number) == .provider else { return name }
+    return name.merging(Self.usualTerms) { $1 }.merging(treasury == nil ? Self.playMoney : [:]) { $1 }
   }
 
   private func start(_ number: Int, listen: String, peers: [LoopbackPort], worker: String?) async throws -> TestnetNode

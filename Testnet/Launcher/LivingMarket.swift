@@ -26,6 +26,21 @@ struct LivingMarket: Sendable {
     }
   }
 
+  /// Places the bids for later days, unless the nodes still have such bids from an earlier run.
+  func keepInBook(_ bids: [OrderRequest]) async throws {
+    try await withThrowingDiscardingTaskGroup { group in
+      for (bidder, bids) in zip(bidders, ReplayPlan.deal(bids, to: bidders.count)) {
+        group.addTask {
+          let open = try await bidder.client.call(API.orders).filter { $0.side == .bid && $0.state == .open }
+          for bid in bids where !open.contains(where: { $0.startMs == bid.startMs && $0.gpuClasses == bid.gpuClasses })
+          {
+            _ = try? await bidder.client.place(bid)
+          }
+        }
+      }
+    }
+  }
+
   private func placeBids() async throws {
     var demand = demand
     for turn in 0... {

@@ -29,11 +29,14 @@ final class Replay: Sendable {
   var bidsPlaced: Int { bids.load(ordering: .relaxed) }
 
   /// Gives each provider its standing offers.
-  func placeOffers() async throws {
+  ///
+  /// - Parameter forward: nil in a replay, which sells the coming hours only.
+  func placeOffers(forward: ForwardMarket?) async throws {
     try await deal(ReplayPlan.deal(plan.offers, to: fleet.providers.count), to: fleet.providers) { node, offers in
       guard node.isHonest else { return }
       var policy = StandingRequest()
-      (policy.offers, policy.powerPrice) = (offers.map(\.standing), "0.30; 22:00-06:00 0.18")
+      policy.offers = offers.flatMap { forward?.standingOffers(of: $0, provider: node.number) ?? [$0.standing] }
+      policy.powerPrice = "0.30; 22:00-06:00 0.18"
       try await Self.insist(on: "standing offers", at: node, seconds: Self.trialSeconds) {
         () async throws(NodeClientError) in
         // The node may not have met its worker yet.

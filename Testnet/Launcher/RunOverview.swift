@@ -9,13 +9,14 @@ struct RunOverview {
 
   /// The screen that opens the console.
   func greeting(detailsFile: String) -> String {
-    let suggestions = ["nodes", "book", run.plan.example, run.fleet.treasury == nil ? "leases" : "wallet", "dashboard"]
+    let suggestions = [
+      "nodes", "curve", run.plan.example, run.fleet.treasury == nil ? "leases" : "wallet", "dashboard",
+    ]
     return """
 
       A market of \(run.fleet.nodes.count) nodes is running, and you are one of its renters.
       Its GPUs are stand-ins, and its machines share this computer. Try:
-
-      \(suggestions.compactMap(\.self).map { "  " + $0 }.joined(separator: "\n"))
+        \(suggestions.compactMap(\.self).joined(separator: "   "))
 
       docs/guides/TESTNET.md has a tour. To reach the nodes from a shell, see
       \(detailsFile)

@@ -42,17 +42,20 @@ struct TestnetRun: Sendable {
     let bidders = Array(fleet.renters.dropFirst(sparesFirstRenter ? 1 : 0))
     let replay = Replay(plan: plan, fleet: fleet, bidders: bidders)
     let progress = ProgressReport(plan: plan, replay: replay, fleet: fleet, output: output)
+    let forward = plan.demand == nil ? nil : ForwardMarket(genesis: genesis, start: Date())
     return try await withThrowingTaskGroup(of: Void.self) { group in
       defer { group.cancelAll() }
       group.addTask { await progress.watchNodes { overview.restartCommand(for: $0) } }
       let summary = try await progress.reporting {
-        try await replay.placeOffers()
+        try await replay.placeOffers(forward: forward)
         if ending != .console { try await replay.placeBids() }
         return ending == .summary ? try await converge(replay) : nil
       }
       if ending == .console { group.addTask { await placeBidsInBackground(replay) } }
-      if let demand = plan.demand {
-        let market = LivingMarket(fleet: fleet, machines: plan.offers.map(\.machine), bidders: bidders, demand: demand)
+      if let demand = plan.demand, let forward {
+        let machines = plan.offers.map(\.machine)
+        let market = LivingMarket(fleet: fleet, machines: machines, bidders: bidders, demand: demand)
+        try await market.keepInBook(forward.bids(among: machines, seed: plan.seed))
         group.addTask { await market.run() }
       }
       if ending != .summary { try await stay(overview) }

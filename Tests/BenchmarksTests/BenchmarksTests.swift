@@ -36,7 +36,7 @@ private func report(_ arguments: String...) async throws -> Report {
     "rebuild/order", "rebuild/bytes", "growth/add/20", "growth/add/40", "growth/add/80", "growth/cancel/20",
     "growth/cancel/40", "growth/cancel/80", "growth/match/20", "growth/match/40", "growth/match/80",
     "growth/cache-line/20", "growth/cache-line/40", "growth/cache-line/80", "expiry/order", "expiry/idle-advance",
-    "digest/change", "digest/call", "digest/from-scratch-order",
+    "curve", "digest/change", "digest/call", "digest/from-scratch-order",
   ]
 
   @Test("the book's document has every row, and every row all seven keys")
@@ -55,7 +55,7 @@ private func report(_ arguments: String...) async throws -> Report {
       }
     }
     let targets = rows.filter { !($0["target"] is NSNull) }.compactMap { $0["name"] as? String }
-    #expect(targets == ["book/rectangle/bid", "book/mixed/bid"])
+    #expect(targets == ["book/rectangle/bid", "book/mixed/bid", "book/curve"])
   }
 
   @Test("a replay of the real data sells something, at no more than the limits and no less than the cheapest ask")
@@ -94,7 +94,8 @@ private func report(_ arguments: String...) async throws -> Report {
       rows.map(\.name)
         == [
           "ingest/entries", "ingest/entries/processor", "ingest/operations", "ingest/operations/processor",
-          "settle/p50", "settle/p99", "trades/rate", "trades/entries", "backlog/rate", "backlog/processor", "join",
+          "settle/p50", "settle/p99", "desk/fill", "desk/processor", "trades/rate", "trades/entries", "backlog/rate",
+          "backlog/processor", "join",
           "join/processor", "join/digest", "restart", "memory", "growth/entries/20", "growth/entries/40",
           "growth/entries/80", "growth/operations/20", "growth/operations/40", "growth/operations/80",
           "history/fetch/provider", "history/fetch/renter", "history/sale/provider", "history/sale/renter",

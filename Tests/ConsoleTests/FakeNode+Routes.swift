@@ -30,6 +30,8 @@ extension FakeNode {
     case API.amendOrder: return try await amend(id, body())
     case API.checkOrder: return try answer("check") { OrderCheckDocument(warnings: $0.warnings) }
     case API.checkAmendment: return try answer("check \(id)") { OrderCheckDocument(warnings: $0.warnings) }
+    case API.preview: return PreviewDocument(startMs: 0, endMs: 0, durationMs: 0, totalMicros: 0)
+    case API.news, API.names: return [String]()
     case API.quote: return try await quote(body())
     case API.depth: return try await depth(gpuClass: gpuClass, spanMs: number("span_ms"), gpus: number("gpus"))
     case API.orders: return try answer("orders \(scope)") { $0.orders }

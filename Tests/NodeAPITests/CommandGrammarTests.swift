@@ -63,8 +63,16 @@ struct CommandGrammarTests {
     for command in CommandCatalog.commands {
       #expect(command.usage.hasPrefix(command.name))
       #expect(!command.summary.isEmpty)
-      #expect(DocumentText.help(colours: false).contains(command.summary))
+      #expect(HelpText(colours: false, width: nil).list(CommandCatalog.topics).contains(command.summary))
     }
+  }
+
+  @Test("the first screen of help fits a small terminal, and names every topic")
+  func firstScreen() {
+    let help = HelpText(colours: false, width: 80).brief
+    let lines = help.split(separator: "\n", omittingEmptySubsequences: false)
+    #expect(lines.count <= 22 && lines.allSatisfy { $0.count <= 80 })
+    for topic in CommandCatalog.topics { #expect(help.contains(topic.name)) }
   }
 
   @Test("no two commands share a name or an alias")

@@ -103,6 +103,15 @@ def trade(stage):
     row.click()
     expect(selling.locator(".gantt-detail")).to_contain_text("4 GPUs")
 
+    show(buying, "portfolio")
+    expect(panel(buying, "Position")).to_contain_text("4 GPUs")
+    expect(panel(buying, "News")).to_contain_text("for 25.20 USD")
+    panel(buying, "News").locator("button.id").click()
+    expect(buying.get_by_role("dialog")).to_contain_text("bid placed: 4 ×")
+    buying.keyboard.press("Escape")
+    buying.get_by_role("button", name="Mark as read").click()
+    expect(buying.get_by_role("button", name="Mark as read")).to_be_hidden()
+
     receipts(buying, stage.renter)
     check_mark(buying)
     for visitor in (sellers, buyers):

@@ -38,6 +38,19 @@ final class TerminalSession: Sendable {
   /// Presses keys by tmux's names for them, such as `Enter`, `Tab`, `C-c`.
   func press(_ keys: String...) async throws { try await run(["send-keys"] + keys) }
 
+  /// Pastes text, with the marks of a bracketed paste if the program has asked for them.
+  func paste(_ text: String) async throws {
+    try await run(["set-buffer", "--", text])
+    try await run(["paste-buffer", "-p"])
+  }
+
+  func resize(rows: Int, columns: Int) async throws {
+    try await run(["resize-window", "-x", "\(columns)", "-y", "\(rows)"])
+  }
+
+  /// The screen with its escape codes for colours and styles.
+  func styledScreen() async throws -> String { try await run(["capture-pane", "-p", "-e"]) }
+
   /// Sends a signal to the program that the terminal's shell runs.
   func send(_ signal: Int32) async throws {
     let text = try await run(["display-message", "-p", "#{pane_pid}"])

@@ -2,44 +2,31 @@
 
 import { mark } from "../core/frames.js";
 import { currency, now, state } from "../core/state.js";
-import { forwardCurve } from "../lib/forward.js";
 import { decimalsOf, roundMicros } from "../lib/money.js";
 import { boxes, steps } from "../lib/paths.js";
+import { edgesOf } from "../lib/periods.js";
 import { extent, linear, ticks, timeTicks } from "../lib/scales.js";
 import { plural } from "../lib/text.js";
-import { HOUR, MINUTE, clock, day, isSameDay, span, utcClock, zone } from "../lib/time.js";
+import { MINUTE, clock, day, isSameDay, span, utcClock, zone } from "../lib/time.js";
 import { Plot } from "./plot.js";
 
-/** The spans that the chart can show, with the length of their rows. */
-export const horizons = [
-  { name: "6 h", span: 6 * HOUR, row: 15 * MINUTE },
-  { name: "24 h", span: 24 * HOUR, row: 30 * MINUTE },
-  { name: "3 d", span: 72 * HOUR, row: HOUR },
-  { name: "7 d", span: 168 * HOUR, row: 4 * HOUR },
-];
+/** The window that the person has chosen. The topic is `forward`. */
+export const choice = { start: null, end: null };
 
-/** The person's settings of the chart. The topic is `forward`. */
-export const choice = { horizon: 1, gpus: 1, start: null, end: null };
-
-/** Changes the settings. */
+/** Changes the window. */
 export function choose(change) {
   Object.assign(choice, change);
   mark("forward");
 }
 
-/** Caches the curve until the book, the settings or the minute changes. */
-let kept = { key: "", curve: [] };
+/** The node's curve, with prices as numbers to draw. `average` is null unless the GPUs are free for the whole row. */
 export function currentCurve() {
-  const { span: length, row } = horizons[choice.horizon];
-  const from = Math.floor(now() / MINUTE) * MINUTE;
-  const key = [state.gpuClass, state.book.version, choice.horizon, choice.gpus, from].join(" ");
-  if (kept.key !== key || kept.book !== state.book) {
-    const options = { from, rowMs: row, rows: Math.ceil(length / row), gpus: choice.gpus };
-    kept = {
-      key, book: state.book, curve: forwardCurve(state.book.sorted("offer"), state.book.sorted("bid"), options),
-    };
-  }
-  return kept.curve;
+  const amount = (value) => (value === undefined ? null : Number(value));
+  return state.curve.map((row) => ({
+    start: row.start_ms, end: row.end_ms, free: row.free_gpus, wanted: row.wanted_gpus,
+    ask: amount(row.best_offer_micros), bid: amount(row.best_bid_micros),
+    average: row.free_gpus >= state.curveQuery.gpus ? amount(row.price_micros) : null,
+  }));
 }
 
 export function forwardChart() {
@@ -48,12 +35,12 @@ export function forwardChart() {
   const names = ["grid", "free", "band", "area bid", "line average", "line ask", "line bid"];
   let timeAt = () => 0;
   const plot = new Plot({
-    className: "forward", label: "Price by delivery time", topics: ["book", "network", "forward", "minute"],
+    className: "forward", label: "Price by delivery time", topics: ["curve", "network", "forward"],
     margin: { left: 52, top: 18, bottom: 34 },
     draw(self) {
       const curve = currentCurve();
       const { left, right, top, bottom } = self.area;
-      const [start, end] = [curve[0].start, curve.at(-1).end];
+      const [start, end] = [curve[0]?.start ?? now(), curve.at(-1)?.end ?? now() + state.curveQuery.horizon.spanMs];
       const scaleX = linear(start, end, left, right);
       timeAt = (x) => start + ((x - left) / (right - left)) * (end - start);
       const offset = -new Date(start).getTimezoneOffset() * MINUTE;
@@ -71,7 +58,7 @@ export function forwardChart() {
       if (!range) {
         for (const name of names) self.path(name, "");
         self.texts("axis-y", []);
-        return { empty: state.loaded.has("book") ? "No offers or bids in this period." : "Loading…" };
+        return { empty: state.loaded.has("curve") ? "No offers or bids in this period." : "Loading…" };
       }
       const scaleY = linear(range[0], range[1], bottom - 30, top);
       self.axisY(ticks(range[0], range[1], 4), scaleY, price);
@@ -99,7 +86,7 @@ export function forwardChart() {
     describe: (row) => [
       span(row.start, row.end, now()), row.ask === null ? "nothing free" : `offer ${price(row.ask)}`,
       row.average === null ? (row.ask === null ? "" : `only ${plural(row.free, "GPU")} free`)
-        : `${plural(choice.gpus, "GPU")} at ${price(row.average)}`,
+        : `${plural(state.curveQuery.gpus, "GPU")} at ${price(row.average)}`,
       row.average === null ? "" : `${plural(row.free, "GPU")} free`,
       row.bid === null ? "" : `bid ${price(row.bid)} for ${plural(row.wanted, "GPU")}`,
     ],
@@ -111,8 +98,8 @@ export function forwardChart() {
 /** Lets the person choose a window by dragging, or with shift and the arrow keys from the selected point. */
 function listenForWindow(plot, timeAt) {
   const { element } = plot;
-  const rowLength = () => horizons[choice.horizon].row;
-  const snap = (time) => Math.round(time / rowLength()) * rowLength();
+  const snap = (time) => edgesOf(state.curveQuery.horizon, now())
+    .reduce((nearest, edge) => (Math.abs(edge - time) < Math.abs(nearest - time) ? edge : nearest));
   const at = (event) => timeAt(event.clientX - element.getBoundingClientRect().left);
   let anchor = null;
   element.addEventListener("pointerdown", (event) => {
@@ -123,7 +110,7 @@ function listenForWindow(plot, timeAt) {
   element.addEventListener("pointermove", (event) => {
     if (anchor === null) return;
     const [a, b] = [anchor, at(event)].sort((x, y) => x - y);
-    if (snap(b) - snap(a) >= rowLength()) choose({ start: Math.max(snap(a), now()), end: snap(b) });
+    if (snap(b) > snap(a)) choose({ start: Math.max(snap(a), now()), end: snap(b) });
   });
   element.addEventListener("pointerup", () => {
     anchor = null;

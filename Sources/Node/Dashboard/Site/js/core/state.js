@@ -1,6 +1,7 @@
 // The state of the whole page. Only `sync.js` and `router.js` change it, and they `mark` what has changed.
 
 import { Book } from "../lib/book.js";
+import { horizons } from "../lib/periods.js";
 
 /**
  * | field | topic | what |
@@ -11,6 +12,9 @@ import { Book } from "../lib/book.js";
  * | `requirements` | `network` | the figures that a bid can require |
  * | `summaries`, `index` | `summaries`, `index` | each class at a glance, and its spot index |
  * | `book` | `book` | the open orders of the selected class |
+ * | `curveQuery`, `curve` | `curve` | the horizon and the GPUs that were chosen, and their prices in the selected class |
+ * | `calendarHorizon`, `calendars` | `calendar` | what is sold and free, by class |
+ * | `position`, `news` | `position` | what is held and owed, and the unread news |
  * | `offers` | `offers` | the open offers of all classes; up to date only while the machines are shown |
  * | `templates`, `sshCommand` | `renting` | the templates, and the command that opens a shell in a lease |
  * | `jobs` | `jobs`, `services` | the jobs and the services that this node has launched |
@@ -41,6 +45,12 @@ export const state = {
   summaries: [],
   index: new Map(),
   book: new Book(null),
+  curveQuery: { horizon: horizons[1], gpus: 1 },
+  curve: [],
+  calendarHorizon: horizons[1],
+  calendars: [],
+  position: { hours: [], dues: [] },
+  news: [],
   offers: new Map(),
   requirements: [],
   templates: [],

@@ -5,6 +5,7 @@
 
 import { Book } from "../lib/book.js";
 import { decode } from "../lib/json.js";
+import { edgesOf } from "../lib/periods.js";
 import { Refusal, SessionEnded, Unreachable, get } from "./api.js";
 import { mark } from "./frames.js";
 import { now, state } from "./state.js";
@@ -25,14 +26,17 @@ export const CANDLES = 160;
 const PACE = {
   summaries: 2000, book: 2000, index: 3000, candles: 1500, rentals: 500, receipts: 1500, peers: 1000, proofs: 1000,
   standing: 3000, wallet: 2000, holdings: 2000, offers: 2000, jobs: 2000, provider: 5000, workspaces: 1000,
-  competition: 30_000,
+  competition: 30_000, curve: 500, calendar: 2000, position: 2000,
 };
 /** The topics that change without an event, by the view during which they are fetched. */
 const POLLED_TOPICS = {
   standing: ["standing"], wallet: ["wallet"], jobs: ["jobs"], overview: ["standing", "provider", "competition"], leases: ["workspaces"],
+  capacity: ["calendar"], portfolio: ["position"],
 };
+/** The topics that events keep up to date only during a view. */
+const FOLLOWED_TOPICS = { portfolio: ["portfolio"], market: ["curve"] };
 /** The topics that are fetched when a view is opened. */
-export const topicsOf = (view) => (view === "portfolio" ? ["portfolio"] : POLLED_TOPICS[view] ?? []);
+export const topicsOf = (view) => [...FOLLOWED_TOPICS[view] ?? [], ...POLLED_TOPICS[view] ?? []];
 /** How often to fetch what changes without an event: passing slots, and the index of each minute. */
 const MINUTE_MS = 60_000;
 
@@ -103,6 +107,18 @@ const fetches = {
     const gpuClass = state.gpuClass;
     const document = await get("book", { gpu_class: gpuClass, limit: BOOK_LIMIT });
     if (gpuClass === state.gpuClass) state.book = Book.from(document);
+  },
+  curve: async () => {
+    const { gpuClass, curveQuery: { horizon, gpus } } = state;
+    if (!state.network || !gpuClass) return;
+    const [curve] = await get("curve", { gpu_class: gpuClass, gpus, edges_ms: edgesOf(horizon, now()).join() });
+    if (gpuClass === state.gpuClass) state.curve = curve.rows;
+  },
+  calendar: async () => {
+    state.calendars = await get("calendar", { edges_ms: edgesOf(state.calendarHorizon, now()).join() });
+  },
+  position: async () => {
+    [state.position, state.news] = await Promise.all([get("position"), get("news")]);
   },
   candles: async () => {
     const { gpuClass, interval } = state;
@@ -220,7 +236,7 @@ async function refreshAll() {
     "status", "orders", "trades", "rentals", "accounts", "summaries", "index", "receipts", "peers", "proofs", "renting",
   ];
   if (state.view === "machines") topics.push("offers");
-  if (state.view === "portfolio") topics.push("portfolio");
+  topics.push(...FOLLOWED_TOPICS[state.view] ?? []);
   areEarningsStale = true;
   if (state.gpuClass) topics.push("book", "candles");
   await Promise.all(topics.map(refresh));
@@ -248,11 +264,26 @@ export function showClass(gpuClass, interval = state.interval) {
   state.loaded.delete("candles");
   if (isOther) {
     state.book = new Book(gpuClass);
-    state.loaded.delete("book");
-    if (state.network) refresh("book");
+    state.curve = [];
+    for (const topic of ["book", "curve"]) {
+      state.loaded.delete(topic);
+      if (state.network) refresh(topic);
+    }
   }
   if (state.network) refresh("candles");
   mark("class", "book", "candles");
+}
+
+/** @param {{horizon?: import("../lib/periods.js").Horizon, gpus?: number}} change */
+export function showCurve(change) {
+  Object.assign(state.curveQuery, change);
+  refresh("curve");
+}
+
+/** @param {import("../lib/periods.js").Horizon} horizon */
+export function showCalendar(horizon) {
+  state.calendarHorizon = horizon;
+  refresh("calendar");
 }
 
 const handlers = {
@@ -268,6 +299,7 @@ const handlers = {
       });
     }
     if (change.gpu_class !== state.gpuClass) return;
+    if (state.view === "market") refreshSoon("curve");
     take("book", () => {
       if (change.gpu_class !== state.book.gpuClass) return;
       if (change.order) state.book.put(change.order);
@@ -317,7 +349,7 @@ const handlers = {
     refreshSoon("summaries");
     if (state.view === "machines") refreshSoon("offers");
     // All orders of the owner have changed: nobody takes them now, or they can be taken again.
-    if (owner.gpu_classes.includes(state.gpuClass)) refreshSoon("book");
+    if (owner.gpu_classes.includes(state.gpuClass)) for (const topic of ["book", "curve"]) refreshSoon(topic);
   },
 };
 
@@ -381,6 +413,7 @@ export function start() {
     if (state.phase !== "live" || !state.gpuClass) return;
     for (const topic of ["book", "index", "candles"]) refresh(topic);
     if (state.view === "machines") refresh("offers");
+    if (state.view === "market") refresh("curve");
   }, MINUTE_MS);
   // One tab stays connected for the notifications. The lock passes to another tab when that one is closed.
   let holdsLock = false;

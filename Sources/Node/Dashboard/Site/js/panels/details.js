@@ -5,6 +5,7 @@ import { h, setChildren } from "../core/dom.js";
 import { link } from "../core/router.js";
 import { currency, now, rentalOf, state } from "../core/state.js";
 import { balanceText } from "../lib/accounts.js";
+import { activityText } from "../lib/activity.js";
 import { rentalText } from "../lib/leases.js";
 import { roundMicros } from "../lib/money.js";
 import { RECORD_CAUTION, machineText, offerFacts, providerTermsText, recordText } from "../lib/profiles.js";
@@ -26,7 +27,7 @@ function tradesOf(id) {
 
 const kinds = {
   async order(id) {
-    const order = await get(`orders/${id}`);
+    const [order, activity] = await Promise.all([get(`orders/${id}`), get("activity", { order: id })]);
     return [
       ["Summary", `${order.side} of ${order.gpus} × ${order.gpu_classes.join(", ")}, ${order.state}`, "strong"],
       ["Price", `${price(order.price_micros)} ${currency()} per GPU-hour`], ["Hours", hoursText(order)],
@@ -35,6 +36,7 @@ const kinds = {
         .filter(([name]) => !(name === "driver" && order.machine?.driver)).map(([name, value]) => [words(name), `${value}`]),
       ...(order.side === "offer" ? offerFacts(order, currency()) : []),
       tradesOf(id),
+      ...activity.map((item) => [moment(item.time_ms, now()), activityText(item, currency(), now())]),
     ];
   },
   async trade(id) {

@@ -2,29 +2,31 @@
 
 import { h, setAttribute, setText } from "../core/dom.js";
 import { post } from "../core/api.js";
+import { mark } from "../core/frames.js";
 import { currency, now, state } from "../core/state.js";
-import { choice, choose, currentCurve, forwardChart, horizons } from "../charts/forward.js";
+import { showCurve } from "../core/sync.js";
+import { choice, choose, currentCurve, forwardChart } from "../charts/forward.js";
 import { explainQuestion } from "../ticket/dialog.js";
 import { number, segments, setTime, time, timeOf } from "../ticket/fields.js";
 import { parseCount } from "../ticket/draft.js";
 import { ticket } from "../ticket/ticket.js";
 import { micros, roundMicros } from "../lib/money.js";
+import { horizons } from "../lib/periods.js";
 import { plural } from "../lib/text.js";
 import { HOUR, duration, inputValue, span } from "../lib/time.js";
 import { average, onView, panel } from "./ui.js";
 
 export function forwardPanel() {
-  const range = segments("Time range", horizons.map(({ name }, index) => [String(index), name]),
-    String(choice.horizon),
-    (value) => choose({ horizon: Number(value) }));
-  const gpus = number({ value: choice.gpus, "aria-label": "GPUs", class: "short", name: "window-gpus" });
+  const range = segments("Time range", horizons.map(({ name }) => [name, name]), state.curveQuery.horizon.name,
+    (chosen) => showCurve({ horizon: horizons.find(({ name }) => name === chosen) }));
+  const gpus = number({ value: state.curveQuery.gpus, "aria-label": "GPUs", class: "short", name: "window-gpus" });
   const start = time({ "aria-label": "Window starts", name: "window-start" });
   const end = time({ "aria-label": "Window ends", name: "window-end" });
   const answer = h("p", { class: "window-answer", "aria-live": "polite" });
   const buy = h("button", {
     type: "button", text: "Bid for this window", hidden: true, onclick: () => {
       ticket.fill({
-        side: "bid", gpus: choice.gpus, start: choice.start > now() ? choice.start : null, end: choice.end, ...offered,
+        side: "bid", gpus: state.curveQuery.gpus, start: choice.start > now() ? choice.start : null, end: choice.end, ...offered,
       });
       ticket.focusFirst();
     },
@@ -44,7 +46,9 @@ export function forwardPanel() {
 
   gpus.addEventListener("input", () => {
     const value = parseCount(gpus.value);
-    if (value !== null) choose({ gpus: value });
+    if (value === null) return;
+    showCurve({ gpus: value });
+    mark("forward");
   });
   const typed = () => {
     const [from, to] = [timeOf(start), timeOf(end)];
@@ -66,7 +70,7 @@ export function forwardPanel() {
       setAttribute(buy, "hidden", false);
     }, pause);
   };
-  onView("market", ["forward", "book", "class", "network"], (marked) => {
+  onView("market", ["forward", "curve", "class", "network"], (marked) => {
     const hasWindow = choice.start !== null && choice.end !== null;
     setAttribute(clear, "hidden", !hasWindow);
     if (document.activeElement !== start && hasWindow) syncTime(start, choice.start);
@@ -82,9 +86,8 @@ export function forwardPanel() {
       setAttribute(buy, "hidden", true);
       return;
     }
-    // The book may change a thousand times a second, so the price of the window is fetched at intervals.
     askSoon(isChosenAnew ? 150 : 1000);
-  }, ["book"]);
+  });
   return element;
 }
 
@@ -99,7 +102,7 @@ function summary() {
   if (rows.length === 0) return `Not enough GPUs are free in this period. ${hint}`;
   const best = rows.reduce((a, b) => (b.average < a.average ? b : a));
   const when = span(best.start, best.end, now());
-  return `Cheapest for ${plural(choice.gpus, "GPU")}: ${average(Math.round(best.average))} at ${when}. ${hint}`;
+  return `Cheapest for ${plural(state.curveQuery.gpus, "GPU")}: ${average(Math.round(best.average))} at ${when}. ${hint}`;
 }
 
 /** How many slots a window that has begun may lose at its start, since a trade made now starts a little later. */
@@ -107,7 +110,7 @@ const LOST_SLOTS = 3;
 
 /** Asks the node for a quote for the chosen window, since only the node knows all rules of matching. */
 async function quoteOfWindow() {
-  const request = { gpu_classes: [state.gpuClass], gpus: choice.gpus, end_ms: choice.end, split: true };
+  const request = { gpu_classes: [state.gpuClass], gpus: state.curveQuery.gpus, end_ms: choice.end, split: true };
   if (choice.start > now()) {
     request.start_ms = choice.start;
     request.duration_ms = choice.end - choice.start;
@@ -130,7 +133,7 @@ async function windowCost() {
       terms.price = plan.pieces.map((piece) => micros(piece.price_micros)).reduce((a, b) => (a > b ? a : b));
       terms.split = plan.pieces.length > 1;
     }
-    const window = `${plural(choice.gpus, "GPU")}, ${span(choice.start, choice.end, now())}`;
+    const window = `${plural(state.curveQuery.gpus, "GPU")}, ${span(choice.start, choice.end, now())}`;
     if (!plan) return { text: `${window}: not available for the whole window.`, terms };
     const hours = BigInt(plan.gpus) * BigInt(length);
     const average = (micros(plan.total_micros) * BigInt(HOUR)) / hours;

@@ -41,7 +41,8 @@ export function tapePanel() {
       setAttribute(at, "data-taker", trade.taker);
       setText(gpus, trade.gpus);
       const length = duration(trade.end_ms - trade.start_ms);
-      setText(delivery, scope === "all" ? trade.gpu_class : `${clock(trade.start_ms)}, ${length}`);
+      const start = isSameDay(trade.start_ms, now()) ? clock(trade.start_ms) : day(trade.start_ms).slice(4);
+      setText(delivery, scope === "all" ? trade.gpu_class : `${start}, ${length}`);
       setAttribute(delivery, "title", `${span(trade.start_ms, trade.end_ms, now())} (${length})`);
       setAttribute(line, "data-own", trade.role !== "observer");
     };

@@ -10,9 +10,10 @@ import { gpuHours, shortID } from "../lib/text.js";
 import { button, emptyLine, idButton, list, onView, panel } from "../panels/ui.js";
 import { ACTIONS, instruct, showClaim } from "../portfolio/details.js";
 import { offerShare, pledge, resell, sublet } from "../portfolio/granting.js";
+import { newsPanel, positionPanel } from "../portfolio/position.js";
 import { monthInput } from "../ticket/fields.js";
 
-export const portfolioView = () => h("div", { class: "stack" }, holdingsPanel(), claimsPanel());
+export const portfolioView = () => h("div", { class: "stack" }, newsPanel(), positionPanel(), holdingsPanel(), claimsPanel());
 
 function downloadEvidence(subject, name) {
   const query = new URLSearchParams({ ...subject, format: "html" });
