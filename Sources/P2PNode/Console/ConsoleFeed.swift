@@ -17,6 +17,7 @@ final class ConsoleFeed: Sendable {
     var completion = CommandCompletion()
     var desk: DeskCommand = .close
     var panes: Panes?
+    var outputRows: Int = 0
     var typed: String = ""
     var typingListener: AsyncStream<String>.Continuation?
     var preview: StyledLine?
@@ -53,11 +54,19 @@ final class ConsoleFeed: Sendable {
     pipe.wake()
   }
 
-  /// The lines above the prompt. The desk keeps a line for the preview, so that typing does not move it.
+  /// Notes how many rows the last command has printed.
+  func note(outputRows: Int) { state.withLock { $0.outputRows = outputRows } }
+
+  /// The lines above the prompt. The desk keeps a line for the preview, so that typing does not move it. It folds into that
+  /// line rather than push the last command's output off the screen.
   func area(rows: Int, columns: Int) -> [String] {
-    let (panes, preview) = state.withLock { ($0.panes, $0.preview) }
-    let line = preview?.rendered(width: columns, colours: Terminal.showsColours(.output))
-    return panes.map { $0(rows, columns) + [line ?? ""] } ?? line.map { [$0] } ?? []
+    let (panes, preview, outputRows) = state.withLock { ($0.panes, $0.preview, $0.outputRows) }
+    let colours = Terminal.showsColours(.output)
+    let line = preview?.rendered(width: columns, colours: colours)
+    guard let panes else { return line.map { [$0] } ?? [] }
+    let desk = panes(rows, columns) + [line ?? ""]
+    guard outputRows + desk.count >= rows, outputRows > 0 else { return desk }
+    return [line ?? StyledLine("── Press Enter to see the desk.", .dim).rendered(width: columns, colours: colours)]
   }
 
   /// The line that is being typed, after each change. There is one listener at a time.

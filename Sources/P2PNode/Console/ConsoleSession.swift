@@ -42,6 +42,8 @@ struct ConsoleSession: Sendable {
         desk?.cancel()
         desk = startDesk()
       }
+      let output = Terminal.wrapped(result.output, for: .output)
+      feed.note(outputRows: output.isEmpty ? 0 : output.split(separator: "\n", omittingEmptySubsequences: false).count)
       guard show(result, line: nil) else { return false }
       if result.endsSession || host?.node != node { return true }
     }

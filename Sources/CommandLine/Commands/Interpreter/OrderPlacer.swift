@@ -6,6 +6,9 @@ import NodeConsole
 
 /// Places one order for the `bid` and `offer` commands: quotes it, lets a person confirm it, and tells what it has bought.
 struct OrderPlacer {
+  /// The console announces later fills, so it waits only for a provider that answers at once.
+  private static let consoleTimeout: Duration = .seconds(1)
+
   private let interpreter: CommandInterpreter
   private let text: DocumentText
   private var request: OrderRequest
@@ -105,7 +108,8 @@ struct OrderPlacer {
   /// Waits a while for the answers to a bid, if somebody is there to read the outcome.
   private func placeAndWait(_ request: OrderRequest) async throws -> OrderDocument {
     let placed = try await client.place(request)
-    guard let timeout = interpreter.answerTimeout, placed.side == .bid, placed.undecided ?? 0 > 0 else { return placed }
+    let timeout = interpreter.answerTimeout ?? (interpreter.question == nil ? nil : Self.consoleTimeout)
+    guard let timeout, placed.side == .bid, placed.undecided ?? 0 > 0 else { return placed }
     var order = try await client.call(API.order, placed.id, query: ["wait_ms": Int64(timeout / .milliseconds(1))])
     order.warnings = placed.warnings
     return order

@@ -61,7 +61,12 @@ struct DeskFeature: NodeFeature {
       hours.soldGainMicros = values.sum(\.soldGainMicros)
       return hours
     }
-    let dues = accounts.compactMap { PositionDocument.Due($0, coverDeadline: deadlines[$0.node]) }
+    let dues = await node.document { builder in
+      accounts.compactMap { account in
+        let name = NodeID(hex: account.node).flatMap(builder.name) ?? account.name
+        return PositionDocument.Due(account, name: name, coverDeadline: deadlines[account.node])
+      }
+    }
     var position = PositionDocument(
       hours: hours, dues: dues.sorted { ($0.deadlineMs ?? .max, $0.node) < ($1.deadlineMs ?? .max, $1.node) })
     position.receivableMicros = accounts.sum { max(0, $0.agreed.netMicros - ($0.paidAheadMicros ?? 0)) }
@@ -81,8 +86,8 @@ struct DeskFeature: NodeFeature {
 
 extension PositionDocument.Due {
   /// Nil if the other node gets nothing.
-  fileprivate init?(_ account: AccountDocument, coverDeadline: Int64?) {
-    self.init(node: account.node, name: account.name)
+  fileprivate init?(_ account: AccountDocument, name: String?, coverDeadline: Int64?) {
+    self.init(node: account.node, name: name)
     let debtMicros = -account.agreed.netMicros - (account.receivedAheadMicros ?? 0)
     let unconfirmedMicros = account.claimed.paidMicros
     owedMicros = max(0, debtMicros - unconfirmedMicros)
