@@ -211,7 +211,7 @@ struct CommandInterpreterTests {
   @Test("help and quit need no node")
   func withoutNode() async {
     node.state.withLock { $0.failure = .noNode(dataDirectory: "/node") }
-    #expect(await run("help").output.contains("Explain why an open order has not traded."))
+    #expect(await run("help all").output.contains("Explain why an open order has not traded."))
     #expect(await run("help bid").output.hasPrefix("bid GPUS CLASS[,CLASS] at PRICE"))
     #expect(await run("quit") == CommandResult(endsSession: true))
     #expect(node.requests.isEmpty)

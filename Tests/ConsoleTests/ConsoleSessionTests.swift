@@ -112,9 +112,9 @@ struct ConsoleSessionTests {
   func prompts() {
     var status = FakeNode.status
     status.state = .recovering
-    #expect(session.prompt(status) == "local testnet recovering> ")
-    status.trouble = "disk full"
-    #expect(session.prompt(status) == "local testnet trouble> ")
+    #expect(session.prompt(status) == "local testnet (waiting for peers)> ")
+    status.troubles = ["disk full"]
+    #expect(session.prompt(status) == "local testnet (1 problem, see status)> ")
     #expect(session.prompt(nil) == "no node> ")
   }
 }

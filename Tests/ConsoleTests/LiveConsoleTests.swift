@@ -52,7 +52,7 @@ struct LiveConsoleTests {
     let result = await interpreter().run(line: "watch peers")
     #expect(
       result.failure
-        == "error: watch needs a terminal and cannot be used with --json. Run the command without watch: peers")
+        == "error: here, watch needs a terminal and no --json. To follow the answer in a pipe: p2pnode watch peers")
     let json = await interpreter(screen: FakeScreen(), .json(.singleLine)).run(line: "watch peers")
     #expect(!json.isSuccess)
     #expect(node.requests.isEmpty)

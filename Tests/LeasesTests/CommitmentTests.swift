@@ -82,8 +82,9 @@ struct CommitmentTests {
     #expect(buyer.core.lease(sale.trade)?.micros(ifEndedAt: time) == sale.micros(gpuSeconds: 13_200))
 
     _ = buyer.post(.givenUp(sale.trade, note: ""))
-    var seller = Desk(.provider, at: time)
+    var seller = Desk(.provider, at: start)
     _ = seller.post(.workerConnected(running: [:]), .settled(sale, kept: kept, notes: notes(bookedHoursAhead: 2)))
+    _ = seller.wait(until: time)
     _ = seller.post(.received(LeaseMessage(trade: sale.trade, record: buyer.disk), from: renter.nodeID))
     _ = seller.wait(until: time + minute)
     #expect(seller.disk.reading?.gpuSeconds == 13_200)

@@ -114,7 +114,7 @@ struct AmendGrammarTests {
     "errors name the word",
     arguments: [
       ("", "amend needs at least one change; usage: amend ORDER "),
-      ("4", "\"4\" is not understood; allowed here: gpus, class, at, for, "),
+      ("4", "\"4\" is not understood; `help amend` lists what is allowed"),
       ("ioc", "\"ioc\" cannot be used in an amendment: an open order cannot become immediate. Use gtc "),
       ("gtc expires in 1h", "\"gtc\" and \"expires\" both set how long the order stays open; use only one of them"),
       ("gtc expires in 1h", "\"gtc\" and \"expires\" both set how long the order stays open"),
@@ -174,7 +174,7 @@ struct AmendGrammarTests {
       ("4 h100-sxm-80g", "quote needs \"for DURATION\" or \"until TIME\"; usage: quote GPUS CLASS"),
       ("4 h100-sxm-80 for 3h", "unknown GPU class \"h100-sxm-80\"; did you mean h100-sxm-80g?"),
       ("4 h100-sxm-80g co-located split for 3h", "\"co-located\" and \"split\" both set "),
-      ("4 h100-sxm-80g lease at least 1h", "\"lease\" is not understood; allowed here: for, from, "),
+      ("4 h100-sxm-80g lease at least 1h", "\"lease\" is not understood; `help quote` lists what is allowed"),
     ])
   func quoteErrors(words: String, expected: String) {
     #expect(NodeAPITests.message("quote \(words)").hasPrefix(expected))

@@ -11,14 +11,6 @@ struct CommandErrorTests {
     "usage: offer GPUS CLASS | from-hardware [GPUS] [CLASS] at PRICE for DURATION | until TIME [from TIME] […]"
   static let bidUsage =
     "usage: bid GPUS CLASS[,CLASS] at PRICE for DURATION | until TIME [from TIME] […]"
-  static let offerParts =
-    "for, from, until, through, in, pieces, all-or-none, lease, interconnect, vram, driver, watts, co2, gtc, ioc, fok, "
-    + "post-only, expires, partial-market"
-  static let bidParts =
-    "for, from, until, through, within, by, in, pieces, split, apart, co-located, all-or-none, interconnect, vram, "
-    + "driver, watts, co2, cores, ram, disk, bandwidth, cuda, compute, usable-vram, vram-speed, disk-speed, "
-    + "measured, providers, not-providers, trades, failures, gtc, ioc, fok, "
-    + "post-only, expires, partial-market, interruptible"
 
   static let cases: [(String, String)] = [
     ("ofer 8", "\"ofer\" is not a command; did you mean offer? Run `help` to list the commands."),
@@ -56,15 +48,15 @@ struct CommandErrorTests {
     ("offer 8 h100-sxm-80g at 99999999999999 for 12h", "the price is \"99999999999999\"; \(price)"),
     (
       "offer 8 h100-sxm-80g at 2.10 fro 12h",
-      "\"fro\" is not understood; did you mean from? allowed here: \(offerParts)"
+      "\"fro\" is not understood; did you mean from? `help offer` lists what is allowed"
     ),
     (
       "offer 8 h100-sxm-80g at 2.10 for 12h within 2d",
-      "\"within\" is not understood; allowed here: \(offerParts)"
+      "\"within\" is not understood; `help offer` lists what is allowed"
     ),
     (
       "bid 8 h100-sxm-80g at 2.10 for 12h lease at least 1h",
-      "\"lease\" is not understood; allowed here: \(bidParts)"
+      "\"lease\" is not understood; `help bid` lists what is allowed"
     ),
     ("offer 8 h100-sxm-80g at 2.10 for", "expected a duration such as 90s, 30m, 3h, 2d or 1h30m after \"for\""),
     ("offer 8 h100-sxm-80g at 2.10 for 12", "the duration is \"12\"; \(durations)"),
@@ -121,8 +113,8 @@ struct CommandErrorTests {
       "why h100",
       "the order's id is \"h100\"; allowed: 64 hexadecimal digits, or at least the first 4"
     ),
-    ("cancel 3f2a 3f2b", "unexpected extra word \"3f2b\"; usage: cancel ORDER | all"),
-    ("orders every", "\"every\" is not understood; allowed here: all, mine"),
+    ("cancel 3f2a 3f2b", "unexpected extra word \"3f2b\"; usage: cancel ORDER | all | offers | bids"),
+    ("orders every", "\"every\" is not understood; allowed here: all, mine, open, closed, offers, bids, a GPU class"),
     ("book h300", "unknown GPU class \"h300\". Run `classes` to list them."),
     ("book h100-sxm-80g 5", "\"5\" is not understood; allowed here: top"),
     ("verify", "expected a file's path after \"verify\""),

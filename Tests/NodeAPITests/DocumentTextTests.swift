@@ -106,7 +106,7 @@ struct DocumentTextTests {
       text().summary([busy, idle]) == """
         CLASS         OFFERS  GPUS  BEST OFFER  BEST BID  GPUS  BIDS
         h100-sxm-80g       2    12        2.10         -     0     0
-        Prices in USD per GPU-hour.
+        Prices in USD per GPU-hour, for any delivery time; `curve` has them by day.
         """)
     #expect(text().summary([idle]).hasPrefix("The book is empty."))
   }
@@ -207,8 +207,8 @@ struct DocumentTextTests {
     trade.purchase = String(repeating: "cd", count: 32)
     trade.heldBecause = TradeDocument.purchaseUndecided
     let lines = text().trades([trade], scope: .mine).split(separator: "\n")
-    #expect(lines[0].hasSuffix("BUYER       PURCHASE"))
-    #expect(lines[1].hasSuffix("1111111111  2222222222  cdcdcdcdcd"))
+    #expect(lines[0].hasSuffix("WITH        PURCHASE"))
+    #expect(lines[1].hasSuffix("1111111111  cdcdcdcdcd"))
     #expect(lines[2] == "Held until the purchase is decided: ababababab.")
     trade.heldBecause = TradeDocument.makerSilent
     let silent = text().trades([trade], scope: .mine).split(separator: "\n")
@@ -224,14 +224,14 @@ struct DocumentTextTests {
       priceMicros: 2_100_000, totalMicros: 25_200_000, currency: "USD", deadlineMs: noon.milliseconds, settledMs: nil)
     let lines = text().trades([trade], scope: .mine).split(separator: "\n")
     #expect(lines.count == 3)
-    #expect(lines[0].hasPrefix("TRADE       STATE    YOU     CLASS         GPUS  PRICE  TOTAL  FROM  "))
+    #expect(lines[0].hasPrefix("TRADE       TIME   STATE    YOU     GPUS  CLASS         PRICE  TOTAL  FROM  "))
     #expect(
-      lines[1].hasPrefix("ababababab  settled  bought  h100-sxm-80g     4   2.10  25.20  Mon 12:00:00  Mon 15:00"))
-    #expect(lines[1].hasSuffix("3h  1111111111  2222222222"))
+      lines[1].hasPrefix("ababababab  12:00  settled  bought     4  h100-sxm-80g   2.10  25.20  Mon 12:00:00  Mon 15:00"))
+    #expect(lines[1].hasSuffix("3h  1111111111"))
     #expect(lines[2] == "Money in USD, prices per GPU-hour.")
 
     trade.state = .released
-    #expect(text().trades([trade], scope: .mine).contains("ababababab  released  bid  "))
+    #expect(text().trades([trade], scope: .mine).contains("ababababab  12:00  released  bid  "))
   }
 
   @Test("colours change nothing but the codes")

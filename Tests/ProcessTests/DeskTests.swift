@@ -113,6 +113,15 @@ extension NodeProcessTests {
 
     @Test("nothing is drawn into a pipe")
     func pipe() async throws {
+      let watch = try await TerminalSession([
+        "sh", "-c", #""$0" watch orders --data "$1" | cat -v"#, NodeBinary.path, seller.directory,
+      ])
+      try await watch.see("the first answer") { !$0.isEmpty }
+      try await offer("h200-sxm-141g", gpus: 1, at: 3_210_000)
+      let answers = try await watch.see("the new answer") { $0.joined().contains("3.21") }
+      #expect(!answers.joined().contains("^["))
+      try await cancelAll()
+
       let script = try await buyer.command("console", input: "desk\nposition\n")
       #expect(!script.output.contains("\u{1B}") && !script.output.contains("YOUR ORDERS"))
       #expect(script.error.contains("terminal") && script.output.contains("You "))

@@ -42,7 +42,7 @@ extension NodeProcessTests {
     @Test("a fill is announced above the line that is being typed, which stays as it was", arguments: [100, 46])
     func notice(columns: Int) async throws {
       let session = try await console(of: seller, columns: columns)
-      let half = "offer 3 a100-sxm-80g at 77.77 for 1h in EU-"
+      let half = "offer 3 a100-sxm-80g at 17.77 for 1h in EU-"
       try await session.type(half)
       try await session.see("the half-typed line", isTyping(half))
       let price: Int64 = columns == 100 ? 3_330_000 : 3_340_000
@@ -58,10 +58,10 @@ extension NodeProcessTests {
       try await session.type("FR")
       try await session.press("Enter")
       try await session.see("the offer as understood") {
-        $0.joined().contains("77.77") && $0.last?.hasSuffix(">") == true
+        $0.joined().contains("17.77") && $0.last?.hasSuffix(">") == true
       }
       let orders: [OrderDocument] = try await seller.client.call(API.orders)
-      let placed = try #require(orders.last { $0.priceMicros == 77_770_000 && $0.state == .open })
+      let placed = try #require(orders.last { $0.priceMicros == 17_770_000 && $0.state == .open })
       #expect(placed.gpus == 3 && placed.attributes?.region == "EU-FR")
       // The same offer a second time would be asked about.
       _ = try await seller.client.call(API.cancelOrder, placed.id)
@@ -177,21 +177,16 @@ extension NodeProcessTests {
       try await second.see("the older line", isTyping("why 0123456789"))
     }
 
-    @Test("in a script and on a pipe watch says that it needs a terminal")
+    @Test("in a script watch says that it needs a terminal")
     func noScreen() async throws {
       let script = try await buyer.command("console", input: "watch book a100-sxm-80g\nclasses\n")
       #expect(script.exit == .status(1))
       #expect(
         script.error
-          == "line 1: error: watch needs a terminal and cannot be used with --json. "
-          + "Run the command without watch: book a100-sxm-80g\n"
+          == "line 1: error: here, watch needs a terminal and no --json. "
+          + "To follow the answer in a pipe: p2pnode watch book a100-sxm-80g\n"
       )
       #expect(script.output.contains("a100-sxm-80g"))
-      let command = try await buyer.command("watch", "book")
-      #expect(
-        command
-          == .failure(
-            "error: watch needs a terminal and cannot be used with --json. Run the command without watch: book"))
       let near = try await buyer.command("console", input: "watch bok\nhelp wath\n")
       #expect(near.error.contains("\"bok\" is not understood; did you mean book?"))
       #expect(near.error.contains("\"wath\" is not a command; did you mean watch?"))

@@ -23,7 +23,7 @@ USAGE: p2pnode <command>
   jobs        List your jobs. See also job.
   ssh         Open a shell in a lease. See also open and templates.
   ssh-config  Let ssh, scp and editors reach your leases.
-  book        Show what is on offer. See also quote and classes.
+  book        Show what is on offer. See also curve, quote and classes.
   token       Show your budget.
 
 p2pnode help COMMAND explains a command."""

@@ -25,9 +25,10 @@ struct ConsoleSession: Sendable {
     if host == nil, await !welcome() { return false }
     let node = host?.node
     let typed = feed.typedLines()
+    let typing = TypingListener(interpreter: interpreter, feed: feed)
     let listeners = [
       Task { await FillListener(interpreter: interpreter, feed: feed).run() },
-      Task { await TypingListener(interpreter: interpreter, feed: feed).run(typed) },
+      Task { await typing.run(typed) }, Task { await typing.keepPreviewCurrent() },
     ]
     var desk = startDesk()
     defer { for task in listeners + [desk].compactMap(\.self) { task.cancel() } }

@@ -7,6 +7,7 @@ import NodeConsole
 struct TypingListener {
   /// The node is asked once the typing has paused for so long.
   private static let pause: Duration = .milliseconds(80)
+  private static let refreshPause: Duration = .seconds(1)
 
   let interpreter: CommandInterpreter
   let feed: ConsoleFeed
@@ -18,10 +19,18 @@ struct TypingListener {
         await fetchNames()
       }
       try? await Task.sleep(for: Self.pause)
-      guard line == feed.typed else { continue }
-      feed.show(await interpreter.preview(ofLine: line), of: line)
+      if line == feed.typed { await preview(line) }
     }
   }
+
+  /// The book changes while a line stands still.
+  func keepPreviewCurrent() async {
+    while (try? await Task.sleep(for: Self.refreshPause)) != nil {
+      if case let line = feed.typed, !line.isEmpty { await preview(line) }
+    }
+  }
+
+  private func preview(_ line: String) async { feed.show(await interpreter.preview(ofLine: line), of: line) }
 
   private func fetchNames() async {
     if let names = try? await interpreter.client.call(API.names) { feed.note(names) }

@@ -31,7 +31,7 @@ struct RouteTests {
     let harmless = routes.filter { $0.repetition == .harmless }.map(\.path)
     // A command's steps are numbered, and the pieces of its upload have offsets.
     let expected = [
-      "check", "commands/:id", "commands/:id", "commands/:id/upload", "orders/:id/check", "ping", "purchases/plan",
+      "check", "commands/:id", "commands/:id", "commands/:id/upload", "orders/:id/check", "ping", "preview", "purchases/plan",
       "quote", "verify",
     ]
     #expect(harmless.sorted() == expected, "declare its `repetition`")
@@ -58,7 +58,7 @@ struct RouteTests {
     for feature in try await TestAPI().features.all { feature.addRoutes(to: &routes) }
     let open = routes.entries.filter { $0.access == .token }.map { "\($0.method.rawValue) \($0.path)" }
     let expected = [
-      "GET network", "GET book", "GET depth", "GET index", "GET candles", "POST quote", "GET tokens", "POST orders",
+      "GET network", "GET book", "GET depth", "GET curve", "GET index", "GET candles", "POST quote", "GET tokens", "POST orders",
       "GET orders/:id", "GET leases", "GET leases/:id", "GET leases/:id/log", "PUT leases/:id/setup",
       "POST leases/:id/report", "POST leases/:id/end", "GET leases/:id/end", "GET profiles/:node", "POST ping",
       "POST purchases/plan", "POST purchases", "GET speeds", "GET templates", "GET requirements", "GET leases/:id/load",

@@ -45,7 +45,9 @@ extension CommandInterpreter {
     ]
     let book = try await client.call(API.classBook, query: query)
     let hiddenCount = try await hiddenOrderCount(of: gpuClass)
-    return show(book) { text.book($0, of: status, hiddenCount: hiddenCount) }
+    let isCut = max(book.offers.count, book.bids.count) == limit
+    let note = isCut ? "\nOnly the best \(limit) of each side are shown. Name a period, or add top COUNT." : ""
+    return show(book) { text.book($0, of: status, hiddenCount: hiddenCount) + note }
   }
 
   /// How many stale orders a class's book leaves out.

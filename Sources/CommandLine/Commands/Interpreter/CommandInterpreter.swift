@@ -127,6 +127,9 @@ package struct CommandInterpreter: Sendable {
       return try parser.parse(words)
     } catch {
       guard case .ambiguous = error.reason, let books = try? await client.call(API.bookSummaries) else { throw error }
+      // A bid can name every class of a model, so offers say more.
+      parser.tradedClasses = Set(books.filter { $0.offers > 0 }.map(\.gpuClass))
+      if let command = try? parser.parse(words) { return command }
       parser.tradedClasses = Set(books.filter { $0.offers + $0.bids > 0 }.map(\.gpuClass))
       return try parser.parse(words)
     }

@@ -75,9 +75,11 @@ struct OrderPlacer {
     let unasked = doubts.filter { order.warnings?.contains($0) != true }
     let warnings = interpreter.warnings(about: order) + interpreter.labelled(unasked)
     guard interpreter.answerTimeout != nil, order.side == .bid else {
-      return interpreter.show(order, text.order).with(warnings)
+      let hasMissed = interpreter.question != nil && !pieces.isEmpty && order.state == .open && order.gpusTraded == 0
+      let note = hasMissed ? "\nThose offers are gone, so nothing has been bought yet. The bid stays open." : ""
+      return interpreter.show(order) { text.order($0) + note }.with(warnings)
     }
-    let fills = order.gpusTraded ?? 0 > 0 ? try await fills(of: [order.id]) : []
+    let fills = order.gpusTraded ?? 0 > 0 ? await fills(try await purchases(by: [order.id])) : []
     return interpreter.show(order) { text.placed($0, fills: fills) }.with(warnings)
   }
 
@@ -98,11 +100,16 @@ struct OrderPlacer {
     if rest.gpus > 0 { ids.insert(try await placeAndWait(rest).id, at: 0) }
     var order = try await client.call(API.order, ids[0])
     order.placedWith = ids.count > 1 ? Array(ids.dropFirst()) : nil
-    let fills = try await fills(of: ids)
-    let result = interpreter.show(order) {
-      $0.state != .filled && rest.gpus > 0 ? text.placed($0, fills: fills) : fills.joined(separator: "\n")
+    let trades = try await purchases(by: ids)
+    // The console announces each fill by itself.
+    let announcesFills = interpreter.answerTimeout == nil && interpreter.question != nil
+    var lines = announcesFills ? [] : await fills(trades)
+    if order.state != .filled, rest.gpus > 0 { lines.insert(text.order(order), at: 0) }
+    if !trades.isEmpty {
+      let total = trades.map(\.totalMicros).reduce(0, +)
+      lines.append("Bought in \(counted(trades.count, "trade")), for \(text.cost(total)) in all.")
     }
-    return result.with(interpreter.labelled(warnings))
+    return interpreter.show(order) { _ in lines.joined(separator: "\n") }.with(interpreter.labelled(warnings))
   }
 
   /// Waits a while for the answers to a bid, if somebody is there to read the outcome.
@@ -115,14 +122,17 @@ struct OrderPlacer {
     return order
   }
 
-  /// A line for each settled trade of some bids, which says how to use it.
-  private func fills(of bids: [String]) async throws -> [String] {
+  /// The settled trades of some bids, the earliest hours first. JSON does not show them.
+  private func purchases(by bids: [String]) async throws -> [TradeDocument] {
     guard case .text = interpreter.format else { return [] }
-    let trades = try await client.call(API.trades, query: ["role": "buyer", "state": "settled"]).filter {
-      bids.contains($0.bid)
-    }
+    let trades = try await client.call(API.trades, query: ["role": "buyer", "state": "settled"])
+    return trades.filter { bids.contains($0.bid) }.sorted { $0.startMs < $1.startMs }
+  }
+
+  /// A line for each trade, which says how to use it.
+  private func fills(_ trades: [TradeDocument]) async -> [String] {
     var lines: [String] = []
-    for trade in trades.sorted(by: { $0.startMs < $1.startMs }) { lines.append(await interpreter.fill(trade, text)) }
+    for trade in trades { lines.append(await interpreter.fill(trade, text)) }
     return lines
   }
 }

@@ -12,6 +12,8 @@ public struct PositionDocument: Codable, Hashable, Sendable {
     public var costMicros: Int64 = 0
     /// What it is worth by the book, as in `GET /v1/holdings`. Hours without a price count at their cost.
     public var valueMicros: Int64 = 0
+    /// What the bids in the book would pay for it now.
+    public var bidMicros: Int64 = 0
     /// The gain from hours that were sold on.
     public var soldGainMicros: Int64 = 0
 

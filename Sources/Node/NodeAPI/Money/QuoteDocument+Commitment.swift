@@ -22,7 +22,7 @@ extension QuoteDocument.Piece {
   /// The commitment of a booking in words; nil for hours that start now.
   public func commitmentNote(currency: String) -> String? {
     guard let freeToCancelMs, let commitmentMicros else { return nil }
-    let free = "You can cancel this booking for nothing within \(DurationText.brief(milliseconds: freeToCancelMs))."
+    let free = "You can `end` this booking for nothing within \(DurationText.brief(milliseconds: freeToCancelMs))."
     let cost = "\(CostText.format(micros: commitmentMicros)) \(currency)"
     guard delivery != .byHand else { return "\(free) After that you owe all of it, \(cost)." }
     let later =

@@ -179,7 +179,7 @@ extension CommandParser {
         gpuClass = try shownClass(&reader, orOneOf: keywords + ["from", "for", "until", "through", "next week"])
       } else {
         let word = try reader.next("a word")
-        throw reader.failure(.unknownWord(word, allowed: keywords + ["from", "for", "until", "through"]))
+        throw reader.failure(.unknownWord(word, allowed: keywords + ["from", "for", "until", "through", "next week"]))
       }
     }
     let day = DeliveryPeriod.dayMilliseconds

@@ -30,6 +30,10 @@ extension DocumentText {
       lines.append(
         "  These \(gpuHours(hours.gpuSeconds)) GPU-hours cost \(cost(hours.costMicros)), and are worth "
           + (gain == 0 ? "the same now." : "\(cost(hours.valueMicros)) now: \(result(gain))."))
+      if gain != 0, hours.bidMicros < hours.valueMicros {
+        let bids = hours.bidMicros == 0 ? "Nobody bids for them" : "Bids would pay \(cost(hours.bidMicros)) of that"
+        lines.append("  \(bids), so \(hours.bidMicros == 0 ? "that" : "the rest") is what other sellers ask.")
+      }
     }
     if hours.soldGainMicros != 0 || hours.blocks.isEmpty {
       lines.append("  You have resold hours of \(hours.gpuClass) at \(result(hours.soldGainMicros)).")

@@ -21,6 +21,7 @@ package struct OrderTicket: Encodable, Sendable {
     plan = QuoteDocument.Plan(pieces: pieces)
     self.warnings = warnings
     guard plan.gpus == request.gpus, let startMs = plan.startMs, let endMs = plan.endMs else { return }
+    order.gpuClasses = request.gpuClasses.filter(pieces.map(\.gpuClass).contains)
     order.priceMicros = pieces.map(\.priceMicros).max() ?? request.priceMicros
     if startMs > nowMs + Self.slackMilliseconds {
       order.startMs = startMs
@@ -44,7 +45,9 @@ extension DocumentText {
   /// The line above an order that is being typed.
   package func preview(_ preview: PreviewDocument, of order: OrderRequest) -> String {
     let clock = time.withoutSeconds
-    let hours = "\(clock.short(milliseconds: preview.startMs)) to \(clock.short(milliseconds: preview.endMs))"
+    let hours = [preview.startMs, preview.endMs].map(Timestamp.init(milliseconds:)).map { moment in
+      time.calendar.day(of: moment) == time.calendar.day(of: time.now) ? clock.brief(moment) : clock.dated(moment)
+    }.joined(separator: " to ")
     let length = DurationText.format(milliseconds: preview.durationMs)
     let when =
       preview.endMs - preview.startMs > preview.durationMs ? "\(length) within \(hours)" : "\(hours) (\(length))"
@@ -93,7 +96,8 @@ extension DocumentText {
           cell(piece.totalMicros),
         ])
       }
-      lines += [render(table), "Total: \(style(cost(plan.totalMicros), .bold))."]
+      let part = plan.gpus < ticket.order.gpus ? ", for only \(plan.gpus) of the \(ticket.order.gpus) GPUs" : ""
+      lines += [render(table), "Total: \(style(cost(plan.totalMicros) + part, .bold))."]
     }
     let limit = "at most \(price(ticket.order.priceMicros)), or \(cost(ticket.limitMicros)) in all"
     if plan.gpus < ticket.order.gpus {

@@ -131,7 +131,12 @@ public struct CommandParser: Sendable {
   }
 
   func nodeID(_ reader: inout WordReader) throws(CommandError) -> String {
-    try identifier(try reader.next("a node's id"), name: "node's id", reader)
+    let word = try reader.next("a node's id")
+    guard let id = try? identifier(word, name: "node's id", reader) else {
+      let allowed = Self.identifierForms + "; in the console, Tab turns a name into its id"
+      throw reader.failure(.notAllowed(name: "node's id", value: word, allowed: allowed))
+    }
+    return id
   }
 
   static let identifierForms = "64 hexadecimal digits, or at least the first \(IdentifierPrefix.shortest)"

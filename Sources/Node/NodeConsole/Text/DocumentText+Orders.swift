@@ -252,7 +252,7 @@ extension DocumentText {
       table.append([
         .init(Self.short(order.id), .cyan), .init(order.side.rawValue, side(order.side)),
         order.gpusLapsed == order.gpus ? .init("lapsed", .red) : .init(order.state.rawValue, state(order.state)),
-        .init(classes(order.gpuClasses, separator: ",")),
+        .init(classes(order.gpuClasses, separator: ",", atMost: width == nil ? .max : 1)),
         .init(order.gpus),
         left(order), .init(gpuHours(order.gpuSecondsLeft)), .init(Decimal.format(micros: order.priceMicros)),
         .init(time.short(milliseconds: order.startMs)), .init(time.short(milliseconds: order.endMs)),

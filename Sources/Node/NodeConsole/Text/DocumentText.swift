@@ -61,8 +61,9 @@ public struct DocumentText: Sendable {
 
   /// `a or b`; `any class` for all of the network's. A long list is cut short: a bid for any class from a node with
   /// another catalogue names dozens.
-  func classes(_ ids: [String], separator: String = " or ") -> String {
+  func classes(_ ids: [String], separator: String = " or ", atMost most: Int = .max) -> String {
     if ids.count > 1, ids.count == classCount { return "any class" }
+    if ids.count > most { return ids.prefix(most).joined(separator: separator) + " +\(ids.count - most)" }
     let shown = ids.count > 12 ? ids.prefix(2) + ["\(ids.count - 2) others"] : ids[...]
     return shown.joined(separator: separator)
   }

@@ -58,6 +58,7 @@ struct DeskFeature: NodeFeature {
       hours.gpuSeconds = held.gpuSeconds
       hours.costMicros = values.sum(\.costMicros)
       hours.valueMicros = values.sum { $0.valueMicros ?? $0.costMicros }
+      hours.bidMicros = values.sum(\.bidMicros)
       hours.soldGainMicros = values.sum(\.soldGainMicros)
       return hours
     }

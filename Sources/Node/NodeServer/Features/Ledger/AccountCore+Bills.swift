@@ -115,7 +115,7 @@ extension AccountCore {
       }
       let waiting = journal.claimed.paid > 0 ? " apart from payments that it has not confirmed yet" : ""
       throw Problem.notNow(
-        "Nothing is owed", "you owe \(payee.short()) nothing\(waiting); specify an amount to pay in advance")
+        "Nothing is owed", "you owe \(payee.short()) nothing now\(waiting); specify an amount to pay in advance")
     }
     return owed
   }
