@@ -11,7 +11,9 @@ extension ContainerTests {
       var expected: [Substring] = []
     }
 
-    private static var prompt: Regex<(Substring, Substring, Substring)> { /([a-z]+>|root@lease-[^#]*#) ?(.*)/ }
+    private static var prompt: Regex<(Substring, Substring, Substring)> {
+      /([a-z]+>|root@lease-[^#]*#|.*\? \[y\/N\]) ?(.*)/
+    }
 
     @Test("each command of the guide prints what the guide shows")
     func tour() async throws {
@@ -21,10 +23,14 @@ extension ContainerTests {
       let terminal = try await TerminalSession(
         ["unshare", "--net", "sh", "-c", script, testnet], rows: 500, columns: 200)
       try await eventually("the console opens", within: .seconds(300)) { try await terminal.screen().last == "you>" }
-      var lease = ""
+      try await terminal.see("the desk") {
+        $0.contains { $0.hasPrefix(" best bid") && $0.split(separator: " ").count { $0 != "-" } > 14 }
+      }
+      var names: [String: String] = [:]
       for step in try steps() {
-        let shown = try await type(step, in: terminal, lease: lease)
-        if lease.isEmpty, let name = shown.firstMatch(of: /lease (\w+) ready/) { lease = String(name.1) }
+        let shown = try await type(step, in: terminal, names: names)
+        if names["52c1"] == nil, let name = shown.firstMatch(of: /lease (\w+) ready/) { names["52c1"] = String(name.1) }
+        if step.command == "y", let name = shown.firstMatch(of: /on: ssh (\w+)/) { names["7e0d"] = String(name.1) }
       }
       try await terminal.type("quit")
       try await terminal.press("Enter")
@@ -49,24 +55,33 @@ extension ContainerTests {
     }
 
     /// Types a command, and waits for its output and the next prompt.
-    private func type(_ step: Step, in terminal: TerminalSession, lease: String) async throws -> String {
-      let command = step.command.replacing("52c1", with: lease)
-      let pieces = step.expected.map { $0.replacing("52c1", with: lease).trimmingCharacters(in: .whitespaces) }
-      let expected = pieces.filter { !$0.isEmpty }
+    ///
+    /// - Parameter names: the real names of the guide's leases, as far as they are known.
+    private func type(_ step: Step, in terminal: TerminalSession, names: [String: String]) async throws -> String {
+      func real(_ text: some StringProtocol) -> String {
+        String(text).replacing(/52c1|7e0d/) { names[String($0.output)] ?? "" }.trimmingCharacters(in: .whitespaces)
+      }
+      let command = real(step.command)
+      let expected = step.expected.map(real).filter { !$0.isEmpty }
       let mark = step.prompt.hasSuffix("#") ? "#" : step.prompt
       try await terminal.see("the prompt \(step.prompt)") { $0.last?.hasSuffix(mark) == true }
-      // On an empty screen, all that appears belongs to this command.
-      try await eventually("the screen is cleared") {
-        try await terminal.press("C-l")
-        return try await terminal.screen().count == 1
+      // On a screen with nothing but the desk, all that appears belongs to this command.
+      if !mark.hasSuffix("]") {
+        try await eventually("the screen is cleared") {
+          try await terminal.press("C-l")
+          let screen = try await terminal.screen()
+          return screen.count == 1 || screen.first?.hasPrefix("──") == true
+        }
       }
       try await terminal.type(command)
       try await terminal.see("the command") { $0.last?.hasSuffix(command) == true }
       try await terminal.press("Enter")
+      let isWatch = command.hasPrefix("watch")
       let screen = try await terminal.see("\(expected) after `\(command)`") { lines in
-        let isDone = lines.last?.wholeMatch(of: Self.prompt)?.2.isEmpty == true
+        let isDone = isWatch || lines.last?.wholeMatch(of: Self.prompt)?.2.isEmpty == true
         return isDone && expected.allSatisfy(lines.joined(separator: "\n").contains)
       }
+      if isWatch { try await terminal.press("q") }
       let text = screen.joined(separator: "\n")
       #expect(!text.contains("error:"), "\(text)")
       return text
