@@ -37,6 +37,10 @@ extension FakeNode {
     case API.orders: return try answer("orders \(scope)") { $0.orders }
     case API.order: return try await order(id)
     case API.cancelOrder: return try await cancel(id)
+    case API.cancelOrders:
+      var cancelled: [OrderDocument] = []
+      for order in try answer("orders mine", { $0.orders }) { cancelled.append(try await cancel(order.id)) }
+      return cancelled
     case API.why: return try await why(id)
     case API.book where !gpuClass.isEmpty:
       let book = BookDocument(gpuClass: gpuClass, offers: [], bids: [])

@@ -10,7 +10,8 @@ struct LedgerSimulationTests {
   /// The commands that need no move, and why.
   private static let exemptions: [String: [String]] = [
     "changes nothing": [
-      "POST check", "POST orders/{id}/check", "POST quote", "POST preview", "POST purchases/plan", "POST verify", "POST ping",
+      "POST check", "POST orders/{id}/check", "POST quote", "POST preview", "POST purchases/plan", "POST verify",
+      "POST ping",
       "POST notify/test", "POST leases/{id}/tunnel", "worker status", "worker who",
     ],
     "decides only who may connect or give commands": [
@@ -28,6 +29,7 @@ struct LedgerSimulationTests {
     ],
     "changes only what programs in a container may do": ["worker enableGuards"],
     "only keeps the market's core from trading, which PauseTests play": ["POST pause", "DELETE pause"],
+    "only cancels orders, which TradingProgramTests play": ["POST orders/cancel", "PUT tags/{tag}"],
     "only marks what the owner has read": ["POST news/read"],
     "says where money goes outside the node": ["PUT payment-methods"],
     "deletes files and containers that the worker's core does not run": ["worker discard", "worker clear"],

@@ -226,7 +226,8 @@ struct DocumentTextTests {
     #expect(lines.count == 3)
     #expect(lines[0].hasPrefix("TRADE       TIME   STATE    YOU     GPUS  CLASS         PRICE  TOTAL  FROM  "))
     #expect(
-      lines[1].hasPrefix("ababababab  12:00  settled  bought     4  h100-sxm-80g   2.10  25.20  Mon 12:00:00  Mon 15:00"))
+      lines[1].hasPrefix(
+        "ababababab  12:00  settled  bought     4  h100-sxm-80g   2.10  25.20  Mon 12:00:00  Mon 15:00"))
     #expect(lines[1].hasSuffix("3h  1111111111"))
     #expect(lines[2] == "Money in USD, prices per GPU-hour.")
 

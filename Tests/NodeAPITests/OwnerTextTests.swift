@@ -70,7 +70,10 @@ struct OwnerTextTests {
     summary.staleOffers = 1
     let shown = text().summary([summary]).split(separator: "\n")
     #expect(shown[1] == "h100-sxm-80g       0     0           -         -     0     0")
-    #expect(shown[2] == "Prices in USD per GPU-hour, for any delivery time; `curve` has them by day. 1 order from silent nodes is hidden.")
+    #expect(
+      shown[2]
+        == "Prices in USD per GPU-hour, for any delivery time; `curve` has them by day. 1 order from silent nodes is hidden."
+    )
     func ladder(_ offers: OrderDocument...) -> String {
       text().book(
         BookDocument(

@@ -17,7 +17,7 @@ from websockets.asyncio.client import ClientConnection, connect
 from websockets.exceptions import InvalidStatus, WebSocketException
 
 from .console import interruptibly
-from .errors import Disconnected, Refused
+from .errors import Disconnected, Refused, refusal_for
 from .login import Login
 from .proxies import proxy_for, without_login
 
@@ -39,7 +39,7 @@ class Interrupted(Exception):
 def refusal(status: int, body: bytes) -> Refused:
     try:
         detail = json.loads(body)["detail"]
-        return Disconnected(detail + ", and log in with its link") if status == 401 else Refused(detail)
+        return refusal_for(status, detail + (", and log in with its link" if status == 401 else ""))
     except (ValueError, KeyError, TypeError):
         return Refused(f"the server answered with HTTP status {status}, and not as a node does; check its proxy")
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
 from pathlib import Path
 
 
@@ -11,6 +12,17 @@ class Refused(Exception):
 
 class Disconnected(Refused):
     """The node cannot be reached, or no longer accepts the token. Other requests would fail alike."""
+
+
+class VoidCursor(Refused):
+    """The node has been restored or moved since it gave out this cursor."""
+
+
+def refusal_for(status: int, detail: str) -> Refused:
+    """The error for an answer of the node."""
+    if status == HTTPStatus.UNAUTHORIZED:
+        return Disconnected(detail)
+    return VoidCursor(detail) if status == HTTPStatus.GONE else Refused(detail)
 
 
 class IncompleteResults(Refused):

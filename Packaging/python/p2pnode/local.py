@@ -12,8 +12,8 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
-from .errors import Refused
-from .words import document_of
+from .errors import Disconnected, Refused, refusal_for
+from .words import document_of, reason_in, word
 
 Document = dict[str, Any]
 
@@ -32,17 +32,31 @@ class LocalNode:
         return document_of(done.returncode, done.stdout, done.stderr)
 
     def get(self, path: str) -> Any:
-        headers = {"Authorization": f"Bearer {self._token.strip()}"} if self._token else {}
+        return self.send("GET", path, None, key=None)
+
+    def send(self, method: str, path: str, body: Document | None, key: str | None) -> Any:
+        """The node's JSON answer. `key` is an idempotency key."""
+        return json.loads(self._request(method, path, body, key))
+
+    def text(self, path: str) -> str:
+        return self._request("GET", path, None, None)
+
+    def _request(self, method: str, path: str, body: Document | None, key: str | None) -> str:
+        headers = {"Content-Type": "application/json"} | ({"Idempotency-Key": key} if key else {})
+        if self._token:
+            headers["Authorization"] = f"Bearer {self._token.strip()}"
         with contextlib.closing(http.client.HTTPConnection("localhost")) as connection:
             connection.sock = socket.socket(socket.AF_UNIX)
             try:
                 connection.sock.connect(str(self._directory / "node.sock"))
-                connection.request("GET", f"/v1/{path}", headers=headers)
+                connection.request(method, f"/v1/{path}", None if body is None else json.dumps(body).encode(), headers)
                 response = connection.getresponse()
-                body = response.read().decode()
+                answer = response.read().decode(errors="replace")
             except (OSError, http.client.HTTPException) as error:
-                raise Refused(f"the node in {self._directory} does not answer: {error}") from error
-        return document_of(0 if response.status == http.HTTPStatus.OK else 1, body, "")
+                raise Disconnected(f"the node in {self._directory} does not answer: {error}") from error
+        if response.status >= http.HTTPStatus.BAD_REQUEST:
+            raise refusal_for(response.status, reason_in(answer, response.reason))
+        return answer
 
     def run_ssh(self, program: str, words: list[str]) -> subprocess.CompletedProcess[bytes]:
         # The hosts are the same for everybody. The connection is then made under the token.
@@ -93,7 +107,7 @@ class LocalNode:
     def _call(self, tool: str, **arguments: object) -> str:
         """Jobs go through the tools of `p2pnode mcp`, which keep a task to the current directory."""
         request = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": tool, "arguments": arguments}}
-        done = self._run(["mcp"], self._token, json.dumps(request))
+        done = self._run(["mcp"], self._token, json.dumps(request, default=word))
         if done.returncode:
             raise Refused(done.stderr.strip())
         result = json.loads(done.stdout)["result"]

@@ -6,20 +6,29 @@ import os
 import subprocess
 from datetime import timedelta
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from . import native, ssh
 from .errors import IncompleteResults, Refused
 from .local import Document, LocalNode
 from .login import LINK_VARIABLE, Login
 from .states import ENDED_JOB_STATES, ENDED_LEASE_STATES
+from .trading import Trading
 from .words import Command, option_words, shell_line, word
 
-if TYPE_CHECKING:
-    from .team import TeamNode
+
+def with_task_text(arguments: Document) -> Document:
+    """A task is given as YAML, or as the path of a file."""
+    task = arguments.get("task")
+    is_name = isinstance(task, str) and "\n" not in task and ": " not in task and task.endswith((".yaml", ".yml"))
+    if task is None or not (is_name or isinstance(task, os.PathLike)):
+        return arguments
+    try:
+        return arguments | {"task": Path(task).read_text(encoding="utf-8-sig")}
+    except (OSError, UnicodeError) as error:
+        raise Refused(f"cannot read the task {task}: {error}") from error
 
 
-class Node:
+class Node(Trading):
     """Your team's node, or one on this machine.
 
     Given a link, it uses the node that the link names. Given a token or a directory, it uses the node in `data`.
@@ -41,7 +50,6 @@ class Node:
             login = Login.from_link(token, allow_unencrypted)
         elif not (token or data) and (LINK_VARIABLE in os.environ or "P2PNODE_TOKEN" not in os.environ):
             login = Login.find(allow_unencrypted)
-        self._backend: LocalNode | TeamNode
         if login is None:
             self._backend = LocalNode(token, data, program or str(native.find_program() or "p2pnode"))
         else:
@@ -55,19 +63,21 @@ class Node:
 
         `machine` and `terms` are from the provider's profile, and are missing when they are unknown.
         """
-        return self._backend.quote(shell_line(command), arguments)
+        return self._backend.quote(shell_line(command), with_task_text(arguments))
 
     def launch(self, command: Command | None = None, **arguments: object) -> Job:
         """Starts a task in a copy of the current directory. The job continues when this program ends.
 
-        The arguments are those of the MCP tool, such as task, gpus, gpu_class, duration, at_most, image and outputs.
-        A team's node also takes the other options of `p2pnode launch`, such as `env={"RATE": 0.1}`.
+        The arguments are those of the MCP tool, such as task, gpus, gpu_class, duration, at_most, image, outputs and
+        `env={"RATE": 0.1}`.
         """
-        return Job(self, self._backend.launch(shell_line(command), arguments)["id"])
+        return Job(self, self._backend.launch(shell_line(command), with_task_text(arguments))["id"])
 
-    def rent(self, gpu: str | int | None = None, **options: object) -> Lease:
+    def rent(self, gpu: str | int | None = None, command: Command | None = None, **options: object) -> Lease:
         """Buys the best machine, with the options of `p2pnode rent`, such as `duration="2h"` and `max_price=0.5`."""
         words = ["--yes", *option_words(options), *([word(gpu)] if gpu else [])]
+        if line := shell_line(command):
+            words += ["--", line]
         return Lease(self, self._backend.run("rent", words)["id"])
 
     def leases(self) -> list[Lease]:
@@ -145,6 +155,10 @@ class Lease:
         """The machine with all of its extensions: its `end_ms`, its `cost_micros` and its `conditions`."""
         document: Document = self._backend.get(f"rentals/{self.id}")
         return document
+
+    def log(self) -> str:
+        """The end of what its start command has printed."""
+        return self._backend.text(f"leases/{self.status()['id']}/log")
 
     def run(self, command: Command) -> subprocess.CompletedProcess[bytes]:
         """Runs a command, and returns its exit status and its output."""

@@ -40,6 +40,12 @@ class TeamNode:
     def get(self, path: str) -> Any:
         return self.connection.call("GET", path)
 
+    def send(self, method: str, path: str, body: Document | None, key: str | None) -> Any:
+        return self.connection.call(method, path, json=body, headers={"Idempotency-Key": key} if key else {})
+
+    def text(self, path: str) -> str:
+        return self.connection.retrying(lambda: self.connection.send("GET", path)).decode(errors="replace")
+
     def run_ssh(self, program: str, words: list[str]) -> subprocess.CompletedProcess[bytes]:
         return ssh.run(self.connection.login, program, words, captures=True)
 
@@ -69,7 +75,7 @@ class TeamNode:
             time.sleep(1)
 
     def logs(self, job: str) -> str:
-        return self.connection.retrying(lambda: self.connection.send("GET", f"jobs/{job}/log")).decode(errors="replace")
+        return self.text(f"jobs/{job}/log")
 
     def results(self, job: str) -> list[Path]:
         return download_results(self.connection, job)

@@ -50,8 +50,11 @@ def document_of(status: int, output: str, errors: str) -> Any:
     """What a command has printed with `--json`."""
     if status == 0:
         return json.loads(output)
+    raise Refused(reason_in(output, errors.strip() or output.strip()))
+
+
+def reason_in(problem: str, otherwise: str) -> str:
     try:
-        reason = str(json.loads(output)["detail"])
+        return str(json.loads(problem)["detail"])
     except (ValueError, KeyError, TypeError):
-        reason = errors.strip() or output.strip()
-    raise Refused(reason)
+        return otherwise

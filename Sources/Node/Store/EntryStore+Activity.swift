@@ -88,14 +88,32 @@ extension EntryStore {
   }
 
   /// The first rows after a number, or else the latest ones. The oldest comes first.
-  public func activity(after number: Int64?, of order: OrderID?, limit: Int) throws(StoreError) -> [NumberedActivity] {
+  ///
+  /// - Parameter label: selects the orders of a token or a tag, without any notices.
+  public func activity(after number: Int64?, of order: OrderID?, with label: OrderLabel? = nil, limit: Int)
+    throws(StoreError) -> [NumberedActivity]
+  {
+    let isLabelled = """
+      kind != 'notice' AND EXISTS (SELECT 1 FROM order_label
+        WHERE order_id = activity.order_id AND token IS ?4 AND (?5 IS NULL OR tag = ?5))
+      """
     let sql = """
       SELECT * FROM activity WHERE number > ?1 AND \(order == nil ? "?2 IS NULL" : "order_id = ?2")
+      AND \(label == nil ? "?4 IS NULL AND ?5 IS NULL" : isLabelled)
       ORDER BY number \(number == nil ? "DESC" : "ASC") LIMIT ?3
       """
-    return try read(sql, [number ?? 0, order.map { Data($0.bytes) }, limit], Self.activity).sorted {
-      $0.number < $1.number
-    }
+    return try read(sql, [number ?? 0, order.map { Data($0.bytes) }, limit, label?.token, label?.tag], Self.activity)
+      .sorted { $0.number < $1.number }
+  }
+
+  /// Tells this log's numbers from those that it had before a restore.
+  public func activityLogID() throws(StoreError) -> String {
+    try read("SELECT id FROM activity_log", []) { try Self.value("id", of: $0) as String }.first ?? ""
+  }
+
+  /// Gives the log a new id.
+  public func renewActivityLogID() throws(StoreError) {
+    try using { pool in try pool.write { try $0.run("UPDATE activity_log SET id = lower(hex(randomblob(6)))", []) } }
   }
 
   /// The first news that have not been read. What happened before the log began is none.

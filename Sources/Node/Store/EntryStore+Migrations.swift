@@ -154,6 +154,15 @@ extension EntryStore {
           INSERT INTO news_mark VALUES (0, 1000 * strftime('%s', 'now'));
           """)
     }
+    migrator.registerMigration("17 labels") { database in
+      try database.execute(
+        sql: """
+          CREATE TABLE order_label (order_id BLOB PRIMARY KEY, token TEXT, tag TEXT, original BLOB) WITHOUT ROWID;
+          CREATE TABLE tag_timeout (token TEXT, tag TEXT NOT NULL, milliseconds INTEGER NOT NULL);
+          CREATE TABLE activity_log (id TEXT NOT NULL);
+          INSERT INTO activity_log VALUES (lower(hex(randomblob(6))));
+          """)
+    }
     return migrator
   }
 }

@@ -26,6 +26,8 @@ public enum StoredHistory: Sendable {
   case unknownPeriods([Range<Timestamp>])
   /// Adds to the log of activity.
   case activity(StoredActivity)
+  /// Keeps the label of an own order.
+  case label(OrderLabel, of: OrderID)
 }
 
 extension EntryStore {
@@ -45,6 +47,7 @@ extension EntryStore {
     case .pricesMissing(let since?):
       try database.run("INSERT OR REPLACE INTO missing_prices VALUES (1, ?)", [since.milliseconds])
     case .activity(let activity): try insert(activity, into: database)
+    case .label(let label, let order): try insert(label, of: order, into: database)
     case .pricesMissing(nil): try database.run("DELETE FROM missing_prices", [])
     case .unknownPeriods(let periods):
       try database.run("DELETE FROM unknown_period", [])

@@ -184,7 +184,8 @@ struct ManualOffers: Sendable {
       if offers[index].withdrawn.contains(id) { return [.manual(.cancel(id, then: again))] }
       offers[index].withdraw(id)
       return [.manual(.save(then: [.manual(.resume(original: original, previous: nil))]))]
-    case .place(let replacement, let placement):
+    case .place(let replacement, var placement):
+      placement.original = original
       let command = OrderCommand.place(.offer(replacement), placement: placement)
       return [.submit(command, key: offers[index].nextKey), .manual(.placed(original: original, by: step))]
     }

@@ -31,10 +31,11 @@ struct RouteTests {
     let harmless = routes.filter { $0.repetition == .harmless }.map(\.path)
     // A command's steps are numbered, and the pieces of its upload have offsets.
     let expected = [
-      "check", "commands/:id", "commands/:id", "commands/:id/upload", "orders/:id/check", "ping", "preview", "purchases/plan",
+      "check", "commands/:id", "commands/:id", "commands/:id/upload", "orders/:id/check", "ping", "preview",
+      "purchases/plan", "tags/:tag",
       "quote", "verify",
     ]
-    #expect(harmless.sorted() == expected, "declare its `repetition`")
+    #expect(harmless.sorted() == expected.sorted(), "declare its `repetition`")
 
     let document = try JSONSerialization.jsonObject(with: Repository.data("docs/openapi.json")) as? [String: Any]
     let paths = try #require(document?["paths"] as? [String: [String: [String: Any]]])
@@ -52,13 +53,15 @@ struct RouteTests {
     #expect(running.sorted() == Features.types.map { "\($0)" }.sorted())
   }
 
-  @Test("a token may use only what buying and using a machine takes")
+  @Test("a token may use only what trading and using a machine take")
   func tokenRoutes() async throws {
     var routes = Routes()
     for feature in try await TestAPI().features.all { feature.addRoutes(to: &routes) }
     let open = routes.entries.filter { $0.access == .token }.map { "\($0.method.rawValue) \($0.path)" }
     let expected = [
-      "GET network", "GET book", "GET depth", "GET curve", "GET index", "GET candles", "POST quote", "GET tokens", "POST orders",
+      "GET network", "GET book", "GET depth", "GET curve", "GET orders", "PATCH orders/:id", "DELETE orders/:id",
+      "POST orders/cancel", "PUT tags/:tag", "GET activity", "GET position", "GET index", "GET candles", "POST quote",
+      "GET tokens", "POST orders",
       "GET orders/:id", "GET leases", "GET leases/:id", "GET leases/:id/log", "PUT leases/:id/setup",
       "POST leases/:id/report", "POST leases/:id/end", "GET leases/:id/end", "GET profiles/:node", "POST ping",
       "POST purchases/plan", "POST purchases", "GET speeds", "GET templates", "GET requirements", "GET leases/:id/load",

@@ -15,9 +15,9 @@ struct TokenStoreTests {
 
   private func file(_ name: String) -> URL { URL(fileURLWithPath: "\(directory.path)/\(name)") }
 
-  private func bid(_ number: Int, micros: Int64) -> TokenBidLog.Record {
-    let bid = TokenBid(ticket: "ticket", timeMs: Int64(number), micros: micros, order: "order-\(number)")
-    return TokenBidLog.Record(token: rules.name, number: number, bid: bid)
+  private func bid(_ number: Int, micros: Int64) -> TokenOrderLog.Record {
+    let bid = TokenOrder(ticket: "ticket", timeMs: Int64(number), micros: micros, order: "order-\(number)")
+    return TokenOrderLog.Record(token: rules.name, number: number, order: bid)
   }
 
   private func storeWithToken() throws -> TokenStore {
@@ -28,7 +28,7 @@ struct TokenStoreTests {
 
   private func remainingAfterRestart() throws -> Int64 {
     var store = try TokenStore(directory: directory.path)
-    return store.remainingMicros(of: rules, nowMs: 1000)
+    return Int64(store.remaining(of: rules, nowMs: 1000).micros)
   }
 
   @Test("bids outlive a restart and leave tokens.json as it is")
@@ -52,7 +52,7 @@ struct TokenStoreTests {
     try Data(text.utf8).write(to: file("tokens.json"))
     #expect(try remainingAfterRestart() == 30)
     var store = try TokenStore(directory: directory.path)
-    #expect(store.undecidedBids(of: "agent").map(\.number) == [1])
+    #expect(store.undecidedOrders(of: "agent").map(\.number) == [1])
     try store.save([bid(1, micros: 40), bid(2, micros: 1)])
     try store.save(TokenStore.Token(rules: TokenDocument(name: "other", spendMicros: 1, leftMicros: 1), hash: "other"))
     #expect(try remainingAfterRestart() == 39)
@@ -81,7 +81,7 @@ struct TokenStoreTests {
     try store.save([bid(0, micros: 30)])
     try FileManager.default.removeItem(at: file("token-bids.jsonl"))
     #expect(throws: FileError.self) { try store.save([bid(1, micros: 5)]) }
-    #expect(store.remainingMicros(of: rules, nowMs: 1000) == 70)
+    #expect(store.remaining(of: rules, nowMs: 1000).micros == 70)
   }
 
   @Test("the running total equals the sum over the period, as bids change and the period moves either way")
@@ -89,11 +89,15 @@ struct TokenStoreTests {
     var generator = SplitMix64(seed: 1)
     var budget = TokenBudget()
     for step in 0..<500 {
-      let number = step.isMultiple(of: 2) ? budget.bids.count : Int.random(in: budget.bids.indices, using: &generator)
-      budget.set(bid(number, micros: .random(in: 0...9, using: &generator)).bid, number: number)
-      let sinceMs = Int64(budget.bids.count) - .random(in: 0...30, using: &generator)
-      let spent = budget.bids.filter { $0.timeMs > sinceMs }.reduce(0) { $0 + $1.micros }
-      #expect(budget.remainingMicros(of: 100, sinceMs: sinceMs) == max(0, 100 - spent))
+      let count = budget.orders.count
+      let number = step.isMultiple(of: 2) ? count : Int.random(in: 0..<count, using: &generator)
+      var order = bid(number, micros: .random(in: 0...9, using: &generator)).order
+      if step.isMultiple(of: 7) { order.lastTradeMs = order.timeMs + .random(in: 0...40, using: &generator) }
+      budget.set(order, number: number)
+      let sinceMs = Int64(budget.orders.count) - .random(in: 0...30, using: &generator)
+      let spent = budget.orders.filter { $0.lastTradeMs ?? $0.timeMs > sinceMs }.reduce(0) { $0 + $1.micros }
+      #expect(
+        budget.remaining(of: TokenUsage(micros: 100), sinceMs: sinceMs) == TokenUsage(micros: max(0, 100 - spent)))
     }
   }
 }

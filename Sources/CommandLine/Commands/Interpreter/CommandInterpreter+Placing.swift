@@ -49,19 +49,11 @@ extension CommandInterpreter {
 
   /// An order that cannot be cancelled does not keep the others open.
   private func cancelAll(on side: OrderDocument.Side?, _ text: DocumentText) async throws -> CommandResult {
-    var cancelled: [OrderDocument] = []
-    var failures: [String] = []
-    for order in try await client.call(API.orders, query: ["state": "open", "side": side?.rawValue]) {
-      do {
-        cancelled.append(try await client.call(API.cancelOrder, order.id))
-      } catch {
-        failures.append("order \(IdentifierPrefix.short(order.id)) was not cancelled: \(error)")
-      }
-    }
-    let result = show(cancelled, isSuccess: failures.isEmpty) {
+    let orders = try await client.call(API.cancelOrders, body: CancelRequest(side: side))
+    let result = show(orders.filter { !$0.canTrade }, isSuccess: !orders.contains(where: \.canTrade)) {
       $0.isEmpty ? "No order was cancelled." : text.orders($0, scope: .mine)
     }
-    return result.with(labelled(failures + cancelled.flatMap { $0.warnings ?? [] }))
+    return result.with(labelled(orders.flatMap { $0.warnings ?? [] }))
   }
 
   /// People also try to cancel a booking, so the error for a lease's id names the right command.

@@ -27,6 +27,11 @@ package struct TokenCommand: AsyncParsableCommand {
     @Option(help: "The spending limit: 20 in total, or 20/hour, 20/day, 20/week or 20/month.") var spend: String
     @Option(name: .customLong("class"), help: "The GPU classes that it may buy, separated by commas.") var classes:
       String?
+    @Flag(help: "Let its bids wait in the book, and let it amend and cancel its orders.") var trade: Bool = false
+    @Option(help: ArgumentHelp("Let it also offer so many GPU-hours, in the period of --spend.", valueName: "hours"))
+    var sell: String?
+    @Option(help: ArgumentHelp("The lowest price of its offers, which --sell needs.", valueName: "price"))
+    var atLeast: String?
     @Option(help: "How long the token is valid, such as 30d.") var expires: String?
     @Option(help: "A name for the token, shown on its orders.") var name: String?
     @OptionGroup var output: SecretOutput
@@ -37,7 +42,19 @@ package struct TokenCommand: AsyncParsableCommand {
       var request = try TokenRequest(limit: spend, option: "--spend")
       request.lifeMs = try LaunchOptions.span(expires, "--expires")
       (request.name, request.gpuClasses) = (name, classes?.lowercased().components(separatedBy: ","))
+      request.mayTrade = trade ? true : nil
+      request.selling = try selling()
       try output.show(try await data.client.call(API.createToken, body: request))
+    }
+
+    private func selling() throws -> TokenSellingDocument? {
+      guard sell != nil || atLeast != nil else { return nil }
+      guard let sell, let atLeast else {
+        throw CommandFailure("a token that sells needs both limits, as in: --sell 200 --at-least 1.80")
+      }
+      return TokenSellingDocument(
+        lowestPriceMicros: try LaunchOptions.amount(atLeast, "--at-least"),
+        gpuSeconds: Int64(Int128(try LaunchOptions.amount(sell, "--sell")) * 3600 / 1_000_000))
     }
   }
 
@@ -56,7 +73,7 @@ package struct TokenCommand: AsyncParsableCommand {
       let tokens = try await data.client.call(API.tokens, query: ["month": shownMonth])
       var table = TextTable([
         "TOKEN", .init("LEFT", .decimal), .init("OF", .decimal), "IN", "VALID", "CLASSES",
-        .init("SPENT IN \(shownMonth)", .decimal),
+        .init("SPENT IN \(shownMonth)", .decimal), "MAY ALSO",
       ])
       for token in tokens {
         let amounts = [token.leftMicros, token.spendMicros].map { Market.Decimal.format(micros: $0) }
@@ -65,7 +82,7 @@ package struct TokenCommand: AsyncParsableCommand {
           token.expiryMs.map { $0 > time.now.milliseconds ? "until \(time.short(milliseconds: $0))" : "no" } ?? "yes"
         let classes = token.gpuClasses?.joined(separator: ",") ?? "any"
         let spent = token.monthMicros.map { CostText.format(micros: $0) } ?? ""
-        let cells: [String] = [token.name] + amounts + [period, valid, classes, spent]
+        let cells: [String] = [token.name] + amounts + [period, valid, classes, spent, Self.tradingRights(of: token)]
         table.append(cells.map { .init($0) })
       }
       try show(
@@ -74,6 +91,12 @@ package struct TokenCommand: AsyncParsableCommand {
           ? "No tokens yet. To create one, see: p2pnode token create --help"
           : table.render(colours: false, width: Terminal.width)
       )
+    }
+
+    private static func tradingRights(of token: TokenDocument) -> String {
+      guard let selling = token.selling else { return token.mayTrade == true ? "trade" : "" }
+      let price = Market.Decimal.format(micros: selling.lowestPriceMicros)
+      return "sell \((token.leftGpuSeconds ?? 0) / 3600) more GPU-hours at \(price) or more"
     }
   }
 
@@ -113,7 +136,7 @@ package struct TokenCommand: AsyncParsableCommand {
 
   struct Revoke: ReportingCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Revoke a token, close its connections and end its jobs.",
+      abstract: "Revoke a token, close its connections, cancel its orders and end its jobs.",
       discussion: "Its other leases keep running, so that you can save their files. The command names them.")
 
     @OptionGroup var data: DataOption

@@ -10,7 +10,7 @@ import TaskFiles
 
 /// What an agent can do. It sees only the jobs of its token.
 enum MCPTool: String, CaseIterable {
-  case quote, launch, status, logs, results, stop
+  case quote, launch, status, logs, results, stop, curve, position
 
   private typealias Parameter = (name: String, type: String, text: String)
 
@@ -26,6 +26,8 @@ enum MCPTool: String, CaseIterable {
     case .results: "Lists a job's downloaded outputs, or returns the first 64 KiB of one as text."
     case .stop:
       "Sends SIGTERM to the task, downloads its outputs and ends the job. The answer has its cost."
+    case .curve: "Shows prices and free GPUs for each of the next 14 days in UTC."
+    case .position: "Shows the hours that the token holds or has sold, with their cost and value."
     }
   }
 
@@ -46,11 +48,30 @@ enum MCPTool: String, CaseIterable {
         ("template", "string", "Instead of an image: \(ShippedTemplates.names.joined(separator: ", "))."),
         ("probed", "boolean", "Whether the required figures must be measured, not declared by the provider."),
         ("interruptible", "boolean", "Also accept cheaper hours that the provider can take back after a notice."),
-        ("outputs", "string", "The file or folder to download; outputs by default."),
+        ("outputs", "string", "The file or folder to download, or a list of them; outputs by default."),
+        ("env", "object", "Environment variables."), ("name", "string", "The job's name."),
+        ("resume", "string", "The id of an earlier job, with whose outputs this one starts."),
+        ("nodes", "integer", "How many machines; 1 by default."),
+        ("python", "string", "A version of Python to install."),
+        ("sweep", "string", "A name that groups jobs."),
+        ("max_running", "integer", "Start only while fewer jobs of the same sweep are running."),
+        ("step", "string", "How much time to buy at once; 30m by default."),
+        ("unattended", "string", "How long the job must keep running while the node is off."),
+        ("grace", "string", "The time between SIGTERM and SIGKILL."),
+        ("patience", "string", "How long to wait for an unresponsive machine; 2m by default."),
+        ("new_machine", "boolean", "Do not reuse a machine that an earlier job has paid for."),
+        ("partial_market", "boolean", "Buy even while the node is catching up with the market."),
+        ("unchecked", "boolean", "Launch even if the task seems to need what no machine has."),
       ] + MachineDemand.Figure.allCases.map(Self.parameter(requiring:))
     case .status: [job, ("wait_seconds", "integer", "How long to wait for the job to end, at most 50.")]
     case .results: [job, ("file", "string", "One of the listed names.")]
     case .logs, .stop: [job]
+    case .curve:
+      [
+        ("gpu_class", "string", "A class's id; all classes with orders by default."),
+        ("gpus", "integer", "How many GPUs to price; 1 by default."),
+      ]
+    case .position: []
     }
   }
 
@@ -88,45 +109,54 @@ enum MCPTool: String, CaseIterable {
     ]
   }
 
-  /// The arguments as they would be typed on the command line. A null is the same as no argument.
-  private func words(of arguments: [String: JSONValue]) throws -> [String: String] {
-    var words: [String: String] = [:]
-    for (name, value) in arguments {
-      switch value {
-      case .null: break
-      case .string(let text): words[name] = text
-      case .integer(let number): words[name] = String(number)
-      case .number(let number): words[name] = String(number)
-      case .boolean(let isSet) where parameters.contains { $0.name == name && $0.type == "boolean" }:
-        words[name] = String(isSet)
-      case .boolean, .array, .object:
-        throw CommandFailure("the argument \"\(name.excerpt)\" must be a string or a number")
-      }
+  /// An argument's values as they would be typed on the command line. A null is the same as no argument.
+  private func words(of value: JSONValue, named name: String) throws -> [String] {
+    switch value {
+    case .null: return []
+    case .string(let text): return [text]
+    case .integer(let number): return [String(number)]
+    case .number(let number): return [String(number)]
+    case .boolean(let isSet) where isFlag(name) || name == "env": return [String(isSet)]
+    case .array(let items) where name == "outputs": return try items.flatMap { try words(of: $0, named: name) }
+    case .object(let variables) where name == "env":
+      return try variables.flatMap { key, value in try words(of: value, named: name).map { "\(key)=\($0)" } }
+    case .boolean, .array, .object:
+      throw CommandFailure("the argument \"\(name.excerpt)\" must be a string or a number")
     }
-    return words
+  }
+
+  private func isFlag(_ name: String) -> Bool { parameters.contains { $0.name == name && $0.type == "boolean" } }
+
+  private func launchOptions(_ arguments: [String: [String]]) throws -> LaunchOptions {
+    let options = try arguments.flatMap { name, values -> [String] in
+      guard isFlag(name), let text = values.first else { return values.map { "\(Self.option(for: name))=\($0)" } }
+      guard let isSet = Bool(text) else { throw CommandFailure(name, is: text, allowed: "true or false") }
+      return isSet ? [Self.option(for: name)] : []
+    }
+    return try LaunchOptions.parse(options)
   }
 
   func call(_ given: [String: JSONValue], _ client: NodeClient) async throws -> String {
-    var arguments = try words(of: given)
+    var lists: [String: [String]] = [:]
+    for (name, value) in given {
+      if case let values = try words(of: value, named: name), !values.isEmpty { lists[name] = values }
+    }
+    let arguments = lists.compactMapValues(\.first)
     if let other = Set(arguments.keys).subtracting(parameters.map(\.name)).min() {
       throw CommandFailure("an argument", is: other, allowed: parameters.map(\.name).joined(separator: ", "))
     }
+    if self == .position { return try NodeJSON.text(try await client.call(API.position)) }
+    if self == .curve {
+      let query: APIRequest.Query = ["gpu_class": arguments["gpu_class"], "gpus": arguments["gpus"]]
+      return try NodeJSON.text(try await client.call(API.curve, query: query))
+    }
     if self == .quote || self == .launch {
-      let (yaml, command) = (arguments.removeValue(forKey: "task"), arguments.removeValue(forKey: "command"))
-      func takeFlag(_ name: String) throws -> Bool {
-        let text = arguments.removeValue(forKey: name) ?? "false"
-        guard let isSet = Bool(text) else { throw CommandFailure(name, is: text, allowed: "true or false") }
-        return isSet
-      }
-      let isProbed = try takeFlag("probed")
-      let isInterruptible = try takeFlag("interruptible")
-      var options = try LaunchOptions.parse(arguments.map { "\(Self.option(for: $0))=\($1)" })
+      let (yaml, command) = (lists.removeValue(forKey: "task")?.first, lists.removeValue(forKey: "command")?.first)
+      let options = try launchOptions(lists)
       if let name = options.template, !ShippedTemplates.names.contains(name) {
         // An agent may read only its project's files.
         throw CommandFailure("template", is: name, allowed: ShippedTemplates.names.joined(separator: ", "))
       }
-      options.machine.probed = isProbed
-      options.interruptible = isInterruptible
       let plan = try await LaunchPlan(
         yaml: yaml.map { Array($0.utf8) }, command: command, options, client, for: .agent)
       // The client would never learn of a job that is launched after it has cancelled the call.
@@ -148,7 +178,7 @@ enum MCPTool: String, CaseIterable {
     case .logs: return try folder.logTail(bytes: 16_384)
     case .results: return try Self.results(of: folder.job(), file: arguments["file"])
     case .stop: try await folder.stop()
-    case .status, .quote, .launch:
+    case .status, .quote, .launch, .curve, .position:
       try await folder.wait(seconds: max(0, min(Int(arguments["wait_seconds"] ?? "") ?? 0, 50)))
     }
     return try NodeJSON.text(folder.document())

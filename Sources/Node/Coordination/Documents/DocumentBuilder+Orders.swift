@@ -28,6 +28,7 @@ extension DocumentBuilder {
       if state != .open, state != .reserved { (document.gpusLeft, document.gpuSecondsLeft) = (0, 0) }
       document.gpusTraded = core.traded(of: order).gpus(of: order.body)
       document.undecided = core.undecidedCount(of: order.id)
+      document.tag = tag(order.id)
     }
     document.timeInForce = timeInForce(order.body)
     document.postOnly = order.body.isPostOnly

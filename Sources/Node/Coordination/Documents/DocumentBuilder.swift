@@ -1,13 +1,17 @@
 import Market
 import NodeCore
+import NodeCrypto
 
 /// Makes the API's documents out of the core's values.
 package struct DocumentBuilder {
   package let core: NodeCore
   package let now: Timestamp
+  /// The tag of an own order.
+  package let tag: (OrderID) -> String?
   let profiles = DecodedProfiles()
 
-  package init(core: NodeCore, now time: Timestamp) {
+  package init(core: NodeCore, now time: Timestamp, tag: @escaping (OrderID) -> String? = { _ in nil }) {
+    self.tag = tag
     self.core = core
     now = time
   }

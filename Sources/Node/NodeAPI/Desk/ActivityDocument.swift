@@ -38,12 +38,16 @@ public struct ActivityDocument: Codable, Hashable, Sendable {
 
   /// Its place in the log. Later items have higher numbers.
   public var number: Int64
+  /// The value of `after` that continues behind it.
+  public var cursor: String
   /// An order was `placed`, `amended`, `cancelled`, `expired` or `filled`, or the node has given a `notice`.
   public var kind: Kind
   /// When it happened.
   public var timeMs: Int64
   /// Your order that it concerns.
   public var order: String?
+  /// The tag of that order.
+  public var tag: String?
   /// The terms. Nil for a notice.
   public var terms: Terms?
   /// The trade of a fill, or the lease of a notice.
@@ -60,7 +64,8 @@ public struct ActivityDocument: Codable, Hashable, Sendable {
   public var message: String?
 
   /// An item without details.
-  public init(number: Int64, kind: Kind, timeMs: Int64) {
+  public init(number: Int64, cursor: String, kind: Kind, timeMs: Int64) {
+    self.cursor = cursor
     self.number = number
     self.kind = kind
     self.timeMs = timeMs
@@ -78,7 +83,7 @@ public struct NewsMarkDocument: Codable, Hashable, Sendable {
 
 extension API {
   /// The log of activity.
-  public static let activity: APIRoute<NoBody, [ActivityDocument]> = APIRoute(.get, "activity")
+  public static let activity: APIRoute<NoBody, [ActivityDocument]> = APIRoute(.get, "activity", access: .token)
   /// The fills, expired bids and notices that have not been read.
   public static let news: APIRoute<NoBody, [ActivityDocument]> = APIRoute(.get, "news")
   /// Marks news as read.

@@ -24,6 +24,23 @@ public struct PositionDocument: Codable, Hashable, Sendable {
     }
   }
 
+  /// The sales of one class that have not ended, taken together.
+  public struct Sales: Codable, Hashable, Sendable {
+    /// The class.
+    public var gpuClass: String
+    /// The GPUs that are sold at each time from now on.
+    public var blocks: [GPUBlockDocument]
+    /// Their GPU time.
+    public var gpuSeconds: Int64
+
+    /// The given hours.
+    public init(gpuClass: String, blocks: [GPUBlockDocument], gpuSeconds: Int64) {
+      self.gpuClass = gpuClass
+      self.blocks = blocks
+      self.gpuSeconds = gpuSeconds
+    }
+  }
+
   /// What one provider gets from this node.
   public struct Due: Codable, Hashable, Sendable {
     /// The provider.
@@ -50,6 +67,8 @@ public struct PositionDocument: Codable, Hashable, Sendable {
 
   /// By class.
   public var hours: [Hours]
+  /// What is sold, by class.
+  public var sales: [Sales] = []
   /// The providers that get anything, the most urgent first.
   public var dues: [Due]
   /// What others owe this node.
@@ -65,6 +84,7 @@ public struct PositionDocument: Codable, Hashable, Sendable {
 }
 
 extension API {
-  /// What the node holds and owes.
-  public static let position: APIRoute<NoBody, PositionDocument> = APIRoute(.get, "position", need: .book)
+  /// What the node holds and owes. For a token or a `tag`, it has only the hours of their orders.
+  public static let position: APIRoute<NoBody, PositionDocument> = APIRoute(
+    .get, "position", access: .token, need: .book)
 }

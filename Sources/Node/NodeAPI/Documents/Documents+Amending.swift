@@ -75,5 +75,6 @@ extension AmendRequest.Removable: CaseIterable {
 
 extension API {
   /// Changes one of this node's open orders.
-  public static let amendOrder = APIRoute<AmendRequest, OrderDocument>(.patch, "orders/:id", repetition: .atMostOnce)
+  public static let amendOrder = APIRoute<AmendRequest, OrderDocument>(
+    .patch, "orders/:id", access: .token, repetition: .atMostOnce)
 }

@@ -1,3 +1,17 @@
+/// What an API token may sell.
+public struct TokenSellingDocument: Codable, Hashable, Sendable {
+  /// The lowest price of its offers, in micro-units per GPU-hour.
+  public var lowestPriceMicros: Int64
+  /// The most that it may have sold and on offer, in the period of its budget.
+  public var gpuSeconds: Int64
+
+  /// The given limits.
+  public init(lowestPriceMicros: Int64, gpuSeconds: Int64) {
+    self.lowestPriceMicros = lowestPriceMicros
+    self.gpuSeconds = gpuSeconds
+  }
+}
+
 /// What an API token may do: the body of `POST /v1/tokens`.
 public struct TokenRequest: Codable, Hashable, Sendable {
   /// 1 to 32 lowercase letters, digits and hyphens. Defaults to `token-1` and so on.
@@ -10,6 +24,10 @@ public struct TokenRequest: Codable, Hashable, Sendable {
   public var gpuClasses: [String]?
   /// How long the token is valid. If nil, it never expires.
   public var lifeMs: Int64?
+  /// Whether its bids may wait in the book, and it may amend and cancel its orders. `selling` implies that.
+  public var mayTrade: Bool?
+  /// Lets it place offers.
+  public var selling: TokenSellingDocument?
 
   /// One with the fields that are always there.
   public init(spendMicros: Int64) {
@@ -51,6 +69,12 @@ public struct TokenDocument: Codable, Hashable, Sendable {
   public var link: String?
   /// What the token's bids of the requested `month` have cost.
   public var monthMicros: Int64?
+  /// `true` if its bids may wait in the book, and it may amend and cancel its orders.
+  public var mayTrade: Bool?
+  /// What it may sell. Nil if it cannot place offers.
+  public var selling: TokenSellingDocument?
+  /// How much more it may offer.
+  public var leftGpuSeconds: Int64?
 
   /// One with the fields that are always there.
   public init(name: String, spendMicros: Int64, leftMicros: Int64) {

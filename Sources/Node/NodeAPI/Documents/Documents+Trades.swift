@@ -35,6 +35,8 @@ public struct TradeDocument: Codable, Hashable, Sendable {
   public var providerName: String?
   /// The same for the buyer.
   public var buyerName: String?
+  /// The tag of your order.
+  public var tag: String?
   /// Which of the two is the taker: `provider` or `buyer`.
   public var taker: String
   /// The class's id.

@@ -209,6 +209,9 @@ public struct OrderRequest: Codable, Hashable, Sendable {
   /// `true` uses the orders that have arrived while the node is catching up, instead of waiting for the whole market. A
   /// better price may be missing.
   public var partialMarket: Bool?
+  /// A name by which to list and cancel this order with others: up to 64 letters, digits, dots, hyphens and underscores. Peers
+  /// never see it.
+  public var tag: String?
   /// The most ``machines``. All their trades have to fit one entry of the feed.
   public static let maximumMachines: Int64 = 32
   /// The value of ``extends`` that asks for a new machine.
@@ -340,6 +343,8 @@ public struct OrderDocument: Codable, Hashable, Sendable {
   public var keptPriority: Bool?
   /// The name of the API token that placed the order. Nil for the owner's orders.
   public var token: String?
+  /// The tag with which you have placed it.
+  public var tag: String?
   /// In the answer to a new offer, the most GPUs of its class that this node now has on offer at a moment of its window;
   /// nil without another offer for that time, and elsewhere.
   public var gpusOnOffer: Int64?
@@ -439,11 +444,12 @@ extension API {
   public static let placeOrder = APIRoute<OrderRequest, OrderDocument>(
     .post, "orders", access: .token, repetition: .transactional, need: .book)
   /// The orders of a `scope`.
-  public static let orders = APIRoute<NoBody, [OrderDocument]>(.get, "orders", needOfAll: .book)
+  public static let orders = APIRoute<NoBody, [OrderDocument]>(.get, "orders", access: .token, needOfAll: .book)
   /// One order.
   public static let order = APIRoute<NoBody, OrderDocument>(.get, "orders/:id", access: .token)
   /// Cancels one of this node's orders.
-  public static let cancelOrder = APIRoute<NoBody, OrderDocument>(.delete, "orders/:id", repetition: .restartable)
+  public static let cancelOrder = APIRoute<NoBody, OrderDocument>(
+    .delete, "orders/:id", access: .token, repetition: .restartable)
   /// The order book, as ``bookSummaries`` or ``classBook``.
   public static let book = APIRoute<NoBody, RawContent>(.get, "book", access: .token, need: .book)
   /// Every class at a glance.

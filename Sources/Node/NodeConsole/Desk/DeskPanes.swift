@@ -96,9 +96,11 @@ package struct DeskPanes {
   private var orderedClasses: [String] {
     let priced = contents.curves.filter { $0.rows.contains { $0.bestOfferMicros != nil || $0.bestBidMicros != nil } }
     let busiest = priced.sorted { $0.offeredWeight > $1.offeredWeight }.map(\.gpuClass)
-    let own = contents.calendars.map(\.gpuClass) + contents.orders.compactMap { order in
-      order.gpuClasses.first(where: busiest.contains) ?? order.gpuClasses.first
-    }
+    let own =
+      contents.calendars.map(\.gpuClass)
+      + contents.orders.compactMap { order in
+        order.gpuClasses.first(where: busiest.contains) ?? order.gpuClasses.first
+      }
     var seen: Set<String> = []
     let chosen = contents.gpuClass.map { [$0] } ?? []
     return (chosen + busiest.filter(own.contains) + own + busiest).filter { seen.insert($0).inserted }

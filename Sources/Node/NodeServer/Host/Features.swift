@@ -8,7 +8,7 @@ struct Features {
     NoticeRuntime.self, SupplyDriver.self, LeaseRuntime.self, LedgerRuntime.self, WalletRuntime.self,
     LightningRuntime.self, AutomaticPayments.self, StandingRuntime.self, RelayRuntime.self, PathFinder.self,
     PortMappingFeature.self, SpendingLimit.self, TokenBook.self,
-    Portfolio.self, MarketFeature.self, OrderFeature.self,
+    TagTimeouts.self, Portfolio.self, MarketFeature.self, OrderFeature.self,
     PurchaseFeature.self, EvidenceFeature.self, KeyFeature.self, JobFeature.self, WorkspaceFeature.self,
     ServiceFeature.self, RunnerFeature.self, JoiningFeature.self, BackupFeature.self, RestoreFeature.self,
     TeamFeature.self, RentalFeature.self, PauseFeature.self, DeskFeature.self, ActivityFeature.self, RestFeature.self,
@@ -35,8 +35,9 @@ struct Features {
     let portfolio = Portfolio(leases: leases)
     let standing = try await StandingRuntime(context, leases: leases, spotIndex: market.spotIndex, gate: market.gate)
     let spending = SpendingLimit(context, ledger: ledger)
+    let tags = try await TagTimeouts(node: context.node, standing: standing, tokens: tokens)
     let orders = OrderFeature(
-      standing: standing, payments: payments, tokens: tokens, spending: spending, gate: market.gate)
+      standing: standing, payments: payments, tokens: tokens, tags: tags, spending: spending, gate: market.gate)
     let jobs = JobFeature(directory: context.directory, bills: await JobBills(leases: leases))
     let services = ServiceFeature(directory: context.directory)
     let workspaces = WorkspaceFeature(directory: context.directory, leases: leases)
@@ -51,7 +52,7 @@ struct Features {
       context, gate: market.gate, payments: payments, sources: [standing, relays, ledger, wallet, jobs, services])
     all = [
       leases, ledger, wallet, lightning, payments, relays, standing.supply, standing, notices, tokens, portfolio,
-      market, orders, paths, spending,
+      market, tags, orders, paths, spending,
       RentalFeature(leases: leases),
       PortMappingFeature(context, relays: relays),
       try await PurchaseFeature(orders: orders, payments: payments),
@@ -67,7 +68,7 @@ struct Features {
       TeamFeature(context, tokens: tokens),
       await PauseFeature(context),
       DeskFeature(portfolio: portfolio),
-      try await ActivityFeature(node: context.node, notices: notices),
+      try await ActivityFeature(context, notices: notices),
       rest,
     ]
   }

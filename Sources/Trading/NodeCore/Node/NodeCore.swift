@@ -149,6 +149,7 @@ public struct NodeCore: Sendable {
     case .sellOnly(let renters):
       trader.sellOnly(to: renters)
     case .paused(let isPaused): trader.setPaused(isPaused)
+    case .withdraw(let orders): trader.withdraw(orders)
     case .tell(let node, let message): gossip.send(message, to: node, into: &gossipEffects)
     case .bulletinVerified(let result, let connection):
       gossip.bulletinVerified(result, connection: connection, now: now, into: &gossipEffects)

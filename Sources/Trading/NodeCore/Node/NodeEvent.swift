@@ -63,6 +63,9 @@ public enum NodeEvent: Sendable {
   case sellOnly(to: Set<NodeID>?)
   /// Stop or resume trading. The own orders stay in the book meanwhile.
   case paused(Bool)
+  /// Cancel these own orders before any further proposal is answered. Unlike a command, this waits however long the node
+  /// cannot write.
+  case withdraw([OrderID])
   /// Stay connected with these relays.
   case keepRelays([NodeID])
   /// Measure the round trip to a peer now.

@@ -11,6 +11,8 @@ public struct OrderPlacement: Equatable, Sendable {
   }
 
   var predecessor: Predecessor?
+  /// Of an offer that takes the place of a suspended one: the offer that the owner has placed.
+  public var original: OrderID?
   /// Of an offer: the machine of the cluster that it sells; nil to let the node choose.
   public var machine: MachineName?
   /// Of an offer: the cutouts of its ``OfferShape``.

@@ -38,6 +38,8 @@ struct Trader: Sendable {
   private(set) var credit: CreditGate = CreditGate()
   private(set) var inventory: Inventory = Inventory()
   private(set) var isPaused: Bool = false
+  /// The own orders that the next entry cancels first.
+  private var withdrawals: Set<OrderID> = []
   /// The other parties of the own trades that have changed since ``takeCounterparties()``.
   private var counterparties: [NodeID] = []
 
@@ -198,6 +200,8 @@ struct Trader: Sendable {
     roster.expireStaleOwners()
     matchAgain()
   }
+
+  mutating func withdraw(_ orders: [OrderID]) { withdrawals.formUnion(orders) }
 
   mutating func setPaused(_ isPaused: Bool) {
     self.isPaused = isPaused
@@ -408,6 +412,10 @@ extension Trader {
     now: Timestamp, into effects: inout [NodeEffect]
   ) -> Bool {
     let isOverdue = enterPastPurchase(builder, node)
+    for id in withdrawals.sorted() where builder.hasRoom {
+      if exchange.isLive(id, of: own) { write(.cancel(id), &builder, node) }
+      withdrawals.remove(id)
+    }
     decideAll(&builder, node)
     run(&commands, &builder, node, into: &effects)
     if node.state == .running {
@@ -569,7 +577,9 @@ extension Trader {
 /// Writing what the taker and the maker have decided about trades.
 extension Trader {
   /// Whether the next own entry has nothing to say about trades and spent orders.
-  var hasNothingToDecide: Bool { maker.hasNothingToWrite && taker.hasNothingToWrite && matching.spent.isEmpty }
+  var hasNothingToDecide: Bool {
+    maker.hasNothingToWrite && taker.hasNothingToWrite && matching.spent.isEmpty && withdrawals.isEmpty
+  }
 
   /// What is to be done about the own open purchase; nil if there is none.
   private func purchaseStep(feeds: Feeds, isStopping: Bool) -> AuthorState.Purchase.Step? {

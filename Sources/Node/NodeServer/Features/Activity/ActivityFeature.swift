@@ -1,4 +1,5 @@
 import Coordination
+import HTTPTypes
 import Market
 import NodeAPI
 import NodeCrypto
@@ -7,20 +8,26 @@ import Store
 /// Keeps and serves the log of what has happened to the node's orders, and the part of it that is news.
 struct ActivityFeature: NodeFeature {
   private static let defaultLimit: Int = 100
+  private static let longestWaitMs: Int = 10_000
+  /// The cursor before the first item of any log.
+  private static let beginning: String = "start"
   private static let expiryPause: Duration = .seconds(2)
 
   private let node: NodeRuntime
   private let recorder: ActivityRecorder
 
-  init(node: NodeRuntime, notices: NoticeRuntime) async throws {
-    self.node = node
+  init(_ context: NodeContext, notices: NoticeRuntime) async throws {
+    node = context.node
+    if context.origin == .copied { try node.store.renewActivityLogID() }
     recorder = try await ActivityRecorder(node: node)
     await notices.report { [recorder] in await recorder.record($0) }
   }
 
   func addRoutes(to routes: inout Routes) {
     routes.add(API.activity) { request in
-      let after = try request.number("after", allowed: 0...Int.max).map(Int64.init)
+      let cursor = request.query("after")
+      let label = try OrderLabel.ofCaller(tag: request.query("tag"))
+      let waitMs = try request.number("wait_ms", allowed: 0...Self.longestWaitMs) ?? 0
       let limit = try request.number("limit", allowed: 1...ActivityDocument.maximumLimit) ?? Self.defaultLimit
       let order = try request.query("order").map { text in
         guard let id = OrderID(hex: text) else {
@@ -28,7 +35,15 @@ struct ActivityFeature: NodeFeature {
         }
         return id
       }
-      return try await documents { try $0.activity(after: after, of: order, limit: limit) }
+      let deadline = ContinuousClock.now + .milliseconds(waitMs)
+      while true {
+        let seenCount = await recorder.rowCount
+        let found = try await documents { store in
+          try store.activity(after: cursor.map(number(at:)), of: order, with: label, limit: limit)
+        }
+        guard found.isEmpty, ContinuousClock.now < deadline, !Task.isCancelled else { return found }
+        await node.changes.waitUntil(atMost: deadline - .now) { await recorder.rowCount != seenCount }
+      }
     }
     routes.add(API.news) { _ in try await documents { try $0.unreadNews(limit: ActivityDocument.maximumLimit) } }
     routes.add(API.markNews) { request in
@@ -42,17 +57,33 @@ struct ActivityFeature: NodeFeature {
     await Periodic.run(every: Self.expiryPause, startingNow: true) { await recorder.recordExpiries() }
   }
 
+  private func number(at cursor: String) throws -> Int64 {
+    guard cursor != Self.beginning else { return 0 }
+    guard let parts = cursor.wholeMatch(of: /([0-9a-f]+)-([0-9]+)/), let number = Int64(parts.2) else {
+      throw Problem.badRequest("after is \"\(cursor.excerpt)\"; allowed: the cursor of an item, or \(Self.beginning)")
+    }
+    guard try parts.1 == node.store.activityLogID() else {
+      throw Problem(
+        status: .gone, kind: "void-cursor", title: "The cursor is void",
+        detail: "the node has been restored or moved since; read its position, and the log from the start")
+    }
+    return number
+  }
+
   private func documents(_ read: (EntryStore) throws -> [EntryStore.NumberedActivity]) async throws
     -> [ActivityDocument]
   {
     await recorder.recordExpiries()
     await node.waitForStore()
     let rows = try read(node.store)
+    let logID = try node.store.activityLogID()
     return await node.document { builder in
       rows.map { number, activity in
         var document = ActivityDocument(
-          number: number, kind: .init(name: activity.kind.rawValue), timeMs: activity.time.milliseconds)
+          number: number, cursor: "\(logID)-\(number)", kind: .init(name: activity.kind.rawValue),
+          timeMs: activity.time.milliseconds)
         document.order = activity.order?.hex
+        document.tag = activity.order.flatMap(builder.tag)
         document.terms = activity.terms.map { terms in
           ActivityDocument.Terms(
             side: .init(terms.side), gpuClass: terms.gpuClass, gpus: terms.gpus, priceMicros: terms.price.micros,

@@ -17,6 +17,9 @@ final class ActivityRecorder {
   private let node: NodeRuntime
   /// The own orders that may still expire.
   private var expiries: [OrderID: Timestamp] = [:]
+  /// How many rows it has written since the start.
+  private(set) var rowCount: Int = 0
+  private var hasNotedRestore: Bool = false
 
   private var genesis: Genesis { node.genesis }
 
@@ -41,7 +44,8 @@ final class ActivityRecorder {
     case .settled(let trades): record(trades.compactMap { node.core.ledger[$0.sale.trade] }.map(fill))
     // Entries that peers return after a restore are history, and may be in the log already.
     case .wrote(let entry, let operations) where node.core.state != .recovering:
-      node.log(operations.enumerated().compactMap { command($1, at: UInt32($0), in: entry) })
+      log(operations.enumerated().compactMap { command($1, at: UInt32($0), in: entry) })
+    case .foundOwnEntry where !hasNotedRestore: hasNotedRestore = (try? node.store.renewActivityLogID()) != nil
     default: break
     }
   }
@@ -82,8 +86,14 @@ final class ActivityRecorder {
 
   private func record(_ rows: [StoredActivity]) {
     guard !rows.isEmpty else { return }
-    node.log(rows)
+    log(rows)
     node.keepEntries()
+    node.changes.signal()
+  }
+
+  private func log(_ rows: [StoredActivity]) {
+    rowCount += rows.count
+    node.log(rows)
   }
 
   private func command(_ operation: Operation, at index: UInt32, in entry: SignedEntry) -> StoredActivity? {

@@ -18,6 +18,7 @@ struct Holding: Sendable {
   private var subletting: Subletting?
 
   var gpuClass: String { sale.terms.gpuClass }
+  var bid: OrderID { sale.terms.bid }
 
   /// Nil if none of its hours are ahead, and none were sold.
   init?(_ subletting: Subletting, now: Timestamp) {

@@ -5,6 +5,7 @@ import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import Store
 
 /// Answers a trader's questions: when it is cheap, what the node holds and owes, and what it has sold.
 struct DeskFeature: NodeFeature {
@@ -31,26 +32,27 @@ struct DeskFeature: NodeFeature {
         OwnHours(holdings: holdings, sales: sales, builder: builder).calendars(of: gpuClass, in: periods)
       }
     }
-    routes.add(API.position) { _ in await position() }
+    routes.add(API.position) { request in await position(of: try .ofCaller(tag: request.query("tag"))) }
   }
 
   /// The sales that have not ended, without the hours that their renters have sold on through this node.
-  @LedgerActor private func openSales() -> [PricedHours] {
+  @LedgerActor private func openSales(with label: OrderLabel? = nil) -> [PricedHours] {
     let core = ledger.core
     let now = ledger.clock.now
     return core.sales.trades.compactMap { trade in
       guard let sale = core.leases.lease(trade)?.sale ?? core.sales[trade], now < sale.terms.end,
-        core.accounts.ownKeys.contains(sale.terms.provider), core.accounts.charge(of: sale)?.record.hasEnd != true
+        core.accounts.ownKeys.contains(sale.terms.provider), core.accounts.charge(of: sale)?.record.hasEnd != true,
+        label?.selects(node.labels[sale.terms.offer]) != false
       else { return nil }
       return PricedHours(
         gpuClass: sale.terms.gpuClass, hours: sale.hours.subtracting(sale.withheld), price: sale.terms.price)
     }
   }
 
-  private func position() async -> PositionDocument {
-    let holdings = await portfolio.heldHours()
+  private func position(of label: OrderLabel?) async -> PositionDocument {
+    let holdings = await portfolio.heldHours().filter { label?.selects(node.labels[$0.bid]) != false }
     let values = await portfolio.documents(of: holdings)
-    let accounts = await ledger.read { $0.documents() }
+    let accounts = await ledger.read { label == nil ? $0.documents() : [] }
     let deadlines = await coverDeadlines()
     let hours = Dictionary(grouping: values, by: \.gpuClass).sorted { $0.key < $1.key }.map { gpuClass, values in
       let held = Timetable(summing: holdings.filter { $0.gpuClass == gpuClass }.flatMap(\.held.blocks))
@@ -70,6 +72,12 @@ struct DeskFeature: NodeFeature {
     }
     var position = PositionDocument(
       hours: hours, dues: dues.sorted { ($0.deadlineMs ?? .max, $0.node) < ($1.deadlineMs ?? .max, $1.node) })
+    let sales = Dictionary(grouping: await openSales(with: label), by: \.gpuClass)
+    position.sales = sales.sorted { $0.key < $1.key }.map { gpuClass, sales in
+      let sold = Timetable(summing: sales.flatMap(\.hours.blocks)).part(from: node.clock.now)
+      return PositionDocument.Sales(
+        gpuClass: gpuClass, blocks: sold.blocks.map(GPUBlockDocument.init), gpuSeconds: sold.gpuSeconds)
+    }
     position.receivableMicros = accounts.sum { max(0, $0.agreed.netMicros - ($0.paidAheadMicros ?? 0)) }
     position.bookedSalesMicros = accounts.sum { $0.openSalesMicros ?? 0 }
     return position

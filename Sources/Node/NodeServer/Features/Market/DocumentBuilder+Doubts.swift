@@ -23,6 +23,9 @@ extension DocumentBuilder {
   /// - Parameter isSublet: whether it offers hours that the node holds, which are checked exactly.
   func doubts(about body: OrderBody, isSublet: Bool = false) -> Doubts {
     var doubts = Doubts(warnings: doubtsAboutPrice(of: body))
+    if case .bid(let bid) = body, !bid.timeInForce.isImmediate, crossesOwnOffer(bid) {
+      doubts.warnings.append("you offer some of these hours for no more than this bid, and your own orders never trade")
+    }
     guard case .offer(let offer) = body, !offer.timeInForce.isImmediate, !isSublet else { return doubts }
     let others = core.book.offers(of: core.own, gpuClass: offer.gpuClass, during: offer.window)
     let gpus = Int64(offer.gpus)
@@ -47,6 +50,14 @@ extension DocumentBuilder {
       }
     }
     return Set(sentences).sorted()
+  }
+
+  private func crossesOwnOffer(_ bid: Bid) -> Bool {
+    core.book.ownOffers().contains { state in
+      guard state.isOpen, case .offer(let offer) = state.order.body else { return false }
+      return offer.price <= bid.price && offer.expiry > now && bid.gpuClasses.contains(offer.gpuClass)
+        && offer.window.common(with: bid.window) != nil
+    }
   }
 
   private func doubtsAboutPrice(of body: OrderBody) -> [String] {

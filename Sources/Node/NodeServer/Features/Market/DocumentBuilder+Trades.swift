@@ -19,6 +19,7 @@ extension DocumentBuilder {
       startMs: terms.start.milliseconds, endMs: terms.end.milliseconds, priceMicros: terms.price.micros,
       totalMicros: terms.total.micros, currency: terms.currency, deadlineMs: terms.deadline.milliseconds,
       settledMs: isSettled ? trade.acceptance?.statement.time.milliseconds : nil)
+    document.tag = tag(role == .buyer ? terms.bid : terms.offer)
     document.providerName = name(of: terms.provider)
     document.buyerName = name(of: terms.buyer)
     document.heldBecause = heldBecause

@@ -16,6 +16,8 @@ final class EventCollector: EventSource {
     let agrees: Bool?
   }
 
+  private static let rememberedTrades: Int = 2048
+
   nonisolated let topics: Set<EventTopic> = [.book, .trades, .orders, .peers, .owners]
   private let node: NodeRuntime
   private var followed: Set<EventTopic> = []
@@ -25,6 +27,9 @@ final class EventCollector: EventSource {
   /// Trades that were last reported as proposed, with their deadlines. After the deadline they are held, which no entry
   /// announces.
   private var proposed: [TradeID: Timestamp] = [:]
+  /// The latest events about trades. A copy of a receipt changes the core, but not the document.
+  private var toldTrades: Set<TradeDocument> = []
+  private var olderTrades: Set<TradeDocument> = []
   private var peers: [PeerState] = []
   /// Other nodes with orders in the book whose feeds are silent, and whether clients know that. They do not of those that
   /// had no open order. For look-up only.
@@ -38,7 +43,7 @@ final class EventCollector: EventSource {
   func collect(isTick: Bool) async -> EventBatch {
     let log = node.takeChanges()
     if log.isLost { reset(followed) }
-    var batch = EventBatch(events: log.isLost ? [] : events(in: log, now: node.clock.now), isLost: log.isLost)
+    var batch = EventBatch(events: log.isLost ? [] : events(in: log), isLost: log.isLost)
     if isTick { batch.events += tick(now: node.clock.now) }
     return batch
   }
@@ -79,9 +84,9 @@ final class EventCollector: EventSource {
     }
   }
 
-  private func events(in log: ChangeLog, now: Timestamp) -> [TopicEvent] {
+  private func events(in log: ChangeLog) -> [TopicEvent] {
     guard !log.isEmpty else { return [] }
-    let builder = DocumentBuilder(core: core, now: now)
+    let builder = node.documentBuilder
     var news: [TopicEvent] = []
     for id in log.orders where followed.contains(.book) { tell(id, builder, into: &news) }
     var own = log.orders
@@ -99,7 +104,7 @@ final class EventCollector: EventSource {
   private func tick(now: Timestamp) -> [TopicEvent] {
     var news: [TopicEvent] = []
     let overdue = proposed.filter { $0.value < now }.keys.sorted()
-    let builder = DocumentBuilder(core: core, now: now)
+    let builder = node.documentBuilder
     for id in overdue {
       proposed[id] = nil
       if let trade = core.ledger[id] { tell(trade, builder, into: &news) }
@@ -141,6 +146,9 @@ final class EventCollector: EventSource {
     let document = builder.trade(trade)
     proposed[trade.id] =
       document.state == .proposed && builder.now <= trade.terms.deadline ? trade.terms.deadline : nil
+    guard !toldTrades.contains(document), !olderTrades.contains(document) else { return }
+    if toldTrades.count == Self.rememberedTrades { olderTrades = exchange(&toldTrades, with: []) }
+    toldTrades.insert(document)
     news.append(TopicEvent(.trades, document, gpuClass: document.gpuClass))
   }
 

@@ -38,8 +38,10 @@ struct MarketFeature: NodeFeature {
 
 extension NodeRuntime {
   func document<Document: Sendable>(_ build: @Sendable (DocumentBuilder) throws -> Document) rethrows -> Document {
-    try build(DocumentBuilder(core: core, now: clock.now))
+    try build(documentBuilder)
   }
+
+  var documentBuilder: DocumentBuilder { DocumentBuilder(core: core, now: clock.now) { [labels] in labels[$0]?.tag } }
 
   func peerDocuments() -> [PeerDocument] {
     let digest = bookDigest()

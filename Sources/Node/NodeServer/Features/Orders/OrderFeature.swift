@@ -5,6 +5,7 @@ import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import Store
 
 /// Placing, amending, cancelling and explaining orders.
 struct OrderFeature: NodeFeature {
@@ -25,19 +26,21 @@ struct OrderFeature: NodeFeature {
   private let standing: StandingRuntime
   private let payments: AutomaticPayments
   private let tokens: TokenBook
+  private let tags: TagTimeouts
   let spending: SpendingLimit
   let keyedOrders: KeyedOrders
   private let demands: DemandResolver
   private let quotes: QuoteRoutes
 
   init(
-    standing: StandingRuntime, payments: AutomaticPayments, tokens: TokenBook, spending: SpendingLimit,
-    gate: CatchUpGate
+    standing: StandingRuntime, payments: AutomaticPayments, tokens: TokenBook, tags: TagTimeouts,
+    spending: SpendingLimit, gate: CatchUpGate
   ) {
     self.gate = gate
     self.standing = standing
     self.payments = payments
     self.tokens = tokens
+    self.tags = tags
     self.spending = spending
     leases = standing.leases
     node = leases.node
@@ -61,10 +64,7 @@ struct OrderFeature: NodeFeature {
         return try await book.openOrders(
           request.page(of: book.openOrderIDs { filter.includes($0, in: .open) }, id: \.hex))
       }
-      let ids = await node.read { core, now in
-        core.ownOrders(now: now).filter { filter.includes($0.order.body, in: $0.state) }.map(\.order.id)
-      }
-      let own = try request.page(of: ids, id: \.hex)
+      let own = try request.page(of: await filter.ownOrders(of: node), id: \.hex)
       return await leases.ledger.markingLapses(in: node.document { own.compactMap($0.ownOrder) }).map(tokens.marked)
     }
     routes.add(API.order) { request in
@@ -74,9 +74,14 @@ struct OrderFeature: NodeFeature {
       }
       return try await leases.ledger.markingLapses(in: [document(of: id)])[0]
     }
+    routes.add(API.cancelOrders) { request in
+      try tokens.requireTrading()
+      let filter = try OrderFilter(try await request.body(), in: node.genesis)
+      return try await cancel(await filter.ownOrders(of: node))
+    }
     routes.add(API.cancelOrder) { request in
       let id = try await identifier(request)
-      try await refuseIfResale(id)
+      try await refuseUnlessChangeable(id)
       try await standing.cancel(id)
       var answer = try await document(of: id)
       if await standing.keeps(id) { answer.warnings = [Self.standingWarning] }
@@ -84,7 +89,7 @@ struct OrderFeature: NodeFeature {
     }
     routes.add(API.amendOrder) { request in
       let id = try await identifier(request)
-      try await refuseIfResale(id)
+      try await refuseUnlessChangeable(id)
       return try await amendOrderOrReplacements(id, by: try await request.body())
     }
     routes.add(API.checkOrder) { request in try await check(try await request.body()) }
@@ -129,6 +134,9 @@ struct OrderFeature: NodeFeature {
     id: OrderID, doubts: DocumentBuilder.Doubts?
   ) {
     let (lease, token) = (try await extendedLease(of: asked), Caller.token)
+    let label = try OrderLabel.ofCaller(tag: asked.tag)
+    if let token, asked.resells != nil { throw Problem.token(token, "cannot resell hours") }
+    if let label, label.tag != nil { await tags.renew(label) }
     if asked.side == .bid, lease == nil { await leases.waitForRelistings(of: Set(asked.gpuClasses)) }
     let ticket = key?.digest.hex ?? Hex.encode(Sodium.randomBytes(count: 16))
     defer { spending.release(ticket) }
@@ -147,7 +155,10 @@ struct OrderFeature: NodeFeature {
         return .success(command)
       } catch { return .failure(error) }
     }
-    let outcome = if let key { await keyedOrders.place(key, read) } else { await keyedOrders.place(read) }
+    let outcome =
+      if let key { await keyedOrders.place(key, label: label, read) } else {
+        await keyedOrders.place(label: label, read)
+      }
     // A token's bid must not take over one of the owner's machines by chance.
     if case .placed(let id) = outcome, asked.extends != nil || token != nil { leases.extend(lease, by: id) }
     if case .placed(let id) = outcome, let trade = asked.resells.flatMap({ TradeID(hex: $0) }) {
@@ -261,11 +272,41 @@ struct OrderFeature: NodeFeature {
     return await OrderCheckDocument(doubts: warnings, warnings: standing.keeps(id) ? [Self.standingWarning] : [])
   }
 
-  private func refuseIfResale(_ id: OrderID) async throws(Problem) {
+  /// Cancels orders together, in as few entries as hold them.
+  private func cancel(_ ids: [OrderID]) async throws -> [OrderDocument] {
+    let resales = Set(await node.read { core, _ in ids.filter(core.ownOffers.isResale) })
+    // Between two steps of the supply core, so that no offer is suspended meanwhile.
+    try await standing.turns.run {
+      let suspended = await node.read { core, _ in ids.filter { core.resumption.suspendedOfferIndex(of: $0) != nil } }
+      await withDiscardingTaskGroup { group in
+        for id in Set(ids).subtracting(resales).subtracting(suspended) {
+          group.addTask { _ = await node.submit(.cancel(id)) }
+        }
+      }
+    }
+    var answers: [OrderDocument] = []
+    for id in ids {
+      // That leaves the suspended offers, and those whose refusal is to be reported.
+      if !resales.contains(id), await node.read({ core, now in core.mayTrade(id, now: now) }) {
+        do { try await standing.cancel(id) } catch CommandRefusal.noSuchOrder, CommandRefusal.alreadyTraded {}
+      }
+      var answer = try await document(of: id)
+      if resales.contains(id) { answer.warnings = [Self.resaleNote(id)] }
+      if await standing.keeps(id) { answer.warnings = [Self.standingWarning] }
+      answers.append(answer)
+    }
+    return answers
+  }
+
+  private static func resaleNote(_ id: OrderID) -> String {
+    "offer \(id.short()) resells a renter's hours and is managed through its claim; see `holdings`"
+  }
+
+  private func refuseUnlessChangeable(_ id: OrderID) async throws {
+    try tokens.requireTrading()
+    guard tokens.isVisible(order: id.hex) else { throw Problem(CommandRefusal.noSuchOrder(id)) }
     guard await node.read({ core, _ in core.ownOffers.isResale(id) }) else { return }
-    throw .notNow(
-      "The offer is a resale",
-      "offer \(id.short()) resells a renter's hours and is managed through its claim; see `holdings`")
+    throw Problem.notNow("The offer is a resale", Self.resaleNote(id))
   }
 
   /// The command that places what a request asks for.
@@ -342,7 +383,7 @@ struct OrderFeature: NodeFeature {
     let ticket = Hex.encode(Sodium.randomBytes(count: 16))
     defer { spending.release(ticket) }
     if !body.isReduction(of: before.body) { try await spending.reserve(body, replacing: id, ticket: ticket) }
-    _ = try await node.submit(.amend(id, body, isApart: request.apart)).get()
+    try await tokens.amend(id, to: body) { _ = try await node.submit(.amend(id, body, isApart: request.apart)).get() }
     var answer = try await document(of: id).repeatingFigures(of: request.requirements)
     let priority = await node.read { core, _ in core.book.order(id)?.priority }
     answer.keptPriority = priority.map { $0 == before.priority } ?? body.isReduction(of: before.body)

@@ -56,7 +56,7 @@ struct OrderPreview: Sendable {
 
 extension OrderBody {
   /// For how long it offers or wants its GPUs.
-  fileprivate var slotCount: Int64 {
+  var slotCount: Int64 {
     if case .bid(let bid) = self { bid.durationSlots } else { window.count }
   }
 

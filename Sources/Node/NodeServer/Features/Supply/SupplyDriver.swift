@@ -53,7 +53,9 @@ final class SupplyDriver {
   private nonisolated func perform(_ effect: SupplyEffect, saveStanding: SaveStanding) async throws -> SupplyAnswer {
     switch effect {
     case .submit(let command, let key):
-      return .submitted(await node.submit(command, under: key.map(IdempotencyKey.init(own:))))
+      let original: OrderID? = if case .place(_, _, let placement) = command { placement.original } else { nil }
+      let label = original.flatMap(node.labels.label(replacing:))
+      return .submitted(await node.submit(command, under: key.map(IdempotencyKey.init(own:)), label: label))
     case .lookUp(let keys): return .found(try keys.reduce(into: [:]) { $0[$1] = try node.store.orderKey($1)?.order })
     case .plan(let job): return .planned(job.run())
     case .save(.standing(let record)): try await saveStanding(record)

@@ -7,7 +7,7 @@ import NodeAPI
 import NodeCore
 import NodeCrypto
 import NodeFiles
-import Settlement
+import Store
 import Synchronization
 
 /// The API tokens and what each has spent.
@@ -15,14 +15,14 @@ import Synchronization
 /// The most that a bid can cost is on disk before the bid is signed. So a crash can make a token spend less than it may,
 /// and never more.
 final class TokenBook: TokenAuthority {
-  /// For how long a repeated request takes the place of one that a crash has left without an order.
-  private static let repeatMilliseconds: Int64 = 3_600_000
-
-  private let runtime: NodeRuntime
-  private let ledger: LedgerRuntime
+  let runtime: NodeRuntime
+  let ledger: LedgerRuntime
   private let links: TokenLinks
-  private let store: Mutex<TokenStore>
-  private var now: Int64 { runtime.clock.now.milliseconds }
+  let store: Mutex<TokenStore>
+  let turns: TaskQueue = TaskQueue()
+  /// Hears the name of each token that is revoked.
+  let onRevocation: Callback<String> = Callback()
+  var now: Int64 { runtime.clock.now.milliseconds }
 
   init(_ context: NodeContext, ledger: LedgerRuntime) throws {
     self.ledger = ledger
@@ -38,23 +38,11 @@ final class TokenBook: TokenAuthority {
   private static func hash(_ secret: some StringProtocol) -> String { (Blake2b.hash(Array(secret.utf8)) as Digest).hex }
 
   /// Changes the store. An error other than a ``Problem`` means that the disk has not taken the change.
-  private func change(_ body: (inout TokenStore) throws -> Void) throws(Problem) {
+  func change(_ body: (inout TokenStore) throws -> Void) throws(Problem) {
     do {
       try store.withLock { try body(&$0) }
     } catch {
       throw error as? Problem ?? Problem(.storeFailing("\(error)"))
-    }
-  }
-
-  /// Records what has become of bids. If the disk does not take that, their whole amounts stay spent.
-  private func update(_ records: (TokenStore) -> [TokenBidLog.Record]) {
-    do {
-      try store.withLock { store in
-        let changes = records(store)
-        try store.save(changes)
-      }
-    } catch {
-      runtime.logger.warning("could not save the outcome of a token's bid", metadata: ["why": "\(error)"])
     }
   }
 
@@ -67,6 +55,8 @@ final class TokenBook: TokenAuthority {
     }
     try Self.checkBudget(micros: request.spendMicros, periodMs: request.periodMs)
     try Self.checkRange(of: "life_ms", request.lifeMs)
+    try Self.checkRange(of: "lowest_price_micros", request.selling?.lowestPriceMicros)
+    try Self.checkRange(of: "gpu_seconds", request.selling?.gpuSeconds)
     for id in request.gpuClasses ?? [] where runtime.genesis.gpuClass(named: id) == nil {
       throw .badRequest("GPU class is \"\(id.excerpt)\"; allowed: a class that `classes` lists")
     }
@@ -74,6 +64,9 @@ final class TokenBook: TokenAuthority {
     (rules.periodMs, rules.gpuClasses, rules.expiryMs) = (
       request.periodMs, request.gpuClasses, request.lifeMs.map { now + $0 }
     )
+    rules.mayTrade = request.mayTrade == true || request.selling != nil ? true : nil
+    rules.selling = request.selling
+    rules.leftGpuSeconds = request.selling?.gpuSeconds
     let secret = Self.newSecret()
     try change { store in
       guard store.tokens[name] == nil else {
@@ -132,6 +125,7 @@ final class TokenBook: TokenAuthority {
       let revoked = TokenStore.Token(rules: known, hash: "", bids: store.tokens[name]?.bids ?? [])
       try store.save(revoked)
     }
+    onRevocation(name)
     return known
   }
 
@@ -144,11 +138,13 @@ final class TokenBook: TokenAuthority {
 
   /// - Parameter month: the month whose spending to add.
   func documents(in month: Month? = nil) async -> [TokenDocument] {
-    await countDecided()
+    try? await inTurn { _ in }
     return store.withLock { store in
       var documents = store.tokens.values.map(\.rules).sorted { $0.name < $1.name }
       for (index, rules) in documents.enumerated() {
-        documents[index].leftMicros = store.remainingMicros(of: rules, nowMs: now)
+        let left = store.remaining(of: rules, nowMs: now)
+        documents[index].leftMicros = Int64(left.micros)
+        documents[index].leftGpuSeconds = rules.selling == nil ? nil : Int64(left.gpuSeconds)
         guard let times = month?.times else { continue }
         let purchases = store.purchases(of: rules.name).filter { times.contains(Timestamp(milliseconds: $0.timeMs)) }
         documents[index].monthMicros = purchases.sum(\.costMicros)
@@ -158,13 +154,26 @@ final class TokenBook: TokenAuthority {
   }
 
   private func purchases() async -> [TokenPurchaseDocument] {
-    await countDecided()
+    try? await inTurn { _ in }
     let all = store.withLock { store in store.tokens.keys.sorted().flatMap { store.purchases(of: $0) } }
     return all.sorted { $0.timeMs < $1.timeMs }
   }
 
   /// The token that has placed a bid; nil for the owner.
-  func name(ofBid bid: String?) -> String? { store.withLock { $0.owners[bid ?? ""] } }
+  func name(ofBid bid: String?) -> String? {
+    store.withLock { $0.owners[bid ?? ""] } ?? bid.flatMap { OrderID(hex: $0) }.flatMap { runtime.labels[$0]?.token }
+  }
+
+  func rules(of name: String) throws(Problem) -> TokenDocument {
+    guard let rules = store.withLock({ $0.tokens[name]?.rules }) else { throw .unauthorized }
+    return rules
+  }
+
+  /// For how long a token stays valid, as far as a timer needs to know.
+  func remainingLife(of name: String) -> Duration {
+    guard let token = store.withLock({ $0.tokens[name] }), token.isValid(atMs: now) else { return .zero }
+    return .milliseconds((token.rules.expiryMs ?? Timestamp.maximum.milliseconds) - now)
+  }
 
   /// A lease with the name of its token.
   func marked(_ lease: LeaseDocument) -> LeaseDocument {
@@ -204,92 +213,6 @@ final class TokenBook: TokenAuthority {
 
   /// A token sees the leases that it has bought, and all leases of the rentals that it has begun.
   func isVisible(_ lease: LeaseDocument) -> Bool { isVisible(order: lease.bid) || isVisible(order: lease.rentalBid) }
-
-  /// Takes the most that a bid can cost out of a token's budget.
-  func reserve(_ command: OrderCommand, ticket: String, for name: String) async throws(Problem) {
-    // A bid that waits in the book would outlive its token and its period.
-    guard case .place(let body, _, _) = command, case .bid = body, body.timeInForce.isImmediate else {
-      throw .token(name, "can only place bids whose time_in_force is fok or ioc")
-    }
-    let genesis = runtime.genesis
-    let classes = Set(body.gpuClasses.map { genesis.gpuClass(at: $0).id })
-    let most = body.maximumCostMicros(in: genesis)
-    await countDecided()
-    try change { store in
-      guard let rules = store.tokens[name]?.rules else { throw Problem.unauthorized }
-      if let allowed = rules.gpuClasses, let other = classes.subtracting(allowed).min() {
-        throw Problem.token(name, "cannot buy \(other); allowed: \(allowed.joined(separator: ", "))")
-      }
-      let abandoned = store.undecidedBids(of: name).filter { _, bid in
-        bid.ticket == ticket && bid.order == nil && now - bid.timeMs < Self.repeatMilliseconds
-      }
-      try store.save(abandoned.map { TokenBidLog.Record(token: name, number: $0, bid: $1.decided(micros: 0)) })
-
-      let left = store.remainingMicros(of: rules, nowMs: now)
-      guard most <= left else {
-        throw Problem.token(
-          name,
-          "has \(Decimal.format(micros: left)) \(genesis.currency) left, but this bid can cost up to "
-            + "\(Decimal.format(micros: most))"
-        )
-      }
-      let reserved = TokenBid(ticket: ticket, timeMs: now, micros: max(0, most))
-      let number = store.nextBidNumber(of: name)
-      try store.save([TokenBidLog.Record(token: name, number: number, bid: reserved)])
-    }
-  }
-
-  /// Notes what has become of a request.
-  func conclude(_ ticket: String, of name: String, _ outcome: KeyedOrders.Outcome) {
-    let order: String?
-    switch outcome {
-    case .placed(let id), .known(let id): order = id.hex
-    case .refused(.notDurableYet), .invalid, .otherRequest, .unreadable: return
-    case .refused: order = nil
-    }
-    if let order { store.withLock { $0.assign(order: order, to: name) } }
-    update { store in
-      let reserved = store.undecidedBids(of: name).last { $0.bid.ticket == ticket && $0.bid.order == nil }
-      guard let reserved else { return [] }
-      var bid = order == nil ? reserved.bid.decided(micros: 0) : reserved.bid
-      bid.order = order
-      return [TokenBidLog.Record(token: name, number: reserved.number, bid: bid)]
-    }
-  }
-
-  /// Gives back what bids have not bought, and what their leases have not cost.
-  private func countDecided() async {
-    let open = store.withLock { store in
-      store.tokens.keys.flatMap { store.undecidedBids(of: $0) }.compactMap { $0.bid.order.flatMap { OrderID(hex: $0) } }
-    }
-    guard !open.isEmpty else { return }
-    let bought = await runtime.read { core, now in
-      open.reduce(into: [String: [Terms]]()) { bought, id in
-        guard let state = core.ownOrderState(id, now: now)?.state, state != .open, core.undecidedCount(of: id) == 0
-        else { return }
-        let trades = core.ledger.trades(of: id).compactMap { core.ledger[$0] }.filter {
-          $0.state == .settled && core.isOwn($0.terms.buyer)
-        }
-        bought[id.hex] = trades.map(\.terms)
-      }
-    }
-    let costsByOrder = await LedgerActor.run {
-      bought.mapValues { trades in trades.map { ledger.core.cost(ofPurchase: $0, now: runtime.clock.now) } }
-    }
-    update { store in
-      var records: [TokenBidLog.Record] = []
-      for name in store.tokens.keys.sorted() {
-        for (number, bid) in store.undecidedBids(of: name) {
-          guard let order = bid.order, let costs = costsByOrder[order] else { continue }
-          var counted = bid
-          counted.micros = costs.sum(\.micros)
-          counted.isDecided = costs.allSatisfy(\.isFinal)
-          if counted != bid { records.append(TokenBidLog.Record(token: name, number: number, bid: counted)) }
-        }
-      }
-      return records
-    }
-  }
 }
 
 extension TokenBook: NodeFeature {

@@ -1,17 +1,17 @@
 import Files
 import NodeAPI
 
-/// The API tokens and their bids, in memory and on disk. A change takes effect only once it is on disk.
+/// The API tokens and their orders, in memory and on disk. A change takes effect only once it is on disk.
 ///
-/// `tokens.json` has the tokens and is written when one is created, changed or revoked. Their bids go to the ``TokenBidLog``.
+/// `tokens.json` has the tokens and is written when one is created, changed or revoked. Their orders go to the ``TokenOrderLog``.
 struct TokenStore: Sendable {
   /// A token as `tokens.json` has it.
   struct Token: Codable, Sendable {
     var rules: TokenDocument
     /// The hash of the secret.
     var hash: String
-    /// The bids that releases without a ``TokenBidLog`` kept here. The log continues their numbers.
-    var bids: [TokenBid] = []
+    /// The bids that releases without a ``TokenOrderLog`` kept here. The log continues their numbers.
+    var bids: [TokenOrder] = []
 
     /// A revoked token has no hash.
     func isValid(atMs nowMs: Int64) -> Bool { !hash.isEmpty && nowMs < rules.expiryMs ?? .max }
@@ -22,7 +22,7 @@ struct TokenStore: Sendable {
   /// The names of the tokens, by the ids of their orders.
   private(set) var owners: [String: String] = [:]
   private var budgets: [String: TokenBudget] = [:]
-  private(set) var log: TokenBidLog
+  private(set) var log: TokenOrderLog
   private let file: StateFile<[Token]>
 
   /// Reads the tokens of a data directory.
@@ -31,7 +31,7 @@ struct TokenStore: Sendable {
     file = StateFile(directory + "/tokens.json", version: 1, onDamage: .refuse(advice: advice))
     let stored = try file.load() ?? []
     // Without tokens the log starts again, or a new token would inherit the bids of an old one with the same name.
-    var log = TokenBidLog(directory: directory)
+    var log = TokenOrderLog(directory: directory)
     if stored.isEmpty { try log.remove() }
     let records = try log.read()
     self.log = log
@@ -39,11 +39,11 @@ struct TokenStore: Sendable {
 
     for token in stored {
       for (number, bid) in token.bids.enumerated() {
-        apply(TokenBidLog.Record(token: token.rules.name, number: number, bid: bid))
+        apply(TokenOrderLog.Record(token: token.rules.name, number: number, order: bid))
       }
     }
     for record in records {
-      guard (0...nextBidNumber(of: record.token)).contains(record.number) else {
+      guard (0...nextOrderNumber(of: record.token)).contains(record.number) else {
         throw log.damaged("bid \(record.number) of token \(record.token) is out of sequence")
       }
       apply(record)
@@ -58,37 +58,35 @@ struct TokenStore: Sendable {
     tokens = changed
   }
 
-  /// Adds or replaces bids. O(records).
-  mutating func save(_ records: [TokenBidLog.Record]) throws {
+  /// Adds or replaces orders. O(records).
+  mutating func save(_ records: [TokenOrderLog.Record]) throws {
     guard !records.isEmpty else { return }
     try log.append(records)
     for record in records { apply(record) }
   }
 
-  /// Lets a token see an order, even if that cannot be written to disk.
-  mutating func assign(order: String, to name: String) { owners[order] = name }
+  /// The number that a token's next order gets.
+  func nextOrderNumber(of name: String) -> Int { budgets[name]?.orders.count ?? 0 }
 
-  /// The number that a token's next bid gets.
-  func nextBidNumber(of name: String) -> Int { budgets[name]?.bids.count ?? 0 }
-
-  /// The bids of a token whose cost is not known yet, the oldest first.
-  func undecidedBids(of name: String) -> [(number: Int, bid: TokenBid)] { budgets[name]?.undecided ?? [] }
+  /// The orders of a token whose outcome is not known yet, the oldest first.
+  func undecidedOrders(of name: String) -> [(number: Int, order: TokenOrder)] { budgets[name]?.undecided ?? [] }
 
   /// The bids of a token that have become orders. O(bids).
   func purchases(of name: String) -> [TokenPurchaseDocument] {
-    (budgets[name]?.bids ?? []).compactMap { bid in
+    (budgets[name]?.orders ?? []).filter { $0.gpuSeconds == nil }.compactMap { bid in
       bid.order.map { TokenPurchaseDocument(token: name, bid: $0, timeMs: bid.timeMs, costMicros: bid.micros) }
     }
   }
 
-  /// What a token may still spend.
-  mutating func remainingMicros(of rules: TokenDocument, nowMs: Int64) -> Int64 {
+  /// What a token may still spend and sell.
+  mutating func remaining(of rules: TokenDocument, nowMs: Int64) -> TokenUsage {
+    let limits = TokenUsage(micros: rules.spendMicros, gpuSeconds: rules.selling?.gpuSeconds ?? 0)
     let sinceMs = rules.periodMs.map { nowMs - $0 } ?? .min
-    return budgets[rules.name, default: TokenBudget()].remainingMicros(of: rules.spendMicros, sinceMs: sinceMs)
+    return budgets[rules.name, default: TokenBudget()].remaining(of: limits, sinceMs: sinceMs)
   }
 
-  private mutating func apply(_ record: TokenBidLog.Record) {
-    budgets[record.token, default: TokenBudget()].set(record.bid, number: record.number)
-    if let order = record.bid.order { owners[order] = record.token }
+  private mutating func apply(_ record: TokenOrderLog.Record) {
+    budgets[record.token, default: TokenBudget()].set(record.order, number: record.number)
+    if let order = record.order.order { owners[order] = record.token }
   }
 }

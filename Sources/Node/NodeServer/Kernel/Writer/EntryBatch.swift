@@ -21,6 +21,11 @@ struct EntryBatch {
   private var pieces: [StoredPieces] = []
   /// The orders of the next own entry that clients place under a key.
   private var keyedOrders: [(key: IdempotencyKey, order: OrderID)] = []
+  /// The labels of the orders in the next own entry.
+  private var labels: [StoredHistory] = []
+
+  /// Notes that the next own entry places an order with a label.
+  mutating func note(_ label: OrderLabel, of order: OrderID) { labels.append(.label(label, of: order)) }
 
   /// Notes that the next own entry places `order` under a client's key.
   mutating func place(_ order: OrderID, under key: IdempotencyKey) { keyedOrders.append((key, order)) }
@@ -31,6 +36,7 @@ struct EntryBatch {
   /// Adds an entry; an own one gets what was noted before.
   mutating func append(_ entry: SignedEntry, isOwn: Bool) {
     entries.append(entry)
+    if isOwn { history += exchange(&labels, with: []) }
     guard isOwn, !(keyedOrders.isEmpty && pieces.isEmpty) else { return }
     let keys = keyedOrders.map {
       StoredKey(key: $0.key.digest, request: $0.key.request, order: $0.order, time: entry.time.milliseconds)

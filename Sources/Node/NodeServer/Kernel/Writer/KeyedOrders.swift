@@ -52,9 +52,11 @@ final class KeyedOrders: Sendable {
   /// Places an order under a key, or finds the earlier one.
   ///
   /// - Parameter read: reads the order from the request; called when the key is new.
-  func place(_ key: IdempotencyKey, _ read: () async -> Result<OrderCommand, Problem>) async -> Outcome {
+  func place(_ key: IdempotencyKey, label: OrderLabel? = nil, _ read: () async -> Result<OrderCommand, Problem>) async
+    -> Outcome
+  {
     if let outcome = earlierOutcome(under: key) { return outcome }
-    let outcome = await submit(under: key, read)
+    let outcome = await submit(under: key, label: label, read)
     if case .refused(.notDurableYet) = outcome { unwritten.withLock { $0[key.digest] = (key.request, outcome) } }
     return outcome
   }
@@ -69,13 +71,17 @@ final class KeyedOrders: Sendable {
   }
 
   /// Places an order without a key.
-  func place(_ read: () async -> Result<OrderCommand, Problem>) async -> Outcome { await submit(under: nil, read) }
+  func place(label: OrderLabel? = nil, _ read: () async -> Result<OrderCommand, Problem>) async -> Outcome {
+    await submit(under: nil, label: label, read)
+  }
 
-  private func submit(under key: IdempotencyKey?, _ read: () async -> Result<OrderCommand, Problem>) async -> Outcome {
+  private func submit(under key: IdempotencyKey?, label: OrderLabel?, _ read: () async -> Result<OrderCommand, Problem>)
+    async -> Outcome
+  {
     switch await read() {
     case .failure(let problem): return .invalid(problem)
     case .success(let command):
-      switch await runtime.submit(command, under: key) {
+      switch await runtime.submit(command, under: key, label: label) {
       case .success(let id): return .placed(id)
       case .failure(let refusal): return .refused(refusal)
       }

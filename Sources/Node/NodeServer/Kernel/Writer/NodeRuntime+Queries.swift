@@ -2,16 +2,21 @@ import Market
 import NodeCore
 import NodeCrypto
 import Settlement
+import Store
 
 /// Commands and questions, from any thread.
 extension NodeRuntime {
   /// Gives the core a command; returns when its entry is on disk, or when it is refused.
   ///
   /// - Parameter key: the key under which a client places an order; it is stored with the entry.
-  nonisolated func submit(_ command: OrderCommand, under key: IdempotencyKey? = nil) async -> Result<
-    OrderID, CommandRefusal
-  > {
-    await timed(command.metricLabel) { await commands.answerToOrder(under: key) { post(.command($0, command)) } }
+  nonisolated func submit(_ command: OrderCommand, under key: IdempotencyKey? = nil, label: OrderLabel? = nil) async
+    -> Result<
+      OrderID, CommandRefusal
+    >
+  {
+    await timed(command.metricLabel) {
+      await commands.answerToOrder(under: key, label: label) { post(.command($0, command)) }
+    }
   }
 
   /// Hands the own feed over to a new key; returns when its last entry is on disk, or when the handover is refused.

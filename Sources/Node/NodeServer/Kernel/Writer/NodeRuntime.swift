@@ -40,6 +40,8 @@ final class NodeRuntime {
 
   /// Carries out ``NodeEffect/callRoll(_:)``.
   let onRollCall = Callback<[NodeID]>()
+  /// Hears of each new order with a label.
+  let onLabel: Callback<OrderID> = Callback()
   private(set) var core: NodeCore
   private var observers: [@WriterActor (NodeUpdate) -> Void] = []
   private var effects: [NodeEffect] = []
@@ -79,6 +81,7 @@ final class NodeRuntime {
   nonisolated let inbox = Mutex(Inbox())
   private nonisolated let resting: Atomic<Bool> = Atomic(false)
   let commands = PendingCommands()
+  let labels: OrderLabels = OrderLabels()
   let writer: StoreWriter
   private let writeNotes: WriteNotes
   let server: FeedServer
@@ -150,6 +153,7 @@ final class NodeRuntime {
     try restoreBulletins()
     try store.restore(into: &core, now: clock.now, logger: logger)
     settling.noteStart(of: core)
+    for (order, label) in try store.orderLabels() { labels.note(label, of: order) }
   }
 
   /// Gives the core the stored bulletins, and deletes those that are damaged or obsolete. Peers have them too.
@@ -345,6 +349,10 @@ final class NodeRuntime {
     case .collect(let found): collect(found)
     case .places(let id, let order):
       if let key = commands.key(of: id) { toWrite.place(order, under: key) }
+      guard let label = commands.label(of: id) else { return }
+      labels.note(label, of: order)
+      toWrite.note(label, of: order)
+      onLabel(order)
     case .lieApart(let bid, let isApart): toWrite.note(StoredPieces(order: bid, mayLieApart: isApart))
     case .persist(let entry, let operations):
       note(entry, operations)

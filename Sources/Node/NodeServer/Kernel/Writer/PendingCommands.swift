@@ -1,5 +1,6 @@
 import NodeCore
 import NodeCrypto
+import Store
 import Synchronization
 
 /// Commands that the core has not answered yet, and the tasks that wait for the answers.
@@ -8,6 +9,7 @@ final class PendingCommands: Sendable {
     var next: CommandID = 1
     var orders: [CommandID: CheckedContinuation<Result<OrderID, CommandRefusal>, Never>] = [:]
     var keys: [CommandID: IdempotencyKey] = [:]
+    var labels: [CommandID: OrderLabel] = [:]
     var rotations: [CommandID: CheckedContinuation<Result<UInt64, CommandRefusal>, Never>] = [:]
 
     mutating func newID() -> CommandID {
@@ -24,13 +26,16 @@ final class PendingCommands: Sendable {
   /// Gives a command about an order a number, hands it over by `give`, and waits for the answer.
   ///
   /// - Parameter key: the key under which a client places the order.
-  func answerToOrder(under key: IdempotencyKey?, _ give: (CommandID) -> Void) async -> Result<OrderID, CommandRefusal> {
+  func answerToOrder(under key: IdempotencyKey?, label: OrderLabel? = nil, _ give: (CommandID) -> Void) async -> Result<
+    OrderID, CommandRefusal
+  > {
     await withCheckedContinuation { continuation in
       give(
         state.withLock { state in
           let id = state.newID()
           state.orders[id] = continuation
           state.keys[id] = key
+          state.labels[id] = label
           return id
         })
     }
@@ -38,6 +43,8 @@ final class PendingCommands: Sendable {
 
   /// The key under which a client places the order of a command.
   func key(of id: CommandID) -> IdempotencyKey? { state.withLock { $0.keys[id] } }
+
+  func label(of id: CommandID) -> OrderLabel? { state.withLock { $0.labels[id] } }
 
   /// The same for a handover of the feed to a new key.
   func answerToRotation(_ give: (CommandID) -> Void) async -> Result<UInt64, CommandRefusal> {
@@ -55,6 +62,7 @@ final class PendingCommands: Sendable {
   func answer(_ id: CommandID, _ result: Result<OrderID, CommandRefusal>) {
     let waiting = state.withLock { state in
       state.keys[id] = nil
+      state.labels[id] = nil
       return state.orders.removeValue(forKey: id)
     }
     waiting?.resume(returning: result)

@@ -2,15 +2,20 @@ import Files
 import Glibc
 import NodeAPI
 
-/// The bids of all API tokens, in `token-bids.jsonl`: one line of JSON for each change to a bid, appended and synced.
-/// A later line about the same bid replaces an earlier one.
-struct TokenBidLog: Sendable {
+/// The orders of all API tokens, in `token-bids.jsonl`: one line of JSON for each change to an order, appended and synced.
+/// A later line about the same order replaces an earlier one.
+struct TokenOrderLog: Sendable {
   /// One line.
   struct Record: Codable, Equatable, Sendable {
     let token: String
-    /// The bid's position among the bids of its token.
+    /// The order's position among those of its token.
     let number: Int
-    let bid: TokenBid
+    let order: TokenOrder
+
+    enum CodingKeys: String, CodingKey {
+      case token, number
+      case order = "bid"
+    }
   }
 
   private static let newline = UInt8(ascii: "\n")

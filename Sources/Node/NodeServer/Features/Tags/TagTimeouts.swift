@@ -1,0 +1,125 @@
+import Market
+import NodeAPI
+import NodeCore
+import NodeCrypto
+import Store
+
+/// Cancels the orders that nobody looks after: those of a tag whose program has fallen silent, and those of a token that is no
+/// longer valid.
+///
+/// The node cannot know what happened while it was off, so every tag with a time limit has lapsed when it starts.
+@WriterActor
+final class TagTimeouts {
+  private struct Timeout {
+    let milliseconds: Int64
+    var deadline: ContinuousClock.Instant
+  }
+
+  private nonisolated static let allowedMilliseconds: ClosedRange<Int64> = 100...86_400_000
+  private static let maximumTagsPerUser: Int = 1000
+  /// Bounds how late a token's end is noticed after the clock has been set.
+  private static let longestPause: Duration = .seconds(60)
+
+  private let node: NodeRuntime
+  private let standing: StandingRuntime
+  private let tokens: TokenBook
+  private var timeouts: [OrderLabel: Timeout] = [:]
+  /// The orders with a label that may still trade.
+  private var watched: Set<OrderID>
+  private var timer: Task<Void, any Error>?
+
+  init(node: NodeRuntime, standing: StandingRuntime, tokens: TokenBook) throws {
+    self.node = node
+    self.standing = standing
+    self.tokens = tokens
+    watched = Set(node.labels.orders)
+    for (label, milliseconds) in try node.store.tagTimeouts() {
+      timeouts[label] = Timeout(milliseconds: milliseconds, deadline: .now)
+    }
+    sweep()
+    // The core cannot take an event while its effects are being carried out.
+    node.onLabel.set { order in WriterActor.post { self.watch(order) } }
+    tokens.onRevocation.set { _ in WriterActor.post { self.sweep() } }
+  }
+
+  /// Takes a request with a tag as a sign of life. Orders that were overdue are cancelled all the same.
+  func renew(_ label: OrderLabel) {
+    guard let timeout = timeouts[label] else { return }
+    if timeout.deadline <= .now { sweep() }
+    timeouts[label]?.deadline = .now + .milliseconds(timeout.milliseconds)
+  }
+
+  private func watch(_ order: OrderID) {
+    watched.insert(order)
+    sweep()
+  }
+
+  private func setTimeout(of label: OrderLabel, to milliseconds: Int64?) throws {
+    renew(label)
+    guard timeouts[label]?.milliseconds != milliseconds else { return }
+    let others = timeouts.keys.count { $0.token == label.token && $0 != label }
+    guard others < Self.maximumTagsPerUser else {
+      throw Problem.notNow("Too many tags", "\(others) tags have a time limit already; remove one first")
+    }
+    try node.store.setTimeout(of: label, to: milliseconds)
+    timeouts[label] = milliseconds.map { Timeout(milliseconds: $0, deadline: .now + .milliseconds($0)) }
+    sweep()
+  }
+
+  private func sweep() {
+    let now = node.clock.now
+    var pause = Self.longestPause
+    var lapsed: [OrderID] = []
+    for order in watched {
+      guard let label = node.labels[order], node.core.mayTrade(order, now: now) else {
+        watched.remove(order)
+        continue
+      }
+      let deadline = timeouts[OrderLabel(token: label.token, tag: label.tag)]?.deadline
+      let lifetimes = [deadline.map { $0 - .now }, label.token.map(tokens.remainingLife)]
+      guard let left = lifetimes.compactMap(\.self).min() else { continue }
+      if left > .zero { pause = min(pause, left) } else { lapsed.append(order) }
+    }
+    if !lapsed.isEmpty { cancel(lapsed) }
+    timer?.cancel()
+    guard !watched.isEmpty else { return }
+    timer = Task { [pause] in
+      try await Task.sleep(for: pause)
+      sweep()
+    }
+  }
+
+  private func cancel(_ orders: [OrderID]) {
+    node.handle(.withdraw(orders))
+    node.post(.timer)
+    // A suspended offer would come back. If that is faster, its replacement has the label and is cancelled next.
+    for order in orders where node.core.resumption.suspendedOfferIndex(of: order) != nil {
+      Task { [standing] in try await standing.cancel(order) }
+    }
+  }
+}
+
+extension TagTimeouts: NodeFeature {
+  nonisolated func addRoutes(to routes: inout Routes) {
+    routes.add(API.setTagTimeout) { request in
+      let timeout = try await request.body()
+      let allowed = Self.allowedMilliseconds
+      if let milliseconds = timeout.cancelAfterMs, !allowed.contains(milliseconds) {
+        throw Problem.badRequest(
+          "cancel_after_ms is \(milliseconds); allowed: \(allowed.lowerBound) to \(allowed.upperBound)")
+      }
+      try self.tokens.requireTrading()
+      if let label = try OrderLabel.ofCaller(tag: request.parameter("tag")) {
+        try await self.setTimeout(of: label, to: timeout.cancelAfterMs)
+      }
+      return timeout
+    }
+  }
+}
+
+extension NodeCore {
+  /// Whether an own order is open, or its hours may come back as another offer.
+  func mayTrade(_ order: OrderID, now: Timestamp) -> Bool {
+    ownOffers.canStillSell(order, now: now) || resumption.suspendedOfferIndex(of: order) != nil
+  }
+}
