@@ -39,9 +39,10 @@ def count_fills(node: p2pnode.Node, state: State) -> bool:
     """Returns whether there was any activity."""
     items = node.activity(state.cursor, tag=TAG, wait=PAUSE)
     for item in items:
-        if item.fill:
-            state.gpu_hours += item.fill.gpu_hours if item.fill.side == "bid" else -item.fill.gpu_hours
-            print(item.fill, flush=True)
+        for hours, sign in ((item.fill, 1), (item.undone, -1)):
+            if hours:
+                state.gpu_hours += sign * (hours.gpu_hours if hours.side == "bid" else -hours.gpu_hours)
+                print(item.kind, hours, flush=True)
         state.cursor = item.cursor
     return bool(items)
 
@@ -50,8 +51,12 @@ def quote(node: p2pnode.Node, gpu_class: str, middle: Decimal) -> None:
     start = datetime.now(timezone.utc).replace(hour=0, minute=0, second=0, microsecond=0) + timedelta(days=2)
     for side, place, factor in (("bid", node.bid, 1 - HALF_SPREAD), ("offer", node.offer, 1 + HALF_SPREAD)):
         price = (middle * factor).quantize(PRICE_STEP)
-        order = next((order for order in node.orders(tag=TAG) if order.side == side), None)
+        orders = [order for order in node.orders(tag=TAG) if order.side == side]
+        order = orders.pop() if orders else None
         try:
+            # The node offers hours again that a buyer has given back.
+            for extra in orders:
+                node.cancel(extra)
             if order is None:
                 place(gpu_class, 1, price, start=start, end=start + timedelta(hours=1), tag=TAG, post_only=True)
             elif order.start != start:

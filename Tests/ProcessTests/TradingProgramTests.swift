@@ -70,6 +70,10 @@ extension NodeProcessTests {
         request.tag = "a"
         #expect(try await trader.call(API.cancelOrders, body: request).map(\.id) == [first.id])
         #expect(try await openOrders(node.client) == [owners.id, second.id])
+        let budget = TokenBudgetRequest(spendMicros: 1_000_000, periodMs: nil)
+        _ = try await node.client.call(API.setTokenBudget, "token-1", body: budget)
+        try await eventually("a bid beyond the new budget is cancelled") { try await openOrders(trader).isEmpty }
+        _ = try await trader.place(order(.bid, at: 100))
         _ = try await node.client.call(API.revokeToken, "token-1")
         try await eventually("its bid is cancelled") { try await openOrders(node.client) == [owners.id] }
       }
@@ -189,7 +193,6 @@ extension NodeProcessTests {
         func quotes() async throws -> [OrderDocument] {
           try await customer.client.call(API.orders, query: ["scope": "all"]).filter { !$0.own }
         }
-        func fillCount() async throws -> Int { try await client.call(API.activity).count { $0.kind == .filled } }
 
         var maker = try launch()
         defer { maker.send(SIGKILL) }
@@ -206,6 +209,12 @@ extension NodeProcessTests {
             if Bool.random(using: &generator) {
               _ = try await customer.client.call(API.order, taker.id, query: ["wait_ms": 5000])
             }
+          }
+          if victim == "program",
+            let sale = try await customer.client.trades(.mine).last(where: { $0.role == .buyer && $0.state == .settled }
+            )
+          {
+            _ = try await customer.command("end", sale.id, "--yes")
           }
           if victim != "node" { maker.send(SIGKILL) }
           if victim != "program" { try await node.kill() }
@@ -224,7 +233,8 @@ extension NodeProcessTests {
             return state?["gpu_hours"] as? Double == Double(net) / 3600
           }
         }
-        #expect(try await fillCount() >= 3)
+        let kinds = try await client.call(API.activity, query: ["limit": 1000]).map(\.kind)
+        #expect(kinds.contains(.filled) && kinds.contains(.ended))
         let log = try String(contentsOfFile: folder.file("log"), encoding: .utf8)
         #expect(!log.contains("Traceback"), "\(log)")
       }

@@ -28,6 +28,11 @@ def moment(milliseconds: int) -> datetime:
 
 @dataclass(frozen=True)
 class Order:
+    """Its `state` is open, reserved (trades are being decided), suspended, filled, cancelled or expired.
+
+    Only the activity says what it has traded.
+    """
+
     id: str
     side: Side
     state: str
@@ -67,7 +72,19 @@ class Fill:
     price: Decimal
     start: datetime
     end: datetime
-    total: Decimal
+
+    @classmethod
+    def read(cls, item: Document) -> Fill:
+        terms = item["terms"]
+        return cls(
+            trade=item["trade"],
+            side=terms["side"],
+            gpu_class=terms["gpu_class"],
+            gpus=terms["gpus"],
+            price=money(terms["price_micros"]),
+            start=moment(terms["start_ms"]),
+            end=moment(terms["end_ms"]),
+        )
 
     @property
     def gpu_hours(self) -> float:
@@ -76,36 +93,38 @@ class Fill:
 
 @dataclass(frozen=True)
 class Activity:
-    """An order was placed, amended, cancelled, expired or filled, or the node has given its owner a notice."""
+    """An order was placed, amended, cancelled, expired or filled, or the node has given its owner a notice.
+
+    If a trade has `ended` early, `undone` is the part of its `fill` that no longer takes place.
+    """
 
     cursor: str
     kind: str
     time: datetime
     order: str | None
     fill: Fill | None
+    undone: Fill | None
     document: Document = field(repr=False)
 
     @classmethod
     def read(cls, item: Document) -> Activity:
-        fill = None
-        if item["kind"] == "filled":
-            terms = item["terms"]
-            fill = Fill(
-                trade=item["trade"],
-                side=terms["side"],
-                gpu_class=terms["gpu_class"],
-                gpus=terms["gpus"],
-                price=money(terms["price_micros"]),
-                start=moment(terms["start_ms"]),
-                end=moment(terms["end_ms"]),
-                total=money(item["amount_micros"]),
-            )
-        return cls(item["cursor"], item["kind"], moment(item["time_ms"]), item.get("order"), fill, item)
+        return cls(
+            cursor=item["cursor"],
+            kind=item["kind"],
+            time=moment(item["time_ms"]),
+            order=item.get("order"),
+            fill=Fill.read(item) if item["kind"] == "filled" else None,
+            undone=Fill.read(item) if item["kind"] == "ended" else None,
+            document=item,
+        )
 
 
 @dataclass(frozen=True)
 class CurveRow:
-    """What other nodes offer and bid for one period. `price` is None if the GPUs are never free."""
+    """What other nodes offer and bid for one period.
+
+    `free_gpus` are free throughout. `price` is the average over the time in which enough are free, or None.
+    """
 
     start: datetime
     end: datetime

@@ -18,6 +18,7 @@ if TYPE_CHECKING:
 
 Price = Union[Decimal, float, str]
 ACTIVITY_PAGE = 1000
+LONGEST_WAIT_MS = 10_000
 
 
 def micros(price: Price) -> int:
@@ -27,13 +28,17 @@ def micros(price: Price) -> int:
         raise Refused(f"the price is {price!r}; allowed: a number, such as 2.10") from error
 
 
-def milliseconds(value: datetime | timedelta | None) -> int | None:
+def time_ms(name: str, time: datetime | None) -> int | None:
     """A datetime without a zone is local time."""
-    if value is None:
-        return None
-    if not isinstance(value, (datetime, timedelta)):
-        raise Refused(f"{value!r} must be a datetime or a timedelta")
-    return round(1000 * (value.timestamp() if isinstance(value, datetime) else value.total_seconds()))
+    if not isinstance(time, (datetime, type(None))):
+        raise Refused(f"{name} is {time!r}; allowed: a datetime")
+    return None if time is None else round(1000 * time.timestamp())
+
+
+def span_ms(name: str, span: timedelta | None) -> int | None:
+    if not isinstance(span, (timedelta, type(None))):
+        raise Refused(f"{name} is {span!r}; allowed: a timedelta")
+    return None if span is None else round(1000 * span.total_seconds())
 
 
 def given(fields: Mapping[str, object]) -> Document:
@@ -41,7 +46,10 @@ def given(fields: Mapping[str, object]) -> Document:
 
 
 def path_of(collection: str, name: Order | str) -> str:
-    return f"{collection}/{quote(name.id if isinstance(name, Order) else name, safe='')}"
+    text = name.id if isinstance(name, Order) else name
+    if not (isinstance(text, str) and text):
+        raise Refused(f"{text!r} names none of the {collection}")
+    return f"{collection}/{quote(text, safe='')}"
 
 
 class Trading:
@@ -61,11 +69,15 @@ class Trading:
         tag: str | None = None,
         **fields: object,
     ) -> Order:
-        """Buys the hours from `start` to `end`, or the cheapest `duration` between them, for at most `price`.
+        """Buys the hours from `start` until `end` or for a `duration`, for at most `price`.
 
+        With all three, or without `start`, it buys the cheapest `duration` until `end`, or within a day.
         `fields` are further fields of the API, such as `split=True` or `time_in_force="ioc"`.
         """
-        return self._place("bid", gpu_class, tag, self._terms(gpus, price, start, end, duration) | fields)
+        terms = self._terms(gpus, price, start, end, duration) | fields
+        if start and duration and not terms.keys() & {"end_ms", "within_ms"}:
+            terms["within_ms"] = terms["duration_ms"]
+        return self._place("bid", gpu_class, tag, terms)
 
     def offer(
         self,
@@ -100,22 +112,26 @@ class Trading:
     def cancel(self, order: Order | str) -> Order:
         return Order.read(self._change("DELETE", path_of("orders", order), None))
 
-    def cancel_all(self, *, tag: str | None = None, side: Side | None = None, gpu_class: str | None = None) -> list[Order]:
+    def cancel_all(
+        self, *, tag: str | None = None, side: Side | None = None, gpu_class: str | None = None
+    ) -> list[Order]:
         """Cancels the open orders that match, in one request."""
         request = given({"tag": tag, "side": side, "gpu_class": gpu_class})
-        return [Order.read(order) for order in self._change("POST", "orders/cancel", request)]
+        return [Order.read(order) for order in self._change("POST", "cancel", request)]
 
     def cancel_after(self, tag: str, silence: timedelta | None) -> None:
         """Has the node cancel a tag's orders unless this call is repeated in time. None removes the limit."""
-        self._backend.send("PUT", path_of("tags", tag), given({"cancel_after_ms": milliseconds(silence)}), key=None)
+        timeout = given({"cancel_after_ms": span_ms("silence", silence)})
+        self._backend.send("PUT", path_of("tags", tag), timeout, key=None)
 
     def orders(self, *, tag: str | None = None, side: Side | None = None, gpu_class: str | None = None) -> list[Order]:
         """The open orders that match, the oldest first."""
-        return [Order.read(order) for order in self._get("orders", state="open", tag=tag, side=side, gpu_class=gpu_class)]
+        orders = self._get("orders", state="open", tag=tag, side=side, gpu_class=gpu_class)
+        return [Order.read(order) for order in orders]
 
     def curve(self, gpu_class: str, edges: Sequence[datetime] | None = None, *, gpus: int = 1) -> list[CurveRow]:
         """A row for each period between two edges, or else for each of 14 days in UTC."""
-        edges_ms = ",".join(str(milliseconds(edge)) for edge in edges) if edges else None
+        edges_ms = ",".join(str(time_ms("an edge", edge)) for edge in edges) if edges else None
         (curve,) = self._get("curve", gpu_class=gpu_class, edges_ms=edges_ms, gpus=gpus)
         return [CurveRow.read(row) for row in curve["rows"]]
 
@@ -126,26 +142,36 @@ class Trading:
     def activity(
         self, after: str | None = None, *, tag: str | None = None, wait: timedelta | None = None
     ) -> list[Activity]:
-        """Up to 1,000 items after a cursor, or from the beginning. It waits for one for at most `wait`, up to 10 seconds.
+        """Up to 1,000 items after a cursor, or from the beginning. It waits for one for `wait`, at most 10 s.
 
         After a restore of the node, it raises `VoidCursor`.
         """
-        items = self._get("activity", after=after or "start", tag=tag, wait_ms=milliseconds(wait), limit=ACTIVITY_PAGE)
+        wait_ms = min(span_ms("wait", wait) or 0, LONGEST_WAIT_MS)
+        items = self._get("activity", after=after or "start", tag=tag, wait_ms=wait_ms, limit=ACTIVITY_PAGE)
         return [Activity.read(item) for item in items]
 
     @staticmethod
     def _terms(
         gpus: int | None, price: Price | None, start: datetime | None, end: datetime | None, duration: timedelta | None
     ) -> Document:
-        times = {"start_ms": milliseconds(start), "end_ms": milliseconds(end), "duration_ms": milliseconds(duration)}
-        return given({"gpus": gpus, "price_micros": None if price is None else micros(price), **times})
+        return given(
+            {
+                "gpus": gpus,
+                "price_micros": None if price is None else micros(price),
+                "start_ms": time_ms("start", start),
+                "end_ms": time_ms("end", end),
+                "duration_ms": span_ms("duration", duration),
+            }
+        )
 
     def _place(self, side: Side, gpu_class: str, tag: str | None, terms: Document) -> Order:
+        if "side" in terms:
+            raise Refused("the side follows from the call; use bid or offer")
         request = given({"side": side, "gpu_classes": [gpu_class], "tag": tag}) | terms
         return Order.read(self._change("POST", "orders", request))
 
     def _get(self, path: str, **query: object) -> Any:
-        return self._backend.get(f"{path}?{urlencode(given(query))}")
+        return self._backend.get(f"{path}?{urlencode(given(query), quote_via=quote)}")
 
     def _change(self, method: str, path: str, body: Document | None) -> Any:
         return self._backend.send(method, path, body, key=str(uuid.uuid4()))

@@ -7,7 +7,7 @@ import NodeCrypto
 public struct StoredActivity: Sendable {
   /// What has happened.
   public enum Kind: String, Sendable {
-    case placed, amended, cancelled, expired, filled, notice
+    case placed, amended, cancelled, expired, filled, ended, notice
   }
 
   /// The terms of an order or a fill.
@@ -67,7 +67,7 @@ extension EntryStore {
   /// A row and its number.
   public typealias NumberedActivity = (number: Int64, activity: StoredActivity)
 
-  /// Fills are kept for ever, and other rows until so many have followed.
+  /// Fills and their ends are kept for ever, and other rows until so many have followed.
   private static let keptActivityCount: Int64 = 200_000
 
   static func insert(_ activity: StoredActivity, into database: Database) throws {
@@ -84,7 +84,8 @@ extension EntryStore {
       StatementArguments(values))
     guard database.changesCount > 0, database.lastInsertedRowID > keptActivityCount else { return }
     try database.run(
-      "DELETE FROM activity WHERE number = ? AND kind != 'filled'", [database.lastInsertedRowID - keptActivityCount])
+      "DELETE FROM activity WHERE number = ? AND kind NOT IN ('filled', 'ended')",
+      [database.lastInsertedRowID - keptActivityCount])
   }
 
   /// The first rows after a number, or else the latest ones. The oldest comes first.

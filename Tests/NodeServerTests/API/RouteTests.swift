@@ -60,7 +60,7 @@ struct RouteTests {
     let open = routes.entries.filter { $0.access == .token }.map { "\($0.method.rawValue) \($0.path)" }
     let expected = [
       "GET network", "GET book", "GET depth", "GET curve", "GET orders", "PATCH orders/:id", "DELETE orders/:id",
-      "POST orders/cancel", "PUT tags/:tag", "GET activity", "GET position", "GET index", "GET candles", "POST quote",
+      "POST cancel", "PUT tags/:tag", "GET activity", "GET position", "GET index", "GET candles", "POST quote",
       "GET tokens", "POST orders",
       "GET orders/:id", "GET leases", "GET leases/:id", "GET leases/:id/log", "PUT leases/:id/setup",
       "POST leases/:id/report", "POST leases/:id/end", "GET leases/:id/end", "GET profiles/:node", "POST ping",

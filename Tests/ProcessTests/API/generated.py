@@ -27,4 +27,4 @@ for query, wanted in ("limit=1", second), (f"limit=1&before={second['id']}", fir
     answer = http.get(f"/v1/orders?{query}")
     assert [order["id"] for order in answer.json()] == [wanted["id"]] and "warning" not in answer.headers
 assert "parameter limt; allowed: scope, limit, before" in http.get("/v1/trades?limt=1").headers["warning"]
-assert "parameter a; allowed: none" in http.get(f"/v1/orders/{first['id']}?a=1").headers["warning"]
+assert "parameter a; allowed: none" in http.get("/v1/status?a=1").headers["warning"]

@@ -71,7 +71,7 @@ enum MCPTool: String, CaseIterable {
         ("gpu_class", "string", "A class's id; all classes with orders by default."),
         ("gpus", "integer", "How many GPUs to price; 1 by default."),
       ]
-    case .position: []
+    case .position: [("tag", "string", "Count only the orders with this tag.")]
     }
   }
 
@@ -145,7 +145,9 @@ enum MCPTool: String, CaseIterable {
     if let other = Set(arguments.keys).subtracting(parameters.map(\.name)).min() {
       throw CommandFailure("an argument", is: other, allowed: parameters.map(\.name).joined(separator: ", "))
     }
-    if self == .position { return try NodeJSON.text(try await client.call(API.position)) }
+    if self == .position {
+      return try NodeJSON.text(try await client.call(API.position, query: ["tag": arguments["tag"]]))
+    }
     if self == .curve {
       let query: APIRequest.Query = ["gpu_class": arguments["gpu_class"], "gpus": arguments["gpus"]]
       return try NodeJSON.text(try await client.call(API.curve, query: query))

@@ -2,7 +2,7 @@
 public struct ActivityDocument: Codable, Hashable, Sendable {
   /// What has happened.
   public enum Kind: String, OpenEnum {
-    case placed, amended, cancelled, expired, filled, notice, unknown
+    case placed, amended, cancelled, expired, filled, ended, notice, unknown
   }
 
   /// The terms of an order at that moment, or of its fill.
@@ -40,7 +40,8 @@ public struct ActivityDocument: Codable, Hashable, Sendable {
   public var number: Int64
   /// The value of `after` that continues behind it.
   public var cursor: String
-  /// An order was `placed`, `amended`, `cancelled`, `expired` or `filled`, or the node has given a `notice`.
+  /// An order was `placed`, `amended`, `cancelled`, `expired` or `filled`, or the node has given a `notice`. If a fill has
+  /// `ended` early, the terms have the hours that it has given back.
   public var kind: Kind
   /// When it happened.
   public var timeMs: Int64

@@ -71,6 +71,8 @@ public struct PositionDocument: Codable, Hashable, Sendable {
   public var sales: [Sales] = []
   /// The providers that get anything, the most urgent first.
   public var dues: [Due]
+  /// `true` for a token or a tag. Debts belong to the whole node, and are then left out.
+  public var isPartial: Bool?
   /// What others owe this node.
   public var receivableMicros: Int64 = 0
   /// What its open sales will still bring.

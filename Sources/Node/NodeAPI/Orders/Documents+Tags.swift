@@ -24,7 +24,7 @@ public struct TagTimeoutDocument: Codable, Hashable, Sendable {
 extension API {
   /// Cancels several orders. The answer has each of them, with a warning if it stays open.
   public static let cancelOrders: APIRoute<CancelRequest, [OrderDocument]> = APIRoute(
-    .post, "orders/cancel", access: .token, repetition: .restartable)
+    .post, "cancel", access: .token, repetition: .restartable)
   /// Sets or renews the time limit of a tag.
   public static let setTagTimeout: APIRoute<TagTimeoutDocument, TagTimeoutDocument> = APIRoute(
     .put, "tags/:tag", access: .token, need: .nothing)

@@ -68,7 +68,7 @@ struct Features {
       TeamFeature(context, tokens: tokens),
       await PauseFeature(context),
       DeskFeature(portfolio: portfolio),
-      try await ActivityFeature(context, notices: notices),
+      try await ActivityFeature(context, ledger: ledger, notices: notices),
       rest,
     ]
   }

@@ -1,3 +1,4 @@
+import Accounts
 import Coordination
 import HTTPTypes
 import Market
@@ -16,11 +17,21 @@ struct ActivityFeature: NodeFeature {
   private let node: NodeRuntime
   private let recorder: ActivityRecorder
 
-  init(_ context: NodeContext, notices: NoticeRuntime) async throws {
+  init(_ context: NodeContext, ledger: LedgerRuntime, notices: NoticeRuntime) async throws {
     node = context.node
     if context.origin == .copied { try node.store.renewActivityLogID() }
     recorder = try await ActivityRecorder(node: node)
     await notices.report { [recorder] in await recorder.record($0) }
+    await ledger.observe { [recorder, unowned ledger] update in
+      let trades: [TradeID]
+      switch update {
+      case .started: trades = ledger.core.sales.trades
+      case .changed(let changes): trades = Array(changes.leases)
+      default: return
+      }
+      let ends = trades.compactMap { EarlyEnding($0, in: ledger.core) }
+      if !ends.isEmpty { WriterActor.post { recorder.record(ends) } }
+    }
   }
 
   func addRoutes(to routes: inout Routes) {

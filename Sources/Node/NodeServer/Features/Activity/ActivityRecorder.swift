@@ -84,6 +84,16 @@ final class ActivityRecorder {
     record(rows)
   }
 
+  func record(_ ends: [EarlyEnding]) {
+    let rows = ends.map { ending in
+      let terms = ending.terms
+      var row = self.row(.ended, ending.trade, terms, from: max(terms.start, ending.time), at: ending.time)
+      row.uniqueName = "ended \(ending.trade.hex)"
+      return row
+    }
+    record(rows.sorted { $0.time < $1.time })
+  }
+
   private func record(_ rows: [StoredActivity]) {
     guard !rows.isEmpty else { return }
     log(rows)
@@ -127,16 +137,23 @@ final class ActivityRecorder {
 
   private func fill(_ trade: Trade) -> StoredActivity {
     let terms = trade.terms
-    let isPurchase = node.core.isOwn(terms.buyer)
-    var row = StoredActivity(.filled, at: trade.settlement?.time ?? terms.deadline)
+    var row = row(.filled, trade.id, terms, from: terms.start, at: trade.settlement?.time ?? terms.deadline)
     row.uniqueName = "filled \(trade.id.hex)"
+    row.amountMicros = terms.total.micros
+    return row
+  }
+
+  private func row(
+    _ kind: StoredActivity.Kind, _ trade: TradeID, _ terms: Terms, from start: Timestamp, at time: Timestamp
+  ) -> StoredActivity {
+    let isPurchase = node.core.isOwn(terms.buyer)
+    var row = StoredActivity(kind, at: time)
     row.order = ownOrder(in: terms)
     row.terms = StoredActivity.Terms(
       side: isPurchase ? .bid : .offer, gpuClass: terms.gpuClass, gpus: Int64(terms.gpus), price: terms.price,
-      hours: terms.start..<terms.end)
-    row.trade = trade.id
+      hours: start..<terms.end)
+    row.trade = trade
     row.counterparty = isPurchase ? terms.provider : terms.buyer
-    row.amountMicros = terms.total.micros
     return row
   }
 

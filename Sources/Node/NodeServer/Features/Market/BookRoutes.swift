@@ -13,14 +13,14 @@ struct BookRoutes: Sendable {
 
   func addRoutes(to routes: inout Routes) {
     routes.addResponse(API.book) { request in
+      let times = 0...Int(Timestamp.maximum.milliseconds)
+      let start = Timestamp(milliseconds: Int64(try request.number("start_ms", allowed: times) ?? times.lowerBound))
+      let end = Timestamp(milliseconds: Int64(try request.number("end_ms", allowed: times) ?? times.upperBound))
       let limit = try request.number("limit", allowed: 1...100_000) ?? Self.defaultBookLimit
       guard let name = request.query("gpu_class") else {
         return try await Response.json(node.document { $0.bookSummaries() })
       }
       let gpuClass = try node.genesis.requireClass(named: name)
-      let times = 0...Int(Timestamp.maximum.milliseconds)
-      let start = Timestamp(milliseconds: Int64(try request.number("start_ms", allowed: times) ?? times.lowerBound))
-      let end = Timestamp(milliseconds: Int64(try request.number("end_ms", allowed: times) ?? times.upperBound))
       let slots = SlotRange(
         start: node.genesis.slot(containing: start), end: node.genesis.slot(startingFrom: max(start, end)))
       let (offers, bids) = await node.document { builder in

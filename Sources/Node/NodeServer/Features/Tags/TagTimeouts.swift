@@ -42,7 +42,7 @@ final class TagTimeouts {
     tokens.onRevocation.set { _ in WriterActor.post { self.sweep() } }
   }
 
-  /// Takes a request with a tag as a sign of life. Orders that were overdue are cancelled all the same.
+  /// A request with a tag shows that its program is alive. It comes too late for orders whose time is already up.
   func renew(_ label: OrderLabel) {
     guard let timeout = timeouts[label] else { return }
     if timeout.deadline <= .now { sweep() }
@@ -90,8 +90,7 @@ final class TagTimeouts {
   }
 
   private func cancel(_ orders: [OrderID]) {
-    node.handle(.withdraw(orders))
-    node.post(.timer)
+    node.withdraw(orders)
     // A suspended offer would come back. If that is faster, its replacement has the label and is cancelled next.
     for order in orders where node.core.resumption.suspendedOfferIndex(of: order) != nil {
       Task { [standing] in try await standing.cancel(order) }

@@ -23,8 +23,10 @@ extension TokenBook {
   func reserve(_ command: OrderCommand, ticket: String, for name: String) async throws(Problem) {
     guard case .place(let body, _, _) = command else { throw .token(name, "cannot resell hours") }
     let isWaiting = !body.timeInForce.isImmediate
-    if isWaiting || body.side == .offer { try requireTrading() }
     try check(body, of: name)
+    if isWaiting { try requireTrading() }
+    // An invalid price has no cost to compare.
+    if let refusal = await runtime.refusal(ofTrying: command), case .order = refusal { throw Problem(refusal) }
     let genesis = runtime.genesis
     try await inTurn { [self] _ in
       var order = TokenOrder(ticket: ticket, timeMs: now, micros: body.maximumCostMicros(in: genesis))
@@ -36,7 +38,7 @@ extension TokenBook {
         }
         try store.save(abandoned.map { TokenOrderLog.Record(token: name, number: $0, order: $1.void) })
       }
-      try requireRoom(for: order.usage, of: name)
+      try requireRoom(for: order.usage, of: name, as: "this bid")
       try change { store in
         try store.save([TokenOrderLog.Record(token: name, number: store.nextOrderNumber(of: name), order: order)])
       }
@@ -48,18 +50,33 @@ extension TokenBook {
     guard let name = Caller.token else { return try await submit() }
     try check(body, of: name)
     try await inTurn { [self] standings in
-      let present = await runtime.read { core, now in core.ownOrderState(id, now: now)?.order.body }
+      let present = await runtime.read { core, now in
+        core.mayTrade(id, now: now) ? core.ownOrderState(id, now: now)?.order.body : nil
+      }
       guard let present else { throw Problem(CommandRefusal.noSuchOrder(id)) }
       if body.side == .offer {
         guard body.gpus <= present.gpus, body.window.common(with: present.window) == body.window else {
           throw Problem.token(name, "cannot add GPUs or hours to an offer; place another offer for them")
         }
       } else if let standing = standings[id], !present.timeInForce.isImmediate {
-        try requireRoom(for: TokenUsage(micros: standing.addedMicros(amendedTo: body, in: runtime.genesis)), of: name)
+        try requireRoom(
+          for: TokenUsage(micros: standing.addedMicros(amendedTo: body, in: runtime.genesis)), of: name,
+          as: "this change")
       } else {
         throw Problem.token(name, "cannot amend this bid; if it is still open, cancel it and place another")
       }
       try await submit()
+    }
+  }
+
+  /// Cancels the open bids of a token whose budget no longer covers them.
+  func enforceBudget(of name: String) async throws(Problem) {
+    try await inTurn { [self] standings in
+      var generous = try rules(of: name)
+      generous.spendMicros += 1
+      guard store.withLock({ $0.remaining(of: generous, nowMs: now) }).micros == 0 else { return }
+      let bids = standings.filter { $1.isOpen && $1.body.side == .bid && self.name(ofBid: $0.hex) == name }
+      await runtime.withdraw(Array(bids.keys))
     }
   }
 
@@ -108,13 +125,13 @@ extension TokenBook {
     }
   }
 
-  private func requireRoom(for wanted: TokenUsage, of name: String) throws(Problem) {
+  private func requireRoom(for wanted: TokenUsage, of name: String, as subject: String) throws(Problem) {
     let rules = try rules(of: name)
     let left = store.withLock { $0.remaining(of: rules, nowMs: now) }
     guard wanted.micros <= left.micros else {
       throw .token(
         name,
-        "has \(Decimal.format(micros: Int64(left.micros))) \(runtime.genesis.currency) left, but this bid can cost up to "
+        "has \(Decimal.format(micros: Int64(left.micros))) \(runtime.genesis.currency) left, but \(subject) can cost up to "
           + Decimal.format(micros: Int64(wanted.micros)))
     }
     guard wanted.gpuSeconds <= left.gpuSeconds else {

@@ -114,6 +114,7 @@ final class TokenBook: TokenAuthority {
       token.rules.periodMs = budget.periodMs
       try store.save(token)
     }
+    if store.withLock({ $0.tokens[name] != nil }) { try await enforceBudget(of: name) }
     return try await document(of: name)
   }
 

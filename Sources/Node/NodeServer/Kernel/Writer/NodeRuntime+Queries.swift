@@ -19,6 +19,12 @@ extension NodeRuntime {
     }
   }
 
+  /// Cancels own orders before any further proposal is answered, also if the node cannot write yet.
+  func withdraw(_ orders: [OrderID]) {
+    handle(.withdraw(orders))
+    post(.timer)
+  }
+
   /// Hands the own feed over to a new key; returns when its last entry is on disk, or when the handover is refused.
   nonisolated func rotate(_ signed: Signed<Handover>) async -> Result<UInt64, CommandRefusal> {
     await timed("rotate") { await commands.answerToRotation { post(.rotate($0, signed)) } }

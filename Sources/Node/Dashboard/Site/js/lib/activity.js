@@ -25,6 +25,7 @@ export function activityText(item, currency, now) {
   if (!terms) return item.message ?? item.kind;
   const hours = `${terms.gpus} × ${terms.gpu_class} at ${formatMicros(terms.price_micros)}, `
     + span(terms.start_ms, terms.end_ms, now);
+  if (item.kind === "ended") return `a trade ended early, which frees ${hours}`;
   if (item.kind !== "filled") return `${terms.side} ${item.kind}: ${hours}`;
   const other = `${item.counterparty_name ?? ""} ${shortID(item.counterparty)}`.trim();
   const total = `${roundMicros(item.amount_micros)} ${currency}`;
