@@ -120,6 +120,7 @@ missing_for_tests() {
   program runsc
   program pgrep procps
   path /etc/OpenCL/vendors/pocl.icd pocl-opencl-icd
+  path '/usr/lib/*/libOpenCL.so.1' ocl-icd-libopencl1
 }
 
 missing_for_benchmarks() {
