@@ -23,8 +23,8 @@ extension TokenBook {
   func reserve(_ command: OrderCommand, ticket: String, for name: String) async throws(Problem) {
     guard case .place(let body, _, _) = command else { throw .token(name, "cannot resell hours") }
     let isWaiting = !body.timeInForce.isImmediate
+    if isWaiting, body.side == .bid { try requireTrading() }
     try check(body, of: name)
-    if isWaiting { try requireTrading() }
     // An invalid price has no cost to compare.
     if let refusal = await runtime.refusal(ofTrying: command), case .order = refusal { throw Problem(refusal) }
     let genesis = runtime.genesis
