@@ -188,15 +188,17 @@ extension BookCore {
 
   /// Calls `body` with the slots of a ladder, the best first, until it gives false.
   func forEachResting(_ gpuClass: GPUClassIndex, isBid: Bool, _ body: (Int32) -> Bool) {
+    forEachLeaf(gpuClass, isBid: isBid) { leaf in (0..<blocks[leaf].count).allSatisfy { body(blocks.member(leaf, $0)) }
+    }
+  }
+
+  /// The same with the ladder's leaves.
+  @inline(__always)
+  func forEachLeaf(_ gpuClass: GPUClassIndex, isBid: Bool, _ body: (Int32) -> Bool) {
     let ladder = Self.ladderIndex(of: gpuClass, isBid: isBid)
     guard ladder < ladders.count else { return }
     for shelf in ladders[ladder] {
-      for position in 0..<blocks[shelf].count {
-        let leaf = blocks.member(shelf, position)
-        for index in 0..<blocks[leaf].count {
-          if !body(blocks.member(leaf, index)) { return }
-        }
-      }
+      for position in 0..<blocks[shelf].count where !body(blocks.member(shelf, position)) { return }
     }
   }
 

@@ -1,3 +1,5 @@
+import Market
+
 /// Positions in a leaf, ascending.
 struct LeafPositions: Sequence, IteratorProtocol {
   private var bits: UInt32 = 0
@@ -31,6 +33,20 @@ extension BookCore {
       let isLongEnough = Int64(records[slot].length &- need.slots)
       let isLargeEnough = Int64(records[slot].gpus &- need.gpus)
       positions.insert(position, if: startsInTime | endsLateEnough | isLongEnough | isLargeEnough >= 0)
+    }
+    prefetchCalendars(at: positions, in: leaf)
+    return positions
+  }
+
+  /// The orders that are firm, expire after a time, and have an owner that is not left out.
+  @inline(__always)
+  func firmOrders(in leaf: Int32, expiringAfter time: Timestamp, isLeftOut: borrowing Slab<Bool>) -> LeafPositions {
+    var positions = LeafPositions()
+    for position in 0..<blocks[leaf].count {
+      let slot = blocks.member(leaf, position)
+      let isSkipped = isLeftOut[min(records[slot].owner, isLeftOut.count &- 1)]
+      let isFirm = !records[slot].flags.contains(.interruptible)
+      positions.insert(position, if: !isSkipped && isFirm && expires(slot, after: time))
     }
     prefetchCalendars(at: positions, in: leaf)
     return positions

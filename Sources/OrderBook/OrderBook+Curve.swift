@@ -25,11 +25,11 @@ public struct CurveGrid: Hashable, Sendable {
 
   /// The first point that is not before a slot, or else ``count``.
   @inline(__always)
-  func point(from slot: Int64) -> Int {
+  func point(from slot: Int64) -> Int32 {
     guard slot > first.index else { return 0 }
     // Slots of the book fit 32 bits, in which a division is several times as fast.
     let steps = UInt32(clamping: slot - second.index + stepSlots - 1) / UInt32(clamping: stepSlots)
-    return min(count, 1 + Int(steps))
+    return Int32(min(count, 1 + Int(steps)))
   }
 }
 
@@ -57,16 +57,18 @@ extension OrderBook {
   ) -> [CurvePoint] {
     read { core in
       let leftOut = core.slots(of: owners)
-      var isLeftOut = [Bool](repeating: false, count: Int(leftOut.max() ?? -1) + 1)
-      for owner in leftOut { isLeftOut[Int(owner)] = true }
-      var sums = CurveSums(count: grid.count, size: gpus)
-      core.forEachResting(gpuClass, isBid: side == .bid) { order in
-        let record = core.records[order]
-        let isSkipped = record.owner < isLeftOut.count && isLeftOut[Int(record.owner)]
-        guard !isSkipped, !record.flags.contains(.interruptible), core.expires(order, after: time) else { return true }
-        core.forEachRun(of: record) { start, end, gpus in
-          sums.add(
-            Int64(gpus), at: Price(micros: record.price), from: grid.point(from: start), to: grid.point(from: end))
+      // The last element stands for all higher slots.
+      var isLeftOut = Slab<Bool>()
+      _ = isLeftOut.appendRun((leftOut.max() ?? -1) + 2, repeating: false)
+      for owner in leftOut { isLeftOut[owner] = true }
+      var sums = CurveSums(count: Int32(grid.count), size: gpus)
+      core.forEachLeaf(gpuClass, isBid: side == .bid) { leaf in
+        for position in core.firmOrders(in: leaf, expiringAfter: time, isLeftOut: isLeftOut) {
+          let record = core.records[core.blocks.member(leaf, position)]
+          core.forEachRun(of: record) { start, end, gpus in
+            sums.add(
+              Int64(gpus), at: Price(micros: record.price), from: grid.point(from: start), to: grid.point(from: end))
+          }
         }
         return true
       }
@@ -97,42 +99,46 @@ extension BookCore {
 
 /// Adds up orders that arrive in the order of their prices. Totals are kept as differences, and points that have their
 /// price are skipped, so an order costs the same however long its window is.
-private struct CurveSums {
+private struct CurveSums: ~Copyable {
   private let size: Int64
   private var points: [CurvePoint]
-  private var gpuChanges: [Int64]
+  private var gpuChanges: Slab<Int64> = Slab()
   /// A disjoint-set forest, whose roots are the points that still need GPUs, and the index after the last point.
-  private var nextUnpriced: [Int]
+  private var nextUnpriced: Slab<Int32> = Slab()
 
-  init(count: Int, size: Int64) {
+  init(count: Int32, size: Int64) {
     self.size = size
-    points = Array(repeating: CurvePoint(), count: count)
-    gpuChanges = Array(repeating: 0, count: count + 1)
-    nextUnpriced = Array(0...count)
+    points = Array(repeating: CurvePoint(), count: Int(count))
+    _ = gpuChanges.appendRun(count + 1, repeating: 0)
+    for index in 0...count { _ = nextUnpriced.append(index) }
   }
 
   @inline(__always)
-  mutating func add(_ gpus: Int64, at price: Price, from start: Int, to end: Int) {
+  mutating func add(_ gpus: Int64, at price: Price, from start: Int32, to end: Int32) {
     guard gpus > 0, start < end else { return }
     gpuChanges[start] += gpus
     gpuChanges[end] -= gpus
+    if nextUnpriced[start] < end { addToPrices(gpus, at: price, from: start, to: end) }
+  }
+
+  private mutating func addToPrices(_ gpus: Int64, at price: Price, from start: Int32, to end: Int32) {
     var index = firstUnpriced(from: start)
     while index < end {
-      let taken = min(gpus, size - points[index].pricedGPUs)
-      points[index].best = points[index].best ?? price
-      points[index].pricedGPUs += taken
-      points[index].hourlyMicros = Int64(
-        clamping: Int128(points[index].hourlyMicros) + Int128(taken) * Int128(price.micros))
-      if points[index].pricedGPUs == size {
-        points[index].limit = price
+      var point = points[Int(index)]
+      let taken = min(gpus, size - point.pricedGPUs)
+      point.best = point.best ?? price
+      point.pricedGPUs += taken
+      point.hourlyMicros = Int64(clamping: Int128(point.hourlyMicros) + Int128(taken) * Int128(price.micros))
+      if point.pricedGPUs == size {
+        point.limit = price
         nextUnpriced[index] = index + 1
       }
+      points[Int(index)] = point
       index = firstUnpriced(from: index + 1)
     }
   }
 
-  @inline(__always)
-  private mutating func firstUnpriced(from start: Int) -> Int {
+  private mutating func firstUnpriced(from start: Int32) -> Int32 {
     var index = start
     while nextUnpriced[index] != index {
       nextUnpriced[index] = nextUnpriced[nextUnpriced[index]]
@@ -145,7 +151,7 @@ private struct CurveSums {
   mutating func finish() -> [CurvePoint] {
     var gpus: Int64 = 0
     for index in points.indices {
-      gpus += gpuChanges[index]
+      gpus += gpuChanges[Int32(index)]
       points[index].gpus = gpus
     }
     return points
