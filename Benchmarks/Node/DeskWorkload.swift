@@ -5,6 +5,10 @@ import NodeProcesses
 
 /// A desk on a node with a large book: how soon it shows a fill, and what it costs while nothing happens.
 struct DeskWorkload {
+  /// The offers' owners send no heartbeats, and would otherwise be left out of the curve as silent.
+  static let timing: Laboratory.Timing = Laboratory.Timing(tickMilliseconds: 3_600_000)
+  /// The last offers end just before the 90 days are over.
+  private static let startSlots: Int64 = 88 * 24 * 60
   /// Each trade has its own number of GPUs, by which its line is found.
   private static let mostTrades: Int = 60
   private static let operationsPerEntry: Int = 256
@@ -24,7 +28,8 @@ struct DeskWorkload {
     let renter = try laboratory.subject("renter")
     for subject in [provider, renter] { try subject.trustNewKeys() }
     let address = try await renter.start(peers: [try await provider.start()])
-    let feeds = SignedFeeds(orders: offers, operations: Self.operationsPerEntry, in: laboratory)
+    let feeds = SignedFeeds(
+      orders: offers, operations: Self.operationsPerEntry, startSlots: Self.startSlots, in: laboratory)
     _ = try await Ingestion(feeds, by: renter, at: address, in: laboratory)
     var offer = OrderRequest(side: .offer, gpuClasses: [Laboratory.classes[1]], gpus: 64, priceMicros: 2_000_000)
     offer.durationMs = 600 * 3_600_000

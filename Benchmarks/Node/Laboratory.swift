@@ -54,7 +54,7 @@ final class Laboratory {
         "retry_ms": 1000, "operations_per_entry": 256,
         "entry_bytes": 32000, "entries_per_second": 100000, "entry_burst": 1000000, "open_orders_per_author": 50000,
         "gpus_per_order": 64, "lot_gpus": 1, "price_micros": 1000000000, "price_tick_micros": 1,
-        "horizon_ms": 2592000000, "newcomer_trades": 0
+        "horizon_ms": 7776000000, "newcomer_trades": 0
       },
       "bootstrap": []
     }

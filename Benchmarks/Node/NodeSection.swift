@@ -14,7 +14,7 @@ struct NodeSection: Section {
     let workloads: [LaboratoryWorkload] = [
       ("ingest", usual, { try await IngestWorkload(scale, runs: options.runs).measure(in: $0) }),
       ("settle", usual, { try await SettleWorkload(scale).measure(in: $0) }),
-      ("desk", usual, { try await DeskWorkload(scale).measure(in: $0) }),
+      ("desk", DeskWorkload.timing, { try await DeskWorkload(scale).measure(in: $0) }),
       ("trades", usual, { try await TradesWorkload(scale).measure(in: $0) }),
       ("backlog", usual, { try await BacklogWorkload(scale).measure(in: $0) }),
       ("growth", usual, { try await GrowingWorkload(scale).measure(in: $0) }),

@@ -19,7 +19,9 @@ struct SignedFeeds: Sendable {
   private let network: NetworkID
 
   /// Feeds of at least `orders` orders together, with `operations` of them in each entry.
-  init(orders: Int, operations: Int, in laboratory: Laboratory) {
+  ///
+  /// - Parameter startSlots: the number of slots over which the offers' starts are spread.
+  init(orders: Int, operations: Int, startSlots: Int64 = 1000, in laboratory: Laboratory) {
     let (genesis, start) = (laboratory.genesis, laboratory.start)
     let authors = max(1, min(Self.maximumAuthors, orders / operations))
     let each = max(1, (orders + operations * authors - 1) / (operations * authors))
@@ -27,7 +29,8 @@ struct SignedFeeds: Sendable {
     let feeds = Mutex([[SignedEntry]](repeating: [], count: authors))
     DispatchQueue.concurrentPerform(iterations: authors) { author in
       var generator = SplitMix64(seed: seeds[author])
-      let feed = Self.feed(each, operations, genesis: genesis, start: start, generator: &generator)
+      let feed = Self.feed(
+        each, operations, genesis: genesis, start: start, startSlots: startSlots, generator: &generator)
       feeds.withLock { $0[author] = feed }
     }
     self.feeds = feeds.withLock { $0 }
@@ -36,7 +39,7 @@ struct SignedFeeds: Sendable {
   }
 
   private static func feed(
-    _ count: Int, _ operations: Int, genesis: Genesis, start: Timestamp, generator: inout SplitMix64
+    _ count: Int, _ operations: Int, genesis: Genesis, start: Timestamp, startSlots: Int64, generator: inout SplitMix64
   ) -> [SignedEntry] {
     let (identity, codec) = (Identity.generate(), OperationCodec(genesis: genesis))
     let firstSlot = genesis.slot(startingFrom: start + 3_600_000)
@@ -45,7 +48,7 @@ struct SignedFeeds: Sendable {
     for number in 0..<count {
       var payload: [UInt8] = []
       for _ in 0..<operations {
-        let from = firstSlot + Int64.random(in: 0..<1000, using: &generator)
+        let from = firstSlot + Int64.random(in: 0..<startSlots, using: &generator)
         let window = SlotRange(start: from, end: from + Int64.random(in: 60..<1440, using: &generator))
         let offer = Offer(
           gpuClass: Laboratory.gpuClass, gpus: Int32.random(in: 1...8, using: &generator), window: window,
