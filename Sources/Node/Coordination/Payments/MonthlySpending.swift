@@ -42,11 +42,14 @@ package struct MonthlySpending: Sendable {
 
 extension OrderBody {
   /// The most that a bid can cost; 0 for an offer.
-  package func maximumCostMicros(in genesis: Genesis) -> Int64 {
-    guard case .bid(let bid) = self else { return 0 }
-    guard let total = genesis.total(bid.price, gpus: bid.gpus, slots: bid.durationSlots) else { return .max }
+  package func maximumCostMicros(in genesis: Genesis) -> Int64 { maximumCostMicros(ofGPUs: gpus, in: genesis) }
+
+  /// The same for some of its GPUs.
+  package func maximumCostMicros(ofGPUs gpus: Int32, in genesis: Genesis) -> Int64 {
+    guard case .bid(let bid) = self, gpus > 0 else { return 0 }
+    guard let total = genesis.total(bid.price, gpus: gpus, slots: bid.durationSlots) else { return .max }
     // Each piece of a split bid is rounded up by itself.
-    let rounding = isSplit ? Int64(bid.gpus) : 0
+    let rounding = isSplit ? Int64(gpus) : 0
     return Int64(clamping: Int128(total.micros) + Int128(rounding))
   }
 }

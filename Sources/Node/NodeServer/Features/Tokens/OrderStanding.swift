@@ -1,3 +1,4 @@
+import Coordination
 import Market
 import NodeCore
 import NodeCrypto
@@ -31,7 +32,7 @@ struct OrderStanding: Sendable {
 
   /// The most that a bid can add to its settled trades. An undecided one may have earlier terms, or fail and be made again.
   func openMicros(in genesis: Genesis) -> Int64 {
-    undecided.sum(\.total.micros) + Self.micros(of: body, gpus: body.gpus - boughtGPUs, in: genesis)
+    undecided.sum(\.total.micros) + body.maximumCostMicros(ofGPUs: body.gpus - boughtGPUs, in: genesis)
   }
 
   /// By how much new terms can raise that. Until they take effect, any of its GPUs may still be bought on the present ones.
@@ -39,16 +40,9 @@ struct OrderStanding: Sendable {
     let presentGPUs = max(0, body.gpus - boughtGPUs)
     let newGPUs = max(0, new.gpus - boughtGPUs)
     let outcomes = [0, min(presentGPUs, newGPUs)].map { earlyGPUs in
-      Int128(Self.micros(of: body, gpus: earlyGPUs, in: genesis))
-        + Int128(Self.micros(of: new, gpus: newGPUs - earlyGPUs, in: genesis))
+      Int128(body.maximumCostMicros(ofGPUs: earlyGPUs, in: genesis))
+        + Int128(new.maximumCostMicros(ofGPUs: newGPUs - earlyGPUs, in: genesis))
     }
-    return Int64(clamping: (outcomes.max() ?? 0) - Int128(Self.micros(of: body, gpus: presentGPUs, in: genesis)))
-  }
-
-  private static func micros(of body: OrderBody, gpus: Int32, in genesis: Genesis) -> Int64 {
-    guard gpus > 0 else { return 0 }
-    guard let total = genesis.total(body.price, gpus: gpus, slots: body.slotCount) else { return .max }
-    // Each piece of a split bid is rounded up by itself.
-    return total.micros + (body.isSplit ? Int64(gpus) : 0)
+    return Int64(clamping: (outcomes.max() ?? 0) - Int128(body.maximumCostMicros(ofGPUs: presentGPUs, in: genesis)))
   }
 }
