@@ -26,7 +26,7 @@ final class TagTimeouts {
   private var timeouts: [OrderLabel: Timeout] = [:]
   /// The orders with a label that may still trade.
   private var watched: Set<OrderID>
-  private var timer: Task<Void, any Error>?
+  private var timer: (due: ContinuousClock.Instant, task: Task<Void, any Error>)?
 
   init(node: NodeRuntime, standing: StandingRuntime, tokens: TokenBook) throws {
     self.node = node
@@ -51,7 +51,14 @@ final class TagTimeouts {
 
   private func watch(_ order: OrderID) {
     watched.insert(order)
-    sweep()
+    guard let timer else { return sweep() }
+    if let left = node.labels[order].flatMap(remainingLife), .now + left < timer.due { sweep() }
+  }
+
+  /// Nil for orders without a time limit or a token.
+  private func remainingLife(of label: OrderLabel) -> Duration? {
+    let deadline = timeouts[OrderLabel(token: label.token, tag: label.tag)]?.deadline
+    return [deadline.map { $0 - .now }, label.token.map(tokens.remainingLife)].compactMap(\.self).min()
   }
 
   private func setTimeout(of label: OrderLabel, to milliseconds: Int64?) throws {
@@ -68,6 +75,7 @@ final class TagTimeouts {
 
   private func sweep() {
     let now = node.clock.now
+    let start = ContinuousClock.now
     var pause = Self.longestPause
     var lapsed: [OrderID] = []
     for order in watched {
@@ -75,18 +83,18 @@ final class TagTimeouts {
         watched.remove(order)
         continue
       }
-      let deadline = timeouts[OrderLabel(token: label.token, tag: label.tag)]?.deadline
-      let lifetimes = [deadline.map { $0 - .now }, label.token.map(tokens.remainingLife)]
-      guard let left = lifetimes.compactMap(\.self).min() else { continue }
+      guard let left = remainingLife(of: label) else { continue }
       if left > .zero { pause = min(pause, left) } else { lapsed.append(order) }
     }
     if !lapsed.isEmpty { cancel(lapsed) }
-    timer?.cancel()
+    timer.take()?.task.cancel()
     guard !watched.isEmpty else { return }
-    timer = Task { [pause] in
-      try await Task.sleep(for: pause)
+    let due = start + pause
+    let task = Task {
+      try await Task.sleep(until: due)
       sweep()
     }
+    timer = (due, task)
   }
 
   private func cancel(_ orders: [OrderID]) {
