@@ -67,7 +67,8 @@ struct LedgerSimulationTests {
   @Test("the promises hold for any mix of commands, faults and cheats")
   func seeds() {
     var coverage = Coverage()
-    for seed: UInt64 in 1...14 {
+    // In 72, two nodes rent from each other while one holds the other's proceeds.
+    for seed: UInt64 in Array(1...14) + [72] {
       let run = LedgerSimulation(seed: seed)
       #expect(run.violations == [], "simulate ledger --trace \(seed)")
       coverage.add(run.coverage)

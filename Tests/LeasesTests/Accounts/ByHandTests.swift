@@ -58,6 +58,28 @@ struct ByHandTests {
     #expect(books.journal(0).claimed.net == 0)
   }
 
+  @Test("a correction settles the same bill when an earlier trade's cancellation arrives last, as after a restore")
+  func lateCancellation() throws {
+    var books = traded()
+    let later = Charge.lease(makeSale(from: 120 * minute, number: 1), agreed: 0)
+    for side in 0...1 { books.post(.traded(later.sale, later.receipt), to: side) }
+    try books.perform(.cancel(sale), by: 1)
+    books.settle()
+    books.now = later.sale.terms.end
+    books.post(.timer, to: 0)
+    books.heal()
+    try books.note(books.accounts(1).draft(.correction, with: provider.nodeID, micros: dollar, now: books.now))
+
+    let entries = try #require(books.accounts(0).accounts[renter.nodeID]).record.entries
+    let cancellation = try #require(entries.first { $0.charge?.sale.trade == sale.trade })
+    var journal = Journal(ownKeys: [provider.nodeID], other: renter.nodeID)
+    journal.post(.charge(Charge(sale, receipt: trade.receipt, record: nil)))
+    for entry in entries where entry.key != cancellation.key { journal.post(entry) }
+    #expect(journal.claimed.sold == Self.totalMicros)
+    journal.post(cancellation)
+    #expect(journal.claimed.sold == Self.totalMicros - dollar)
+  }
+
   @Test("a trade from before the upgrade is never billed")
   func earlier() {
     var books = traded()

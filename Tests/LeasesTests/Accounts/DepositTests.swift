@@ -248,6 +248,20 @@ struct DepositTests {
     #expect(cover == 0 && books.balances == [0, 0])
   }
 
+  @Test("both nodes stop counting a deposit while a running lease has unsigned time, and count it again afterwards")
+  mutating func unsignedTime() {
+    _ = funded()
+    let sale = makeSale()
+    func read(agreed: Int64) -> [Int64] {
+      books.receive(.charge(Charge.lease(sale, agreed: agreed, billed: 30)), from: provider, on: 1)
+      books.heal()
+      return [books.accounts(0).fundsMicros(of: renter.nodeID), books.accounts(1).fundsMicros(at: provider.nodeID)]
+    }
+    books.now = start + 30 * minute
+    #expect(read(agreed: 15) == [-dollar, -dollar])
+    #expect(read(agreed: 30) == [8 * dollar, 8 * dollar])
+  }
+
   @Test("what a provider has paid its renter ahead is no arrears, so the renter's deposit stays cover")
   mutating func ownAdvance() {
     _ = payRenterAhead()

@@ -83,7 +83,8 @@ extension AccountCore {
   public func fundsMicros(at provider: NodeID) -> Int64 {
     guard let account = accounts[presentKey(of: provider)] else { return 0 }
     return dues(in: account).fundsMicros(
-      depositMicros: depositMicros(with: provider), pendingClaimMicros: pendingClaimMicros(with: account.node).outgoing)
+      depositMicros: account.areDepositsSuspended ? 0 : depositMicros(with: provider),
+      pendingClaimMicros: pendingClaimMicros(with: account.node).outgoing)
   }
 
   /// The same for a renter of this node, as its credit was last reviewed.
@@ -91,29 +92,44 @@ extension AccountCore {
     credit.funds(of: presentKey(of: renter)).map { Int64(jsonClamping: $0.deposit - $0.debt) } ?? 0
   }
 
-  /// Works out how much of a renter's deposits counts now.
+  /// Works out how much of the two nodes' deposits counts now.
   mutating func updateCover(of node: NodeID, now: Timestamp) {
     guard let journal = accounts[node]?.journal, !journal.channels.channels.isEmpty else { return }
     let agreed = journal.agreed
+    let claims = journal.runningClaims
+    let pending = pendingClaimMicros(with: node)
     // What this node has paid ahead comes back the way that it went, so no voucher is due for it.
     let paid = Advances.paid(in: journal, unknownMicros: 0)
     let ownAdvance = paid.inChannelsMicros + max(paid.keptMicros, accounts[node]?.ownPrepaymentMicros ?? 0)
-    let owed = agreed.net + journal.claimsOfRunningSales - ownAdvance - pendingClaimMicros(with: node).incoming
+    // The other node keeps proceeds back for the leases that this one has bought from it.
+    let keptProceeds = min(journal.bookedMicros, agreed.receivable)
+    let owed = agreed.net + claims.sold - ownAdvance - keptProceeds - pending.incoming
     accounts[node]?.arrears.note(
       paidMicros: agreed.received, owedMicros: owed, isPaused: journal.creditPauses.sold > 0, now: now)
     let cover = presentCover(of: node, now: now)
     accounts[node]?.coverMicros = cover
+
+    let disputed = claims.bought - max(0, agreed.net + pending.outgoing)
+    accounts[node]?.disputedTime.note(
+      paidMicros: agreed.paid, owedMicros: disputed, isPaused: journal.creditPauses.bought > 0, now: now)
+    let isSuspended = isLate(accounts[node]?.disputedTime, now: now)
+    accounts[node]?.areDepositsSuspended = isSuspended
   }
 
-  /// Whether time or an outage has changed a renter's cover.
+  /// Whether time or an outage has changed the cover of either node.
   func hasCoverChanged(with node: NodeID, now: Timestamp) -> Bool {
-    presentCover(of: node, now: now) != accounts[node]?.coverMicros ?? 0
+    guard let account = accounts[node] else { return false }
+    return presentCover(of: node, now: now) != account.coverMicros
+      || isLate(account.disputedTime, now: now) != account.areDepositsSuspended
+  }
+
+  private func isLate(_ arrears: Arrears?, now: Timestamp) -> Bool {
+    let grace = max(2 * policy.rules.readingMilliseconds, Self.shortestGraceMilliseconds)
+    return arrears?.isLate(grace: grace, now: now) ?? false
   }
 
   private func presentCover(of node: NodeID, now: Timestamp) -> Int64 {
-    guard let account = accounts[node], !account.journal.channels.channels.isEmpty else { return 0 }
-    let grace = max(2 * policy.rules.readingMilliseconds, Self.shortestGraceMilliseconds)
-    guard !account.arrears.isLate(grace: grace, now: now) else { return 0 }
+    guard let account = accounts[node], !isLate(account.arrears, now: now) else { return 0 }
     return account.journal.channels.active.filter { $0.isIncoming && wallets.isWatched($0.channel, now: now) }
       .sum(\.coverMicros)
   }

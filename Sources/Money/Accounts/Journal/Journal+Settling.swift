@@ -17,6 +17,15 @@ extension Journal {
     }
   }
 
+  /// Whether a trade may be among ``admissibleDebts(ofSales:)``, with a correction that is late enough for it. Its documents
+  /// can change that both ways, and arrive in any order.
+  func mayTakeCorrections(_ trade: TradeID) -> Bool {
+    guard let charge = charges[trade], let latestCorrection,
+      charge.admissibleFrom <= latestCorrection + Self.settlementSkewMilliseconds
+    else { return false }
+    return unsigned.contains(trade) || (charge.record == LeaseRecord() && !unsigned.isEmpty)
+  }
+
   private func allocateCorrections(toSold: Bool) -> [TradeID: Int64] {
     let admissions = corrections.filter { isIncoming($0.value) != toSold }
       .sorted { ($0.value.time, $0.key) < ($1.value.time, $1.key) }

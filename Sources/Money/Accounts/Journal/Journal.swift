@@ -61,7 +61,7 @@ public struct Journal: Sendable {
   private(set) var unsigned: Set<TradeID> = []
   /// The agreed corrections.
   private(set) var corrections: [Digest: Payment] = [:]
-  private var latestCorrection: Timestamp?
+  private(set) var latestCorrection: Timestamp?
   /// A pause begins just short of the limit, so the balance alone does not show that the credit is used up.
   private(set) var creditPauses = CreditPauses()
 
@@ -145,9 +145,10 @@ public struct Journal: Sendable {
   /// All that a lease has been billed, whether or not its renter has signed for it. Every figure for a lease is this one.
   public func bill(for charge: Charge) -> Int64 { cost(of: charge) + claim(for: charge) }
 
-  /// What this node claims for the leases that it has sold and that are not over.
-  var claimsOfRunningSales: Int64 {
-    unsigned.compactMap { charges[$0] }.filter { isSold($0) && !isOver($0) }.sum(claim(for:))
+  /// What is claimed for the leases that are not over.
+  var runningClaims: (sold: Int64, bought: Int64) {
+    let running = unsigned.compactMap { charges[$0] }.filter { !isOver($0) }
+    return (running.filter(isSold).sum(claim(for:)), running.filter { !isSold($0) }.sum(claim(for:)))
   }
 
   /// What a trade will still come to.
@@ -175,15 +176,11 @@ public struct Journal: Sendable {
     case .charge(let charge):
       let trade = charge.sale.trade
       let merged = charges[trade].map { $0.merged(with: charge) ?? $0 } ?? charge
-      let wasUnsigned = unsigned.contains(trade)
+      let tookCorrections = mayTakeCorrections(trade)
       repost(trade) { $0.charges[trade] = merged }
       if merged.billedMicros > merged.agreedMicros { unsigned.insert(trade) } else { unsigned.remove(trade) }
       if merged.sale.terms.end > clock { windows.set(trade, to: merged.sale.terms.end) }
-      let isSettleable = latestCorrection.map { merged.admissibleFrom <= $0 + Self.settlementSkewMilliseconds } ?? false
-      let takesCorrections = wasUnsigned || unsigned.contains(trade) || (!merged.isLease && !settled.isEmpty)
-      // An agreed end replaces the claimed ones, so the stop can also move past the correction that had settled it.
-      let wasSettled = settled[trade] != nil
-      if wasSettled || (isSettleable && takesCorrections) { settleClaims() }
+      if tookCorrections || mayTakeCorrections(trade) { settleClaims() }
     case .payment(let signed):
       post(signed)
     case .waiver(let signed):

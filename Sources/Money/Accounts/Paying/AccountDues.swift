@@ -41,7 +41,9 @@ struct AccountDues {
     // What the other node has paid ahead stays with this one, and so do proceeds that its open leases will use.
     let needed = max(0, journal.soldAheadMicros - account.coverMicros - held)
     let incurred = ours.charged + ours.refundsReceived - ours.sent - onItsWay
-    return max(0, min(owed - needed, incurred + received.overcollectedMicros + advanceMicros))
+    let due = min(owed, incurred + received.overcollectedMicros + advanceMicros)
+    // Rent that was kept back would be arrears, and cost this node its cover.
+    return max(0, min(due, max(owed - needed, due - agreed.payable)))
   }
 
   /// What this node owes for its own leases; negative if it has paid ahead. Lightning pays no more: what the other node

@@ -33,6 +33,10 @@ struct Account: Sendable {
   var arrears = Arrears()
   /// How much of the other node's deposits counted as cover when its credit was last reviewed, in micro-units.
   var coverMicros: Int64 = 0
+  /// The time that this node has neither signed for nor paid ahead. The other node takes that for arrears.
+  var disputedTime: Arrears = Arrears()
+  /// Whether this node's deposits had stopped counting as cover for that reason, at the same review.
+  var areDepositsSuspended: Bool = false
   var heardSponsorship: HeardSponsorship?
   var lightning = LightningLink()
   /// The leases from the other node that run unattended, with what each costs if it runs to its end. A restart forgets
