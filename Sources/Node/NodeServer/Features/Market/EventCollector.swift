@@ -104,10 +104,10 @@ final class EventCollector: EventSource {
   private func tick(now: Timestamp) -> [TopicEvent] {
     var news: [TopicEvent] = []
     let overdue = proposed.filter { $0.value < now }.keys.sorted()
-    let builder = node.documentBuilder
     for id in overdue {
       proposed[id] = nil
-      if let trade = core.ledger[id] { tell(trade, builder, into: &news) }
+      // A builder that lived on would share the book, which the digest below would then copy.
+      if let trade = core.ledger[id] { tell(trade, node.documentBuilder, into: &news) }
     }
     if followed.contains(.peers), case let states = peerStates, states != peers {
       peers = states
