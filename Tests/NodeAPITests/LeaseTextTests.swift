@@ -97,7 +97,8 @@ struct LeaseTextTests {
     }
     let lines = text().rental(of: own, login: "ssh").split(separator: "\n")
     #expect(lines[1] == "You ended it.")
-    #expect(lines[2].hasPrefix("Your files stay until Tue 15:00:00. To fetch them: p2pnode ssh 52c1 "))
+    #expect(
+      lines[2].hasPrefix("Your files stay until Tue 15:00:00, unless the provider needs the space. To fetch them: "))
     #expect(lines.last == "This rental has cost 0.88 USD.")
     let idle = lease(.ended) { ($0.reason, $0.isAgreed) = ("the provider ended it: it was idle", false) }
     #expect(rental(idle).conditions.map(\.text) == ["It ended because it was idle."])

@@ -128,7 +128,7 @@ extension ContainerTests {
           [NodeBinary.path, "serve", "--yes"] + options + address + ["--", server])
         #expect(unchanged.output.contains("asleep"), "\(unchanged)")
         let former = try await renter.client.leases()
-        #expect(former.allSatisfy { $0.fetchEndMs ?? 0 > $0.startMs + 12 * 3_600_000 }, "its disk is kept for a day")
+        #expect(former.allSatisfy { $0.fetchEndMs ?? 0 > $0.startMs + 12 * 3_600_000 }, "its disk is kept for days")
         try await renter.waitUntilResting()
 
         let clients = """

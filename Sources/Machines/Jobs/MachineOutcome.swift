@@ -50,6 +50,8 @@ package enum MachineOutcome: Equatable, Sendable {
 extension LeaseDocument {
   /// How long a machine that has failed gets to open the files of its lease, in milliseconds.
   private static let briefWaitMs: Int64 = 10_000
+  /// How long a job waits for a provider that does not answer, before it runs its task again.
+  private static let longestWaitMs: Int64 = 86_400_000
 
   /// Until when a job waits for the files of a lease that is over, which tell how its task has ended.
   ///
@@ -64,6 +66,6 @@ extension LeaseDocument {
     guard setup?.unattended == true, let keepMs = terms?.unattendedKeepMs, wasAway || mayBeDone else {
       return (now + timeoutMs, false)
     }
-    return (stopMs + keepMs, true)
+    return (min(stopMs + keepMs, now + Self.longestWaitMs), true)
   }
 }

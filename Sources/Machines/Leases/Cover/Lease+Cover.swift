@@ -87,7 +87,7 @@ extension Lease {
 
   func booking(_ rules: LeaseRules, now: Timestamp) -> Booking {
     // Without a worker there is never a final reading.
-    let isClosed = notes.isClosed || now >= fetchEnd(rules)
+    let isClosed = notes.isClosed || now >= settlingEnd(rules)
     let earlyEnd = min(endTime ?? sale.terms.start, sale.terms.start)
     let earlyMicros = notes.entered.map { sale.micros(from: $0, to: earlyEnd) } ?? 0
     let unbilled = unbilledGPUSeconds(rules, now: now)

@@ -319,7 +319,7 @@ struct Lease: Hashable, Sendable {
   func nextWake(_ rules: LeaseRules, now: Timestamp) -> Timestamp? {
     let end = sale.terms.end
     let times: [Timestamp?] = [
-      opening(rules), sale.terms.start, end - rules.noticeMilliseconds, end, fetchEnd(rules),
+      opening(rules), sale.terms.start, end - rules.noticeMilliseconds, end, settlingEnd(rules), fetchEnd(rules),
       end + rules.memoryMilliseconds, nextTry, replica.nextQuestion, arrivalDeadline(rules, now: now),
       record.reading?.pause?.deadline, watch.waiting.map { min($0.reading.time, stopTime) },
       notes.lockouts.isOngoing ? watch.nextProbe : nil, prefetchTime(rules), freeDownloadEnd(rules),

@@ -434,6 +434,11 @@ extension LeaseCore {
   /// The other parties of the leases that can be used or fetched from, ascending: the node stays connected with them.
   public var counterparties: [NodeID] { index.inUse.keys.sorted() }
 
+  /// Whether a node has a lease that is between its opening and its end.
+  public func hasRunningLease(with node: NodeID) -> Bool {
+    index.inUse[node].contains { index.open.contains($0) || index.openRentals.contains($0) }
+  }
+
   /// The nodes that may not know a reading, an end, a deadline or an image, ascending.
   public var uninformed: [NodeID] { index.untold.keys.sorted() }
 

@@ -24,6 +24,8 @@ public struct LeaseRules: Hashable, Sendable {
   public var backoff = Backoff()
   /// How long after its end the renter can fetch `/workspace`, in milliseconds.
   public var fetchMilliseconds: Int64 = 3_600_000
+  /// The longest wait for a lease's last reading, in milliseconds. Credit and deposits are held meanwhile.
+  static let longestSettlingMilliseconds: Int64 = 86_400_000
   /// How long after its end a lease is forgotten, in milliseconds. What was kept stays on disk.
   public var memoryMilliseconds: Int64 = 7 * 86_400_000
 

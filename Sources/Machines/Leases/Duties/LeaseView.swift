@@ -13,6 +13,8 @@ public struct LeaseView: Sendable {
   public let fetchEnd: Timestamp
   /// For how many milliseconds after the end that is.
   public let fetchMilliseconds: Int64
+  /// Until when its last reading is waited for.
+  public let settlingEnd: Timestamp
   /// Of a renter: why its node does not sign the last reading.
   public let objection: Objection?
   /// When the booking lapses unless it is covered.
@@ -37,6 +39,7 @@ public struct LeaseView: Sendable {
     record = lease.record
     fetchEnd = lease.fetchEnd(rules)
     fetchMilliseconds = lease.fetchMilliseconds(rules)
+    settlingEnd = lease.settlingEnd(rules)
     objection = lease.watch.objection
     coverDeadline = lease.coverDeadline
     earlyEnd = lease.notes.earlyEnd
@@ -47,11 +50,10 @@ public struct LeaseView: Sendable {
     self.rules = rules
   }
 
-  /// Whether the lease is over and nothing is left to sign for it. The other node gets as long for its last signature as
-  /// the renter gets for its files.
+  /// Whether the lease is over and nothing is left to sign for it.
   public func isFinished(_ rules: LeaseRules, now: Timestamp) -> Bool {
     guard state(now: now).isOver else { return false }
-    guard now < fetchEnd else { return true }
+    guard now < settlingEnd else { return true }
     let isShared = !lease.hasUrgentNews
     guard own == .renter else { return lease.notes.isClosed && isShared }
     // The provider's final reading follows the stop within moments.
@@ -66,7 +68,7 @@ public struct LeaseView: Sendable {
     let meterLagMilliseconds: Int64 = 15_000
     let last = record.reading ?? lease.zeroReading
     let isMetered = record.isAccepted && !last.isPaused
-    return isMetered && now < fetchEnd && last.time + meterLagMilliseconds < lease.billingEnd
+    return isMetered && now < settlingEnd && last.time + meterLagMilliseconds < lease.billingEnd
   }
 
   /// What it costs if it runs to the end of its window. Time before the renter's check and in pauses is not billed.
@@ -109,7 +111,7 @@ public struct LeaseView: Sendable {
   /// Of a renter: the most that it can rightly be billed; nil once no more readings are expected.
   public func costCeilingMicros(now: Timestamp) -> Int64? {
     guard state(now: now).isOver, !awaitsClaims(now: now) else { return sale.terms.total.micros }
-    let awaitsReading = now < fetchEnd || lease.hasUrgentNews || lease.owedRest > 0
+    let awaitsReading = now < settlingEnd || lease.hasUrgentNews || lease.owedRest > 0
     let gpuSeconds = max(lease.ceiling(at: sale.terms.end), lease.commitment.abandonedGPUSeconds)
     return awaitsReading ? sale.micros(gpuSeconds: gpuSeconds) : nil
   }

@@ -16,6 +16,11 @@ extension Lease {
   /// Until when the renter can fetch `/workspace`.
   func fetchEnd(_ rules: LeaseRules) -> Timestamp { (endTime ?? sale.terms.end) + fetchMilliseconds(rules) }
 
+  /// Until when the last reading and its signature are waited for: for as long as the files, but at most a day.
+  func settlingEnd(_ rules: LeaseRules) -> Timestamp {
+    min(fetchEnd(rules), (endTime ?? sale.terms.end) + LeaseRules.longestSettlingMilliseconds)
+  }
+
   /// Whether the provider is checking a machine that the renter has reported.
   var isUnderReview: Bool { notes.stop?.cause == .underReview }
 

@@ -20,7 +20,7 @@ public struct MoneyPolicy: Hashable, Sendable {
   /// What ending a lease early costs a renter.
   public var earlyEnd = EarlyEndTerm.timeUsed
   /// For how long the files of an unattended lease are kept after its end.
-  public var keepFilesMilliseconds: Int64 = 86_400_000
+  public var keepFilesMilliseconds: Int64 = 6 * 86_400_000
   /// How the node resells its renters' hours; nil if it does not.
   public var resale: ResaleTerms? = ResaleTerms()
   /// Whether a worker delivers what this node sells.

@@ -185,8 +185,12 @@ public struct LedgerCore: Sendable {
   /// The nodes with which this one has to be connected, the most important first.
   public var wantedPeers: [NodeID] {
     guard !accounts.calls.isResting else { return accounts.calls.callees }
-    let parties = Set(leases.counterparties).union(ungreeted.keys).union(accounts.payer.awaitedNodes)
-    return parties.sorted() + leases.uninformed + accounts.calls.callees + accounts.claimCreditors
+    let counterparties = leases.counterparties
+    let urgent = Set(counterparties.filter(leases.hasRunningLease)).union(ungreeted.keys).union(
+      accounts.payer.awaitedNodes)
+    // Files are kept for days, and the links for fetching them must not crowd out the others.
+    let fetching = counterparties.filter { !urgent.contains($0) }
+    return urgent.sorted() + leases.uninformed + accounts.calls.callees + accounts.claimCreditors + fetching
   }
 
   private mutating func didWrite(_ token: WriteToken, now: Timestamp, into effects: inout [LedgerEffect]) {

@@ -44,7 +44,7 @@ extension ClaimFile {
     let until = status.returns[resold.sale.trade] ?? .maximum
     if let undelivered = lease.undeliveredGPUSeconds(until: until) { return undelivered }
     // A worker that stays away never allows a last reading.
-    let isWorkerGone = facts.time >= lease.fetchEnd && facts.outages.contains(resold.sale.hours)
+    let isWorkerGone = facts.time >= lease.settlingEnd && facts.outages.contains(resold.sale.hours)
     return isWorkerGone ? lease.sale.gpuSeconds(until: until, beyond: lease.record.reading) : 0
   }
 

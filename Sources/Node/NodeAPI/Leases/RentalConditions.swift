@@ -196,11 +196,13 @@ package struct RentalConditions {
     guard let endMs = holder.fetchEndMs else { return nil }
     let fetching = "To fetch them: p2pnode ssh \(rental.name) tar -C /workspace -c . > files.tar"
     guard strandedFiles != nil else {
-      return RentalCondition(.files, .info, at: endMs, advice: fetching) { "Your files stay until \($0)." }
+      return RentalCondition(.files, .info, at: endMs, advice: fetching) {
+        "Your files stay until \($0), unless the provider needs the space."
+      }
     }
     return RentalCondition(.files, .warning, at: endMs, advice: fetching) {
-      "Its earlier machine was stopped, and those files stay until \($0). Until then, the name \(rental.name) leads "
-        + "to them, and \(lease.name) to the new machine."
+      "Its earlier machine was stopped, and those files stay until \($0), unless the provider needs the space. "
+        + "Until then, the name \(rental.name) leads to them, and \(lease.name) to the new machine."
     }
   }
 

@@ -85,7 +85,7 @@ nonisolated extension LeaseRuntime: NodeFeature {
     let path = try NodeSocket.streamPath(inDataDirectory: context.directory.path)
     var socket = await StreamSocket(path: path, opener: opener, logger: logger)
     socket.noteConnection = { program, lease, isBackground in
-      // The files of a lease can be fetched for up to a day after its end.
+      // The files of a lease can be fetched for days after its end.
       await self.node.wakeUp()
       await self.idleStopper.noteConnection(program, to: lease, isBackground: isBackground)
     }

@@ -112,7 +112,7 @@ extension MoneySettings {
     "How much rented time the node signs for without being able to check the machine")
   private static let keepFilesSpans = LeaseRules().fetchMilliseconds...ProfileTerms.longestKeepMilliseconds
   private static let keepFiles = ConfigurationKey.live(
-    "credit.keep_files", standard: "1d", allowed: "1h to 6d",
+    "credit.keep_files", standard: "6d", allowed: "1h to 6d",
     "How long to keep the files of an unattended lease after it ends")
   private static let speedTest = ConfigurationKey.live(
     "speed_test", standard: "leave", allowed: "leave, stay or off",

@@ -51,7 +51,7 @@ export function providerTermsText(terms, currency) {
     terms.payments.length > 0 && `accepts ${terms.payments.map((name) => (name === "other" ? "payment by arrangement" : name)).join(", ")}`,
     terms.deposit_chain && `takes deposits on ${terms.deposit_chain}`,
     terms.takes_lightning && "takes Lightning as you go",
-    terms.unattended_keep_ms && `keeps the files of an unattended lease for ${duration(terms.unattended_keep_ms)}`,
+    terms.unattended_keep_ms && `keeps the files of an unattended lease for up to ${duration(terms.unattended_keep_ms)}`,
     terms.pause_restarts && "a pause or restart keeps only /workspace",
     terms.connects_leases && "sells groups of machines",
     terms.resale_fee_basis_points !== undefined && `resells for a fee of ${percent(terms.resale_fee_basis_points)}`,
