@@ -10,34 +10,40 @@ struct DiskShortageTests {
   @Test("nothing is removed in vain, and what was spared goes last")
   func victims() {
     let holdings: [String: DiskShortage.Holding] = [
-      "spared": .init(bytes: 9, contents: .reduced), "small": .init(bytes: 1, contents: .plain),
-      "job": .init(bytes: 6, contents: .reducible), "running": .init(bytes: 99, contents: .plain),
+      "spared": .init(bytes: 9, isReduced: true), "small": .init(bytes: 1, isReduced: false),
+      "job": .init(bytes: 6, isReduced: false), "running": .init(bytes: 99, isReduced: false),
     ]
-    let victims = [1, 5, 8, 17].map {
+    let victims = [0, 1, 5, 8, 17].map {
       DiskShortage(missingBytes: $0, holdings: holdings).victim(amongOldestFirst: ["spared", "small", "job"])?.id
     }
-    #expect(victims == ["small", "job", "spared", nil])
+    #expect(victims == [nil, "small", "job", "spared", nil])
   }
 
-  @Test("only the listed files stay, and nothing outside of the workspace is touched")
+  @Test("the largest files go first, the listed ones stay, and nothing outside of the workspace is touched")
   func reducing() throws {
     let scratch = try Scratch()
     let folder = LeaseFolder(of: "0123", in: scratch.path)
     func shell(_ script: String) throws -> String {
       try Program.run("sh", ["-c", #"mkdir -p "$0" && cd "$0" && "# + script, folder.workspaceChanges])
     }
+    func left() throws -> [Substring] {
+      try shell("find . ../host -type f ! -name .p2pnode-keep").split(separator: "\n").sorted()
+    }
     _ = try shell(
       #"""
-      mkdir -p work/outputs work/data ../host && ln -s ../host link
-      touch work/outputs/checkpoint work/data/set work/model.pt work/other ../host/file
+      mkdir -p work/outputs work/data ../host && ln -s ../host link && touch .p2pnode-restored-1
+      for file in work/outputs/checkpoint work/model.pt ../host/file; do head -c 900000 /dev/urandom > $file; done
+      head -c 500000 /dev/urandom > work/data/set && echo idea > note
       printf '%s\n' work/outputs 'work/*.pt' link/none ../host/none > .p2pnode-keep
       """#)
+    let listed: [Substring] = ["./work/model.pt", "./work/outputs/checkpoint"]
     let files = KeptFiles(folder: folder)
-    #expect(files.contents == .reducible)
-    try files.reduce()
-    #expect(files.contents == .reduced)
-    let left = try shell("find . ../host -type f").split(separator: "\n").sorted()
-    #expect(left == ["../host/file", "./work/model.pt", "./work/outputs/checkpoint"])
+    try files.reduce(byBytes: 400_000)
+    #expect(try left() == ["../host/file", "./note"] + listed)
+    #expect(!files.isReduced)
+    try files.reduce(byBytes: 400_000)
+    #expect(try left() == ["../host/file"] + listed)
+    #expect(files.isReduced)
     withExtendedLifetime(scratch) {}
   }
 }

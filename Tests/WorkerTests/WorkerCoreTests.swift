@@ -162,9 +162,9 @@ struct WorkerCoreTests {
   func reducing() throws {
     var machine = try Self.closed()
     let held = Self.held(Self.lease("bbbbbbbb"), 1)
-    let shortage = DiskShortage(missingBytes: 5, holdings: ["aaaaaaaa": .init(bytes: 6, contents: .reducible)])
+    let shortage = DiskShortage(missingBytes: 5, holdings: ["aaaaaaaa": .init(bytes: 6, isReduced: false)])
     _ = machine(.command(.prepare(held.lease)))
-    #expect(machine(.startFailed(held, .noDiskSpace(shortage))) == [.reduce("aaaaaaaa")])
+    #expect(machine(.startFailed(held, .noDiskSpace(shortage))) == [.reduce("aaaaaaaa", byBytes: 5)])
     _ = machine(.wiped("aaaaaaaa"))
     #expect(machine.core.entry(of: "aaaaaaaa")?.phase == .closed)
   }

@@ -1,9 +1,11 @@
+import WorkerProtocol
+
 /// The files by which a machine shows that a rental's workspace has been restored to it. Either of them will do.
 package struct RestoreMarker: Sendable {
   private static let gateComment = "# p2pnode: wait for the workspace"
 
   /// Matches the name of every rental's marker.
-  package static let pattern: String = ".p2pnode-restored-*"
+  package static let pattern: String = KeptDisk.restoreMarkerPrefix + "*"
 
   package let name: String
   /// This one outlives the container, and can be seen after the lease's end.
@@ -13,7 +15,7 @@ package struct RestoreMarker: Sendable {
 
   /// - Parameter rental: the id of the rental's first lease.
   package init(rental: String) {
-    name = ".p2pnode-restored-\(rental.prefix(16))"
+    name = KeptDisk.restoreMarkerPrefix + rental.prefix(16)
     path = "/workspace/\(name)"
     sparePath = "/\(name)"
   }

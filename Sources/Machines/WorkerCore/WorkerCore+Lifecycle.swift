@@ -78,11 +78,11 @@ extension WorkerCore {
       return true
     }
     guard let victim = shortage.victim(amongOldestFirst: over.map(\.held.id)) else { return false }
-    if victim.contents == .reducible {
-      leases[victim.id]?.phase = .wiping(.stopped(reason: "its /workspace is reduced to the listed files"))
-      effects.append(.reduce(victim.id))
-    } else {
+    if victim.isReduced {
       discard(victim.id, into: &effects)
+    } else {
+      leases[victim.id]?.phase = .wiping(.stopped(reason: "the largest files in its /workspace are removed"))
+      effects.append(.reduce(victim.id, byBytes: shortage.missingBytes))
     }
     return true
   }

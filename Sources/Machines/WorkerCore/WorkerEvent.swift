@@ -107,7 +107,7 @@ package enum WorkerEffect: Equatable, Sendable {
   /// The same, but `/workspace` stays.
   case close(String)
   /// The same, but of `/workspace` only the files stay that the renter has listed.
-  case reduce(String)
+  case reduce(String, byBytes: Int64)
   /// Check the machine. Comes back as ``WorkerEvent/checked(_:)``.
   case check(CheckScope)
   /// Give these findings to the owners who have asked for a trial.

@@ -5,6 +5,8 @@
 public enum KeptDisk {
   /// The file in `/workspace` by which a worker says that the disk has served an earlier rental.
   public static let marker: String = ".p2pnode-kept"
+  /// What the names of the files begin with that say that `/workspace` has all of a workspace's files.
+  public static let restoreMarkerPrefix: String = ".p2pnode-restored-"
   /// Where a container sees `/workspace` without the image's own files.
   public static let ownFilesPath: String = "/run/p2pnode/own"
   /// The variable that has the key.

@@ -61,7 +61,7 @@ struct Transfer: Sendable {
         guard free >= Self.spareBytes else { return Self.noRoom }
         // Other programs use up space too, but measuring the folder is slow.
         guard freeBefore - free > maximumBytes else { return nil }
-        return Self.usedBytes(in: folder) > maximumBytes ? Self.tooMuch : nil
+        return Program.usedBytes(in: folder) > maximumBytes ? Self.tooMuch : nil
       }
     } catch {
       if [Self.noRoom, Self.tooMuch].contains(error.reason) { try? Program.remove(folder) }
@@ -69,7 +69,7 @@ struct Transfer: Sendable {
       throw .failed(error.status == nil ? error.reason : error.firstMessage)
     }
     do { try snapshots?.install(in: folder) } catch { throw .failed(error.localizedDescription) }
-    return Self.usedBytes(in: folder)
+    return Program.usedBytes(in: folder)
   }
 
   private func run(_ arguments: [String], unless problem: (@Sendable () -> String?)? = nil)
@@ -106,12 +106,6 @@ struct Transfer: Sendable {
     defer { try? file.close() }
     try? file.seek(toOffset: end - min(end, 2000))
     return String(decoding: (try? file.readToEnd()) ?? Data(), as: UTF8.self)
-  }
-
-  /// `du` fails if a file is renamed while it looks, and then the next call measures again.
-  private static func usedBytes(in folder: String) -> Int64 {
-    let output = (try? Program.run("du", ["--summarize", "--block-size=1", folder])) ?? ""
-    return Int64(output.prefix(while: \.isNumber)) ?? 0
   }
 
   private static func freeBytes(at path: String) -> Int64 {

@@ -90,6 +90,12 @@ package enum Program {
     try run("rm", ["-rf", "--one-file-system", path], within: .seconds(600))
   }
 
+  /// The disk space that a folder takes. It is 0 if `du` fails, as it does when a file is renamed while it looks.
+  package static func usedBytes(in folder: String) -> Int64 {
+    let output = (try? run("du", ["--summarize", "--block-size=1", folder])) ?? ""
+    return Int64(output.prefix(while: \.isNumber)) ?? 0
+  }
+
   /// Like ``run(_:_:input:within:cancellation:unless:)``, for a program that writes bytes.
   package static func output(
     of name: String, _ arguments: [String], input: String = "", within limit: Duration,

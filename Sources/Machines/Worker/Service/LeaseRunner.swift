@@ -188,14 +188,14 @@ final class LeaseRunner: Sendable {
     }
   }
 
-  /// Removes the files of a closed lease that its renter has not listed. The next wipe returns their space.
-  func reduce() {
+  /// Removes files of a closed lease that its renter has not listed. The next wipe returns their space.
+  func reduce(byBytes bytes: Int64) {
     queue.async {
       do {
         self.state.withLock { $0.live = nil }
         try self.engine.remove(self.name)
         try LeaseDisk(folder: self.folder).detachRoot()
-        try KeptFiles(folder: self.folder).reduce()
+        try KeptFiles(folder: self.folder).reduce(byBytes: bytes)
       } catch {
         self.surroundings.log("the files of lease \(self.lease.prefix(8)) were not reduced: \(error)")
       }

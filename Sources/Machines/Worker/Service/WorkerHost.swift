@@ -159,8 +159,8 @@ public final class WorkerHost: Sendable {
         log("lease \(lease.prefix(8)) cannot be told that it ends: \(error)")
       }
     case .close(let lease): wipe(lease, keepsWorkspace: true)
-    case .reduce(let lease):
-      runner(lease).reduce()
+    case .reduce(let lease, let bytes):
+      runner(lease).reduce(byBytes: bytes)
       wipe(lease, keepsWorkspace: true)
     case .wipe(let lease): wipe(lease, keepsWorkspace: false)
     case .check(let scope):

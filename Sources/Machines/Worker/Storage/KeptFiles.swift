@@ -15,21 +15,36 @@ struct KeptFiles {
   private var list: String { "\(folder.workspaceChanges)/\(WorkerStream.keepList)" }
   private var reducedMark: String { folder.path + "/reduced" }
 
-  var contents: DiskShortage.Contents {
-    if Self.type(of: reducedMark) != nil { return .reduced }
-    return Self.type(of: list) == S_IFREG ? .reducible : .plain
-  }
+  /// Whether only the listed paths are left.
+  var isReduced: Bool { Self.type(of: reducedMark) != nil }
 
-  /// Removes all but the listed paths. No container of the lease may be running.
-  func reduce() throws {
-    let hasList = contents == .reducible
+  /// Removes the largest files and folders that are not listed, until so much is free. No container of the lease may be
+  /// running.
+  func reduce(byBytes bytes: Int64) throws {
     // First, so that a lease whose files cannot be reduced is wiped the next time.
     try WholeFile.replace(reducedMark, with: [])
-    guard hasList else { return }
-    let lines = String(decoding: try WholeFile.read(list, limit: Self.maximumListBytes), as: UTF8.self).split(
-      separator: "\n")
-    let paths = (lines + [".ssh"]).map { $0.split(separator: "/").filter { $0 != "." }.prefix(Self.maximumDepth) }
-    try Self.remove(in: folder.workspaceChanges, allBut: paths)
+    let paths = (try listedPaths() + [".ssh", WorkerStream.keepList]).map {
+      $0.split(separator: "/").filter { $0 != "." }.prefix(Self.maximumDepth)
+    }
+    let unlisted = try Self.entries(in: folder.workspaceChanges, allBut: paths)
+    // With its marker, the rest would pass for the whole workspace, and a save would delete the renter's copies too.
+    let markerPrefix = "\(folder.workspaceChanges)/\(KeptDisk.restoreMarkerPrefix)"
+    for marker in unlisted where marker.hasPrefix(markerPrefix) { try Self.remove(marker) }
+
+    let sized = unlisted.map { (path: $0, bytes: Self.usedBytes(at: $0)) }.filter { $0.bytes > 0 }
+    var remaining = sized.sorted { ($1.bytes, $0.path) < ($0.bytes, $1.path) }[...]
+    var missingBytes = bytes
+    while missingBytes > 0, let largest = remaining.popFirst() {
+      try Self.remove(largest.path)
+      missingBytes -= largest.bytes
+    }
+    if !remaining.isEmpty { try WholeFile.remove(reducedMark) }
+  }
+
+  private func listedPaths() throws -> [String] {
+    guard Self.type(of: list) == S_IFREG else { return [] }
+    let text = String(decoding: try WholeFile.read(list, limit: Self.maximumListBytes), as: UTF8.self)
+    return text.split(separator: "\n").map(String.init)
   }
 
   /// Prepares the files for a new rental of the same workspace.
@@ -48,17 +63,24 @@ struct KeptFiles {
     try WholeFile.remove(reducedMark)
   }
 
-  private static func remove(in folder: String, allBut paths: [ArraySlice<Substring>]) throws {
-    guard !paths.contains(where: \.isEmpty), type(of: folder) == S_IFDIR else { return }
-    for name in try Folder.names(in: folder) {
+  /// The largest parts of a folder that contain none of the paths.
+  private static func entries(in folder: String, allBut paths: [ArraySlice<Substring>]) throws -> [String] {
+    guard !paths.contains(where: \.isEmpty), type(of: folder) == S_IFDIR else { return [] }
+    return try Folder.names(in: folder).flatMap { name in
       let path = "\(folder)/\(name)"
       let inside = paths.filter { fnmatch(String($0[$0.startIndex]), name, 0) == 0 }.map { $0.dropFirst() }
-      if !inside.isEmpty {
-        try remove(in: path, allBut: inside)
-      } else if unlink(path) != 0 {
-        try Program.remove(path)
-      }
+      return inside.isEmpty ? [path] : try entries(in: path, allBut: inside)
     }
+  }
+
+  private static func remove(_ path: String) throws {
+    if unlink(path) != 0 { try Program.remove(path) }
+  }
+
+  private static func usedBytes(at path: String) -> Int64 {
+    var status = stat()
+    guard lstat(path, &status) == 0 else { return 0 }
+    return status.st_mode & S_IFMT == S_IFDIR ? Program.usedBytes(in: path) : Int64(status.st_blocks) * 512
   }
 
   private static func type(of path: String) -> mode_t? {
@@ -68,12 +90,17 @@ struct KeptFiles {
 }
 
 extension DiskShortage {
+  /// What a file system needs besides a large file's blocks.
+  private static let overheadBytes: Int64 = 16 << 20
+
   /// What a worker's storage lacks for a disk of this size.
   init(of bytes: Int64, in storage: String) throws {
+    // Blocks that were freed a moment ago count as free only once the journal has been written.
+    _ = try? Program.run("sync", ["--file-system", storage])
     let holdings = try LeaseFolder.all(in: storage).map { folder in
-      (folder.id, Holding(bytes: folder.allocatedBytes, contents: KeptFiles(folder: folder).contents))
+      (folder.id, Holding(bytes: folder.allocatedBytes, isReduced: KeptFiles(folder: folder).isReduced))
     }
-    let missingBytes = bytes - (try DiskSpace(at: storage).freeBytes)
+    let missingBytes = bytes + Self.overheadBytes - (try DiskSpace(at: storage).freeBytes)
     self.init(missingBytes: missingBytes, holdings: Dictionary(uniqueKeysWithValues: holdings))
   }
 }

@@ -167,7 +167,7 @@ final class Machine {
       records[id] = nil
       contents[id] = nil
       removeContainer(id)
-    case .close(let id), .reduce(let id): removeContainer(id)
+    case .close(let id), .reduce(let id, _): removeContainer(id)
     case .check(let scope): after(500) { self.check(scope) }
     case .announce(.interrupted, let id): contents[id]?.warn(at: world.time.milliseconds)
     case .announce(.draining, _), .answerOwner: break
@@ -208,7 +208,7 @@ final class Machine {
     }
     guard contents[held.id] == nil, let victim = left.map(\.id).min(), world.happens(oneIn: 8) else { return nil }
     world.count(.keptDiskEvicted)
-    return DiskShortage(missingBytes: 1, holdings: [victim: DiskShortage.Holding(bytes: 1, contents: .plain)])
+    return DiskShortage(missingBytes: 1, holdings: [victim: DiskShortage.Holding(bytes: 1, isReduced: true)])
   }
 
   private func startContainer(_ held: HeldLease) {

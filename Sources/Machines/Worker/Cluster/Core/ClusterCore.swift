@@ -127,7 +127,7 @@ struct ClusterCore: Sendable {
       case .check(let scope): check(name, scope, now: now, into: &effects)
       case .answerOwner(let findings): trials.noteAnswer(of: name, findings)
       case .keep, .start, .announce: effects.append(.lease(name, effect))
-      case .close(let id), .reduce(let id), .wipe(let id):
+      case .close(let id), .reduce(let id, _), .wipe(let id):
         effects.append(.lease(name, effect))
         failGroup(with: id, on: name, now: now, into: &effects)
       case .report(.meters), .report(.unknown): break

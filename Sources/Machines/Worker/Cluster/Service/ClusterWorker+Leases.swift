@@ -10,7 +10,7 @@ extension ClusterWorker {
     case .start(let held):
       runners.replaceWork(for: PodPlan.name(of: held.id, on: name)) { await self.run(held, on: name) }
     case .announce(let file, let id): Task { await announce(file, to: id, on: name) }
-    case .close(let id), .reduce(let id): wipe(id, on: name, keepsWorkspace: true)
+    case .close(let id), .reduce(let id, _): wipe(id, on: name, keepsWorkspace: true)
     case .wipe(let id): wipe(id, on: name, keepsWorkspace: false)
     case .report, .check, .answerOwner: preconditionFailure("the cluster's core carries these out itself")
     }
