@@ -47,6 +47,16 @@ struct RestingLedgerTests {
     #expect(calls(in: &books, days: 7) == 0)
   }
 
+  @Test("it calls once about a lease that has ended while it was asleep, although it knows of no debt")
+  func unseenBill() {
+    let charge = Charge.lease(makeSale(minutes: 60), agreed: 0)
+    var books = Books()
+    for side in 0...1 { books.restart(side, with: [charge.row], trades: [charge]) }
+    books.heal()
+    #expect(!books.journal(1).hasUnpaidBalance)
+    #expect(calls(in: &books, days: 7) == 1)
+  }
+
   @Test("after a week of calls in vain, it wakes once to look for the provider")
   func lostCreditor() {
     var books = indebted()

@@ -18,6 +18,14 @@ struct RestPolicyTests {
     #expect(answers == [false, false, false, false, true])
   }
 
+  @Test("a night's sleep through the end of a lease is no idle time")
+  func sleep() {
+    var policy = RestPolicy(idleMilliseconds: 300_000, now: time(0))
+    _ = policy.review(.lease, now: time(10))
+    let answers = [30_000, 30_299, 30_300].map { policy.review(nil, now: time($0)) }
+    #expect(answers == [false, false, true])
+  }
+
   @Test("a clock that is set back does not keep it awake, but the setting does")
   func clockAndSetting() {
     var policy = RestPolicy(idleMilliseconds: 300_000, now: time(90_000))

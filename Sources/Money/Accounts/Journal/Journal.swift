@@ -50,6 +50,8 @@ public struct Journal: Sendable {
   public private(set) var lightning = LightningBook()
   /// This node's leases with the other node that are not over.
   private(set) var openPurchases: Set<TradeID> = []
+  /// When the window of the last lease ends that this node has rented from the other.
+  private(set) var latestRentalEnd: Timestamp = .zero
   /// How the other node has behaved.
   public private(set) var conduct = Conduct()
 
@@ -179,6 +181,7 @@ public struct Journal: Sendable {
       let tookCorrections = mayTakeCorrections(trade)
       repost(trade) { $0.charges[trade] = merged }
       if merged.billedMicros > merged.agreedMicros { unsigned.insert(trade) } else { unsigned.remove(trade) }
+      if merged.isLease, !isSold(merged) { latestRentalEnd = max(latestRentalEnd, merged.sale.terms.end) }
       if merged.sale.terms.end > clock { windows.set(trade, to: merged.sale.terms.end) }
       if tookCorrections || mayTakeCorrections(trade) { settleClaims() }
     case .payment(let signed):

@@ -48,6 +48,7 @@ struct Account: Sendable {
   var nextCall = Timestamp.zero
   /// When it was dialled for one last.
   var lastCall: Timestamp = .zero
+  var lastAnsweredCall: Timestamp = .zero
 
   private(set) var replica = Replica(AccountRecord())
   private var unwritten: [Digest: AccountEntry] = [:]

@@ -1,3 +1,4 @@
+import Leases
 import Market
 import NodeCrypto
 
@@ -53,6 +54,7 @@ struct AccountCalls: Sendable {
     let isShared = account.replica.isShared
     guard isShared || deadline <= now else { return }
     deadlines[node] = nil
+    if isShared { account.lastAnsweredCall = now }
     if isResting { misses[node] = isShared ? nil : misses[node, default: 0] + 1 }
     let isUrgent = !isShared && (account.hasWaitingPayment(by: own) || isUncompared)
     account.nextCall = now + (isUrgent ? 1 : Self.intervalMilliseconds)
@@ -61,7 +63,15 @@ struct AccountCalls: Sendable {
   private func isDue(_ account: Account, isUncompared: Bool, now: Timestamp) -> Bool {
     guard !account.isStranger, account.isOpen || isUncompared else { return false }
     guard isResting else { return account.nextCall <= now }
-    return account.journal.hasUnpaidBalance && account.lastCall + Self.restingIntervalMilliseconds <= now
+    guard account.lastCall + Self.restingIntervalMilliseconds <= now else { return false }
+    return account.journal.hasUnpaidBalance || Self.mayLackBill(account, now: now)
+  }
+
+  /// Whether a rented lease has ended since the last call that was answered. Its provider may have readings that this
+  /// node has never seen.
+  private static func mayLackBill(_ account: Account, now: Timestamp) -> Bool {
+    let end = account.journal.latestRentalEnd
+    return account.lastAnsweredCall < end && (end..<end + LeaseRules().memoryMilliseconds).contains(now)
   }
 }
 

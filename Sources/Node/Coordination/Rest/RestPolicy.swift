@@ -31,9 +31,11 @@ package struct RestPolicy: Sendable {
       lastUse = now
       return false
     }
+    // The computer may have slept through the end of the last reason, and then has to hear what has happened.
+    let wasNeeded = reason != nil && reason != .client
     reason = found ?? (openRequests > 0 ? .client : nil)
     // A clock that was set back must not keep the node awake.
-    lastUse = reason == nil ? min(lastUse, now) : now
+    lastUse = reason == nil && !wasNeeded ? min(lastUse, now) : now
     return now - lastUse >= idleMilliseconds
   }
 }
