@@ -189,8 +189,16 @@ struct KeeperCoreTests {
     full.run(seconds: 20 * 60)
     #expect(full.trouble == "saving has fallen behind")
     full.isDiskFull = false
-    full.run(seconds: 11)
+    full.run(seconds: 161)
     #expect(full.trouble == nil)
+  }
+
+  @Test("saves that keep failing leave pauses in which an idle machine is seen to be idle")
+  func backOff() {
+    var keeper = running()
+    keeper.transferFailure = "no room"
+    keeper.run(seconds: 300 + 10 + 20 + 40 + 80 + 160 + 160 + 5)
+    #expect(keeper.transfers == [.restore] + Array(repeating: .save, count: 7))
   }
 
   @Test("a machine without its marker gets the files again, or after the end gives up those that it has")

@@ -19,6 +19,8 @@ package struct KeeperCore: RunnerCore {
   package static let tickMs: Int64 = 500
   private static let savePauseMs: Int64 = 300_000
   private static let retryPauseMs: Int64 = 10_000
+  /// How often that pause doubles while the saves of a running machine fail.
+  private static let mostDoublings: Int = 4
   /// How often the node is asked while there is nothing to do.
   private static let quietPauseMs: Int64 = 10_000
   /// After so many pauses without a save, saving has fallen behind.
@@ -207,6 +209,7 @@ package struct KeeperCore: RunnerCore {
       noteFailure(of: transfer, "the machine has lost the restored files", now: now)
     case (_, .failed(let reason)):
       noteFailure(of: transfer, reason, now: now)
+      if transfer == .save, status.state == .saving { backOff(savingMs: durationMs, now: now) }
     }
     hasRefilled = false
 
@@ -242,6 +245,12 @@ package struct KeeperCore: RunnerCore {
     let activity = transfer == .restore || transfer == .refill ? "restoring" : "saving"
     status.problem = "\(activity) failed: \(reason)"
     status.failures = (status.failures ?? 0) + 1
+  }
+
+  /// Time in which a save runs does not count as idle, so one failure after another would keep a forgotten machine.
+  private mutating func backOff(savingMs: Int64, now: ComputerTime) {
+    let doublings = min((status.failures ?? 1) - 1, Self.mostDoublings)
+    transferPause = Pause(from: now, for: max(Self.retryPauseMs << doublings, 4 * savingMs))
   }
 
   // MARK: The folder
