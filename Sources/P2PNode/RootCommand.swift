@@ -25,7 +25,7 @@ struct P2PNode: AsyncParsableCommand {
     entries: [
       .command(JoinCommand.self), .command(ConsoleCommand.self), .command(RentCommand.self),
       .command(LaunchCommand.self), .declared("leases"),
-      .command(SSHCommand.self), .declared("extend"), .command(EndCommand.self), .declared("pay"),
+      .command(SSHCommand.self), .declared("extend"), .declared("end"), .declared("pay"),
       .command(ProvideCommand.self), .command(DashboardCommand.self), .declared("status"),
     ])
 

@@ -41,6 +41,20 @@ struct LeaseCommandTests {
       ])
   }
 
+  @Test("a port is added without a question, and a change that stops programs asks first")
+  func changes() async {
+    var setup = LeaseSetupDocument(command: "serve")
+    setup.tool = LeaseTool(ports: [11434])
+    give(FakeNode.lease(.ready) { ($0.setup, $0.readyMs) = (setup, 0) })
+    let refusing = interpreter { _ in false }
+    var results: [Bool] = []
+    for change in ["port 6006", "env A=1", "image debian:12", (1...10).map { "port \($0)" }.joined(separator: " ")] {
+      results.append(await refusing.run(line: "lease abab \(change)").isSuccess)
+    }
+    #expect(results == [true, false, false, false])
+    #expect(node.state.withLock { $0.setups }.map(\.tool?.ports) == [[11434, 6006]])
+  }
+
   @Test("a template sets image and command, unless the line states its own")
   func template() async {
     give(FakeNode.lease(.ready) { $0.setup = LeaseSetupDocument(command: "ls") })

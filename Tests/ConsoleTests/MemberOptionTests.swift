@@ -15,9 +15,8 @@ struct MemberOptionTests {
   private static let line = "<word> --data --json"
 
   private static let reviewed: [String: String] = [
-    "book": line, "curve": line, "classes": line, "quote": line, "leases": line, "rentals": line, "lease": line,
-    "extend": line,
-    "end": line + " --yes",
+    "book": line, "curve": line, "classes": line, "quote": line, "leases": line, "rentals": line,
+    "lease": line + " --yes", "extend": line + " --yes", "end": line + " --yes",
     "list": "--data --month --json",
     "templates": "<name> --json --data",
     "ssh": "<word> --data",

@@ -30,7 +30,7 @@ struct LeaseTests {
     let check = try await worker.check(id)
     #expect(check.found.gpus == [worker.gpus[0]] && check.found.problem == nil && check.isRight)
     try await Self.expectAllocation(of: id, on: worker, matches: check.found)
-    // What is in memory lives as long as the container, and what is in /var as long as the setup.
+    // What is in memory lives as long as the container, and what is in /var as long as the image.
     #expect(
       try await worker.shell(id, "pwd; echo \"$GREETING\"; touch /dev/shm/here /var/here kept")
         == "/workspace\nit's on\n")
@@ -52,6 +52,13 @@ struct LeaseTests {
     #expect(
       try await worker.shell(id, "ls /dev/shm; wc -l < .ssh/authorized_keys") == "here\n2\n",
       "a pause and a key end nothing")
+
+    shared.setup.tool = LeaseTool(ports: [6006])
+    #expect(try await node.send(.prepare(shared)).outcome == .prepared)
+    #expect(try await worker.shell(id, "ls /dev/shm") == "here\n", "nor does a port")
+    shared.setup.environment?["GREETING"] = "again"
+    #expect(try await node.send(.prepare(shared)).outcome == .prepared)
+    #expect(try await worker.shell(id, "echo $GREETING; ls /dev/shm /var | grep here") == "again\nhere\n")
 
     let other = try await node.send(.prepare(try worker.lease("fedcba98", gpus: 2)))
     #expect(other.outcome == .busy)

@@ -106,7 +106,7 @@ package enum WorkerEffect: Equatable, Sendable {
   case wipe(String)
   /// The same, but `/workspace` stays.
   case close(String)
-  /// The same, but of `/workspace` only the files stay that the renter has listed.
+  /// The same, but `/workspace` loses so much of the files that the renter has not listed.
   case reduce(String, byBytes: Int64)
   /// Check the machine. Comes back as ``WorkerEvent/checked(_:)``.
   case check(CheckScope)

@@ -29,4 +29,10 @@ extension LeaseSetupDocument {
 
   /// Whether a job or a service runs the lease.
   public var isForJob: Bool { environment?[Self.jobVariable] != nil }
+
+  /// Whether a change to this setup stops what runs. Keys and forwarded ports do not.
+  public func restartsContainer(after former: LeaseSetupDocument) -> Bool {
+    let variables = [self, former].map { ($0.environment ?? [:]).filter { $0.key != LeaseTool.variable } }
+    return image != former.image || command != former.command || group != former.group || variables[0] != variables[1]
+  }
 }

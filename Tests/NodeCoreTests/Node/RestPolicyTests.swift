@@ -19,7 +19,7 @@ struct RestPolicyTests {
   }
 
   @Test("a night's sleep through the end of a lease is no idle time")
-  func sleep() {
+  func closedLid() {
     var policy = RestPolicy(idleMilliseconds: 300_000, now: time(0))
     _ = policy.review(.lease, now: time(10))
     let answers = [30_000, 30_299, 30_300].map { policy.review(nil, now: time($0)) }

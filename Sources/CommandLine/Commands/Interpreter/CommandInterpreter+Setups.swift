@@ -31,9 +31,28 @@ extension CommandInterpreter {
     if setup == present, draft.command != nil || template?.startCommand != nil {
       warnings.append("Nothing has changed. To run the start command again: p2pnode lease \(rental.name) restart")
     }
+    guard draft.ports.isEmpty || setup.tool != nil else {
+      return .declined(
+        "A lease forwards at most \(LeaseTool.maximumPorts) ports. To replace them: without port port NUMBER")
+    }
+    if let loss = Self.loss(bySettingUp: lease, with: setup) {
+      guard await question?("\(loss) Change it?") != false else { return .declined("The lease was not changed.") }
+      if question == nil { warnings.append(loss) }
+    }
     let result = try await show(client.call(API.setUpLease, lease.id, body: setup), text)
     if draft.becomesUnattended { warnings += try await self.warnings(aboutLeaving: rental, text) }
     return result.with(labelled(warnings))
+  }
+
+  /// Nil if nothing runs yet, or if everything keeps running.
+  private static func loss(bySettingUp lease: LeaseDocument, with setup: LeaseSetupDocument) -> String? {
+    guard lease.readyMs != nil, let present = lease.setup else { return nil }
+    // A cluster makes a new container for every variable, and the ports are in one.
+    let isCluster = lease.terms?.pauseRestarts == true
+    let restarts = setup.restartsContainer(after: present) || (isCluster && setup.tool != present.tool)
+    guard restarts else { return nil }
+    guard isCluster || setup.image != present.image else { return "This stops your programs. All files stay." }
+    return "This stops your programs, and deletes installed packages and all files outside of /workspace and your home."
   }
 
   /// What a renter entrusts to the provider of an unattended lease, and whether its cover lasts.

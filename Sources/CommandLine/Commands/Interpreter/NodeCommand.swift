@@ -86,7 +86,7 @@ struct DeclaredCommand<Declaration: CommandDeclaration>: NodeCommand {
 
 extension CommandDeclaration {
   /// The subcommand of `p2pnode` that runs this command.
-  package var subcommand: any ParsableCommand.Type { DeclaredCommand<Self>.self }
+  package var subcommand: any ParsableCommand.Type { asks ? AskingCommand<Self>.self : DeclaredCommand<Self>.self }
 }
 
 /// The flags of the commands that place an order.
@@ -126,18 +126,16 @@ package struct BidCommand: NodeCommand {
   package var isConfirmed: Bool { ticket.yes }
 }
 
-/// `p2pnode end`, which has a flag of its own.
-package struct EndCommand: NodeCommand {
-  package static let declaration: any CommandDeclaration = CommandCatalog["end"]
+/// The subcommand of a declared command that asks before it acts.
+struct AskingCommand<Declaration: CommandDeclaration>: NodeCommand {
+  static var declaration: any CommandDeclaration { Declaration() }
 
-  @Flag(name: [.short, .long], help: "Do not ask. Without a terminal, end never asks.")
+  @Flag(name: [.short, .long], help: "Do not ask. Without a terminal, nothing is asked.")
   var yes: Bool = false
 
-  @OptionGroup package var line: NodeCommandLine
+  @OptionGroup var line: NodeCommandLine
 
-  package init() {}
-
-  package var isConfirmed: Bool { yes }
+  var isConfirmed: Bool { yes }
 }
 
 /// `p2pnode standing`, which has a flag of its own.

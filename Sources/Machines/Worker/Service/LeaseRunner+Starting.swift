@@ -25,16 +25,17 @@ extension LeaseRunner {
   private func bringUp(_ held: HeldLease, running live: Live?, _ cancellation: Program.Cancellation) throws {
     let setup = held.lease.setup
     let former = try madeContainer(for: setup)
-    // Another key is no reason to stop what runs.
+    guard let former, former.canBeKept(for: setup) else {
+      return try create(held, isFirst: former == nil, cancellation)
+    }
     var made = former
-    made?.setup.keys = setup.keys
-    guard var made, made.setup == setup else { return try create(held, isFirst: former == nil, cancellation) }
-    if let live, answers(live.network) {
-      if former?.setup.keys != setup.keys {
+    made.setup = setup
+    if !setup.restartsContainer(after: former.setup), let live, answers(live.network) {
+      if former.setup.keys != setup.keys {
         try folder.put(ContainerFiles.keys(of: setup), as: "keys")
         try engine.run(["exec", name, "/bin/sh", "-c", ContainerFiles.letKeysIn])
-        try folder.madeWith.save(made)
       }
+      if made != former { try folder.madeWith.save(made) }
       return note(live, cancellation)
     }
     try engine.remove(name)

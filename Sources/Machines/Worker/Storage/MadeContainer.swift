@@ -20,4 +20,10 @@ struct MadeContainer: Codable, Equatable {
   var limits: LeaseLimits?
   /// Tells this start, and so its log, from the other starts of the lease.
   var start = UInt32.random(in: .min ... .max)
+
+  /// Whether the files that it has changed can stay under another setup. An image that did not run is tried again, since
+  /// a new variable may be its registry's password.
+  func canBeKept(for other: LeaseSetupDocument) -> Bool {
+    other.image == setup.image && (notice == nil || !other.restartsContainer(after: setup))
+  }
 }

@@ -22,6 +22,8 @@ package protocol CommandDeclaration: Sendable {
   /// Whether typographic dashes stay as typed, as they must in a file name or in free text. By default they become
   /// hyphens.
   var keepsDashes: Bool { get }
+  /// Whether it asks before it acts, and so takes `--yes` in a shell.
+  var asks: Bool { get }
   /// Whether a shell argument is split at spaces, so that the whole line can be quoted.
   var splitsShellArguments: Bool { get }
   /// Whether `watch` can repeat the command.
@@ -47,6 +49,7 @@ extension CommandDeclaration {
   package var details: String { "Example: \(name)" }
   package var needsNetwork: Bool { false }
   package var keepsDashes: Bool { false }
+  package var asks: Bool { false }
   package var splitsShellArguments: Bool { false }
   package var isWatchable: Bool { false }
   package var isForMembers: Bool { false }

@@ -85,19 +85,20 @@ struct LeaseDeclaration: CommandDeclaration {
   }
 
   let name = "lease"
+  let asks: Bool = true
   let isForMembers: Bool = true
   let usage =
     "lease LEASE [template NAME] [image NAME] [command TEXT] … | log | restart | load | check | sign | report TEXT"
   let summary = "Show a lease, change what it runs, or read its log."
   let details = """
     \(leaseIDHelp)
-    Changing the image, the command or a variable restarts the container. Files in
-    /workspace are kept.
+    Changing the image, the command or a variable stops your programs, and asks
+    first in a terminal. Another image keeps only /workspace and your home.
 
       template NAME        one that `p2pnode templates` lists, or a file
       image NAME           a container image from any registry
       command TEXT         the start command, in quotes
-      port NUMBER          a port for `p2pnode open` to forward; repeatable
+      port NUMBER          add a port for `p2pnode open` to forward; repeatable
       env NAME=VALUE       a variable for the start command and shells; repeatable
       key LINE             authorize another SSH public key, in quotes
       unattended           keep the lease running while your node is off; you agree
@@ -187,6 +188,7 @@ struct LeaseDeclaration: CommandDeclaration {
 
 struct ExtendDeclaration: CommandDeclaration {
   let name = "extend"
+  let asks: Bool = true
   let isForMembers: Bool = true
   let usage = "extend LEASE by DURATION [at PRICE]"
   let summary = "Extend a lease, keeping its machine and files."
@@ -220,6 +222,7 @@ struct ExtendDeclaration: CommandDeclaration {
 
 struct EndDeclaration: CommandDeclaration {
   let name = "end"
+  let asks: Bool = true
   let isForMembers: Bool = true
   let usage = "end LEASE [NOTE]"
   let summary = "End a lease early."

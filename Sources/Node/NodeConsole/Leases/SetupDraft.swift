@@ -32,7 +32,7 @@ public struct SetupDraft: Hashable, Sendable {
   public var image: String?
   /// The start command; nil to keep it.
   public var command: String?
-  /// The ports to forward; empty to keep them.
+  /// Further ports to forward.
   public var ports: [Int] = []
   /// Variables to add or to change.
   public var environment: [String: String] = [:]
@@ -68,8 +68,8 @@ public struct SetupDraft: Hashable, Sendable {
     setup.command = command ?? setup.command
     setup.override(environment)
     if !ports.isEmpty {
-      var tool = setup.tool ?? LeaseTool(ports: ports)
-      tool.ports = ports
+      var tool = setup.tool ?? LeaseTool(ports: [])
+      for port in ports where !tool.ports.contains(port) { tool.ports.append(port) }
       setup.tool = tool
     }
     let known = Set(setup.keys.compactMap { SSHPublicKey($0)?.key })

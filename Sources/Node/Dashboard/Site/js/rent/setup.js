@@ -182,7 +182,7 @@ export function changeImage({ id, host, current: lease }) {
   const fields = setupFields(lease.gpu_class, lease.setup);
   return ask({
     title: `Change the image of ${host}`, action: "Apply", startsOnBack: true,
-    body: [fields.element, h("p", { text: "A change restarts the container. Only /workspace and your home directory are kept." })],
+    body: [fields.element, h("p", { text: "A change stops your programs. With another image, only /workspace and your home directory are kept." })],
     doubts: () => fields.warnings(lease.machine?.driver),
     run: async () => {
       // The ssh keys and the other settings stay as they are.
