@@ -51,7 +51,8 @@ extension CommandInterpreter {
     let isCluster = lease.terms?.pauseRestarts == true
     let restarts = setup.restartsContainer(after: present) || (isCluster && setup.tool != present.tool)
     guard restarts else { return nil }
-    guard isCluster || setup.image != present.image else { return "This stops your programs. All files stay." }
+    let getsNewContainer = isCluster || setup.image != present.image || lease.imageProblem != nil
+    guard getsNewContainer else { return "This stops your programs. All files stay." }
     return "This stops your programs, and deletes installed packages and all files outside of /workspace and your home."
   }
 

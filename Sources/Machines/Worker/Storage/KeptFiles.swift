@@ -9,6 +9,8 @@ struct KeptFiles {
   private static let maximumListBytes: Int = 16_384
   /// Whatever is listed more deeply keeps its ancestor at this depth.
   private static let maximumDepth: Int = 16
+  /// Measuring more entries than this would keep a new lease waiting, so all of them go.
+  private static let mostMeasuredEntries: Int = 1000
 
   let folder: LeaseFolder
 
@@ -31,6 +33,7 @@ struct KeptFiles {
     let markerPrefix = "\(folder.workspaceChanges)/\(KeptDisk.restoreMarkerPrefix)"
     for marker in unlisted where marker.hasPrefix(markerPrefix) { try Self.remove(marker) }
 
+    guard unlisted.count <= Self.mostMeasuredEntries else { return try unlisted.forEach(Self.remove) }
     let sized = unlisted.map { (path: $0, bytes: Self.usedBytes(at: $0)) }.filter { $0.bytes > 0 }
     var remaining = sized.sorted { ($1.bytes, $0.path) < ($0.bytes, $1.path) }[...]
     var missingBytes = bytes
