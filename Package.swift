@@ -144,7 +144,7 @@ let machines = group(
       }),
     .target(name: "Keeping", dependencies: ["NodeAPI", "Running", "WorkerProtocol"]),
     .target(name: "ServiceProxy", dependencies: ["NIOCore", "NIOHTTP1", "NIOPosix", "Serving"]),
-    .target(name: "Workspaces", dependencies: ["Files", "Programs"]),
+    .target(name: "Workspaces", dependencies: ["Files", "Keeping", "Programs"]),
     .target(name: "Hardware", dependencies: ["CNVML", "COpenCL", "Programs"]),
     .target(
       name: "Worker",

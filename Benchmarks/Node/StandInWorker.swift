@@ -152,7 +152,7 @@ private final class Connection: ChannelInboundHandler {
     case .activity: try send(ContainerActivity(), on: channel)
     // The number of the container's start. Its log stays empty.
     case .log: try send(1, on: channel)
-    case .ssh, .speed: channel.close(promise: nil)
+    case .ssh, .speed, .erase: channel.close(promise: nil)
     }
   }
 

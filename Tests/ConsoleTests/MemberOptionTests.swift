@@ -24,7 +24,7 @@ struct MemberOptionTests {
     "jobs": "<action> --data --sweep --follow --yes --json",
     "job": "<id> <action> <value> --data --follow --json",
     // A member's command never starts the node, so it does not read the passphrase.
-    "rent": machine + " <gpu> --gpus --for --at-most --workspace --max-price --template --image "
+    "rent": machine + " <gpu> --gpus --for --at-most --workspace --no-save --max-price --template --image "
       + "--entrypoint --port --env "
       + "--near --provider --stop-idle --attended --interruptible --partial-market --yes --later --wait --dry-run "
       + "--detach --json --data --passphrase-file",
@@ -67,7 +67,7 @@ struct MemberOptionTests {
 
   @Test("so has each word that the commands read themselves")
   func ownWords() {
-    let parts = ["template", "image", "command", "port", "env", "key", "unattended", "without"]
+    let parts = ["template", "image", "command", "port", "env", "key", "stop-idle", "unattended", "without"]
     #expect(SetupDraft.Part.allCases.map(\.rawValue) == parts)
     let actions = ["show", "logs", "budget", "unattended", "stop", "resume", "results", "discard", "run"]
     #expect(JobCommand.Action.allCases.map(\.rawValue) == actions)

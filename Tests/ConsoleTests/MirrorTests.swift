@@ -109,7 +109,7 @@ struct MirrorTests {
     try await save(from: "first")
     try await restore(to: "second")
     try await shell("rm second/thesis second.marker second.spare")
-    await #expect(throws: MirrorError.emptied) { try await save(from: "second") }
+    await #expect(throws: TransferError.emptied) { try await save(from: "second") }
     #expect(try await shell("cat saved/files/thesis").hasPrefix("results"))
 
     try await shell("touch second.marker")

@@ -136,6 +136,19 @@ struct PurchaseTests {
     #expect(warning.take(for: rental, nowMs: rental.endMs - 300_000) != nil)
   }
 
+  @Test("a shell is warned each time that its rental is about to end as idle")
+  func idleWarning() {
+    var rental = RentalDocument(of: FakeNode.lease(.ready), nowMs: 0)
+    var warning = EndWarning { $0 }
+    let nowMs = rental.startMs
+    let texts = [nowMs + 60_000, nowMs + 60_000, nil, nowMs + 120_000].map { idleEndMs in
+      rental.current.idleEndMs = idleEndMs
+      return warning.take(for: rental, nowMs: nowMs)
+    }
+    #expect(texts.map { $0 != nil } == [true, false, false, true])
+    #expect(texts[0]?.contains("is idle, and ends in 1m") == true)
+  }
+
   @Test("a shell is warned once of an interruption")
   func interruptionWarning() {
     let lease = FakeNode.lease(.ready) { ($0.interruptionNoticeMs, $0.interruptionMs) = (60_000, $0.startMs + 60_000) }

@@ -18,6 +18,15 @@ struct RentalRetryTests {
     #expect(attempts.request.avoidedProviders == ["aa"])
   }
 
+  @Test("a provider that has just started gets some seconds before it is ruled out")
+  func tooEarly() {
+    var attempts = RentalAttempts(PurchaseRequest(machines: [], durationMs: 1))
+    var early = PurchaseOutcome(.failed)
+    early.wasTooEarly = true
+    let pauses = (0..<3).map { _ in attempts.noteFailure(early, at: "aa", elapsedMs: 100).lowerBound }
+    #expect(pauses == [5000, 5000, 0] && attempts.request.avoidedProviders == ["aa"])
+  }
+
   @Test("a lease is given up two minutes after it was due, not counting delays that are the renter's")
   func overdue() {
     let preparing = FakeNode.lease(.preparing) { lease in

@@ -102,6 +102,18 @@ struct TaskNeedsTests {
     #expect(try machine.perform(run: "python3 of the image").log == "of the image\n")
   }
 
+  @Test("files from an earlier machine appear only after setup, and the start of run is known afterwards")
+  func earlierFiles() throws {
+    let machine = try LocalMachine()
+    let earlier = machine.places.earlierFiles.shellWord
+    try machine.run("mkdir -p \(earlier)/repo; echo weights > \(earlier)/repo/model")
+    let question = machine.scripts.runStart(format: "+%Y")
+    #expect(try machine.run(question).isEmpty)
+    let result = try machine.perform(setup: "mkdir repo", run: "cat repo/model")
+    #expect(result.phase == .ended(status: 0) && result.log == "weights\n")
+    #expect(String(decoding: try machine.run(question), as: UTF8.self).wholeMatch(of: /\n@2[0-9]{3}/) != nil)
+  }
+
   @Test("files outside of the outputs can be kept from the next job")
   func strayFiles() throws {
     let machine = try LocalMachine(attempt: "stray")

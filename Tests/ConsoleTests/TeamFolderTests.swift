@@ -18,14 +18,14 @@ struct TeamFolderTests {
     for path in [job.results + "/model", folder.file("log")] {
       try Data((0..<600_000).map { _ in UInt8.random(in: .min ... .max) }).write(to: URL(fileURLWithPath: path))
     }
-    var isFull: Bool { (try? team.room(limitBytes: 1_000_000).freeBytes) ?? 0 < 0 }
+    var isFull: Bool { team.room(limitBytes: 1_000_000).freeBytes < 0 }
 
-    try team.discardJobs(endedBeforeMs: .max)
+    try team.discardResults(fromBeforeMs: .max)
     #expect(isFull)
     try folder.markDone()
-    try team.discardJobs(endedBeforeMs: 1000)
+    try team.discardResults(fromBeforeMs: 1000)
     #expect(try ResultFolder(of: job).files().map(\.name) == ["model"])
-    try team.discardJobs(endedBeforeMs: .max)
+    try team.discardResults(fromBeforeMs: .max)
     #expect(try ResultFolder(of: job).files() == [])
     #expect(!isFull)
   }

@@ -75,6 +75,46 @@ struct KeeperCoreTests {
     #expect(keeper.machineEpoch == 1001)
   }
 
+  @Test("an automatic workspace holds up no login, and saves a machine that it has never reached before its end")
+  func automatic() {
+    var keeper = SimulatedKeeper()
+    keeper.beAutomatic()
+    keeper.transferFailure = "no route"
+    keeper.run(seconds: 5)
+    #expect(!keeper.stored.isAwaitingFiles)
+    keeper.machineEpoch = 7
+    keeper.transferFailure = nil
+    keeper.endLease()
+    keeper.run(seconds: 11)
+    #expect(keeper.savedEpoch == 7 && keeper.stored.state == .stopped && keeper.stored.warning == nil)
+  }
+
+  @Test("an automatic workspace stops quietly if its lease fails, or if another takes over its machine")
+  func automaticUnused() {
+    var failed = SimulatedKeeper()
+    failed.beAutomatic()
+    failed.lease.state = .failed
+    failed.run(seconds: 1)
+    #expect(failed.stored.state == .stopped && failed.trouble == nil)
+
+    var released = running()
+    released.requests = [.release]
+    released.run(seconds: 1)
+    #expect(released.stored.state == .stopped && !released.lease.isOver && released.requests.isEmpty)
+  }
+
+  @Test("a save that the end has broken is no trouble, even if the provider needs a moment for the next")
+  func brokenByEnd() {
+    var keeper = running()
+    keeper.transferFailure = "broken pipe"
+    keeper.requests = [.save]
+    keeper.run(seconds: 1)
+    keeper.endLease()
+    keeper.requests = [.stop]
+    keeper.run(seconds: 1)
+    #expect(keeper.stored.state == .stopping && keeper.trouble == nil)
+  }
+
   @Test("logins wait for as long as the restore fails")
   func failingRestore() {
     var keeper = SimulatedKeeper()
@@ -151,7 +191,7 @@ struct KeeperCoreTests {
     #expect(keeper.stored.warning?.hasSuffix("may be missing") == true)
   }
 
-  @Test("a stop ends the lease only after a save")
+  @Test("a stop that saves first ends the lease only after that")
   func stop() {
     var keeper = running()
     keeper.machineEpoch = 1001

@@ -49,6 +49,13 @@ struct SimulatedKeeper {
     core = KeeperCore(stored)
   }
 
+  /// The renter has named no workspace, so nothing waits for the files.
+  mutating func beAutomatic() {
+    stored = WorkspaceStatus(rental: "first", isAutomatic: true, stored: nil)
+    core = KeeperCore(stored)
+    savedEpoch = 0
+  }
+
   mutating func endLease() {
     lease.state = .ended
     lease.fetchEndMs = time + 60 * Self.minute

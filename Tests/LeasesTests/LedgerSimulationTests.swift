@@ -30,6 +30,7 @@ struct LedgerSimulationTests {
     "changes only what programs in a container may do": ["worker enableGuards"],
     "only keeps the market's core from trading, which PauseTests play": ["POST pause", "DELETE pause"],
     "only cancels orders, which TradingProgramTests play": ["POST cancel", "PUT tags/{tag}"],
+    "only ends the keeping of files early, as an eviction does": ["POST leases/{id}/erase"],
     "only marks what the owner has read": ["POST news/read"],
     "says where money goes outside the node": ["PUT payment-methods"],
     "deletes files and containers that the worker's core does not run": ["worker discard", "worker clear"],

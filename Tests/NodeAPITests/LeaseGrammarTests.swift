@@ -37,10 +37,10 @@ struct LeaseGrammarTests {
     "an error names the value and what is allowed",
     arguments: [
       ("lease", "expected a lease's name after \"lease\""),
-      ("lease 52", "the lease's name is \"52\"; allowed: 64 hexadecimal digits, or at least the first 4"),
+      ("lease 5/2", "the lease's name is \"5/2\"; allowed: 64 hexadecimal digits, or at least the first 4"),
       (
         "lease 52c1 images x",
-        "\"images\" is not understood; did you mean image? allowed here: template, image, command, port, env, key, "
+        "\"images\" is not understood; did you mean image? allowed here: template, image, command, port, env, key, stop-idle, "
           + "unattended, without"
       ),
       ("lease 52c1 image", "expected an image's name after \"image\""),
@@ -78,8 +78,9 @@ struct LeaseGrammarTests {
     #expect(completion.candidates(before: "end 5").words == ["52c1"])
     #expect(
       completion.candidates(before: "lease 52c1 ").words == [
-        "template", "image", "command", "port", "env", "key", "unattended", "without", "log", "restart", "load",
-        "check", "sign", "report",
+        "template", "image", "command", "port", "env", "key", "stop-idle", "unattended", "without", "log", "restart",
+        "load",
+        "check", "sign", "report", "results", "discard", "erase",
       ])
     #expect(completion.candidates(before: "lease 52c1 image ").words == [])
     #expect(completion.candidates(before: "lease 52c1 image x c").words == ["command"])

@@ -5,7 +5,7 @@ import WorkerProtocol
 
 @Suite("Leases in words")
 struct LeaseTextTests {
-  @Test("the list fits 80 columns, and says below it why a lease has failed")
+  @Test("the list has its times within 80 columns, and says below it why a lease has failed")
   func list() {
     let table = text().rentals(
       of: [
@@ -17,11 +17,22 @@ struct LeaseTextTests {
         },
       ], isAll: false)
     let lines = table.split(separator: "\n")
-    #expect(lines.prefix(3).allSatisfy { $0.count <= 80 }, "\(table)")
-    #expect(lines[0].split(separator: " ") == ["LEASE", "STATE", "YOU", "CLASS", "GPUS", "FROM", "TO"])
+    #expect(lines[2].prefix(80).contains("14 Oct 15:00:00"), "\(table)")
+    #expect(lines[0].split(separator: " ") == ["LEASE", "STATE", "YOU", "CLASS", "GPUS", "FROM", "TO", "COST", "RUNS"])
     #expect(lines[1].hasPrefix("52c1   preparing  rent  rtxpro6000s-96g"))
     #expect(lines[3] == "7b: GPU 1 is gone (not signed by both sides).")
     #expect(text().rentals(of: [], isAll: false).contains("leases all"))
+  }
+
+  @Test("the list tells rentals apart by their workspace or job, and their image")
+  func work() {
+    var art = RentalDocument(of: lease(.ready) { $0.setup = LeaseSetupDocument(image: "docker.io/me/paint:2") }, nowMs: 0)
+    art.workspace = WorkspaceDocument(name: "art", state: .running, path: "")
+    art.costMicros = 420_000
+    var training = RentalDocument(of: lease(.ready), nowMs: 0)
+    training.job = "3fa2"
+    let table = text().rentals([art, training], isAll: false)
+    #expect(table.contains("0.42  art, paint:2") && table.contains("job 3fa2"), "\(table)")
   }
 
   @Test("the list has what is in use first, and then the latest")

@@ -8,7 +8,7 @@ extension ContainerTests {
   struct KeptDiskTests {
     private static let model = ".cache/huggingface/hub/models--a--b/blobs/1"
 
-    @Test("only its workspace gets a disk back, with its models and with the changes made since")
+    @Test("only its workspace gets a disk back, with its models and packages, and with the changes made since")
     func resuming() async throws {
       let standing = "all at 2"
       try await RentalScene.with(settings: "credit: {early_end: used}\n", standing: standing) { scene in
@@ -24,7 +24,7 @@ extension ContainerTests {
         let first = try await scene.rent("h100", "--workspace", "art")
         let work = """
           cd /workspace && mkdir -p $(dirname \(Self.model)) /opt/out && echo weights > \(Self.model)
-          echo secret > .cache/huggingface/token && echo mine > notes && echo old > draft && echo lost > /opt/out/image
+          echo secret > .cache/huggingface/token && echo mine > notes && echo old > draft && echo installed > /opt/out/image
           """
         _ = try await scene.shell(first, work)
         let warnings = try await stop("art")
@@ -45,8 +45,8 @@ extension ContainerTests {
         #expect(
           try await renter.command("rent", "--workspace", "art", "--dry-run").output.contains("still have your disk"))
         let second = try await scene.rent("--workspace", "art")
-        let found = try await scene.shell(second, "cd /workspace && ls && cat notes \(Self.model)")
-        #expect(found == "notes\nedited\nweights\n")
+        let found = try await scene.shell(second, "cd /workspace && ls && cat notes \(Self.model) /opt/out/image")
+        #expect(found == "notes\nedited\nweights\ninstalled\n")
         #expect(try await renter.command("end", second.name).error.contains("Not saved: logins"))
         #expect(access(files + Self.model, F_OK) == 0)
       }

@@ -1,6 +1,7 @@
 import Foundation
 import Programs
 import Testing
+import WorkerProtocol
 
 @testable import Worker
 @testable import WorkerCore
@@ -17,6 +18,38 @@ struct DiskShortageTests {
       DiskShortage(missingBytes: $0, holdings: holdings).victim(amongOldestFirst: ["spared", "small", "job"])?.id
     }
     #expect(victims == [nil, "small", "job", "spared", nil])
+  }
+
+  @Test("what was written in the image's working directory joins the workspace, and no link is followed")
+  func workingFiles() throws {
+    let scratch = try Scratch()
+    let folder = LeaseFolder(of: "0123", in: scratch.path)
+    func shell(_ script: String) throws -> String {
+      try Program.run("sh", ["-c", #"mkdir -p "$0" && cd "$0" && "# + script, folder.disk])
+    }
+    _ = try shell(
+      """
+      mkdir -p host changes/upper/app/runs changes/upper/app/trap changes/upper/opt workspace/from-image
+      touch host/secret changes/upper/app/runs/model changes/upper/app/trap/planted changes/upper/opt/package
+      ln -s $PWD/host changes/upper/app/door && ln -s $PWD/host workspace/from-image/trap
+      """)
+    var container = MadeContainer(setup: LeaseSetupDocument(), image: "app")
+    container.workingDirectory = "/app"
+    container.imageId = "1234"
+    container.setup.diskKey = String(repeating: "0", count: 32)
+    let layer = KeptLayer(folder: folder)
+    try layer.close(after: container)
+    #expect(try shell("find host workspace -type f | sort") == "host/secret\nworkspace/from-image/runs/model\n")
+
+    try layer.take(forImage: "1234")
+    #expect(try shell("ls changes/upper/opt") == "package\n")
+    try layer.close(after: container)
+    try KeptFiles(folder: folder).reduce(byBytes: 1)
+    #expect(
+      try shell("ls . workspace/from-image/runs").split(separator: "\n").filter { !$0.hasSuffix(":") } == [
+        "host", "workspace", "model",
+      ])
+    withExtendedLifetime(scratch) {}
   }
 
   @Test("the largest files go first, the listed ones stay, and nothing outside of the workspace is touched")

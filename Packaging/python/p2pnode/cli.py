@@ -166,6 +166,7 @@ def run_on_node(login: Login, words: list[str]) -> int:
     if outcome.follow_up is None:
         return outcome.status
     if outcome.follow_up["kind"] == "download":
-        download_results(connection, outcome.follow_up["names"][0])
+        name, source = outcome.follow_up["names"]
+        download_results(connection, name, source=source)
         return outcome.status
     return shells.log_in(connection, outcome.follow_up, ssh_words)

@@ -1,4 +1,4 @@
-"""Downloads a job's outputs."""
+"""Downloads a job's outputs, or the files that were saved from a rental."""
 
 from __future__ import annotations
 
@@ -21,6 +21,8 @@ RESULTS_FOLDER = "p2pnode-results"
 # Without a prefix, Windows opens no folder with a longer path.
 LONGEST_PLAIN_PATH = 240
 MOST_LISTED = 10
+# A rental's folder is named by so many digits of its id.
+FOLDER_DIGITS = 8
 
 
 @dataclass(frozen=True)
@@ -65,17 +67,20 @@ def listed(lines: list[str]) -> str:
     return "".join(f"\n  {line}" for line in lines[:MOST_LISTED] + rest)
 
 
-def download_results(connection: Connection, job: str, system: FileSystem | None = None) -> list[Path]:
+def download_results(
+    connection: Connection, name: str, system: FileSystem | None = None, source: str = "jobs"
+) -> list[Path]:
     """Continues an earlier download. A file that fails holds back no other."""
-    folder = results_folder(job)
-    listing = connection.call("GET", f"jobs/{job}/results")
+    folder = results_folder(name[:FOLDER_DIGITS] if source == "rentals" else name)
+    route = f"{source}/{name}"
+    listing = connection.call("GET", f"{route}/results")
     results = [Result(file["name"], file["bytes"], file["modified_ms"], file["id"]) for file in listing]
     folder.mkdir(parents=True, exist_ok=True)
     (folder.parent / ".gitignore").write_text("*\n")
     system = system or FileSystem(os.name == "nt", ignores_case=(folder.parent / ".GITIGNORE").exists())
     names = local_paths((result.original for result in results), system)
 
-    download = Download(connection, job, folder, Progress("Downloading", sum(result.size for result in results)))
+    download = Download(connection, route, folder, Progress("Downloading", sum(result.size for result in results)))
     paths: list[Path] = []
     renamed: list[str] = []
     failed: list[str] = []
@@ -99,12 +104,12 @@ def download_results(connection: Connection, job: str, system: FileSystem | None
 
 
 class Download:
-    """The files of one job, one after another."""
+    """The files of one job or rental, one after another."""
 
-    def __init__(self, connection: Connection, job: str, folder: Path, progress: Progress) -> None:
+    def __init__(self, connection: Connection, route: str, folder: Path, progress: Progress) -> None:
         self.progress = progress
         self._connection = connection
-        self._job = job
+        self._route = route
         self._folder = folder
         self._done_bytes = 0
 
@@ -127,7 +132,7 @@ class Download:
     def _continue(self, result: Result, partial: Path) -> None:
         offset = partial.stat().st_size if partial.exists() else 0
         query = result.query | {"modified_ms": result.modified_ms, "offset": offset}
-        with self._connection.stream("GET", f"jobs/{self._job}/result", params=query) as response:
+        with self._connection.stream("GET", f"{self._route}/result", params=query) as response:
             with partial.open("ab") as file:
                 for chunk in response.iter_bytes():
                     file.write(chunk)

@@ -24,11 +24,15 @@ extension Job {
 
   /// How much time a new machine should have in advance, in whole steps.
   package func plannedMs(on plan: PurchasePlan) -> Int64 {
-    plannedMs(stepMs: plan.terms.durationMs, preparationMs: plan.preparationMs)
+    let isHoldingFree = plan.terms.earlyEnd == .used && !plan.quote.isPaidByDeposit
+    return plannedMs(stepMs: plan.terms.durationMs, preparationMs: plan.preparationMs, isHoldingFree: isHoldingFree)
   }
 
-  package func plannedMs(stepMs: Int64, preparationMs: Int64) -> Int64 {
-    guard let unattendedMs = task.unattendedMs, unattendedMs - workDoneMs > stepMs else { return stepMs }
+  /// - Parameter isHoldingFree: whether unused time is neither billed nor prepaid. Only then does a task of unknown length
+  ///   hold all of the time that its plan assumes.
+  package func plannedMs(stepMs: Int64, preparationMs: Int64, isHoldingFree: Bool = false) -> Int64 {
+    let wantedMs = task.isLengthAssumed == true && isHoldingFree ? task.workMs : task.unattendedMs
+    guard let unattendedMs = wantedMs, unattendedMs - workDoneMs > stepMs else { return stepMs }
     return (preparationMs + unattendedMs - workDoneMs).roundedUp(to: stepMs)
   }
 
@@ -43,7 +47,7 @@ extension Job {
   /// Whether so much planned time waits for the trial period. A task without `run` is over before it needs its time.
   package func needsTrial(plannedMs: Int64) -> Bool {
     let onlyPrepares = task.run.isEmpty && task.resources.allSatisfy { $0.idleMs > 0 }
-    return plannedMs > max(Placement.usualStepMs, task.stepMs) && !onlyPrepares
+    return plannedMs > max(Placement.usualStepMs, task.stepMs) && !onlyPrepares && task.isLengthAssumed != true
   }
 
   /// Whether the present machine should be bought ahead and authorized by now.
@@ -133,6 +137,7 @@ extension Job {
     request.avoidedProviders = avoided.sorted()
     // The job authorizes that itself, after its trial period.
     request.unattended = false
+    request.savesFiles = false
     return request
   }
 

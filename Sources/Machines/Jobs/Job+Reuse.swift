@@ -103,8 +103,10 @@ extension Job {
       sinceMs: now, leaseCount: machine.leases.count,
       paidMicrosByLease: leases.allSatisfy { $0.costMicros != nil } ? paid : nil,
       stalePaths: keepsWorkdir ? Set(earlier.task.outputs + task.outputs).sorted() : ["."])
+    // At a provider that takes a deposit, only a job with a stated length has planned any time.
+    let isHoldingFree = kept.isBilledByUse && earlier.task.isLengthAssumed == true
     if let unattendedMs = task.unattendedMs, unattendedMs > task.stepMs || kept.plannedMs != nil {
-      let plannedMs = plannedMs(stepMs: kept.stepMs, preparationMs: 0)
+      let plannedMs = plannedMs(stepMs: kept.stepMs, preparationMs: 0, isHoldingFree: isHoldingFree)
       // What is left of a step will do for a job that plans no more than one.
       machine.plannedMs = plannedMs > kept.stepMs ? plannedMs : 0
     }

@@ -99,6 +99,8 @@ package struct JobTask: Codable, Hashable, Sendable {
   package var run = ""
   /// What is fetched, as paths below the working directory.
   package var outputs = ["outputs"]
+  /// True if what else `run` writes in the working directory is fetched too, as far as it fits; nil otherwise.
+  package var fetchesNewFiles: Bool?
   /// The region in or near which the machine should be.
   package var near: String?
   /// How long the work is expected to take.
@@ -108,6 +110,8 @@ package struct JobTask: Codable, Hashable, Sendable {
   package var patienceMs: Int64 = 120_000
   /// How much work is bought ahead, so that it continues while the renter's node is off. Nil if the job needs its node.
   package var unattendedMs: Int64?
+  /// True if the renter has said nothing about its length; nil otherwise.
+  package var isLengthAssumed: Bool?
   /// The time between SIGTERM and SIGKILL; nil for the default.
   package var statedGraceMs: Int64?
   /// The version of Python that it gets; nil for the image's own.

@@ -144,9 +144,19 @@ package struct MachineScripts: Sendable {
     """
   }
 
+  /// Writes a line with `@` and the time at which `run` has first started, if it has.
+  package func runStart(format: String) -> String {
+    """
+    \(Self.preamble)
+    marker=$(ls -tr \(workspace)/.job-\(jobID)*/\(TaskPlaces.runMarkerName) 2> /dev/null | head -n 1)
+    [ -z "$marker" ] || printf '\\n@%s' "$(date -u -r "$marker" \(format))"
+    """
+  }
+
   /// Writes the names of a few files in the workspace that `run` has written and that are not fetched, a line each.
-  package func listStrayFiles(outputs: [String]) -> String {
-    "\(findStrayFiles(outputs: outputs)) -print 2> /dev/null | head -n 3 | cut -c 3-200"
+  package func listStrayFiles(of task: JobTask) -> String {
+    let fetched = task.fetchesNewFiles == true ? ["*"] : task.outputs
+    return "\(findStrayFiles(outputs: fetched)) -print 2> /dev/null | head -n 3 | cut -c 3-200"
   }
 
   /// Gives those files a second name in ``TaskPlaces/strayFiles(ofJob:)``, so that they outlive the working directory.

@@ -9,6 +9,7 @@ package struct TaskPlaces: Sendable {
 
   /// The command that runs that rsync on the machine.
   package static let rsync = "PATH=\(tools):$PATH rsync"
+  static let runMarkerName: String = "run-started"
 
   let attempt: String
   /// The folder that outlives the container.
@@ -36,7 +37,9 @@ package struct TaskPlaces: Sendable {
   package var control: String { "\(workspace)/.job-\(attempt)" }
   package var workdir: String { "\(workspace)/\(JobTask.workdir)" }
   /// The file that is created when `setup` is finished.
-  var runMarker: String { "\(control)/run-started" }
+  var runMarker: String { "\(control)/\(Self.runMarkerName)" }
+  /// Where the files wait for `setup` that the task has written outside of its outputs on earlier machines.
+  package var earlierFiles: String { "\(control)/earlier" }
   var keepList: String { "\(workspace)/\(WorkerStream.keepList)" }
   var doneMarker: String { "\(workspace)/\(WorkerStream.doneMarker)" }
 

@@ -140,7 +140,14 @@ package struct TaskScript {
 
   /// A machine whose `run` has returned may still serve the others, as Ray's workers do, so all end together.
   private var stages: [String] {
-    let noteStart = "{ touch \(places.runMarker.shellWord) 2> /dev/null; true; }"
+    let marker = places.runMarker.shellWord
+    let earlier = places.earlierFiles.shellWord
+    // Listings have times in seconds, and what `setup` has made must not pass for a result.
+    let pause = task.fetchesNewFiles == true && !task.setup.isEmpty ? "sleep 1; " : ""
+    // The newer file wins, so that an upload replaces its older version among the results.
+    let takeEarlier =
+      "[ ! -d \(earlier) ] || { cp -alfu \(earlier)/. \(places.workdir.shellWord) && rm -rf \(earlier); }"
+    let noteStart = "{ { \(takeEarlier); } && { \(pause)touch \(marker) 2> /dev/null; }; true; }"
     let all = [
       "step \(control)/setup", group?.meet(at: .ready), noteStart, "step \(control)/run", group?.meet(at: .done),
     ]

@@ -19,8 +19,10 @@ package struct KeeperCore: RunnerCore {
   package static let tickMs: Int64 = 500
   private static let savePauseMs: Int64 = 300_000
   private static let retryPauseMs: Int64 = 10_000
-  /// How often that pause doubles while the saves of a running machine fail.
+  /// How often that pause doubles while saves fail.
   private static let mostDoublings: Int = 4
+  /// So often a save that the renter may be waiting for is tried before the pause grows.
+  private static let promptLastSaves: Int = 30
   /// How often the node is asked while there is nothing to do.
   private static let quietPauseMs: Int64 = 10_000
   /// After so many pauses without a save, saving has fallen behind.
@@ -64,6 +66,7 @@ package struct KeeperCore: RunnerCore {
       storedStatus = statusOnDisk
       if let latestRental, latestRental != status.rental { replacedMs = replacedMs ?? now }
       self.requests = replacedMs == nil ? requests : []
+      if self.requests.contains(.release) { return stop(problem: nil, into: &effects) }
       if isLookDue(now: now) { effects.append(.readLease(status.lease)) }
     case .lease(let lease?):
       status.lease = lease.id
@@ -77,8 +80,11 @@ package struct KeeperCore: RunnerCore {
       stop(problem: "the node no longer knows its last lease", into: &effects)
     case .nodeStopped:
       isNodeStopped = true
-    case .transferred(let transfer, let lease, let outcome, let durationMs, let leftOut):
-      status.leftOut = leftOut ?? status.leftOut
+    case .transferred(let transfer, let lease, let outcome, let durationMs, let omissions):
+      if let omissions {
+        status.leftOut = omissions.leftOut
+        status.remainder = omissions.remainder
+      }
       conclude(transfer, with: lease, outcome, durationMs: durationMs, now: now, into: &effects)
     case .endRefused(let reason):
       status.problem = reason
@@ -139,6 +145,9 @@ package struct KeeperCore: RunnerCore {
 
   /// Saves the files as the machine has left them, for as long as its provider keeps them.
   private mutating func finish(_ lease: LeaseDocument, now: ComputerTime, into effects: inout [KeeperEffect]) {
+    // Nobody has been let in, and there was nothing to restore.
+    if status.isAutomatic == true, lease.state == .failed { return stop(problem: nil, into: &effects) }
+    status.fetchEndMs = lease.fetchEndMs
     // Only the machine knows for certain whether a restore has finished, and released the start command.
     guard !lease.isOver || lease.fetchEndMs != nil else {
       let loss = "the provider no longer has the files of lease \(lease.name)"
@@ -147,6 +156,11 @@ package struct KeeperCore: RunnerCore {
       return stop(problem: mayHaveWork ? loss : nil, into: &effects)
     }
     guard status.state != .stopping || transferPause.isOver(now: now) || isLastChance(now: now) else { return }
+    // The end breaks a save that is under way, which says nothing about the last one.
+    if status.state != .stopping, status.failures == 1 {
+      status.problem = nil
+      status.failures = nil
+    }
     begin(.save, with: lease, into: &effects)
   }
 
@@ -209,7 +223,7 @@ package struct KeeperCore: RunnerCore {
       noteFailure(of: transfer, "the machine has lost the restored files", now: now)
     case (_, .failed(let reason)):
       noteFailure(of: transfer, reason, now: now)
-      if transfer == .save, status.state == .saving { backOff(savingMs: durationMs, now: now) }
+      if transfer == .save { backOff(savingMs: durationMs, now: now) }
     }
     hasRefilled = false
 
@@ -249,7 +263,9 @@ package struct KeeperCore: RunnerCore {
 
   /// Time in which a save runs does not count as idle, so one failure after another would keep a forgotten machine.
   private mutating func backOff(savingMs: Int64, now: ComputerTime) {
-    let doublings = min((status.failures ?? 1) - 1, Self.mostDoublings)
+    let promptTries = status.state == .saving ? 1 : Self.promptLastSaves
+    guard let failures = status.failures, failures >= promptTries else { return }
+    let doublings = min(failures - promptTries, Self.mostDoublings)
     transferPause = Pause(from: now, for: max(Self.retryPauseMs << doublings, 4 * savingMs))
   }
 

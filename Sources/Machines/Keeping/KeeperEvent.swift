@@ -3,7 +3,11 @@ import Running
 
 /// What the owner asks of a keeper. Each is a file, which the keeper removes when it has finished or failed.
 package enum KeeperRequest: String, CaseIterable, Sendable {
-  case save, stop
+  case save
+  /// Saves, and then ends the lease unless it is over.
+  case stop
+  /// Leaves the machine to another workspace.
+  case release
 }
 
 /// One copy of a workspace's files.
@@ -26,6 +30,19 @@ package enum WorkspaceTransfer: Equatable, Sendable {
   }
 }
 
+/// What a save has not taken.
+package struct SaveOmissions: Sendable {
+  /// By their kind.
+  let leftOut: [LeftOutDocument]
+  /// For lack of room, for people.
+  package let remainder: String?
+
+  package init(leftOut: [LeftOutDocument], remainder: String?) {
+    self.leftOut = leftOut
+    self.remainder = remainder
+  }
+}
+
 /// What a ``KeeperCore`` learns.
 package enum KeeperEvent: RunnerEvent {
   case tick
@@ -34,9 +51,9 @@ package enum KeeperEvent: RunnerEvent {
   /// The lease that has the machine now; nil if the node does not know it.
   case lease(LeaseDocument?)
   case nodeStopped
-  /// The duration leaves out the time for which the computer slept. Only a finished save says what it has left out.
+  /// The duration leaves out the time for which the computer slept. Only a save that has run through has omissions.
   case transferred(
-    WorkspaceTransfer, LeaseDocument, WorkspaceTransfer.Outcome, durationMs: Int64, leftOut: [LeftOutDocument]? = nil)
+    WorkspaceTransfer, LeaseDocument, WorkspaceTransfer.Outcome, durationMs: Int64, omissions: SaveOmissions? = nil)
   case endRefused(String)
   case failed(KeeperEffect, reason: String)
 }

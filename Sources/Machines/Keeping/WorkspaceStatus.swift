@@ -28,6 +28,8 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
   package var isRestored = false
   /// `true` if the machine was in use before it got the workspace, so that it is saved before anything is restored.
   package var isAdopted: Bool?
+  /// `true` if the renter has asked for no workspace. Nothing waits for such a one, since it starts empty.
+  package var isAutomatic: Bool?
   package var problem: String?
   /// Why changes from an earlier rental or machine may be missing.
   package var warning: String?
@@ -39,6 +41,10 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
   package var program: Program?
   /// What the last save has left out.
   package var leftOut: [LeftOutDocument]?
+  /// What did not fit into it, for people.
+  package var remainder: String?
+  /// Until when the provider keeps the files; nil before the end.
+  package var fetchEndMs: Int64?
   /// The latest loss of the machine's files that the keeper has seen.
   private var filesLostMs: Int64?
   /// `true` from a loss of the machine's files until they are known to be back.
@@ -50,9 +56,10 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
   }
 
   /// The status of the latest rental. What is stored may still be about the one before.
-  package init(rental: String, isAdopted: Bool? = nil, stored: WorkspaceStatus?) {
+  package init(rental: String, isAdopted: Bool? = nil, isAutomatic: Bool? = nil, stored: WorkspaceStatus?) {
     self.init(rental: rental)
     self.isAdopted = isAdopted
+    self.isAutomatic = isAutomatic
     guard let stored else { return }
     leftOut = stored.leftOut
     if stored.rental == rental {
@@ -64,7 +71,7 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
 
   /// Whether a problem puts changes at risk. A keeper stops with a problem only if it does, even when a damaged status
   /// has forgotten the restore.
-  package var mayHaveHadWork: Bool { isRestored || isAdopted == true || state == .stopped }
+  package var mayHaveHadWork: Bool { isRestored || isAdopted == true || isAutomatic == true || state == .stopped }
 
   /// The rental to work on. An earlier one that has not had its last save comes before this one.
   package func unfinished(after stored: WorkspaceStatus?) -> WorkspaceStatus? {
@@ -75,7 +82,9 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
   package var looksAfterLease: Bool { state != .stopped || problem == nil }
 
   /// Whether the machine still waits for the saved files.
-  package var isAwaitingFiles: Bool { state == .waiting || state == .restoring }
+  package var isAwaitingFiles: Bool {
+    (state == .waiting || state == .restoring) && (isRestored || isAutomatic != true)
+  }
 
   /// Whether the machine has lost its files, and the keeper has yet to see that. Logins wait meanwhile.
   package func overlooksLoss(on lease: LeaseDocument) -> Bool {

@@ -31,6 +31,9 @@ package struct BidStatus: Sendable {
 
   var wasRejected: Bool { rejections.contains { $0 != nil } }
 
+  /// Whether the provider could not hold the hours yet, as in the first moments after its node has started.
+  var wasTooEarly: Bool { !isBarred && rejections.contains(.noHold) }
+
   /// Whether another buyer has got the hours.
   var hasLostRace: Bool { !isBarred && rejections.contains(.noCapacity) }
 

@@ -63,12 +63,14 @@ extension EndingPlan {
   }
 
   /// Adds the work that is on the lease.
-  package mutating func addWork(on lease: String, workspaces: [WorkspaceDocument], job: String?) {
-    workspace = workspaces.first { $0.lease == lease && $0.state != .stopped }?.name
+  ///
+  /// - Parameter damaged: the workspaces that do not know where they are.
+  package mutating func addWork(workspace: String?, damaged: [WorkspaceDocument], job: String?) {
+    self.workspace = workspace
     self.job = job
     if let job { notes.append("Job \(job) loses its machine. Stopping the job instead lets its task save its work.") }
-    if let workspace { return notes.append("Workspace \(workspace) is saved first.") }
-    warnings += workspaces.filter { $0.state == .unknown }.map {
+    guard workspace == nil else { return }
+    warnings += damaged.map {
       "If workspace \($0.name) is on this lease, it has not been saved: \($0.problem ?? "")"
     }
   }

@@ -18,7 +18,7 @@ package struct IdleWatch: Sendable {
     (\.processorMs, 50), (\.diskBytes, 20_000), (\.networkBytes, 1000), (\.sshBytes, 64),
   ]
 
-  private let limitMs: Int64
+  package let limitMs: Int64
   private let longestGapMs: Int64
   private var busyMs: Int64
   private var observedMs: Int64

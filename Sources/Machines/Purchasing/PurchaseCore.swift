@@ -48,6 +48,7 @@ package struct PurchaseCore: Sendable {
   private var attempt = 0
   private var pauseCount = 0
   private var hasLostRace: Bool = false
+  private var wasTooEarly: Bool = false
   /// Whether the offer that the last bid has missed may still be in the book.
   private var mustPause = false
   /// The providers that are not asked again.
@@ -126,6 +127,7 @@ package struct PurchaseCore: Sendable {
     if outcome.state == .waiting { outcome.reason = "\(name) has not answered yet" }
     guard outcome.state == .failed else { return reply(outcome) }
     if status.hasLostRace { hasLostRace = true }
+    if status.wasTooEarly { wasTooEarly = true }
     // From a firm sale until the replacement, the provider declines bids for its interruptible offer.
     let mayBeOutdated = order.terms.interruptionNoticeMs != nil && status.wasRejected && !status.isBarred
     let mayAskAgain = mayBeOutdated ? attempt < Self.mostPauses : attempt == 0 && status.hasMissedOffer
@@ -143,6 +145,7 @@ package struct PurchaseCore: Sendable {
     var explained = outcome
     explained.reason = reasons.isEmpty ? nil : reasons.joined(separator: "; ")
     if outcome.state == .failed, hasLostRace { explained.lostRace = true }
+    if outcome.state == .failed, wasTooEarly { explained.wasTooEarly = true }
     return .reply(explained)
   }
 }

@@ -54,6 +54,9 @@ extension PurchaseRequest {
     }
   }
 
+  /// Whether its files are saved although it names no workspace.
+  package var getsAutomaticWorkspace: Bool { extends == nil && workspace == nil && savesFiles != false }
+
   /// What a new lease runs, apart from its keys.
   package func setup(ofChoice index: Int) -> LeaseSetupDocument {
     var setup = LeaseSetupDocument(image: machines?[index].image, command: command, environment: environment)
@@ -71,6 +74,8 @@ extension PurchaseRequest {
     request.priceMicros = nil
     request.environment = LeaseSetupDocument(environment: environment).rememberedEnvironment
     request.partialMarket = nil
+    request.count = nil
+    request.keptDisk = nil
     request.startsNow = nil
     request.atMostMicros = nil
     request.durationMs = forRanking.durationMs

@@ -5,6 +5,8 @@ package struct RentalAttempts: Sendable {
   /// So often a provider's plan may fail, other than by a lost race.
   private static let mostFailures: Int = 3
   private static let longestPauseMs: Int64 = 10_000
+  /// The time for a provider whose node has just started to reach its worker.
+  private static let startingMs: ClosedRange<Int64> = 5000...8000
 
   /// What to plan next.
   package private(set) var request: PurchaseRequest
@@ -25,7 +27,7 @@ package struct RentalAttempts: Sendable {
     }
     failures[provider, default: 0] += 1
     if failures[provider] == Self.mostFailures { avoid(provider) }
-    return 0...0
+    return outcome.wasTooEarly == true && failures[provider, default: 0] < Self.mostFailures ? Self.startingMs : 0...0
   }
 
   package mutating func avoid(_ provider: String) {

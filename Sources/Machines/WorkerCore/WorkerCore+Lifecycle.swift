@@ -160,7 +160,7 @@ extension WorkerCore {
     effects += [.keep(held), .close(id)]
   }
 
-  private mutating func discard(_ id: String, into effects: inout [WorkerEffect]) {
+  mutating func discard(_ id: String, into effects: inout [WorkerEffect]) {
     leases[id]?.held.fetchEndMs = nil
     leases[id]?.phase = .wiping(.stopped(reason: "its /workspace is wiped"))
     effects.append(.wipe(id))

@@ -88,6 +88,7 @@ package struct WorkerCore: Sendable {
       if leases[id]?.isOver == false { end(id, as: outcome, now: now, into: &effects) }
     case .containerRemoved(let id): releaseGPUs(of: id)
     case .wiped(let id): wiped(id, into: &effects)
+    case .erasureRequested(let id): if leases[id]?.phase == .closed { discard(id, into: &effects) }
     case .timer:
       stopOverdue(now: now, into: &effects)
       stopIncomplete(now: now, into: &effects)

@@ -34,6 +34,8 @@ package enum WorkerEvent: Sendable {
   case containerRemoved(String)
   /// Nothing of the lease is left on the machine, or after ``WorkerEffect/close(_:)`` only its `/workspace`.
   case wiped(String)
+  /// The renter no longer wants the files in this folder of a closed lease.
+  case erasureRequested(String)
   /// Time has passed; due once a second.
   case timer
 }

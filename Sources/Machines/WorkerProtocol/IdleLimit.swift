@@ -4,6 +4,8 @@ public enum IdleLimit {
   public static let allowedMs: ClosedRange<Int64> = 60_000...30 * 86_400_000
   /// The note with which either party ends an idle lease.
   public static let endNote: String = "it was idle"
+  /// The value with which a change of a lease's setup lifts its limit.
+  public static let neverMs: Int64 = 0
   /// The variable in a lease's setup that has the limit in milliseconds.
   static let variable: String = "P2PNODE_STOP_IDLE_MS"
 }
@@ -17,6 +19,9 @@ extension LeaseSetupDocument {
     }
     set { setVariable(IdleLimit.variable, to: newValue.map { "\($0)" }) }
   }
+
+  /// Whether it sets a limit, or lifts one with ``IdleLimit/neverMs``.
+  public var statesIdleLimit: Bool { idleLimitMs != nil || environment?[IdleLimit.variable] == "\(IdleLimit.neverMs)" }
 }
 
 /// What the programs in a container have done since it started. Only the change between two readings means anything.

@@ -32,7 +32,8 @@ extension LeaseSetupDocument {
 
   /// Whether a change to this setup stops what runs. Keys and forwarded ports do not.
   public func restartsContainer(after former: LeaseSetupDocument) -> Bool {
-    let variables = [self, former].map { ($0.environment ?? [:]).filter { $0.key != LeaseTool.variable } }
+    let onlyForNodes = [LeaseTool.variable, IdleLimit.variable]
+    let variables = [self, former].map { ($0.environment ?? [:]).filter { !onlyForNodes.contains($0.key) } }
     return image != former.image || command != former.command || group != former.group || variables[0] != variables[1]
   }
 }

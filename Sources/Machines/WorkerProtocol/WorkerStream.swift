@@ -18,6 +18,8 @@ public struct WorkerStream: Codable, Hashable, Sendable {
     case done
     /// A ``ContainerActivity`` as a line.
     case activity
+    /// Erases the files of a lease that is over, and answers with a line with `true`.
+    case erase
   }
 
   /// The name of the file in `/workspace` by which a renter says that its work is done.

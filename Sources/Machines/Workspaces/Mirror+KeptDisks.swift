@@ -55,7 +55,7 @@ extension Mirror {
       try prepareFiles()
       let words = ["sh", "-c", script, files, "\(listsFolder)/\(marker)"] + remote.words(running: removal)
       do throws(Program.Failure) { _ = try await BackgroundProgram.run(words) } catch {
-        throw MirrorError.failed(error.firstMessage)
+        throw TransferError.failed(error.firstMessage)
       }
     }
   }

@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import Keeping
 import Programs
 
 /// A folder on this computer that is restored to rented machines and saved from them, with its earlier states.
@@ -48,8 +49,8 @@ package struct Mirror: Sendable {
   }
 
   private var historyFolder: String { records + "/history" }
-  private var incoming: String { records + "/incoming" }
-  private var interrupted: String { records + "/interrupted" }
+  var incoming: String { records + "/incoming" }
+  var interrupted: String { records + "/interrupted" }
   private var complete: String { records + "/complete" }
   /// Without the record, the next save merges and pins, which loses nothing.
   var recordFile: StateFile<Record> {
@@ -72,10 +73,10 @@ package struct Mirror: Sendable {
   package func withoutSaves(_ body: () async throws -> Void) async throws { try await locked(LOCK_SH, body) }
 
   /// The progress of the restore or save that writes this log.
-  package static func percent(in log: String) -> Int? { Transfer.percent(in: log) }
+  package static func percent(in log: String) -> Int? { TransferLog.percent(in: log) }
 
   /// How long it may still take.
-  package static func remainingMs(in log: String) -> Int64? { Transfer.remainingMs(in: log) }
+  package static func remainingMs(in log: String) -> Int64? { TransferLog.remainingMs(in: log) }
 
   // MARK: Restoring and saving
 
@@ -84,11 +85,9 @@ package struct Mirror: Sendable {
     try await locked(LOCK_EX) { try prepareFiles() }
     try await locked(LOCK_SH) {
       let sent = try await fingerprint(of: files)
-      let duration = try await SuspendingClock().measure {
-        try await Transfer(remote: remote, log: log).send(files, manner)
-      }
+      let duration = try await SuspendingClock().measure { try await send(to: remote, manner, log: log) }
       var record = try record()
-      if let speed = Transfer.bytesPerSecond(in: log, duration: duration) { record.restoredBytesPerSecond = speed }
+      if let speed = TransferLog.bytesPerSecond(in: log, duration: duration) { record.restoredBytesPerSecond = speed }
       record.fingerprint = sent
       record.editedGeneration = nil
       record.writer = remote.marker
@@ -102,21 +101,18 @@ package struct Mirror: Sendable {
   ///
   /// - Parameter requiresMarker: false also takes the files of a machine that has no marker, without deleting any.
   ///   Files that were edited on this computer since the last save stay in the history for a week.
-  package func save(from remote: RemoteFolder, requiresMarker: Bool = true, log: String) async throws {
+  /// - Returns: the plan that it has followed, with what did not fit.
+  @discardableResult
+  package func save(from remote: RemoteFolder, requiresMarker: Bool = true, log: String) async throws -> FetchPlan {
     try await locked(LOCK_EX) {
       try prepareFiles()
-      // What an interrupted save has received need not be sent again.
-      if exists(incoming) {
-        try Program.remove(interrupted)
-        try move(incoming, to: interrupted)
-      }
-      let bases = [interrupted, files].filter(exists)
+      try await setAsideInterruptedSave()
       let start = SuspendingClock.now
-      let bytes = try await Transfer(remote: remote, log: log)
-        .receive(into: incoming, bases: bases, requiresMarker: requiresMarker)
+      let plan = try await receive(from: remote, requiresMarker: requiresMarker, log: log)
+      let bytes = Program.usedBytes(in: incoming)
 
       var record = try record()
-      if let speed = Transfer.bytesPerSecond(in: log, duration: .now - start) { record.savedBytesPerSecond = speed }
+      if let speed = TransferLog.bytesPerSecond(in: log, duration: .now - start) { record.savedBytesPerSecond = speed }
       let isLastWriter = record.writer == remote.marker
       let isOnlyWriter = requiresMarker && isLastWriter
       if !isOnlyWriter { try await addPresentFiles(replacingOlderOnes: !isLastWriter) }
@@ -140,10 +136,20 @@ package struct Mirror: Sendable {
 
       let expired = Generation.expired(among: try generations(), nowMs: nowMs).map(path(of:))
       for folder in expired + [interrupted].filter(exists) { try Program.remove(folder) }
+      return plan
     }
   }
 
   // MARK: Folders
+
+  /// What interrupted saves have received need not be sent again.
+  private func setAsideInterruptedSave() async throws {
+    guard exists(incoming) else { return }
+    guard exists(interrupted) else { return try move(incoming, to: interrupted) }
+    // A file may have become a folder in between. That one is sent again.
+    _ = try? await BackgroundProgram.run(["cp", "-al", "--remove-destination", incoming + "/.", interrupted])
+    try Program.remove(incoming)
+  }
 
   /// Links the present files into the incoming folder.
   private func addPresentFiles(replacingOlderOnes: Bool) async throws {
@@ -193,14 +199,14 @@ package struct Mirror: Sendable {
 
   private func path(of generation: Generation) -> String { "\(historyFolder)/\(generation.name)" }
 
-  private func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
+  func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
   private func move(_ source: String, to target: String) throws {
     guard rename(source, target) == 0 else { throw FileError.unwritable(path: target, errno: errno) }
   }
 
   /// Several jobs can use one mirror, each from a process of its own.
-  func locked(_ operation: Int32, _ body: () async throws -> Void) async throws {
+  func locked<Value>(_ operation: Int32, _ body: () async throws -> Value) async throws -> Value {
     try Folder.create(records)
     let path = records + "/mirror.lock"
     let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
@@ -213,6 +219,6 @@ package struct Mirror: Sendable {
       guard errno == EWOULDBLOCK else { throw FileError.unwritable(path: path, errno: errno) }
       try await Task.sleep(for: .milliseconds(50))
     }
-    try await body()
+    return try await body()
   }
 }

@@ -27,7 +27,7 @@ package struct RemoteFolder: Sendable {
   package var savedPath: String?
   /// A pattern for the markers of earlier machines with the same disk, which a restore removes.
   package var earlierMarkers: String?
-  /// The most that one save may write to this computer; nil for all but the last gigabyte.
+  /// The most that the saved files may take; nil if only the disk limits them.
   package var maximumBytes: Int64?
 
   /// The path and the marker must not contain characters that mean something to a shell.
@@ -39,11 +39,15 @@ package struct RemoteFolder: Sendable {
     self.marker = marker
   }
 
-  var location: String { "\(host):\(path)/" }
-  var savedLocation: String { "\(host):\(savedPath ?? path)/" }
+  /// The `ssh` command that reads only one file of settings, as ``shell`` takes it.
+  package static func shell(configuredIn path: String) -> String { "ssh -F \"\(path)\"" }
+
+  func transfer(running command: String, log: String?) -> Transfer {
+    Transfer(shell: shell, host: host, rsync: command, log: log)
+  }
 
   /// What a command prints on the machine.
-  package func output(of command: String) async throws(MirrorError) -> String {
+  package func output(of command: String) async throws(TransferError) -> String {
     do {
       return String(
         decoding: try await BackgroundProgram.run(words(running: command), within: .seconds(300)), as: UTF8.self)

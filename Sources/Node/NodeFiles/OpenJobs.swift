@@ -61,6 +61,9 @@ package struct OpenJobs: Sendable {
   /// The id of the unfinished job that has a lease.
   package func job(on lease: String) -> String? { unfinished.first { JobDocument($0).leases.contains(lease) }?.id }
 
+  /// Whether a job runs on a lease, or keeps it for the next one.
+  package func holds(_ lease: String) -> Bool { entries.values.contains { JobDocument($0.job).leases.contains(lease) } }
+
   /// Starts the runners of the jobs at the front of the queue.
   package func advanceQueue() throws {
     for job in queue.firstInLine { try entries[job.id]?.folder.runner.start() }

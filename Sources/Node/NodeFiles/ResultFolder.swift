@@ -2,17 +2,19 @@ import Files
 import Foundation
 import Jobs
 import NodeAPI
+import Workspaces
 
-/// The outputs that a job has fetched.
+/// The outputs that a job has fetched, or the files that a workspace has saved.
 package struct ResultFolder: Sendable {
-  /// rsync keeps files in folders of this name until all have arrived.
-  package static let unfinishedFolder: String = ".~tmp~"
   private static let slash: UInt8 = UInt8(ascii: "/")
-  private static let forbiddenParts: Set<[UInt8]> = Set(["", ".", "..", unfinishedFolder].map { Array($0.utf8) })
+  private static let forbiddenParts: Set<[UInt8]> = Set(
+    ["", ".", "..", Transfer.unfinishedFolder].map { Array($0.utf8) })
 
   private let root: String
 
   package init(of job: Job) { root = job.results }
+
+  package init(of workspace: WorkspaceFolder) { root = workspace.mirror.files }
 
   /// By name.
   package func files() throws -> [ResultFileDocument] {

@@ -10,10 +10,12 @@ package struct TeamFolder: Sendable {
   private static let keptKeys: Int = 4
 
   package let path: String
+  private let token: String
   private let directory: DataDirectory
 
   /// - Parameter token: the name of a token that exists, which is safe in a path.
   package init(_ token: String, in directory: DataDirectory) {
+    self.token = token
     self.directory = directory
     path = URL(fileURLWithPath: directory.resolve("\(Self.parent)/\(token)")).path
   }
@@ -38,11 +40,15 @@ package struct TeamFolder: Sendable {
     try Program.remove("\(results)/\(job.id)")
   }
 
-  package func discardJobs(endedBeforeMs oldestMs: Int64) throws {
+  package func discardResults(fromBeforeMs oldestMs: Int64) throws {
     for job in try jobs() where job.isDone {
       // A launch that was interrupted may have left results without a job.
       let lastChange = FileVersion(of: job.file("log")) ?? FileVersion(of: "\(results)/\(job.id)")
       if let lastChange, lastChange.modifiedMs < oldestMs { try discard(job) }
+    }
+    for workspace in workspaces {
+      let document = workspace.document
+      if document.state == .stopped, document.savedMs ?? 0 < oldestMs { try workspace.delete() }
     }
   }
 
@@ -70,20 +76,14 @@ package struct TeamFolder: Sendable {
     try WholeFile.replace(limitFile(in: directory), with: "\(limitBytes)")
   }
 
-  /// The folders of the token's jobs count too.
-  package func room(limitBytes: Int64) throws -> TeamRoom {
-    TeamRoom(limitBytes: limitBytes, usedBytes: try usedBytes())
+  /// The folders of the token's jobs and the copies of its rentals count too.
+  package func room(limitBytes: Int64) -> TeamRoom {
+    let paths = [path] + ((try? jobs()) ?? []).map { $0.file("") } + workspaces.map(\.path)
+    return TeamRoom(limitBytes: limitBytes, usedBytes: Program.usedBytes(in: paths))
   }
 
-  private func usedBytes() throws -> Int64 {
-    let paths = try [path] + jobs().map { $0.file("") }
-    // du fails if a file vanishes meanwhile, but its total is still right.
-    let outcome = try Program.outcome(
-      of: "du", ["--summarize", "--total", "--block-size=1", "--files0-from=-"], input: paths.joined(separator: "\0"),
-      within: .seconds(60))
-    let total = String(decoding: outcome.output, as: UTF8.self).split(separator: "\n").last?.prefix(while: \.isNumber)
-    guard let bytes = total.flatMap({ Int64($0) }) else { throw FileError.unreadable(path: path, errno: EIO) }
-    return bytes
+  private var workspaces: [WorkspaceFolder] {
+    ((try? WorkspaceFolder.all(in: directory)) ?? []).filter { (try? $0.attachment())?.token == token }
   }
 
   // MARK: Keys

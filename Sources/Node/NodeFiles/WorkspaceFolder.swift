@@ -5,6 +5,7 @@ import Market
 import NodeAPI
 import NodeCrypto
 import Programs
+import Running
 import Store
 import Workspaces
 
@@ -20,29 +21,53 @@ package struct WorkspaceFolder: Sendable {
     var isAdopted: Bool?
     /// From which the keys of its kept disks are derived; nil in older files.
     var diskSecret: String?
+    /// `true` if the renter has asked for no workspace.
+    var isAutomatic: Bool?
+    /// The API token that has rented the machine, and may see its files.
+    package var token: String?
   }
 
   package static let parent = "workspaces"
   /// What a backup needs of a workspace's folder.
   package static let lastingEntries = [
-    "files", "history", "complete", "mirror.json", "rental.json", "status.json", "saving.json",
+    "files", "history", "complete", "mirror.json", "rental.json", "status.json", "saving.json", unlimitedMark,
   ]
   package static let allowedNames = "at most 64 letters, digits, dots, hyphens and underscores"
+  /// The file that lifts an automatic workspace's limits.
+  private static let unlimitedMark: String = "unlimited"
   private static let outdatedProblem = "its folder cannot be written, probably because your disk is full"
 
   package let name: String
   package let directory: DataDirectory
 
-  /// - Parameter name: it has passed ``isName(_:)``.
+  /// - Parameter name: it has passed ``WorkspaceDocument/isName(_:)``.
   package init(_ name: String, in directory: DataDirectory) {
     self.name = name
     self.directory = DataDirectory(path: URL(fileURLWithPath: directory.path).path)
   }
 
-  package static func isName(_ text: String) -> Bool { text.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9._-]{0,63}/) != nil }
+  /// The workspace of a rental whose renter has asked for none.
+  package init(automaticFor rental: String, in directory: DataDirectory) {
+    self.init("rental-\(rental.prefix(8))", in: directory)
+  }
+
+  /// The workspaces by the ids of their latest rentals, as far as a caller may see them. One with a name that the owner
+  /// has chosen comes before an automatic one.
+  package static func byRental(in directory: DataDirectory, visibleTo token: String? = nil) -> [String: WorkspaceFolder]
+  {
+    var folders: [String: WorkspaceFolder] = [:]
+    // The node reports what cannot be read.
+    for folder in (try? all(in: directory)) ?? [] {
+      guard let attachment = try? folder.attachment(), token == nil || attachment.token == token else { continue }
+      if attachment.isAutomatic != true || folders[attachment.lease] == nil { folders[attachment.lease] = folder }
+    }
+    return folders
+  }
 
   package static func all(in directory: DataDirectory) throws(FileError) -> [WorkspaceFolder] {
-    try Folder.names(in: directory.resolve(parent)).filter(isName).map { WorkspaceFolder($0, in: directory) }
+    try Folder.names(in: directory.resolve(parent)).filter(WorkspaceDocument.isName).map {
+      WorkspaceFolder($0, in: directory)
+    }
   }
 
   package var path: String { directory.resolve("\(Self.parent)/\(name)") }
@@ -64,13 +89,18 @@ package struct WorkspaceFolder: Sendable {
     StateFile(file("status.json"), version: 1, onDamage: .setAside { _ in })
   }
 
+  package func attachment() throws -> Attachment? { try rentalFile.load() }
+
+  package var isAutomatic: Bool { (try? attachment())?.isAutomatic == true }
+
   /// The id of the latest rental's first lease; nil if there was none.
   package func latestRental() throws -> String? { try rentalFile.load()?.lease }
 
   /// The status of the latest rental; nil if there was none.
   package func status() throws -> WorkspaceStatus? {
     try rentalFile.load().map {
-      WorkspaceStatus(rental: $0.lease, isAdopted: $0.isAdopted, stored: try statusFile.load())
+      WorkspaceStatus(
+        rental: $0.lease, isAdopted: $0.isAdopted, isAutomatic: $0.isAutomatic, stored: try statusFile.load())
     }
   }
 
@@ -84,6 +114,14 @@ package struct WorkspaceFolder: Sendable {
     try rentalFile.save(Attachment(lease: lease, request: request, isAdopted: isInUse ? true : nil, diskSecret: secret))
     // A keeper gives up on a lease that a restored node does not know yet.
     if isInUse, try status()?.state == .stopped { try statusFile.remove() }
+    try resume()
+  }
+
+  package func attachAutomatically(to lease: String, boughtWith request: PurchaseRequest, by token: String?) throws {
+    var resuming = request
+    resuming.workspace = name
+    try Folder.create(path)
+    try rentalFile.save(Attachment(lease: lease, request: resuming, isAutomatic: true, token: token))
     try resume()
   }
 
@@ -110,7 +148,42 @@ package struct WorkspaceFolder: Sendable {
     try Program.remove(doomed)
   }
 
+  /// Removes an automatic workspace that has stopped without anything to show or to report.
+  package func deleteIfUnused() throws {
+    guard let status = try status(), status.isAutomatic == true, status.state == .stopped, status.problem == nil,
+      status.remainder == nil, try mirror.history().isEmpty, try ResultFolder(of: self).files().isEmpty
+    else { return }
+    try delete()
+  }
+
   // MARK: What is saved
+
+  /// Whether it takes only ``FetchRoom/allowanceBytes(isLast:isRelayed:freeBytes:usedBytes:)``.
+  package var isLimited: Bool { isAutomatic && access(file(Self.unlimitedMark), F_OK) != 0 }
+
+  /// Lets it take all files from now on. If it has stopped without some, it tries its last save again.
+  package func liftLimits() throws {
+    guard isLimited else { return }
+    try WholeFile.replace(file(Self.unlimitedMark), with: "")
+    guard var known = try status(), known.state == .stopped, known.remainder != nil else { return }
+    known.state = .stopping
+    try statusFile.save(known)
+  }
+
+  func limitText(of remainder: String) -> String {
+    "Not saved, because it is too much: \(remainder). To save that too: p2pnode workspace \(name) save"
+  }
+
+  /// What its limits keep from being saved, and for how long that can still be changed; nil if there is nothing.
+  private func remainderText(of status: WorkspaceStatus) -> String? {
+    guard let remainder = status.remainder, isLimited else { return nil }
+    guard status.state == .stopped else {
+      return "Left for the last save, which takes more: \(remainder). To save that now: p2pnode workspace \(name) save"
+    }
+    guard let leftMs = status.fetchEndMs.map({ $0 - ComputerTime.now.assumedNodeMs }), leftMs > 0 else { return nil }
+    let time = DurationText.brief(milliseconds: leftMs)
+    return "\(limitText(of: remainder)) (within \(time), unless the provider needs the space)"
+  }
 
   private struct Saving: Codable {
     var also: [LeftOutDocument.Kind]
@@ -159,14 +232,16 @@ package struct WorkspaceFolder: Sendable {
       let state = statusFile.isOutdated ? .unknown : status.state
       document.state = isStopping && status.state != .stopped ? .stopping : state
       document.lease = status.lease
+      document.isAutomatic = status.isAutomatic
       if let program = status.program { document.request?.run(program) }
       let saved = try alsoSaved()
       document.alsoSaves = saved.isEmpty ? nil : saved
       document.leftOut = status.leftOut
-      document.problem = status.problem ?? status.trouble(now: .now)
+      // The first attempt after the end may come before the provider is ready for it.
+      document.problem = (document.state == .stopping ? nil : status.problem) ?? status.trouble(now: .now)
       if state == .unknown { document.problem = Self.outdatedProblem }
       let edits = try mirror.displacedEdits().map { "files were edited here while it ran, and are now only in \($0)" }
-      let warnings = [status.warning, edits].compactMap { $0 }
+      let warnings = [status.warning, edits, remainderText(of: status)].compactMap { $0 }
       document.warning = warnings.isEmpty ? nil : warnings.joined(separator: "; ")
       document.percent = Mirror.percent(in: file("progress"))
       document.remainingMs = Mirror.remainingMs(in: file("progress"))
@@ -185,7 +260,10 @@ package struct WorkspaceFolder: Sendable {
     let known: WorkspaceStatus?
     do { known = try status() } catch { return "Workspace \(name) may not be saved: \(error)" }
     let trouble = known?.trouble(now: .now)
-    guard let known, let cause = statusFile.isOutdated ? Self.outdatedProblem : trouble else { return nil }
+    guard let known else { return nil }
+    guard let cause = statusFile.isOutdated ? Self.outdatedProblem : trouble else {
+      return known.state == .stopped ? remainderText(of: known).map { "Workspace \(name): \($0)" } : nil
+    }
     guard known.mayHaveHadWork else { return "Workspace \(name) is not restored: \(cause)." }
     guard known.state != .stopped else { return "Workspace \(name) may lack its latest changes: \(cause)." }
     return "Workspace \(name) is not being saved: \(cause). Fix that, or copy /workspace from lease "
@@ -194,8 +272,11 @@ package struct WorkspaceFolder: Sendable {
 
   /// Stops reporting that a stopped workspace lacks its last save.
   package func dismissTrouble() throws {
-    guard var known = try status(), known.state == .stopped, known.failures != nil else { return }
+    guard var known = try status(), known.state == .stopped, known.failures != nil || known.fetchEndMs != nil else {
+      return
+    }
     known.failures = nil
+    known.fetchEndMs = nil
     try statusFile.save(known)
   }
 }

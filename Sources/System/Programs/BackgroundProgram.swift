@@ -7,7 +7,8 @@ package enum BackgroundProgram {
   /// - Parameter problem: called once a second. If it returns a reason, the program is killed.
   /// - Returns: what the program has written to standard output.
   package static func run(
-    _ words: [String], within limit: Duration? = nil, unless problem: (@Sendable () -> String?)? = nil
+    _ words: [String], input: String = "", within limit: Duration? = nil,
+    unless problem: (@Sendable () -> String?)? = nil
   ) async throws(Program.Failure) -> [UInt8] {
     let cancellation = Program.Cancellation()
     let result: Result<[UInt8], Program.Failure> = await withTaskCancellationHandler {
@@ -15,7 +16,8 @@ package enum BackgroundProgram {
         Thread.detachNewThread {
           let result = Result { () throws(Program.Failure) in
             try Program.output(
-              of: "setpriv", ["--pdeathsig", "KILL"] + words, within: limit ?? longestRun, cancellation: cancellation,
+              of: "setpriv", ["--pdeathsig", "KILL"] + words, input: input, within: limit ?? longestRun,
+              cancellation: cancellation,
               unless: problem)
           }
           continuation.resume(returning: result)

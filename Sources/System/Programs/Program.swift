@@ -90,10 +90,17 @@ package enum Program {
     try run("rm", ["-rf", "--one-file-system", path], within: .seconds(600))
   }
 
-  /// The disk space that a folder takes. It is 0 if `du` fails, as it does when a file is renamed while it looks.
-  package static func usedBytes(in folder: String) -> Int64 {
-    let output = (try? run("du", ["--summarize", "--block-size=1", folder])) ?? ""
-    return Int64(output.prefix(while: \.isNumber)) ?? 0
+  /// The disk space that folders take.
+  package static func usedBytes(in folders: String...) -> Int64 { usedBytes(in: folders) }
+
+  /// A file with several names counts once.
+  package static func usedBytes(in folders: [String]) -> Int64 {
+    // du fails if a file is missing or vanishes meanwhile, but its total is still right.
+    let ended = try? outcome(
+      of: "du", ["--summarize", "--total", "--block-size=1", "--files0-from=-"], input: folders.joined(separator: "\0"),
+      within: .seconds(300))
+    let total = ended?.output.split(separator: UInt8(ascii: "\n")).last ?? []
+    return Int64(String(decoding: total, as: UTF8.self).prefix(while: \.isNumber)) ?? 0
   }
 
   /// Like ``run(_:_:input:within:cancellation:unless:)``, for a program that writes bytes.

@@ -38,8 +38,12 @@ final class TestDesk: LeaseDesk {
     try change(lease) { $0.setup = setup }
   }
 
-  func end(_ lease: TradeID, note: String, keepsExtensions: Bool) async throws(LeaseRefusal) -> LeaseDocument {
-    try change(lease) { ($0.state, $0.reason) = (.ended, note) }
+  func end(_ lease: TradeID, as request: LeaseNote) async throws(LeaseRefusal) -> LeaseDocument {
+    try change(lease) { ($0.state, $0.reason) = (.ended, request.note ?? "") }
+  }
+
+  func erase(_ lease: TradeID) async throws(LeaseRefusal) -> LeaseDocument {
+    try change(lease) { $0.areFilesGone = true }
   }
 
   func forgottenLease(named digits: String) async -> LeaseDocument? { nil }

@@ -105,8 +105,14 @@ def rent_and_copy():
     # As from a second computer.
     shutil.rmtree(vision.home / ".p2pnode-client/key")
     assert vision("ssh", vision.lease, "echo $((6 * 7))") == "42"
-    for member in members:
+    for member, other in (members, reversed(members)):
+        member("ssh", member.lease, f"echo {member.home.name} > /workspace/made")
         member("end", member.lease)
+        assert other.ask("GET", f"rentals/{member.lease}/results").status_code == 404
+        folder = member("lease", member.lease, "results")
+        assert (member.project / folder / "made").read_text() == f"{member.home.name}\n"
+        member("lease", member.lease, "discard")
+        member("lease", member.lease, "results", succeeds=False)
 
 
 def launch_and_return():

@@ -36,5 +36,7 @@ package struct MembersComputer: UsersComputer {
     return variables
   }
 
-  package func download(resultsOf job: String) throws { try ask(ClientRequest(.download, [job])) }
+  package func download(resultsOf id: String, from source: ResultSource) throws {
+    try ask(ClientRequest(.download, [id, source.rawValue]))
+  }
 }

@@ -37,5 +37,5 @@ package struct NodesComputer: UsersComputer {
     ProcessInfo.processInfo.environment.merging(InheritedToken.asVariable) { own, _ in own }
   }
 
-  package func download(resultsOf job: String) {}
+  package func download(resultsOf id: String, from source: ResultSource) {}
 }

@@ -25,8 +25,13 @@ package protocol UsersComputer: Sendable {
   func read(_ path: UserPath, limit: Int) throws -> [UInt8]
   /// - Parameter words: the values of `--env`. Those without `=` name the variables that are needed.
   func environment(for words: [String]) throws -> [String: String]
-  /// Brings a job's outputs from the node's computer.
-  func download(resultsOf job: String) throws
+  /// Brings a job's outputs, or the files saved from a rental, from the node's computer.
+  func download(resultsOf id: String, from source: ResultSource) throws
+}
+
+/// What has results, as the API's paths name it.
+package enum ResultSource: String, Sendable {
+  case jobs, rentals
 }
 
 extension UsersComputer {

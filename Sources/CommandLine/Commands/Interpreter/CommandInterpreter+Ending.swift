@@ -12,10 +12,7 @@ extension CommandInterpreter {
   func end(_ name: String, note: String?, _ text: DocumentText) async throws -> CommandResult {
     let rental = try await client.rental(named: name)
     let lease = try await client.openLease(named: name, in: rental)
-    var plan = try await client.call(API.planRentalEnding, lease.id)
-    if let workspace = plan.workspace, let directory {
-      plan.warnings += await WorkspaceFolder(workspace, in: directory).losses(on: lease)
-    }
+    let plan = try await client.call(API.planRentalEnding, lease.id)
     var warnings = question == nil ? plan.warnings : []
     if let question {
       let loss = "\(text.rental(rental, login: login(rental)))\n\(Self.loss(byEnding: lease, of: rental))"
@@ -32,9 +29,15 @@ extension CommandInterpreter {
         warnings += ["Covered hours stay on sale. To change their price: resell \(rental.name) at PRICE"]
       }
     }
-    var ended = try await requestEnd(of: lease, note: note)
-    if let name = plan.workspace, ended.isEnding == true || ended.isOver {
-      warnings += try await followLastSave(of: name)
+    let savesFirst = await RentalEnding.savesFirst(under: plan, asking: question)
+    var ended = try await requestEnd(of: lease, as: LeaseNote(note: note, savesFirst: savesFirst))
+    if plan.workspace != nil, ended.isEnding == true || ended.isOver {
+      do {
+        warnings += try await RentalEnding.waitForFiles(of: lease.id, client)?.warning.map { [$0] } ?? []
+      } catch let failure as CommandFailure {
+        return CommandResult.declined("\(failure)").with(labelled(warnings))
+      }
+      ended = try await client.call(API.lease, lease.id)
     }
     while ended.isEnding == true {
       try await Task.sleep(for: pollInterval)
@@ -55,8 +58,7 @@ extension CommandInterpreter {
   }
 
   /// The machine may have passed to an extension while the user was answering, which the rental's route allows for.
-  private func requestEnd(of lease: LeaseDocument, note: String?) async throws -> LeaseDocument {
-    let body = LeaseNote(note: note)
+  private func requestEnd(of lease: LeaseDocument, as body: LeaseNote) async throws -> LeaseDocument {
     guard lease.rental != nil else {
       return try await client.call(API.endLease, lease.id, body: body)
     }
@@ -64,13 +66,32 @@ extension CommandInterpreter {
     return try await client.call(API.lease, lease.id)
   }
 
-  /// - Returns: a warning if it has failed.
-  private func followLastSave(of name: String) async throws -> [String] {
-    let workspace = try await WorkspaceProgress.follow(until: { $0.state != .stopping || $0.problem != nil }) {
-      let latest = try await client.call(API.workspaces).first { $0.name == name }
-      guard let latest else { throw CommandFailure("workspace \(name) has been removed") }
-      return latest
-    }
-    return workspace.problem.map { ["Workspace \(name) may lack its latest changes: \($0)"] } ?? []
+  /// Has the provider erase what it has kept.
+  func erase(_ name: String, _ text: DocumentText) async throws -> CommandResult {
+    let rental = try await client.rental(named: name)
+    let loss = "Erase the files of lease \(rental.name) at its provider? What is not saved is lost."
+    if rental.isOver, await question?(loss) == false { return .declined("Nothing was erased.") }
+    return try await show(client.call(API.eraseLease, rental.current.id), text)
+  }
+
+  /// Says where the saved files are. For a member of a team, it downloads them.
+  func results(of name: String) async throws -> CommandResult {
+    let rental = try await client.rental(named: name)
+    guard let workspace = rental.workspace else { return .declined("The node has no files of lease \(rental.name).") }
+    try User.computer.download(resultsOf: rental.id, from: .rentals)
+    let path = User.computer.session == nil ? workspace.path : "\(JobFolder.results)/\(rental.id.prefix(8))"
+    return show(workspace) { _ in path }.with(labelled([workspace.problem, workspace.warning].compactMap(\.self)))
+  }
+
+  /// Deletes the automatic workspace of a rental, which makes room for a member's other files.
+  func discard(_ name: String) async throws -> CommandResult {
+    let rental = try await client.rental(named: name)
+    guard let workspace = rental.workspace, let folder = directory.map({ WorkspaceFolder(workspace.name, in: $0) }),
+      folder.isAutomatic, workspace.state == .stopped
+    else { return .declined("Lease \(rental.name) has no automatic workspace that has stopped.") }
+    let loss = "Delete the node's copy of the files of lease \(rental.name)? This cannot be undone."
+    guard await question?(loss) != false else { return .declined("Nothing was deleted.") }
+    try folder.delete()
+    return show(["name": workspace.name, "state": "deleted"]) { _ in "The node's copy of the files is deleted." }
   }
 }

@@ -47,9 +47,9 @@ extension CommandInterpreter {
   /// Nil if nothing runs yet, or if everything keeps running.
   private static func loss(bySettingUp lease: LeaseDocument, with setup: LeaseSetupDocument) -> String? {
     guard lease.readyMs != nil, let present = lease.setup else { return nil }
-    // A cluster makes a new container for every variable, and the ports are in one.
+    // A cluster makes a new container for every variable, and the ports and the idle limit are in variables.
     let isCluster = lease.terms?.pauseRestarts == true
-    let restarts = setup.restartsContainer(after: present) || (isCluster && setup.tool != present.tool)
+    let restarts = setup.restartsContainer(after: present) || (isCluster && setup.environment != present.environment)
     guard restarts else { return nil }
     let getsNewContainer = isCluster || setup.image != present.image || lease.imageProblem != nil
     guard getsNewContainer else { return "This stops your programs. All files stay." }

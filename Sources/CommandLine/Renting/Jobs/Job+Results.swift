@@ -12,12 +12,10 @@ extension Job {
   var isFromTeam: Bool { diskLimitBytes != nil }
 
   /// Nil unless it is a team's job, since only those have a limit.
-  func room(in directory: DataDirectory) throws(CommandFailure) -> TeamRoom? {
+  func room(in directory: DataDirectory) -> TeamRoom? {
     guard let token, let diskLimitBytes else { return nil }
-    let limitBytes = TeamFolder.publishedLimitBytes(in: directory) ?? diskLimitBytes
-    do { return try TeamFolder(token, in: directory).room(limitBytes: limitBytes) } catch {
-      throw CommandFailure("cannot measure your files on the node: \(error)")
-    }
+    return TeamFolder(token, in: directory)
+      .room(limitBytes: TeamFolder.publishedLimitBytes(in: directory) ?? diskLimitBytes)
   }
 
   /// The user may move or delete it at any time, so every transfer begins with this.

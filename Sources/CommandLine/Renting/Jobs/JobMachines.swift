@@ -51,7 +51,10 @@ actor JobMachines {
         for shell in shells where shell.isInGroup { peers.append(try await shell.peer()) }
         for rank in ranks { try await shells[rank].sendFiles(isFirstTime: fresh.contains(rank), peers: peers) }
       case .start(let rank, let seconds): return .started(try await shells[rank].start(signalInSeconds: seconds))
-      case .fetch(let isLast): try await fetchOutputs(of: job, from: shells, isLast: isLast)
+      case .fetch(let isLast):
+        try await fetchOutputs(of: job, from: shells, isLast: isLast)
+        if isLast, job.task.fetchesNewFiles == true { return try await fetchNewFiles(from: shells, isLast: true) }
+      case .fetchNewFiles: return try await fetchNewFiles(from: shells, isLast: false)
       case .listStrayFiles: return .strayFiles(try await shells[0].strayFiles())
       case .preserveStrayFiles: try await shells[0].run(shells[0].scripts.preserveStrayFiles(outputs: job.task.outputs))
       case .trimLogs: try await shells[0].run(shells[0].scripts.discardLog(before: shells[0].member.logBytes))
@@ -90,6 +93,15 @@ actor JobMachines {
       for await (rank, result) in group { results[rank] = result }
       return shells.map { results[$0.rank] ?? .failure(WorkFailure("the machine has not answered")) }
     }
+  }
+
+  private func fetchNewFiles(from shells: [JobShell], isLast: Bool) async throws -> WorkResult {
+    var remainders: [String] = []
+    for shell in shells {
+      guard let remainder = try await shell.fetchNewFiles(isLast: isLast) else { continue }
+      remainders.append(shell.isInGroup ? "\(remainder) on rank \(shell.rank)" : remainder)
+    }
+    return .strayFiles(remainders)
   }
 
   private func fetchOutputs(of job: Job, from shells: [JobShell], isLast: Bool) async throws {

@@ -7,22 +7,12 @@ import NodeFiles
 import Programs
 import Workspaces
 
-/// Sending a job's files to its machine and fetching its outputs, with `rsync`.
+/// Sending a job's files to its machine.
 extension JobShell {
-  /// What the names of the folders with the outputs of ranks from 1 on begin with.
-  private static let rankFolder = "rank-"
   /// How many files one command removes.
   private static let filesPerRemoval = 100
   /// rsync's statuses for files that cannot be read or written, as opposed to a connection that fails.
   private static let fileErrorStatuses: [Int32?] = [3, 11, 23]
-  /// Its status when it cannot write its progress. The node's disk may be full while that of the results is not.
-  private static let diagnosticsStatus: Int32 = 13
-
-  /// The folder for this machine's outputs.
-  private var results: String { rank == 0 ? job.results : "\(job.results)/\(Self.rankFolder)\(rank)" }
-  private var buckets: [Bucket] { job.task.buckets ?? [] }
-
-  // MARK: Sending
 
   /// Sends the files, what was fetched from earlier machines, and the task's scripts.
   ///
@@ -84,14 +74,24 @@ extension JobShell {
   /// them those of its own that are newer.
   private func sendOutputs(isFirstTime: Bool) async throws {
     try job.createResultsFolder()
-    let target = places.workdir + "/"
     if isFirstTime || rank > 0 {
-      let others = isInGroup ? ["--exclude=/\(Self.rankFolder)[0-9]*/"] : []
-      try await send(
-        ["--recursive", isFirstTime ? "--ignore-times" : "--update"] + others + [job.results + "/"], to: target)
+      let others = isInGroup ? ["--exclude=\(Self.otherRanks)"] : []
+      try await sendOutputs(in: job.results, [isFirstTime ? "--ignore-times" : "--update"] + others)
     }
     guard rank > 0, isFirstTime, LocalFiles.status(results) != nil else { return }
-    try await send(["--recursive", "--update", results + "/"], to: target)
+    try await sendOutputs(in: results, ["--update"])
+  }
+
+  /// Files that the renter has not named wait until `setup` is done, whose `git clone` would fail in their presence.
+  private func sendOutputs(in source: String, _ options: [String]) async throws {
+    let common = ["--recursive"] + options
+    guard job.task.fetchesNewFiles == true else {
+      return try await send(common + [source + "/"], to: places.workdir + "/")
+    }
+    let named = outputPatterns.map { "--include=\($0)" } + ["--exclude=*"]
+    try await send(common + named + [source + "/"], to: places.workdir + "/")
+    let unnamed = job.task.outputs.map { "--exclude=/\($0)" }
+    try await send(common + unnamed + [source + "/"], to: places.earlierFiles + "/")
   }
 
   private func sendScripts(peers: [MachineGroup.Peer]) async throws {
@@ -135,9 +135,9 @@ extension JobShell {
   }
 
   private func send(_ arguments: [String], to target: String) async throws {
+    defer { unlink(progressFile) }
     do {
-      try await rsync(
-        ["--links", "--perms", "--partial", "--mkpath"] + arguments + ["\(host):\(target)"], showsProgress: true)
+      try await transfer(showsProgress: true).send(arguments, to: target)
     } catch {
       if error.errorOutput.contains("No space left") {
         throw CommandFailure.rentersFault(
@@ -145,104 +145,6 @@ extension JobShell {
       }
       guard Self.fileErrorStatuses.contains(error.status) else { throw CommandFailure(error.firstMessage) }
       throw CommandFailure.rentersFault("cannot upload the files: \(error.firstMessage)")
-    }
-  }
-
-  // MARK: Fetching
-
-  /// Brings the outputs here, and what the task has written to its buckets.
-  func fetch(showsProgress: Bool) async throws {
-    try job.createResultsFolder()
-    let rules = job.task.outputs.flatMap { path in
-      path.indices.filter { path[$0] == "/" }.map { "/\(path[...$0])" } + ["/\(path)", "/\(path)/**"]
-    }
-    // Of the other ranks, only what differs from rank 0 is kept.
-    let differences = rank == 0 ? [] : ["--compare-dest", job.results, "--prune-empty-dirs"]
-    defer { if rank > 0 { rmdir(results) } }
-    try await fetch(
-      places.workdir, into: results, differences + rules.map { "--include=" + $0 } + ["--exclude=*"],
-      showsProgress: showsProgress)
-
-    for bucket in buckets where bucket.route == .localFolder { try await save(bucket, showsProgress: showsProgress) }
-    for bucket in buckets where bucket.isWritable && bucket.route == .throughRenter {
-      try await fetch(
-        places.folder(of: bucket), into: job.outboxes(of: bucket)[rank],
-        ["--mkpath", "--compare-dest", bucket.localCopy, "--prune-empty-dirs"], showsProgress: showsProgress)
-    }
-  }
-
-  /// The provider may be hostile, so only plain files and folders are taken, and they replace the former ones only when
-  /// all have arrived.
-  private func fetch(_ source: String, into target: String, _ options: [String], showsProgress: Bool) async throws {
-    let endpoints = ["\(host):\(source)/", target + "/"]
-    var arguments = ["--recursive", "--delay-updates", "--delete-delay", "--chmod=D755,F644"] + options
-    guard let room = try job.room(in: folder.directory) else {
-      do { return try await rsync(arguments + endpoints, showsProgress: showsProgress) } catch {
-        throw CommandFailure(error.firstMessage)
-      }
-    }
-
-    let plan = try await planFetch(arguments + endpoints, into: target, room: room)
-    // The last fetch is the one that shows progress. Before it, a file that outgrows the plan is left for the next.
-    let maximumBytes = plan.maximumFileBytes ?? (showsProgress ? nil : plan.largestGrownFileBytes)
-    if let maximumBytes { arguments.append("--max-size=\(maximumBytes)") }
-    // rsync's temporary files would pass for outputs after it has been killed.
-    let incoming = URL(fileURLWithPath: job.results).deletingLastPathComponent().path + "/.incoming-\(job.id)"
-    do { try Folder.create(incoming) } catch { throw CommandFailure("\(error)") }
-    defer { try? Program.remove(incoming) }
-    // The files may have grown since the plan.
-    let lackOfRoom: @Sendable () -> String? = { [job, folder] in
-      guard let present = try? job.room(in: folder.directory),
-        present.freeBytes + plan.overlapBytes < min(0, room.freeBytes)
-      else { return nil }
-      return "the outputs have grown too large. \(room.advice)"
-    }
-    do {
-      try await rsync(
-        arguments + ["--temp-dir", incoming] + endpoints, showsProgress: showsProgress, unless: lackOfRoom)
-    } catch {
-      // What has not been put in place would count against the limit.
-      _ = try? Program.run(
-        "find", [target, "-name", ResultFolder.unfinishedFolder, "-prune", "-exec", "rm", "-rf", "{}", "+"])
-      throw CommandFailure(error.firstMessage)
-    }
-    if let shortage = plan.shortage { throw CommandFailure.rentersFault(shortage) }
-  }
-
-  private func planFetch(_ arguments: [String], into target: String, room: TeamRoom) async throws -> FetchPlan {
-    let listing: [UInt8]
-    do {
-      listing = try await BackgroundProgram.run(["rsync"] + commonOptions + FetchPlan.rsyncOptions + arguments)
-    } catch {
-      guard error.status == JobFolder.vanishedStatus else { throw CommandFailure(error.firstMessage) }
-      listing = []
-    }
-    return FetchPlan(dryRun: String(decoding: listing, as: UTF8.self), room: room) { name in
-      let status = name.split(separator: "/").contains("..") ? nil : LocalFiles.status("\(target)/\(name)")
-      return status?.isFolder == false ? status?.bytes ?? 0 : 0
-    }
-  }
-
-  private var commonOptions: [String] {
-    [
-      "--times", "--modify-window=-1", "--protect-args", "--timeout=120", "--no-inc-recursive", "--rsh",
-      SSHHosts.command(readingOnly: folder.file("ssh_config")), "--rsync-path", TaskPlaces.rsync,
-    ]
-  }
-
-  private func rsync(_ arguments: [String], showsProgress: Bool, unless problem: (@Sendable () -> String?)? = nil)
-    async throws(Program.Failure)
-  {
-    defer { if showsProgress { unlink(folder.file("progress")) } }
-    let options = commonOptions + ["--info=progress2", "--outbuf=N"]
-    let progress = showsProgress ? folder.file("progress") : "/dev/null"
-    do {
-      let command = ["sh", "-c", #"exec rsync "$@" > "$0""#, progress] + options + arguments
-      _ = try await BackgroundProgram.run(command, unless: problem)
-    } catch  where showsProgress && error.status == Self.diagnosticsStatus {
-      try await rsync(arguments, showsProgress: false, unless: problem)
-    } catch {
-      guard error.status == JobFolder.vanishedStatus else { throw error }
     }
   }
 }

@@ -1,6 +1,7 @@
 import CommandSupport
 import Foundation
 import Jobs
+import Keeping
 import Workspaces
 
 /// A job's named storage, which is restored and saved like a workspace.
@@ -10,9 +11,9 @@ extension JobShell {
     defer { unlink(log) }
     do {
       try await storage.mirror.restore(to: remote(of: storage), .exactly, log: log)
-    } catch MirrorError.machineFull {
+    } catch TransferError.machineFull {
       throw CommandFailure.rentersFault("\(storage.url) does not fit on the machine's disk. Ask for more with --disk")
-    } catch let error as MirrorError {
+    } catch let error as TransferError {
       throw CommandFailure("\(storage.url) cannot be restored: \(error)")
     }
   }
@@ -20,23 +21,26 @@ extension JobShell {
   func save(_ storage: Bucket, showsProgress: Bool) async throws {
     let log = folder.file(showsProgress ? "progress" : "storage-progress")
     defer { unlink(log) }
+    let plan: FetchPlan
     do {
       do {
-        try await storage.mirror.save(from: remote(of: storage), log: log)
-      } catch MirrorError.emptied {
-        // The task may still have written something there. An earlier version has left no marker either.
-        try await storage.mirror.save(from: remote(of: storage), requiresMarker: false, log: log)
+        plan = try await storage.mirror.save(from: remote(of: storage), log: log)
+      } catch TransferError.emptied {
+        // The task may still have written something there.
+        plan = try await storage.mirror.save(from: remote(of: storage), requiresMarker: false, log: log)
       }
     } catch {
       try Task.checkCancellation()
       throw CommandFailure("\(storage.url) cannot be saved: \(error)")
     }
+    try requireAll(of: plan, room: nil)
   }
 
   private func remote(of storage: Bucket) -> RemoteFolder {
     let path = places.folder(of: storage)
     return RemoteFolder(
-      shell: SSHHosts.command(readingOnly: folder.file("ssh_config")), host: host, rsync: TaskPlaces.rsync, path: path,
+      shell: RemoteFolder.shell(configuredIn: folder.file("ssh_config")), host: host, rsync: TaskPlaces.rsync,
+      path: path,
       marker: "\(path).restored-\(job.id)-\(job.machines.count)-\(rank)")
   }
 }

@@ -50,7 +50,7 @@ struct JobShell: Sendable {
 
   /// The names of a few files in `/workspace` that the task has written outside of its outputs.
   func strayFiles() async throws -> [String] {
-    let output = try await run(scripts.listStrayFiles(outputs: job.task.outputs))
+    let output = try await run(scripts.listStrayFiles(of: job.task))
     return String(decoding: output, as: UTF8.self).split(separator: "\n").prefix(3).map { String($0.prefix(200)) }
   }
 

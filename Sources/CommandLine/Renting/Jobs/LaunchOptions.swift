@@ -62,7 +62,9 @@ package struct LaunchOptions: ParsableArguments {
   @Flag(help: "Launch a task even if it seems to need what no machine here has.") var unchecked = false
   @OptionGroup var machine: MachineOptions
   @Option(
-    help: ArgumentHelp("A path to download, relative to the working directory (default: outputs).", valueName: "path"))
+    help: ArgumentHelp(
+      "A path to download, relative to the working directory (default: outputs, and other new files).",
+      valueName: "path"))
   var outputs: [String] = []
   @Option(
     name: [.long, .customLong("secret")],

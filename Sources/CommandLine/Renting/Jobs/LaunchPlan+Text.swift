@@ -13,7 +13,7 @@ extension LaunchPlan {
 
   /// Without the rows that are the same for most launches.
   var briefText: String {
-    let details: Set<String> = ["terms", "steps", "stops", "keeps", "limits", "fetches"]
+    let details: Set<String> = ["terms", "steps", "keeps", "limits"]
     // A wallet's advance is a risk that the cost does not show.
     let hidden = isPaidByDeposit ? details : details.union(["risks"])
     return text(of: (purchaseRows + absenceRows + fileRows).filter { !hidden.contains($0.label) })
@@ -110,7 +110,9 @@ extension LaunchPlan {
     rows += job.task.mounts.map { ("from", $0.source) }
     if !plan.leftOut.isEmpty { rows.append(("ignores", plan.leftOut.excerpt)) }
     rows += (job.task.buckets ?? []).map { ("bucket", Self.text(of: $0)) }
-    return rows + [("fetches", job.task.outputs.joined(separator: ", "))]
+    let others =
+      job.task.fetchesNewFiles == true ? ", and up to 20 GB of other files that the task writes beside it" : ""
+    return rows + [("fetches", job.task.outputs.joined(separator: ", ") + others)]
   }
 
   private static func text(of bucket: Bucket) -> String {

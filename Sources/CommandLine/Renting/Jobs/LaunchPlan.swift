@@ -62,6 +62,8 @@ struct LaunchPlan {
     case agent
     /// The user, for the replicas of a service.
     case service(isDryRun: Bool)
+
+    var isService: Bool { if case .service = self { true } else { false } }
   }
 
   private(set) var document: Document
@@ -91,6 +93,9 @@ struct LaunchPlan {
       ?? "\(FileManager.default.currentDirectoryPath)/\(JobFolder.results)"
     job = Job(
       id: id, task: draft.task, createdMs: SystemClock.now.milliseconds, results: "\(results)/\(id)")
+    job.task.isLengthAssumed = options.work == nil && options.unattended == nil && !requester.isService ? true : nil
+    let namesOutputs = !options.outputs.isEmpty || draft.task.outputs != JobTask().outputs
+    job.task.fetchesNewFiles = namesOutputs || requester.isService ? nil : true
     job.diskLimitBytes = session?.diskLimitBytes
     upload = draft.upload
     resumedResults = try options.resume.map {
@@ -205,7 +210,7 @@ struct LaunchPlan {
     let folder = JobFolder(job.id, in: DataDirectory(path: client.dataDirectory))
     let secrets = JobFolder.Secrets(token: client.token, variables: variables, for: job.task)
     let resumedBytes = resumedResults.flatMap { try? LocalFiles(uploaded: $0).bytes } ?? 0
-    if let obstacle = try job.room(in: folder.directory)?.obstacle(toAdding: resumedBytes, of: "the job") {
+    if let obstacle = job.room(in: folder.directory)?.obstacle(toAdding: resumedBytes, of: "the job") {
       throw CommandFailure(obstacle)
     }
     if let resumedResults {

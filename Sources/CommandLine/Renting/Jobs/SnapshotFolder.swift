@@ -22,7 +22,7 @@ extension JobFolder: SnapshotFolder {
 
 extension SnapshotFolder {
   /// rsync's exit status when a file has vanished during the copy, as temporary ones do.
-  static var vanishedStatus: Int32 { 24 }
+  private static var vanishedStatus: Int32 { 24 }
   private static var longestCopy: Duration { .seconds(86_400) }
   /// How many other jobs are searched for a file that need not be stored again. rsync allows 20.
   private static var mostEarlierSnapshots: Int { 10 }

@@ -48,7 +48,7 @@ enum MCPTool: String, CaseIterable {
         ("template", "string", "Instead of an image: \(ShippedTemplates.names.joined(separator: ", "))."),
         ("probed", "boolean", "Whether the required figures must be measured, not declared by the provider."),
         ("interruptible", "boolean", "Also accept cheaper hours that the provider can take back after a notice."),
-        ("outputs", "string", "The file or folder to download, or a list of them; outputs by default."),
+        ("outputs", "string", "The file or folder to download, or a list of them; new files by default."),
         ("env", "object", "Environment variables."), ("name", "string", "The job's name."),
         ("resume", "string", "The id of an earlier job, with whose outputs this one starts."),
         ("nodes", "integer", "How many machines; 1 by default."),

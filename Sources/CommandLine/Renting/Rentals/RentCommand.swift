@@ -88,7 +88,7 @@ package struct RentCommand: ReportingCommand, AccessDeclaring {
 
   private func folder(ofWorkspace name: String) throws -> WorkspaceFolder {
     guard InheritedToken.secret == nil else { throw CommandFailure("an API token cannot use a workspace") }
-    guard WorkspaceFolder.isName(name) else {
+    guard WorkspaceDocument.isName(name) else {
       throw CommandFailure("--workspace", is: name, allowed: WorkspaceFolder.allowedNames)
     }
     guard Program.isInstalled("rsync") else {

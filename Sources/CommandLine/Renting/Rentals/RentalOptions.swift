@@ -30,6 +30,8 @@ struct RentalOptions: ParsableArguments {
       "Restore these files to /workspace, and keep saving them on this computer. The GPU and the image default to "
         + "those of its last rental.", valueName: "name"))
   var workspace: String?
+  @Flag(help: "Save nothing. By default, up to 20 GB of /workspace are saved on the node's computer.")
+  var noSave: Bool = false
   @Option(help: ArgumentHelp("The maximum hourly price of the whole machine.", valueName: "amount"))
   var maxPrice: String?
   @Option(help: .template("Start a tool, and print its local URL.")) var template: String?
@@ -89,7 +91,11 @@ struct RentalOptions: ParsableArguments {
     request.unattended = attended ? false : nil
     request.command = setup.command
     request.environment = setup.environment
+    guard !noSave || workspace == nil else {
+      throw CommandFailure("--workspace saves the files, so leave out --no-save")
+    }
     request.workspace = workspace
+    request.savesFiles = noSave ? false : nil
     request.atMostMicros = try atMost.map { try LaunchOptions.amount($0, "--at-most") }
     if atMost != nil, duration == nil { request.durationMs = Self.longestOpenEndedMs }
     request.stopIdleMs = try idleLimitMs()

@@ -1,6 +1,7 @@
 import ArgumentParser
 import CommandSupport
 import Foundation
+import Market
 import NodeAPI
 import NodeClient
 import Programs
@@ -13,7 +14,7 @@ package struct ConnectCommand: AsyncParsableCommand, AccessDeclaring {
   /// With this a workspace's keeper gets in before the files are there.
   static let keeperFlag = "--as-keeper"
 
-  @Argument(help: ArgumentHelp("The lease's name or SSH host name.", valueName: "lease"))
+  @Argument(help: ArgumentHelp("The name of a lease or a workspace, or its SSH host name.", valueName: "lease"))
   var lease: String
 
   @OptionGroup var data: DataOption
@@ -85,6 +86,8 @@ package struct ConnectCommand: AsyncParsableCommand, AccessDeclaring {
   private func openStream() async throws -> Int32 {
     let client = data.client
     var id = LeaseDocument.digits(of: lease)
+    // The socket for streams knows no workspaces.
+    if IdentifierPrefix(id.lowercased()) == nil { id = try await client.leaseWithMachine(of: lease).id }
     var hasWaited = false
     while true {
       do {

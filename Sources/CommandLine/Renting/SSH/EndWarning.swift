@@ -9,6 +9,8 @@ import NodeConsole
 struct EndWarning {
   private static let lastLeadMs: Int64 = 60_000
   private static let longestPauseMs: Int64 = 30_000
+  /// With the shortest idle limit, the node warns only half a minute ahead.
+  private static let idlePauseMs: Int64 = 10_000
   /// An interruption can come at any moment, with half a minute of notice.
   private static let interruptiblePauseMs: Int64 = 2000
 
@@ -21,6 +23,7 @@ struct EndWarning {
   let command: (String) -> String
   /// The moment of the last warning that was due.
   private var warnedAtMs: Int64?
+  private var hasWarnedOfIdleness: Bool = false
 
   init(command: @escaping (String) -> String) { self.command = command }
 
@@ -33,6 +36,12 @@ struct EndWarning {
       return
         "The provider is interrupting lease \(rental.name). Your programs stop in \(left), so save your work to /workspace."
     }
+    if let idleEndMs = rental.current.idleEndMs, nowMs < idleEndMs, !exchange(&hasWarnedOfIdleness, with: true) {
+      return
+        "Lease \(rental.name) is idle, and ends in \(Self.span(until: idleEndMs, nowMs: nowMs)) unless you use it. "
+        + "To allow more time: " + command("lease \(rental.name) stop-idle 2h")
+    }
+    if rental.current.idleEndMs == nil { hasWarnedOfIdleness = false }
     guard let dueMs = Self.leads(of: rental).map({ rental.endMs - $0 }).last(where: { $0 <= nowMs }),
       dueMs != warnedAtMs
     else { return nil }
@@ -56,6 +65,7 @@ struct EndWarning {
       if let warning = take(for: rental, nowMs: nowMs) {
         try? FileHandle.standardError.write(contentsOf: Data("\r\n[\(warning)]\r\n".utf8))
       }
+      if rental.current.stopIdleMs != nil { pauseMs = Self.idlePauseMs }
       if rental.current.interruptionNoticeMs != nil { pauseMs = Self.interruptiblePauseMs }
       pauseMs = Self.leads(of: rental).map { rental.endMs - $0 - nowMs }.filter { $0 > 0 }.reduce(pauseMs, min)
     } while (try? await Task.sleep(for: .milliseconds(pauseMs))) != nil

@@ -57,9 +57,6 @@ package struct SSHHosts {
     try WholeFile.replace(path, with: text + "  BatchMode yes\n" + sharing)
   }
 
-  /// The `ssh` command that uses such a file, as rsync's `--rsh` takes it.
-  static func command(readingOnly path: String) -> String { "ssh -F \"\(path)\"" }
-
   static func requireSSH() throws(CommandFailure) {
     let advice = "apt install openssh-client (Debian, Ubuntu), dnf install openssh-clients (Fedora)"
     guard Program.isInstalled("ssh") else { throw CommandFailure("ssh is not installed; get it with: \(advice)") }

@@ -32,12 +32,12 @@ struct Upload {
     let session = user.member
     let folder = session.folder + "/files"
     let team = TeamFolder(session.token, in: directory)
-    var room = try team.room(limitBytes: session.diskLimitBytes)
+    var room = team.room(limitBytes: session.diskLimitBytes)
     var request = ClientRequest(.upload, typed)
     request.room = UploadRoom(bytes: max(0, room.freeBytes), files: Self.maximumFiles, advice: room.advice)
     let origins = (try user.ask(request) ?? "").split(separator: "\0")
     // Other commands may have taken room meanwhile. The archive is deleted as soon as it is unpacked.
-    room = try team.room(limitBytes: session.diskLimitBytes)
+    room = team.room(limitBytes: session.diskLimitBytes)
     room.usedBytes -= LocalFiles.status(session.archive)?.bytes ?? 0
     if let obstacle = room.obstacle(toAdding: try Self.unpackedBytes(of: session.archive), of: "the upload") {
       throw CommandFailure("\(obstacle). To send less, list folders in .skyignore")

@@ -46,7 +46,10 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
   package static let configuration = CommandConfiguration(
     commandName: "workspace", abstract: "Show a workspace, save it now, attach it to a lease, stop it or delete it.",
     discussion: """
-      stop saves the workspace and then ends its lease. To resume it on any machine, run p2pnode rent --workspace NAME.
+      stop ends its lease, and waits until the files are saved. To resume it on any machine, run p2pnode rent \
+      --workspace NAME.
+
+      save also lifts the limits of a workspace that was made for a rental without --workspace.
 
       attach LEASE saves a machine that you have already rented to this workspace, now and from then on.
       delete removes a stopped workspace's files and their history from this computer.
@@ -76,6 +79,7 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
     ))
   var savedKinds: String?
   @Flag(name: .shortAndLong, help: "Do not ask before stopping or deleting.") var yes = false
+  @Flag(help: "With stop, end the lease at once, even if the next renter could evict unsaved files.") var now = false
   @Flag(help: "Print the workspace as one JSON document.") package var json = false
 
   package init() {}
@@ -121,7 +125,7 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
   }
 
   private func attach(to typed: String) async throws {
-    guard WorkspaceFolder.isName(name) else {
+    guard WorkspaceDocument.isName(name) else {
       throw CommandFailure("the workspace", is: name, allowed: WorkspaceFolder.allowedNames)
     }
     let lease = try await data.client.leaseWithMachine(of: typed)
@@ -129,8 +133,13 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
   }
 
   private func save(_ folder: WorkspaceFolder) async throws {
-    guard try await runningLease(of: folder) != nil else { return }
+    try folder.liftLimits()
+    guard let lease = try await runningLease(of: folder) else { return }
     try folder.ask(to: .save)
+    guard !lease.isOver else {
+      _ = try await RentalEnding.waitForFiles(of: lease.id, data.client)
+      return
+    }
     try await WorkspaceProgress.follow(folder) { !folder.isAsked(to: .save) || $0.state == .stopped }
     if let problem = folder.document.problem { throw CommandFailure("workspace \(name) was not saved: \(problem)") }
   }
@@ -138,19 +147,20 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
   private func stop(_ folder: WorkspaceFolder) async throws {
     guard let lease = try await runningLease(of: folder) else { return try folder.dismissTrouble() }
     if !lease.isOver {
-      var plan = try await data.client.call(API.planRentalEnding, lease.id)
-      plan.warnings += await folder.losses(on: lease)
+      let plan = try await data.client.call(API.planRentalEnding, lease.id)
       try await confirm(plan)
+      var question: ((String) async -> Bool)?
+      if asks { question = { await TerminalQuestion.ask($0) } }
+      let savesFirst = now ? false : await RentalEnding.savesFirst(under: plan, asking: question)
+      _ = try await data.client.call(API.endRental, lease.id, body: LeaseNote(savesFirst: savesFirst))
     }
-    try folder.ask(to: .stop)
-    let workspace = try await WorkspaceProgress.follow(folder) { $0.state != .stopping }
-    guard let problem = workspace.problem else { return }
-    let advice = " The lease is still running. To end it anyway: " + data.directory.typed("end \(lease.name)")
-    throw CommandFailure("workspace \(name): \(problem).\(workspace.state == .stopped ? "" : advice)")
+    _ = try await RentalEnding.waitForFiles(of: lease.id, data.client)
   }
 
+  private var asks: Bool { Terminal.isInteractive && !yes && !json }
+
   private func confirm(_ plan: EndingPlan) async throws {
-    guard Terminal.isInteractive, !yes, !json else {
+    guard asks else {
       for warning in plan.warnings { Terminal.write("warning: \(TerminalText.clean(warning))", to: .error) }
       return
     }

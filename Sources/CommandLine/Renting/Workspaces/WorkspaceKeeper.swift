@@ -28,6 +28,7 @@ actor WorkspaceKeeper: Runner {
         guard core.status.state == .stopped else { return }
       }
     }
+    try folder.deleteIfUnused()
   }
 
   func perform(_ effect: KeeperEffect) async throws -> KeeperEvent? {
@@ -61,7 +62,7 @@ actor WorkspaceKeeper: Runner {
 
   private func endLease(_ id: String) async throws -> KeeperEvent? {
     do {
-      _ = try await client.call(API.endLease, id, body: LeaseNote(note: nil))
+      _ = try await client.call(API.endLease, id, body: LeaseNote(savesFirst: false))
       return nil
     } catch NodeClientError.problem(let problem) {
       return try await client.call(API.lease, id).isOver ? nil : .endRefused(problem.detail)
@@ -76,18 +77,22 @@ actor WorkspaceKeeper: Runner {
     defer { unlink(log) }
     let start = SuspendingClock.now
     var outcome = WorkspaceTransfer.Outcome.done
-    var leftOut: [LeftOutDocument]?
+    var omissions: SaveOmissions?
     do {
       switch transfer {
       case .restore: outcome = try await machine.restore(log: log) ? .done : .unsavedWork
       case .refill: try await folder.mirror.restore(to: machine.remote, .keepingNewer, log: log)
-      case .save, .rescue: leftOut = try await machine.save(requiresMarker: transfer == .save, log: log)
+      case .save, .rescue:
+        omissions = try await machine.save(requiresMarker: transfer == .save, log: log)
+        if let remainder = omissions?.remainder, !folder.isLimited {
+          outcome = .failed("this computer has no room for \(remainder)")
+        }
       }
     } catch {
-      outcome = error as? MirrorError == .emptied ? .unmarked : .failed(await cause(of: error, on: lease))
+      outcome = error as? TransferError == .emptied ? .unmarked : .failed(await cause(of: error, on: lease))
     }
     let durationMs = Int64(start.duration(to: .now) / .milliseconds(1))
-    return .transferred(transfer, lease, outcome, durationMs: durationMs, leftOut: leftOut)
+    return .transferred(transfer, lease, outcome, durationMs: durationMs, omissions: omissions)
   }
 
   /// When the path fails, rsync sees only a closed connection.

@@ -5,7 +5,8 @@ import NodeAPI
 import NodeFiles
 
 /// Shows what a workspace's keeper is doing while a command waits for it.
-package struct WorkspaceProgress {
+struct WorkspaceProgress {
+  static let pause: Duration = .milliseconds(200)
   private static let longTransferMs: Int64 = 30_000
 
   private var shown: String?
@@ -16,30 +17,20 @@ package struct WorkspaceProgress {
   static func follow(_ folder: WorkspaceFolder, until isDone: (WorkspaceDocument) -> Bool) async throws
     -> WorkspaceDocument
   {
-    try await follow(until: isDone) {
-      try folder.resume()
-      return folder.document
-    }
-  }
-
-  /// The same for a workspace whose present state `load` returns.
-  package static func follow(until isDone: (WorkspaceDocument) -> Bool, load: () async throws -> WorkspaceDocument)
-    async throws
-    -> WorkspaceDocument
-  {
     var progress = WorkspaceProgress()
     defer { progress.endLine() }
     while true {
-      let workspace = try await load()
+      try folder.resume()
+      let workspace = folder.document
       if isDone(workspace) { return workspace }
       progress.show(workspace)
-      try await Task.sleep(for: .milliseconds(200))
+      try await Task.sleep(for: pause)
     }
   }
 
   private var isTerminal: Bool { Terminal.width(of: .error) != nil }
 
-  private mutating func show(_ workspace: WorkspaceDocument) {
+  mutating func show(_ workspace: WorkspaceDocument) {
     guard [.restoring, .saving, .stopping].contains(workspace.state) else { return }
     // A log gets a line for each tenth of a long transfer.
     let isLong = workspace.remainingMs ?? 0 >= Self.longTransferMs
@@ -53,7 +44,7 @@ package struct WorkspaceProgress {
     write(isTerminal ? "\r\(line)\u{1B}[K" : line + "\n")
   }
 
-  private func endLine() {
+  func endLine() {
     if shown != nil, isTerminal { write("\n") }
   }
 

@@ -126,7 +126,8 @@ struct MachineConclusion: Sendable {
       if try !context.calls.succeeds(.emptyOutbox) { sentences.append("You can delete \(context.job.outbox).") }
       let writesToBucket = task.buckets?.contains(where: \.isWritable) == true
       if state == .succeeded, !hasResults, !writesToBucket, !task.run.isEmpty {
-        sentences.append("It wrote nothing to \(task.outputs.joined(separator: " or ")), so there are no outputs.")
+        let places = task.fetchesNewFiles == true ? "its working directory" : task.outputs.joined(separator: " or ")
+        if remarks.isEmpty { sentences.append("It wrote nothing to \(places), so there are no outputs.") }
       }
       sentences += remarks
       try keepMachine(after: state, &context)

@@ -18,6 +18,7 @@ struct MachineDeparture: Sendable {
   private static let terminationAttempts = 3
   private static let terminationMarginMs: Int64 = 5000
   private static let fetchRetryMs: Int64 = 2000
+  private static let billedFetchMs: Int64 = 30_000
 
   private var stage = Stage.concluding
   private var conclusion: MachineConclusion
@@ -25,7 +26,12 @@ struct MachineDeparture: Sendable {
   private var hasAnnouncedSignal = false
   private var hasExplainedPath = false
   private var hasStoppedPaying: Bool = false
+  /// The new files that did not fit into the last download.
+  private var remainder: WorkResult?
   private var nextFetchMs: ActiveTime = .zero
+  private var fetchStartMs: ActiveTime = .zero
+  /// Until when a download is tried again that the job's own end of the lease has broken.
+  private var retryEndMs: ActiveTime?
 
   init(_ outcome: MachineOutcome, _ context: JobContext) {
     conclusion = MachineConclusion(outcome: outcome)
@@ -48,8 +54,11 @@ struct MachineDeparture: Sendable {
     case .fetching(let deadlineMs):
       guard try hasFetched(by: deadlineMs, &context) else { return }
       stage = conclusion.summarizesTask && conclusion.fetchFailure == nil ? .listingStrayFiles : .concluding
+      if !conclusion.summarizesTask, let notice = remainder.flatMap({ OutputSync.strayFileNotice($0, context) }) {
+        context.log(notice)
+      }
     case .listingStrayFiles:
-      guard let result = context.run(.listStrayFiles) else { return }
+      guard let result = remainder ?? context.run(.listStrayFiles) else { return }
       stage = .concluding
       guard let notice = OutputSync.strayFileNotice(result, context) else { break }
       conclusion.remarks.append(notice)
@@ -87,6 +96,7 @@ struct MachineDeparture: Sendable {
   }
 
   private mutating func beginFetch(_ context: JobContext) {
+    fetchStartMs = context.activeMs
     let triesOnce = isMachineBroken || context.machine.areFilesGone || conclusion.outcome == .stopped
     let retryMs = triesOnce ? 0 : context.job.task.patienceMs
     stage = context.machine.hasRun ? .fetching(deadlineMs: context.activeMs + retryMs) : .concluding
@@ -94,26 +104,42 @@ struct MachineDeparture: Sendable {
 
   /// `/workspace` can be read after the end of a lease too.
   private mutating func hasFetched(by deadlineMs: ActiveTime, _ context: inout JobContext) throws -> Bool {
+    try stopPayingForLongFetch(&context)
     guard context.activeMs >= nextFetchMs, let result = context.run(.fetch(isLast: true)) else { return false }
     conclusion.fetchFailure = result.failure
+    if case .strayFiles(let names) = result, !names.isEmpty { remainder = result }
     guard let failure = result.failure else { return true }
     // While the node is off nothing can be fetched, and that must not end the job.
     try context.calls.make(.status)
     try respondToPath(isRetrying: context.activeMs < deadlineMs, &context)
     if failure.isRentersFault, context.activeMs < deadlineMs { try waitForUser(after: failure, &context) }
     nextFetchMs = context.activeMs + Self.fetchRetryMs
+    if let retryEndMs { return context.activeMs >= retryEndMs }
     return context.activeMs >= deadlineMs || context.inbox.isStopRequested
+  }
+
+  /// A stop is not billed for as long as the renter's line takes. The end breaks the download, which then continues from
+  /// the kept files. A cluster would not spare those for its next renter.
+  private mutating func stopPayingForLongFetch(_ context: inout JobContext) throws {
+    guard conclusion.outcome == .stopped, !hasStoppedPaying, context.activeMs >= fetchStartMs + Self.billedFetchMs,
+      context.machine.isBilledByUse, context.machine.leases.last?.terms?.pauseRestarts != true
+    else { return }
+    try endLeases(saying: "and downloading the rest from the provider's kept files", &context)
+    retryEndMs = context.activeMs + context.job.task.patienceMs
+  }
+
+  private mutating func endLeases(saying remark: String, _ context: inout JobContext) throws {
+    let leases = context.machine.members.compactMap { $0.lease(at: context.timeMs) }
+    for held in leases where try context.calls.succeeds(.end(lease: held.id)) {
+      context.log("ended lease \(IdentifierPrefix.short(held.id)), \(remark)")
+    }
+    hasStoppedPaying = true
   }
 
   /// Only the user can make room for the outputs. The leases need not be paid for meanwhile.
   private mutating func waitForUser(after failure: WorkFailure, _ context: inout JobContext) throws {
     OutputSync.report(failure, &context)
-    guard !hasStoppedPaying else { return }
-    let leases = context.machine.members.compactMap { $0.lease(at: context.timeMs) }
-    for held in leases where try context.calls.succeeds(.end(lease: held.id)) {
-      context.log("ended lease \(IdentifierPrefix.short(held.id)), and still trying to fetch the outputs")
-    }
-    hasStoppedPaying = true
+    if !hasStoppedPaying { try endLeases(saying: "and still trying to fetch the outputs", &context) }
   }
 
   /// A relay that refuses transfers keeps a reserve for leases that have ended, and the task no longer needs these.

@@ -16,6 +16,8 @@ package enum MachineWork: Equatable, Sendable {
   case start(rank: Int, signalInSeconds: Int64)
   /// Downloads the outputs, and passes on what was written to buckets. The last one follows the task's end.
   case fetch(isLast: Bool)
+  /// Downloads what else the running task has written. The last ``fetch(isLast:)`` includes that.
+  case fetchNewFiles
   case listStrayFiles
   case preserveStrayFiles
   case trimLogs
@@ -27,7 +29,7 @@ package enum MachineWork: Equatable, Sendable {
     case .look: .look
     case .upload: .upload
     case .start: .start
-    case .fetch: .fetch
+    case .fetch, .fetchNewFiles: .fetch
     case .listStrayFiles: .listStrayFiles
     case .preserveStrayFiles: .preserveStrayFiles
     case .trimLogs: .trimLogs

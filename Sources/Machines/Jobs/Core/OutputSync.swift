@@ -1,3 +1,4 @@
+import Market
 import Running
 
 /// Downloads a running task's outputs, and points out files that it writes elsewhere.
@@ -5,9 +6,13 @@ struct OutputSync: Sendable {
   private static let shortestPauseMs: Int64 = 5000
   /// After so many failures in a row, the user is told that the outputs do not arrive.
   private static let reportedFailures = 3
+  /// Finding new files means listing the whole working directory.
+  private static let shortestNewFilesPauseMs: Int64 = 60_000
   private static let longestStrayFilePauseMs: Int64 = 900_000
 
   private var nextFetchMs: ActiveTime
+  private var nextNewFilesMs: ActiveTime
+  private var isFetchingNewFiles: Bool = false
   private var fetchStartMs: ActiveTime = .zero
   private var failureCount = 0
   private var strayFilePauseMs: Int64 = 120_000
@@ -15,16 +20,30 @@ struct OutputSync: Sendable {
 
   init(_ context: JobContext) {
     nextFetchMs = context.activeMs
+    nextNewFilesMs = context.job.task.fetchesNewFiles == true ? context.activeMs + Self.shortestNewFilesPauseMs : .never
     nextStrayFileCheckMs = context.activeMs + strayFilePauseMs
   }
 
   mutating func advance(_ contact: MachineContact, _ context: inout JobContext) {
-    if context.activeMs >= nextFetchMs { fetch(contact, &context) }
+    if context.work.isIdle(.fetch) {
+      fetchStartMs = context.activeMs
+      isFetchingNewFiles = context.activeMs >= nextNewFilesMs
+    }
+    if isFetchingNewFiles {
+      fetchNewFiles(&context)
+    } else if context.activeMs >= nextFetchMs {
+      fetch(contact, &context)
+    }
     if context.activeMs >= nextStrayFileCheckMs { checkForStrayFiles(&context) }
   }
 
+  /// What fails or does not fit now is left for the last download, which reports it.
+  private mutating func fetchNewFiles(_ context: inout JobContext) {
+    guard context.run(.fetchNewFiles) != nil else { return }
+    nextNewFilesMs = context.activeMs + max(Self.shortestNewFilesPauseMs, 4 * (context.activeMs - fetchStartMs))
+  }
+
   private mutating func fetch(_ contact: MachineContact, _ context: inout JobContext) {
-    if context.work.isIdle(.fetch) { fetchStartMs = context.activeMs }
     guard let result = context.run(.fetch(isLast: false)) else { return }
     guard let failure = result.failure else {
       // Downloads take at most a fifth of the time.
@@ -64,10 +83,14 @@ struct OutputSync: Sendable {
   static func strayFileNotice(_ listing: WorkResult, _ context: JobContext) -> String? {
     // Those of a sleeping service are its downloads, which are meant to stay on the disk.
     guard context.job.replica?.sleeps != true else { return nil }
-    guard case .strayFiles(let names) = listing, !names.isEmpty, let host = context.machine.leases.first?.host else {
+    guard case .strayFiles(let names) = listing, !names.isEmpty, let lease = context.machine.leases.last else {
       return nil
     }
-    return "It wrote files that are not downloaded, such as \(names.joined(separator: ", ")). Copy them from "
-      + "\(host):/workspace within an hour of the lease's end, and use --outputs next time."
+    let keepMs = lease.setup?.unattended == true ? lease.terms?.unattendedKeepMs : nil
+    let time = keepMs.map(DurationText.brief) ?? "an hour"
+    let name = context.machine.leases[0].name
+    return "It wrote files that are not downloaded, such as \(names.joined(separator: ", ")). They stay for \(time) "
+      + "after the lease's end, unless the provider needs the space. To fetch them: p2pnode ssh \(name) tar -C "
+      + "/workspace -c . > files.tar. Next time, name them with --outputs."
   }
 }

@@ -127,7 +127,8 @@ enum ContainerFiles {
       # As root, rsync restores the files' owners, and fails for one whose id is outside of the user namespace.
       *'rsync --server '*) exec /bin/sh -c "${words%%--server *}--server --no-super ${words#*--server }" ;;
     esac
-    . \(folder)/directory
+    # A person starts where the files are saved. Commands may need the image's directory.
+    [ -z "$words" ] && [ -t 0 ] || . \(folder)/directory
     if [ -z "$words" ]; then
       [ ! -f \(folder)/notice ] || cat \(folder)/notice
       [ -t 0 ] || exec "$SHELL" -c '. \(folder)/profile; exec "$SHELL"'

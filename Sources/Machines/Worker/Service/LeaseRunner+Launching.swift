@@ -16,7 +16,7 @@ extension LeaseRunner {
   private static let trialDiskBytes: Int64 = 256 << 20
 
   /// - Parameters:
-  ///   - isNew: false keeps what the container has changed of its image.
+  ///   - isNew: false keeps what the container has changed of its image. So does a kept disk with the same image.
   ///   - minimumDiskBytes: the least size of the disk, if the lease has none yet.
   func launch(
     _ wanted: MadeContainer, for purpose: Purpose, on gpus: [MachineGPU], isNew: Bool = true,
@@ -36,6 +36,8 @@ extension LeaseRunner {
     }
     var container = wanted
     container.engine = settings.engine
+    container.imageId = image.id
+    container.workingDirectory = image.workingDirectory
     if isNew { container.home = image.home(in: imageFiles) }
 
     let forRent = gpusForRent(including: gpus)
@@ -47,8 +49,11 @@ extension LeaseRunner {
     // What the start needs to write has a place, also when the renter has filled the disk.
     disk.release()
     defer { disk.reserve() }
-    if isNew { try Program.remove(folder.changes) }
-    if purpose == .fetching { try disk.keepChangesInMemory() }
+    if purpose == .fetching {
+      try disk.keepChangesInMemory()
+    } else if isNew {
+      try KeptLayer(folder: folder).take(forImage: image.id)
+    }
     try disk.mountRoot(on: imageFiles)
     // After the end the image is the provider's, whose files must not pass for the renter's.
     let layers = purpose == .fetching ? [] : ["/workspace", container.home].compactMap { $0 }

@@ -206,11 +206,11 @@ final class LeaseRunner: Sendable {
   func wipeNow(keepsWorkspace: Bool, containerRemoved: () -> Void = {}) throws {
     try engine.remove(name)
     containerRemoved()
-    try folder.madeWith.remove()
     let disk = LeaseDisk(folder: folder)
     try disk.detachRoot()
     try engine.remove(imageHolder)
-    try keepsWorkspace ? disk.shrink() : disk.wipe()
+    try keepsWorkspace ? disk.shrink(after: try? folder.madeWith.load()) : disk.wipe()
+    try folder.madeWith.remove()
     try surroundings.images.trim()
   }
 

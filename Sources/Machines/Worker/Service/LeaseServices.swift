@@ -27,7 +27,7 @@ struct LeaseServices {
       connection.put(progress)
     // A renter's node signs readings only for a machine that answers, and unsigned readings pause a lease.
     case (.load, nil) where runner.progress.download != nil: serveLoad()
-    case (_, nil): return false
+    case (_, nil), (.erase, _?): return false
     case (.load, _?): serveLoad()
     case (.ssh, let live?): serveShell(live)
     case (.check, let live?): serveCheck(live)

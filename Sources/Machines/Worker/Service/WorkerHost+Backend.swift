@@ -22,8 +22,13 @@ extension WorkerHost: WorkerBackend {
     while ContinuousClock.now < deadline, let entry = state.withLock({ $0.core.entry(of: stream.lease) }),
       let runner = state.withLock({ $0.runners[entry.held.id] })
     {
-      guard !entry.isOver || [.ssh, .progress].contains(stream.service) else {
+      guard !entry.isOver || [.ssh, .progress, .erase].contains(stream.service) else {
         return connection.put(WorkerAnswer(error: "the lease does not run"))
+      }
+      if entry.phase == .closed, stream.service == .erase {
+        handle(.erasureRequested(entry.held.id))
+        connection.put(WorkerAnswer())
+        return connection.put(true)
       }
       var live = runner.live
       if entry.phase == .closed, stream.service == .ssh {

@@ -23,6 +23,8 @@ struct KeptFiles {
   /// Removes the largest files and folders that are not listed, until so much is free. No container of the lease may be
   /// running.
   func reduce(byBytes bytes: Int64) throws {
+    // Packages can be installed again, so they go first. The caller asks again if that was not enough.
+    guard Self.type(of: folder.changes + "/upper") == nil else { return try KeptLayer(folder: folder).remove() }
     // First, so that a lease whose files cannot be reduced is wiped the next time.
     try WholeFile.replace(reducedMark, with: [])
     let paths = (try listedPaths() + [".ssh", WorkerStream.keepList]).map {
@@ -86,7 +88,7 @@ struct KeptFiles {
     return status.st_mode & S_IFMT == S_IFDIR ? Program.usedBytes(in: path) : Int64(status.st_blocks) * 512
   }
 
-  private static func type(of path: String) -> mode_t? {
+  static func type(of path: String) -> mode_t? {
     var status = stat()
     return lstat(path, &status) == 0 ? status.st_mode & S_IFMT : nil
   }

@@ -23,7 +23,7 @@ struct LeaseDisk: Sendable {
     try folder.ids?.own(folder.workspaceChanges)
   }
 
-  /// Takes the blocks again that ``shrink()`` has given back, so that the lease can fill its disk.
+  /// Takes the blocks again that ``shrink(after:)`` has given back, so that the lease can fill its disk.
   func reserveBlocks() throws {
     guard let bytes, folder.allocatedBytes < bytes else { return }
     let missingBytes = bytes - folder.allocatedBytes
@@ -85,11 +85,16 @@ struct LeaseDisk: Sendable {
     try Self.unmount(folder.changes)
   }
 
-  /// Wipes everything but `/workspace`, and gives the machine back the blocks that are not used.
-  func shrink() throws {
+  /// Keeps only the renter's files, and gives the machine back the blocks that are not used.
+  ///
+  /// - Parameter container: the one that has just ended.
+  func shrink(after container: MadeContainer?) throws {
     try detachRoot()
+    // After a reboot the disk is not mounted yet. One that is damaged must not keep the lease from closing.
+    if container != nil, let bytes { try? attach(bytes: bytes) }
     guard Self.isMounted(folder.disk) else { return }
-    try Program.remove(folder.changes)
+    release()
+    try KeptLayer(folder: folder).close(after: container)
     // Where the machine's file system cannot have holes, the blocks stay until a lease needs them.
     _ = try? Program.run("sync", ["--file-system", folder.disk])
     _ = try? Program.run("fstrim", [folder.disk])

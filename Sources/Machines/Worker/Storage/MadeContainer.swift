@@ -14,6 +14,10 @@ struct MadeContainer: Codable, Equatable {
   /// The image's home directory, which shows the same files as `/workspace`. Nil when the image has none, and in older
   /// files, whose containers keep what they have written there.
   var home: String?
+  /// The engine's id of the image; nil in older files.
+  var imageId: String?
+  /// The image's `WORKDIR`; nil if it has none, and in older files.
+  var workingDirectory: String?
   /// What it was given at its last start; nil in older files.
   var allocation: ResourcesDocument?
   /// The limits with which it was created; nil in older files, whose containers have none.

@@ -255,12 +255,17 @@ public struct LeaseNote: Codable, Hashable, Sendable {
   /// `true` ends only this lease, without waiting for a save or for its hours. By default, a renter's extensions of it
   /// end too.
   public var keepsExtensions: Bool?
+  /// Whether a workspace is saved before the end, on billed time, or afterwards. By default, as the ending's plan says.
+  public var savesFirst: Bool?
 
   /// The longest note in bytes.
   public static let maximumBytes = 256
 
   /// A note.
-  public init(note: String? = nil) { self.note = note }
+  public init(note: String? = nil, savesFirst: Bool? = nil) {
+    self.note = note
+    self.savesFirst = savesFirst
+  }
 }
 
 /// The result of checking a rented machine.
@@ -308,6 +313,9 @@ extension API {
   /// Ends a lease early.
   public static let endLease = APIRoute<LeaseNote, LeaseDocument>(
     .post, "leases/:id/end", access: .token, repetition: .restartable)
+  /// Has the provider erase the files of a lease that is over.
+  public static let eraseLease = APIRoute<NoBody, LeaseDocument>(
+    .post, "leases/:id/erase", access: .token, repetition: .restartable)
   /// Tells the provider what is wrong with the machine.
   public static let reportLease = APIRoute<LeaseNote, LeaseDocument>(
     .post, "leases/:id/report", access: .token, repetition: .atMostOnce)

@@ -28,8 +28,12 @@ public struct EndingPlan: Codable, Hashable, Sendable {
   public var extensions: [String] = []
   /// The ids of the leases whose remaining hours are owed, and can be resold before the end.
   public var resalable: [String]?
-  /// The workspace that is saved first.
+  /// The workspace that gets the files.
   public var workspace: String?
+  /// `true` if it is saved before the end, on billed time, because the provider's next renter could evict the files.
+  public var savesFirst: Bool?
+  /// How long that should take; nil if it is not known.
+  public var savingMs: Int64?
   /// The job that loses its machine.
   public var job: String?
   /// What happens, in sentences.

@@ -34,6 +34,10 @@ public struct RentalDocument: Codable, Hashable, Sendable {
   public var maximumMicros: Int64
   /// `true` once `cost_micros` is the provider's last bill.
   public var isCostFinal: Bool?
+  /// Where its files are saved. Only `GET /v1/rentals` and `GET /v1/rentals/{id}` include it.
+  public var workspace: WorkspaceDocument?
+  /// The id of the job that runs on it. Only the same two include it.
+  public var job: String?
   /// What there is to know about it now, the most urgent first.
   public var conditions: [RentalCondition] = []
 
@@ -73,7 +77,9 @@ public struct RentalDocument: Codable, Hashable, Sendable {
   /// The ids of the listed leases from the one with a name on. So an extension's name leaves earlier leases alone.
   public func leases(from name: String) -> [String] {
     let digits = LeaseDocument.digits(of: name).lowercased()
-    return Array(leases[(leases.firstIndex { $0.hasPrefix(digits) } ?? 0)...])
+    // A workspace's name stands for the whole rental.
+    let index = IdentifierPrefix(digits).flatMap { _ in leases.firstIndex { $0.hasPrefix(digits) } }
+    return Array(leases[(index ?? 0)...])
   }
 
   /// Those of them that are open, which a command under that name affects.
@@ -92,6 +98,10 @@ extension API {
   public static let rental = APIRoute<NoBody, RentalDocument>(.get, "rentals/:id", access: .token)
   /// The lease that a login under the name of one of a rental's leases reaches.
   public static let rentalLogin = APIRoute<NoBody, LeaseDocument>(.get, "rentals/:id/login", access: .token)
+  /// The files that were saved from a rental.
+  public static let rentalResults = APIRoute<NoBody, [ResultFileDocument]>(.get, "rentals/:id/results", access: .token)
+  /// The content of one of them, from an offset on.
+  public static let rentalResult = APIRoute<NoBody, RawContent>(.get, "rentals/:id/result", access: .token)
   /// Changes what a rental runs.
   public static let setUpRental = APIRoute<LeaseSetupDocument, RentalDocument>(
     .put, "rentals/:id/setup", access: .token, repetition: .restartable)

@@ -37,6 +37,8 @@ public struct PurchaseOutcome: Codable, Hashable, Sendable {
   public var reason: String?
   /// `true` if it has failed because another buyer was faster.
   public var lostRace: Bool?
+  /// `true` if a provider has declined that may accept in a few seconds, as one does whose node has just started.
+  public var wasTooEarly: Bool?
 
   /// An outcome.
   public init(_ state: State, leases: [LeaseDocument] = [], reason: String? = nil) {

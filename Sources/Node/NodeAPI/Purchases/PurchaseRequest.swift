@@ -41,6 +41,8 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   public var group: String?
   /// The workspace to restore on the machine and to save from it. API tokens cannot use one.
   public var workspace: String?
+  /// `false` saves nothing. By default, a new machine without `workspace` gets an automatic one, with limits.
+  public var savesFiles: Bool?
   /// A name for the machine's disk. The same caller's next purchase with that name gets it back, if it is still there.
   public var keptDisk: String?
   /// `true` accepts only providers that charge for the time used when a lease ends early.

@@ -16,6 +16,8 @@ public struct WorkspaceDocument: Codable, Hashable, Sendable {
   public var state: State
   /// The folder with its files on the node's computer.
   public var path: String
+  /// `true` if it was made for a rental that named none.
+  public var isAutomatic: Bool?
   /// The id of the lease that has it, or had it last.
   public var lease: String?
   /// When it was last saved. Nil if it never was.
@@ -32,7 +34,7 @@ public struct WorkspaceDocument: Codable, Hashable, Sendable {
   public var alsoSaves: [LeftOutDocument.Kind]?
   /// Why the last restore or save has failed; nil if it has not.
   public var problem: String?
-  /// Which changes of the rental before this one could not be saved.
+  /// Which files or changes could not be saved.
   public var warning: String?
   /// The request that resumes it on a machine like the last one. It has none of that rental's variables.
   public var request: PurchaseRequest?
@@ -45,6 +47,12 @@ public struct WorkspaceDocument: Codable, Hashable, Sendable {
     self.state = state
     self.path = path
   }
+
+  /// Whether a workspace can have this name.
+  public static func isName(_ text: String) -> Bool { text.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9._-]{0,63}/) != nil }
+
+  /// Whether its last save has ended without anything to report.
+  public var isComplete: Bool { state == .stopped && problem == nil && warning == nil }
 
   /// Whether it is on a rental's machine, or is being saved from it.
   public func isActive(in rental: RentalDocument) -> Bool {
@@ -67,7 +75,7 @@ extension API {
     .post, "workspaces/:name/attach", repetition: .restartable)
   /// The node's workspaces, by name.
   public static let workspaces = APIRoute<NoBody, [WorkspaceDocument]>(.get, "workspaces")
-  /// Starts to save a workspace and then end its lease.
+  /// Ends a workspace's lease, and starts to save it for the last time.
   public static let stopWorkspace = APIRoute<NoBody, WorkspaceDocument>(
     .post, "workspaces/:name/stop", repetition: .restartable)
 }

@@ -94,7 +94,7 @@ public struct ClientRequest: Codable, Hashable, Sendable {
     /// Forward `ports` of the named host, and return the local ones with commas between them. Or return nothing, and
     /// afterwards forward `port` under its own number.
     case tunnel
-    /// Afterwards, download the results of the named job.
+    /// Afterwards, download the results of the named id. The second name is `jobs` or `rentals`.
     case download
     case unknown
   }

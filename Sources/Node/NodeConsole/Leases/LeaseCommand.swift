@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import WorkerProtocol
 
@@ -13,6 +14,12 @@ public enum LeaseCommand: Hashable, Sendable {
   case setUp(lease: String, SetupDraft)
   /// `lease LEASE log`.
   case log(String)
+  /// `lease LEASE results`.
+  case results(String)
+  /// `lease LEASE discard`.
+  case discard(String)
+  /// `lease LEASE erase`.
+  case erase(String)
   /// `lease LEASE restart`.
   case restart(String)
   /// `lease LEASE load`.
@@ -81,7 +88,7 @@ struct RentalsDeclaration: CommandDeclaration {
 struct LeaseDeclaration: CommandDeclaration {
   /// The words after a lease's name that do not change what it runs.
   private enum Action: String, CaseIterable {
-    case log, restart, load, check, sign, report
+    case log, restart, load, check, sign, report, results, discard, erase
   }
 
   let name = "lease"
@@ -101,6 +108,7 @@ struct LeaseDeclaration: CommandDeclaration {
       port NUMBER          add a port for `p2pnode open` to forward; repeatable
       env NAME=VALUE       a variable for the start command and shells; repeatable
       key LINE             authorize another SSH public key, in quotes
+      stop-idle SPAN       end the lease after this long without use, or never
       unattended           keep the lease running while your node is off; you agree
                            to pay for time that your node could not check
       without PART[,PART]  remove image, command, port, env, unattended, a variable
@@ -110,6 +118,9 @@ struct LeaseDeclaration: CommandDeclaration {
       check                check again that the GPUs are the ones you rented
       sign                 accept usage that your node has refused to sign for
       report TEXT          report a problem with the machine to the provider
+      results              show where its saved files are; a member downloads them
+      discard              delete those files from the node's computer
+      erase                after the end, have the provider erase its copy now
     Example: lease 52c1
     Example: lease 52c1 image python:3.12 command "python3 train.py" env EPOCHS=3
     """
@@ -124,6 +135,9 @@ struct LeaseDeclaration: CommandDeclaration {
     _ = reader.accept(action.rawValue)
     switch action {
     case .log: return .lease(.log(id))
+    case .results: return .lease(.results(id))
+    case .discard: return .lease(.discard(id))
+    case .erase: return .lease(.erase(id))
     case .restart: return .lease(.restart(id))
     case .load: return .lease(.load(id))
     case .check: return .lease(.check(id))
@@ -176,6 +190,8 @@ struct LeaseDeclaration: CommandDeclaration {
       case .key:
         let allowed = "\(SSHPublicKey.allowed), quoted"
         draft.keys.append(try reader.value("key", expecting: "a public key", allowed: allowed) { SSHPublicKey($0) })
+      case .stopIdle:
+        draft.idleLimitMs = try idleLimitMs(&reader)
       case .unattended:
         draft.becomesUnattended = true
       case .without:
@@ -183,6 +199,16 @@ struct LeaseDeclaration: CommandDeclaration {
       }
     }
     return draft
+  }
+
+  private func idleLimitMs(_ reader: inout WordReader) throws(CommandError) -> Int64 {
+    if reader.accept("never") { return IdleLimit.neverMs }
+    let typed = reader.upcoming ?? ""
+    let limitMs = try reader.duration()
+    guard IdleLimit.allowedMs.contains(limitMs) else {
+      throw reader.failure(.notAllowed(name: "idle limit", value: typed, allowed: "1m to 30d, or never"))
+    }
+    return limitMs
   }
 }
 
@@ -229,9 +255,9 @@ struct EndDeclaration: CommandDeclaration {
   let details = """
     \(leaseIDHelp)
     Everything on the machine stops, and you lose the remaining time, including
-    all extensions. A workspace is saved first, and a job stops. The name of an
-    extension that has not begun cancels only that one and those after it. NOTE
-    tells the other party why.
+    all extensions. A job stops. The command waits until your files are saved,
+    and fails if they are not. The name of an extension that has not begun
+    cancels only that one and those after it. NOTE tells the other party why.
 
     It costs the time used, or the time for which you held the booking before it
     began, whichever is longer. The first ten minutes of holding are free.
@@ -253,12 +279,15 @@ struct EndDeclaration: CommandDeclaration {
   }
 }
 
-private let leaseIDHelp = "LEASE is a name from `leases`, or at least the first 4 digits of a lease's id."
+private let leaseIDHelp = "LEASE is a name from `leases` or `workspaces`, or the first 4 digits of an id."
 
 extension CommandParser {
-  /// A lease's name, its id or the first digits of that.
+  /// A lease's name, its id or the first digits of that, or a workspace's name.
   func leaseID(_ reader: inout WordReader) throws(CommandError) -> String {
-    let word = try reader.next("a lease's name")
-    return try identifier(LeaseDocument.digits(of: word), name: "lease's name", reader)
+    let word = LeaseDocument.digits(of: try reader.next("a lease's name"))
+    guard IdentifierPrefix(word.lowercased()) == nil, WorkspaceDocument.isName(word) else {
+      return try identifier(word, name: "lease's name", reader)
+    }
+    return word
   }
 }

@@ -17,6 +17,8 @@ public struct SetupDraft: Hashable, Sendable {
     case env
     /// A further public key.
     case key
+    /// The idle limit.
+    case stopIdle = "stop-idle"
     /// Permission to run while the renter's node is off.
     case unattended
     /// Something to take out.
@@ -38,6 +40,8 @@ public struct SetupDraft: Hashable, Sendable {
   public var environment: [String: String] = [:]
   /// Public keys to add.
   public var keys: [SSHPublicKey] = []
+  /// The idle limit, or ``IdleLimit/neverMs``; nil to keep it.
+  public var idleLimitMs: Int64?
   /// Whether to let the lease run while the renter's node is off.
   public var becomesUnattended = false
   /// What to take out: ``removable`` parts and names of variables.
@@ -67,6 +71,7 @@ public struct SetupDraft: Hashable, Sendable {
     setup.image = image ?? setup.image
     setup.command = command ?? setup.command
     setup.override(environment)
+    if let idleLimitMs { setup.idleLimitMs = idleLimitMs }
     if !ports.isEmpty {
       var tool = setup.tool ?? LeaseTool(ports: [])
       for port in ports where !tool.ports.contains(port) { tool.ports.append(port) }
@@ -89,7 +94,7 @@ public struct SetupDraft: Hashable, Sendable {
       case .env: variables = variables.filter { $0.key == LeaseTool.variable }
       case .unattended: setup.unattended = nil
       case .port: break
-      case .template, .key, .without, nil: variables[part] = nil
+      case .template, .key, .stopIdle, .without, nil: variables[part] = nil
       }
     }
     setup.environment = variables.isEmpty ? nil : variables

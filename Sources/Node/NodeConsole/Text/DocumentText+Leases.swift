@@ -4,8 +4,7 @@ import WorkerProtocol
 
 /// What a node rents and lets.
 extension DocumentText {
-  /// The list that `leases` shows: the rentals in use, then the others, each with the latest first. Without tokens, at
-  /// most 80 columns wide.
+  /// The list that `leases` shows: the rentals in use, then the others, each with the latest first.
   public func rentals(_ rentals: [RentalDocument], isAll: Bool) -> String {
     guard !rentals.isEmpty else {
       return isAll
@@ -14,7 +13,9 @@ extension DocumentText {
     }
     let hasTokens = rentals.contains { $0.token != nil }
     let columns: [TextTable.Column] = ["LEASE", "STATE", "YOU", "CLASS", .init("GPUS", .right), "FROM", "TO"]
-    var table = TextTable(columns + (hasTokens ? ["TOKEN"] : []))
+    let rents = rentals.contains { $0.current.role == .renter }
+    var table = TextTable(
+      columns + (rents ? [.init("COST", .right), "RUNS"] : []) + (hasTokens ? ["TOKEN"] : []), spare: ["FROM"])
     func isInUse(_ rental: RentalDocument) -> Bool { !rental.isOver && rental.state != .scheduled }
     let latest = rentals.sorted { $0.startMs < $1.startMs }.reversed()
     for rental in latest.filter(isInUse) + latest.filter({ !isInUse($0) }) {
@@ -24,12 +25,22 @@ extension DocumentText {
         .init(lease.gpuClass), .init(lease.keptGPUsText), .init(start(of: rental)),
         .init(time.short(milliseconds: rental.endMs)),
       ]
-      table.append(cells + (hasTokens ? [.init(rental.token ?? "")] : []))
+      let work: [TextTable.Cell] = [.init(CostText.format(micros: rental.costMicros)), .init(Self.work(on: rental))]
+      table.append(cells + (rents ? work : []) + (hasTokens ? [.init(rental.token ?? "")] : []))
     }
     let notes = rentals.flatMap { rental in
       rental.conditions.filter { !rental.isOver || $0.severity != .info }.map { "\(rental.name): \(words($0))" }
     }
     return render(table, notes: notes)
+  }
+
+  /// What tells a rental from the others.
+  private static func work(on rental: RentalDocument) -> String {
+    guard rental.current.role == .renter else { return "" }
+    let setup = rental.current.setup
+    let workspace = rental.workspace.flatMap { $0.isAutomatic == true ? nil : $0.name }
+    let program = setup?.tool?.title ?? setup?.image?.split(separator: "/").last.map(String.init)
+    return [rental.job.map { "job \($0)" } ?? workspace, program].compactMap(\.self).joined(separator: ", ")
   }
 
   /// One rental.
@@ -42,6 +53,7 @@ extension DocumentText {
     var table = TextTable(["", ""])
     for (name, value) in timeRows(rental) + machineRows(lease) + meter(rental) { table.append(name, value) }
     for (name, value) in lease.setup.map(Self.rows) ?? [] { table.append(name, value) }
+    if let workspace = rental.workspace { table.append("saved in", workspace.path) }
     let total = (rental.isOver && rental.isCostFinal != true ? "at most " : "") + cost(rental.maximumMicros)
     var lines = ["\(heading(rental)), \(TerminalText.clean(other)), \(total)"]
     lines += rental.conditions.map(wordsWithAdvice)

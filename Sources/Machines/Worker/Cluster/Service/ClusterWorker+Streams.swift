@@ -28,11 +28,18 @@ extension ClusterWorker {
     }
   }
 
+  /// - Returns: false while the lease is not closed yet.
+  func erase(_ lease: String) -> Bool {
+    guard let (name, entry) = state.withLock({ $0.core.entry(of: lease) }), entry.phase == .closed else { return false }
+    handle(.lease(name, .erasureRequested(entry.held.id)))
+    return true
+  }
+
   private func serve(_ stream: WorkerStream, over node: NodeStream) async throws {
     let deadline = ContinuousClock.now + Self.streamTimeout
     var refusal = "the lease does not run"
     while ContinuousClock.now < deadline, let (name, entry) = state.withLock({ $0.core.entry(of: stream.lease) }) {
-      guard !entry.isOver || [.ssh, .progress].contains(stream.service) else { break }
+      guard !entry.isOver || [.ssh, .progress, .erase].contains(stream.service) else { break }
       guard !isLost(name) || stream.service == .progress else {
         refusal = "its machine does not answer"
         break

@@ -21,7 +21,8 @@ struct PodServices: Sendable {
     case (.progress, _): try await answer(with: await progress())
     // A renter's node signs readings only for a machine that answers, and unsigned readings pause a lease.
     case (.load, nil) where download != nil: try await answer(with: loads(of: []))
-    case (_, nil): return false
+    case (.erase, _) where worker.erase(held.lease.lease): try await answer(with: true)
+    case (_, nil), (.erase, _?): return false
     case (.load, _?): try await serveLoad()
     case (.ssh, _?): try await serveShell()
     case (.check, let live?): try await serveCheck(live)

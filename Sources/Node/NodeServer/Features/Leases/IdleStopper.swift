@@ -3,13 +3,15 @@ import Leases
 import Logging
 import Market
 import NIOCore
+import NIOPosix
 import NodeAPI
 import NodeCrypto
+import NodeFiles
 import Purchasing
 import WorkerProtocol
 
-/// Ends the rentals that have been idle for as long as their renter allows. The renter's node does that, because it can
-/// save the workspace first. While it is off, the provider's node applies the same rule.
+/// Ends the rentals that are marked as done, or have been idle for as long as their renter allows. The renter's node does
+/// that. While it is off, the provider's node applies the same rules.
 @LedgerActor
 final class IdleStopper {
   /// An ssh connection that is open, or that no observation has counted yet.
@@ -37,7 +39,7 @@ final class IdleStopper {
     connections += sales.map { Connection(rental: rentalID(of: $0), channel: channel, isBackground: isBackground) }
   }
 
-  /// Looks at each rented machine that has a limit.
+  /// Looks at each rented machine.
   func observeAll() {
     let now = leases.clock.now
     if !watches.isEmpty {
@@ -45,10 +47,12 @@ final class IdleStopper {
       watches = watches.filter { live.contains($0.key) }
     }
     for lease in leases.core.rentedMachines(now: now) {
-      guard let limitMs = lease.idleLimitMilliseconds ?? limitInSetup(of: lease) else { continue }
+      let limitMs = lease.idleLimitMilliseconds ?? limitInSetup(of: lease)
       let rental = rentalID(of: lease.sale)
-      if watches[rental] == nil { watches[rental] = IdleWatch(limitMs: limitMs, now: now.milliseconds) }
-      observations.start(for: rental) { await self.endIfIdle(lease) }
+      if watches[rental]?.limitMs != limitMs {
+        watches[rental] = limitMs.map { IdleWatch(limitMs: $0, now: now.milliseconds) }
+      }
+      observations.start(for: rental) { await self.endIfFinished(lease) }
     }
     connections.removeAll { !$0.channel.isActive && watches[$0.rental] == nil }
   }
@@ -57,18 +61,32 @@ final class IdleStopper {
   func observeForAbsentRenter(_ sale: Sale) async {
     guard let lease = leases.core.lease(sale.trade), let limitMs = limitInSetup(of: lease) else { return }
     let rental = rentalID(of: sale)
-    if watches[rental] == nil {
+    if watches[rental]?.limitMs != limitMs {
       let intervalMs = max(IdleWatch.intervalMs, leases.core.rules.readingMilliseconds)
       watches[rental] = IdleWatch(limitMs: limitMs, intervalMs: intervalMs, now: leases.clock.now.milliseconds)
     }
     if await isDue(lease) { leases.handle(.done(sale.trade, note: IdleLimit.endNote)) }
   }
 
-  private func endIfIdle(_ lease: LeaseView) async {
+  private func endIfFinished(_ lease: LeaseView) async {
     let trade = lease.sale.trade
-    guard await isDue(lease), !leases.ender.isEnding(trade) else { return }
-    leases.logger.notice("ending an idle lease", metadata: ["lease": "\(trade.short())"])
-    await leases.ender.end(trade, note: IdleLimit.endNote, keepsExtensions: false)
+    let isDone = await isMarkedAsDone(lease)
+    let isIdle = watches[rentalID(of: lease.sale)] != nil ? await isDue(lease) : false
+    guard isDone || isIdle, !leases.ender.isEnding(trade) else { return }
+    let note = isDone ? "its work was done" : IdleLimit.endNote
+    leases.logger.notice("ending a lease", metadata: ["lease": "\(trade.short())", "why": "\(note)"])
+    await leases.ender.end(trade, as: LeaseNote(note: note))
+  }
+
+  /// A job leaves the same mark for its provider, and decides itself while this node runs.
+  private func isMarkedAsDone(_ lease: LeaseView) async -> Bool {
+    guard lease.state(now: leases.clock.now) == .ready,
+      (try? await leases.ask(.done, of: lease.sale, for: Bool.self)) == true
+    else { return false }
+    let isJobs = try? await NIOThreadPool.singleton.runIfActive { [directory = leases.context.directory] in
+      OpenJobs(in: directory).holds(lease.sale.trade.hex)
+    }
+    return isJobs == false
   }
 
   /// Makes one observation.

@@ -16,11 +16,10 @@ protocol LeaseDesk: Sendable {
   func setUp(_ lease: TradeID, _ setup: LeaseSetupDocument) async throws(LeaseRefusal) -> LeaseDocument
 
   /// Ends a lease before its window is over.
-  ///
-  /// - Parameters:
-  ///   - note: why, for the other party; may be empty.
-  ///   - keepsExtensions: whether a renter's extensions of it stay booked.
-  func end(_ lease: TradeID, note: String, keepsExtensions: Bool) async throws(LeaseRefusal) -> LeaseDocument
+  func end(_ lease: TradeID, as request: LeaseNote) async throws(LeaseRefusal) -> LeaseDocument
+
+  /// Has the provider erase the files of a rented lease that is over.
+  func erase(_ lease: TradeID) async throws(LeaseRefusal) -> LeaseDocument
 
   /// What ending a lease and its extensions now would cost; nil for an unknown lease.
   ///

@@ -8,7 +8,7 @@ import NodeAPI
 import NodeCrypto
 import NodeFiles
 
-/// Carries out an ending: it has the workspace saved, ends the leases, and waits for the other party's signature.
+/// Carries out an ending: it ends the leases, waits for the other party's signature, and has the workspace saved.
 @LedgerActor
 final class LeaseEnder {
   /// Shorter than a client's timeout. The ending continues afterwards.
@@ -24,14 +24,15 @@ final class LeaseEnder {
 
   func isEnding(_ trade: TradeID) -> Bool { underWay.contains { $0.trade == trade } }
 
-  func end(_ trade: TradeID, note: String, keepsExtensions: Bool) async {
+  func end(_ trade: TradeID, as request: LeaseNote) async {
     let changes = leases.ledger.changes
     let earlier = underWay.filter { $0.trade == trade }
     // A workspace's keeper completes an ending without knowing its reason.
-    let note = note.isEmpty ? earlier.first?.note ?? "" : note
+    let note = request.note.flatMap { $0.isEmpty ? nil : $0 } ?? earlier.first?.note ?? ""
     underWay.append((trade, note))
     Task { [leases] in
-      await carryOut(trade, note: note, keepsExtensions: keepsExtensions)
+      await carryOut(
+        trade, note: note, keepsExtensions: request.keepsExtensions == true, savesFirst: request.savesFirst)
       if let index = underWay.lastIndex(where: { $0.trade == trade }) { underWay.remove(at: index) }
       leases.ledger.changes.signal()
     }
@@ -50,8 +51,9 @@ final class LeaseEnder {
     await wait(for: sale.trade, atMost: Self.answerTimeout) { $0.isAgreed == true }
   }
 
-  private func carryOut(_ trade: TradeID, note: String, keepsExtensions: Bool) async {
-    do { if !keepsExtensions { try await saveWorkspace(on: trade) } } catch {
+  private func carryOut(_ trade: TradeID, note: String, keepsExtensions: Bool, savesFirst: Bool?) async {
+    let workspace = keepsExtensions ? nil : await workspace(on: trade)
+    do { if let workspace { try await saveBeforeEnd(workspace, on: trade, ifChosen: savesFirst) } } catch {
       leases.logger.warning("a lease ends before its workspace is saved", metadata: ["why": "\(error)"])
     }
     do {
@@ -66,23 +68,35 @@ final class LeaseEnder {
     if !keepsExtensions, document(of: trade)?.isAgreed == true, let lease = leases.core.lease(trade) {
       leases.relistings.noteEnd(of: lease)
     }
+    // Without this, the keeper notices the end a few seconds later.
+    if let workspace, document(of: trade)?.isOver == true { try? await askToStop(workspace, on: trade) }
   }
 
-  /// The keeper ends the lease itself once it has saved the files. That request finds it stopping already.
-  private func saveWorkspace(on trade: TradeID) async throws {
-    guard let sale = leases.sales[trade] else { return }
-    let rental = leases.rentalDocument(of: sale)
-    // Cancelling an extension stops nothing. And the keeper may not have noticed a handover yet.
-    guard rental.current.id == trade.hex else { return }
-    let asked = try await NIOThreadPool.singleton.runIfActive { [directory = leases.context.directory] in
-      let folder = try WorkspaceFolder.all(in: directory).first {
-        $0.document.isActive(in: rental) && !$0.isAsked(to: .stop)
-      }
-      try folder?.ask(to: .stop)
-      return folder
+  /// Nil for an extension, whose cancellation stops nothing, and if the workspace is stopping already.
+  private func workspace(on trade: TradeID) async -> WorkspaceFolder? {
+    guard let rental = leases.sales[trade].map(leases.rentalDocument), rental.current.id == trade.hex,
+      rental.current.role == .renter
+    else { return nil }
+    return try? await NIOThreadPool.singleton.runIfActive { [directory = leases.context.directory] in
+      WorkspaceFolder.byRental(in: directory)[rental.id].flatMap { $0.isAsked(to: .stop) ? nil : $0 }
     }
-    while asked?.isAsked(to: .stop) == true, !leases.openLeases(from: trade).isEmpty {
+  }
+
+  /// The keeper ends the lease itself once it has saved the files.
+  private func saveBeforeEnd(_ workspace: WorkspaceFolder, on trade: TradeID, ifChosen choice: Bool?) async throws {
+    guard choice != false, let lease = document(of: trade) else { return }
+    if choice == nil, await !workspace.needsSaveBeforeEnd(of: lease) { return }
+    try await askToStop(workspace, on: trade)
+    while workspace.isAsked(to: .stop), !leases.openLeases(from: trade).isEmpty {
       try await Task.sleep(for: Self.keeperPause)
+    }
+  }
+
+  /// The request would end a newer rental of the workspace too.
+  private func askToStop(_ workspace: WorkspaceFolder, on trade: TradeID) async throws {
+    let rental = document(of: trade)?.rental ?? trade.hex
+    try await NIOThreadPool.singleton.runIfActive {
+      if try workspace.latestRental() == rental { try workspace.ask(to: .stop) }
     }
   }
 

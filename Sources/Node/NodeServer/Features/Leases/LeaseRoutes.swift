@@ -29,6 +29,7 @@ struct LeaseRoutes: Sendable {
       }
       return try await desk.report(lease, note: note)
     }
+    routes.add(API.eraseLease) { try await erase(lease($0)) }
     routes.add(API.openTunnel) { try await openTunnel(to: lease($0)) }
     routes.add(API.checkLease) { try await desk.check(identifier($0)) }
     routes.add(API.signLease) { try await desk.sign(identifier($0), upTo: $0.body().claimedMicros) }
@@ -42,8 +43,7 @@ struct LeaseRoutes: Sendable {
   }
 
   func end(_ lease: TradeID, as request: RouteRequest<LeaseNote>) async throws -> LeaseDocument {
-    let body = try await checkedBody(of: request)
-    return try await desk.end(lease, note: body.note ?? "", keepsExtensions: body.keepsExtensions == true)
+    try await desk.end(lease, as: checkedBody(of: request))
   }
 
   func planEnding(from id: TradeID, countsEarlierLeases: Bool) async throws -> EndingPlan {
@@ -52,19 +52,39 @@ struct LeaseRoutes: Sendable {
     else { throw LeaseRefusal.unknown(id) }
     guard !lease.isOver else { throw LeaseRefusal.over(id) }
     guard lease.role == .renter else { return priced }
-    let seesWorkspaces = Caller.token == nil
-    return try await NIOThreadPool.singleton.runIfActive {
+    let token = Caller.token
+    let (work, workspace) = try await NIOThreadPool.singleton.runIfActive {
       var plan = priced
-      var workspaces: [WorkspaceDocument] = []
+      // An extension's cancellation leaves the files alone.
+      let workspace = WorkspaceFolder.byRental(in: directory, visibleTo: token)[lease.rental ?? lease.id]
+        .flatMap {
+          $0.document.state != .stopped && ($0.document.lease == lease.id || lease.state == .ready) ? $0 : nil
+        }
+      var damaged: [WorkspaceDocument] = []
       do {
-        if seesWorkspaces { workspaces = try WorkspaceFolder.all(in: directory).map(\.document) }
+        if token == nil {
+          damaged = try WorkspaceFolder.all(in: directory).map(\.document).filter { $0.state == .unknown }
+        }
       } catch {
         plan.warnings.append("If a workspace is on this lease, it has not been saved: \(error)")
       }
-      plan.addWork(on: lease.id, workspaces: workspaces, job: OpenJobs(in: directory).job(on: lease.id))
+      plan.addWork(workspace: workspace?.name, damaged: damaged, job: OpenJobs(in: directory).job(on: lease.id))
       plan.addUnsavedWork(on: lease)
-      return plan
+      return (plan, workspace)
     }
+    var plan = work
+    await workspace?.addFiles(on: lease, to: &plan)
+    return plan
+  }
+
+  private func erase(_ lease: LeaseDocument) async throws -> LeaseDocument {
+    let workspace = try await NIOThreadPool.singleton.runIfActive {
+      WorkspaceFolder.byRental(in: directory)[lease.rental ?? lease.id]?.document
+    }
+    if let workspace, workspace.state != .stopped, workspace.problem == nil, lease.isOver {
+      throw LeaseRefusal.notNow("the files of lease \(lease.name) are still being saved; try again afterwards")
+    }
+    return try await desk.erase(identifier(lease.id, among: [lease]))
   }
 
   /// The tunnel is a process of its own, so that it outlives a restart of the node.
@@ -98,22 +118,32 @@ struct LeaseRoutes: Sendable {
   }
 
   private func lease(_ request: RouteRequest<some Any>) async throws -> LeaseDocument {
-    let digits = try request.parameter("id").lowercased()
+    let digits = try await digits(in: request)
     let leases = await desk.documents(matching: digits, nowMs: clock.now.milliseconds)
     if leases.isEmpty, let forgotten = await desk.forgottenLease(named: digits) { return tokens.marked(forgotten) }
-    let id = try identifier(request, among: leases)
+    let id = try identifier(digits, among: leases)
     guard let lease = leases.first(where: { $0.id == id.hex }) else { throw LeaseRefusal.unknown(id) }
     return tokens.marked(lease)
   }
 
   /// The lease that the path names, if the caller may see it.
   func identifier(_ request: RouteRequest<some Any>) async throws -> TradeID {
-    try identifier(request, among: await desk.leases(matching: request.parameter("id").lowercased()))
+    let digits = try await digits(in: request)
+    return try identifier(digits, among: await desk.leases(matching: digits))
   }
 
-  /// The lease that the path names by its id or the beginning of it.
-  private func identifier(_ request: RouteRequest<some Any>, among leases: [LeaseDocument]) throws -> TradeID {
-    let text = try request.parameter("id").lowercased()
+  /// The digits by which the path names a lease. A workspace's name stands for its latest rental, unless a lease begins so.
+  func digits(in request: RouteRequest<some Any>) async throws -> String {
+    let name = try request.parameter("id")
+    let digits = name.lowercased()
+    guard Caller.token == nil, WorkspaceDocument.isName(name) else { return digits }
+    if IdentifierPrefix(digits) != nil, await !desk.leases(matching: digits).isEmpty { return digits }
+    let folder = WorkspaceFolder(name, in: directory)
+    return try await NIOThreadPool.singleton.runIfActive { (try? folder.latestRental()) ?? digits }
+  }
+
+  /// The lease with an id or the beginning of it.
+  private func identifier(_ text: String, among leases: [LeaseDocument]) throws -> TradeID {
     if let id = TradeID(hex: text), Caller.token == nil { return id }
     let visible = leases.filter(tokens.isVisible).compactMap { TradeID(hex: $0.id) }
     return try IdentifierQuery("lease", text).only(among: visible, hint: "`leases` lists them")

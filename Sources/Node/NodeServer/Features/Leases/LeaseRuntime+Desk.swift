@@ -33,8 +33,9 @@ extension LeaseRuntime: LeaseDesk {
     let presentCommand = core.lease(lease)?.record.setup.flatMap { LeaseSetupDocument($0.setup).command }
     if setup.command == presentCommand.map(RestoreMarker.ungated) { setup.command = presentCommand }
     let present = core.lease(lease)?.record.setup?.setup
-    // Without it, the provider would let an idle machine run for as long as this node is off.
-    if let limit = present.flatMap({ LeaseSetupDocument($0).idleLimitMs }) { setup.idleLimitMs = limit }
+    // A limit is lifted only on purpose. Without it, an idle machine would run to its end.
+    setup.idleLimitMs =
+      requested.statesIdleLimit ? requested.idleLimitMs : present.flatMap { LeaseSetupDocument($0).idleLimitMs }
     let diskKey = present.flatMap { LeaseSetupDocument($0).diskKey }
     guard setup.diskKey == nil || setup.diskKey == diskKey else {
       throw .notNow("only your node can set \(KeptDisk.variable)")
@@ -62,6 +63,7 @@ extension LeaseRuntime: LeaseDesk {
       // Also for its extensions, or the container would go back to the old setup when they begin.
       for known in openLeases(from: lease) {
         handle(.setUp(Setup(known.sale.trade, setup, problem: known.record.setup?.setup.problem ?? "")))
+        if requested.statesIdleLimit { handle(.limitedIdleTime(known.sale.trade, milliseconds: setup.idleLimitMs)) }
       }
     }
   }
@@ -73,14 +75,28 @@ extension LeaseRuntime: LeaseDesk {
     }
   }
 
-  func end(_ lease: TradeID, note: String, keepsExtensions: Bool) async throws(LeaseRefusal) -> LeaseDocument {
+  func end(_ lease: TradeID, as request: LeaseNote) async throws(LeaseRefusal) -> LeaseDocument {
+    let keepsExtensions = request.keepsExtensions == true
     if let sale = sales[lease], ledger.core.canCancelByHand(sale, now: clock.now) {
       await ender.cancelByHand(sale, keepsExtensions: keepsExtensions)
       return try document(of: lease)
     }
     _ = try openLease(lease, of: nil)
     try leasesToEnd(with: lease, keepsExtensions: keepsExtensions)
-    await ender.end(lease, note: note, keepsExtensions: keepsExtensions)
+    await ender.end(lease, as: request)
+    return try document(of: lease)
+  }
+
+  func erase(_ lease: TradeID) async throws(LeaseRefusal) -> LeaseDocument {
+    guard let sale = sales[lease] else { throw .unknown(lease) }
+    guard sale.terms.buyer == own else { throw .rentersOnly(lease) }
+    let known = try document(of: lease)
+    guard known.isOver else { throw .notNow("lease \(known.name) is not over; end it first") }
+    guard known.fetchEndMs != nil else { return known }
+    do { _ = try await ask(.erase, of: sale, for: Bool.self) } catch {
+      throw .notNow("the files of lease \(known.name) were not erased: \(error)")
+    }
+    handle(.entered(lease, .filesGone))
     return try document(of: lease)
   }
 

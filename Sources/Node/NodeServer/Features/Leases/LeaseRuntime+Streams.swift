@@ -98,7 +98,7 @@ extension LeaseRuntime: LeaseGate {
     switch core.access(to: lease, now: clock.now) {
     case .shell: return nil
     case .check where service == .check || service == .speed: return nil
-    case .fetch where service == .ssh: return nil
+    case .fetch where service == .ssh || service == .erase: return nil
     case .check where known.record.isAccepted:
       return "lease \(lease.short()) has lost its files, and your node has yet to confirm that; try again in a moment"
     case .check, .fetch, .none:

@@ -1,8 +1,10 @@
 import Accounts
 import Leases
 import Market
+import NIOPosix
 import NodeAPI
 import NodeCrypto
+import NodeFiles
 import Settlement
 
 /// Shows each machine as one rental, and changes or ends it under the name of any of its leases.
@@ -14,21 +16,25 @@ struct RentalFeature: NodeFeature {
   func addRoutes(to routes: inout Routes) {
     routes.add(API.rentals) { request in
       let states = try request.words("state", among: LeaseDocument.State.knownCases.map(\.rawValue))
-      return await all().filter { states?.contains($0.state.rawValue) ?? true }
+      return try await withWork(all().filter { states?.contains($0.state.rawValue) ?? true })
     }
-    routes.add(API.rental) { try await leases.rentalDocument(of: sale(named: $0.parameter("id"))) }
-    routes.add(API.rentalLogin) { try await loginLease(for: sale(named: $0.parameter("id"))) }
+    routes.add(API.rental) { try await withWork([leases.rentalDocument(of: sale(namedBy: $0))])[0] }
+    routes.add(API.rentalResults) { request in try await withResults(of: request) { try $0.files() } }
+    routes.addResponse(API.rentalResult) { request in
+      try await withResults(of: request) { try $0.response(to: request) }
+    }
+    routes.add(API.rentalLogin) { try await loginLease(for: sale(namedBy: $0)) }
     routes.add(API.setUpRental) { request in
-      let named = try await sale(named: request.parameter("id"))
+      let named = try await sale(namedBy: request)
       _ = try await leaseRoutes.setUp(openLease(from: named), as: request.body())
       return await leases.rentalDocument(of: named)
     }
     routes.add(API.planRentalEnding) { request in
-      let lease = try await openLease(from: sale(named: request.parameter("id")))
+      let lease = try await openLease(from: sale(namedBy: request))
       return try await leaseRoutes.planEnding(from: lease, countsEarlierLeases: true)
     }
     routes.add(API.endRental) { request in
-      let named = try await sale(named: request.parameter("id"))
+      let named = try await sale(namedBy: request)
       _ = try await leaseRoutes.end(openLease(from: named), as: request)
       return await leases.rentalDocument(of: named)
     }
@@ -49,7 +55,47 @@ struct RentalFeature: NodeFeature {
   /// The lease for a shell. A name keeps working after the node has forgotten its lease.
   func lease(toEnterBy request: RouteRequest<some Any>) async throws -> TradeID {
     if let listed = try? await leaseRoutes.identifier(request) { return listed }
-    return try await sale(named: request.parameter("id")).trade
+    return try await sale(namedBy: request).trade
+  }
+
+  /// Ends the rental that a lease belongs to, unless it is over.
+  func end(rentalOf lease: String) async throws {
+    guard let named = try? await sale(named: lease), let open = try? await openLease(from: named) else { return }
+    _ = try await leases.end(open, as: LeaseNote())
+  }
+
+  private func sale(namedBy request: RouteRequest<some Any>) async throws -> Sale {
+    try await sale(named: leaseRoutes.digits(in: request))
+  }
+
+  /// Adds their workspaces and jobs, which are on the disk.
+  private func withWork(_ rentals: [RentalDocument]) async throws -> [RentalDocument] {
+    guard rentals.contains(where: { $0.current.role == .renter }) else { return rentals }
+    return try await NIOThreadPool.singleton.runIfActive { [directory = leaseRoutes.directory, token = Caller.token] in
+      let workspaces = WorkspaceFolder.byRental(in: directory, visibleTo: token)
+      let jobs = OpenJobs(in: directory)
+      return rentals.map { rental in
+        var described = rental
+        described.workspace = workspaces[rental.id]?.document
+        if described.workspace?.isComplete == true, let index = rental.conditions.firstIndex(where: { $0.kind == .files }) {
+          described.conditions[index].advice = "To get your saved copy: p2pnode lease \(rental.name) results"
+        }
+        described.job = jobs.job(on: rental.current.id)
+        return described
+      }
+    }
+  }
+
+  private func withResults<Value: Sendable>(
+    of request: RouteRequest<NoBody>, _ body: @escaping @Sendable (ResultFolder) throws -> Value
+  ) async throws -> Value {
+    let rental = try await leases.rentalDocument(of: sale(namedBy: request))
+    return try await NIOThreadPool.singleton.runIfActive { [directory = leaseRoutes.directory, token = Caller.token] in
+      guard let workspace = WorkspaceFolder.byRental(in: directory, visibleTo: token)[rental.id] else {
+        throw Problem.notFound("the node has no files of lease \(rental.name)")
+      }
+      return try body(ResultFolder(of: workspace))
+    }
   }
 
   /// Those with a lease that the node still lists, in the order of their starts.

@@ -7,6 +7,7 @@ import Market
 import NodeAPI
 import NodeCrypto
 import NodeFiles
+import Programs
 import Purchasing
 import WorkerProtocol
 
@@ -21,6 +22,10 @@ final class PlannedSetups {
     let setup: LeaseSetupDocument
     /// The request that resumes its workspace; nil without one.
     let workspaceRequest: PurchaseRequest?
+    /// `true` if that workspace is an automatic one.
+    let isAutomatic: Bool?
+    /// The API token that buys.
+    let token: String?
     let stopIdleMs: Int64?
     let expiryMs: Int64
   }
@@ -68,9 +73,12 @@ final class PlannedSetups {
     var setup = Self.setup(for: request, choice: terms.choice)
     setup.keys = try callersKeys()
     if request.allowsUnattended, offered?.unattendedKeepMilliseconds != nil { setup.unattended = true }
+    let isAutomatic = request.getsAutomaticWorkspace && Program.find("rsync") != nil
     let entry = Entry(
-      key: key.digest.hex, setup: setup, workspaceRequest: request.workspace == nil ? nil : request.forResuming,
-      stopIdleMs: request.stopIdleMs, expiryMs: terms.startMs + terms.durationMs + Self.marginMs)
+      key: key.digest.hex, setup: setup,
+      workspaceRequest: isAutomatic || request.workspace != nil ? request.forResuming : nil,
+      isAutomatic: isAutomatic ? true : nil, token: Caller.token, stopIdleMs: request.stopIdleMs,
+      expiryMs: terms.startMs + terms.durationMs + Self.marginMs)
     do {
       try save(entries.filter { $0.key != entry.key } + [entry])
     } catch {
@@ -118,6 +126,12 @@ final class PlannedSetups {
         let folder = WorkspaceFolder(name, in: leases.context.directory)
         try folder.attach(to: trade.hex, boughtWith: request)
         setup.diskKey = try leases.sales[trade].flatMap { try folder.diskKey(at: $0.terms.provider.hex) }
+      }
+    }
+    if let entry, entry.isAutomatic == true, let request = entry.workspaceRequest {
+      attempting("a lease's files are not saved", trade) {
+        try WorkspaceFolder(automaticFor: trade.hex, in: leases.context.directory)
+          .attachAutomatically(to: trade.hex, boughtWith: request, by: entry.token)
       }
     }
     if let limitMs = entry?.stopIdleMs { leases.handle(.limitedIdleTime(trade, milliseconds: limitMs)) }

@@ -73,7 +73,7 @@ struct PurchaseFeature: NodeFeature {
   private func permitted(_ asked: PurchaseRequest) async throws -> PurchaseRequest {
     do { try asked.check(in: leases.node.genesis) } catch { throw Problem.badRequest("\(error)") }
     try await setups.checkSize(of: asked)
-    if let name = asked.workspace, !WorkspaceFolder.isName(name) {
+    if let name = asked.workspace, !WorkspaceDocument.isName(name) {
       throw Problem.badRequest("workspace is \"\(name.excerpt)\"; allowed: \(WorkspaceFolder.allowedNames)")
     }
     guard let token = Caller.token else { return asked }

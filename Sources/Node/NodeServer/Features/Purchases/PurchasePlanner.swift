@@ -4,6 +4,7 @@ import NodeAPI
 import NodeCore
 import NodeCrypto
 import NodeFiles
+import Programs
 import Purchasing
 import WorkerProtocol
 
@@ -29,6 +30,14 @@ struct PurchasePlanner: Sendable {
     let gaps = await gapsInBook()
     var warnings = await warnings(about: workspace)
     if !isExtension { warnings += gaps }
+    var note = planned?.note
+    if asked.getsAutomaticWorkspace, Program.find("rsync") != nil {
+      let place = Caller.token == nil ? "in " + leases.context.directory.resolve(WorkspaceFolder.parent) : "on the node"
+      note = "Up to 20 GB of your files in /workspace are saved \(place)."
+    } else if asked.getsAutomaticWorkspace {
+      warnings.append(
+        "Nothing is saved from the machine, because rsync is not installed. Get it with: apt install rsync")
+    }
     var resumption = planned?.resumption ?? Resumption()
     if let key = asked.diskKey { resumption.addDisks(of: await leases.leases(matching: ""), current: nil) { _ in key } }
     var request = asked
@@ -46,7 +55,7 @@ struct PurchasePlanner: Sendable {
     answer.reason = answer.plans.isEmpty ? answer.skipped.first?.obstacle ?? answer.reason : nil
     for index in answer.plans.indices {
       answer.plans[index].warnings += warnings
-      if let note = planned?.note { answer.plans[index].notes.append(note) }
+      if let note { answer.plans[index].notes.append(note) }
     }
     if let reason = answer.reason, answer.skipped.isEmpty {
       // A reason has no full stop at its end.

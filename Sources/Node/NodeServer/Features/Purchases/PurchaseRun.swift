@@ -64,7 +64,7 @@ struct PurchaseRun: Sendable {
     var explained = outcome
     for part in parts.compactMap({ TradeID(hex: $0) }) {
       do {
-        _ = try await planner.leases.end(part, note: "a later part could not be bought", keepsExtensions: false)
+        _ = try await planner.leases.end(part, as: LeaseNote(note: "a later part could not be bought"))
       } catch {
         explained.reason = "\(explained.reason ?? ""), except lease \(part.short()): \(error)"
       }

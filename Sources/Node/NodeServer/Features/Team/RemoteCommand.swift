@@ -89,7 +89,7 @@ actor RemoteCommand {
   /// Blocks while it measures the token's files.
   nonisolated func checkRoom(forBytes count: Int, at offset: Int) throws {
     let storedBytes = Int64(try archive.withLock { try $0?.seekToEnd() } ?? 0)
-    var room = try folder.room(limitBytes: session.diskLimitBytes)
+    var room = folder.room(limitBytes: session.diskLimitBytes)
     room.usedBytes -= storedBytes
     guard let obstacle = room.obstacle(toAdding: Int64(offset + count), of: "the upload") else { return }
     throw Problem.overLimit("\(obstacle). To send less, list folders in .skyignore")

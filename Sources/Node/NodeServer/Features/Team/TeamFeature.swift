@@ -121,7 +121,7 @@ final class TeamFeature: NodeFeature {
   private func discardOldResults() {
     let oldestMs = context.clock.now.milliseconds - Self.keptMilliseconds
     do {
-      for folder in try TeamFolder.all(in: context.directory) { try folder.discardJobs(endedBeforeMs: oldestMs) }
+      for folder in try TeamFolder.all(in: context.directory) { try folder.discardResults(fromBeforeMs: oldestMs) }
     } catch {
       context.logger.warning("could not delete old results", metadata: ["why": "\(error)"])
     }

@@ -21,14 +21,18 @@ struct WorkspaceAdoption: Sendable {
 
   func attach(_ folder: WorkspaceFolder) throws -> WorkspaceDocument {
     let active = try WorkspaceFolder.all(in: folder.directory).map(\.document).filter { $0.state != .stopped }
-    if let holder = active.first(where: { $0.isActive(in: rental) }) {
-      guard holder.name == folder.name else { throw Self.refusal("that machine has workspace \(holder.name) already") }
-      return holder
+    let holder = WorkspaceFolder.byRental(in: folder.directory)[rental.id].flatMap {
+      $0.document.state == .stopped ? nil : $0
+    }
+    if let holder {
+      if holder.name == folder.name { return holder.document }
+      guard holder.isAutomatic else { throw Self.refusal("that machine has workspace \(holder.name) already") }
     }
     if let own = active.first(where: { $0.name == folder.name }), openRentals.contains(where: own.isActive) {
       throw Self.refusal("workspace \(folder.name) is on another machine; stop it first, or choose a new name")
     }
     try folder.attach(to: rental.id, boughtWith: resumingRequest(for: folder.name), isInUse: true)
+    try holder?.ask(to: .release)
     return folder.document
   }
 

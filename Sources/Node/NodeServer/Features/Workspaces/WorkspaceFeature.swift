@@ -15,7 +15,7 @@ struct WorkspaceFeature: NodeFeature, NoticeSource {
     }
     routes.add(API.attachWorkspace) { request in
       let name = try request.parameter("name")
-      guard WorkspaceFolder.isName(name) else {
+      guard WorkspaceDocument.isName(name) else {
         throw Problem.badRequest("the name is \"\(name.excerpt)\"; allowed: \(WorkspaceFolder.allowedNames)")
       }
       let rentals = await LedgerActor.run { leases.rentalDocuments(of: leases.sales.matching("")) }
@@ -24,13 +24,14 @@ struct WorkspaceFeature: NodeFeature, NoticeSource {
     }
     routes.add(API.stopWorkspace) { request in
       let name = try request.parameter("name")
-      return try await NIOThreadPool.singleton.runIfActive {
+      let folder = try await NIOThreadPool.singleton.runIfActive {
         guard let folder = try WorkspaceFolder.all(in: directory).first(where: { $0.name == name }) else {
           throw Problem.notFound("there is no workspace \"\(name.excerpt)\"; `workspaces` lists them")
         }
-        do { try folder.ask(to: .stop) } catch { throw Problem.notNow("The workspace was not stopped", "\(error)") }
-        return folder.document
+        return folder
       }
+      if let rental = try folder.latestRental() { try await RentalFeature(leases: leases).end(rentalOf: rental) }
+      return try await NIOThreadPool.singleton.runIfActive { folder.document }
     }
   }
 

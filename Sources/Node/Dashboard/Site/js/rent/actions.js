@@ -58,15 +58,23 @@ export function reportProblem(lease) {
 
 /**
  * @param {string} leaseID
- * @returns {Promise<HTMLElement[]>} The node's plan for ending the lease's rental, or why there is none.
+ * @returns {Promise<{elements: HTMLElement[], savesFirst: function(): (boolean|undefined)}>} The node's plan for ending the
+ *   lease's rental, or why there is none, and the renter's choice of when to save.
  */
 export async function endingPlan(leaseID) {
   try {
-    const { warnings, notes, resalable } = await get(`rentals/${leaseID}/end`);
+    const { warnings, notes, resalable, saves_first: isAtRisk } = await get(`rentals/${leaseID}/end`);
     const resale = resalable ? ["You can resell the hours that you still owe, but only before you end the lease. To do so, go back and press Resell."] : [];
-    return [...warnings.map((text) => h("p", { class: "warning", text })), ...[...resale, ...notes].map((text) => h("p", { text }))];
+    const choice = select([["first", "Save them first"], ["later", "End at once, and risk what is not saved yet"]]);
+    const elements = [
+      ...warnings.map((text) => h("p", { class: "warning", text })),
+      ...[...resale, ...notes].map((text) => h("p", { text })),
+      ...(isAtRisk ? [field("Your files", choice)] : []),
+    ];
+    return { elements, savesFirst: () => (isAtRisk ? choice.value === "first" : undefined) };
   } catch (error) {
-    return [h("p", { class: "problem", text: `The cost is not known. ${explainQuestion(error)}` })];
+    const problem = h("p", { class: "problem", text: `The cost is not known. ${explainQuestion(error)}` });
+    return { elements: [problem], savesFirst: () => undefined };
   }
 }
 
@@ -81,13 +89,14 @@ export async function endRental(rental) {
     title: `End ${rental.host}?`, action: "End lease", kind: "danger", startsOnBack: true,
     body: [
       facts([["You give up", whatEnds(rental, now())]]),
-      ...plan,
+      ...plan.elements,
       h("p", { text: "Your programs stop and the container is deleted. The ended lease shows how long your files stay." }),
       field("Message to the provider (optional)", note),
     ],
     run: async () => {
-      const answer = await post(`rentals/${rental.id}/end`, { note: note.value.trim() || undefined });
+      const answer = await post(`rentals/${rental.id}/end`, { note: note.value.trim() || undefined, saves_first: plan.savesFirst() });
       refresh("rentals");
+      refresh("workspaces");
       return answer;
     },
   });

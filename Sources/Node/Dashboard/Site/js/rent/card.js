@@ -16,7 +16,7 @@ import { connectionPanel } from "./connection.js";
 import { loadWatcher } from "./load.js";
 import { gpusText } from "./names.js";
 import { extend } from "./rent.js";
-import { changeImage, imageText } from "./setup.js";
+import { changeIdleLimit, changeImage, imageText } from "./setup.js";
 import { openTool, toolName } from "./tunnel.js";
 
 const isOpen = (lease) => !isOver(lease);
@@ -36,6 +36,7 @@ const ACTIONS = [
   { text: "Pay", applies: (_, rental) => Boolean(conditionOf(rental, "paused")?.advice), run: () => location.assign("#/money") },
   { text: "Extend", applies: isOpen, run: extend },
   { text: "Change image", applies: (lease) => isOpen(lease) && Boolean(lease.setup), run: changeImage },
+  { text: "Idle limit", applies: (lease) => isOpen(lease) && Boolean(lease.setup), run: changeIdleLimit },
   {
     text: "Log",
     applies: (lease) => Boolean(lease.ready_ms),

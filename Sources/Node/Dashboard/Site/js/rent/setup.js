@@ -4,6 +4,7 @@ import { put } from "../core/api.js";
 import { h, setAttribute } from "../core/dom.js";
 import { rentalOf, state } from "../core/state.js";
 import { refresh } from "../core/sync.js";
+import { duration } from "../lib/time.js";
 import { ask } from "../ticket/dialog.js";
 import { field, select, word } from "../ticket/fields.js";
 
@@ -12,6 +13,9 @@ const DEFAULT_IMAGE = "default";
 const CUSTOM_IMAGE = "custom";
 /** The variable in which a setup names its tool's ports. */
 const TOOL_VARIABLE = "P2PNODE_TOOL";
+/** The variable with its idle limit in milliseconds, where 0 lifts the limit. */
+const IDLE_VARIABLE = "P2PNODE_STOP_IDLE_MS";
+const IDLE_LIMITS_MS = [15, 30, 60, 120, 480].map((minutes) => minutes * 60_000);
 const HIGHEST_PORT = 65_535;
 
 /**
@@ -187,6 +191,29 @@ export function changeImage({ id, host, current: lease }) {
     run: async () => {
       // The ssh keys and the other settings stay as they are.
       await put(`rentals/${id}/setup`, { ...rentalOf(id).current.setup, ...fields.read() });
+      await refresh("rentals");
+    },
+  });
+}
+
+/**
+ * Asks after how long without use a rental should end.
+ *
+ * @param {import("../lib/leases.js").Rental} rental
+ * @returns {Promise<void>}
+ */
+export function changeIdleLimit({ id, host, current: lease }) {
+  const presentMs = lease.stop_idle_ms ?? 0;
+  const limits = [...new Set([0, presentMs, ...IDLE_LIMITS_MS])].sort((left, right) => left - right);
+  const menu = select(limits.map((ms) => [ms, ms === 0 ? "Never" : duration(ms)]));
+  menu.value = presentMs;
+  const hint = lease.terms?.pause_restarts ? "At this provider, a change restarts your programs." : "";
+  return ask({
+    title: `Idle limit of ${host}`, action: "Apply",
+    body: [field("End it when it has been idle for", menu, hint)],
+    run: async () => {
+      const { setup } = rentalOf(id).current;
+      await put(`rentals/${id}/setup`, { ...setup, environment: { ...setup.environment, [IDLE_VARIABLE]: menu.value } });
       await refresh("rentals");
     },
   });

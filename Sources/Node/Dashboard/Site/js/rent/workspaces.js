@@ -21,10 +21,10 @@ async function stop({ name, lease }) {
     title: `Stop ${name}?`, action: "Save and stop", kind: "danger", startsOnBack: true,
     body: [
       h("p", { text: "The lease ends, and your programs stop." }),
-      ...plan,
+      ...plan.elements,
     ],
     run: async () => {
-      await post(`workspaces/${name}/stop`, {});
+      await post(`rentals/${lease}/end`, { saves_first: plan.savesFirst() });
       await refresh("workspaces");
     },
   });
