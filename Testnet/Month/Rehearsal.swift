@@ -5,8 +5,15 @@ protocol Story {
   /// The days on which it needs the market.
   var days: [Int] { get }
 
+  /// The days on which nobody may switch a computer on.
+  var quietDays: [Int] { get }
+
   /// Does that day's part, and throws if a user would be unhappy with the result.
   mutating func play(day: Int, in town: Town) async throws
+}
+
+extension Story {
+  var quietDays: [Int] { [] }
 }
 
 /// Takes the town through the days, with its stories and with the outages that a seed draws.
@@ -26,15 +33,17 @@ struct Rehearsal {
     var generator = SplitMix64(seed: seed)
     var stories: [any Story] = [
       ShareStory(), LongRentalStory(), BookingStory(), WorkspaceStory(), KeptDiskStory(), JobStory(), BidStory(),
-      ServiceStory(),
+      ServiceStory(), WeekendStory(),
       EndingStory(), ForgottenRentalStory(), ExtendedRentalStory(), BillingStory(), RestStory(), RestoreStory(),
     ]
     if let only { stories.removeAll { "\(type(of: $0))" != only } }
     try require(!stories.isEmpty, "there is no such story")
     let busyDays = Set(stories.flatMap(\.days))
+    let quietDays = Set(stories.flatMap(\.quietDays))
     try await town.found()
     for day in 1...Self.lastDay {
       try town.clock.skip(to: town.clock.morning(of: day))
+      guard !quietDays.contains(day) else { continue }
       // On other days, whatever is off stays off half of the time.
       guard busyDays.contains(day) || (only == nil && Bool.random(using: &generator)) else { continue }
       for computer in [town.server] + town.homes { try await computer.switchOn() }

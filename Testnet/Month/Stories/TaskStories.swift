@@ -16,6 +16,39 @@ struct JobStory: Story {
   }
 }
 
+/// A job without options ends on a Friday while its laptop is off, and its model is there on Monday.
+struct WeekendStory: Story {
+  let days: [Int] = [28, 31]
+  let quietDays: [Int] = [29, 30]
+  private let challenge: Challenge = Challenge()
+
+  func play(day: Int, in town: Town) async throws {
+    let laptop = town.laptop
+    func job() async throws -> JobDocument? {
+      try await laptop.ask([JobDocument].self, "jobs").first { $0.name == "friday" }
+    }
+    guard day == days.first else {
+      return try await retrying {
+        let finished = try await job()
+        try require(finished?.state == .succeeded, "the job has not succeeded: \(finished?.note ?? "")")
+        try challenge.check(file: "\(finished?.results ?? "")/model.pt")
+      }
+    }
+    // The gamer's machine may be off when the laptop returns, so the job goes to the garage.
+    try await town.gamer.shutDown()
+    try await laptop.type(
+      "launch --yes --detach --name friday --gpus H100 --", "sleep 20; \(challenge.command) > model.pt")
+    try await retrying {
+      try require(try await job()?.note.contains("without your node") == true, "the job does not run unattended")
+    }
+    try await laptop.pullPlug()
+    try await retrying {
+      let sold = try await town.garage.ask([LeaseDocument].self, "leases")
+      try require(sold.contains { $0.reason?.contains("work is done") == true }, "the task has not ended")
+    }
+  }
+}
+
 /// A service answers on three days. Its lease expires in each skipped night, so it has to find a new machine.
 struct ServiceStory: Story {
   let days: [Int] = [19, 20, 21]

@@ -17,6 +17,8 @@ final class JobAudit {
   private var finishedTasks: Set<String> = []
   private var lastAnswers: [String: Timestamp] = [:]
   private var purchases: [(job: String, deal: Deal)] = []
+  /// The jobs that have downloaded their results after their task's end.
+  private var fetchedJobs: Set<String> = []
   private var forgottenPurchases: [(job: String, deal: Deal)] = []
 
   init(host: RunnerHost) { self.host = host }
@@ -28,6 +30,7 @@ final class JobAudit {
   func noteStop(of name: String) { stopped.insert(name) }
   func noteDamage(to job: String) { damaged.insert(job) }
   func noteTaskFinished(of job: String) { finishedTasks.insert(job) }
+  func noteResultsFetched(of job: String) { fetchedJobs.insert(job) }
   func noteAnswer(of replica: String) { lastAnswers[replica] = world.time }
 
   /// A backup lacks the leases that were bought after it.
@@ -78,6 +81,7 @@ final class JobAudit {
     if folder.job.state == .succeeded {
       world.count(.jobSucceeded)
       world.require(finishedTasks.contains(id), .trueStatus, "job \(id) has not succeeded")
+      world.require(fetchedJobs.contains(id), .workComesHome, "job \(id) has not fetched what its task wrote last")
     }
     // Pledged hours cannot be given back.
     for (job, deal) in purchases where job == id && !folder.wasMachineTakenOver && !deal.features.contains(.pledge) {

@@ -74,6 +74,7 @@ public enum Rule: String, CaseIterable, Sendable {
 
   case restoredFirst = "7: nothing runs in a workspace before its files are back"
   case workKept = "7: no saved file is lost"
+  case workComesHome = "7: a rental or a job ends well only when its work is home"
   case ownDisk = "7: a kept disk goes only to its own workspace"
   case setupKept = "7: a restore changes nothing that runs on a rented machine"
   case lossReported = "7: the owner hears of files that are not saved"

@@ -57,6 +57,7 @@ final class WorkspaceAudit {
     world.count(.workspaceAttached)
     host.files.workspace.rental = deal.trade.hex
     host.files.workspace.isAdopted = true
+    host.files.workspace.isAutomatic = nil
     host.files.workspace.requests = []
     if folder.latestStatus?.state == .stopped { host.files.workspace.status = nil }
   }
@@ -79,6 +80,9 @@ final class WorkspaceAudit {
     saved = files
     unsaved.removeAll { files.contains($0.file) }
     readWarnings()
+    if status.state == .stopped, status.problem == nil {
+      world.require(unsaved.isEmpty, .workComesHome, "the workspace of \(host.owner) has stopped without \(unsaved)")
+    }
     // A node that is off tells nobody.
     if let oldest = unsaved.first, host.owner.isUndisturbed(since: world.time - 2 * .minute) {
       let isRecent = world.time - oldest.time <= Self.warningMs

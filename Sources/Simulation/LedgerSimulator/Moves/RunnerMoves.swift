@@ -36,6 +36,7 @@ struct RunnerMoves {
     task.resources[0].gpuClasses = [World.gpuClassName]
     task.resources[0].interruptible = world.drawInterruptible()
     task.stepMs = world.draw(2...6) * .slot
+    task.fetchesNewFiles = true
     return task
   }
 
@@ -79,7 +80,9 @@ struct RunnerMoves {
 
   private func rentWithWorkspace(on host: RunnerHost) {
     var request = PurchaseRequest(gpus: 1, durationMs: world.draw(1...6) * .slot)
-    request.workspace = "thesis"
+    // Half of the owners begin with a plain rental, and resume its automatic workspace.
+    let isPlain = host.files.workspace.rental == nil && world.actionCount.isMultiple(of: 2)
+    if isPlain { request.savesFiles = true } else { request.workspace = "thesis" }
     request.command = "train"
     request.machines?[0].interruptible = world.drawInterruptible()
     guard let desk = host.owner.node?.purchases, let plan = desk.plans(for: request).plans.first else { return }
@@ -125,6 +128,9 @@ struct RunnerMoves {
   private func stopWorkspace(on host: RunnerHost) {
     guard let status = host.files.workspace.latestStatus, status.state != .stopped else { return }
     world.did(nil, by: host.owner, "stops its workspace")
+    // Usually the lease ends first. Where files could be evicted, the keeper ends it after a save.
+    let savesFirst = world.actionCount.isMultiple(of: 4)
+    if !savesFirst, let deal = world.deal(named: status.lease) { host.owner.end(deal) }
     host.files.workspace.requests.insert(.stop)
   }
 

@@ -86,8 +86,13 @@ final class PurchaseDriver {
       setup.command = setup.command.map(RestoreMarker(rental: trade.hex).gated)
       // All owners have the same key, as if they had guessed each other's.
       setup.diskKey = order.request.workspace
+    }
+    // An owner has one folder, so a plain rental gets it only while it is unused.
+    let isAutomatic = order.request.savesFiles == true && owner.disk.runners.workspace.rental == nil
+    if order.request.workspace != nil || isAutomatic {
       owner.disk.runners.workspace.rental = trade.hex
       owner.disk.runners.workspace.isAdopted = nil
+      owner.disk.runners.workspace.isAutomatic = isAutomatic ? true : nil
       owner.disk.runners.workspace.requests = []
     }
     return Setup(trade, setup, problem: "")

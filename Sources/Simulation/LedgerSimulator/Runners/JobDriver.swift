@@ -184,6 +184,9 @@ final class JobDriver {
         workLeftMs: workMs, signalMs: now + seconds * 1000, stopsAtNotice: job.stopsAtNotice)
       return .started(TaskStart(container: attempt, process: 1))
     case .fetch where host.isDiskFull: return .failed(WorkFailure(RunnerHost.noSpace))
+    case .fetch(isLast: true) where container.phase(of: attempt) != .running:
+      host.jobAudit.noteResultsFetched(of: id)
+      return .done
     default: return .done
     }
   }

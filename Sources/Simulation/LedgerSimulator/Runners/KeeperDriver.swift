@@ -58,7 +58,7 @@ struct KeeperDriver {
         }
         world.require(saved.isSuperset(of: container.files), .workKept, "\(host.owner) restores over unsaved work")
       }
-      if transfer == .refill { container.files.formUnion(saved) } else if !isMarked { container.files = saved }
+      if transfer == .refill || !isMarked { container.files.formUnion(saved) }
       container.restoredRental = rental
       if !saved.isEmpty { world.count(.workspaceResumed) }
     case .save, .rescue:

@@ -28,6 +28,7 @@ struct RunnerFiles {
   struct WorkspaceFolder {
     var rental: String?
     var isAdopted: Bool?
+    var isAutomatic: Bool?
     var status: WorkspaceStatus?
     var requests: Set<KeeperRequest> = []
     /// Each file has a number of its own, and never changes.
@@ -36,7 +37,7 @@ struct RunnerFiles {
     var endedMachines: Set<String> = []
 
     var latestStatus: WorkspaceStatus? {
-      rental.map { WorkspaceStatus(rental: $0, isAdopted: isAdopted, stored: status) }
+      rental.map { WorkspaceStatus(rental: $0, isAdopted: isAdopted, isAutomatic: isAutomatic, stored: status) }
     }
   }
 
