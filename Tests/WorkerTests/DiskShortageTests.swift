@@ -31,6 +31,7 @@ struct DiskShortageTests {
       """
       mkdir -p host changes/upper/app/runs changes/upper/app/trap changes/upper/opt workspace/from-image
       touch host/secret changes/upper/app/runs/model changes/upper/app/trap/planted changes/upper/opt/package
+      echo edited > workspace/from-image/notes && touch -d yesterday workspace/from-image/notes changes/upper/app/notes
       ln -s $PWD/host changes/upper/app/door && ln -s $PWD/host workspace/from-image/trap
       """)
     var container = MadeContainer(setup: LeaseSetupDocument(), image: "app")
@@ -39,7 +40,8 @@ struct DiskShortageTests {
     container.setup.diskKey = String(repeating: "0", count: 32)
     let layer = KeptLayer(folder: folder)
     try layer.close(after: container)
-    #expect(try shell("find host workspace -type f | sort") == "host/secret\nworkspace/from-image/runs/model\n")
+    let files = try shell("ls host; find workspace -type f -printf '%P\\n' | sort; cat workspace/from-image/notes*")
+    #expect(files == "secret\nfrom-image/notes\nfrom-image/notes.before-end\nfrom-image/runs/model\nedited\n")
 
     try layer.take(forImage: "1234")
     #expect(try shell("ls changes/upper/opt") == "package\n")

@@ -171,7 +171,7 @@ package struct WorkspaceFolder: Sendable {
   }
 
   func limitText(of remainder: String) -> String {
-    "Not saved, because it is too much: \(remainder). To save that too: p2pnode workspace \(name) save"
+    "Not saved, because a workspace without a name takes at most 20 GB: \(remainder). To save that too: p2pnode workspace \(name) save"
   }
 
   /// What its limits keep from being saved, and for how long that can still be changed; nil if there is nothing.

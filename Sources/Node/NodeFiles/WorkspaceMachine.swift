@@ -111,6 +111,6 @@ package struct WorkspaceMachine: Sendable {
     var names = largest.prefix(Self.mostNamedFolders).map { "\($0.key) (\(counted($0.value.count, "file")))" }
     if largest.count > names.count { names.append("and \(largest.count - names.count) more") }
     return
-      "These folders have new files, which will be lost unless you move them to /workspace: \(names.joined(separator: ", "))."
+      "These folders are outside of /workspace, so their new files are not saved: \(names.joined(separator: ", "))."
   }
 }

@@ -33,7 +33,9 @@ extension CommandInterpreter {
     var ended = try await requestEnd(of: lease, as: LeaseNote(note: note, savesFirst: savesFirst))
     if plan.workspace != nil, ended.isEnding == true || ended.isOver {
       do {
-        warnings += try await RentalEnding.waitForFiles(of: lease.id, client)?.warning.map { [$0] } ?? []
+        // The rental shows that warning itself.
+        let shown = try await RentalEnding.waitForFiles(of: lease.id, client)?.warning ?? ""
+        if case .text = format { warnings.removeAll(where: shown.contains) }
       } catch let failure as CommandFailure {
         return CommandResult.declined("\(failure)").with(labelled(warnings))
       }
@@ -69,7 +71,9 @@ extension CommandInterpreter {
   /// Has the provider erase what it has kept.
   func erase(_ name: String, _ text: DocumentText) async throws -> CommandResult {
     let rental = try await client.rental(named: name)
-    let loss = "Erase the files of lease \(rental.name) at its provider? What is not saved is lost."
+    let unsaved = [rental.workspace?.problem, rental.workspace?.warning].compactMap(\.self).map(TerminalText.clean)
+    let loss = (unsaved + ["Erase the files of lease \(rental.name) at its provider? What is not saved is lost."])
+      .joined(separator: "\n")
     if rental.isOver, await question?(loss) == false { return .declined("Nothing was erased.") }
     return try await show(client.call(API.eraseLease, rental.current.id), text)
   }
@@ -77,7 +81,9 @@ extension CommandInterpreter {
   /// Says where the saved files are. For a member of a team, it downloads them.
   func results(of name: String) async throws -> CommandResult {
     let rental = try await client.rental(named: name)
-    guard let workspace = rental.workspace else { return .declined("The node has no files of lease \(rental.name).") }
+    guard let workspace = rental.workspace else {
+      return .declined("Lease \(rental.name) has no workspace. A job's files are at: p2pnode job ID results")
+    }
     try User.computer.download(resultsOf: rental.id, from: .rentals)
     let path = User.computer.session == nil ? workspace.path : "\(JobFolder.results)/\(rental.id.prefix(8))"
     return show(workspace) { _ in path }.with(labelled([workspace.problem, workspace.warning].compactMap(\.self)))
@@ -86,12 +92,15 @@ extension CommandInterpreter {
   /// Deletes the automatic workspace of a rental, which makes room for a member's other files.
   func discard(_ name: String) async throws -> CommandResult {
     let rental = try await client.rental(named: name)
-    guard let workspace = rental.workspace, let folder = directory.map({ WorkspaceFolder(workspace.name, in: $0) }),
-      folder.isAutomatic, workspace.state == .stopped
-    else { return .declined("Lease \(rental.name) has no automatic workspace that has stopped.") }
+    guard let folder = directory.map({ WorkspaceFolder(automaticFor: rental.id, in: $0) }), folder.isAutomatic else {
+      return .declined("Lease \(rental.name) has no automatic workspace.")
+    }
+    guard folder.document.state == .stopped else {
+      return .declined("The files of lease \(rental.name) are still being saved. End it first.")
+    }
     let loss = "Delete the node's copy of the files of lease \(rental.name)? This cannot be undone."
     guard await question?(loss) != false else { return .declined("Nothing was deleted.") }
     try folder.delete()
-    return show(["name": workspace.name, "state": "deleted"]) { _ in "The node's copy of the files is deleted." }
+    return show(["name": folder.name, "state": "deleted"]) { _ in "The node's copy of the files is deleted." }
   }
 }

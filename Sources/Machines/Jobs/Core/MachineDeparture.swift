@@ -27,7 +27,7 @@ struct MachineDeparture: Sendable {
   private var hasExplainedPath = false
   private var hasStoppedPaying: Bool = false
   /// The new files that did not fit into the last download.
-  private var remainder: WorkResult?
+  private var remainder: [String] = []
   private var nextFetchMs: ActiveTime = .zero
   private var fetchStartMs: ActiveTime = .zero
   /// Until when a download is tried again that the job's own end of the lease has broken.
@@ -54,13 +54,13 @@ struct MachineDeparture: Sendable {
     case .fetching(let deadlineMs):
       guard try hasFetched(by: deadlineMs, &context) else { return }
       stage = conclusion.summarizesTask && conclusion.fetchFailure == nil ? .listingStrayFiles : .concluding
-      if !conclusion.summarizesTask, let notice = remainder.flatMap({ OutputSync.strayFileNotice($0, context) }) {
+      if !conclusion.summarizesTask, let notice = OutputSync.strayFileNotice(remainder, context) {
         context.log(notice)
       }
     case .listingStrayFiles:
-      guard let result = remainder ?? context.run(.listStrayFiles) else { return }
+      guard let result = context.run(.listStrayFiles) else { return }
       stage = .concluding
-      guard let notice = OutputSync.strayFileNotice(result, context) else { break }
+      guard let notice = OutputSync.strayFileNotice(remainder + result.strayFiles, context) else { break }
       conclusion.remarks.append(notice)
       // The next job starts with an empty working directory.
       let isAwaited = try context.calls.otherJobs().queue.awaitsMachine(of: context.job)
@@ -107,7 +107,7 @@ struct MachineDeparture: Sendable {
     try stopPayingForLongFetch(&context)
     guard context.activeMs >= nextFetchMs, let result = context.run(.fetch(isLast: true)) else { return false }
     conclusion.fetchFailure = result.failure
-    if case .strayFiles(let names) = result, !names.isEmpty { remainder = result }
+    remainder = result.strayFiles
     guard let failure = result.failure else { return true }
     // While the node is off nothing can be fetched, and that must not end the job.
     try context.calls.make(.status)

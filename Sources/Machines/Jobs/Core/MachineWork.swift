@@ -45,6 +45,7 @@ package enum WorkResult: Sendable {
   case strayFiles([String])
   case failed(WorkFailure)
 
+  var strayFiles: [String] { if case .strayFiles(let names) = self { names } else { [] } }
   var failure: WorkFailure? { if case .failed(let failure) = self { failure } else { nil } }
 }
 

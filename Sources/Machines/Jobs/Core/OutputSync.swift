@@ -74,19 +74,20 @@ struct OutputSync: Sendable {
     guard let result = context.run(.listStrayFiles) else { return }
     strayFilePauseMs = min(2 * strayFilePauseMs, Self.longestStrayFilePauseMs)
     nextStrayFileCheckMs = context.activeMs + strayFilePauseMs
-    guard let notice = Self.strayFileNotice(result, context) else { return }
+    guard let notice = Self.strayFileNotice(result.strayFiles, context) else { return }
     nextStrayFileCheckMs = .never
     context.log(notice)
   }
 
   /// What to say about files that the task has written and that are not downloaded; nil if there are none.
-  static func strayFileNotice(_ listing: WorkResult, _ context: JobContext) -> String? {
+  static func strayFileNotice(_ names: [String], _ context: JobContext) -> String? {
     // Those of a sleeping service are its downloads, which are meant to stay on the disk.
     guard context.job.replica?.sleeps != true else { return nil }
-    guard case .strayFiles(let names) = listing, !names.isEmpty, let lease = context.machine.leases.last else {
+    guard !names.isEmpty, let lease = context.machine.leases.last else {
       return nil
     }
-    let keepMs = lease.setup?.unattended == true ? lease.terms?.unattendedKeepMs : nil
+    let isUnattended = context.machine.canRunUnattended && context.job.isReadyToRunUnattended(now: context.timeMs)
+    let keepMs = isUnattended ? lease.terms?.unattendedKeepMs : nil
     let time = keepMs.map(DurationText.brief) ?? "an hour"
     let name = context.machine.leases[0].name
     return "It wrote files that are not downloaded, such as \(names.joined(separator: ", ")). They stay for \(time) "

@@ -7,6 +7,7 @@ import WorkerProtocol
 struct KeptLayer {
   /// The folder in `/workspace` that gets what was written in the image's working directory.
   private static let workingFilesFolder: String = "from-image"
+  private static let olderSuffix: String = ".before-end"
 
   let folder: LeaseFolder
 
@@ -47,9 +48,7 @@ struct KeptLayer {
   /// Gives plain files a second name. On a full disk some may get none, which must not keep the lease from closing.
   private func link(_ source: String, as target: String) {
     switch KeptFiles.type(of: source) {
-    case S_IFREG?:
-      unlink(target)
-      Glibc.link(source, target)
+    case S_IFREG?: linkFile(source, as: target)
     case S_IFDIR? where !source.hasSuffix("/__pycache__"):
       let isNew = mkdir(target, 0o755) == 0
       if isNew { try? folder.ids?.own(target) }
@@ -59,5 +58,27 @@ struct KeptLayer {
       if isNew { rmdir(target) }
     default: break
     }
+  }
+
+  /// A copy from an earlier rental is replaced, unless the renter has edited it on this disk. Then the older one is renamed.
+  private func linkFile(_ source: String, as target: String) {
+    guard let written = Self.status(of: source) else { return }
+    var name = target
+    if let present = Self.status(of: target) {
+      guard present.st_ino != written.st_ino else { return }
+      let diskStart = Self.status(of: folder.files + "/host-key")?.st_mtim.tv_sec ?? 0
+      if present.st_mtim.tv_sec > written.st_mtim.tv_sec {
+        name += Self.olderSuffix
+      } else if present.st_mtim.tv_sec >= diskStart {
+        rename(target, target + Self.olderSuffix)
+      }
+    }
+    unlink(name)
+    Glibc.link(source, name)
+  }
+
+  private static func status(of path: String) -> stat? {
+    var status = stat()
+    return lstat(path, &status) == 0 ? status : nil
   }
 }

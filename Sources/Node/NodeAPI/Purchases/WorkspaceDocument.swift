@@ -51,9 +51,6 @@ public struct WorkspaceDocument: Codable, Hashable, Sendable {
   /// Whether a workspace can have this name.
   public static func isName(_ text: String) -> Bool { text.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9._-]{0,63}/) != nil }
 
-  /// Whether its last save has ended without anything to report.
-  public var isComplete: Bool { state == .stopped && problem == nil && warning == nil }
-
   /// Whether it is on a rental's machine, or is being saved from it.
   public func isActive(in rental: RentalDocument) -> Bool {
     state != .stopped && lease.map(rental.leases.contains) == true

@@ -57,6 +57,7 @@ extension DocumentText {
     let total = (rental.isOver && rental.isCostFinal != true ? "at most " : "") + cost(rental.maximumMicros)
     var lines = ["\(heading(rental)), \(TerminalText.clean(other)), \(total)"]
     lines += rental.conditions.map(wordsWithAdvice)
+    if let warning = rental.workspace?.warning { lines.append(TerminalText.clean(warning)) }
     lines.append(render(table))
     if lease.role != .provider, !lease.isOver, lease.state != .paused, lease.state != .withheld, lease.stages != [] {
       lines.append(use(lease, login: login))

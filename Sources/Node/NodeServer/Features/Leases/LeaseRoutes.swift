@@ -78,13 +78,15 @@ struct LeaseRoutes: Sendable {
   }
 
   private func erase(_ lease: LeaseDocument) async throws -> LeaseDocument {
-    let workspace = try await NIOThreadPool.singleton.runIfActive {
-      WorkspaceFolder.byRental(in: directory)[lease.rental ?? lease.id]?.document
+    let folder = try await NIOThreadPool.singleton.runIfActive {
+      WorkspaceFolder.byRental(in: directory)[lease.rental ?? lease.id]
     }
-    if let workspace, workspace.state != .stopped, workspace.problem == nil, lease.isOver {
+    if let workspace = folder?.document, workspace.state != .stopped, workspace.problem == nil, lease.isOver {
       throw LeaseRefusal.notNow("the files of lease \(lease.name) are still being saved; try again afterwards")
     }
-    return try await desk.erase(identifier(lease.id, among: [lease]))
+    let erased = try await desk.erase(identifier(lease.id, among: [lease]))
+    try await NIOThreadPool.singleton.runIfActive { try folder?.dismissTrouble() }
+    return erased
   }
 
   /// The tunnel is a process of its own, so that it outlives a restart of the node.
@@ -139,7 +141,11 @@ struct LeaseRoutes: Sendable {
     guard Caller.token == nil, WorkspaceDocument.isName(name) else { return digits }
     if IdentifierPrefix(digits) != nil, await !desk.leases(matching: digits).isEmpty { return digits }
     let folder = WorkspaceFolder(name, in: directory)
-    return try await NIOThreadPool.singleton.runIfActive { (try? folder.latestRental()) ?? digits }
+    if let rental = try await NIOThreadPool.singleton.runIfActive({ try? folder.latestRental() }) { return rental }
+    guard IdentifierPrefix(digits) == nil else { return digits }
+    throw Problem.badRequest(
+      "lease is \"\(name)\"; allowed: an id, or its first \(IdentifierPrefix.shortest) or more hexadecimal digits, "
+        + "or a name that `workspaces` lists")
   }
 
   /// The lease with an id or the beginning of it.

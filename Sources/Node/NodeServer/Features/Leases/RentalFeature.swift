@@ -77,8 +77,9 @@ struct RentalFeature: NodeFeature {
       return rentals.map { rental in
         var described = rental
         described.workspace = workspaces[rental.id]?.document
-        if described.workspace?.isComplete == true, let index = rental.conditions.firstIndex(where: { $0.kind == .files }) {
-          described.conditions[index].advice = "To get your saved copy: p2pnode lease \(rental.name) results"
+        let isSaved = described.workspace.map { $0.problem == nil } ?? false
+        if isSaved, let index = rental.conditions.firstIndex(where: { $0.kind == .files && $0.advice != nil }) {
+          described.conditions[index].advice = "For your saved copy: p2pnode lease \(rental.name) results"
         }
         described.job = jobs.job(on: rental.current.id)
         return described
