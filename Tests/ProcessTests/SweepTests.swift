@@ -37,7 +37,9 @@ extension ContainerTests {
         for (rate, id) in zip(1...3, ids) {
           let job = try await project.job(id, "is over") { $0.status != nil }
           #expect(try String(contentsOfFile: job.results + "/outputs/config", encoding: .utf8) == "rate=\(rate)\n")
-          #expect(job.note.contains("sky_workdir/stale") && job.note.contains("/workspace/job-\(id)"), "\(job.note)")
+          #expect(access(job.results + "/stale", F_OK) == 0, "\(job.note)")
+          // The first has seen `go` arrive outside of its working directory.
+          #expect(job.note.contains("/workspace/job-\(id)") == (rate == 1), "\(job.note)")
         }
         for (sweep, exit) in [("rates", Int32(0)), ("large", 1)] {
           #expect(try await renter.command("jobs", "--sweep", sweep, "--follow").exit == .status(exit))

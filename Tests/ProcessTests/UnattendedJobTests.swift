@@ -19,7 +19,7 @@ extension ContainerTests {
         let project = try Project(renter)
         let (id, plan) = try await project.detach("--verbose", "--for", "10m", "--step", "30s", "--", Self.overnight)
         #expect(plan.contains("for 10m without your node") && plan.contains("risks    0.50 USD"), "\(plan)")
-        #expect(plan.contains("its outputs and its log for 1d after the end"), "\(plan)")
+        #expect(plan.contains("its outputs and its log for 6d after the end"), "\(plan)")
         try await project.job(id, "runs unattended") { $0.note.contains("without your node") }
         project.killRunners()
         try await renter.kill()
