@@ -103,6 +103,16 @@ struct KeeperCoreTests {
     #expect(released.stored.state == .stopped && !released.lease.isOver && released.requests.isEmpty)
   }
 
+  @Test("the owner hears that a start command may have run in a lease that its node has missed")
+  func automaticMissed() {
+    var keeper = SimulatedKeeper()
+    keeper.beAutomatic()
+    keeper.lease.state = .failed
+    keeper.lease.setup = .init(command: "train")
+    keeper.run(seconds: 1)
+    #expect(keeper.trouble?.hasSuffix("cannot be fetched") == true)
+  }
+
   @Test("a save that the end has broken is no trouble, even if the provider needs a moment for the next")
   func brokenByEnd() {
     var keeper = running()

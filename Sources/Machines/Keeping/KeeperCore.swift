@@ -145,8 +145,11 @@ package struct KeeperCore: RunnerCore {
 
   /// Saves the files as the machine has left them, for as long as its provider keeps them.
   private mutating func finish(_ lease: LeaseDocument, now: ComputerTime, into effects: inout [KeeperEffect]) {
-    // Nobody has been let in, and there was nothing to restore.
-    if status.isAutomatic == true, lease.state == .failed { return stop(problem: nil, into: &effects) }
+    // Nobody has been let in, and a provider hands out no files of such a lease.
+    if status.isAutomatic == true, lease.state == .failed {
+      let loss = "lease \(lease.name) never became usable, so what its start command has written cannot be fetched"
+      return stop(problem: lease.mayHaveRunItsCommand ? loss : nil, into: &effects)
+    }
     status.fetchEndMs = lease.fetchEndMs
     // Only the machine knows for certain whether a restore has finished, and released the start command.
     guard !lease.isOver || lease.fetchEndMs != nil else {
@@ -281,5 +284,13 @@ package struct KeeperCore: RunnerCore {
   private mutating func forget(_ finished: [KeeperRequest], into effects: inout [KeeperEffect]) {
     storeStatus(into: &effects)
     effects += finished.map(KeeperEffect.forget)
+  }
+}
+
+extension LeaseDocument {
+  /// Of a failed lease. A provider starts the container before the renter's node checks it, even while that is off.
+  fileprivate var mayHaveRunItsCommand: Bool {
+    let wasUnchecked = ending == nil || ending?.reason == .renterAbsent
+    return setup?.command != nil && (wasUnchecked || !devices.isEmpty)
   }
 }

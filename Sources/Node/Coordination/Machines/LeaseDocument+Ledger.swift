@@ -47,6 +47,7 @@ extension LeaseDocument {
   private mutating func addStatus(of lease: LeaseView, in ledger: LedgerCore, now: Timestamp) {
     state = State(name: lease.state(now: now).name)
     readyMs = lease.record.ready?.check?.time.milliseconds
+    devices = (lease.record.ready?.ready.gpus ?? []).map(LeasedGPUDocument.init)
     speed = lease.record.speedReport
     ending = Ending(lease)
     isLapsed = lease.record.hasLapsed ? true : nil

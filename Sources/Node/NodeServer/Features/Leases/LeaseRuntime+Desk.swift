@@ -215,7 +215,6 @@ extension LeaseRuntime: LeaseDesk {
     if !isProvider, document.coverDeadlineMs != nil {
       document.coverDueMicros = ledger.core.accounts.document(of: terms.provider).coverDueMicros
     }
-    document.devices = (lease.record.ready?.ready.gpus ?? []).map(LeasedGPUDocument.init)
     if !isProvider, let command = document.setup?.command { document.setup?.command = RestoreMarker.ungated(command) }
     if !isProvider { document.tool = document.setup.flatMap(ToolDocument.init) }
     if let problem = lease.record.setup?.setup.problem, !problem.isEmpty { document.problem = problem }
