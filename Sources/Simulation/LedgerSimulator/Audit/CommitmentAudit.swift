@@ -23,7 +23,9 @@ struct CommitmentAudit {
       let undelivered = deal.sale.hours.part(to: world.time).subtracting(deal.payable).gpuSeconds
       // The readings leave out the wait for the ready check, and pauses of a container that an extension has taken over.
       let reading = lease.record.agreedReading?.reading
-      let unread = reading.map { deal.sale.gpuSeconds(from: deal.terms.start, to: $0.time) - $0.gpuSeconds } ?? 0
+      let checkTime = lease.record.ready?.check.map { $0.time - Int64($0.lateMilliseconds) }
+      let readUntil = reading?.time ?? checkTime ?? deal.terms.start
+      let unread = deal.sale.gpuSeconds(from: deal.terms.start, to: readUntil) - (reading?.gpuSeconds ?? 0)
       world.require(
         deal.highestEndingMicros, atMost: micros + deal.micros(gpuSeconds: max(undelivered, unread)),
         allowing: [(.rounding, deal.micros(gpuSeconds: 3 * Int64(deal.terms.gpus)))], .laterEnding,

@@ -102,7 +102,10 @@ final class WorkspaceAudit {
     let isAdmitted = deal.provider.node?.ledger.leases.access(to: deal.trade, now: world.time) != .check
     guard runsCommand || (logsIn && isAdmitted) else { return }
     workplace = deal
-    world.require(container.files.isSuperset(of: saved), .restoredFirst, "\(host.owner) works in \(deal)")
+    // The start command of a plain rental waits for nothing, since its machine cannot tell a first start from a loss.
+    if status.isAutomatic != true || (logsIn && isAdmitted) {
+      world.require(container.files.isSuperset(of: saved), .restoredFirst, "\(host.owner) works in \(deal)")
+    }
     guard world.happens(oneIn: 6) else { return }
     fileCount += 1
     container.files.insert(fileCount)
