@@ -26,7 +26,8 @@ struct LeaseTextTests {
 
   @Test("the list tells rentals apart by their workspace or job, and their image")
   func work() {
-    var art = RentalDocument(of: lease(.ready) { $0.setup = LeaseSetupDocument(image: "docker.io/me/paint:2") }, nowMs: 0)
+    var art = RentalDocument(
+      of: lease(.ready) { $0.setup = LeaseSetupDocument(image: "docker.io/me/paint:2") }, nowMs: 0)
     art.workspace = WorkspaceDocument(name: "art", state: .running, path: "")
     art.costMicros = 420_000
     var training = RentalDocument(of: lease(.ready), nowMs: 0)

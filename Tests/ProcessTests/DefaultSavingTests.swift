@@ -16,7 +16,8 @@ extension ContainerTests {
           lease, "echo mine > /workspace/result; sleep 999 > /dev/null 2>&1 & echo $! > /tmp/pid")
         #expect(try await renter.command("lease", workspace, "stop-idle", "2h").output.contains(/ends if idle +for 2h/))
         #expect(try await !renter.command("lease", workspace, "stop-idle", "never").output.contains("ends if idle"))
-        #expect(try await NodeBinary.run(["ssh", "--data", renter.directory, workspace, "kill -0 $(cat /tmp/pid)"]).isSuccess)
+        #expect(
+          try await NodeBinary.run(["ssh", "--data", renter.directory, workspace, "kill -0 $(cat /tmp/pid)"]).isSuccess)
         #expect(try await renter.command("lease", workspace, "erase").error.contains("is not over"))
 
         let marked = try await scene.rent("h100", "--for", "10m")

@@ -68,7 +68,8 @@ struct RouteTests {
       "POST leases/:id/check", "GET leases/:id/ssh", "GET jobs", "POST jobs/:id/stop", "GET jobs/:id/log",
       "GET jobs/:id/results", "GET jobs/:id/result", "POST commands", "POST commands/:id", "DELETE commands/:id",
       "PUT commands/:id/upload", "GET rentals", "GET rentals/:id", "GET rentals/:id/login", "PUT rentals/:id/setup",
-      "GET rentals/:id/end", "POST rentals/:id/end", "GET rentals/:id/results", "GET rentals/:id/result", "POST leases/:id/erase",
+      "GET rentals/:id/end", "POST rentals/:id/end", "GET rentals/:id/results", "GET rentals/:id/result",
+      "POST leases/:id/erase",
     ]
     #expect(open.sorted() == expected.sorted())
   }
