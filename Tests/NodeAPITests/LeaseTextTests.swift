@@ -18,7 +18,7 @@ struct LeaseTextTests {
       ], isAll: false)
     let lines = table.split(separator: "\n")
     #expect(lines[2].prefix(80).contains("14 Oct 15:00:00"), "\(table)")
-    #expect(lines[0].split(separator: " ") == ["LEASE", "STATE", "YOU", "CLASS", "GPUS", "FROM", "TO", "COST", "RUNS"])
+    #expect(lines[0].split(separator: " ") == ["LEASE", "STATE", "YOU", "CLASS", "GPUS", "FROM", "TO", "COST"])
     #expect(lines[1].hasPrefix("52c1   preparing  rent  rtxpro6000s-96g"))
     #expect(lines[3] == "7b: GPU 1 is gone (not signed by both sides).")
     #expect(text().rentals(of: [], isAll: false).contains("leases all"))
