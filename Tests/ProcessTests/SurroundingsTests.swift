@@ -17,7 +17,10 @@ extension NodeProcessTests {
         ]
         for zone in zones {
           let quoted = try await NodeBinary.run(
-            ["quote", "1", "h100-sxm-80g", "from", "12:00", "for", "1h", "--json", "--data", node.directory],
+            [
+              "quote", "1", "h100-sxm-80g", "from", "tomorrow", "12:00", "for", "1h", "--json", "--data",
+              node.directory,
+            ],
             environment: ["TZ": zone])
           let start = try NodeJSON.decode(QuoteDocument.self, from: quoted.output.utf8).startMs
           let shown = try await FinishedCommand.run(
