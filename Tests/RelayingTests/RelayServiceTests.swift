@@ -40,6 +40,18 @@ struct RelayServiceTests {
     #expect(driver.call(2, from: 1, for: .link, facts).refusal == link)
   }
 
+  @Test(
+    "files can be fetched for as long as a provider keeps them",
+    arguments: [
+      (-3 * day, TradeFacts.Listing.forgotten, nil), (-7 * day, .forgotten, .tradeNotLive),
+      (-hour, .missing, .tradeNotLive),
+    ] as [(Int64, TradeFacts.Listing, RelayRefusal?)])
+  func keptFiles(endsIn: Int64, listing: TradeFacts.Listing, refusal: RelayRefusal?) {
+    var driver = relay()
+    let facts = driver.trade(1, 2, endsIn: endsIn, listing)
+    #expect(driver.call(2, from: 1, for: .lastSave, facts).refusal == refusal)
+  }
+
   @Test("an invalid receipt, another pair's receipt and a trade with oneself open nothing")
   func strangers() {
     var driver = relay()

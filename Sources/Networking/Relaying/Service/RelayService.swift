@@ -101,9 +101,9 @@ struct RelayService: Sendable {
     let circuit = Circuit(
       requester: requester, target: request.target, purpose: request.purpose,
       user: RelayBudget.User(caller: requester.node, target: request.target, origin: requester.origin),
-      liveUntil: trade?.liveUntil ?? .zero, deadline: now + Self.answerMilliseconds)
+      liveUntil: trade?.liveUntil(for: request.purpose) ?? .zero, deadline: now + Self.answerMilliseconds)
     let isLive = now < circuit.liveUntil
-    if isLive { extend(circuit.pair, until: circuit.liveUntil) }
+    if let trade, now < trade.liveUntil { extend(circuit.pair, until: trade.liveUntil) }
     if request.purpose == .introduction {
       // It carries no traffic, and a buyer needs one to learn of the path before it trades.
       guard isLive || echoesByTarget.allows(request.target, now: now) else { throw .tooManyRequests }

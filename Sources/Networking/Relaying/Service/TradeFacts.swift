@@ -15,6 +15,8 @@ public struct TradeFacts: Hashable, Sendable {
 
   /// How long after its window a trade stays live. A renter has an hour to fetch its files, and a copy takes time.
   static let liveMilliseconds: Int64 = 2 * 3_600_000
+  /// How much longer it stays live for fetching files: the longest time for which a provider keeps them.
+  static let keptFilesMilliseconds: Int64 = 6 * 86_400_000
   /// How long after its window the parties of a trade can still settle their account through a relay.
   static let recentMilliseconds: Int64 = 366 * 86_400_000
 
@@ -40,6 +42,11 @@ public struct TradeFacts: Hashable, Sendable {
 
   /// Until when the trade is live. One that the market has not seen is never live.
   var liveUntil: Timestamp { listing == .missing ? .zero : end + Self.liveMilliseconds }
+
+  /// The same for a circuit with a purpose.
+  func liveUntil(for purpose: CircuitPurpose) -> Timestamp {
+    purpose == .lastSave && listing != .missing ? liveUntil + Self.keptFilesMilliseconds : liveUntil
+  }
 
   func isRecent(now: Timestamp) -> Bool { now < end + Self.recentMilliseconds }
 }
