@@ -26,6 +26,18 @@ struct CreditTests {
     #expect(shop.state(sale) == .ready)
   }
 
+  @Test("a restart forgives no stranger the hours that its paused lease has held")
+  func pauseAcrossRestart() {
+    var shop = Shop()
+    let sale = shop.sell(minutes: 24 * 60)
+    shop.run(to: 340)
+    let spent = shop.core.accounts.strangerBudget.spentMicros
+    #expect(shop.state(sale) == .paused && spent > 22 * dollar)
+    shop.restart()
+    shop.run(to: 342)
+    #expect(shop.core.accounts.strangerBudget.spentMicros >= spent)
+  }
+
   @Test("the limit applies across leases, and none gets a notice period of its own")
   func manyLeases() {
     var shop = Shop { $0.rules.coverWithinMilliseconds = 30 * day }

@@ -99,7 +99,8 @@ extension Lease {
     let since = max((record.reading ?? zeroReading).time, notes.downtime?.until ?? .zero)
     let until = min(now, stopTime)
     guard since < until else { return }
-    notes.excusedGPUSeconds += sale.gpuSeconds(from: since, to: until)
+    // A pause makes no readings, and keeps its hours off the market whether or not this node runs.
+    if record.reading?.pause == nil { notes.excusedGPUSeconds += sale.gpuSeconds(from: since, to: until) }
     addDowntime(since: since, until: until)
   }
 
