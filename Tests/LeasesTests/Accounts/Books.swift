@@ -214,21 +214,24 @@ struct Books {
 extension Charge {
   /// A lease at 4 USD an hour, of which `agreed` minutes are signed by both and `billed` by the provider.
   static func lease(_ sale: Sale, agreed: Int64, billed: Int64 = 0) -> Charge {
+    let isReversed = sale.terms.provider == renter.nodeID
+    let seller = isReversed ? renter : provider
+    let buyer = isReversed ? provider : renter
     func reading(_ minutes: Int64, number: Int64) -> SignedReading {
       let time = sale.terms.start + minutes * minute
       let reading = Reading(trade: sale.trade, number: number, time: time, gpuSeconds: minutes * 120)
-      return SignedReading(reading, by: provider, as: .provider, network: networkID)
+      return SignedReading(reading, by: seller, as: .provider, network: networkID)
     }
     var record = LeaseRecord()
     if agreed > 0 {
-      record.insert(reading(agreed, number: 1).countersigned(by: renter, as: .renter, network: networkID))
+      record.insert(reading(agreed, number: 1).countersigned(by: buyer, as: .renter, network: networkID))
     }
     if billed > agreed { record.insert(reading(billed, number: 2)) }
-    let terms = sale.terms.signed(by: renter, network: networkID)
+    let terms = sale.terms.signed(by: buyer, network: networkID)
     let acceptance = Acceptance(
       trade: sale.trade, time: sale.terms.deadline, sequence: 8, previous: sale.terms.makerHead
     )
-    .signed(by: provider, network: networkID)
+    .signed(by: seller, network: networkID)
     let receipt = Receipt(
       termsBytes: terms.bytes, takerSignature: terms.signature, acceptanceBytes: acceptance.bytes,
       makerSignature: acceptance.signature)

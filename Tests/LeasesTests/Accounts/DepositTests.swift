@@ -104,6 +104,23 @@ struct DepositTests {
     #expect(books.balances == [0, 0] && books.journal(1).agreed.paid == 4 * dollar && cover == 6 * dollar)
   }
 
+  @Test("a deposit stays cover while its renter keeps back what the provider's own unsigned readings have used")
+  mutating func twoWayAdvance() throws {
+    _ = funded()
+    let advance = books.accounts(0).draft(.payment, with: renter.nodeID, micros: 3 * dollar, now: books.now)
+    try books.note(advance, by: 0)
+    try books.perform(.answer(advance, wasReceived: true), by: 1)
+    var terms = makeSale(number: 9).terms
+    (terms.provider, terms.buyer) = (terms.buyer, terms.provider)
+    books.receive(.charge(.lease(Sale(terms, memoryMiB: 80_000), agreed: 0, billed: 15)), from: renter, on: 0)
+    rentAnHour()
+    for _ in 0..<2 { books.heal() }
+    #expect(books.journal(0).claimed.bought == dollar && books.journal(0).agreed.net == dollar)
+    #expect(
+      cover > 0
+        && books.accounts(0).fundsMicros(of: renter.nodeID) == books.accounts(1).fundsMicros(at: provider.nodeID))
+  }
+
   @Test("an unattended lease is paid ahead, and only once")
   mutating func unattended() {
     _ = funded()

@@ -103,7 +103,8 @@ extension AccountCore {
     let ownAdvance = paid.inChannelsMicros + max(paid.keptMicros, accounts[node]?.ownPrepaymentMicros ?? 0)
     // The other node keeps proceeds back for the leases that this one has bought from it.
     let keptProceeds = min(journal.bookedMicros, agreed.receivable)
-    let owed = agreed.net + claims.sold - ownAdvance - keptProceeds - pending.incoming
+    let usedAdvance = journal.ours.surplus(usedBy: journal.claimed.bought)
+    let owed = agreed.net + claims.sold - ownAdvance - usedAdvance - keptProceeds - pending.incoming
     accounts[node]?.arrears.note(
       paidMicros: agreed.received, owedMicros: owed, isPaused: journal.creditPauses.sold > 0, now: now)
     let cover = presentCover(of: node, now: now)

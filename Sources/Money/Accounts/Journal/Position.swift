@@ -45,6 +45,9 @@ struct Position: Hashable {
   /// it turns what the other party has paid into an advance.
   var surplus: Int64 { sent - (charged - discounts) }
 
+  /// The part of that surplus which readings have used that it has yet to sign. The other party pays that much less.
+  func surplus(usedBy unsignedMicros: Int64) -> Int64 { min(unsignedMicros, max(0, surplus)) }
+
   /// What it has yet to send for those. A refund has only returned its own money.
   var debt: Int64 { max(0, refundsReceived - surplus) }
 

@@ -33,8 +33,7 @@ struct AccountDues {
     // An uncollected advance goes back through its own channel.
     let received = Advances.received(in: journal)
     let held = received.inChannelsMicros
-    // Readings that the other node has yet to sign have used up part of what it has paid ahead.
-    let used = min(journal.claimed.sold, max(0, theirs.surplus))
+    let used = theirs.surplus(usedBy: journal.claimed.sold)
     let onItsWay = onItsWayMicros
     let owed = advanceMicros - agreed.net - onItsWay - held - used
     guard account.hasClaims, agreed.payable > 0 || agreed.sold > 0 else { return max(0, owed) }
