@@ -26,6 +26,18 @@ struct RelaySettingsTests {
     #expect(throws: ConfigurationError.self) { try directory.settings() }
   }
 
+  @Test("a plain renter relays for nobody; a server, a provider and a node with an open port do, unless they say no")
+  func roles() throws {
+    #expect(try !directory.settings().relay.isEnabled)
+    #expect(try directory.settings().relayLimits(isServer: true).isEnabled)
+    for setting in ["worker: /run/w.sock", "advertise: gpu.example", "port_mapping: true", "relay: {enabled: true}"] {
+      try directory.write(setting)
+      #expect(try directory.settings().relay.isEnabled, "\(setting)")
+    }
+    try directory.write("relay: {enabled: false}")
+    #expect(try !directory.settings().relayLimits(isServer: true).isEnabled)
+  }
+
   @Test(
     "a damaged file is set aside",
     arguments: ["", #"{"month":"2027-13","bytes":1}"#, #"{"month":"2027-01","bytes":-1}"#])

@@ -72,7 +72,7 @@ extension NodeSettings {
   var wallet: WalletSettings? { optionalSection() }
   var profile: ProfileSettings { section() }
   var standing: StandingSettings { section() }
-  var relay: RelayLimits { section() }
+  var relay: RelayLimits { relayLimits(isServer: false) }
 }
 
 extension NodeSettings: Equatable {

@@ -1,4 +1,5 @@
 import Files
+import Glibc
 import Gossip
 import Market
 
@@ -74,4 +75,11 @@ extension [PeerAddress] {
     var seen: Set<PeerAddress> = []
     return filter { seen.insert($0).inserted }
   }
+}
+
+extension DataDirectory {
+  /// The file that `network serve` leaves.
+  package var servingMarker: String { resolve("serving") }
+
+  package var isMarkedAsServing: Bool { access(servingMarker, F_OK) == 0 }
 }

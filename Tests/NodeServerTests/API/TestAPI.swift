@@ -40,7 +40,7 @@ struct TestAPI {
     let context = NodeContext(
       node: node, identity: identity, origin: .latest, directory: data, configuration: directory.source(),
       settings: try directory.settings(), transport: transport, listening: HostPort(host: "127.0.0.1", port: 1),
-      isBootstrap: false, events: events)
+      isBootstrap: false, isServer: false, events: events)
     features = try await Features(context)
     let deskRoutes = LeaseRoutes(desk: desk, tokens: features.tokens, clock: clock, directory: data)
     let deskFeature = DeskFeature(routes: deskRoutes)

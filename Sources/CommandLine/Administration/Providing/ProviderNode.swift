@@ -57,13 +57,13 @@ struct ProviderNode {
   }
 
   /// Whether `network serve` needs the node to keep running.
-  var isServing: Bool { access(servingMarker, F_OK) == 0 }
+  var isServing: Bool { directory.isMarkedAsServing }
 
-  func markAsServing() throws { try owner.acting { try WholeFile.replace(servingMarker, with: "") } }
+  func markAsServing() throws { try owner.acting { try WholeFile.replace(directory.servingMarker, with: "") } }
 
-  func unmarkAsServing() throws { try owner.acting { try FileManager.default.removeItem(atPath: servingMarker) } }
-
-  private var servingMarker: String { directory.path + "/serving" }
+  func unmarkAsServing() throws {
+    try owner.acting { try FileManager.default.removeItem(atPath: directory.servingMarker) }
+  }
 
   // MARK: Settings
 

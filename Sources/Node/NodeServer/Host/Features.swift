@@ -26,7 +26,9 @@ struct Features {
     let ledger = try await LedgerRuntime(context)
     tokens = try TokenBook(context, ledger: ledger)
     let market = MarketFeature(node: context.node, ledger: ledger, gate: await CatchUpGate(node: context.node))
-    let relays = try await RelayRuntime(context, ledger: ledger)
+    let relays = try await RelayRuntime(context, ledger: ledger) { [isServer = context.isServer] in
+      $0.relayLimits(isServer: isServer)
+    }
     let paths = PathFinder(context, relays: relays)
     let leases = await LeaseRuntime(context, ledger: ledger, paths: paths, tokens: tokens)
     let wallet = try await WalletRuntime(context, ledger: ledger)

@@ -112,6 +112,7 @@ package struct NodeHost {
     let context = NodeContext(
       node: runtime, identity: identity, origin: origin, directory: directory, configuration: options.source,
       settings: settings, transport: transport, listening: listening, isBootstrap: isBootstrap,
+      isServer: isBootstrap || isServer(genesis: genesis, addresses: addresses) || directory.isMarkedAsServing,
       events: EventHub(instruments: instruments))
     try prepareSocket(socketPath)
     // A killed node may have left its address and token, which are no longer valid.
@@ -209,13 +210,17 @@ package struct NodeHost {
   }
 
   /// A server is a node at whose address others join.
+  private func isServer(genesis: Genesis, addresses: MarketAddresses) -> Bool {
+    addresses.own != nil
+      || genesis.bootstrapAddresses.contains { address in
+        address.scope != .loopback && (address.host == settings.advertise || LocalHost.addresses.contains(address.host))
+      }
+  }
+
   private func memberLimit(genesis: Genesis, addresses: MarketAddresses) -> Int {
     let serverLimit = 2000
-    let isInNetworkFile = genesis.bootstrapAddresses.contains { address in
-      address.scope != .loopback && (address.host == settings.advertise || LocalHost.addresses.contains(address.host))
-    }
-    let isServer = addresses.own != nil || isInNetworkFile
-    return settings.members ?? (isServer ? serverLimit : settings.gossip.views.inboundLimit)
+    let usual = isServer(genesis: genesis, addresses: addresses) ? serverLimit : settings.gossip.views.inboundLimit
+    return settings.members ?? usual
   }
 
   /// Listens on the first of the addresses that is free.

@@ -48,6 +48,8 @@ struct NodeContext: Sendable {
   let listening: HostPort
   /// Whether the node listens on a bootstrap address of the network.
   let isBootstrap: Bool
+  /// Whether others join the market through this node.
+  let isServer: Bool
   let events: EventHub
   let pace: Pace = Pace()
 

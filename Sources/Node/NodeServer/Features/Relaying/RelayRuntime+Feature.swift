@@ -5,7 +5,7 @@ import NodeMetrics
 import Relaying
 
 extension RelayRuntime: NodeFeature {
-  static let settingsSections: [any SettingsSection.Type] = [RelayLimits.self]
+  static let settingsSections: [any SettingsSection.Type] = [RelaySettings.self]
 
   /// What a relay does with a request for a circuit or a ping.
   static let relayResults = [
@@ -29,7 +29,7 @@ extension RelayRuntime: NodeFeature {
 
   func addRoutes(to routes: inout Routes) { PingRoutes(relays: self).addRoutes(to: &routes) }
 
-  func apply(_ settings: NodeSettings) async { post(.limits(settings.section())) }
+  func apply(_ settings: NodeSettings) async { post(.limits(limits(settings))) }
 
   func addStatus(to status: inout StatusDocument) async {
     status.reachability = reachability

@@ -27,6 +27,7 @@ final class RelayRuntime: Sendable {
   let transport: Transport
   let listening: HostPort
   let advertisedHost: String?
+  let limits: @Sendable (NodeSettings) -> RelayLimits
   let logger: Logger
   let core: Mutex<RelayCore>
   let results: CounterFamily
@@ -42,7 +43,9 @@ final class RelayRuntime: Sendable {
   /// The connections of requests to this node.
   private let legs = Mutex<[RequestID: RelayLeg]>([:])
 
-  init(_ context: NodeContext, ledger: LedgerRuntime) async throws {
+  init(_ context: NodeContext, ledger: LedgerRuntime, limits: @escaping @Sendable (NodeSettings) -> RelayLimits)
+    async throws
+  {
     self.ledger = ledger
     node = context.node
     transport = context.transport
@@ -50,6 +53,7 @@ final class RelayRuntime: Sendable {
     clock = context.clock
     logger = context.logger
     advertisedHost = context.settings.advertise
+    self.limits = limits
     lan = LANDiscovery(context)
     usageFile = RelayUsageFile(context.directory, logger: logger)
     let now = clock.now
@@ -58,7 +62,7 @@ final class RelayRuntime: Sendable {
     core = Mutex(
       RelayCore(
         own: node.own, hasWorker: context.settings.worker != nil, port: UInt16(clamping: listening.port),
-        advertisedHost: advertisedHost, limits: context.settings.section(),
+        advertisedHost: advertisedHost, limits: limits(context.settings),
         usage: usage, gossip: context.settings.gossip, seed: Sodium.randomNumber(), now: now))
     results = CounterFamily("p2pnode_relay_requests_total", label: "result", in: node.instruments.registry)
     node.acceptRelayLeg.set { self.accept($0) }

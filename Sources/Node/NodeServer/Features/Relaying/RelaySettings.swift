@@ -1,10 +1,11 @@
 import Market
 import Relaying
 
-extension RelayLimits: SettingsSection {
+struct RelaySettings: SettingsSection, Equatable {
   private static let enabledKey = ConfigurationKey.live(
-    "relay.enabled", kind: .flag, standard: "true", allowed: "true or false",
-    "Whether the node relays for nodes behind NAT that trade with each other")
+    "relay.enabled", kind: .flag, allowed: "true or false",
+    "Whether the node relays for nodes behind NAT that trade with each other; by default, only a server, a provider "
+      + "and a node whose port you have chosen or opened does")
   private static let circuitsKey = number(
     "circuits", 1...2048, standard: Int64(RelayLimits().circuits), "The maximum number of relayed connections")
   private static let circuitsPerNodeKey = number(
@@ -22,14 +23,23 @@ extension RelayLimits: SettingsSection {
 
   static let keys = [enabledKey, circuitsKey, circuitsPerNodeKey, bandwidthKey, budgetKey, shareKey]
 
+  private var stated: RelayLimits = RelayLimits()
+  /// Nil leaves it to the node's role.
+  private let isEnabled: Bool?
+
   init(_ layers: ConfigurationLayers, genesis: Genesis) throws(ConfigurationError) {
-    self.init()
-    if let value = try layers.flag(Self.enabledKey) { isEnabled = value }
-    if let value = try layers.number(Self.circuitsKey) { circuits = Int(value) }
-    if let value = try layers.number(Self.circuitsPerNodeKey) { circuitsPerNode = Int(value) }
-    if let value = try layers.number(Self.bandwidthKey) { megabitsPerSecond = value }
-    if let value = try layers.number(Self.budgetKey) { gigabytesPerMonth = value }
-    if let value = try layers.number(Self.shareKey) { percentPerPair = value }
+    isEnabled = try layers.flag(Self.enabledKey)
+    if let value = try layers.number(Self.circuitsKey) { stated.circuits = Int(value) }
+    if let value = try layers.number(Self.circuitsPerNodeKey) { stated.circuitsPerNode = Int(value) }
+    if let value = try layers.number(Self.bandwidthKey) { stated.megabitsPerSecond = value }
+    if let value = try layers.number(Self.budgetKey) { stated.gigabytesPerMonth = value }
+    if let value = try layers.number(Self.shareKey) { stated.percentPerPair = value }
+  }
+
+  func limits(isEnabledByDefault: Bool) -> RelayLimits {
+    var limits = stated
+    limits.isEnabled = isEnabled ?? isEnabledByDefault
+    return limits
   }
 
   private static func number(
