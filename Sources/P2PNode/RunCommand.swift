@@ -7,6 +7,7 @@ import NodeAPI
 import NodeFiles
 import NodeServer
 import Programs
+import Renting
 
 /// `p2pnode run`: runs the node of a data directory until it is told to stop.
 struct RunCommand: AsyncParsableCommand, AccessDeclaring {
@@ -48,6 +49,8 @@ struct RunCommand: AsyncParsableCommand, AccessDeclaring {
       log = NodeLog(
         level: configuration.logLevel, format: configuration.logFormat ?? NodeLog.fittingFormat,
         instruments: instruments)
+      let personalKeys = SSHUserFiles(home: UserHome.path).publicKeys
+      if let change = try LeaseKeys(directory).disableCopies(of: personalKeys) { log.write(.warning, change) }
       let passphrase = passphrase.source
       let options = NodeHost.Options(
         directory: directory, settings: configuration, source: source, stopsWithStandardInput: stopWithStdin,

@@ -23,7 +23,7 @@ struct LeaseKeysTests {
     #expect(try keys.authorized() == [])
     #expect(try keys.prepare() == 1)
     let line = try text(keys.privateFile + ".pub").trimmingCharacters(in: .newlines)
-    #expect(try keys.authorized() == [line])
+    #expect(try keys.authorized() == [SSHPublicKey(line)?.key], "a provider gets no comment")
     let attributes = try FileManager.default.attributesOfItem(atPath: keys.privateFile)
     #expect(attributes[.posixPermissions] as? Int == 0o600)
     let before = try text(keys.privateFile)
@@ -45,6 +45,25 @@ struct LeaseKeysTests {
     process.waitUntilExit()
     #expect(process.terminationStatus == 0)
     #expect(read == (try text(keys.privateFile + ".pub")))
+  }
+
+  @Test("the personal keys that an earlier release has copied are disabled once, and chosen ones stay")
+  func copiedKeys() throws {
+    func newKey(_ name: String) throws -> SSHPublicKey {
+      let other = LeaseKeys(DataDirectory(path: "\(directory.path)/\(name)"))
+      try other.prepare()
+      return try #require(try other.authorized().first.flatMap(SSHPublicKey.init))
+    }
+    let (personal, chosen) = (try newKey("personal"), try newKey("chosen"))
+    try keys.prepare(adding: [personal, chosen])
+    #expect(try keys.disableCopies { [personal] } == nil, "a new node has copied nothing")
+
+    try FileManager.default.removeItem(atPath: directory.path + "/ssh/chosen")
+    #expect(try keys.disableCopies { [personal] } != nil)
+    #expect(try Array(keys.authorized().dropFirst()) == [chosen.key])
+    try keys.prepare(adding: [personal])
+    #expect(try keys.disableCopies { [personal] } == nil)
+    #expect(try keys.authorized().contains(personal.key))
   }
 
   @Test("further keys are added once, and what people write into the file stays")

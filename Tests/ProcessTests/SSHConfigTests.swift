@@ -34,7 +34,7 @@ extension NodeProcessTests {
       try FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? Int
     }
 
-    @Test("the hosts are written once, and the user's keys may come in")
+    @Test("the hosts are written once, and the user's own key comes in only when it is named")
     func first() async throws {
       for _ in 0..<2 {
         let result = try await setUp()
@@ -42,6 +42,8 @@ extension NodeProcessTests {
         #expect(try text(configuration) == "\(include)\n")
       }
       #expect(try [configuration, hosts, node + "/ssh/id_ed25519"].map(mode) == [0o600, 0o600, 0o600])
+      #expect(try !text(node + "/ssh/authorized_keys").contains(key))
+      #expect(try await setUp("--key", home.file(".ssh/id_ed25519.pub")).isSuccess)
       let keys = try text(node + "/ssh/authorized_keys").split(separator: "\n")
       #expect(keys.count == 2 && keys.contains(Substring(key)), "\(keys)")
     }

@@ -20,9 +20,12 @@ package struct LeaseKeys: Sendable {
   /// The public keys that may come in, a line each. People may edit it.
   package var authorizedFile: String { directory + "/authorized_keys" }
 
-  /// The keys for a new lease: the lines of `authorized_keys` that are keys. Empty when there is no such file.
+  /// Exists once `authorized_keys` has only keys that the owner has chosen.
+  private var chosenMark: String { directory + "/chosen" }
+
+  /// The keys for a new lease; empty without an `authorized_keys`. They lack their comments, which often name a person.
   package func authorized() throws(FileError) -> [String] {
-    try keys(in: authorizedFile).prefix(LeaseSetupDocument.maximumKeys).map(\.line)
+    try keys(in: authorizedFile).prefix(LeaseSetupDocument.maximumKeys).map(\.key)
   }
 
   /// Makes the node's own pair, unless it is there, and lets it and `others` in.
@@ -30,9 +33,26 @@ package struct LeaseKeys: Sendable {
   /// - Returns: how many keys were added to `authorized_keys`.
   @discardableResult
   package func prepare(adding others: [SSHPublicKey] = []) throws(FileError) -> Int {
-    guard mkdir(directory, 0o700) == 0 || errno == EEXIST else { throw .unwritable(path: directory, errno: errno) }
+    try Folder.create(directory)
+    if access(authorizedFile, F_OK) != 0 { try WholeFile.replace(chosenMark, with: "") }
     let own = try access(privateFile, F_OK) == 0 ? keys(in: privateFile + ".pub") : [makePair()]
     return try add(own + others)
+  }
+
+  /// Disables, once, the keys that releases up to 0.3.0 copied from the user's `~/.ssh`. Code hosts publish such keys, so
+  /// a provider could tell whose node this is.
+  ///
+  /// - Returns: a sentence for the owner; nil if nothing has changed.
+  package func disableCopies(of personalKeys: () -> [SSHPublicKey]) throws(FileError) -> String? {
+    guard access(chosenMark, F_OK) != 0, access(authorizedFile, F_OK) == 0 else { return nil }
+    let copied = Set(personalKeys().map(\.key)).subtracting(try keys(in: privateFile + ".pub").map(\.key))
+    let lines = try text(of: authorizedFile).split(whereSeparator: \.isNewline).map(String.init)
+    let kept = lines.map { line in SSHPublicKey(line).map { copied.contains($0.key) } == true ? "# \(line)" : line }
+    if kept != lines { try WholeFile.replace(authorizedFile, with: kept.map { $0 + "\n" }.joined()) }
+    try WholeFile.replace(chosenMark, with: "")
+    guard kept != lines else { return nil }
+    return "Providers no longer get your personal ssh keys, which are now commented out in \(authorizedFile). "
+      + "To let one in again: p2pnode ssh-config --key FILE"
   }
 
   private func makePair() throws(FileError) -> SSHPublicKey {

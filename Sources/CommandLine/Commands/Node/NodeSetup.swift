@@ -6,7 +6,6 @@ import Market
 import NodeAPI
 import NodeCrypto
 import NodeFiles
-import Renting
 
 /// The options and steps that `init`, `join` and `network create` share.
 package struct NodeSetup: ParsableArguments {
@@ -47,7 +46,7 @@ package struct NodeSetup: ParsableArguments {
     let created = try NodeCreation.create(
       genesis, from: source, addresses: addresses, directory: directory,
       passphrase: { () throws(PassphraseError) in try passphrase.source.read(isNew: true) })
-    do { try LeaseKeys(directory).prepare(adding: SSHUserFiles(home: UserHome.path).publicKeys()) } catch {
+    do { try LeaseKeys(directory).prepare() } catch {
       Terminal.write("warning: could not create the SSH key for leases: \(TerminalText.clean("\(error)"))", to: .error)
     }
     if let peculiarity = created.peculiarity {

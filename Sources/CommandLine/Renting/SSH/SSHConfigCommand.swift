@@ -12,8 +12,8 @@ package struct SSHConfigCommand: ParsableCommand {
       Writes the lease-* hosts to a separate file in ~/.ssh, and includes that file at the top of ~/.ssh/config. The \
       hosts belong to one node; to switch to another, run the command again with its --data.
 
-      Your public keys in ~/.ssh, and any that you add with --key, can log in to the machines that you rent from now \
-      on. They are listed in ssh/authorized_keys in the node's directory.
+      The node's own key, and any that you add with --key, can log in to the machines that you rent from now on. \
+      They are listed in ssh/authorized_keys in the node's directory.
 
       Example: p2pnode ssh-config
       Example: p2pnode ssh-config --key colleague.pub
@@ -41,7 +41,8 @@ package struct SSHConfigCommand: ParsableCommand {
       var further: [SSHPublicKey] = []
       for path in keys { further += try SSHUserFiles.keys(in: path) }
       let leaseKeys = LeaseKeys(data.directory)
-      try leaseKeys.prepare(adding: files.publicKeys() + further)
+      if let change = try leaseKeys.disableCopies(of: files.publicKeys) { Terminal.write(change, to: .error) }
+      try leaseKeys.prepare(adding: further)
       try files.write(hosts)
       if let obstacle = files.includeHosts() {
         let advice = "Add this line at the top of it: \(SSHUserFiles.include)"
