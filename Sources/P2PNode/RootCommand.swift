@@ -36,7 +36,8 @@ struct P2PNode: AsyncParsableCommand {
       entries: [
         .command(NetworkCommand.self), .command(InitCommand.self),
         .command(RunCommand.self), .command(ConfigCommand.self), .declared("reload"), .declared("stop"),
-        .command(BackupCommand.self), .command(RestoreCommand.self), .command(KeyCommand.self),
+        .command(BackupCommand.self), .command(RestoreCommand.self), .command(UnpackCommand.self),
+        .command(KeyCommand.self),
         .command(WorkerCommand.self),
         .command(BlockCommand.self),
       ]),

@@ -7,7 +7,9 @@ import Testing
 extension NodeProcessTests {
   @Suite("What a node keeps through a restore, a crash and damage", .timeLimit(.minutes(5)))
   struct KeptStateTests {
-    @Test("a node restored from the archive of a running one has its trades and its token's budget, and trades again")
+    @Test(
+      "a node restored from the archive of a running one has its trades and its token's budget, revives no token, and trades again"
+    )
     func backup() async throws {
       try await TestMarket.with { market in
         let provider = try market.node("provider")
@@ -32,6 +34,8 @@ extension NodeProcessTests {
         var status = stat()
         stat(archive, &status)
         #expect(status.st_mode & 0o777 == 0o600)
+        let bytes = try Data(contentsOf: URL(filePath: archive))
+        #expect(["PRIVATE KEY", "SQLite", "network.json"].allSatisfy { bytes.range(of: Data($0.utf8)) == nil })
         #expect(try await renter.client.call(API.status).backup?.path == archive)
         #expect(try await renter.command("backup", archive).error.contains("exists"))
         #expect(try await renter.command("backup", renter.file("node.tar")).error.contains("inside"))
@@ -40,6 +44,8 @@ extension NodeProcessTests {
         #expect(try await renter.command("backup", market.directory.file("stopped.tar")).isSuccess)
         try FileManager.default.removeItem(atPath: renter.directory)
         #expect(try await renter.restore(market.networkFile).error.contains("cannot be unpacked"))
+        try bytes.dropLast().write(to: URL(filePath: archive + ".cut"))
+        #expect(try await renter.restore(archive + ".cut").error.contains("damaged or incomplete"))
         #expect(try await renter.restore(archive).isSuccess)
         #expect(try await renter.restore(archive).error.contains("add --replace"))
         let names = Set(try Folder.names(in: renter.directory))
@@ -49,10 +55,36 @@ extension NodeProcessTests {
         #expect(receipts.output.contains(try provider.id()), "\(receipts)")
 
         try await renter.start(peers: peers)
+        let restored = agent
+        await #expect(throws: NodeClientError.self) { _ = try await restored.call(API.tokens) }
+        let rotated: TokenDocument = try await renter.document("token", "rotate", token.name)
+        agent.token = rotated.secret
         #expect(try await agent.call(API.tokens).map(\.leftMicros) == [2_000_000])
         _ = try await renter.client.place(.bid(gpus: 2, priceMicros: 1_000_000))
         let statuses = try await agreement(of: [provider, renter], trades: 2)
         #expect(statuses.map(\.frozenFeeds) == [0, 0])
+      }
+    }
+
+    @Test("an archive unpacks without a node, after the key was replaced, with the passphrase that it had then")
+    func unpack() async throws {
+      try await TestMarket.with { market in
+        let node = try market.node("node")
+        let first = try await node.start()
+        let archive = market.directory.file("node.backup")
+        try #require(try await node.command("backup", archive).isSuccess)
+        let newPassphrase = ["P2PNODE_PASSPHRASE": "another one"]
+        let rotated = try await NodeBinary.run(["key", "rotate", "--data", node.directory], environment: newPassphrase)
+        #expect(rotated.exit == .status(0), "\(rotated)")
+        #expect(try await node.stop() == .status(0))
+        try FileManager.default.removeItem(atPath: node.directory)
+
+        let words = ["unpack", archive, market.directory.file("files")]
+        #expect(try await NodeBinary.run(words, environment: newPassphrase).error.contains("passphrase"))
+        #expect(
+          try await NodeBinary.run(words, environment: TestNode.environment).output.contains(first.node.prefix(8)))
+        #expect(try await NodeBinary.run(words, environment: TestNode.environment).error.contains("not empty"))
+        #expect(try await NodeBinary.run(["receipts", "--offline", "--data", words[2]]).isSuccess)
       }
     }
 
@@ -74,7 +106,7 @@ extension NodeProcessTests {
         #expect(try await provider.stop() == .status(0))
         try FileManager.default.removeItem(atPath: provider.directory)
         try Folder.create(provider.directory)
-        #expect(try await FinishedCommand.run("/bin/tar", ["-xf", archive, "-C", provider.directory]).isSuccess)
+        #expect(try await provider.restore(archive).isSuccess)
         try await provider.start(peers: peers)
         try await eventually("the GPUs are on sale only at the price in the backup") {
           let open = try await provider.client.call(API.orders).filter { $0.state == .open }

@@ -119,6 +119,14 @@ extension ContainerTests {
       }
     }
 
+    private func backedUpEntries(of node: TestNode, flags: [String]) async throws -> [String] {
+      let archive = node.directory + ".backup" + flags.joined()
+      let folder = archive + ".files"
+      try #require(await NodeBinary.run(["backup", archive, "--data", node.directory] + flags).isSuccess)
+      try #require(await NodeBinary.run(["unpack", archive, folder], environment: TestNode.environment).isSuccess)
+      return ["files/result", "history"].filter { access("\(folder)/workspaces/thesis/\($0)", F_OK) == 0 }
+    }
+
     @Test("a start command waits for the files, no upload breaks logins, and the workspace is backed up and deleted")
     func workspaceSafety() async throws {
       try await RentalScene.with(settings: "credit: {early_end: used}\n") { rental in
@@ -167,12 +175,9 @@ extension ContainerTests {
             ".ssh", ".ssh/deploy", "result",
           ])
 
-        let archive = renter.directory + ".tar"
-        #expect(try await renter.command("backup", archive + ".small").error.contains("lacks your workspaces (thesis)"))
-        #expect(try await renter.command("backup", archive, "--workspaces").isSuccess)
-        let saved = try await FinishedCommand.run(
-          "/usr/bin/tar", ["-xOf", archive, "./workspaces/thesis/files/result"])
-        #expect(saved.output == "new\n", "\(saved)")
+        #expect(try await backedUpEntries(of: renter, flags: []) == ["files/result"])
+        #expect(try await backedUpEntries(of: renter, flags: ["--workspaces"]) == ["files/result", "history"])
+        #expect(try await backedUpEntries(of: renter, flags: ["--no-workspaces"]) == [])
         #expect(try await renter.command("workspace", "thesis", "delete", "--yes").isSuccess)
         #expect(try await renter.client.call(API.workspaces).isEmpty)
       }

@@ -13,7 +13,7 @@ package struct BackupFolder: Hashable, Sendable {
     package let path: String
   }
 
-  /// Ends the name of the folder in which an archive is being made.
+  /// Ends the name of an archive that is being made.
   package static let unfinishedSuffix: String = ".unfinished"
   private static let keptCount: Int = 7
 
@@ -22,13 +22,14 @@ package struct BackupFolder: Hashable, Sendable {
   package init(path: String) { self.path = path }
 
   package func archivePath(of node: NodeID, on date: CalendarDate) -> String {
-    "\(path)/p2pnode-\(node.short())-\(date).tar"
+    "\(path)/p2pnode-\(node.short())-\(date).tar.enc"
   }
 
   /// By node, and the oldest first.
   package func archives(withSuffix suffix: String = "") throws(FileError) -> [Archive] {
     try Folder.names(in: path).compactMap { name in
-      guard let match = name.wholeMatch(of: /p2pnode-([0-9a-f]+)-\d{4}-\d\d-\d\d\.tar(.*)/), match.2 == suffix else {
+      guard let match = name.wholeMatch(of: /p2pnode-([0-9a-f]+)-\d{4}-\d\d-\d\d\.tar(?:\.enc)?(.*)/), match.2 == suffix
+      else {
         return nil
       }
       return Archive(node: String(match.1), path: "\(path)/\(name)")

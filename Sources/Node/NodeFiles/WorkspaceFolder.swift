@@ -30,8 +30,10 @@ package struct WorkspaceFolder: Sendable {
   package static let parent = "workspaces"
   /// What a backup needs of a workspace's folder.
   package static let lastingEntries = [
-    "files", "history", "complete", "mirror.json", "rental.json", "status.json", "saving.json", unlimitedMark,
+    "files", "complete", "mirror.json", "rental.json", "status.json", "saving.json", unlimitedMark,
   ]
+  /// The entry with its earlier states.
+  package static let history: String = "history"
   package static let allowedNames = "at most 64 letters, digits, dots, hyphens and underscores"
   /// The file that lifts an automatic workspace's limits.
   private static let unlimitedMark: String = "unlimited"

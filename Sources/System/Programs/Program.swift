@@ -32,6 +32,10 @@ package enum Program {
     package var errorOutput: String
   }
 
+  package enum PipedStream {
+    case input, output
+  }
+
   /// Ends the programs of a job that nobody wants any more.
   package final class Cancellation: Sendable {
     private struct State {
@@ -111,6 +115,36 @@ package enum Program {
     let ended = try outcome(
       of: name, arguments, input: input, within: limit, maximumBytes: maximumBytes, cancellation: cancellation,
       unless: problem)
+    return try successfulOutput(of: name, ended)
+  }
+
+  /// Runs a program to its end, while `body` writes its standard input or reads its standard output.
+  ///
+  /// - Throws: the error of `body`, unless that only found the pipe closed by a program that has failed.
+  package static func run(
+    _ name: String, _ arguments: [String], piping stream: PipedStream, _ body: (FileHandle) throws -> Void
+  ) throws {
+    guard let path = find(name) else { throw Failure(name, "it is not installed") }
+    guard let errors = UnnamedFile() else { throw Failure(name, "there is no place for its output") }
+    let pipe = Pipe()
+    let own = stream == .input ? pipe.fileHandleForWriting : pipe.fileHandleForReading
+    let its = stream == .input ? pipe.fileHandleForReading : pipe.fileHandleForWriting
+    var streams = [errors.descriptor, errors.descriptor, errors.descriptor]
+    streams[Int(stream == .input ? STDIN_FILENO : STDOUT_FILENO)] = its.fileDescriptor
+    signal(SIGPIPE, SIG_IGN)
+    let child = try spawn(path, arguments, streams: streams).get()
+    try its.close()
+    let work = Result { try body(own) }
+    try own.close()
+    let exit = ProcessExit.reap(child) ?? .signal(SIGKILL)
+    if case .failure(let error) = work, ((error as? CocoaError)?.underlying as? POSIXError)?.code != .EPIPE {
+      throw error
+    }
+    let errorOutput = String(decoding: errors.suffix(errorOutputBytes), as: UTF8.self)
+    _ = try successfulOutput(of: name, Outcome(exit: exit, output: [], errorOutput: errorOutput))
+  }
+
+  private static func successfulOutput(of name: String, _ ended: Outcome) throws(Failure) -> [UInt8] {
     switch ended.exit {
     case .status(0):
       return ended.output

@@ -6,22 +6,24 @@ import Market
 import NodeAPI
 import NodeCrypto
 import NodeFiles
-import Programs
 
 /// `p2pnode backup`.
 package struct BackupCommand: ReportingCommand {
   package static let configuration = CommandConfiguration(
     commandName: "backup", abstract: "Save a copy of your node, even while it runs.",
     discussion: """
-      The archive contains your encrypted key and your ssh key, so keep it private. \
-      To restore it: p2pnode restore FILE
+      The archive is encrypted, and opens with your key's present passphrase. To bring the node back: \
+      p2pnode restore FILE. To only read its files: p2pnode unpack FILE FOLDER
 
       For daily backups, set backup_folder in config.yaml.
       """)
 
-  @Argument(help: "The tar archive to create. It must not exist yet.", completion: .file()) var file: String
+  @Argument(help: "The archive to create. It must not exist yet.", completion: .file()) var file: String
   @OptionGroup var data: DataOption
-  @Flag(help: "Include your workspaces, with their history.") var workspaces = false
+  @Flag(
+    inversion: .prefixedNo,
+    help: "Include your workspaces with their history, or leave them out (default: their present files).")
+  var workspaces: Bool?
 
   package init() {}
 
@@ -38,11 +40,6 @@ package struct BackupCommand: ReportingCommand {
       Terminal.write("warning: status will not show this backup: \(error)", to: .error)
     }
     try Terminal.say("Saved node \(node.short()) to \(TerminalText.clean(archive)). A restore needs its passphrase.")
-    let leftOut = workspaces ? [] : try WorkspaceFolder.all(in: directory).map(\.name)
-    guard !leftOut.isEmpty else { return }
-    let names = leftOut.joined(separator: ", ")
-    Terminal.write(
-      "warning: the archive lacks your workspaces (\(names)). To include them, add --workspaces", to: .error)
   }
 
   private func destination(outside directory: DataDirectory) throws(CommandFailure) -> String {
@@ -61,42 +58,40 @@ package struct BackupCommand: ReportingCommand {
     return archive.path
   }
 
-  /// Works beside the archive, which gets its name only when it is complete and on disk.
+  /// The archive gets its name only when it is complete and on disk.
   private func write(_ directory: DataDirectory, to archive: String, describedAs backup: BackupDocument) async throws {
-    let scratch = archive + BackupFolder.unfinishedSuffix
-    guard mkdir(scratch, 0o700) == 0 else {
+    let unfinished = archive + BackupFolder.unfinishedSuffix
+    let descriptor = open(unfinished, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
+    guard descriptor >= 0 else {
       guard errno == EEXIST else { throw FileError.unwritable(path: archive, errno: errno) }
-      throw CommandFailure("another backup is running or was interrupted; if none is running, remove \(scratch)")
+      throw CommandFailure("another backup is running or was interrupted; if none is running, remove \(unfinished)")
     }
-    defer { try? FileManager.default.removeItem(atPath: scratch) }
-    let copy = DataDirectory(path: scratch + "/node")
-    try await NodeCopy(source: directory, destination: copy).write()
-    try copy.backupFile.save(backup)
-
-    let packed = scratch + "/node.tar"
-    // A removable disk may not keep the modes, and a node refuses a key that others can read.
-    try tar(["-cf", packed, "--mode=go-rwx", "-C", copy.path, "."])
-    if workspaces { try await appendWorkspaces(of: directory, to: packed) }
-    try FileHandle(forWritingTo: URL(fileURLWithPath: packed)).synchronize()
-    try FileManager.default.moveItem(atPath: packed, toPath: archive)
+    defer { unlink(unfinished) }
+    let file = FileHandle(fileDescriptor: descriptor, closeOnDealloc: true)
+    let writer = try await NodeCopy.with(directory) { copy in
+      try copy.backupFile.save(backup)
+      let key = try WholeFile.read(copy.identityFile, limit: IdentityFile.byteCount)
+      let writer = try SealedArchive.Writer(to: file, named: archive, key: key)
+      // A node refuses a key that others can read.
+      try writer.pack(["--mode=go-rwx", "-C", copy.path, "."])
+      return writer
+    }
+    if workspaces != false { try await packWorkspaces(of: directory, with: writer) }
+    try writer.finish()
+    try FileManager.default.moveItem(atPath: unfinished, toPath: archive)
     Folder.sync(containing: archive)
   }
 
   /// Workspaces can be large, so they are read where they are. Their files keep their modes.
-  private func appendWorkspaces(of directory: DataDirectory, to archive: String) async throws {
-    let appending = ["-rf", archive, "-C", directory.path]
+  private func packWorkspaces(of directory: DataDirectory, with writer: SealedArchive.Writer) async throws {
+    let wanted = WorkspaceFolder.lastingEntries + (workspaces == true ? [WorkspaceFolder.history] : [])
     for folder in try WorkspaceFolder.all(in: directory) {
       let prefix = "./\(WorkspaceFolder.parent)/\(folder.name)"
       try await folder.mirror.withoutSaves {
-        let entries = WorkspaceFolder.lastingEntries.filter { access(folder.file($0), F_OK) == 0 }
-        try tar(appending + ["--no-recursion", "./\(WorkspaceFolder.parent)/", prefix + "/"])
-        if !entries.isEmpty { try tar(appending + ["--sparse"] + entries.map { "\(prefix)/\($0)" }) }
+        let entries = wanted.filter { access(folder.file($0), F_OK) == 0 }.map { "\(prefix)/\($0)" }
+        let folders = ["--no-recursion", "./\(WorkspaceFolder.parent)/", prefix + "/", "--recursion"]
+        try writer.pack(["--sparse", "-C", directory.path] + folders + entries)
       }
     }
-  }
-
-  /// Only this format keeps exact times, by which a workspace tells local edits.
-  private func tar(_ arguments: [String]) throws {
-    try Program.run("tar", ["--format=posix"] + arguments, within: .seconds(86_400))
   }
 }

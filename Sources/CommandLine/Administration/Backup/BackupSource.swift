@@ -3,6 +3,7 @@ import Files
 import Foundation
 import NodeCrypto
 import NodeFiles
+import NodeServer
 import Programs
 import Workspaces
 
@@ -24,18 +25,49 @@ enum BackupSource {
     }
   }
 
-  func unpack(into directory: DataDirectory) throws {
+  /// - Returns: the passphrase, if it had to be read.
+  @discardableResult
+  func unpack(into directory: DataDirectory, passphrase: PassphraseSource) throws -> SecretBytes? {
     switch self {
-    case .key(let bytes): try WholeFile.replace(directory.identityFile, with: bytes)
+    case .key(let bytes):
+      try WholeFile.replace(directory.identityFile, with: bytes)
+      return nil
     case .archive(let path):
-      let options = ["--force-local", "--no-same-owner", "--same-permissions", "--no-overwrite-dir"]
-      do { try Program.run("tar", options + ["-xf", path, "-C", directory.path], within: .seconds(86_400)) } catch {
+      let secret: SecretBytes?
+      do { secret = try Self.extract(path, into: directory, passphrase: passphrase) } catch let error as Program.Failure
+      {
         throw CommandFailure("\(path) is not a key, and cannot be unpacked as a backup: \(error.firstMessage)")
       }
       guard access(directory.identityFile, F_OK) == 0, access(directory.networkFile, F_OK) == 0 else {
         throw CommandFailure("\(path) lacks a key or a network file, so it is not a whole archive of `p2pnode backup`")
       }
+      try directory.invalidateTokens()
+      return secret
     }
+  }
+
+  private static func extract(_ path: String, into directory: DataDirectory, passphrase: PassphraseSource) throws
+    -> SecretBytes?
+  {
+    let options = [
+      "--force-local", "--no-same-owner", "--same-permissions", "--no-overwrite-dir", "-C", directory.path,
+    ]
+    guard let archive = try SealedArchive.Reader(path) else {
+      try Program.run("tar", options + ["-xf", path], within: .seconds(86_400))
+      return nil
+    }
+    // A mistyped passphrase must leave the folder empty for the next attempt.
+    let secret: SecretBytes
+    do {
+      try WholeFile.replace(directory.identityFile, with: archive.key)
+      defer { unlink(directory.identityFile) }
+      secret = try passphrase.readVerified(opening: directory)
+    }
+    let identity = try IdentityFile.decode(archive.key, passphrase: secret)
+    try Program.run("tar", options + ["--ignore-zeros", "-xf", "-"], piping: .input) {
+      try archive.open(with: identity, into: $0)
+    }
+    return secret
   }
 
   private static func latestArchive(in folder: String) throws -> String {

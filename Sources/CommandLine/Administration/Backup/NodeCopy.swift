@@ -3,6 +3,7 @@ import Files
 import Foundation
 import NodeAPI
 import NodeFiles
+import Programs
 import Store
 
 /// Copies a node's directory as it was at one instant, without help from the node.
@@ -19,10 +20,24 @@ struct NodeCopy {
 
   private static let maximumAttempts = 100
 
-  let source: DataDirectory
-  let destination: DataDirectory
+  private let source: DataDirectory
+  private let destination: DataDirectory
 
-  func write() async throws {
+  /// Gives `body` a copy. That is not encrypted, so it stays within the node's directory and off the backup's disk.
+  static func with<Value>(_ source: DataDirectory, _ body: (DataDirectory) throws -> Value) async throws -> Value {
+    // A second backup waits for its turn.
+    let lock = open(source.path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+    guard lock >= 0 else { throw FileError.unreadable(path: source.path, errno: errno) }
+    defer { close(lock) }
+    flock(lock, LOCK_EX)
+    let copy = DataDirectory(path: source.resolve("backup.new"))
+    try Program.remove(copy.path)
+    defer { try? Program.remove(copy.path) }
+    try await NodeCopy(source: source, destination: copy).write()
+    return try body(copy)
+  }
+
+  private func write() async throws {
     try Folder.create(destination.path)
     for _ in 0..<Self.maximumAttempts {
       let found = try items()

@@ -69,14 +69,14 @@ package struct RestoreCommand: ReportingCommand {
     }
     let replacement = try NodeReplacement(of: directory)
     let staging = replacement.staging
-    try source.unpack(into: staging)
+    let archiveSecret = try source.unpack(into: staging, passphrase: passphrase.source)
     let node = try IdentityFile.nodeID(inDirectory: staging.path)
     try await completeMarket(of: staging)
-    let secret = try passphrase.source.readVerified(opening: staging)
+    let secret = try archiveSecret ?? passphrase.source.readVerified(opening: staging)
     // A damaged key is set aside like any other file.
     let former = try? IdentityFile.nodeID(inDirectory: directory.path)
     let aside = try replacement.commit()
-    try LeaseKeys(directory).prepare(adding: SSHUserFiles(home: UserHome.path).publicKeys())
+    try LeaseKeys(directory).prepare()
     try Terminal.say("Restored node \(node.short()) to \(directory.path).")
     if let aside { try Terminal.say("What was there before is now in \(aside).") }
     if let former, former != node { try Terminal.say("That was another node, \(former.short()).") }

@@ -76,7 +76,9 @@ struct RestoreReport {
         "It has no workspaces. If you had some, copy their folder to \(directory.resolve(WorkspaceFolder.parent)).")
     }
     if access(directory.resolve("tokens.json"), F_OK) == 0 {
-      lines.append("API tokens that you have revoked since then work again. See: \(directory.typed("token list"))")
+      lines.append(
+        "No API token works, because you may have revoked some since then. For each one in `token list` that you "
+          + "still need: \(directory.typed("token rotate NAME"))")
     }
     return lines + [retirement]
   }

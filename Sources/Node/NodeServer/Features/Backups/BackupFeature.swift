@@ -71,7 +71,8 @@ actor BackupFeature: NodeFeature, NoticeSource {
     }
     guard !exists else { return }
     _ = try await BackgroundProgram.run(
-      [Program.ownPath, "backup", archive, "--data", context.directory.path], within: .seconds(6 * 3600))
+      [Program.ownPath, "backup", archive, "--no-workspaces", "--data", context.directory.path],
+      within: .seconds(6 * 3600))
     try await NIOThreadPool.singleton.runIfActive { try folder.prune(for: node, sparing: archive) }
   }
 }

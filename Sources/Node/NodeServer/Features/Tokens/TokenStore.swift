@@ -1,5 +1,6 @@
 import Files
 import NodeAPI
+import NodeFiles
 
 /// The API tokens and their orders, in memory and on disk. A change takes effect only once it is on disk.
 ///
@@ -27,8 +28,7 @@ struct TokenStore: Sendable {
 
   /// Reads the tokens of a data directory.
   init(directory: String) throws(FileError) {
-    let advice = "If you remove the file, the node starts without any tokens"
-    file = StateFile(directory + "/tokens.json", version: 1, onDamage: .refuse(advice: advice))
+    file = Self.file(in: directory)
     let stored = try file.load() ?? []
     // Without tokens the log starts again, or a new token would inherit the bids of an old one with the same name.
     var log = TokenOrderLog(directory: directory)
@@ -48,6 +48,11 @@ struct TokenStore: Sendable {
       }
       apply(record)
     }
+  }
+
+  fileprivate static func file(in directory: String) -> StateFile<[Token]> {
+    let advice = "If you remove the file, the node starts without any tokens"
+    return StateFile(directory + "/tokens.json", version: 1, onDamage: .refuse(advice: advice))
   }
 
   /// Adds a token, or replaces the one with its name.
@@ -88,5 +93,20 @@ struct TokenStore: Sendable {
   private mutating func apply(_ record: TokenOrderLog.Record) {
     budgets[record.token, default: TokenBudget()].set(record.order, number: record.number)
     if let order = record.order.order { owners[order] = record.token }
+  }
+}
+
+extension DataDirectory {
+  /// The hash of no secret. Unlike a revoked token, one that has it can be rotated.
+  private static let restoredHash: String = "restored"
+
+  /// Makes every secret in a backup that lets a client in stop working, since any may have been revoked afterwards.
+  package func invalidateTokens() throws {
+    for name in [HTTPAccess.sessionFile, HTTPAccess.metricsFile] { try WholeFile.remove(resolve(name)) }
+    let file = TokenStore.file(in: path)
+    // No node starts with a file that cannot be read.
+    guard var tokens = try? file.load() else { return }
+    for index in tokens.indices where !tokens[index].hash.isEmpty { tokens[index].hash = Self.restoredHash }
+    try file.save(tokens)
   }
 }

@@ -8,6 +8,9 @@ import Synchronization
 /// Who may use the API over TCP: clients with the token, or with the cookie that a browser gets for the token, under
 /// one of the listener's host names. The token is new at each start of the node; the cookie outlives a restart.
 final class HTTPAccess: Sendable {
+  static let sessionFile: String = "session.key"
+  static let metricsFile: String = "metrics.token"
+
   /// Random bytes in the token and in the cookie.
   private static let secretBytes = 32
 
@@ -30,8 +33,8 @@ final class HTTPAccess: Sendable {
   /// - Parameter names: host names besides the usual ones of this machine; port 0 stands for the listener's.
   init(names: [HostPort], directory: DataDirectory) throws {
     self.names = names
-    session = try Self.secret(in: directory.path + "/session.key", days: 30)
-    metricsToken = try Self.secret(in: directory.path + "/metrics.token", days: nil)
+    session = try Self.secret(in: directory.resolve(Self.sessionFile), days: 30)
+    metricsToken = try Self.secret(in: directory.resolve(Self.metricsFile), days: nil)
   }
 
   /// The secret in a file. A new one takes its place when it is missing, or older than `days`.
