@@ -143,7 +143,7 @@ let machines = group(
         .embedInCode("Templates/\($0).yaml")
       }),
     .target(name: "Keeping", dependencies: ["NodeAPI", "Running", "WorkerProtocol"]),
-    .target(name: "ServiceProxy", dependencies: ["NIOCore", "NIOHTTP1", "NIOPosix", "Serving"]),
+    .target(name: "ServiceProxy", dependencies: ["CLinux", "NIOCore", "NIOHTTP1", "NIOPosix", "Serving"]),
     .target(name: "Workspaces", dependencies: ["Files", "Keeping", "Programs"]),
     .target(name: "Hardware", dependencies: ["CNVML", "COpenCL", "Programs"]),
     .target(

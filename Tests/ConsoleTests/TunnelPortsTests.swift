@@ -10,7 +10,7 @@ struct TunnelPortsTests {
   func outsideContainer() throws {
     let ports = try TunnelPorts(environment: [:])
     #expect(ports.candidates(for: 8888) == 8888...8987)
-    #expect(ports.sshArgument(local: 18800, remote: 8888) == "-L127.0.0.1:18800:127.0.0.1:8888")
+    #expect(!ports.isPublished(18800))
     #expect(ports.warning(aboutServing: 8000) == nil)
   }
 
@@ -18,9 +18,9 @@ struct TunnelPortsTests {
   func inContainer() throws {
     let ports = try TunnelPorts(environment: ["P2PNODE_PUBLISHED_PORTS": "18800-18809"])
     #expect(ports.candidates(for: 8888) == 18800...18809)
-    #expect(ports.sshArgument(local: 18809, remote: 80) == "-L0.0.0.0:18809:127.0.0.1:80")
+    #expect(ports.isPublished(18809))
     #expect(ports.warning(aboutServing: 18809) == nil)
-    #expect(ports.sshArgument(local: 18810, remote: 80) == "-L127.0.0.1:18810:127.0.0.1:80")
+    #expect(!ports.isPublished(18810))
     #expect(ports.warning(aboutServing: 18810)?.contains("18800 to 18809") == true)
     #expect(ports.warning(aboutListeningAt: ServiceAddress(host: "0.0.0.0", port: 18809)) == nil)
     #expect(ports.warning(aboutListeningAt: ServiceAddress(host: "127.0.0.1", port: 18809)) != nil)

@@ -20,8 +20,12 @@ final class Peer: Sendable {
   }
 
   static func connect(to proxy: ServiceProxy, sending text: String) async throws -> Peer {
+    try await connect(toPort: proxy.port, sending: text)
+  }
+
+  static func connect(toPort port: Int, sending text: String) async throws -> Peer {
     let peer = try await ClientBootstrap(group: .singletonMultiThreadedEventLoopGroup)
-      .connect(host: "127.0.0.1", port: proxy.port) { channel in
+      .connect(host: "127.0.0.1", port: port) { channel in
         channel.eventLoop.makeCompletedFuture { try Peer(channel) }
       }
     peer.send(text)

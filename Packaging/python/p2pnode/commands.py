@@ -44,7 +44,7 @@ class RemoteCommand:
     is_interactive: bool = False
     # Texts that stand in for files of those names.
     files: Mapping[str, str] = field(default_factory=dict)
-    # Forwards a host's ports at once, and returns the local ones. Without it, a tunnel is a follow-up.
+    # Forwards a host's ports at once, and returns the local ones.
     open_tunnel: Callable[[str, list[int]], list[int]] | None = None
     _follow_up: dict[str, Any] | None = None
 
@@ -102,10 +102,10 @@ class RemoteCommand:
             sources = [resolve_source(name) for name in names]
             upload(self.connection, command, sources, request["room"])
             return "\0".join(source.as_posix() for source in sources).encode(errors="replace").decode()
-        if kind == "tunnel" and self.open_tunnel and "ports" in request:
+        if kind == "tunnel" and self.open_tunnel:
             local_ports = self.open_tunnel(names[0], [int(port) for port in request["ports"]])
             return ",".join(map(str, local_ports))
-        if kind in ("shell", "tunnel", "download"):
+        if kind in ("shell", "download"):
             self._follow_up = request
             return None
         raise Refused(f"the node asks for something that this command does not allow: {kind!r} {names!r}")

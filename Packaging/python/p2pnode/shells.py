@@ -41,9 +41,6 @@ def lease_path(host: str) -> str:
 def log_in(connection: Connection, request: dict[str, Any], words: list[str]) -> int:
     """A shell on a terminal and tunnels come back after a lost connection. A command is not repeated."""
     host = ssh.checked_host(request["names"][0])
-    if request["kind"] == "tunnel":
-        port = int(request["port"])
-        return keep_up(connection, host, ["-N", "-oExitOnForwardFailure=yes", f"-L{port}:127.0.0.1:{port}"])
     if "-N" in words:
         return keep_up(connection, host, words)
     if not words and is_terminal(sys.stdin) and is_terminal(sys.stdout):

@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
+import atexit
+import os
+import shutil
 import socket
+import sys
+import tempfile
 import threading
 import time
 
 from .connection import Connection
 from .errors import Refused
+from .front import Front
 from .shells import keep_up
 
 CANDIDATE_COUNT = 100
@@ -22,44 +28,65 @@ def is_listening(port: int) -> bool:
         return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
-def is_free(port: int) -> bool:
-    # Some systems let a program bind to loopback beside one that listens on all addresses.
-    if is_listening(port):
-        return False
-    try:
-        socket.create_server(("127.0.0.1", port)).close()
-    except OSError:
-        return False
-    return True
+class InnerEnd:
+    """Where ssh listens for one port: on a private Unix socket, or on any free port where it cannot."""
+
+    def __init__(self, folder: str, remote_port: int) -> None:
+        self._path = os.path.join(folder, str(remote_port))
+        self._port: int | None = None
+        if os.name == "nt":
+            with socket.create_server(("127.0.0.1", 0)) as probe:
+                self._port = probe.getsockname()[1]
+        local = self._path if self._port is None else f"127.0.0.1:{self._port}"
+        self.ssh_option = f"-L{local}:127.0.0.1:{remote_port}"
+
+    def is_ready(self) -> bool:
+        return os.path.exists(self._path) if self._port is None else is_listening(self._port)
+
+    def connect(self) -> socket.socket:
+        if self._port is not None:
+            return socket.create_connection(("127.0.0.1", self._port))
+        connection = socket.socket(socket.AF_UNIX)
+        connection.connect(self._path)
+        return connection
 
 
-def free_ports(remote_ports: list[int]) -> list[int]:
-    """A different local port for each, with the same number if possible."""
-    chosen: list[int] = []
-    for remote in remote_ports:
-        wanted = remote + PRIVILEGED_OFFSET if remote < FIRST_UNPRIVILEGED_PORT else remote
-        first = min(wanted, HIGHEST_PORT + 1 - CANDIDATE_COUNT)
-        candidates = range(first, first + CANDIDATE_COUNT)
-        port = next((port for port in candidates if port not in chosen and is_free(port)), None)
-        if port is None:
-            raise Refused(f"no port from {candidates[0]} to {candidates[-1]} is free on this computer")
-        chosen.append(port)
-    return chosen
+def open_front(remote_port: int, inner: InnerEnd) -> Front:
+    """On the same port if possible."""
+    wanted = remote_port + PRIVILEGED_OFFSET if remote_port < FIRST_UNPRIVILEGED_PORT else remote_port
+    first = min(wanted, HIGHEST_PORT + 1 - CANDIDATE_COUNT)
+    candidates = range(first, first + CANDIDATE_COUNT)
+    for port in candidates:
+        # Some systems let a program bind to loopback beside one that listens on all addresses.
+        if is_listening(port):
+            continue
+        try:
+            return Front(port, inner.connect)
+        except OSError:
+            continue
+    raise Refused(f"no port from {candidates[0]} to {candidates[-1]} is free on this computer")
 
 
 class Tunnel:
     """It listens by the time that it is made."""
 
     def __init__(self, connection: Connection, host: str, remote_ports: list[int]) -> None:
-        self.local_ports = free_ports(remote_ports)
-        forwards = [f"-L127.0.0.1:{local}:127.0.0.1:{remote}" for local, remote in zip(self.local_ports, remote_ports)]
+        folder = tempfile.mkdtemp(prefix="p2pnode-")
+        atexit.register(shutil.rmtree, folder, ignore_errors=True)
+        ends = [InnerEnd(folder, port) for port in remote_ports]
+        fronts = [open_front(port, end) for port, end in zip(remote_ports, ends)]
+        self.local_ports = [front.port for front in fronts]
+        if not fronts[0].knows_users:
+            ports = " and ".join(map(str, self.local_ports))
+            message = f"This system cannot tell its users apart, so every user of this computer can reach port {ports}."
+            print(message, file=sys.stderr)
         self._status = 1
         self._opened = threading.Event()
         self._error: Exception | None = None
-        words = ["-N", "-oExitOnForwardFailure=yes", *forwards]
+        words = ["-N", "-oExitOnForwardFailure=yes", "-oStreamLocalBindUnlink=yes", *(end.ssh_option for end in ends)]
         self._thread = threading.Thread(target=self._run, args=[connection, host, words], daemon=True)
         self._thread.start()
-        while not is_listening(self.local_ports[0]):
+        while not all(end.is_ready() for end in ends):
             if not self._thread.is_alive():
                 raise self._error or Refused("the tunnel could not be opened")
             time.sleep(0.1)

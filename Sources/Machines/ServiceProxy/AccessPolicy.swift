@@ -2,7 +2,7 @@ import Foundation
 import NIOCore
 import NIOHTTP1
 
-/// Decides which requests reach a replica, and what they carry.
+/// Decides which requests reach a replica or a tool, and what they carry.
 ///
 /// With a key, any client or web page that has it gets in. Without one the service listens on loopback, where the user's
 /// browser would let every web page reach it.
@@ -11,16 +11,34 @@ struct AccessPolicy {
     case forward(HTTPRequestHead)
     /// A browser asks, without the key, whether a page may send it. These headers say yes.
     case allowPreflight(HTTPHeaders)
+    /// The user has followed a link from another site, and gets ``reloadingPage``.
+    case reload
     case refuse(Refusal)
   }
 
   static let allowOriginHeader = "access-control-allow-origin"
+  /// Asks for the same address again, now as the server's own page. ComfyUI refuses all that a browser marks as
+  /// coming from another site, and the node's page is one.
+  static let reloadingPage: String =
+    "<!doctype html><script>location.replace(location.pathname + location.search)</script>"
+  /// The names under which Open WebUI and others reach this computer from a container. No site can have them.
+  private static let containerHosts: Set<String> = ["host.docker.internal", "host.containers.internal"]
   private static let keyHeaders = ["authorization", "x-api-key"]
 
   /// Nil if clients need no key.
   let isKey: ServiceProxy.KeyCheck?
+  /// The path of the server's first page. Links to any other keep their mark, by which the server can refuse them.
+  var entryPath: String = "/"
 
   func judge(_ request: HTTPRequestHead) -> Verdict {
+    let verdict = admit(request)
+    guard case .forward = verdict, request.headers["sec-fetch-site"] == ["cross-site"], request.isNavigation,
+      request.headers["sec-fetch-dest"] == ["document"], request.uri.prefix(while: { $0 != "?" }) == entryPath
+    else { return verdict }
+    return .reload
+  }
+
+  private func admit(_ request: HTTPRequestHead) -> Verdict {
     guard let isKey else { return Self.isFromWebPage(request.headers) ? .refuse(.foreignSite) : .forward(request) }
     if request.method == .OPTIONS, let method = request.headers.first(name: "access-control-request-method") {
       let headers = request.headers["access-control-request-headers"].joined(separator: ", ")
@@ -77,7 +95,7 @@ struct AccessPolicy {
   private static func isFromWebPage(_ headers: HTTPHeaders) -> Bool {
     // A page whose own name resolves to this computer counts as the same site, and sends no origin.
     let host = headers.first(name: "host").map(hostName) ?? ""
-    if host.contains("."), !isLocal(host), !isAddress(host) { return true }
+    if host.contains("."), !isLocal(host), !isAddress(host), !containerHosts.contains(host) { return true }
     guard let origin = headers.first(name: "origin")?.lowercased() else {
       // Images and scripts are fetched without an origin. Following a link is the user's own doing.
       return headers.first(name: "sec-fetch-site") == "cross-site"
@@ -93,7 +111,7 @@ struct AccessPolicy {
     return name.lowercased()
   }
 
-  private static func isLocal(_ host: String) -> Bool {
+  static func isLocal(_ host: String) -> Bool {
     host == "localhost" || host.hasSuffix(".localhost") || host == "::1" || (host.hasPrefix("127.") && isAddress(host))
   }
 

@@ -13,9 +13,6 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
     case closing
   }
 
-  /// How long a refused client may keep sending. Closing earlier could reset the connection before it reads the refusal.
-  private static let linger = TimeAmount.seconds(2)
-
   let channel: any Channel
   let codec: HTTPCodec
   private let pool: ReplicaPool
@@ -46,6 +43,7 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
       endRequest(.closing)
     }
     guard pool.connectionCount <= pool.limits.connections else { return refuse(.overloaded) }
+    guard access.isKey != nil || LocalUsers.admits(channel) else { return refuse(.otherUser) }
     setDeadline(in: pool.limits.clientTime)
   }
 
@@ -102,6 +100,12 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
     case .allowPreflight(let headers):
       pool.log(received, from: channel, outcome: "204 preflight")
       answerAndClose(HTTPResponseHead(version: .http1_1, status: .noContent, headers: headers), ByteBuffer())
+    case .reload:
+      let page = ByteBuffer(string: AccessPolicy.reloadingPage)
+      let headers: HTTPHeaders = [
+        "content-type": "text/html", "content-length": "\(page.readableBytes)", "cache-control": "no-store",
+      ]
+      answerAndClose(HTTPResponseHead(version: .http1_1, status: .ok, headers: headers), page)
     case .refuse(let refusal):
       pool.log(received, from: channel, outcome: "\(refusal.status.code) \(refusal.rawValue)")
       refuse(refusal)
@@ -168,7 +172,7 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
   /// - Parameter isFramed: whether the client expects a length or a last chunk. If not, only a reset is an error.
   func breakAnswer(lastWords: String, isFramed: Bool) {
     endRequest(.closing)
-    setDeadline(in: Self.linger)
+    setDeadline(in: Refusal.linger)
     if !isFramed { _ = (channel as? any SocketOptionProvider)?.setSoLinger(.init(l_onoff: 1, l_linger: 0)) }
     close(after: .body(.byteBuffer(ByteBuffer(string: lastWords))))
   }
@@ -195,7 +199,7 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
     write(.body(.byteBuffer(text)))
     write(.end(nil))
     channel.flush()
-    setDeadline(in: Self.linger)
+    setDeadline(in: Refusal.linger)
   }
 
   private func close(after part: HTTPServerResponsePart) {

@@ -1,3 +1,4 @@
+import NIOCore
 import NIOHTTP1
 
 /// An error that the proxy reports itself, in the form that OpenAI's clients read.
@@ -5,6 +6,7 @@ enum Refusal: String {
   case badRequest = "bad_request"
   case invalidKey = "invalid_api_key"
   case foreignSite = "foreign_site"
+  case otherUser = "other_user"
   case foreignLogin = "foreign_login"
   case tooLarge = "request_too_large"
   case timedOut = "request_timeout"
@@ -12,11 +14,14 @@ enum Refusal: String {
   case noReplica = "no_replica"
   case replicaFailed = "replica_failed"
 
+  /// How long a refused client may keep sending. Closing earlier could reset the connection before it reads the refusal.
+  static let linger: TimeAmount = .seconds(2)
+
   var status: HTTPResponseStatus {
     switch self {
     case .badRequest: .badRequest
     case .invalidKey: .unauthorized
-    case .foreignSite, .foreignLogin: .forbidden
+    case .foreignSite, .otherUser, .foreignLogin: .forbidden
     case .tooLarge: .payloadTooLarge
     case .timedOut: .requestTimeout
     case .overloaded, .noReplica: .serviceUnavailable
@@ -33,7 +38,8 @@ enum Refusal: String {
     switch self {
     case .badRequest: "The request is not valid HTTP."
     case .invalidKey: "Send the service's key in the header Authorization: Bearer KEY, or as a browser's password."
-    case .foreignSite: "A service without a key answers only programs and pages on its own computer."
+    case .foreignSite: "This port answers only programs and pages on this computer."
+    case .otherUser: "This port answers only the user who has opened it."
     case .foreignLogin: "A browser's login is valid only for the service's own pages."
     case .tooLarge: "The request is too large."
     case .timedOut: "The request took too long to arrive."

@@ -70,6 +70,9 @@ package struct ServiceProxy: Sendable {
 
   package var port: Int { listener.localAddress?.port ?? 0 }
 
+  /// What to tell the owner of a service without a key, if other users can reach it too.
+  package var warning: String? { LocalUsers.warning(about: listener) }
+
   /// Replaces the list of replicas. The requests of one that is no longer listed are repeated or broken off.
   package func route(to routes: [Route], options: ProxyOptions = ProxyOptions(), waking: WakingTerms? = nil)
     async throws

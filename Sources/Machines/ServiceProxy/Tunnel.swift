@@ -6,7 +6,7 @@ struct HTTPCodec {
   let decoder: any RemovableChannelHandler
 }
 
-/// Copies what one connection receives to another, after both have switched to a WebSocket.
+/// Copies what one connection receives to another.
 final class Tunnel: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 
@@ -21,13 +21,17 @@ final class Tunnel: ChannelInboundHandler {
   private static let linger = TimeAmount.seconds(10)
 
   private let peer: any Channel
+  private let startsReading: Bool
   private let onData: () -> Void
 
-  private init(to peer: any Channel, onData: @escaping () -> Void) {
+  /// - Parameter startsReading: whether the peer waits to be read until this connection can be written to.
+  init(to peer: any Channel, startsReading: Bool = false, onData: @escaping () -> Void = {}) {
     self.peer = peer
+    self.startsReading = startsReading
     self.onData = onData
   }
 
+  /// Joins two connections that have switched to a WebSocket.
   static func join(client: End, replica: End, onReplicaData: @escaping () -> Void) {
     let clientPipeline = client.channel.pipeline.syncOperations
     let replicaPipeline = replica.channel.pipeline.syncOperations
@@ -38,11 +42,20 @@ final class Tunnel: ChannelInboundHandler {
     for handler in [replica.handler, replica.codec.encoder] { replicaPipeline.removeHandler(handler, promise: nil) }
     // The replica's decoder also looks at what is written, so it has to be gone before the client's bytes flow.
     replicaPipeline.removeHandler(replica.codec.decoder).assumeIsolated().whenComplete { _ in
-      guard (try? clientPipeline.addHandler(Tunnel(to: replica.channel) {})) != nil else {
+      guard (try? clientPipeline.addHandler(Tunnel(to: replica.channel))) != nil else {
         return replica.channel.close(promise: nil)
       }
       for handler in [client.handler, client.codec.decoder] { clientPipeline.removeHandler(handler, promise: nil) }
     }
+  }
+
+  func channelActive(context: ChannelHandlerContext) {
+    if startsReading { _ = peer.setOption(.autoRead, value: true) }
+  }
+
+  func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+    guard event as? ChannelEvent == .inputClosed else { return }
+    peer.writeAndFlush(ByteBuffer()).whenComplete { [peer] _ in peer.close(mode: .output, promise: nil) }
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {

@@ -10,15 +10,43 @@ import re
 import socket
 import subprocess
 import sys
+import threading
 import time
+from functools import partial
+from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import httpx
+from playwright.sync_api import expect, sync_playwright
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "Support"))
 from terminal import Terminal
 
 URL = r"http://localhost:\d+\S*"
+CHROMIUM = os.environ.get("P2PNODE_CHROMIUM", "/usr/bin/chromium-headless-shell")
+# It logs each path, and like ComfyUI refuses what a browser marks as coming from another site.
+STRICT_TOOL = """
+from http.server import *
+class Handler(BaseHTTPRequestHandler):
+    def do_GET(self):
+        print(self.path, file=open("/workspace/paths", "a"), flush=True)
+        self.send_response(403 if self.headers["Sec-Fetch-Site"] == "cross-site" else 200)
+        self.end_headers()
+        self.wfile.write(b"refused" if self.headers["Sec-Fetch-Site"] == "cross-site" else b"my pictures")
+    do_POST = do_GET
+ThreadingHTTPServer(("127.0.0.1", 8188), Handler).serve_forever()
+"""
+FOREIGN_REQUESTS = """async (origin) => {
+  const settled = (element) => new Promise((done) => { element.onload = element.onerror = done; });
+  await Promise.allSettled([
+    fetch(`${origin}/foreign-get`, { mode: "no-cors" }),
+    fetch(`${origin}/foreign-post`, { mode: "no-cors", method: "POST", body: "{}" }),
+    settled(Object.assign(new Image(), { src: `${origin}/foreign-image` })),
+    settled(new WebSocket(`${origin.replace("http", "ws")}/foreign-socket`)),
+    settled(document.body.appendChild(
+      Object.assign(document.createElement("iframe"), { src: `${origin}/foreign-frame` }))),
+  ]);
+}"""
 
 
 def make_image(base, name):
@@ -115,6 +143,39 @@ def template_from_a_file():
     run("end", lease)
 
 
+def port_belongs_to_its_renter():
+    template = scratch / "strict.yaml"
+    script = f"python3 <<'END'{STRICT_TOOL}END"
+    task = {"tool": {"token_variable": "TOKEN"}, "resources": {"ports": 8188}, "run": script}
+    template.write_text(json.dumps(task))
+    terminal, lease = rent("--template", template)
+    url = terminal.expect(rf"is ready at:\s+({URL})")[1]
+    port, token = re.search(r":(\d+).*token=(\w+)", url).groups()
+    assert get(url) == "my pictures"
+    assert token not in subprocess.check_output(["ps", "-eww", "-o", "args"], text=True)
+    other_user = ["setpriv", "--reuid", "65534", "curl", "-s", "--noproxy", "*", f"http://localhost:{port}/foreign-user"]
+    assert "other_user" in subprocess.check_output(other_user, text=True)
+
+    (scratch / "index.html").write_text(f'<a href="{url}" rel="noreferrer">Open</a>')
+    site = ThreadingHTTPServer(("127.0.0.1", 0), partial(SimpleHTTPRequestHandler, directory=scratch))
+    threading.Thread(target=site.serve_forever, daemon=True).start()
+    with sync_playwright() as playwright:
+        flags = ["--no-sandbox", "--no-proxy-server", "--host-resolver-rules=MAP site.example 127.0.0.1"]
+        page = playwright.chromium.launch(executable_path=CHROMIUM, args=flags).new_page()
+        page.goto(f"http://site.example:{site.server_port}/")
+        page.evaluate(FOREIGN_REQUESTS, f"http://localhost:{port}")
+        assert page.goto(f"http://site.example:{port}/foreign-name").status == 403
+        # The node's page links to the tool in the same way.
+        page.goto(f"http://127.0.0.1:{site.server_port}/")
+        page.get_by_role("link").click()
+        expect(page.locator("body")).to_have_text("my pictures", timeout=120_000)
+        assert token in page.url, page.url
+    paths = run("ssh", lease, "cat /workspace/paths")
+    assert token in paths and "foreign" not in paths, paths
+    terminal.close()
+    run("end", lease)
+
+
 if sys.argv[1] == "--make-image":
     make_image(*sys.argv[2:])
 else:
@@ -123,3 +184,4 @@ else:
     image_offers_its_command()
     crashed_tool_starts_again()
     template_from_a_file()
+    port_belongs_to_its_renter()

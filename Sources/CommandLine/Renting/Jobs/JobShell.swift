@@ -80,15 +80,18 @@ struct JobShell: Sendable {
 
   /// Holds the connection that all commands and copies share, with the forwarded ports, for as long as it lasts.
   func connect() async throws {
-    let ports = try TunnelPorts()
-    var forwards = resources.forwards.map { ports.sshArgument(local: $0.local, remote: $0.remote) }
-    if let role = job.replica {
-      forwards = ["-oStreamLocalBindUnlink=yes", "-L\(folder.serverSocket):127.0.0.1:\(role.port)"]
-      forwards.append("-L\(folder.machineSocket):127.0.0.1:\(WorkerStream.sshPort)")
+    var options = ["-M", "-N", "-oExitOnForwardFailure=yes"]
+    if let role = job.replica, rank == 0 {
+      options.append("-L\(folder.serverSocket):127.0.0.1:\(role.port)")
+      options.append("-L\(folder.machineSocket):127.0.0.1:\(WorkerStream.sshPort)")
     }
     // A socket that a killed ssh has left would keep the next one from sharing its connection.
     unlink(folder.file(host))
-    _ = try await ssh(["-M", "-N", "-oExitOnForwardFailure=yes"] + (rank == 0 ? forwards : []) + [host], within: nil)
+    let served = job.replica == nil && rank == 0 ? resources.forwards : []
+    let requests = served.map { PortForwards.Request(remote: $0.remote, candidates: $0.local...$0.local) }
+    try await PortForwards.open(requests, in: folder.file("")) { forwards in
+      _ = try await ssh(options + forwards.sshArguments + [host], within: nil)
+    }
   }
 
   /// Runs a script on the machine, and returns its output.

@@ -77,7 +77,11 @@ struct TaskDraft {
       warnings += task.provideAsSkyPilot(among: file.classes, software: try .load(), requirements: requirements)
     }
     if !options.unchecked { try checkNeeds() }
-    if case .service = requester { service = try file.readService() } else { try checkPorts() }
+    if case .service = requester {
+      service = try file.readService()
+    } else {
+      try await checkPorts(in: client.dataDirectory)
+    }
     try measure(without: client.dataDirectory, isUnchecked: options.unchecked)
     warnings = Self.warnings(about: file, isFromUser: yaml != nil, options) + warnings
     if let upload {
@@ -213,12 +217,11 @@ struct TaskDraft {
     }
   }
 
-  private mutating func checkPorts() throws {
+  private mutating func checkPorts(in folder: String) async throws {
     let localPorts = Set(task.resources.flatMap(\.forwards).map(\.local)).sorted()
     let tunnelPorts = try TunnelPorts()
     warnings += localPorts.compactMap(tunnelPorts.warning(aboutServing:))
-    for port in localPorts where !LocalPort.isFree(port) {
-      throw CommandFailure("local port \(port) is in use. Choose another one with --serve LOCAL:REMOTE.")
-    }
+    let requests = localPorts.map { PortForwards.Request(remote: $0, candidates: $0...$0) }
+    warnings += try await PortForwards.open(requests, in: folder) { $0.warnings }
   }
 }

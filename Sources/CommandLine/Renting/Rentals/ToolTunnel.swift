@@ -41,16 +41,19 @@ struct ToolTunnel {
   private func forward() async throws {
     let answering = try await waitForAnswer()
     let ports = try TunnelPorts()
-    let localPorts = try ports.freePorts(for: tool.ports)
-    let forwards = zip(localPorts, tool.ports).map { ports.sshArgument(local: $0, remote: $1) }
-    let urls = announce(localPorts, answering: answering).map(\.shellWord).joined(separator: " ")
-    let announcement = "printf '%s\\n' \(urls) | tee \(folder.addressFile.shellWord)"
-    let reporter = Task { [watch, name, tool] in try await watch.reportExits(of: name, on: tool.ports) }
-    defer { reporter.cancel() }
-    let words = ["-N", "-oExitOnForwardFailure=yes"] + forwards
-    let status = try await LastingConnection(watch.hosts, words: words, whenFirstOpen: announcement).run(
-      to: watch.lease)
-    if status != 0 { throw CommandFailure("the tunnel could not be opened") }
+    var requests = tool.ports.map { PortForwards.Request(remote: $0, candidates: ports.candidates(for: $0)) }
+    if let path = URL(string: tool.path)?.path(), !path.isEmpty { requests[0].entryPath = path }
+    try await PortForwards.open(requests, in: folder.path) { forwards in
+      for warning in forwards.warnings { Terminal.write(warning, to: .error) }
+      let urls = announce(forwards.localPorts, answering: answering).joined(separator: "\n")
+      try WholeFile.replace(folder.addressFile, with: urls + "\n")
+      try Terminal.put(urls, to: .output)
+      let reporter = Task { [watch, name, tool] in try await watch.reportExits(of: name, on: tool.ports) }
+      defer { reporter.cancel() }
+      let words = ["-N", "-oExitOnForwardFailure=yes"] + forwards.sshArguments
+      let status = try await LastingConnection(watch.hosts, words: words).run(to: watch.lease)
+      if status != 0 { throw CommandFailure("the tunnel could not be opened") }
+    }
   }
 
   /// The same for a member, whose client opens the tunnel.

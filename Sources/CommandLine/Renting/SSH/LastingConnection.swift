@@ -14,25 +14,13 @@ struct LastingConnection {
 
   private let hosts: SSHHosts
   private let words: [String]
-  private let announcement: String
   private let shell: LastingShell?
 
-  /// Keeps up tunnels.
-  ///
-  /// - Parameter announcement: a command for the local shell.
-  init(_ hosts: SSHHosts, words: [String], whenFirstOpen announcement: String = ":") {
-    self.hosts = hosts
-    self.words = words
-    self.announcement = announcement
-    shell = nil
-  }
-
-  /// Keeps up an interactive shell, and its tunnels.
-  init(_ hosts: SSHHosts, words: [String], shell: LastingShell) {
+  /// Keeps up tunnels, and an interactive shell if there is one.
+  init(_ hosts: SSHHosts, words: [String], shell: LastingShell? = nil) {
     self.hosts = hosts
     self.words = words
     self.shell = shell
-    announcement = ":"
   }
 
   /// Whether `ssh` with these words only forwards, and runs no command that must not be repeated.
@@ -55,7 +43,7 @@ struct LastingConnection {
     var pause = Duration.seconds(1)
     while true {
       // ssh runs this once it is logged in and its tunnels listen.
-      let command = ": > \(marker.shellWord); \(hasConnected ? ":" : announcement)"
+      let command = ": > \(marker.shellWord)"
       let options = ["-oPermitLocalCommand=yes", "-oLocalCommand=\(SSHHosts.literal(command))"]
       shell?.scrollScreenAway()
       let status = try await hosts.runSSH(to: lease, options + words + (shell?.arguments ?? []))

@@ -28,24 +28,7 @@ struct TunnelPorts {
     return published ?? first...(first + Self.candidateCount - 1)
   }
 
-  /// A different local port for each of a lease's.
-  func freePorts(for remotePorts: [Int]) throws(CommandFailure) -> [Int] {
-    var chosen: [Int] = []
-    for remote in remotePorts {
-      let range = candidates(for: remote)
-      guard let port = range.first(where: { !chosen.contains($0) && LocalPort.isFree($0) }) else {
-        throw CommandFailure("no port from \(range.lowerBound) to \(range.upperBound) is free on this computer")
-      }
-      chosen.append(port)
-    }
-    return chosen
-  }
-
-  /// The argument with which `ssh` opens a tunnel.
-  func sshArgument(local: Int, remote: Int) -> String {
-    let address = published?.contains(local) == true ? "0.0.0.0" : "127.0.0.1"
-    return "-L\(address):\(local):127.0.0.1:\(remote)"
-  }
+  func isPublished(_ local: Int) -> Bool { published?.contains(local) == true }
 
   /// What to tell a user whose browser will not reach a job's port; nil if it will.
   func warning(aboutServing local: Int) -> String? {

@@ -50,12 +50,14 @@ struct ServicePlan {
     } else {
       let address = try options.address() ?? ServiceAddress()
       service = try await Self.newService(name, at: address, options, client)
+      let usersWarning = try await Self.tryAddress(of: service)
       addressWarning = try TunnelPorts().warning(aboutListeningAt: address)
       // Stopping is the way to change the address, and must neither lock out the clients nor open the service.
       let formerHash = folder.exists ? try folder.service().keyHash : nil
       let keptHash = try ServiceKey.stated()?.hash ?? formerHash
       newKey = keptHash == nil && !address.isLoopback ? .random() : nil
       service.keyHash = keptHash ?? newKey?.hash
+      if service.keyHash == nil { addressWarning = addressWarning ?? usersWarning }
     }
     version = try options.nextVersion(of: service, from: draft)
     if let latest = service.versions.last, version.runsTheSame(as: latest),
@@ -99,12 +101,20 @@ struct ServicePlan {
       throw CommandFailure("a service needs a budget, such as --at-most 50/day")
     }
     let currency = try await client.call(API.network).currency
-    let service = Service(name: name, host: address.host, port: address.port, budget: budget, currency: currency)
-    do { try await ServiceProxy(host: address.host, port: address.port, isKey: nil).close() } catch {
+    return Service(name: name, host: address.host, port: address.port, budget: budget, currency: currency)
+  }
+
+  /// - Returns: a warning if other users could reach it there without a key.
+  private static func tryAddress(of service: Service) async throws -> String? {
+    do {
+      let proxy = try await ServiceProxy(host: service.host, port: service.port, isKey: nil)
+      let warning = proxy.warning
+      try await proxy.close()
+      return warning
+    } catch {
       throw CommandFailure(
         "cannot listen on \(service.url): \(ServiceProxy.reason(error)). Choose another address with --listen")
     }
-    return service
   }
 
   private static func running(in folder: ServiceFolder, _ options: ServeOptions) throws -> Service {

@@ -33,7 +33,6 @@ extension MembersComputer: RentersComputer {
   func forward(ports: [Int], of lease: LeaseDocument, _ hosts: SSHHosts) async throws -> [Int] {
     try await admitKey(to: lease, hosts)
     var request = ClientRequest(.tunnel, [lease.host])
-    request.port = ports.first
     request.ports = ports
     let localPorts = (try ask(request) ?? "").split(separator: ",").compactMap { Int($0) }
     guard localPorts.count == ports.count else {

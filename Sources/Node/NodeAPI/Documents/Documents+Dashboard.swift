@@ -12,9 +12,14 @@ public struct SSHCommandDocument: Codable, Hashable, Sendable {
   /// A shell command for the node's machine. Append a space and the lease's `host`. It includes `--data` and `sudo` if
   /// this node needs them.
   public var sshCommand: String
+  /// Add a lease's name and `--port PORT` to forward a port.
+  public var openCommand: String
 
   /// A command.
-  public init(sshCommand: String) { self.sshCommand = sshCommand }
+  public init(sshCommand: String, openCommand: String) {
+    self.sshCommand = sshCommand
+    self.openCommand = openCommand
+  }
 }
 
 extension API {

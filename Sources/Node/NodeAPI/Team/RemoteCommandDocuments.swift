@@ -109,8 +109,6 @@ public struct ClientRequest: Codable, Hashable, Sendable {
   public var names: [String]
   /// The remote command for a shell that outlives its connection.
   public var script: String?
-  /// The port of a tunnel.
-  public var port: Int?
   /// All ports of a tunnel.
   public var ports: [Int]?
   /// The limits to check before an upload.

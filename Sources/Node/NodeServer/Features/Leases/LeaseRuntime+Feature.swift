@@ -35,8 +35,10 @@ nonisolated extension LeaseRuntime: NodeFeature {
       let classes = await node.document { $0.network().gpuClasses }
       return try ShippedTemplates.document(classes: classes, software: .loadForRequest())
     }
-    let command = OwnersShell(environment: context.configuration.environment).sshCommand(for: context.directory)
-    routes.add(API.sshCommand) { _ in SSHCommandDocument(sshCommand: command) }
+    let shell = OwnersShell(environment: context.configuration.environment)
+    let commands = SSHCommandDocument(
+      sshCommand: shell.sshCommand(for: context.directory), openCommand: shell.command("open", for: context.directory))
+    routes.add(API.sshCommand) { _ in commands }
   }
 
   private func openShell(in lease: String, for client: any Channel) async throws -> any Channel {

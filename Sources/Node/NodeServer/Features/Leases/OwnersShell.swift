@@ -25,17 +25,23 @@ struct OwnersShell {
 
   /// The command that opens a shell in a lease when the lease's name follows.
   func sshCommand(for directory: DataDirectory) -> String {
+    guard case .outside(let command) = account else { return self.command("ssh", for: directory) }
+    return command.split(separator: " ").map { String($0).shellWord }.joined(separator: " ")
+  }
+
+  /// One of this program's commands. An owner outside of the node's container types it into the container's shell.
+  func command(_ name: String, for directory: DataDirectory) -> String {
     let path = URL(fileURLWithPath: directory.path).standardizedFileURL.path
     let data = ["--data", path]
     let words =
       switch account {
       case .own(let home):
-        [isInSearchPath ? "p2pnode" : program, "ssh"] + (home.map { $0 + "/.p2pnode" } == path ? [] : data)
+        [isInSearchPath ? "p2pnode" : program, name] + (home.map { $0 + "/.p2pnode" } == path ? [] : data)
       // sudo has a search path of its own.
-      case .sudo(let user): ["sudo", "-u", user, program, "ssh"] + data
+      case .sudo(let user): ["sudo", "-u", user, program, name] + data
       // ssh runs its ProxyCommand with $SHELL, which sudo would set to nologin.
-      case .service(let user): ["sudo", "-u", user, "env", "SHELL=/bin/sh", program, "ssh"] + data
-      case .outside(let command): command.split(separator: " ").map(String.init)
+      case .service(let user): ["sudo", "-u", user, "env", "SHELL=/bin/sh", program, name] + data
+      case .outside: ["p2pnode", name]
       }
     return words.map(\.shellWord).joined(separator: " ")
   }

@@ -16,7 +16,7 @@ import { horizons } from "../lib/periods.js";
  * | `calendarHorizon`, `calendars` | `calendar` | what is sold and free, by class |
  * | `position`, `news` | `position` | what is held and owed, and the unread news |
  * | `offers` | `offers` | the open offers of all classes; up to date only while the machines are shown |
- * | `templates`, `sshCommand` | `renting` | the templates, and the command that opens a shell in a lease |
+ * | `templates`, `sshCommand`, `openCommand` | `renting` | the templates, and the commands for a lease's shell and ports |
  * | `jobs` | `jobs`, `services` | the jobs and the services that this node has launched |
  * | `workspaces` | `workspaces` | the renter's saved files; up to date only while the leases are shown |
  * | `provider` | `provider` | `earnings`, `paymentMethods` and `wallet`; null until the overview is opened |
@@ -55,6 +55,7 @@ export const state = {
   requirements: [],
   templates: [],
   sshCommand: "",
+  openCommand: "",
   jobs: [],
   services: [],
   workspaces: [],

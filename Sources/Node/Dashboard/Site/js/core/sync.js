@@ -71,8 +71,8 @@ const fetches = {
     state.offers = new Map(books.flatMap(({ offers }) => offers).map((offer) => [offer.id, offer]));
   },
   renting: async () => {
-    const [{ templates }, { ssh_command: sshCommand }] = await Promise.all([get("templates"), get("ssh-command")]);
-    Object.assign(state, { templates, sshCommand });
+    const [{ templates }, commands] = await Promise.all([get("templates"), get("ssh-command")]);
+    Object.assign(state, { templates, sshCommand: commands.ssh_command, openCommand: commands.open_command });
   },
   jobs: async () => {
     const [{ jobs }, { services }] = await Promise.all([get("jobs"), get("services")]);

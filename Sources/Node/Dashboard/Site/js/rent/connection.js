@@ -1,4 +1,4 @@
-// How to get into a lease: the ssh command, and the command and link for a forwarded port.
+// How to get into a lease: the commands for a shell and for a port.
 
 import { h, setAttribute, setText } from "../core/dom.js";
 import { state } from "../core/state.js";
@@ -8,9 +8,6 @@ import { section } from "../wallet/section.js";
 
 const USUAL_PORT = 8888;
 const HIGHEST_PORT = 65_535;
-/** Only root may listen below this port, so a lower one is forwarded to a local port that is higher by the offset. */
-const FIRST_UNPRIVILEGED_PORT = 1024;
-const PRIVILEGED_OFFSET = 8000;
 
 /**
  * @param {object} lease
@@ -19,35 +16,12 @@ const PRIVILEGED_OFFSET = 8000;
 export const sshCommand = (lease) => `${state.sshCommand} ${lease.host}`;
 
 /**
- * Browsers send a host's cookies to all its ports, and the provider must not get this page's session.
- *
- * @param {number|string} port
- * @returns {string} The origin of a local port, under a name other than the one in the page's address.
- */
-export const forwardedOrigin = (port) => (location.hostname === "localhost" ? `http://127.0.0.1:${port}` : `http://localhost:${port}`);
-
-/**
- * @param {object} lease
- * @param {number} port In the container.
- * @returns {{command: string, url: string, label: string}}
- */
-function forwarding(lease, port) {
-  const localPort = port < FIRST_UNPRIVILEGED_PORT ? port + PRIVILEGED_OFFSET : port;
-  const origin = forwardedOrigin(localPort);
-  const command = `${sshCommand(lease)} -N -L ${localPort}:127.0.0.1:${port}`;
-  const tool = lease.tool?.ports[0] === port ? lease.tool : null;
-  const url = origin + (tool?.path ?? "");
-  return { command, url, label: tool?.title ?? url };
-}
-
-/**
- * @param {?{command: string, url: string, label: string}} forwarded
+ * @param {?string} command
  * @returns {HTMLElement[]}
  */
-function forwardingLines(forwarded) {
-  if (!forwarded) return [h("span", { class: "note", text: `Enter a port from 1 to ${HIGHEST_PORT}.` })];
-  const address = h("a", { href: forwarded.url, target: "_blank", rel: "noreferrer", text: forwarded.label });
-  return [copyLine(forwarded.command), h("span", { class: "note" }, "Keep this running, then open ", address, ".")];
+function forwardingLines(command) {
+  if (!command) return [h("span", { class: "note", text: `Enter a port from 1 to ${HIGHEST_PORT}.` })];
+  return [copyLine(command), h("span", { class: "note", text: "Keep this running, and open the address that it prints." })];
 }
 
 /** @returns {HTMLElement} With `update(lease)`. */
@@ -64,7 +38,8 @@ export function connectionPanel() {
 
   const showPort = () => {
     const value = /^\d+$/.test(port.value.trim()) ? Number(port.value) : 0;
-    forwarded.show(value >= 1 && value <= HIGHEST_PORT ? forwarding(current, value) : undefined);
+    const command = `${state.openCommand} ${current.host.replace(/^lease-/, "")} --port ${value}`;
+    forwarded.show(value >= 1 && value <= HIGHEST_PORT ? command : undefined);
   };
   port.addEventListener("input", showPort);
   element.update = (lease) => {

@@ -3,7 +3,6 @@
 import { post } from "../core/api.js";
 import { h, setChildren } from "../core/dom.js";
 import { ask, explainQuestion } from "../ticket/dialog.js";
-import { forwardedOrigin } from "./connection.js";
 import { waitFor } from "./purchase.js";
 
 /**
@@ -19,7 +18,9 @@ export const toolName = ({ tool }) => tool?.title ?? `Port ${tool?.ports[0]}`;
  */
 function linkTo(address, name) {
   const { port, pathname, search } = new URL(address);
-  const href = forwardedOrigin(port) + pathname + search;
+  // Browsers send a host's cookies to all its ports, and the provider must not get this page's session.
+  const origin = location.hostname === "localhost" ? `http://127.0.0.1:${port}` : `http://localhost:${port}`;
+  const href = origin + pathname + search;
   return [
     h("a", { class: "button", href, target: "_blank", rel: "noreferrer", text: `Open ${name}` }),
     h("p", { class: "note", text: "The link works on the computer that runs your node, until the lease ends." }),
