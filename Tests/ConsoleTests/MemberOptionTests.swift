@@ -29,7 +29,7 @@ struct MemberOptionTests {
       + "--near --provider --stop-idle --attended --interruptible --partial-market --yes --later --wait --dry-run "
       + "--detach --json --data --passphrase-file",
     "launch": machine + " <task> <command> --data --name --sweep --max-running --gpus --nodes --class --for --at-most "
-      + "--step --unattended --grace --resume --new-machine --interruptible --partial-market --direct-buckets --patience "
+      + "--max-price --step --unattended --grace --resume --new-machine --interruptible --partial-market --direct-buckets --patience "
       + "--near --image --template --python --unchecked --outputs --env --secret --env-file --serve --yes --dry-run "
       + "--verbose --detach --json",
   ]

@@ -51,6 +51,23 @@ struct MirrorTests {
     #expect(found.split(separator: "\n") == ["hard", "python", "run", "/usr/bin/python3", "750 2"])
   }
 
+  @Test("secrets are saved, reach no later machine unless that is asked for, and outlive that machine's saves")
+  func secrets() async throws {
+    try await restore(to: "first")
+    try await shell("cd first; mkdir 'a [1]'; echo old | tee .netrc 'a [1]/.env' > notes")
+    try await save(from: "first")
+    var remote = machine("second")
+    remote.withholdsSecrets = true
+    try await mirror.restore(to: remote, .once, log: folder.path + "/log")
+    #expect(try await shell("cd second; find . -type f") == "./notes\n")
+    #expect(try mirror.record().secrets == [".netrc", "a [1]/.env"])
+
+    try await shell("echo new > second/.netrc")
+    for _ in 0..<2 { try await save(from: "second") }
+    try await restore(to: "third")
+    #expect(try await shell("cd third; cat .netrc 'a [1]/.env'") == "new\nold\n")
+  }
+
   @Test("downloads that an earlier version has saved are restored, and then stay in the history for good")
   func formerlySaved() async throws {
     try await restore(to: "first")

@@ -132,16 +132,6 @@ struct TaskNeedsTests {
     #expect(file.task.mounts.map(\.target) == ["/code"])
   }
 
-  @Test("a private key is found by its content, and code that only names one is not")
-  func privateKeys() throws {
-    let directory = try TemporaryDirectory()
-    let header = "-----BEGIN OPENSSH " + "PRIVATE KEY-----"
-    let filler = String(repeating: "A", count: 100)
-    let key = try directory.write("\(header)\n\(filler)\n", to: "deploy")
-    _ = try directory.write("HEADER = \"\(header)\"\n# \(filler)\n", to: "parser.py")
-    #expect(try LocalFiles(directory.path, without: "/none").privateKeys() == [key])
-  }
-
   @Test("a job is named after its last command, and SkyPilot's name for a workstation GPU is known")
   func names() {
     var job = Job(id: "", task: JobTask(), createdMs: 0, results: "")

@@ -21,7 +21,7 @@ struct WorkspaceSurveyTests {
     return WorkspaceSurvey(output: String(decoding: printed, as: UTF8.self))
   }
 
-  @Test("downloads, logins and the trash are named with their sizes, unless the owner saves them")
+  @Test("downloads and the trash are named with their sizes, unless the owner saves them")
   func kinds() throws {
     let found = try survey(
       after: """
@@ -30,9 +30,9 @@ struct WorkspaceSurveyTests {
         echo secret > .cache/huggingface/token
         """)
     let leftOut = found.leftOut(saving: [])
-    #expect(leftOut.map(\.kind) == [.downloads, .logins, .trash])
-    #expect(leftOut[0].bytes >= 300_000 && leftOut[1].paths == [".cache/huggingface/token"])
-    #expect(found.leftOut(saving: [.downloads, .trash]).map(\.kind) == [.logins])
+    #expect(leftOut.map(\.kind) == [.downloads, .trash])
+    #expect(leftOut[0].bytes >= 300_000 && leftOut[1].paths == [".local/share/Trash"])
+    #expect(found.leftOut(saving: [.downloads]).map(\.kind) == [.trash])
     #expect(!found.exclusions(saving: [.downloads]).contains("/.cache/pip"))
   }
 

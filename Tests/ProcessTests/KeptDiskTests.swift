@@ -28,9 +28,9 @@ extension ContainerTests {
           """
         _ = try await scene.shell(first, work)
         let warnings = try await stop("art")
-        #expect(warnings.contains("/opt/out (1 file)") && warnings.contains(/Not saved: downloads \(.*; logins \(/))
+        #expect(warnings.contains("/opt/out (1 file)") && warnings.contains("Not saved: downloads ("))
         let files = renter.directory + "/workspaces/art/files/"
-        #expect([Self.model, ".cache/huggingface/token"].allSatisfy { access(files + $0, F_OK) != 0 })
+        #expect(access(files + Self.model, F_OK) != 0 && access(files + ".cache/huggingface/token", F_OK) == 0)
         let late = try await renter.command("workspace", "art", "--save", "downloads")
         #expect(late.output.contains("Not saved: downloads"), "a stopped workspace fetches nothing: \(late)")
 
@@ -45,9 +45,10 @@ extension ContainerTests {
         #expect(
           try await renter.command("rent", "--workspace", "art", "--dry-run").output.contains("still have your disk"))
         let second = try await scene.rent("--workspace", "art")
-        let found = try await scene.shell(second, "cd /workspace && ls && cat notes \(Self.model) /opt/out/image")
-        #expect(found == "notes\nedited\nweights\ninstalled\n")
-        #expect(try await renter.command("end", second.name).error.contains("Not saved: logins"))
+        let found = try await scene.shell(
+          second, "cd /workspace && ls && cat notes \(Self.model) /opt/out/image .cache/huggingface/token")
+        #expect(found == "notes\nedited\nweights\ninstalled\nsecret\n")
+        #expect(try await !renter.command("end", second.name).error.contains("Not saved"))
         #expect(access(files + Self.model, F_OK) == 0)
       }
     }

@@ -14,6 +14,7 @@ from pathspec import GitIgnoreSpec
 from .errors import Refused
 from .login import client_folder
 from .results import RESULTS_FOLDER
+from .secret_files import is_secret
 
 NEVER_SENT = {".git", ".p2pnode", client_folder().name, RESULTS_FOLDER}
 
@@ -91,17 +92,16 @@ def entries(source: Path, named: Collection[Path] = ()) -> Iterator[Path]:
     yield source
     if not source.is_dir():
         return
-    if own_rules := IgnoreFile.read(source / ".skyignore", source):
-        yield from _entries_in(source, source, own_rules, named, reads_gitignore=False)
-    else:
-        yield from _entries_in(source, source, inherited_rules(source), named, reads_gitignore=True)
+    own_rules = IgnoreFile.read(source / ".skyignore", source)
+    yield from _entries_in(source, source, inherited_rules(source), own_rules, named)
 
 
 def _entries_in(
-    folder: Path, source: Path, rules: list[IgnoreFile], named: Collection[Path], reads_gitignore: bool
+    folder: Path, source: Path, git_rules: list[IgnoreFile], own_rules: list[IgnoreFile], named: Collection[Path]
 ) -> Iterator[Path]:
-    if reads_gitignore:
-        rules = rules + IgnoreFile.read(folder / ".gitignore", folder)
+    git_rules = git_rules + IgnoreFile.read(folder / ".gitignore", folder)
+    # Where the two files differ, `.skyignore` decides.
+    rules = git_rules + own_rules
     for path in sorted(folder.iterdir()):
         # Colab keeps the login of Google Cloud in its working directory.
         if path.name in NEVER_SENT or str(path) == os.environ.get("CLOUDSDK_CONFIG") or is_ignored(path, rules):
@@ -110,10 +110,14 @@ def _entries_in(
             if path not in named:
                 warn(path, source, "it is another file system. To send it, name it in the task's file_mounts")
         elif path.is_file() and is_sent_target(path, source):
-            yield path
+            # A link is sent as a copy of its target.
+            if not any(is_secret(name, source) for name in {path, path.resolve()}):
+                yield path
+            elif path not in named:
+                warn(path, source, "it is a secret. To send it, name it in the task's file_mounts")
         elif path.is_dir() and path.resolve() == path:
             yield path
-            yield from _entries_in(path, source, rules, named, reads_gitignore)
+            yield from _entries_in(path, source, git_rules, own_rules, named)
         else:
             warn(path, source, "only files, folders and links to the project's own files are")
 

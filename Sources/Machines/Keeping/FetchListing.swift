@@ -77,8 +77,9 @@ package struct FetchListing: Sendable {
   }
 
   /// Matches a listed path. rsync has written its control characters as `\#012`, and bytes that are not text are lost.
-  static func pattern(for path: String) -> String {
-    let escaped = path.replacing(/\\#[0-7]{3}|[\\*?\[\u{FFFD}]/.matchingSemantics(.unicodeScalar)) { match -> String in
+  package static func pattern(for path: String) -> String {
+    let escaped = path.replacing(/\\#[0-7]{3}|[\\*?\[\n\r\u{FFFD}]/.matchingSemantics(.unicodeScalar)) {
+      match -> String in
       switch match.output {
       case "\u{FFFD}": "*"
       case "\\": #"[\\]"#

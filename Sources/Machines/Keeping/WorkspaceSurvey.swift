@@ -25,13 +25,6 @@ package struct WorkspaceSurvey: Sendable {
         ".cache/torch/hub", ".cache/pip", uvCache,
       ]
     ),
-    (
-      .logins,
-      [
-        ".cache/huggingface/token", ".cache/huggingface/stored_tokens", ".huggingface/token", ".ollama/id_*", ".netrc",
-        ".git-credentials", ".kaggle/kaggle.json", ".config/gh/hosts.yml", ".docker/config.json", ".aws/credentials",
-      ]
-    ),
     (.trash, [".local/share/Trash", ".Trash-*"]),
   ]
   private static let uvCache: String = ".cache/uv"

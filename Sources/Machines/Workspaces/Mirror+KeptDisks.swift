@@ -23,6 +23,8 @@ extension Mirror {
       let ended = Array(
         ((record.endedMachines ?? []).filter { $0 != marker } + [marker]).suffix(Self.rememberedMachines))
       record.endedMachines = ended
+      // The next rental's plan names them.
+      record.secrets = try await findSecrets()
       try recordFile.save(record)
       for name in try Folder.names(in: listsFolder) where !ended.contains(name) {
         try WholeFile.remove("\(listsFolder)/\(name)")

@@ -7,7 +7,9 @@ extension Mirror {
   /// Links are stored in a form that leads nowhere on this computer, and are sent back as they were.
   private static let preserving: [String] = ["--links", "--hard-links", "--sparse", "--perms", "--munge-links"]
 
-  func send(to remote: RemoteFolder, _ manner: Restoring, log: String) async throws(TransferError) {
+  func send(to remote: RemoteFolder, _ manner: Restoring, without withheld: [String], log: String)
+    async throws(TransferError)
+  {
     let extra: [String] =
       switch manner {
       case .once: []
@@ -18,7 +20,7 @@ extension Mirror {
     let options = ["--recursive"] + extra + remote.excluded.map { "--exclude=\($0)" }
     do {
       try await remote.transfer(running: command, log: log)
-        .send(Self.preserving + options + [files + "/"], to: remote.path + "/")
+        .send(Self.preserving + options + [files + "/"], to: remote.path + "/", without: withheld)
     } catch {
       guard !error.errorOutput.contains(RemoteFolder.presentMarker) else { return }
       throw error.errorOutput.contains("No space left") ? .machineFull : .failed(error.firstMessage)
@@ -46,12 +48,17 @@ extension Mirror {
     }
     do { try snapshots?.install(in: incoming) } catch { throw TransferError.failed(error.localizedDescription) }
 
-    guard !fetch.plan.remainder.isEmpty else { return fetch.plan }
-    let rules = ["+ */"] + fetch.plan.remainder.map { "+ " + $0.pattern } + ["- *"]
+    try await linkPresentFiles(matching: fetch.plan.remainder.map(\.pattern))
+    return fetch.plan
+  }
+
+  /// Adds present files to the incoming folder, unless it has their names already.
+  func linkPresentFiles(matching patterns: [String]) async throws {
+    guard !patterns.isEmpty else { return }
+    let rules = ["+ */"] + patterns.map { "+ " + $0 } + ["- *"]
     let linking = ["rsync", "--archive", "--ignore-existing", "--prune-empty-dirs", "--link-dest=\(files)"]
     _ = try await BackgroundProgram.run(
       linking + ["--exclude-from=-", files + "/", incoming], input: rules.joined(separator: "\n"))
-    return fetch.plan
   }
 
   private func plan(_ remote: RemoteFolder, guardedBy guarding: String) async throws(TransferError)

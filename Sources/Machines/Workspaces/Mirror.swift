@@ -21,6 +21,10 @@ package struct Mirror: Sendable {
     package fileprivate(set) var bytes: Int64?
     /// The markers of the latest machines that have had their last save.
     var endedMachines: [String]?
+    /// The secrets among the files that have the ``fingerprint``; nil if they have not been searched.
+    package internal(set) var secrets: [String]?
+    /// The secrets that the last machine did not get. Its saves must not delete them.
+    fileprivate var withheld: [String]?
     fileprivate var restoredBytesPerSecond: Int64?
     fileprivate var savedBytesPerSecond: Int64?
 
@@ -85,8 +89,16 @@ package struct Mirror: Sendable {
     try await locked(LOCK_EX) { try prepareFiles() }
     try await locked(LOCK_SH) {
       let sent = try await fingerprint(of: files)
-      let duration = try await SuspendingClock().measure { try await send(to: remote, manner, log: log) }
+      let earlier = try record()
+      let secrets =
+        if let known = earlier.secrets, sent == earlier.fingerprint { known } else { try await findSecrets() }
+      let withheld = remote.withholdsSecrets ? secrets : []
+      let duration = try await SuspendingClock().measure {
+        try await send(to: remote, manner, without: withheld, log: log)
+      }
       var record = try record()
+      record.secrets = secrets
+      record.withheld = withheld
       if let speed = TransferLog.bytesPerSecond(in: log, duration: duration) { record.restoredBytesPerSecond = speed }
       record.fingerprint = sent
       record.editedGeneration = nil
@@ -109,9 +121,13 @@ package struct Mirror: Sendable {
       try await setAsideInterruptedSave()
       let start = SuspendingClock.now
       let plan = try await receive(from: remote, requiresMarker: requiresMarker, log: log)
+      var record = try record()
+      record.secrets = nil
+      // One that the renter has written on the machine is an ordinary file of that machine.
+      record.withheld?.removeAll { exists("\(incoming)/\($0)") }
+      try await linkPresentFiles(matching: (record.withheld ?? []).map(FetchListing.pattern))
       let bytes = Program.usedBytes(in: incoming)
 
-      var record = try record()
       if let speed = TransferLog.bytesPerSecond(in: log, duration: .now - start) { record.savedBytesPerSecond = speed }
       let isLastWriter = record.writer == remote.marker
       let isOnlyWriter = requiresMarker && isLastWriter
@@ -165,6 +181,13 @@ package struct Mirror: Sendable {
     let script =
       #"cd "$0" && IFS= && for pattern; do for path in .$pattern; do [ ! -e "$path" ] || echo "$path"; done; done"#
     return try await BackgroundProgram.run(["sh", "-c", script, folder] + patterns)
+  }
+
+  /// Reads each small one of the present files.
+  func findSecrets() async throws -> [String] {
+    let listing = try await BackgroundProgram.run(["find", files, "-type", "f", "-printf", "%P\\0"])
+    let names = listing.split(separator: 0).lazy.map { String(decoding: $0, as: UTF8.self) }
+    return names.filter { SecretFile.isSecret($0, in: files, isHome: true) }.sorted()
   }
 
   private func fingerprint(of folder: String) async throws -> String {

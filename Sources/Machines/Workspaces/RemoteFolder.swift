@@ -23,6 +23,8 @@ package struct RemoteFolder: Sendable {
   package var excluded: [String] = []
   /// Patterns for what is not saved, but is restored if the mirror has it. They begin with a slash, and a shell expands them as rsync does.
   package var unsaved: [String] = []
+  /// Whether a restore leaves out each ``SecretFile``.
+  package var withholdsSecrets: Bool = false
   /// Where a save reads the files, if that is not ``path``.
   package var savedPath: String?
   /// A pattern for the markers of earlier machines with the same disk, which a restore removes.

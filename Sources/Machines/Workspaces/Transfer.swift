@@ -65,9 +65,15 @@ package struct Transfer: Sendable {
     ]
   }
 
-  /// - Parameter arguments: rsync's options, and then the source.
-  package func send(_ arguments: [String], to path: String) async throws(Program.Failure) {
-    try await run(["--links", "--perms", "--partial", "--mkpath"] + arguments + ["\(host):\(path)"], log: log)
+  /// - Parameters:
+  ///   - arguments: rsync's options, and then the source.
+  ///   - withheld: the paths within the source that are not sent.
+  package func send(_ arguments: [String], to path: String, without withheld: [String] = [])
+    async throws(Program.Failure)
+  {
+    let options = ["--links", "--perms", "--partial", "--mkpath", "--exclude-from=-"]
+    let rules = withheld.map { "- " + FetchListing.pattern(for: $0) }
+    try await run(options + arguments + ["\(host):\(path)"], rules: rules, log: log)
   }
 
   /// Brings a copy up to date in place. Only plain files and folders are taken, and they replace the former ones only when

@@ -41,6 +41,7 @@ package struct WorkspaceMachine: Sendable {
     remote.spareMarker = marker.sparePath
     remote.earlierMarkers = "/workspace/\(RestoreMarker.pattern)"
     remote.excluded = ["/.ssh/authorized_keys", "/.p2pnode-*", "/lost+found"]
+    remote.withholdsSecrets = (try? folder.alsoSaved())?.contains(.logins) != true
     // Nothing writes after the end.
     remote.snapshotsDatabases = !lease.isOver
     // In a cluster, the image's own files are among the renter's.

@@ -2,6 +2,7 @@
 
 import contextlib
 import io
+import json
 import os
 import shutil
 import socket
@@ -12,12 +13,14 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from p2pnode import Refused, project, proxies, ssh
+from p2pnode import Refused, project, proxies, secret_files, ssh
 from p2pnode.commands import RemoteCommand
+from p2pnode.front import Front
 from p2pnode.login import Login
 from p2pnode.names import FileSystem, local_paths
 
 TOKEN = "p2pt_" + "0" * 64
+FIXTURES = Path(__file__).resolve().parents[2] / "Fixtures"
 
 
 class PackageTests(unittest.TestCase):
@@ -44,8 +47,56 @@ class PackageTests(unittest.TestCase):
         self.write(dict.fromkeys([".env", "a.py", "a.log", "sub/keep.log", "data/x", "p2pnode-results/x"], ""))
         self.assertEqual(self.sent(), ["a.py", "sub/.gitignore", "sub/keep.log"])
         self.assertEqual(self.sent("data"), ["x"])
-        self.write({".skyignore": "sub\n.*\n"})
-        self.assertEqual(self.sent(), ["a.log", "a.py", "data/x"])
+        self.write({".skyignore": "sub\n.*\n!a.log\n!.env\n"})
+        self.assertEqual(self.sent(), ["a.log", "a.py"])
+
+    def test_secrets_are_sent_only_by_name(self):
+        examples = json.loads((FIXTURES / "secrets.json").read_text())
+        self.write({example["name"]: example["content"] for example in examples})
+        for example in examples:
+            self.assertEqual(secret_files.is_secret(Path(example["name"]), Path()), example["isSecret"], example)
+        Path("link").symlink_to(".env")
+        secrets = {"link", *(example["name"] for example in examples if example["isSecret"])}
+        self.assertEqual(secrets.intersection(self.sent()), set())
+        self.assertEqual(self.sent(".env"), ["."])
+
+    def connect_through_front(self):
+        """The client's and the server's end."""
+        server, inner = socket.socketpair()
+        client = socket.create_connection(("127.0.0.1", Front(0, lambda: inner).port))
+        return self.enterContext(client), self.enterContext(server)
+
+    def test_front_passes_requests_unchanged_or_not_at_all(self):
+        first = b"POST / HTTP/1.1\r\nhost: localhost\r\ntransfer-encoding: chunked\r\n\r\n2\r\nhi\r\n0\r\n\r\n"
+        for example in json.loads((FIXTURES / "front-requests.json").read_text()):
+            for earlier in (b"", first):
+                client, server = self.connect_through_front()
+                if earlier:
+                    client.sendall(earlier)
+                    self.assertEqual(server.recv(len(earlier), socket.MSG_WAITALL), earlier)
+                head = example["head"].encode()
+                client.sendall(head)
+                passed = server.recv(len(head), socket.MSG_WAITALL)
+                self.assertEqual(passed, head if example["outcome"] == "passed" else b"", example)
+                if not passed:
+                    status = b"HTTP/1.1 20" if example["outcome"] == "reloaded" else b"HTTP/1.1 40"
+                    self.assertEqual(client.recv(len(status)), status, example)
+
+    def test_front_passes_other_protocols(self):
+        client, server = self.connect_through_front()
+        server.sendall(b"RFB")
+        self.assertEqual(client.recv(9), b"RFB")
+        client.sendall(b"PING")
+        client.shutdown(socket.SHUT_WR)
+        self.assertEqual(server.recv(9, socket.MSG_WAITALL), b"PING")
+        server.sendall(b"PONG")
+        self.assertEqual(client.recv(9), b"PONG")
+
+    @unittest.skipUnless(os.geteuid() == 0, "only root can be another user")
+    def test_front_refuses_other_users(self):
+        script = f"cat < /dev/tcp/127.0.0.1/{Front(0, self.fail).port}"
+        answer = subprocess.check_output(["setpriv", "--reuid", "65534", "bash", "-pc", script], cwd="/")
+        self.assertIn(b"only the user who has opened it", answer)
 
     def test_nothing_outside_the_project_is_sent(self):
         self.write({"../secret": "", "a.py": ""})

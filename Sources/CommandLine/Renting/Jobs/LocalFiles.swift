@@ -2,16 +2,15 @@ import CommandSupport
 import Files
 import Foundation
 import NodeFiles
-import Programs
+import Workspaces
 
 /// What is sent of a local file or folder.
 struct LocalFiles {
-  /// The sizes of the files that are searched for private keys.
-  private static let keyFileBytes: ClosedRange<Int64> = 100...16_384
-
   /// Below the folder; nil when the source is one file.
   private(set) var names: [String]?
   private(set) var bytes: Int64 = 0
+  /// The files in the folder that are held back because each is a ``SecretFile``.
+  private(set) var secrets: [String] = []
   /// The symbolic links that lead out of the folder. Their targets are not sent.
   private(set) var brokenLinks: [String] = []
   /// The folders that are left out because another file system is mounted there.
@@ -36,13 +35,17 @@ struct LocalFiles {
     var folders = [""]
     var mounts = MountPoints(below: source)
     while let folder = folders.popLast() {
-      for name in try Self.listed(in: "\(source)/\(folder)").map({ folder + $0 })
+      for name in try IgnoreRules(in: "\(source)/\(folder)").remainingNames().map({ folder + $0 })
       where !Self.isPath("\(source)/\(name)", in: secret) {
         if let mountPoint = mounts.mountPoint(above: name) {
           mountPoints.insert(mountPoint)
           continue
         }
         guard let status = Self.status("\(source)/\(name)") else { continue }
+        if !status.isFolder, SecretFile.isSecret(name, in: source) {
+          secrets.append(name)
+          continue
+        }
         // Git lists a repository inside of another as one name.
         if status.isFolder { folders.append(name.hasSuffix("/") ? name : name + "/") } else { names?.append(name) }
         count(status.bytes, of: name)
@@ -80,29 +83,16 @@ struct LocalFiles {
     return target.hasPrefix("/") || depth < 0
   }
 
-  /// The paths of the files that have a private key.
-  func privateKeys() -> [String] {
-    let paths = names?.map { "\(source)/\($0)" } ?? [source]
-    return paths.filter { path in
-      guard let bytes = Self.status(path)?.bytes, Self.keyFileBytes.contains(bytes),
-        let content = try? WholeFile.read(path, limit: Int(Self.keyFileBytes.upperBound))
-      else { return false }
-      return Self.hasPrivateKey(String(decoding: content, as: UTF8.self))
-    }
+  static func isPrivateKey(_ path: String) -> Bool {
+    let content = try? WholeFile.read(path, limit: SecretFile.largestBytes)
+    return SecretFile.hasPrivateKey(String(decoding: content ?? [], as: UTF8.self))
   }
 
-  /// Whether a text has a key in the format of OpenSSH, PEM or PGP, also inside of JSON.
-  static func hasPrivateKey(_ text: String) -> Bool {
-    // The plain search is much faster, and rules out nearly every file.
-    strstr(text, "PRIVATE KEY") != nil
-      && text.contains(/-----BEGIN [A-Z ]*PRIVATE KEY[A-Z ]*-----(?:\s|\\n)+[A-Za-z0-9]/)
-  }
-
-  /// The files and the whole folders that are not sent, apart from git's own and the results of jobs.
+  /// The files and the whole folders that are not sent, apart from secrets, git's own and the results of jobs.
   func leftOut() throws -> [String] {
     guard let names else { return [] }
-    let sent = Set(names)
-    let sentFolders = Set(names.flatMap { name in name.indices.filter { name[$0] == "/" }.map { String(name[...$0]) } })
+    let sent = Set(names + secrets)
+    let sentFolders = Set(sent.flatMap { name in name.indices.filter { name[$0] == "/" }.map { String(name[...$0]) } })
     return try ([""] + sentFolders.sorted()).flatMap { folder in
       let entries = try FileManager.default.contentsOfDirectory(atPath: "\(source)/\(folder)").sorted()
       return entries.filter { $0 != ".git" && $0 != JobFolder.results }.compactMap { entry -> String? in
@@ -112,24 +102,6 @@ struct LocalFiles {
         return inside.isEmpty || sentFolders.contains("\(folder)\(entry)/") ? nil : "\(folder)\(entry)/"
       }
     }
-  }
-
-  /// Git knows best what `.gitignore` means. Outside of a repository an empty one stands in.
-  private static func listed(in folder: String) throws -> [String] {
-    func list(_ options: [String], _ selection: [String]) throws -> [String] {
-      let output = try Program.output(
-        of: "git", ["-C", folder, "-c", "core.fsmonitor="] + options + ["ls-files", "-z", "--others"] + selection,
-        within: .seconds(600))
-      return output.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }.filter { $0 != "./" }
-    }
-    let hasOwnRules = status(folder + ".skyignore") != nil
-    if !hasOwnRules, let names = try? list([], ["--cached", "--exclude-standard"]), !names.isEmpty { return names }
-    let empty = FileManager.default.temporaryDirectory.path + "/p2pnode-\(UUID())"
-    defer { try? FileManager.default.removeItem(atPath: empty) }
-    try Program.run("git", ["init", "--bare", "--template=", empty])
-    return try list(
-      ["--git-dir", empty, "--work-tree", "."],
-      hasOwnRules ? ["-X", ".skyignore", "-x", JobFolder.results] : ["--exclude-standard"])
   }
 
   static func status(_ path: String) -> (isFolder: Bool, bytes: Int64)? {

@@ -10,6 +10,7 @@ import NodeFiles
 import Programs
 import Serving
 import TaskFiles
+import Workspaces
 
 /// A task from its file and the options of `launch`, checked as far as that is possible without a machine.
 struct TaskDraft {
@@ -143,16 +144,18 @@ struct TaskDraft {
   /// Lists the files, and requires a disk that has room for them.
   private mutating func measure(without secret: String, isUnchecked: Bool) throws {
     var workdir: [String]?
-    var privateKeys = variables.filter { LocalFiles.hasPrivateKey($0.value) }.keys.sorted().map { "$" + $0 }
+    var heldBack: [String] = []
+    var privateKeys = variables.filter { SecretFile.hasPrivateKey($0.value) }.keys.sorted().map { "$" + $0 }
     for mount in task.mounts {
       let files = try upload == nil ? LocalFiles(mount.source, without: secret) : LocalFiles(uploaded: mount.source)
       paths += files.names?.map { "\(mount.source)/\($0)" } ?? [mount.source]
       bytes += files.bytes
+      let sources = Set(task.mounts.map(\.source))
+      heldBack += files.secrets.filter { !sources.contains("\(mount.source)/\($0)") }
       leftOut += try files.leftOut()
       if mount.target == JobTask.workdir { workdir = files.names }
-      privateKeys += files.privateKeys()
+      if files.names == nil, LocalFiles.isPrivateKey(mount.source) { privateKeys.append(mount.source) }
       bytesByEntry.merge(files.names == nil ? [mount.target: files.bytes] : files.bytesByEntry, uniquingKeysWith: +)
-      let sources = Set(task.mounts.map(\.source))
       let unnamed = files.mountPoints.filter { !sources.contains("\(mount.source)/\($0)") }
       if !unnamed.isEmpty {
         warnings.append(
@@ -163,6 +166,11 @@ struct TaskDraft {
       warnings.append(
         "These links point outside \(mount.source), and will be broken on the machine: \(files.brokenLinks.excerpt). "
           + "Add their targets to `file_mounts`.")
+    }
+    if !heldBack.isEmpty {
+      warnings.append(
+        "These secrets stay on your computer: \(heldBack.excerpt). To send one, name it in `file_mounts`. To pass "
+          + "only variables, use --env or --env-file.")
     }
     if !privateKeys.isEmpty {
       warnings.append(

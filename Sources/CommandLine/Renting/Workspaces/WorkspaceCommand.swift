@@ -54,7 +54,8 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
       attach LEASE saves a machine that you have already rented to this workspace, now and from then on.
       delete removes a stopped workspace's files and their history from this computer.
 
-      Downloaded models and packages, stored logins and the trash are not saved, unless you name them with --save.
+      Downloaded models and packages and the trash are not saved, unless you name them with --save. Keys, logins and \
+      .env files are saved, but go to the next machine only with --save logins.
 
       Example: p2pnode workspace thesis stop
       Example: p2pnode workspace thesis --save downloads,logins

@@ -211,6 +211,7 @@ final class LeaseRunner: Sendable {
     try engine.remove(imageHolder)
     try keepsWorkspace ? disk.shrink(after: try? folder.madeWith.load()) : disk.wipe()
     try folder.madeWith.remove()
+    for name in ["environment", "profile"] { try folder.put(nil, as: name) }
     try surroundings.images.trim()
   }
 

@@ -4,7 +4,7 @@ public struct LeftOutDocument: Codable, Hashable, Sendable {
   public enum Kind: String, OpenEnum {
     /// Models and packages in the caches of well-known tools.
     case downloads
-    /// The tokens and keys that such tools store.
+    /// Keys, tokens and `.env` files. They are always saved, so asking for them sends them to later machines.
     case logins
     case trash, unknown
   }

@@ -6,22 +6,36 @@ import NodeFiles
 struct PlannedWorkspace: Sendable {
   let document: WorkspaceDocument
   let resumption: Resumption
+  private let secrets: [String]
 
   /// - Parameter leases: this node's, of which some may have left a disk with their providers.
   init(_ folder: WorkspaceFolder, document: WorkspaceDocument, leases: [LeaseDocument]) throws {
     self.document = document
     var resumption = Resumption()
     resumption.downloadBytes = document.leftOut?.first { $0.kind == .downloads }?.bytes ?? 0
-    resumption.bytesPerSecond = try folder.mirror.record().bytesPerSecond
+    let record = try folder.mirror.record()
+    secrets = record.secrets ?? []
+    resumption.bytesPerSecond = record.bytesPerSecond
     try resumption.addDisks(of: leases, current: document.lease, key: folder.diskKey)
     self.resumption = resumption
   }
 
-  /// What will not be saved.
-  var note: String? {
-    if let known = document.leftOutText { return known }
-    let kinds = LeftOutDocument.Kind.knownCases.filter { document.alsoSaves?.contains($0) != true }.map(\.rawValue)
+  /// What will not be saved, and what becomes of its secrets.
+  var notes: [String] { [document.leftOutText ?? unsavedNote, secretsNote].compactMap(\.self) }
+
+  private var alsoSaved: [LeftOutDocument.Kind] { document.alsoSaves ?? [] }
+
+  private var unsavedNote: String? {
+    let kinds = [LeftOutDocument.Kind.downloads, .trash].filter { !alsoSaved.contains($0) }.map(\.rawValue)
     guard !kinds.isEmpty else { return nil }
     return "The workspace does not save \(kinds.joined(separator: ", ")) or the image's own files."
+  }
+
+  private var secretsNote: String? {
+    guard !secrets.isEmpty else { return nil }
+    guard !alsoSaved.contains(.logins) else { return "The provider gets the workspace's secrets: \(secrets.excerpt)." }
+    let kinds = (alsoSaved + [.logins]).map(\.rawValue).joined(separator: ",")
+    return "These secrets stay on your computer: \(secrets.excerpt). To send them: "
+      + "p2pnode workspace \(document.name) --save \(kinds)"
   }
 }

@@ -30,10 +30,10 @@ struct PurchasePlanner: Sendable {
     let gaps = await gapsInBook()
     var warnings = await warnings(about: workspace)
     if !isExtension { warnings += gaps }
-    var note = planned?.note
+    var notes = planned?.notes ?? []
     if asked.getsAutomaticWorkspace, Program.find("rsync") != nil {
       let place = Caller.token == nil ? "in " + leases.context.directory.resolve(WorkspaceFolder.parent) : "on the node"
-      note = "Up to 20 GB of your files in /workspace are saved \(place)."
+      notes = ["Up to 20 GB of your files in /workspace are saved \(place)."]
     } else if asked.getsAutomaticWorkspace {
       warnings.append(
         "Nothing is saved from the machine, because rsync is not installed. Get it with: apt install rsync")
@@ -55,7 +55,7 @@ struct PurchasePlanner: Sendable {
     answer.reason = answer.plans.isEmpty ? answer.skipped.first?.obstacle ?? answer.reason : nil
     for index in answer.plans.indices {
       answer.plans[index].warnings += warnings
-      if let note { answer.plans[index].notes.append(note) }
+      answer.plans[index].notes += notes
     }
     if let reason = answer.reason, answer.skipped.isEmpty {
       // A reason has no full stop at its end.
