@@ -77,7 +77,7 @@ extension ContainerTests {
         try await connect(rental.provider, to: wallets.greeting.provider)
         try await connect(renter, to: wallets.greeting.renter)
         let refusal: String = try await eventually("the wallet refuses") {
-          let error = try await renter.command("rent", "h100", "--for", "30m", "--yes").error
+          let error = try await renter.command("rent", "h100", "--for", "30m", "--max-price", "18", "--yes").error
           return error.contains("QUOTA_EXCEEDED") ? error : nil
         }
         #expect(refusal.contains("needs payment in advance"))

@@ -19,7 +19,7 @@ extension ContainerTests {
           guard result.exit == .status(0) else { throw UnexpectedResult(command: words, result: result) }
           return result
         }
-        let name = try await member("rent", "h100", "--for", "30s", "--yes", "--detach").output
+        let name = try await member("rent", "h100", "--for", "30s", "--max-price", "36", "--yes", "--detach").output
           .trimmingCharacters(in: .newlines)
         try #require(try await renter.command("extend", name, "5m").exit == .status(0))
         _ = try await member("extend", name, "5m")

@@ -31,7 +31,7 @@ extension PurchaseRequest {
   /// The hourly price of the cheapest machine that the request would consider without its price limits.
   package func lowestHourlyMicros(among offers: [OrderDocument], withinMs: Int64, slotMs: Int64, now: Int64) -> Int64? {
     var unlimited = self
-    unlimited.priceMicros = nil
+    unlimited.priceMicros = .max
     for index in (machines ?? []).indices { unlimited.machines?[index].hourlyMicros = nil }
     let found = unlimited.candidates(among: offers, leases: [], withinMs: withinMs, slotMs: slotMs, now: now)
     return found.map { $0.offer.priceMicros * $0.kind.gpus }.min()

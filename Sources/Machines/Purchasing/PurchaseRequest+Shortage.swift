@@ -18,7 +18,12 @@ extension PurchaseRequest {
     let affordable = large.filter { accepts(priceOf: $0.offer, for: $0.kind) }
     guard !affordable.isEmpty else {
       let cheapest = Decimal.format(micros: large.map { $0.offer.priceMicros * $0.kind.gpus }.min() ?? 0)
-      return "the cheapest such machine costs \(cheapest) \(currency) an hour, which is more than your limit"
+      let price = "the cheapest such machine costs \(cheapest) \(currency) an hour"
+      guard !hasPriceLimit(for: first.kind) else { return "\(price), which is more than your limit" }
+      let hasReference = first.kind.defaultLimitMicros?.isEmpty == false
+      let doubt =
+        hasReference ? "over five times its reference price" : "and no reference price is known in \(currency)"
+      return "\(price), \(doubt). To pay that much, add --max-price \(cheapest)"
     }
 
     let billsByUse = affordable.contains { $0.offer.tier == .interruptible || $0.offer.terms?.earlyEnd != .wholeWindow }
@@ -67,6 +72,11 @@ extension PurchaseRequest {
   }
 
   func accepts(priceOf offer: OrderDocument, for kind: MachineRequest) -> Bool {
-    offer.priceMicros <= priceMicros ?? .max && offer.priceMicros * kind.gpus <= kind.hourlyMicros ?? .max
+    guard hasPriceLimit(for: kind) else {
+      return kind.defaultLimitMicros.map { offer.priceMicros <= $0[offer.gpuClasses[0], default: 0] } ?? true
+    }
+    return offer.priceMicros <= priceMicros ?? .max && offer.priceMicros * kind.gpus <= kind.hourlyMicros ?? .max
   }
+
+  private func hasPriceLimit(for kind: MachineRequest) -> Bool { priceMicros != nil || kind.hourlyMicros != nil }
 }

@@ -186,10 +186,9 @@ def leases(stage) -> None:
     dialog.get_by_role("button", name="Apply").click()
     expect(dialog).to_contain_text("The provider does not state its driver.")
     dialog.get_by_role("button", name="Apply anyway").click()
-    expect(card).to_contain_text(f"{command} -N -L 8888:127.0.0.1:8888")
-    address = card.get_by_role("link", name="JupyterLab").get_attribute("href")
+    expect(card).to_contain_text(f" open --data {stage.renter.directory} 52c1 --port 8888")
+    expect(card.get_by_role("button", name="JupyterLab")).to_be_visible()
     setup = lease["setup"]
-    assert address == "http://localhost:8888/lab?token=secret", address
     assert "JUPYTER_TOKEN" in setup["environment"]["P2PNODE_TOOL"], setup
     assert setup["keys"] and setup["unattended"] and "jupyter lab" in setup["command"], setup
     log = ""

@@ -10,6 +10,11 @@ import WorkerProtocol
 
 extension ArgumentHelp {
   static var interruptible: ArgumentHelp { "Also accept cheaper hours that the provider can take back after a notice." }
+
+  static var maxPrice: ArgumentHelp {
+    ArgumentHelp(
+      "The maximum hourly price of a machine (default: five times the reference price).", valueName: "amount")
+  }
 }
 
 /// What can be said of a task beside its file, and wins over that.
@@ -30,6 +35,7 @@ package struct LaunchOptions: ParsableArguments {
   var work: String?
   @Option(help: ArgumentHelp("The job's budget (default: twice the expected cost of firm hours).", valueName: "amount"))
   var atMost: String?
+  @Option(help: .maxPrice) var maxPrice: String?
   @Option(help: ArgumentHelp("How much time to buy at once (default: 30m).", valueName: "span")) var step: String?
   @Option(
     help: ArgumentHelp(
@@ -138,6 +144,8 @@ package struct LaunchOptions: ParsableArguments {
     for index in task.resources.indices where task.run.isEmpty && task.resources[index].idleMs == 0 {
       task.resources[index].idleMs = .max
     }
+    let priceLimit = try maxPrice.map { try Self.amount($0, "--max-price") }
+    for index in task.resources.indices where priceLimit != nil { task.resources[index].hourlyMicros = priceLimit }
     task.resources = try resolvingStockImages(of: task.resources, classes: file.classes)
     task.outputs = try (outputs.isEmpty ? task.outputs : outputs).map { path in
       let parts = path.split(separator: "/").filter { $0 != "." }

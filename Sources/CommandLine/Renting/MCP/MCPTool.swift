@@ -44,6 +44,7 @@ enum MCPTool: String, CaseIterable {
           "The expected run time, such as 20m; 1h by default. If given, that much time is bought in advance."
         ),
         ("at_most", "number", "The job's budget; twice the expected cost by default."),
+        ("max_price", "number", "The highest hourly price of a machine; five times the reference price by default."),
         ("image", "string", "A container image."), ("near", "string", "A region to prefer, such as EU."),
         ("template", "string", "Instead of an image: \(ShippedTemplates.names.joined(separator: ", "))."),
         ("probed", "boolean", "Whether the required figures must be measured, not declared by the provider."),

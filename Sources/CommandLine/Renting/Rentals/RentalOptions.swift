@@ -32,8 +32,7 @@ struct RentalOptions: ParsableArguments {
   var workspace: String?
   @Flag(help: "Save nothing. By default, up to 20 GB of /workspace are saved on the node's computer.")
   var noSave: Bool = false
-  @Option(help: ArgumentHelp("The maximum hourly price of the whole machine.", valueName: "amount"))
-  var maxPrice: String?
+  @Option(help: .maxPrice) var maxPrice: String?
   @Option(help: .template("Start a tool, and print its local URL.")) var template: String?
   @Option(help: "The container image (default: the provider's own).") var image: String?
   @Flag(help: "Run the image's own command, and forward the ports that it exposes.") var entrypoint: Bool = false

@@ -25,7 +25,8 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   public var provider: String?
   /// The ids of providers not to buy from.
   public var avoidedProviders: [String]?
-  /// The highest price per GPU-hour, in micro-units.
+  /// The highest price per GPU-hour, in micro-units. Without this or a machine's `hourly_micros`, it is five times the
+  /// class's reference price. An extension may also cost as much as its lease.
   public var priceMicros: Int64?
   /// `true` also accepts a provider from which the renter may get no shell automatically.
   public var byHand: Bool?
@@ -95,6 +96,9 @@ public struct MachineRequest: Codable, Hashable, Sendable {
   package var software = SoftwareTable()
   /// What its workspace brings. It is not sent either.
   package var resumption: Resumption = Resumption()
+  /// By class, the highest price per GPU-hour unless the renter names one. A class that is missing cannot be bought
+  /// then. The node fills this in too.
+  package var defaultLimitMicros: [String: Int64]?
 
   private enum CodingKeys: String, CodingKey {
     case gpuClasses, gpus, hourlyMicros, image, template, required, preferred, dataBytes, rank, interruptible

@@ -1,5 +1,6 @@
 import Accounts
 import Market
+import MarketData
 import NodeAPI
 import NodeCore
 import NodeCrypto
@@ -46,6 +47,7 @@ struct PurchasePlanner: Sendable {
     for (index, machine) in (asked.machines ?? []).enumerated() {
       request.machines?[index].software = software
       request.machines?[index].resumption = resumption
+      request.machines?[index].defaultLimitMicros = defaultLimits(of: machine.gpuClasses)
       request.machines?[index].dataBytes = (machine.dataBytes ?? 0) + (workspace?.bytes ?? 0)
     }
     var search = OfferSearch(for: request, planner: self, progress: progress)
@@ -62,6 +64,14 @@ struct PurchasePlanner: Sendable {
       answer.reason = ([reason] + gaps.map { String($0.dropLast()) }).joined(separator: ". ")
     }
     return answer
+  }
+
+  private func defaultLimits(of classNames: [String]) -> [String: Int64] {
+    var limits: [String: Int64] = [:]
+    for gpuClass in genesis.gpuClasses where classNames.contains(gpuClass.id) {
+      limits[gpuClass.id] = DefaultPriceLimit.price(of: gpuClass, currency: genesis.currency)?.micros
+    }
+    return limits
   }
 
   /// Why offers may be missing from the book, a sentence each.
@@ -160,6 +170,11 @@ struct PurchasePlanner: Sendable {
       }
       plan.explain(span)
     }
+    if await isOwnResale(piece.offer) {
+      plan.obstacle =
+        "Those hours of provider \(IdentifierPrefix.short(piece.provider)) are your own, and on resale. "
+        + "To use them, withdraw them with: p2pnode resell LEASE off"
+    }
     // With a path, a relay has said whether the provider is there.
     if piece.path == nil, await mayHaveDied(piece.provider) {
       plan.obstacle = "Provider \(IdentifierPrefix.short(piece.provider)) does not answer."
@@ -175,6 +190,13 @@ struct PurchasePlanner: Sendable {
     question.withinMs = durationMs + genesis.slotMilliseconds
     question.durationMs = durationMs
     return try? await quotes.quote(question).soonest.pieces.first
+  }
+
+  /// Buying those hours would only pay the provider's fee.
+  @LedgerActor private func isOwnResale(_ offer: String) -> Bool {
+    let accounts = leases.ledger.core.accounts
+    guard let claim = OrderID(hex: offer).flatMap(accounts.claims.claim(selling:))?.claim else { return false }
+    return claim.kind == .resale && accounts.ownKeys.contains(claim.grantor)
   }
 
   /// Whether a provider has not answered the quote's call. Its last heartbeat can be minutes old, and so proves little.
@@ -213,8 +235,11 @@ struct PurchasePlanner: Sendable {
     if piece.priceMicros > lease.priceMicros {
       plan.warnings.append("The price has risen from \(Decimal.format(micros: lease.priceMicros)) to \(price).")
     }
-    if piece.priceMicros > request.priceMicros ?? .max {
-      plan.obstacle = "The price is now \(price), which is more than your limit."
+    let defaultMicros = max(lease.priceMicros, defaultLimits(of: [lease.gpuClass])[lease.gpuClass] ?? 0)
+    if piece.priceMicros > request.priceMicros ?? defaultMicros {
+      let remedy = " To pay that much, add: at \(Decimal.format(micros: piece.priceMicros))"
+      plan.obstacle =
+        "The price is now \(price), which is more than your limit." + (request.priceMicros == nil ? remedy : "")
     }
     answer.plans = [plan]
     return answer

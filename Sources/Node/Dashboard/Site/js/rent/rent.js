@@ -8,7 +8,8 @@ import { conditionOf } from "../lib/leases.js";
 import { gpuName } from "../lib/listings.js";
 import { isInterruptible } from "../lib/terms.js";
 import { HOUR, duration, moment } from "../lib/time.js";
-import { field, select, word } from "../ticket/fields.js";
+import { positiveAmountIn } from "../portfolio/inputs.js";
+import { field, number, select, word } from "../ticket/fields.js";
 import { checkout, durationField } from "./checkout.js";
 import { lengthFields } from "./length.js";
 import { setupFields, templateOf } from "./setup.js";
@@ -58,17 +59,18 @@ export async function rent(listing, wantedMs) {
   const length = lengthFields(Math.max(shortestMs, Math.min(wantedMs || HOUR, listing.endMs - listing.startMs)));
   const setup = setupFields(gpuClass.id);
   const workspace = word({ maxlength: 64 });
+  const maxPrice = number();
 
   const question = () => {
     const limits = length.read();
     if (limits.duration_ms < shortestMs) throw new Error(`This provider's shortest lease is ${duration(shortestMs)}.`);
     const name = workspace.value.trim() || undefined;
     const machine = { gpu_classes: [gpuClass.id], gpus: Number(gpus.value), interruptible: isInterruptible(offer) };
+    if (maxPrice.value.trim()) machine.hourly_micros = positiveAmountIn(maxPrice, "The maximum price");
     return {
       ...running(machine, setup.read()),
       ...limits,
       provider: offer.owner,
-      price_micros: offer.price_micros,
       region: offer.attributes?.region,
       workspace: name,
       // A workspace is copied over ssh.
@@ -82,6 +84,7 @@ export async function rent(listing, wantedMs) {
       field("GPUs", gpus),
       length.element,
       setup.element,
+      field("Maximum price (optional)", maxPrice, "For the whole machine and an hour. By default, five times the reference price."),
       field("Workspace (optional)", workspace, "A name under which your node saves the files, so that you can resume on any machine."),
     ],
     question,
