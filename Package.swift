@@ -149,7 +149,8 @@ let machines = group(
     .target(
       name: "Worker",
       dependencies: [
-        "CLinux", "Files", "GPUChecks", "Hardware", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket",
+        "CHTTP", "CLinux", "Files", "GPUChecks", "Hardware", "Market", "NIOCore", "NIOHTTP1", "NIOPosix",
+        "NIOWebSocket",
         "Programs", "WorkerCore", "WorkerProtocol", "Yams",
       ]),
   ])

@@ -32,6 +32,8 @@ static struct {
   CURLcode (*receive)(CURL *, void *, size_t, size_t *);
   const char *(*describe)(CURLcode);
   void (*cleanup)(CURL *);
+  struct curl_slist *(*append)(struct curl_slist *, const char *);
+  void (*free_list)(struct curl_slist *);
   /* NULL unless the library is loaded. */
   struct curl_slist *headers;
 } curl;
@@ -40,7 +42,8 @@ static void load_curl(void) {
   void *library = dlopen("libcurl.so.4", RTLD_NOW | RTLD_LOCAL);
   if (library == NULL) return;
   CURLcode (*start)(long) = dlsym(library, "curl_global_init");
-  struct curl_slist *(*append)(struct curl_slist *, const char *) = dlsym(library, "curl_slist_append");
+  curl.append = dlsym(library, "curl_slist_append");
+  curl.free_list = dlsym(library, "curl_slist_free_all");
   curl.init = dlsym(library, "curl_easy_init");
   curl.set = dlsym(library, "curl_easy_setopt");
   curl.perform = dlsym(library, "curl_easy_perform");
@@ -49,11 +52,11 @@ static void load_curl(void) {
   curl.receive = dlsym(library, "curl_easy_recv");
   curl.describe = dlsym(library, "curl_easy_strerror");
   curl.cleanup = dlsym(library, "curl_easy_cleanup");
-  bool is_complete = start && append && curl.init && curl.set && curl.perform && curl.get && curl.send &&
-                     curl.receive && curl.describe && curl.cleanup;
+  bool is_complete = start && curl.append && curl.free_list && curl.init && curl.set && curl.perform && curl.get &&
+                     curl.send && curl.receive && curl.describe && curl.cleanup;
   if (!is_complete || start(CURL_GLOBAL_DEFAULT) != CURLE_OK) return;
   /* The empty header keeps libcurl from waiting for "100 Continue" before a large request. */
-  curl.headers = append(append(NULL, "Content-Type: application/json"), "Expect:");
+  curl.headers = curl.append(curl.append(NULL, "Content-Type: application/json"), "Expect:");
 }
 
 /* Returning less than it was given makes libcurl end the request. */
@@ -106,6 +109,19 @@ const char *http_request(http_session *session, const char *json, long *status, 
   *answer = session->answer;
   *count = session->count;
   return NULL;
+}
+
+const char *http_get_whole(http_session *session, const char *accept, const char *authorization, long *status,
+                           const char **answer, size_t *count) {
+  struct curl_slist *headers = curl.append(NULL, accept);
+  if (authorization != NULL) headers = curl.append(headers, authorization);
+  curl.set(session->handle, CURLOPT_HTTPHEADER, headers);
+  curl.set(session->handle, CURLOPT_HEADER, 1L);
+  const char *problem = http_request(session, NULL, status, answer, count);
+  curl.set(session->handle, CURLOPT_HTTPHEADER, curl.headers);
+  curl.set(session->handle, CURLOPT_HEADER, 0L);
+  curl.free_list(headers);
+  return problem;
 }
 
 const char *http_connect(http_session *session) {

@@ -17,6 +17,10 @@ http_session *http_open(const char *url, long timeout_seconds, size_t maximum_by
  * The answer is valid until the session's next request. */
 const char *http_request(http_session *session, const char *json, long *status, const char **answer, size_t *count);
 
+/* Gets the URL with these header lines, of which the second may be NULL. The answer begins with its own headers. */
+const char *http_get_whole(http_session *session, const char *accept, const char *authorization, long *status,
+                           const char **answer, size_t *count);
+
 /* Connects to the URL's server, with TLS for https, and sends no request. Besides the system's folder of authorities, it
  * trusts the file in SSL_CERT_FILE, as OpenSSL does. Returns NULL, or else why there is no connection. */
 const char *http_connect(http_session *session);
