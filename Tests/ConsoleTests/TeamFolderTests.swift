@@ -7,7 +7,8 @@ import Testing
 
 @Suite("What the node keeps for a team")
 struct TeamFolderTests {
-  @Test("outputs and logs count against the limit, and expire only after their job is done")
+  @Test(
+    "outputs and logs count against the limit, and expire only after their job is done and they have been downloaded")
   func expiry() throws {
     let temporary = try TemporaryDirectory()
     let directory = DataDirectory(path: temporary.path)
@@ -23,6 +24,8 @@ struct TeamFolderTests {
     try team.discardResults(fromBeforeMs: .max)
     #expect(isFull)
     try folder.markDone()
+    try team.discardResults(fromBeforeMs: .max)
+    for file in try ResultFolder(of: job).files() { DownloadLog(of: folder).note(file) }
     try team.discardResults(fromBeforeMs: 1000)
     #expect(try ResultFolder(of: job).files().map(\.name) == ["model"])
     try team.discardResults(fromBeforeMs: .max)

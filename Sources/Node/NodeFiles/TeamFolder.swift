@@ -40,15 +40,18 @@ package struct TeamFolder: Sendable {
     try Program.remove("\(results)/\(job.id)")
   }
 
+  /// Results that nobody has downloaded are the only copy, so only the limit on disk bounds them.
   package func discardResults(fromBeforeMs oldestMs: Int64) throws {
     for job in try jobs() where job.isDone {
       // A launch that was interrupted may have left results without a job.
       let lastChange = FileVersion(of: job.file("log")) ?? FileVersion(of: "\(results)/\(job.id)")
-      if let lastChange, lastChange.modifiedMs < oldestMs { try discard(job) }
+      guard let lastChange, lastChange.modifiedMs < oldestMs else { continue }
+      if try !job.exists || DownloadLog(of: job).hasAll(in: ResultFolder(of: job.job())) { try discard(job) }
     }
     for workspace in workspaces {
       let document = workspace.document
-      if document.state == .stopped, document.savedMs ?? 0 < oldestMs { try workspace.delete() }
+      guard document.state == .stopped, document.savedMs ?? 0 < oldestMs else { continue }
+      if try DownloadLog(of: workspace).hasAll(in: ResultFolder(of: workspace)) { try workspace.delete() }
     }
   }
 

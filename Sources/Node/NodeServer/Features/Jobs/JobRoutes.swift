@@ -46,7 +46,9 @@ final class JobRoutes: Sendable {
       try await self.withJob(of: request) { try ResultFolder(of: $0.job()).files() }
     }
     routes.addResponse(API.jobResult) { request in
-      try await self.withJob(of: request) { try ResultFolder(of: $0.job()).response(to: request) }
+      try await self.withJob(of: request) {
+        try ResultFolder(of: $0.job()).response(to: request, notingIn: DownloadLog(of: $0))
+      }
     }
   }
 

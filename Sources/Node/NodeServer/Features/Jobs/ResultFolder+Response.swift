@@ -21,7 +21,7 @@ extension ResultFolder {
     return (name, [asInForm, name].flatMap(ResultName.candidates))
   }
 
-  func response(to request: RouteRequest<NoBody>) throws -> Response {
+  func response(to request: RouteRequest<NoBody>, notingIn downloads: DownloadLog) throws -> Response {
     let (name, candidates) = try Self.names(in: request)
     guard let (result, file) = candidates.lazy.compactMap(self.open).first else {
       throw Problem.notFound("there is no output \"\(name.excerpt)\"")
@@ -38,6 +38,7 @@ extension ResultFolder {
       while let chunk = try await NIOThreadPool.singleton.runIfActive({ try file.read(upToCount: Self.chunkBytes) }) {
         try await writer.write(ByteBuffer(bytes: chunk))
       }
+      try await NIOThreadPool.singleton.runIfActive { downloads.note(result) }
       try await writer.finish(nil)
     }
     let headers: HTTPFields = [.contentType: "application/octet-stream", .xContentTypeOptions: "nosniff"]

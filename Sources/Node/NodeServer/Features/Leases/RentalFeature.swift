@@ -19,9 +19,12 @@ struct RentalFeature: NodeFeature {
       return try await withWork(all().filter { states?.contains($0.state.rawValue) ?? true })
     }
     routes.add(API.rental) { try await withWork([leases.rentalDocument(of: sale(namedBy: $0))])[0] }
-    routes.add(API.rentalResults) { request in try await withResults(of: request) { try $0.files() } }
+    routes.add(API.rentalResults) { request in try await withWorkspace(of: request) { try ResultFolder(of: $0).files() }
+    }
     routes.addResponse(API.rentalResult) { request in
-      try await withResults(of: request) { try $0.response(to: request) }
+      try await withWorkspace(of: request) {
+        try ResultFolder(of: $0).response(to: request, notingIn: DownloadLog(of: $0))
+      }
     }
     routes.add(API.rentalLogin) { try await loginLease(for: sale(namedBy: $0)) }
     routes.add(API.setUpRental) { request in
@@ -87,15 +90,15 @@ struct RentalFeature: NodeFeature {
     }
   }
 
-  private func withResults<Value: Sendable>(
-    of request: RouteRequest<NoBody>, _ body: @escaping @Sendable (ResultFolder) throws -> Value
+  private func withWorkspace<Value: Sendable>(
+    of request: RouteRequest<NoBody>, _ body: @escaping @Sendable (WorkspaceFolder) throws -> Value
   ) async throws -> Value {
     let rental = try await leases.rentalDocument(of: sale(namedBy: request))
     return try await NIOThreadPool.singleton.runIfActive { [directory = leaseRoutes.directory, token = Caller.token] in
       guard let workspace = WorkspaceFolder.byRental(in: directory, visibleTo: token)[rental.id] else {
         throw Problem.notFound("the node has no files of lease \(rental.name)")
       }
-      return try body(ResultFolder(of: workspace))
+      return try body(workspace)
     }
   }
 
