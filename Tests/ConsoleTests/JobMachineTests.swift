@@ -97,6 +97,24 @@ struct JobMachineTests {
     #expect(throws: CommandFailure.self) { try task("", "--ram", "64x") }
   }
 
+  @Test("without a limit of its own, a purchase keeps to the default one, and says how to lift it")
+  func defaultLimit() throws {
+    let offers = [offer("a", at: 200_000_000, disk: nil)]
+    func limited(_ task: JobTask, to limits: [String: Int64]) -> PurchaseRequest {
+      var request = request(for: task)
+      request.machines?[0].defaultLimitMicros = limits
+      return request
+    }
+    for limits in [["h100-sxm-80g": 9_350_000], [:]] as [[String: Int64]] {
+      let plain = limited(try task(""), to: limits)
+      #expect(plain.candidates(among: offers, leases: [], slotMs: 10_000, now: 0).isEmpty)
+      #expect(plain.shortage(among: offers, slotMs: 10_000, currency: "USD", now: 0).hasSuffix("--max-price 200.00"))
+      #expect(plain.lowestHourlyMicros(among: offers, withinMs: .max, slotMs: 10_000, now: 0) == 200_000_000)
+      let lifted = limited(try task("", "--max-price", "200"), to: limits)
+      #expect(lifted.candidates(among: offers, leases: [], slotMs: 10_000, now: 0).count == 1)
+    }
+  }
+
   @Test("a purchase that finds nothing names the first requirement that no offer meets")
   func shortage() {
     func reason(_ change: (inout PurchaseRequest) -> Void) -> String {

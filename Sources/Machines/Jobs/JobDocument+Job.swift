@@ -38,3 +38,8 @@ extension JobTask {
     return String(commands.last ?? "")
   }
 }
+
+extension JobDocument {
+  /// What it has cost by the ledger, without the time that is only bought.
+  package var usedMicros: Int64 { spentMicros - (reservedMicros ?? 0) }
+}

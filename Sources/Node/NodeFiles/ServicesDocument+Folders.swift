@@ -65,7 +65,7 @@ extension ServiceDocument {
     let folders = if let ids { ids.map { JobFolder($0, in: directory) } } else { try JobFolder.all(in: directory) }
     for folder in folders {
       do {
-        if let job = try folder.record.load(), job.token == token { spentMicros += job.spentMicros }
+        if let job = try folder.record.load(), job.token == token { spentMicros += JobDocument(job).usedMicros }
       } catch {
         if ids != nil {
           warnings.append("What replica \(folder.id) has spent is unknown, because its job cannot be read.")

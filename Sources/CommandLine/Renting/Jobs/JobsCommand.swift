@@ -145,6 +145,5 @@ package struct JobsCommand: ReportingCommand, AccessDeclaring {
 
 extension JobDocument {
   package var isUnfinished: Bool { ![.succeeded, .failed, .stopped].contains(state) }
-  fileprivate var usedMicros: Int64 { spentMicros - (reservedMicros ?? 0) }
   fileprivate var stateText: String { isQueued == true ? "queued" : state.rawValue }
 }

@@ -37,7 +37,7 @@ public struct ServiceDocument: Codable, Hashable, Sendable {
   public var lastWakeUpMs: Int64?
   /// The currency of the amounts.
   public var currency = ""
-  /// What its jobs have cost in all.
+  /// What its jobs have cost in all, without the time that stopping now would save.
   public var spentMicros: Int64 = 0
   /// The most that it may spend in one period.
   public var budgetMicros: Int64 = 0

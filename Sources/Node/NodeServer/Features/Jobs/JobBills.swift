@@ -1,3 +1,4 @@
+import Accounts
 import Leases
 import Logging
 import NIOPosix
@@ -35,15 +36,30 @@ final class JobBills {
   func update() async {
     let trades = exchange(&watched, with: [])
     let documents = trades.compactMap { leases.sales[$0] }.map { leases.document($0, now: leases.clock.now) }
-    let news = documents.filter { !recorded.contains($0) }
+    // The pool refuses work only while the node stops, and the next start records everything again.
+    let stale = try? await NIOThreadPool.singleton.runIfActive { self.finishedJobs.withLock { $0.takeUnsettled() } }
+    let news = documents.filter { !recorded.contains($0) } + (stale ?? []).compactMap(settled)
     var isRecorded = true
     if !news.isEmpty {
-      // The pool refuses work only while the node stops, and the next start records everything again.
       isRecorded = (try? await NIOThreadPool.singleton.runIfActive { self.record(news) }) == true
     }
     let unsettled = isRecorded ? documents.filter { $0.isCostFinal != true } : documents
     recorded = isRecorded ? Set(unsettled) : []
     watched.formUnion(unsettled.compactMap { TradeID(hex: $0.id) })
+  }
+
+  /// A lease that the node has forgotten while it was off, with the bill that its account has; nil for any other.
+  private func settled(_ lease: LeaseDocument) -> LeaseDocument? {
+    guard let trade = TradeID(hex: lease.id), let provider = NodeID(hex: lease.counterparty),
+      lease.endMs + leases.core.rules.memoryMilliseconds < leases.clock.now.milliseconds
+    else { return nil }
+    let journal = leases.ledger.core.accounts.journal(of: provider)
+    guard let charge = journal.charges[trade] else { return nil }
+    var settled = lease
+    if !lease.isOver { settled.state = .ended }
+    settled.costMicros = journal.bill(for: charge)
+    settled.isCostFinal = true
+    return settled
   }
 
   /// - Returns: false if it has to be tried again.
