@@ -31,10 +31,11 @@ final class Fleet: Sendable {
     "P2PNODE_CREDIT_STRANGER": "1000000",
     "P2PNODE_CREDIT_KNOWN": "1000000",
   ]
-  /// The terms that `p2pnode provide` sets up.
+  /// The terms that `p2pnode provide` sets up, and pledges to try.
   private static let usualTerms: [String: String] = [
     "P2PNODE_CREDIT_EARLY_END": "used",
     "P2PNODE_CREDIT_STRANGERS": "100",
+    "P2PNODE_RESALE_ALLOW": "all",
   ]
   private static let playMoney: [String: String] = [
     "P2PNODE_PAY_OTHER": "play money: the testnet confirms any payment that you report"

@@ -32,6 +32,7 @@ struct LedgerSimulationTests {
     "only cancels orders, which TradingProgramTests play": ["POST cancel", "PUT tags/{tag}"],
     "only ends the keeping of files early, as an eviction does": ["POST leases/{id}/erase"],
     "only marks what the owner has read": ["POST news/read"],
+    "applies only with bank transfers, which PledgeTests play": ["POST accounts/{node}/payout"],
     "says where money goes outside the node": ["PUT payment-methods"],
     "deletes files and containers that the worker's core does not run": ["worker discard", "worker clear"],
   ]

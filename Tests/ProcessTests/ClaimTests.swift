@@ -14,7 +14,8 @@ extension ContainerTests {
     func financing() async throws {
       let chain = try await LocalChain.forTest()
       let settings = chain.settings("poll: 1s")
-      try await RentalScene.with(price: 9, settings: chain.providerSettings, renterSettings: settings) { rental in
+      let providerSettings = chain.providerSettings + "resale: {allow: all}\n"
+      try await RentalScene.with(price: 9, settings: providerSettings, renterSettings: settings) { rental in
         let deal = try await Financing(rental, on: chain, settings: settings)
         let share = try await deal.sellShare()
         let lease = try await deal.rent()

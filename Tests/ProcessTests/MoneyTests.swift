@@ -172,14 +172,18 @@ extension ContainerTests {
 extension NodeProcessTests {
   @Suite("Payments", .serialized, .timeLimit(.minutes(10)))
   struct PaymentTests {
+    /// Only a node at which strangers pay first tells them how.
+    private let payFirst = "credit: {stranger: 0}\n"
+
     private func bank(_ iban: String) -> String {
-      "pay: {bank: {iban: \(iban), holder: Example Ltd, rate: 1.25 from ECB}}\ninvoice: {name: '=1+1; <b>'}"
+      payFirst + "pay: {bank: {iban: \(iban), holder: Example Ltd, rate: 1.25 from ECB}}"
     }
 
     /// Two nodes, of which one has paid the other 10 USD ahead.
     private func paid(in market: TestMarket) async throws -> (payee: TestNode, payer: TestNode, bill: BillDocument) {
       let (payee, payer) = (try market.node("payee"), try market.node("payer"))
       try payee.configure(bank("DE89 3704 0044 0532 0130 00"))
+      try payer.configure("invoice: {name: '=1+1; <b>'}")
       try await payee.start()
       try await payer.start(peers: [try await payee.address()])
       let bill: BillDocument = try await eventually("there is a bill") {
@@ -196,7 +200,8 @@ extension NodeProcessTests {
         let payee = try market.node("payee")
         let payer = try market.node("payer")
         let iban = "DE89370400440532013000"
-        try payee.configure("pay: {bank: {iban: \(iban), holder: A}, transfer: {account: IBAN \(iban), holder: A}}")
+        try payee.configure(
+          payFirst + "pay: {bank: {iban: \(iban), holder: A}, transfer: {account: IBAN \(iban), holder: A}}")
         try await payee.start()
         try await payer.start(peers: [try await payee.address()])
         let bill: BillDocument = try await eventually("there is a bill") {

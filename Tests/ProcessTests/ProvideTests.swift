@@ -34,10 +34,15 @@ extension ContainerTests {
           #expect(try await provide("--yes", "--", "--storage", "disks").error.contains("relative path"))
           #expect(try settings() == original)
 
+          let unpaid = try await provide("--yes", "--price", "2")
+          #expect(unpaid.output.contains("only the nodes in credit.nodes can rent"), "\(unpaid)")
+          #expect(unpaid.output.contains("Strangers will be able") && unpaid.output.contains("Guards: no "))
+          #expect(try settings().contains(/stranger: "?0/))
+
           let first = try await provide(
             "--yes", "--price", "2", "--iban", Self.iban, "--name", "Garage", "--holder", "Example: Ltd")
           #expect(first.output.contains("Your GPUs are on sale.") && first.output.contains("bank transfer"), "\(first)")
-          #expect(first.output.contains("Strangers will be able") && first.output.contains("Guards: no "))
+          #expect(first.output.contains("A stranger can owe you 20 USD"), "\(first)")
           #expect(try await prices() == [2_000_000])
           #expect(try await provider.client.call(API.paymentMethods).bank?.holder == "Example: Ltd")
           let configured = try settings()
@@ -45,11 +50,7 @@ extension ContainerTests {
 
           #expect(!configured.contains("early_end"), "billing by use is the default")
           let payee = try provider.id()
-          let bill = try await eventually("the renter gets a bill without stating a rate") {
-            let answer = try await renter.command("pay", payee, "1.50")
-            return answer.isSuccess ? answer.output : nil
-          }
-          #expect(bill.contains("1.50 USD") && bill.contains(Self.iban), "\(bill)")
+          #expect(try await renter.command("pay", payee, "1.50").error.contains("rent or book first"))
 
           // A new price needs no restart, so no passphrase either.
           let second = try await provide(
@@ -61,6 +62,11 @@ extension ContainerTests {
           try await agreement(of: [provider, renter])
           let _: OrderDocument = try await renter.document("bid", "1 h100-sxm-80g at 3 from +2h for 1h")
           let lease = try await eventually("the provider has a lease") { try await provider.client.leases().first }
+          let bill = try await eventually("a first-time buyer can pay ahead, without stating a rate") {
+            let answer = try await renter.command("pay", payee, "1.50")
+            return answer.output.contains(Self.iban) ? answer.output : nil
+          }
+          #expect(bill.contains("1.50 USD"), "\(bill)")
           #expect(try await renter.command("profile", payee).output.contains("no nested containers"))
           #expect(try await renter.command("book", "h100-sxm-80g").output.contains("\(payee.prefix(10)) (Garage)"))
           let blocked = try await provider.command("block", lease.id)

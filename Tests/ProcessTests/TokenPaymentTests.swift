@@ -19,9 +19,16 @@ extension NodeProcessTests {
         chain = try await MockChain()
         payee = try market.node("payee")
         payer = try market.node("payer")
-        try payee.configure(chain.settings(rate: rate))
-        payeeID = try await payee.start().node
-        payerID = try await payer.start(peers: [try await payee.address()]).node
+        payerID = try payer.id()
+        payeeID = try payee.id()
+        try configure(rate: rate)
+        try await payee.start()
+        try await payer.start(peers: [try await payee.address()])
+      }
+
+      /// The two have not traded, so the payer learns how to pay only as a known node.
+      func configure(rate: String) throws {
+        try payee.configure(chain.settings(rate: rate) + "\ncredit: {nodes: [\"\(payerID)\"]}\n")
       }
 
       func bill(_ amount: String) async throws -> BillDocument {
@@ -56,7 +63,7 @@ extension NodeProcessTests {
         try await parties.line(id, "the payment waits") { $0.state == .claimed }
         for rate in ["1.25 from our exchange, Tuesday", "1.20 from our exchange, Wednesday"] {
           try await parties.payee.kill()
-          try parties.payee.configure(parties.chain.settings(rate: rate))
+          try parties.configure(rate: rate)
           try await parties.payee.start()
         }
         try await parties.chain.send(units: 40_000_001)

@@ -9,7 +9,7 @@ public struct ResaleTerms: Hashable, Sendable {
   /// What the provider keeps of the proceeds, in hundredths of a percent.
   public var feeBasisPoints: Int64 = 500
   /// Whether it records pledges, and passes on their loans and repayments.
-  public var takesPledges = true
+  public var takesPledges: Bool = false
 
   /// The usual terms.
   public init() {}

@@ -24,6 +24,7 @@ struct Shop {
   init(_ configure: (inout MoneyPolicy) -> Void = { _ in }) {
     policy.hasWorker = true
     policy.earlyEnd = .wholeWindow
+    policy.resale?.takesPledges = true
     configure(&policy)
     core = LedgerCore(identity: provider, network: networkID, currency: "USD", policy: policy, now: now)
     restart()
@@ -93,6 +94,14 @@ struct Shop {
     now = now + milliseconds
     post(.timer)
     post(.tick(connected: []))
+  }
+
+  mutating func perform(_ action: AccountAction) throws {
+    var effects: [LedgerEffect] = []
+    try core.perform(action, now: now, into: &effects)
+    for effect in effects {
+      for event in carryOut(effect) { post(event) }
+    }
   }
 
   mutating func post(_ first: LedgerEvent) {

@@ -105,6 +105,21 @@ struct PledgeTests {
     #expect(shop.core.accounts.suggestedPaymentMicros(to: renter.nodeID, now: shop.now) == dollar)
   }
 
+  @Test("a provider that accepts bank transfers lets its wallet pay only what its owner has released, across a restart")
+  mutating func heldPayout() throws {
+    func payableMicros() throws -> Int64 {
+      shop.core.accounts.dues(in: try #require(shop.core.accounts.accounts[renter.nodeID])).voucherMicros
+    }
+    shop = Shop { $0.methods = [.exampleBank] }
+    let (_, claim) = borrow(debt: 6)
+    shop.receive(100 * dollar)
+    #expect(try shop.status(claim)?.stage == .active && payableMicros() == 0)
+    #expect(shop.core.accounts.payoutsByHand.map(\.micros) == [dollar], "the owner can still pay by hand")
+    try shop.perform(.releasePayouts(to: renter.nodeID))
+    shop.restart()
+    #expect(try payableMicros() == dollar)
+  }
+
   @Test("a price is paid although the payer has since run up a debt beyond its credit")
   mutating func price() {
     let (_, claim) = borrow(debt: 6, isFunded: false)

@@ -1,6 +1,12 @@
 import Accounts
 
 extension PaymentMethod {
+  static var exampleBank: PaymentMethod {
+    var method = PaymentMethod(.bank, address: "DE89370400440532013000", currency: "EUR")
+    method.holder = "Example Ltd"
+    return method
+  }
+
   /// A token with an address and a contract from the examples of EIP-55.
   static func exampleToken(rate: Int64 = 1_000_000, source: String = "par") -> PaymentMethod {
     var method = PaymentMethod(

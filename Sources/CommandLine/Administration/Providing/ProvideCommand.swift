@@ -30,7 +30,8 @@ package struct ProvideCommand: ReportingCommand {
   @OptionGroup(title: "Getting paid") var payment: PaymentOptions
   @Option(
     help: ArgumentHelp(
-      "How much one stranger may owe you; 0 makes strangers pay first (default: \(StrangerCredit.standard)).",
+      "How much one stranger may owe you; 0 makes strangers pay first (default: \(StrangerCredit.standard), or 0 "
+        + "while you have no payment method).",
       valueName: "amount"))
   var credit: String?
   @Option(help: "What a renter pays after ending a lease early: the time used, or the whole window (default: used).")
@@ -108,7 +109,7 @@ package struct ProvideCommand: ReportingCommand {
     var settings = try await question.completing(payment).settings(besides: stated, in: node.genesis.currency)
     // Somebody who sells already keeps the terms that renters know.
     settings[BillingSetting.name] = billing?.rawValue
-    settings.merge(StrangerCredit.settings(credit, besides: stated)) { $1 }
+    settings[StrangerCredit.eachKey] = credit
     settings[ConfigurationKey.worker.name] = worker.socket
     settings[PortMappingSettings.name] = openPort.map { "\($0)" }
     settings["profile.name"] = name
@@ -122,13 +123,11 @@ package struct ProvideCommand: ReportingCommand {
       settings.merge(chosen) { $1 }
       connection = pasted
     }
+    let canBePaid = connection != nil || !PaymentSetting.methods(in: stated.merging(settings) { $1 }).isEmpty
+    settings.merge(StrangerCredit.settings(credit, besides: stated, canBePaid: canBePaid)) { $1 }
     try await confirmRestart(of: node, needed: worker.hasNewOptions || node.needsRestart(for: settings), dialog)
     try await services.start(with: settings, passphrase: passphrase.source)
     if let connection { try await connectLightning(connection, to: node, dialog) }
-    if PaymentSetting.methods(in: try node.statedSettings()).isEmpty {
-      dialog.say(
-        "You have no payment method yet. Renters will use your GPUs on credit, and cannot pay until you add one.")
-    }
 
     try await MachineSale(node: node, dialog: dialog).start(prices: typedPrices, interruptible, sale)
     try await PortQuestion(node: node, dialog: dialog).run()

@@ -49,7 +49,9 @@ struct ProviderSummary {
   private func payment(_ settings: ProviderNode.Settings) async throws -> String {
     let methods = PaymentSetting.methods(in: settings)
     guard !methods.isEmpty else {
-      return "Renters cannot pay you yet. Choose a payment method in the overview, or run this command again."
+      let effect =
+        StrangerCredit.isNone(in: settings) ? "only the nodes in credit.nodes can rent" : "they use your GPUs on credit"
+      return "Renters cannot pay you yet, so \(effect). Run this command again with a payment method."
     }
     let sentence = (["Renters pay you by \(methods.joined(separator: " or "))."] + rateAdvice(settings)).joined(
       separator: " ")
@@ -58,9 +60,11 @@ struct ProviderSummary {
     guard wallet.settings?.takesDeposits != true, let chain = wallet.chain, let address = wallet.address else {
       return sentence
     }
+    let target =
+      wallet.awaitsBackup == true ? "the address that `\(node.command("wallet"))` shows after a backup" : address
     return """
       \(sentence) Your node cannot collect USDC until it can pay gas fees. Send about five dollars' worth of \
-      \(chain.gasSymbol) on \(chain.name) to \(address).
+      \(chain.gasSymbol) on \(chain.name) to \(target).
       """
   }
 

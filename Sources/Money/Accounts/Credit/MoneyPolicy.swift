@@ -59,6 +59,9 @@ public struct MoneyPolicy: Hashable, Sendable {
     return allowed.isEmpty || !allowed.isDisjoint(with: keys) || isKnown(keys)
   }
 
+  /// A payer can take a bank transfer back, after this node has passed the money on under a claim.
+  var holdsPayouts: Bool { methods.contains(where: \.isBankTransfer) }
+
   func isKnown(_ keys: Set<NodeID>) -> Bool { !known.isDisjoint(with: keys) }
 
   /// A stranger's limit grows by what it has paid for leases, so that a small payment buys no large credit.

@@ -40,6 +40,8 @@ public struct Journal: Sendable {
   private(set) var claimPostings: [ClaimPosting.Key: Signed<ClaimPosting>] = [:]
   /// What claims charge for the hours that they have taken out of each lease.
   public private(set) var withheldMicros: [TradeID: Int64] = [:]
+  /// What this node, as the provider of claims, has credited to the other: proceeds, loans and repayments.
+  private(set) var creditedMicros: Int64 = 0
   /// What both have signed for the leases of each of this node's offers.
   private(set) var soldMicrosByOffer: [OrderID: Int64] = [:]
   /// Counts the entries that were posted.
@@ -91,6 +93,8 @@ public struct Journal: Sendable {
   public var agreed: Balance { agreedTotals.balance(addingReceived: channels.received, paid: channels.paid) }
   /// The payments by hand that this node has confirmed, in micro-units.
   var receivedByHand: Int64 { agreedTotals.balance().received - lightning.receivedMicros }
+  /// The same for those that the other node has confirmed.
+  var paidByHand: Int64 { agreedTotals.balance().paid - lightning.paidMicros }
   /// This node's agreed balances by purpose.
   var ours: Position { Position(agreed, refunds: refundTotals.balance(), lightningMicros: lightning.paidMicros) }
 
@@ -208,6 +212,9 @@ public struct Journal: Sendable {
     claimPostings[posting.key] = signed
     let change = posting.micros - (earlier?.statement.micros ?? 0)
     guard let lease = posting.lease else {
+      if !posting.kind.isCharge, !isIncoming(posting) {
+        creditedMicros = Int64(jsonClamping: Int128(creditedMicros) + Int128(change))
+      }
       return agreedTotals.add(change, to: isIncoming(posting) ? .receivable : .payable)
     }
     repost(lease) { $0.withheldMicros[lease, default: 0] += change }

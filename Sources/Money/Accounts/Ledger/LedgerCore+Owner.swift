@@ -22,6 +22,8 @@ public enum AccountAction: Sendable {
   case issue([Invoice])
   /// Take an account that is in doubt as complete.
   case acceptBalance(NodeID)
+  /// Let the wallet pay what ``AccountCore/heldPayouts`` lists for a node.
+  case releasePayouts(to: NodeID)
   /// Decide what has become of a Lightning payment whose outcome the wallet leaves open.
   case resolvePayment(PaymentHash, wasPaid: Bool)
 }
@@ -63,6 +65,7 @@ extension LedgerCore {
     case .cancel(let sale): try cancelByHand(sale, now: now, into: &effects)
     case .issue(let invoices): accounts.issue(invoices, now: now, into: &produced)
     case .acceptBalance(let node): accounts.acceptBalance(with: node, now: now, into: &produced)
+    case .releasePayouts(let node): accounts.releasePayouts(to: node, now: now, into: &produced)
     case .resolvePayment(let hash, let wasPaid):
       try accounts.resolvePayment(hash, wasPaid: wasPaid, now: now, into: &produced)
     }

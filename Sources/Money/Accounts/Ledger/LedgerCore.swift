@@ -75,6 +75,10 @@ public struct LedgerCore: Sendable {
       accounts.ensureAccount(with: open.node)
       accounts.accounts[open.node]?.lightning.load(open)
     }
+    for (node, micros) in stored.releasedPayouts {
+      accounts.ensureAccount(with: node)
+      accounts.accounts[node]?.releasedMicros = micros
+    }
     let inFeeds = Set(trades.map(\.sale.trade))
     let recovered = stored.accounts.flatMap(\.sortedEntries).compactMap(\.charge)
     startingTrades = trades + recovered.filter { !inFeeds.contains($0.sale.trade) }.map { ($0.sale, $0.receipt) }

@@ -38,6 +38,8 @@ public struct StoredRow: Hashable, Sendable {
     case lastUnbilledTrade
     /// A note of the trade whose hours an own offer sells on, by the offer.
     case sublet
+    /// A note of how much the owner has released for payout in all, by the other node.
+    case releasedPayouts
   }
 
   /// What it holds.
@@ -88,6 +90,12 @@ public struct StoredRow: Hashable, Sendable {
     self.init(.routingFee, key: hash.bytes, bytes: note.encoded())
   }
 
+  init(releasedTo node: NodeID, micros: Int64) {
+    var note = WireLedgerNote()
+    note.micros = UInt64(micros)
+    self.init(.releasedPayouts, key: node.bytes, bytes: note.encoded())
+  }
+
   init(lastUnbilledDeadline deadline: Timestamp) {
     var note = WireLedgerNote()
     note.timeMs = deadline.wire
@@ -128,6 +136,7 @@ struct StoredLedger {
   private(set) var openInvoices: [OpenInvoice] = []
   private(set) var historyReadAfter: Timestamp?
   private(set) var routingFees: [PaymentHash: Int64] = [:]
+  private(set) var releasedPayouts: [NodeID: Int64] = [:]
   private(set) var byHand: HandDeliveries = HandDeliveries()
   private var indexedProfiles: [TradeID: [(index: UInt8, signed: SignedProfile)]] = [:]
   /// Why rows could not be read.
@@ -181,6 +190,9 @@ struct StoredLedger {
       historyReadAfter = try Field.time(WireLedgerNote(canonical: bytes).timeMs)
     case .routingFee:
       routingFees[try Field.identifier(row.key, "hash")] = Int64(clamping: try WireLedgerNote(canonical: bytes).feeMsat)
+    case .releasedPayouts:
+      let micros = Int64(clamping: try WireLedgerNote(canonical: bytes).micros)
+      releasedPayouts[try Field.identifier(row.key, "node")] = micros
     case .lastUnbilledTrade:
       byHand.lastUnbilledDeadline = try Field.time(WireLedgerNote(canonical: bytes).timeMs)
     case .sublet:

@@ -12,6 +12,8 @@ struct AccountDues {
   let account: Account
   let restore: Restore?
   let doubt: Doubt?
+  /// Whether the credits of claims are paid out only once the owner has released them.
+  let holdsPayouts: Bool
 
   private var journal: Journal { account.journal }
   /// The payments that one of the two nodes has not signed yet.
@@ -20,12 +22,20 @@ struct AccountDues {
   // MARK: Debts
 
   /// What this node owes by both nodes' signatures, less the payments that are on their way.
-  var payableMicros: Int64 { payableMicros(adding: 0) }
+  var owedMicros: Int64 { payableMicros(adding: 0, holding: 0) }
+
+  /// The part of that which a wallet may pay.
+  var payableMicros: Int64 { payableMicros(adding: 0, holding: heldMicros) }
 
   /// The same with the advances for unattended leases.
-  var voucherMicros: Int64 { payableMicros(adding: advanceMicros) }
+  var voucherMicros: Int64 { payableMicros(adding: advanceMicros, holding: heldMicros) }
 
-  private func payableMicros(adding advanceMicros: Int64) -> Int64 {
+  /// The credits that the owner has neither released nor paid by hand.
+  private var heldMicros: Int64 {
+    holdsPayouts ? max(0, journal.creditedMicros - max(account.releasedMicros, journal.paidByHand)) : 0
+  }
+
+  private func payableMicros(adding advanceMicros: Int64, holding heldMicros: Int64) -> Int64 {
     guard doubt != .notCompared else { return 0 }
     let agreed = journal.agreed
     let ours = journal.ours
@@ -40,9 +50,10 @@ struct AccountDues {
     // What the other node has paid ahead stays with this one, and so do proceeds that its open leases will use.
     let needed = max(0, journal.soldAheadMicros - account.coverMicros - held)
     let incurred = ours.charged + ours.refundsReceived - ours.sent - onItsWay
-    let due = min(owed, incurred + received.overcollectedMicros + advanceMicros)
+    let limit = incurred + received.overcollectedMicros + advanceMicros
+    let due = min(owed, limit)
     // Rent that was kept back would be arrears, and cost this node its cover.
-    return max(0, min(due, max(owed - needed, due - agreed.payable)))
+    return max(0, min(due, limit - heldMicros, max(owed - needed, due - agreed.payable)))
   }
 
   /// What this node owes for its own leases; negative if it has paid ahead. Lightning pays no more: what the other node

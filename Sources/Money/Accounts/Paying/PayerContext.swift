@@ -24,6 +24,6 @@ struct PayerContext {
 
   func dues(in account: Account) -> AccountDues {
     let doubt = restore.flatMap { account.doubt(after: $0, ownKeys: ownKeys) }
-    return AccountDues(account: account, restore: restore, doubt: doubt)
+    return AccountDues(account: account, restore: restore, doubt: doubt, holdsPayouts: policy.holdsPayouts)
   }
 }

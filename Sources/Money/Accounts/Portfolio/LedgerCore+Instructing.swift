@@ -70,9 +70,19 @@ extension AccountCore {
       }
       let asset = account.record.conditions[node]?.statement.deposits?.asset
       let refundMicros = lightningStatus.automaticRefundMicros(to: account)
-      let micros = dues(in: account).payableMicros - refundMicros
+      let micros = dues(in: account).owedMicros - refundMicros
       guard micros > 0, !wallets.reports.values.contains(where: { $0.asset == asset }) else { return nil }
       return claims.contains(with: node) { provides($0.claim) } ? (node, micros) : nil
+    }
+  }
+
+  /// What a wallet pays the parties of this node's claims as soon as the owner releases it, by ascending nodes.
+  public var heldPayouts: [(node: NodeID, micros: Int64)] {
+    guard policy.holdsPayouts else { return [] }
+    let byHand = Set(payoutsByHand.map(\.node))
+    return Set(claims.accounts).subtracting(byHand).sorted().compactMap { node in
+      guard let dues = accounts[node].map(dues(in:)), dues.owedMicros > dues.payableMicros else { return nil }
+      return (node, dues.owedMicros - dues.payableMicros)
     }
   }
 

@@ -37,6 +37,8 @@ struct Account: Sendable {
   var disputedTime: Arrears = Arrears()
   /// Whether this node's deposits had stopped counting as cover for that reason, at the same review.
   var areDepositsSuspended: Bool = false
+  /// How much of ``Journal/creditedMicros`` the owner has released for payout.
+  var releasedMicros: Int64 = 0
   var heardSponsorship: HeardSponsorship?
   var lightning = LightningLink()
   /// The leases from the other node that run unattended, with what each costs if it runs to its end. A restart forgets

@@ -111,6 +111,15 @@ extension AccountCore {
     proceed(node, now: now, into: &effects)
   }
 
+  /// Lets the wallet pay out all that claims have credited to a node so far.
+  mutating func releasePayouts(to node: NodeID, now: Timestamp, into effects: inout [AccountEffect]) {
+    guard let micros = accounts[node]?.journal.creditedMicros else { return }
+    accounts[node]?.releasedMicros = micros
+    accounts[node]?.store(StoredRow(releasedTo: node, micros: micros))
+    proceed(node, now: now, into: &effects)
+    effects.append(.wakeWallet)
+  }
+
   /// Adds an entry that this node has signed.
   mutating func add(_ entry: AccountEntry, to node: NodeID, now: Timestamp, into effects: inout [AccountEffect]) {
     ensureAccount(with: node)

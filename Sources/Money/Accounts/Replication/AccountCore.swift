@@ -175,6 +175,7 @@ public struct AccountCore: Sendable {
       if former.hasClaims { accounts[new]?.hasClaims = true }
       if accounts[new]?.number == 0 { accounts[new]?.number = former.number }
       if accounts[new]?.recovery.stage == nil { accounts[new]?.recovery.stage = former.recovery.stage }
+      if accounts[new]?.releasedMicros == 0 { accounts[new]?.releasedMicros = former.releasedMicros }
       accounts[new]?.lightning.takeOver(from: former.lightning)
       for entry in former.record.entries {
         accounts[new]?.absorb(entry)
@@ -209,7 +210,8 @@ public struct AccountCore: Sendable {
     if successors[charge.sale.terms.buyer] == node { accounts[node]?.compareAgain() }
     reviewCredit(of: node, now: now, into: &effects)
     // Stating the limit again with every reading would double the traffic.
-    let isFirst = accounts[node]?.number == 0
+    let isFirst =
+      accounts[node]?.number == 0 || (accounts[node]?.journal.charges.count == 1 && charge.record.reading == nil)
     proceed(node, restating: isFirst, now: now, into: &effects)
   }
 
@@ -278,11 +280,12 @@ public struct AccountCore: Sendable {
     let terms = SalesTerms(
       admission: status.admission, earlyEnd: policy.earlyEnd,
       coverWithinMilliseconds: policy.rules.coverWithinMilliseconds, isMetered: policy.hasWorker || mayHaveMetered)
+    let disclosure = Disclosure(in: account, policy, admission: status.admission)
     var conditions = Conditions(
       reader: node, time: last?.time ?? .zero, limitMicros: status.limitMicros,
       pauseAfterMilliseconds: policy.rules.pauseAfterMilliseconds,
-      endAfterMilliseconds: policy.rules.endAfterMilliseconds, number: account.number, methods: policy.methods,
-      business: policy.business, terms: terms)
+      endAfterMilliseconds: policy.rules.endAfterMilliseconds, number: account.number, methods: disclosure.methods,
+      business: disclosure.business, terms: terms)
     let mayBePaid = account.hasClaims || !account.record.channels.isEmpty
     if mayBePaid { conditions.deposits = wallets.presentTerms }
     guard conditions != last else { return }

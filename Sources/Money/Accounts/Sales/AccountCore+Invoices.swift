@@ -67,6 +67,18 @@ extension AccountCore {
     history(of: journal(of: node).invoices.values, by: seller)
   }
 
+  /// Who another owner says it is: in its conditions if it buys from this node, and otherwise on its latest invoice.
+  public func business(of node: NodeID) -> Business {
+    var business = conditions(of: node)?.business ?? Business()
+    let received = business.name.isEmpty ? journal(of: node).invoices.values.filter { side(of: $0) == .other } : []
+    guard let seller = received.max(by: { ($0.issueDate, $0.seller.name) < ($1.issueDate, $1.seller.name) })?.seller
+    else { return business }
+    business.name = seller.name
+    business.address = seller.address
+    business.taxID = seller.taxID
+    return business
+  }
+
   /// What this node's sales to a customer in a month exceed its invoices by, in micro-units with tax.
   public func unbilledMicros(to node: NodeID, in month: Month) -> Int64 {
     let unbilled = invoices(with: node, by: .own).unbilled(of: billableItems(of: node))

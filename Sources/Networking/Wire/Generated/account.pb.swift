@@ -488,6 +488,9 @@ public nonisolated struct WireLedgerNote: Sendable {
   /// of a Lightning payment: its routing fee
   public var feeMsat: UInt64 = 0
 
+  /// of an account: the credits of claims that the owner has released for payout
+  public var micros: UInt64 = 0
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -1301,7 +1304,7 @@ nonisolated extension WirePayment: SwiftProtobuf.Message, SwiftProtobuf._Message
 
 nonisolated extension WireLedgerNote: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".LedgerNote"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_ms\0\u{3}backup_ms\0\u{1}lease\0\u{3}fee_msat\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}time_ms\0\u{3}backup_ms\0\u{1}lease\0\u{3}fee_msat\0\u{1}micros\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1313,6 +1316,7 @@ nonisolated extension WireLedgerNote: SwiftProtobuf.Message, SwiftProtobuf._Mess
       case 2: try { try decoder.decodeSingularUInt64Field(value: &self.backupMs) }()
       case 3: try { try decoder.decodeSingularBytesField(value: &self.lease) }()
       case 4: try { try decoder.decodeSingularUInt64Field(value: &self.feeMsat) }()
+      case 5: try { try decoder.decodeSingularUInt64Field(value: &self.micros) }()
       default: break
       }
     }
@@ -1331,6 +1335,9 @@ nonisolated extension WireLedgerNote: SwiftProtobuf.Message, SwiftProtobuf._Mess
     if self.feeMsat != 0 {
       try visitor.visitSingularUInt64Field(value: self.feeMsat, fieldNumber: 4)
     }
+    if self.micros != 0 {
+      try visitor.visitSingularUInt64Field(value: self.micros, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1339,6 +1346,7 @@ nonisolated extension WireLedgerNote: SwiftProtobuf.Message, SwiftProtobuf._Mess
     if lhs.backupMs != rhs.backupMs {return false}
     if lhs.lease != rhs.lease {return false}
     if lhs.feeMsat != rhs.feeMsat {return false}
+    if lhs.micros != rhs.micros {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

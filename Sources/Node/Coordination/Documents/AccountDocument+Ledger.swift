@@ -37,7 +37,8 @@ extension AccountCore {
     guard let stated = conditions(of: node) else { return document }
     document.ways = stated.methods.map { "\($0.kind)" }
     document.methods = PaymentChoices(stated.methods, currency: currency).names
-    document.name = stated.business.name.isEmpty ? nil : stated.business.name
+    let name = business(of: node).name
+    document.name = name.isEmpty ? nil : name
     var credit = CreditDocument(
       limitMicros: stated.limitMicros, pauseAfterMs: stated.pauseAfterMilliseconds,
       endAfterMs: stated.endAfterMilliseconds)

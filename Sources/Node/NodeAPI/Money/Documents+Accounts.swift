@@ -378,6 +378,9 @@ extension API {
   /// Accepts the counterparty's balance.
   public static let acceptBalance = APIRoute<NoBody, AccountHistoryDocument>(
     .post, "accounts/:node/accept", repetition: .atMostOnce)
+  /// Lets the wallet pay out the proceeds that it holds back.
+  public static let releasePayouts: APIRoute<NoBody, AccountHistoryDocument> = APIRoute(
+    .post, "accounts/:node/payout", repetition: .atMostOnce)
   /// Confirms that a payment arrived.
   public static let confirmPayment = APIRoute<NoBody, AccountLineDocument>(
     .post, "payments/:id/confirm", repetition: .restartable)

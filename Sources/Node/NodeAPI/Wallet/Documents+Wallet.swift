@@ -24,6 +24,9 @@ public struct WalletDocument: Codable, Hashable, Sendable {
   public var chain: ChainDocument?
   /// The address to send tokens and gas to.
   public var address: String?
+  /// `true` while the wallet is empty and the node has no backup. Only the node's key can move the money, so people are
+  /// not shown the address until then.
+  public var awaitsBackup: Bool?
   /// The address as a link that a wallet app opens.
   public var link: String?
   /// The rows of the link's QR code without a margin, `1` for dark.

@@ -27,7 +27,8 @@ extension CommandTopic {
     commands: [
       WalletDeclaration(), AccountsDeclaration(), PayDeclaration(), PaidDeclaration(), ConfirmDeclaration(),
       DeclineDeclaration(),
-      CorrectDeclaration(), WaiveDeclaration(), AcceptDeclaration(), EarningsDeclaration(), InvoicesDeclaration(),
+      CorrectDeclaration(), WaiveDeclaration(), PayoutDeclaration(), AcceptDeclaration(), EarningsDeclaration(),
+      InvoicesDeclaration(),
     ])
 }
 
@@ -147,6 +148,22 @@ struct WaiveDeclaration: CommandDeclaration {
     let node = try parser.nodeID(&reader)
     let lease = reader.isAtEnd ? nil : try parser.leaseID(&reader)
     return .call(API.waive, node, body: WaiverRequest(lease: lease)) { $0.history($1) }
+  }
+}
+
+struct PayoutDeclaration: CommandDeclaration {
+  let name: String = "payout"
+  let usage: String = "payout NODE"
+  let summary: String = "Let your wallet pay out the proceeds of a node's claims."
+  let details: String = """
+    If you accept bank transfers, your wallet waits for this, because a buyer can
+    take a transfer back. It releases what has been credited so far.
+
+    Example: payout 7f3a
+    """
+
+  func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
+    .call(API.releasePayouts, try parser.nodeID(&reader)) { $0.history($1) }
   }
 }
 

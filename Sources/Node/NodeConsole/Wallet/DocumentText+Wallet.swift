@@ -19,6 +19,12 @@ extension DocumentText {
 
   private func depositSections(_ wallet: WalletDocument) -> [[String]] {
     guard let chain = wallet.chain, let address = wallet.address else { return [] }
+    guard wallet.awaitsBackup != true else {
+      let advice = "Only your node's key can move its money, so make a backup on another disk: p2pnode backup FILE"
+      return [
+        [TerminalText.clean("Your wallet on \(chain.name) is ready, and shows its address after a backup."), advice]
+      ]
+    }
     let funding =
       "Fund it with \(chain.tokenSymbol), on \(chain.name) only. You need a little \(chain.gasSymbol) for gas to sell, "
       + "to send money elsewhere, and to take a deposit back from a provider that has disappeared."

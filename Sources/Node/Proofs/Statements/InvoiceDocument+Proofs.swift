@@ -50,7 +50,7 @@ extension InvoiceDocument {
       guard !keys.isEmpty else { continue }
       parties.append(
         InvoicePartyDocument(
-          core.conditions(of: other)?.business ?? Business(),
+          core.business(of: other),
           keys: [other] + keys.subtracting(core.ownKeys + [other]).sorted()))
       let rates = SalesTaxRates(AccountSide.allCases.flatMap { core.sales(with: other, by: $0) })
       for charge in charges {

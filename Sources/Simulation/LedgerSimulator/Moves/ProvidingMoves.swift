@@ -79,7 +79,7 @@ struct ProvidingMoves {
     var policy = provider.settings.policy
     switch world.draw(1...4) {
     case 1: policy.earlyEnd = policy.earlyEnd == .timeUsed ? .wholeWindow : .timeUsed
-    case 2: policy.resale = policy.resale == nil ? ResaleTerms() : nil
+    case 2: policy.resale = policy.resale == nil ? Settings().policy.resale : nil
     case 3 where other.role == .customer: policy.known.formSymmetricDifference([other.key])
     default: policy.blocked = policy.blocked.isEmpty && other !== provider ? [other.key] : []
     }

@@ -3,6 +3,7 @@ import Channels
 import Invoicing
 import Leases
 import NodeAPI
+import Profiles
 import Records
 
 /// An owner's configuration.
@@ -21,6 +22,7 @@ struct Settings: CustomStringConvertible {
     policy.invoicing.seller = BusinessDetails(
       name: "Owner", address: "1 Main Street", country: Country("US"), taxID: "12-3456789")
     policy.invoicing.taxBasisPoints = 1900
+    policy.resale?.takesPledges = true
   }
 
   mutating func sell(_ gpus: String = "all", at price: String) {

@@ -44,6 +44,12 @@ final class ClaimNotices: NoticeSource {
         + "`p2pnode pay \(node.short())` shows how to pay."
       return Notice(.payoutDue, subject: node.hex, message, counterparty: node, amountMicros: micros)
     }
+    findings.problems += core.accounts.heldPayouts.map { node, micros in
+      let message =
+        "You owe \(node.short()) \(Decimal.format(micros: micros)) \(currency) from claims. Your wallet waits, because "
+        + "buyers can take bank transfers back. Once you trust their payments: p2pnode payout \(node.short())"
+      return Notice(.payoutDue, subject: node.hex, message, counterparty: node, amountMicros: micros)
+    }
     return findings
   }
 }

@@ -13,6 +13,10 @@ extension AccountCore {
     -> BillDocument
   {
     let choices = PaymentChoices(conditions(of: payee)?.methods ?? [], currency: currency)
+    let journal = journal(of: payee)
+    if choices.names.isEmpty, request.amountMicros != nil, journal.charges.isEmpty, journal.agreed.net >= 0 {
+      throw Problem.notNow("No way to pay is known", Self.noMethodText(payee))
+    }
     let used = methodsUsed(toPay: payee)
     var completed = request
     completed.amountMicros = try request.amountMicros ?? amountOwed(to: payee, withCover: hasUncoveredBooking, now: now)
@@ -81,7 +85,7 @@ extension AccountCore {
     let choices = PaymentChoices(stated?.methods ?? [], currency: currency)
     guard let stated, var method = choices.method(named: name, hasRate: request.rateMicros != nil) else {
       let names = choices.names.joined(separator: ", ")
-      guard !names.isEmpty else { throw Problem.badRequest("\(other.short()) has not set up any payment method") }
+      guard !names.isEmpty else { throw Problem.badRequest(Self.noMethodText(other)) }
       throw Problem.badRequest("the payment method is \"\(name.excerpt)\"; allowed: \(names)")
     }
     if let address = request.address, address != method.address {
@@ -91,6 +95,11 @@ extension AccountCore {
     method.rate = method.currency == currency ? nil : try rate(of: method, request)
     payment.send(by: method, account: stated.number)
     return payment
+  }
+
+  private static func noMethodText(_ payee: NodeID) -> String {
+    "\(payee.short()) has named no payment method to your node. A provider tells only its customers, so rent or book "
+      + "first, and then pay. Otherwise ask its owner"
   }
 
   private func amountOwed(to payee: NodeID, withCover: Bool, now: Timestamp) throws -> Int64 {

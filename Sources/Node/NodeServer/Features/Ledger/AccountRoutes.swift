@@ -29,6 +29,7 @@ struct AccountRoutes: Sendable {
       return try await ledger.waive(claimsAgainst: counterparty(request), lease: body.lease)
     }
     routes.add(API.acceptBalance) { try await ledger.acceptBalance(with: counterparty($0)) }
+    routes.add(API.releasePayouts) { try await ledger.releasePayouts(to: counterparty($0)) }
     routes.add(API.confirmPayment) { try await ledger.answer(payment($0), wasReceived: true) }
     routes.add(API.confirmDelivery) { try await ledger.confirmDelivery($0.parameter("id")) }
     routes.add(API.declinePayment) { try await ledger.answer(payment($0), wasReceived: false) }

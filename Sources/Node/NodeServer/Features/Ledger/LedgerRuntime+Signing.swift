@@ -120,6 +120,16 @@ extension LedgerRuntime {
     return read { $0.history(of: other, now: clock.now) }
   }
 
+  func releasePayouts(to other: NodeID) async throws -> AccountHistoryDocument {
+    try perform { accounts in
+      guard accounts.heldPayouts.contains(where: { $0.node == other }) else {
+        throw Problem.notNow("Nothing to release", "your wallet holds back no payout to \(other.short())")
+      }
+      return ([.releasePayouts(to: other)], ())
+    }
+    return read { $0.history(of: other, now: clock.now) }
+  }
+
   /// Why the node's key cannot be replaced yet; nil when nothing would be lost.
   func obstacleToRotation() async -> String? {
     let unfinished = core.unfinishedBusiness(now: clock.now)

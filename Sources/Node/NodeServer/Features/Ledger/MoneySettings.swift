@@ -121,7 +121,7 @@ extension MoneySettings {
     "resale.fee", standard: "5%", allowed: "0% to 50%",
     "Your fee for reselling a renter's hours, as a share of the proceeds")
   private static let resaleAllow = ConfigurationKey.live(
-    "resale.allow", standard: "all", allowed: "all, resales or none",
+    "resale.allow", standard: "resales", allowed: "all, resales or none",
     "What renters may do with their hours: resell and pledge them, only resell them, or neither")
   private static let rateGrace = ConfigurationKey.live(
     "pay.rate_grace", standard: "3d", allowed: aSpan,

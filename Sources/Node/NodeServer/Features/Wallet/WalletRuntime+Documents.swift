@@ -1,6 +1,7 @@
 import Accounts
 import Channels
 import EVM
+import Files
 import Market
 import NodeAPI
 import NodeCrypto
@@ -52,6 +53,10 @@ nonisolated extension WalletRuntime: NoticeSource {
     document.state = WalletDocument.State(wallet)
     document.chain = ChainDocument(connection, observedAt: wallet.snapshot == nil ? nil : wallet.observedAt)
     document.address = wallet.address.description
+    let isEmpty =
+      (wallet.snapshot.map { $0.tokenMicros == 0 && $0.gasBalance == 0 } ?? true) && wallet.memory.channels.isEmpty
+    // A record that cannot be read counts as no backup.
+    if isEmpty, (try? backupFile.load()) == nil { document.awaitsBackup = true }
     document.link = link
     document.code = QRCode.rows(of: link)
     document.balanceMicros = wallet.snapshot?.tokenMicros

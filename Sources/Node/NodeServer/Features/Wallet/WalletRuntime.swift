@@ -4,12 +4,15 @@ import Channels
 import Coordination
 import Dispatch
 import EVM
+import Files
 import Gossip
 import Leases
 import Logging
 import Market
+import NodeAPI
 import NodeCore
 import NodeCrypto
+import NodeFiles
 import Profiles
 import ServiceLifecycle
 import Settlement
@@ -44,6 +47,7 @@ actor WalletRuntime {
   let ledger: LedgerRuntime
   let clock: NodeClock
   let logger: Logger
+  let backupFile: StateFile<BackupDocument>
   /// What the node is about to buy.
   private let purchases = Mutex<[Purchase]>([])
   /// The key of the node's present wallet, then those of replaced identities.
@@ -64,6 +68,7 @@ actor WalletRuntime {
     clock = context.clock
     logger = context.logger
     files = WalletFiles(directory: context.directory)
+    backupFile = context.directory.backupFile
     let own = WalletKey(of: context.identity, network: context.node.genesis.networkID)
     keys = [own] + (try files.formerKeys(of: context.identity))
     configure(context.settings.optionalSection())

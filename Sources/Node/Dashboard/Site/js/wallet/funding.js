@@ -8,7 +8,11 @@ import { panel } from "../panels/ui.js";
 import { facts } from "../ticket/dialog.js";
 import { section } from "./section.js";
 
-function fundingDetails({ address, link, code, chain }) {
+function fundingDetails({ address, link, code, chain, awaitsBackup }) {
+  if (awaitsBackup) {
+    const advice = "Only your node's key can move this wallet's money, so its address appears after a backup to another disk:";
+    return [h("div", { class: "stack" }, h("p", { text: advice }), copyLine("p2pnode backup FILE"))];
+  }
   const appLink = linkWithProtocol(link, "ethereum:");
   const instructions = `Send ${chain.token_symbol} for deposits to this address, on ${chain.name} only. You need a `
     + `little ${chain.gas_symbol} for gas to sell, to send money elsewhere, and to take a deposit back from a provider `
@@ -28,9 +32,9 @@ function fundingDetails({ address, link, code, chain }) {
 export function fundingPanel() {
   const details = section({ class: "wallet-body funding" }, fundingDetails);
   const element = panel("Add funds", {}, details);
-  element.update = ({ address, link, code, chain }) => {
+  element.update = ({ address, link, code, chain, awaits_backup: awaitsBackup }) => {
     // The time of the last reading changes with every poll, and is not shown here.
-    details.show({ address, link, code, chain: { ...chain, observed_ms: undefined } });
+    details.show({ address, link, code, awaitsBackup, chain: { ...chain, observed_ms: undefined } });
   };
   return element;
 }
