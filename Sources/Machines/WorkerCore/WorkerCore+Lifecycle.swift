@@ -155,8 +155,10 @@ extension WorkerCore {
   package mutating func end(_ id: String, as outcome: LeaseOutcome, now: Int64, into effects: inout [WorkerEffect]) {
     leases[id]?.phase = .wiping(outcome)
     guard var held = leases[id]?.held, let span = held.lease.fetchMs else { return effects.append(.wipe(id)) }
-    // The record outlives the lease by days, and variables are often secrets.
+    // The record outlives the lease by days, and variables are often secrets. The disk's key is one of them.
+    let diskKey = held.lease.setup.diskKey
     held.lease.setup.environment = nil
+    held.lease.setup.diskKey = diskKey
     held.fetchEndMs = min(now, held.lease.endMs) + min(span, .max / 2)
     leases[id]?.held = held
     effects += [.keep(held), .close(id)]
