@@ -57,6 +57,7 @@ extension NodeProcessTests {
         try await renter.start(peers: peers)
         let restored = agent
         await #expect(throws: NodeClientError.self) { _ = try await restored.call(API.tokens) }
+        #expect(try await renter.command("token", "list").output.contains("after `token rotate`"))
         let rotated: TokenDocument = try await renter.document("token", "rotate", token.name)
         agent.token = rotated.secret
         #expect(try await agent.call(API.tokens).map(\.leftMicros) == [2_000_000])

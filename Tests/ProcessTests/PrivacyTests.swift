@@ -65,7 +65,7 @@ extension ContainerTests {
           _ = try await scene.shell(first, Self.loggingIn)
           #expect(try await renter.command("workspace", "w", "stop").exit == .status(0))
           let plan = try await renter.command("rent", "--workspace", "w", "--provider", second.id(), "--dry-run")
-          #expect(plan.output.contains("stay on your computer: .env, .kube/config, .tool/session."), "\(plan)")
+          #expect(plan.output.contains("not sent to the machine: .env, .kube/config, .tool/session."), "\(plan)")
           let resumed = try await scene.rent("--for", "10m", "--workspace", "w", "--provider", second.id())
           #expect(try await scene.shell(resumed, "cat /workspace/notes") == "MARK-work\n")
           #expect(try await renter.command("workspace", "w", "stop").exit == .status(0))

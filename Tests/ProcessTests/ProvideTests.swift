@@ -38,6 +38,9 @@ extension ContainerTests {
           #expect(unpaid.output.contains("only the nodes in credit.nodes can rent"), "\(unpaid)")
           #expect(unpaid.output.contains("Strangers will be able") && unpaid.output.contains("Guards: no "))
           #expect(try settings().contains(/stranger: "?0/))
+          try await eventually("a renter is told that it cannot pay") {
+            try await renter.command("quote", "1 h100-sxm-80g for 1h").output.contains("no method to pay")
+          }
 
           let first = try await provide(
             "--yes", "--price", "2", "--iban", Self.iban, "--name", "Garage", "--holder", "Example: Ltd")

@@ -42,4 +42,7 @@ def is_secret(path: Path, folder: Path) -> bool:
 
 
 def holds_variables(name: str) -> bool:
-    return (name.endswith(".env") or name.startswith(".env.")) and SAMPLE_WORDS.isdisjoint(name.split("."))
+    lowercased = name.lower()
+    words = re.findall(r"[^\W\d_]+", lowercased)
+    is_named_so = lowercased.endswith(".env") or (lowercased.startswith(".env") and words[0] == "env")
+    return is_named_so and SAMPLE_WORDS.isdisjoint(words)

@@ -25,6 +25,8 @@ package enum SecretFile {
   private static let downloadFolders: [String] = [".cache/", ".ollama/models/"]
   /// Larger files are judged only by their names.
   package static let largestBytes: Int = 16_384
+  /// How many a plan names. Only a whole folder of logins has more.
+  package static let mostNamed: Int = 100
 
   /// - Parameters:
   ///   - name: the file's path within `folder`.
@@ -56,9 +58,12 @@ package enum SecretFile {
       && text.contains(/-----BEGIN [A-Z ]*PRIVATE KEY[A-Z ]*-----(?:\s|\\[rn])[\s\S]{0,200}?[A-Za-z0-9+\/]{40}/)
   }
 
-  /// Such as `.env`, `.env.local` and `prod.env`.
+  /// Such as `.env`, `.env.local`, `.env-prod`, `prod.env` and an editor's `.env~`.
   private static func holdsVariables(_ name: Substring) -> Bool {
-    (name.hasSuffix(".env") || name.hasPrefix(".env.")) && sampleWords.isDisjoint(with: name.split(separator: "."))
+    let lowercased = name.lowercased()
+    let words = lowercased.split { !$0.isLetter }
+    let isNamedSo = lowercased.hasSuffix(".env") || (lowercased.hasPrefix(".env") && words.first == "env")
+    return isNamedSo && sampleWords.isDisjoint(with: words)
   }
 
   /// A password, or a token in the place of the user's name.

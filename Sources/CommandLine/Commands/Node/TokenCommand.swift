@@ -78,8 +78,9 @@ package struct TokenCommand: AsyncParsableCommand {
       for token in tokens {
         let amounts = [token.leftMicros, token.spendMicros].map { Market.Decimal.format(micros: $0) }
         let period = token.periodMs.map { DurationText.format(milliseconds: $0) } ?? "all"
-        let valid =
+        let lifetime =
           token.expiryMs.map { $0 > time.now.milliseconds ? "until \(time.short(milliseconds: $0))" : "no" } ?? "yes"
+        let valid = token.needsRotation == true ? "after `token rotate`" : lifetime
         let classes = token.gpuClasses?.joined(separator: ",") ?? "any"
         let spent = token.monthMicros.map { CostText.format(micros: $0) } ?? ""
         let cells: [String] = [token.name] + amounts + [period, valid, classes, spent, Self.tradingRights(of: token)]

@@ -34,8 +34,9 @@ struct TaskDraft {
     yaml: [UInt8]?, command: String?, server: Template? = nil, _ options: LaunchOptions, _ client: NodeClient,
     for requester: LaunchPlan.Requester
   ) async throws {
-    for name in ["ssh", "rsync", "git", "setpriv"] where Program.find(name) == nil {
-      throw CommandFailure("\(name) is not installed; get it with: apt install openssh-client rsync git util-linux")
+    try SSHHosts.requireSSH()
+    for name in ["rsync", "git", "setpriv"] where Program.find(name) == nil {
+      throw CommandFailure("\(name) is not installed; get it with: apt install rsync git util-linux")
     }
     let network = try await client.call(API.network)
     var file = TaskFile(classes: network.gpuClasses)
@@ -169,8 +170,8 @@ struct TaskDraft {
     }
     if !heldBack.isEmpty {
       warnings.append(
-        "These secrets stay on your computer: \(heldBack.excerpt). To send one, name it in `file_mounts`. To pass "
-          + "only variables, use --env or --env-file.")
+        "These secrets stay on your computer: \(heldBack.excerpt(upTo: SecretFile.mostNamed)). To send one, name that "
+          + "file in `file_mounts`. To pass only variables, use --env or --env-file.")
     }
     if !privateKeys.isEmpty {
       warnings.append(

@@ -60,6 +60,8 @@ package struct SSHHosts {
   static func requireSSH() throws(CommandFailure) {
     let advice = "apt install openssh-client (Debian, Ubuntu), dnf install openssh-clients (Fedora)"
     guard Program.isInstalled("ssh") else { throw CommandFailure("ssh is not installed; get it with: \(advice)") }
+    // An ssh that cannot start, as for a user id without a name, would make a paid machine look dead.
+    do { try Program.run("ssh", ["-V"]) } catch { throw CommandFailure("ssh does not run here: \(error.firstMessage)") }
   }
 
   /// Overrides a user's `Host *`: a provider that got the agent could log in wherever the user can.

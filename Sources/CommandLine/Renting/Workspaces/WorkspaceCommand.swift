@@ -109,6 +109,9 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
     let workspace = folder.document
     var places = ["Files: \(workspace.path)"] + workspace.history.map { "Earlier: \($0)" }
     if let kinds = workspace.alsoSaves { places.append("Also saved: \(kinds.map(\.rawValue).joined(separator: ", "))") }
+    if workspace.alsoSaves?.contains(.logins) == true {
+      places.append("Each machine that you rent next gets its secrets.")
+    }
     if action != .stop, let leftOut = workspace.leftOutText { places.append(leftOut) }
     if workspace.state == .stopped {
       places.append("To resume it: " + data.directory.typed("rent --workspace \(name)"))

@@ -63,6 +63,8 @@ public struct TokenDocument: Codable, Hashable, Sendable {
   public var gpuClasses: [String]?
   /// When the token expires or was revoked. Nil if it never expires.
   public var expiryMs: Int64?
+  /// `true` if a restore has made its secret invalid, until it is rotated.
+  public var needsRotation: Bool?
   /// The value to send as `Authorization: Bearer`. It is returned only when it is created or replaced.
   public var secret: String?
   /// The node's address with that secret, for `p2pnode login`. Nil if the node does not listen on TCP.

@@ -27,7 +27,8 @@ extension [QuoteDocument.Piece] {
       let alternative = chain.map { ["It also takes deposits from a wallet on \($0); see `wallet`."] } ?? []
       let takesLightning = first?.deposit == nil && first?.terms?.takesLightning == true
       let lightning = takesLightning ? ["It also takes automatic Lightning payments; see `wallet connect`."] : []
-      return ["Provider \(provider) requires payment in advance. To pay: \(payment)"] + alternative + lightning
+      let remedy = account.methods?.isEmpty == true ? "It has no method to pay by hand yet." : "To pay: \(payment)"
+      return ["Provider \(provider) requires payment in advance. \(remedy)"] + alternative + lightning
     }
     guard let hold = compactMap(\.coverWithinMs).first else {
       guard cover > 0 else {

@@ -1,6 +1,7 @@
 import Market
 import NodeAPI
 import NodeFiles
+import Workspaces
 
 /// What a workspace means for the plans of a rental.
 struct PlannedWorkspace: Sendable {
@@ -33,9 +34,10 @@ struct PlannedWorkspace: Sendable {
 
   private var secretsNote: String? {
     guard !secrets.isEmpty else { return nil }
-    guard !alsoSaved.contains(.logins) else { return "The provider gets the workspace's secrets: \(secrets.excerpt)." }
+    let names = secrets.excerpt(upTo: SecretFile.mostNamed)
+    guard !alsoSaved.contains(.logins) else { return "The provider gets the workspace's secrets: \(names)." }
     let kinds = (alsoSaved + [.logins]).map(\.rawValue).joined(separator: ",")
-    return "These secrets stay on your computer: \(secrets.excerpt). To send them: "
+    return "These secrets are not sent to the machine: \(names). To send them: "
       + "p2pnode workspace \(document.name) --save \(kinds)"
   }
 }

@@ -144,6 +144,7 @@ final class TokenBook: TokenAuthority {
       var documents = store.tokens.values.map(\.rules).sorted { $0.name < $1.name }
       for (index, rules) in documents.enumerated() {
         let left = store.remaining(of: rules, nowMs: now)
+        if store.tokens[rules.name]?.hash == TokenStore.Token.restoredHash { documents[index].needsRotation = true }
         documents[index].leftMicros = Int64(left.micros)
         documents[index].leftGpuSeconds = rules.selling == nil ? nil : Int64(left.gpuSeconds)
         guard let times = month?.times else { continue }

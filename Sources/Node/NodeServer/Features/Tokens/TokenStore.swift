@@ -14,6 +14,9 @@ struct TokenStore: Sendable {
     /// The bids that releases without a ``TokenOrderLog`` kept here. The log continues their numbers.
     var bids: [TokenOrder] = []
 
+    /// The hash of no secret. Unlike a revoked token, one that has it can be rotated.
+    static let restoredHash: String = "restored"
+
     /// A revoked token has no hash.
     func isValid(atMs nowMs: Int64) -> Bool { !hash.isEmpty && nowMs < rules.expiryMs ?? .max }
   }
@@ -97,16 +100,13 @@ struct TokenStore: Sendable {
 }
 
 extension DataDirectory {
-  /// The hash of no secret. Unlike a revoked token, one that has it can be rotated.
-  private static let restoredHash: String = "restored"
-
   /// Makes every secret in a backup that lets a client in stop working, since any may have been revoked afterwards.
   package func invalidateTokens() throws {
     for name in [HTTPAccess.sessionFile, HTTPAccess.metricsFile] { try WholeFile.remove(resolve(name)) }
     let file = TokenStore.file(in: path)
     // No node starts with a file that cannot be read.
     guard var tokens = try? file.load() else { return }
-    for index in tokens.indices where !tokens[index].hash.isEmpty { tokens[index].hash = Self.restoredHash }
+    for index in tokens.indices where !tokens[index].hash.isEmpty { tokens[index].hash = TokenStore.Token.restoredHash }
     try file.save(tokens)
   }
 }

@@ -21,7 +21,8 @@ function budgetText(token) {
  * @param {{expiry_ms?: number}} token
  * @returns {string}
  */
-function validityText({ expiry_ms: expiry }) {
+function validityText({ expiry_ms: expiry, needs_rotation: needsRotation }) {
+  if (needsRotation) return "after a rotation";
   if (!expiry) return "yes";
   return expiry > now() ? `until ${moment(expiry, now())}` : "no";
 }
