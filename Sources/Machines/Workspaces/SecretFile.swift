@@ -25,8 +25,6 @@ package enum SecretFile {
   private static let downloadFolders: [String] = [".cache/", ".ollama/models/"]
   /// Larger files are judged only by their names.
   package static let largestBytes: Int = 16_384
-  /// How many a plan names. Only a whole folder of logins has more.
-  package static let mostNamed: Int = 100
 
   /// - Parameters:
   ///   - name: the file's path within `folder`.

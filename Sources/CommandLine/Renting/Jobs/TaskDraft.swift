@@ -170,7 +170,7 @@ struct TaskDraft {
     }
     if !heldBack.isEmpty {
       warnings.append(
-        "These secrets stay on your computer: \(heldBack.excerpt(upTo: SecretFile.mostNamed)). To send one, name that "
+        "These secrets stay on your computer: \(heldBack.namedSecrets). To send one, name that "
           + "file in `file_mounts`. To pass only variables, use --env or --env-file.")
     }
     if !privateKeys.isEmpty {

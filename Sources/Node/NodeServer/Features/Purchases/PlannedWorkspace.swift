@@ -1,7 +1,6 @@
 import Market
 import NodeAPI
 import NodeFiles
-import Workspaces
 
 /// What a workspace means for the plans of a rental.
 struct PlannedWorkspace: Sendable {
@@ -34,7 +33,7 @@ struct PlannedWorkspace: Sendable {
 
   private var secretsNote: String? {
     guard !secrets.isEmpty else { return nil }
-    let names = secrets.excerpt(upTo: SecretFile.mostNamed)
+    let names = secrets.namedSecrets
     guard !alsoSaved.contains(.logins) else { return "The provider gets the workspace's secrets: \(names)." }
     let kinds = (alsoSaved + [.logins]).map(\.rawValue).joined(separator: ",")
     return "These secrets are not sent to the machine: \(names). To send them: "
