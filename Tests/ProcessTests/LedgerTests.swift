@@ -13,7 +13,7 @@ extension ContainerTests {
         let (provider, renter) = (rental.provider, rental.renter)
         try await eventually("the buyer is told to pay first") {
           let quote = try await renter.command("quote", "1 h100-sxm-80g for 10m").output
-          return quote.contains("requires payment in advance") && quote.contains("costs only the time used")
+          return quote.contains("requires payment in advance") && quote.contains("Ending early costs the time")
         }
         let bid: OrderDocument = try await renter.document("bid", "1 h100-sxm-80g at 36 for 10m within 2h")
         #expect(bid.gpusTraded ?? 0 == 0)
