@@ -58,6 +58,16 @@ struct ByHandTests {
     #expect(books.journal(0).claimed.net == 0)
   }
 
+  @Test("hours that were waived, and that their buyer admits anyway, are their trade's revenue")
+  func admittedAfterWaiver() throws {
+    var books = traded()
+    finish(&books)
+    try books.perform(.waive(sale.trade, renter: renter.nodeID), by: 0)
+    books.heal()
+    try books.note(books.accounts(1).draft(.correction, with: provider.nodeID, micros: 5 * dollar, now: books.now))
+    #expect(books.accounts(0).revenue(with: renter.nodeID, by: .own)[sale.trade].micros == Self.totalMicros)
+  }
+
   @Test("a correction settles the same bill when an earlier trade's cancellation arrives last, as after a restore")
   func lateCancellation() throws {
     var books = traded()

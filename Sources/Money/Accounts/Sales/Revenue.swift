@@ -116,15 +116,19 @@ public struct Revenue: Sendable {
     }
   }
 
-  /// A correction names no trade. An admitted debt belongs to the oldest trades that no reading covers.
+  /// A correction names no trade. An admitted debt belongs to the oldest trades that no reading covers, and then to
+  /// hours that were delivered by hand and waived. Otherwise a claim would get nothing of what was paid for those.
   private mutating func addAdmissions(for charges: [Charge], in journal: Journal, _ rules: LeaseRules) {
+    let waived = charges.filter { $0.isByHand && journal.waived[$0.sale.trade] != nil }
     var uncovered = charges.map { charge in
       min(journal.uncoveredMicros(of: charge), max(0, charge.sale.terms.total.micros - journal.cost(of: charge)))
     }
+    uncovered += waived.map { max(0, $0.billedMicros - journal.cost(of: $0) - journal.uncoveredMicros(of: $0)) }
+    let candidates = charges + waived
     for (index, entry) in entries.enumerated() {
       guard case .unmeteredSale(let admission) = entry.source else { continue }
       var left = admission.micros
-      for (position, charge) in charges.enumerated() where charge.wasProposed(by: admission.time, rules) {
+      for (position, charge) in candidates.enumerated() where charge.wasProposed(by: admission.time, rules) {
         let micros = left.take(atMost: uncovered[position])
         uncovered[position] -= micros
         add(micros, of: index, for: charge, at: admission.time)
