@@ -21,7 +21,8 @@ async def main(program, data, locked_micros, work_seconds, patience):
             return json.loads(result.content[0].text)
 
         # On a busy machine, the container can take half a minute to become ready.
-        task = {"command": f"sleep {work_seconds}; echo 42 > outputs/answer", "gpus": 1, "duration": "1m", "max_price": 18}
+        command = f"sleep {work_seconds}; echo 42 > outputs/answer"
+        task = {"command": command, "gpus": 1, "duration": "1m", "max_price": 18}
         plan = await call("quote", **task)
         assert plan["locked_micros"] == int(locked_micros), plan
         job = (await call("launch", **task))["id"]
