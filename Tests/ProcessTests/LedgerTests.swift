@@ -9,7 +9,8 @@ extension ContainerTests {
   struct LedgerTests {
     @Test("a provider that strangers pay first gets its account back from the key alone, after a rotation")
     func payFirstAndRestore() async throws {
-      try await RentalScene.with(price: 36, settings: "credit: {stranger: 0, early_end: used}") { rental in
+      let settings = "credit: {stranger: 0, early_end: used}\npay: {other: cash}"
+      try await RentalScene.with(price: 36, settings: settings) { rental in
         let (provider, renter) = (rental.provider, rental.renter)
         try await eventually("the buyer is told to pay first") {
           let quote = try await renter.command("quote", "1 h100-sxm-80g for 10m").output
