@@ -19,7 +19,7 @@ struct IgnoreRules {
     patterns = stated.isEmpty ? [] : stated + [JobFolder.results]
   }
 
-  /// Git knows best what the patterns mean. Outside of a repository an empty one stands in.
+  /// Git knows best what the patterns mean. Outside of a repository, it is given an empty one.
   func remainingNames() throws -> [String] {
     if let names = try? namesInRepository(), !names.isEmpty { return names }
     let empty = FileManager.default.temporaryDirectory.path + "/p2pnode-\(UUID())"
