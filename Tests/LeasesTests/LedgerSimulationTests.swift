@@ -82,7 +82,8 @@ struct LedgerSimulationTests {
   func jobs() {
     var coverage = Coverage()
     for seed: UInt64 in [
-      1, 2, 3, 5, 6, 10, 18, 19, 39, 93, 103, 129, 146, 900_263, 910_108, 3_700_000_021, 3_700_000_028, 3_700_000_045,
+      1, 2, 3, 5, 6, 10, 18, 19, 27, 39, 93, 103, 129, 146, 900_263, 910_108, 3_700_000_021, 3_700_000_028,
+      3_700_000_045,
     ] {
       let run = LedgerSimulation(seed: seed, scenario: .jobs)
       #expect(run.violations == [], "simulate ledger --scenario jobs --trace \(seed)")

@@ -153,11 +153,13 @@ final class RunningNode {
 
   func change<Value>(_ body: (inout LedgerCore, inout [LedgerEffect]) throws -> Value) rethrows -> Value {
     var effects: [LedgerEffect] = []
-    let value = try body(&ledger, &effects)
-    for effect in effects { carryOut(effect) }
-    if let wake = ledger.nextWake { timer.set(after: max(5, wake - world.time)) }
-    dialler.set(after: 500)
-    return value
+    // As in the real node: a command that is refused may have brought the ledger up to date first.
+    defer {
+      for effect in effects { carryOut(effect) }
+      if let wake = ledger.nextWake { timer.set(after: max(5, wake - world.time)) }
+      dialler.set(after: 500)
+    }
+    return try body(&ledger, &effects)
   }
 
   private func carryOut(_ effect: LedgerEffect) {
