@@ -7,6 +7,7 @@ struct CommitmentAudit {
   let world: World
 
   func watch() {
+    world.deals.forEach(checkBlame)
     for deal in world.deals where deal.renter.cheat == nil {
       guard let lease = deal.renter.openLease(deal) else { continue }
       guard isUndisturbed(deal, lease) else {
@@ -32,6 +33,18 @@ struct CommitmentAudit {
         "\(deal) costs \(money(micros)) to end, after \(money(deal.highestEndingMicros))")
       deal.highestEndingMicros = max(deal.highestEndingMicros, micros)
     }
+  }
+
+  /// A renter that reports a sound machine has left it like any other.
+  private func checkBlame(for deal: Deal) {
+    guard deal.givenBackAt != nil, let lease = deal.provider.node?.ledger.leases.lease(deal.trade),
+      let ending = lease.earlyEnding, let machine = deal.provider.machine
+    else { return }
+    let wasSound = machine.changedAt < deal.soldAt && machine.workingGPUs == machine.gpus.count
+    let wasRunning = lease.record.isAccepted && ending.time + .minute < deal.terms.end
+    let hasProviderEnded = lease.record.ends.contains { $0.end.fault == .provider && $0.isSigned(by: .provider) }
+    guard wasSound, wasRunning, !hasProviderEnded, isUndisturbed(deal, lease) else { return }
+    world.require(ending.cause != .failure, .ending, "the provider takes the blame for \(deal)")
   }
 
   /// Time in which the machine could not be used is never billed, and a booking that could be left to lapse is free.
