@@ -15,10 +15,7 @@ package struct DownloadLog: Sendable {
 
   /// A line that is not written only keeps the results for longer.
   package func note(_ file: ResultFileDocument) {
-    let descriptor = open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0o600)
-    guard descriptor >= 0 else { return }
-    defer { close(descriptor) }
-    _ = WholeFile.write((Self.line(for: file) + "\n").utf8, to: descriptor)
+    _ = try? WholeFile.append((Self.line(for: file) + "\n").utf8, to: path)
   }
 
   func hasAll(in results: ResultFolder) throws -> Bool {

@@ -68,6 +68,18 @@ package enum WholeFile {
     Folder.sync(containing: path)
   }
 
+  /// Adds bytes to the end of a private file, which it creates if necessary.
+  ///
+  /// - Returns: the file's new length.
+  @discardableResult
+  package static func append(_ bytes: some Collection<UInt8>, to path: String) throws(FileError) -> Int {
+    let descriptor = open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0o600)
+    guard descriptor >= 0 else { throw .unwritable(path: path, errno: errno) }
+    defer { close(descriptor) }
+    if let failure = write(bytes, to: descriptor) { throw .unwritable(path: path, errno: failure) }
+    return lseek(descriptor, 0, SEEK_END)
+  }
+
   /// Writes all of `bytes`, and waits for a non-blocking descriptor.
   ///
   /// - Returns: nil on success, otherwise the `errno`.

@@ -91,7 +91,7 @@ package struct RentCommand: ReportingCommand, AccessDeclaring {
     guard WorkspaceDocument.isName(name) else {
       throw CommandFailure("--workspace", is: name, allowed: WorkspaceFolder.allowedNames)
     }
-    guard Program.isInstalled("rsync") else {
+    guard Program.find("rsync") != nil else {
       throw CommandFailure("a workspace needs rsync; get it with: apt install rsync")
     }
     return WorkspaceFolder(name, in: data.directory)

@@ -2,11 +2,6 @@ import Foundation
 import Programs
 
 extension Program {
-  static func isInstalled(_ name: String) -> Bool {
-    let path = ProcessInfo.processInfo.environment["PATH"] ?? "/usr/bin:/bin"
-    return path.split(separator: ":").contains { access("\($0)/\(name)", X_OK) == 0 }
-  }
-
   /// Runs a program in the place of this one. Returns only when that fails, with the `errno`.
   static func become(_ name: String, _ arguments: [String]) -> Int32 {
     // The threads of Swift's runtime block signals, and its sockets ignore SIGPIPE. The program would inherit both.

@@ -59,7 +59,7 @@ package struct SSHHosts {
 
   static func requireSSH() throws(CommandFailure) {
     let advice = "apt install openssh-client (Debian, Ubuntu), dnf install openssh-clients (Fedora)"
-    guard Program.isInstalled("ssh") else { throw CommandFailure("ssh is not installed; get it with: \(advice)") }
+    guard Program.find("ssh") != nil else { throw CommandFailure("ssh is not installed; get it with: \(advice)") }
     // An ssh that cannot start, as for a user id without a name, would make a paid machine look dead.
     do { try Program.run("ssh", ["-V"]) } catch { throw CommandFailure("ssh does not run here: \(error.firstMessage)") }
   }
@@ -85,7 +85,7 @@ package struct SSHHosts {
     -> @Sendable (LeaseDocument) -> String
   {
     guard User.computer.hasNode else { return { "p2pnode ssh \($0.name)" } }
-    let name = Program.isInstalled("p2pnode") ? "p2pnode" : Program.ownPath.shellWord
+    let name = Program.find("p2pnode") != nil ? "p2pnode" : Program.ownPath.shellWord
     let long = "\(name) ssh \(isStandard(directory) ? "" : "--data \(directory.path.shellWord) ")"
     guard let identity = try? SSHHosts(directory).identity else { return { long + $0.name } }
     return { lease in

@@ -33,12 +33,8 @@ public struct LeaseHistory: Sendable {
   func noteLeaving(_ lease: String, nowMs: Int64) throws { try append(.left(lease: lease, timeMs: nowMs)) }
 
   private func append(_ event: Event) throws {
-    let file = open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0o600)
-    guard file >= 0 else { throw StorageError(errno: errno, path) }
-    defer { close(file) }
     // With the line break first, a line that a crash has cut short does not spoil the next one.
-    let line = [UInt8(ascii: "\n")] + (try WorkerJSON.line(event)).dropLast()
-    if let problem = WholeFile.write(line, to: file) { throw StorageError(errno: problem, path) }
+    try WholeFile.append([UInt8(ascii: "\n")] + WorkerJSON.line(event).dropLast(), to: path)
   }
 
   /// All stays, the earliest first, and the number of lines that cannot be read.

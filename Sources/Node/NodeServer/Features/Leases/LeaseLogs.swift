@@ -69,12 +69,7 @@ final class LeaseLogs: Sendable {
 
   private func write(_ bytes: Data, to path: String) {
     mkdir(directory, 0o700)
-    let file = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
-    guard file >= 0 else { return }
-    let failure = WholeFile.write(bytes, to: file)
-    let length = lseek(file, 0, SEEK_END)
-    close(file)
-    guard failure == nil, length > 2 * Self.keptBytes else { return }
+    guard let length = try? WholeFile.append(bytes, to: path), length > 2 * Self.keptBytes else { return }
     let kept = String(decoding: Self.tail(of: path, limit: Self.keptBytes), as: UTF8.self)
     try? WholeFile.replace(path, with: kept)
   }
