@@ -1,4 +1,5 @@
 import CommandSupport
+import Files
 import Foundation
 import NodeAPI
 import NodeClient
@@ -8,6 +9,8 @@ import Programs
 
 /// Runs `ssh` again whenever its connection is lost, for as long as the lease lasts.
 struct LastingConnection {
+  /// The option with which `ssh` exits if a tunnel cannot be opened.
+  static let requiringTunnels: String = "-oExitOnForwardFailure=yes"
   /// The status with which `ssh` reports a failure of its own.
   private static let lostStatus: Int32 = 255
   private static let longestPause = Duration.seconds(10)
@@ -15,6 +18,8 @@ struct LastingConnection {
   private let hosts: SSHHosts
   private let words: [String]
   private let shell: LastingShell?
+  /// Whether all that `ssh` can say once it is logged in is that it has lost the connection, which this explains better.
+  private var holdsMessages: Bool { words.isEmpty || words.contains(Self.requiringTunnels) }
 
   /// Keeps up tunnels, and an interactive shell if there is one.
   init(_ hosts: SSHHosts, words: [String], shell: LastingShell? = nil) {
@@ -38,16 +43,20 @@ struct LastingConnection {
   /// - Returns: the exit status of `ssh`, once it has ended for another reason or could not connect at all.
   func run(to first: LeaseDocument) async throws -> Int32 {
     let marker = "\(NSTemporaryDirectory())/p2pnode-connected-\(Hex.encode(Sodium.randomBytes(count: 16)))"
+    let messages = marker + ".log"
     var lease = first
     var hasConnected = false
     var pause = Duration.seconds(1)
     while true {
       // ssh runs this once it is logged in and its tunnels listen.
       let command = ": > \(marker.shellWord)"
-      let options = ["-oPermitLocalCommand=yes", "-oLocalCommand=\(SSHHosts.literal(command))"]
+      var options = ["-oPermitLocalCommand=yes", "-oLocalCommand=\(SSHHosts.literal(command))"]
+      if holdsMessages { options += ["-E", messages] }
       shell?.scrollScreenAway()
       let status = try await hosts.runSSH(to: lease, options + words + (shell?.arguments ?? []))
       let wasOpen = unlink(marker) == 0
+      if !wasOpen, let text = WholeFile.kernelText(messages), !text.isEmpty { Terminal.write(text, to: .error) }
+      unlink(messages)
       hasConnected = hasConnected || wasOpen
       guard status == Self.lostStatus, hasConnected else { return status }
 

@@ -228,7 +228,8 @@ final class LedgerRuntime {
       logger.warning(
         "rejected a message about a lease or an account", metadata: ["node": "\(other.short())", "why": "\(error)"])
     case .limits(let new):
-      if limits.otherBuyers == .any, new.otherBuyers != .any, core.accounts.strangerBudget.spentMicros > 0 {
+      let givesCredit = core.accounts.policy.strangerMicros > 0 && core.accounts.strangerBudget.spentMicros > 0
+      if limits.otherBuyers == .any, new.otherBuyers != .any, givesCredit {
         logger.warning("credit.strangers is almost used up; new strangers must pay in advance")
       }
       limits = new
