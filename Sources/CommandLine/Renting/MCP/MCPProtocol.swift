@@ -85,6 +85,8 @@ enum MCPProtocol {
   static func error(_ code: ErrorCode, _ message: String, id: JSONValue, data: JSONValue? = nil) -> JSONValue {
     var error: [String: JSONValue] = ["code": .integer(code.rawValue), "message": .string(message)]
     error["data"] = data
+    // MCP's schema has no null id.
+    if case .null = id { return ["jsonrpc": "2.0", "error": .object(error)] }
     return ["jsonrpc": "2.0", "id": id, "error": .object(error)]
   }
 
