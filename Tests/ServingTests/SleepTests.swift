@@ -71,6 +71,8 @@ struct SleepTests {
       try await stage.route(to: [], waking: terms)
       #expect(try await stage.request("GET /v1/models", headers: key).read(until: "qwen3").hasPrefix("HTTP/1.1 200"))
       #expect(try await stage.request("GET /health", headers: key).read(until: "asleep").hasPrefix("HTTP/1.1 200"))
+      #expect(try await stage.request("GET /api/ps", headers: key).read(until: "[]}").hasSuffix(#"{"models":[]}"#))
+      #expect(try await stage.request("HEAD /", headers: key).read(until: "\r\n\r\n").hasPrefix("HTTP/1.1 200"))
       #expect(try await stage.request("POST /v1/completions").read(until: "invalid_api").hasPrefix("HTTP/1.1 401"))
       try await stage.route(to: [], waking: WakingTerms(version: 1, probePath: "/health", canWake: false))
       #expect(try await stage.request("GET /health", headers: key).read(until: "no_replica").hasPrefix("HTTP/1.1 503"))
@@ -90,6 +92,11 @@ struct SleepTests {
       try await stage.wait { $0.openUses == 1 }
       next.close()
       try await stage.wait { $0.openUses == 0 }
+
+      let hopeless = try await stage.request("POST /v1/completions", headers: key)
+      try await stage.wait { $0.openUses == 1 }
+      try await stage.route(to: [], waking: WakingTerms(version: 2, probePath: "/health", canWake: false))
+      #expect(await hopeless.read(until: "no_replica").hasPrefix("HTTP/1.1 503"))
     }
   }
 }

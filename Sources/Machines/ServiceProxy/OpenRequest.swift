@@ -61,7 +61,12 @@ final class OpenRequest: AnswerReader {
     }
     beginUse()
     guard pool.enqueue(self) else { return fail(.overloaded) }
-    guard waitingDeadline == nil else { return }
+    if waitingDeadline == nil { restartWait() }
+  }
+
+  /// Gives it the time that the pool allows now.
+  func restartWait() {
+    waitingDeadline?.cancel()
     waitingDeadline = pool.loop.assumeIsolated().scheduleTask(in: pool.waitingTime) { self.fail(.noReplica) }
   }
 

@@ -16,6 +16,7 @@ final class ReplicaPool {
   var options = ProxyOptions()
   var waking: WakingTerms? {
     didSet {
+      if oldValue?.canWake == true, waking?.canWake != true { for request in waiting { request.restartWait() } }
       guard waking?.version != oldValue?.version || waking?.probePath != oldValue?.probePath else { return }
       statusAnswers = StatusAnswers(probePath: waking?.probePath)
     }

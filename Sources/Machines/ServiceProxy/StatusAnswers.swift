@@ -11,6 +11,8 @@ struct StatusAnswers {
   static let maximumBytes: Int = 1 << 20
   /// The lists of models in the APIs of OpenAI and Ollama.
   private static let modelPaths: Set<String> = ["/v1/models", "/api/tags"]
+  /// Ollama's list of the models in memory, which Open WebUI asks for after each list of models.
+  private static let loadedModelsPath: String = "/api/ps"
 
   /// Nil for a service that never sleeps.
   private let probePath: String?
@@ -22,15 +24,19 @@ struct StatusAnswers {
   func covers(_ request: HTTPRequestHead) -> Bool {
     guard let probePath, request.method == .GET || request.method == .HEAD else { return false }
     guard !request.isNavigation, !request.headers.contains(name: "upgrade") else { return false }
-    return request.uri == probePath || Self.modelPaths.contains(request.uri)
+    // Each of Ollama's commands begins with this.
+    let isHeartbeat = request.method == .HEAD && request.uri == "/"
+    return isHeartbeat || [probePath, Self.loadedModelsPath].contains(request.uri)
+      || Self.modelPaths.contains(request.uri)
   }
 
   /// Nil if only a replica can answer.
   func answer(to request: HTTPRequestHead) -> Answer? {
     guard covers(request) else { return nil }
+    if request.uri == Self.loadedModelsPath { return Answer(json: #"{"models":[]}"#) }
     if let known = latest[request.uri] { return known }
     guard !Self.modelPaths.contains(request.uri) else { return nil }
-    return Answer(contentType: "application/json", body: ByteBuffer(string: #"{"status":"asleep"}"#))
+    return Answer(json: #"{"status":"asleep"}"#)
   }
 
   /// An answer without its body yet, if a replica's is worth keeping.
@@ -41,4 +47,8 @@ struct StatusAnswers {
   }
 
   mutating func keep(_ answer: Answer, to request: HTTPRequestHead) { latest[request.uri] = answer }
+}
+
+extension StatusAnswers.Answer {
+  fileprivate init(json: String) { self.init(contentType: "application/json", body: ByteBuffer(string: json)) }
 }

@@ -48,10 +48,12 @@ struct ServiceWarnings {
     if let buyer = jobs.first(where: { $0.state == .buying && $0.isBuying }) {
       return "A replica is waiting for its purchase. See why with: p2pnode job \(buyer.id)"
     }
-    let shortage = "A replica is waiting for a free machine, which costs nothing."
+    let waiting = fleet.replicas.filter { $0.phase == .waiting }.map(\.job)
+    guard let job = jobs.first(where: { waiting.contains($0.id) }) else { return "A replica is waiting for a machine." }
+    let cause = "A replica has no machine: \(job.note)."
     let limits = fleet.target(of: service)?.limitedTask.resources.compactMap(\.hourlyMicros)
-    guard let limit = limits?.max() else { return shortage }
-    return "\(shortage) It pays at most \(Decimal.format(micros: limit)) \(service.currency) an hour. To pay more, run "
+    guard job.isPricedOut, let limit = limits?.max() else { return cause }
+    return "\(cause) It pays at most \(Decimal.format(micros: limit)) \(service.currency) an hour. To pay more, run "
       + "serve again with --max-price."
   }
 

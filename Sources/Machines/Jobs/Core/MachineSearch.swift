@@ -183,8 +183,7 @@ struct MachineSearch: Sendable {
         + "To raise it: p2pnode job \(context.job.id) budget AMOUNT"
     }
     if let hourlyMicros = found.hourlyMicrosAboveLimit {
-      return
-        "waiting for a machine within the price limit; a free one costs \(context.price(hourlyMicros: hourlyMicros))"
+      return "\(Job.pricedOutNote); a free one costs \(context.price(hourlyMicros: hourlyMicros))"
     }
     let reason = found.skipped.first?.obstacle.map { " (\($0))" } ?? ""
     return "waiting for a free machine, which costs nothing\(reason)\(avoidanceNote(context))"
@@ -198,6 +197,13 @@ struct MachineSearch: Sendable {
     let names = context.job.avoided.sorted().map(IdentifierPrefix.short)
     return names.isEmpty ? "" : ". It does not return to \(names.joined(separator: ", "))"
   }
+}
+
+extension Job {
+  fileprivate static let pricedOutNote: String = "waiting for a machine within the price limit"
+
+  /// Whether its last search has found only machines above its price limit.
+  package var isPricedOut: Bool { note.hasPrefix(Self.pricedOutNote) }
 }
 
 extension JobQueue.Obstacle {
