@@ -174,7 +174,8 @@ struct ConfigurationTests {
       "? &a\(index) [\(Array(repeating: "*a\(index - 1)", count: 9).joined(separator: ","))]\n: 1\n"
     }
     let bomb = try SettingsDirectory("? &a0 [x]\n: 1\n" + (1...8).map(level).joined())
-    #expect(throws: ConfigurationError.aliases(path: bomb.file, count: 72, limit: 8)) { try bomb.settings() }
+    let error = #expect(throws: ConfigurationError.self) { try bomb.settings() }
+    #expect(error?.description.contains("has 72 YAML aliases (*name); allowed: at most 24") == true)
     _ = try SettingsDirectory(String(repeating: "# *a* and *b*\n", count: 20)).settings()
   }
 

@@ -2,6 +2,7 @@ import Invoicing
 import Market
 import NodeCrypto
 import Records
+import YAMLErrors
 import Yams
 
 /// The settings under `invoice`, checked.
@@ -132,7 +133,7 @@ private struct CustomerEntry {
     self.location = location
     let key = InvoiceSettings.Keys.customers
     let name = "entry \(position) of \(key.name)"
-    guard let mapping = (try? Yams.compose(yaml: text))?.mapping else {
+    guard YAMLAliases.excess(in: text) == nil, let mapping = (try? Yams.compose(yaml: text))?.mapping else {
       throw .value(name: name, location: location, value: text, allowed: key.allowed)
     }
     for (label, value) in mapping {

@@ -7,8 +7,6 @@ package enum ConfigurationError: Error, Equatable, CustomStringConvertible {
   case unreadable(String)
   /// The file is not YAML, or not a mapping of keys.
   case notYAML(path: String, why: String)
-  /// The file has more aliases than are allowed.
-  case aliases(path: String, count: Int, limit: Int)
   /// An unknown key; `location` is where it was found, `near` what was probably meant, `known` all settings.
   case unknownKey(String, location: String, near: [String], known: [String])
   /// A value where a section is expected, or the other way round.
@@ -22,8 +20,6 @@ package enum ConfigurationError: Error, Equatable, CustomStringConvertible {
     switch self {
     case .unreadable(let why): return why
     case .notYAML(let path, let why): return "\(path) is not a valid configuration file: \(why)"
-    case .aliases(let path, let count, let limit):
-      return "\(path) has \(count) YAML aliases (*name); allowed: at most \(limit)"
     case .unknownKey(_, _, let near, let known):
       let sections = Set(known.map { $0.prefix { $0 != "." } }).sorted()
       return near.isEmpty ? "\(brief) Allowed: \(sections.joined(separator: ", "))" : brief

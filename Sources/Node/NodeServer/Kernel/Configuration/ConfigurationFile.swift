@@ -11,9 +11,6 @@ import Yams
 struct ConfigurationFile: Sendable {
   /// The largest file in bytes, hundreds of times the size of all settings.
   static let maximumBytes = 256 << 10
-  /// The most aliases (`*name`) of anchors (`&name`). Lists of aliases of lists of aliases make each further one
-  /// multiply the nodes that a parser has to look at.
-  static let maximumAliases = 8
 
   /// The file's path.
   let path: String
@@ -40,7 +37,7 @@ struct ConfigurationFile: Sendable {
   {
     // No setting has a dash.
     let text = PlainText.withHyphens(text)
-    try Self.checkAliases(in: text, path: path)
+    if let excess = YAMLAliases.excess(in: text) { throw .notYAML(path: path, why: "it \(excess)") }
     let root: Node?
     do { root = try Yams.compose(yaml: text) } catch { throw .notYAML(path: path, why: YAMLErrorText.format(error)) }
     guard let root, root.null == nil else { return nil }
@@ -98,21 +95,5 @@ struct ConfigurationFile: Sendable {
           name, location: location(path, line), near: NearestWord.suggestions(for: name, among: names), known: names)
       }
     }
-  }
-
-  /// Counts what may be aliases, in comments too: telling those apart takes the parser that this protects. Without an
-  /// anchor there is none.
-  private static func checkAliases(in text: String, path: String) throws(ConfigurationError) {
-    func count(_ sign: UInt8) -> Int {
-      zip(text.utf8, text.utf8.dropFirst()).count(where: { $0 == sign && canBeginName($1) })
-    }
-    let aliases = count(UInt8(ascii: "*"))
-    guard aliases <= maximumAliases || count(UInt8(ascii: "&")) == 0 else {
-      throw .aliases(path: path, count: aliases, limit: maximumAliases)
-    }
-  }
-
-  private static func canBeginName(_ byte: UInt8) -> Bool {
-    byte.isDigit || (byte | 0x20).isLowercaseLetter || byte == UInt8(ascii: "-") || byte == UInt8(ascii: "_")
   }
 }

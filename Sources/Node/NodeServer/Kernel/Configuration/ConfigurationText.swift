@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import YAMLErrors
 import Yams
 
 /// The text of `config.yaml`, for editing. Only the sections that change are rewritten, so the owner's comments
@@ -13,6 +14,9 @@ package struct ConfigurationText {
   init(path: String) throws(ConfigurationError) {
     self.path = path
     original = try ConfigurationFile.text(at: path)
+    if let excess = YAMLAliases.excess(in: original) {
+      throw ConfigurationError.notYAML(path: path, why: "it \(excess)")
+    }
     text = original
   }
 
