@@ -1,6 +1,7 @@
 import Market
 import NodeAPI
 import NodeConsole
+import Programs
 import Purchasing
 import Testing
 import WorkerProtocol
@@ -54,8 +55,16 @@ struct TemplateTests {
       ("downloads: [{url: \"file:///etc/passwd\", to: a}]", "http or https"),
       ("downloads: [{url: \"https://a/b\", to: ../a}]", "below /workspace"),
       ("downloads: [{url: \"https://a/b\", to: /etc/a}]", "below /workspace"),
-      ("downloads: [{url: \"https://a/%2e%2e\", to: a/}]", "below /workspace"),
-      ("downloads: [{url: \"https://a\", to: a/}]", "below /workspace"),
+      ("downloads: [{url: \"https://civitai.com/api/download/models/1?token=a\", to: a/}]", "--env CIVITAI_TOKEN"),
+      ("downloads: [{url: \"https://civitai.com/models/1\", to: a/}]", "names no version"),
+      ("downloads: [{url: \"https://huggingface.co/a/b\", to: a/}]", "a repository's page"),
+      ("tool: {folders: [../a]}\nrun: a", "folders below /workspace"),
+      ("a: &-0 [z]\nb: [" + String(repeating: "*-0, ", count: 25) + "]", "25 YAML aliases"),
+      ("a: &x [z]\nb: [" + String(repeating: " # \n*x,", count: 25) + "]", "25 YAML aliases"),
+      (
+        "a: &x [" + String(repeating: "z,", count: 100_000) + "]\nb: [" + String(repeating: "*x,", count: 16) + "]",
+        "at most 15"
+      ),
       ("downloads: [{url: \"https://a/b\", to: \"*\"}]", "below /workspace"),
       ("downloads: [{url: \"https://a/b\", to: a, sha256: abc}]", "64 hexadecimal"),
       ("downloads: [{url: \"https://a/b\", to: a}, {url: \"https://a/c\", to: a/}]", "inside the other"),
@@ -63,6 +72,69 @@ struct TemplateTests {
   func refused(yaml: String, reason: String) {
     let error = #expect(throws: TaskFileError.self) { try template(yaml) }
     #expect(error?.description.contains(reason) == true)
+  }
+
+  @Test("a script's globs and redirections are not taken for aliases")
+  func globs() throws {
+    _ = try template("run: |\n" + String(repeating: "  rm *.a - *b 2>&1 &>log\n", count: 100))
+  }
+
+  /// Runs a shipped template's start command, with scripts in the place of some programs.
+  private func start(_ name: String, variables: String = "", programs: [String: String]) throws -> String {
+    let directory = try TemporaryDirectory()
+    for (program, script) in programs { _ = try directory.write("#!/bin/sh\n\(script)\n", to: program) }
+    let command = try #require(Template(named: name, classes: classes).startCommand)
+      .replacing("/workspace", with: directory.path).replacing("/tmp/launcher", with: directory.path + "/launcher")
+    let preamble = "exec 2>&1; cd \(directory.path); chmod +x *; export PATH=$PWD:$PATH TMPDIR=$PWD \(variables)"
+    return try Program.run("sh", ["-c", "\(preamble)\n\(command)"])
+  }
+
+  @Test("vLLM gets every GPU, and the renter's options last", arguments: [(1, 1, 1), (4, 4, 1), (6, 2, 3)])
+  func vllm(gpus: Int, tensor: Int, pipeline: Int) throws {
+    let words = try start(
+      "vllm", variables: #"MODEL=m EXTRA_ARGS="--config '{\"a\": 1}'""#,
+      programs: ["nvidia-smi": "seq -f 'GPU %g: a' \(gpus)", "vllm": #"printf '%s|' "$@""#])
+    #expect(
+      words.hasSuffix(#"--tensor-parallel-size|\#(tensor)|--pipeline-parallel-size|\#(pipeline)|--config|{"a": 1}|"#))
+  }
+
+  @Test("LLaMA-Factory's trainer finishes although its page reads nothing, and the page still gets its last error")
+  func trainer() throws {
+    let program = """
+      [ "$1" = webui ] || { head -c 1000000 /dev/zero | tr '\\0' . >&2; echo "no memory" >&2; exit 3; }
+      exec python3 -c 'from subprocess import *
+      trainer = Popen(["llamafactory-cli", "train"], stderr=PIPE, text=True)
+      print(trainer.wait(timeout=50), trainer.stderr.read()[-10:])'
+      """
+    let log = try start("llamafactory", programs: ["llamafactory-cli": program, "pip": #"echo "$@""#, "cp": ""])
+    #expect(log.contains("bitsandbytes") && log.contains("3 no memory"), "\(log)")
+  }
+
+  @Test("ComfyUI runs each node's installer, and starts although one fails")
+  func comfyUI() throws {
+    let git = "mkdir -p custom_nodes/a custom_nodes/b; touch custom_nodes/a/install.py custom_nodes/b/install.py"
+    let python = #"echo "python $* in ${PWD##*/}"; [ "${PWD##*/}" != a ]"#
+    let log = try start("comfyui", programs: ["git": git, "g++": "", "pip": "", "python": python])
+    #expect(log.contains("[custom_nodes/a/ could not be installed]\npython install.py in b\npython main.py"), "\(log)")
+  }
+
+  @Test("make check-software reports a pin that has fallen behind, or whose tag is gone")
+  func stalePins() throws {
+    let directory = try TemporaryDirectory()
+    let ollama = SoftwareTable().ollama.name.split(separator: ":")[1]
+    _ = try directory.write("#!/bin/sh\necho \(ollama) 9.1.0 9.2.0 9.3.1 9.4.0-rc1", to: "podman")
+    _ = try directory.write("#!/bin/sh\ngrep -oh 'v0[0-9.]*' $TEMPLATE | sed s,^,refs/tags/,", to: "git")
+    var table = SoftwareTable()
+    table.torchBuilds = []
+    let root = #filePath.split(separator: "/").dropLast(3).map { "/\($0)" }.joined()
+    let script = """
+      cd \(directory.path); chmod +x *
+      TEMPLATE=\(root)/Sources/Machines/TaskFiles/Templates/comfyui.yaml PATH=$PWD:$PATH \(root)/scripts/check-software uv
+      """
+    let ended = try Program.outcome(of: "sh", ["-c", script], input: WorkerJSON.line(table), within: .seconds(60))
+    let report = String(decoding: ended.output, as: UTF8.self)
+    #expect(ended.exit == .status(1) && report.contains(/outdated ollama: .* is 3 releases behind/), "\(report)")
+    #expect(report.contains(/ok +comfyui: https:.* 0 releases/) && report.contains(/outdated vllm: .* has no tag/))
   }
 
   @Test("a template gets a variable of this shell only through --env")

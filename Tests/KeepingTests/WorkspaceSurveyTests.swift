@@ -9,7 +9,7 @@ struct WorkspaceSurveyTests {
   private func survey(after commands: String) throws -> WorkspaceSurvey {
     let folder = NSTemporaryDirectory() + "survey-\(UUID())"
     defer { try? FileManager.default.removeItem(atPath: folder) }
-    let script = WorkspaceSurvey.script.replacing("cd /workspace", with: "cd \(folder)")
+    let script = WorkspaceSurvey.script(updatingRecords: true).replacing("cd /workspace", with: "cd \(folder)")
     let shell = Process()
     let output = Pipe()
     shell.executableURL = URL(fileURLWithPath: "/bin/sh")
@@ -36,17 +36,30 @@ struct WorkspaceSurveyTests {
     #expect(!found.exclusions(saving: [.downloads]).contains("/.cache/pip"))
   }
 
-  @Test("a model that the renter has created keeps its blobs, also those that it shares with a pulled one")
-  func ollama() throws {
+  @Test("the renter can list paths that are not saved, also in a file from Windows")
+  func ignored() throws {
     let found = try survey(
-      after: """
-        mkdir -p .ollama/models/blobs .ollama/models/manifests/library && cd .ollama/models
-        for blob in aa bb cc dd-partial; do echo weights > blobs/sha256-$blob; done
-        printf '{"layers":["sha256:aa","sha256:bb"]}' > manifests/library/pulled
-        echo '{"layers":["sha256:bb","sha256:cc"]}' > manifests/library/mine
-        """)
-    let names = found.exclusions(saving: []).filter { $0.hasPrefix("/.ollama/models/") }.map { $0.dropFirst(16) }
-    #expect(names == ["manifests/library/pulled", "blobs/sha256-aa", "blobs/sha256-dd-partial"])
+      after: #"""
+        mkdir -p data/big 'my runs/1' 'my runs/2' && echo a > data/big/a
+        printf '\357\273\277/workspace/data/big/\r\n# a comment\r\n\r\n..\r\nmissing\r\nmy runs/*' > .p2pnodeignore
+        """#)
+    #expect(found.leftOut(saving: []).map(\.paths) == [["data/big", "my runs/*"]])
+    #expect(found.exclusions(saving: []).suffix(2) == ["/data/big", "/my runs/*"])
+    #expect(found.leftOut(saving: [.ignored]).isEmpty)
+  }
+
+  @Test("the renter hears of downloads at the first large save of models, and not at later ones")
+  func largeSave() throws {
+    var downloads = WorkspaceDownloads()
+    downloads.update(from: try survey(after: "truncate -s 200M a.safetensors; truncate -s 2G data.bin")) { _ in false }
+    #expect(downloads.largeSaveText(workspace: "art") == nil)
+    let large = try survey(after: "mkdir m; truncate -s 2G 'm/my model.safetensors'")
+    downloads.update(from: large) { _ in false }
+    #expect(downloads.largeSaveText(workspace: "art")?.hasPrefix("2.1 GB of models, such as m/my model.") == true)
+    for isSaved in [true, false] {
+      downloads.update(from: large) { _ in isSaved }
+      #expect(downloads.largeSaveText(workspace: "art") == nil)
+    }
   }
 
   @Test("uv's cache is saved if an environment links into it")
@@ -59,7 +72,7 @@ struct WorkspaceSurveyTests {
 
   @Test("a machine cannot make a save exclude other files, or overflow its sums")
   func strangeOutput() {
-    let lines = ["pulled .ollama/models/../../* sha256:aa", "blob 1 .ollama/models/$(x)-partial", "size 1 thesis"]
+    let lines = ["download 1 - - ../*", "ignored 1 $(x)", "size 1 thesis"]
     let sizes = Array(repeating: "size \(Int64.max) .cache/pip", count: 10_000)
     let found = WorkspaceSurvey(output: (lines + sizes).joined(separator: "\n"))
     #expect(found.exclusions(saving: []) == WorkspaceSurvey().exclusions(saving: []))

@@ -12,7 +12,7 @@ struct LedgerSimulationTests {
     "changes nothing": [
       "POST check", "POST orders/{id}/check", "POST quote", "POST preview", "POST purchases/plan", "POST verify",
       "POST ping",
-      "POST notify/test", "POST leases/{id}/tunnel", "worker status", "worker who",
+      "POST notify/test", "POST leases/{id}/tunnel", "POST templates/read", "worker status", "worker who",
     ],
     "decides only who may connect or give commands": [
       "POST peers/reload", "POST dashboard", "POST tokens", "POST tokens/{name}/revoke", "PUT tokens/{name}/budget",
@@ -31,6 +31,9 @@ struct LedgerSimulationTests {
     "only keeps the market's core from trading, which PauseTests play": ["POST pause", "DELETE pause"],
     "only cancels orders, which TradingProgramTests play": ["POST cancel", "PUT tags/{tag}"],
     "only ends the keeping of files early, as an eviction does": ["POST leases/{id}/erase"],
+    "does what a renter could do in a shell": [
+      "POST rentals/{id}/downloads", "POST rentals/{id}/restart", "PUT rentals/{id}/file", "DELETE workspaces/{name}",
+    ],
     "only marks what the owner has read": ["POST news/read"],
     "applies only with bank transfers, which PledgeTests play": ["POST accounts/{node}/payout"],
     "says where money goes outside the node": ["PUT payment-methods"],

@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import os
 import re
 import ssl
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -56,4 +57,6 @@ server = ThreadingHTTPServer(("127.0.0.1", 5443), Handler)
 tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
 tls.load_cert_chain(FOLDER / "server.pem", FOLDER / "server.key")
 server.socket = tls.wrap_socket(server.socket, server_side=True)
-server.serve_forever()
+# Its caller continues once it listens.
+if os.fork() == 0:
+    server.serve_forever()

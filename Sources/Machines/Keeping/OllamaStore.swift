@@ -1,49 +1,35 @@
-/// Ollama's models, where those that the renter has made share one folder of blobs with those that were pulled.
+import WorkerProtocol
+
+/// Ollama's models. Their manifests are saved like any file, and their weights count as downloads if a registry has them.
 ///
-/// `ollama create` ends a manifest with a line break. `ollama pull` stores it as the registry sent it, which is without
-/// one. A manifest that cannot be told that way counts as the renter's.
-struct OllamaStore: Sendable {
+/// Asking the registry is right under both of Ollama's layouts, also for a model that was copied or made from a pulled one.
+enum OllamaStore {
   static let path: String = ".ollama/models"
+  /// Smaller blobs are saved. Among them are the manifests that a list of manifests names.
+  private static let largeBytes: Int = 1_000_000
 
-  /// Prints a line for each blob, and one for each manifest with its digests.
-  static let script: String = """
-    if [ -d \(path)/manifests ]; then
-      for blob in \(path)/blobs/*; do du -k "$blob" 2> /dev/null | while read -r size rest; do echo "blob $size $blob"; done; done
-      find \(path)/manifests -type f | while read -r manifest; do
-        if [ -n "$(tail -c 1 "$manifest")" ]; then origin=pulled; else origin=made; fi
-        echo "$origin $manifest" $(grep -o 'sha256:[0-9a-f]*' "$manifest")
+  /// Adds a record for each large blob that its model's registry has. It needs ``DownloadRecords/functions``.
+  ///
+  /// `ollama create` ends a manifest with a line break, so the names of those models are not sent to anybody.
+  static let script: String = #"""
+    digests() { grep -o 'sha256:[0-9a-f]\{64\}' "$1" | cut -c 8-; }
+    note_blob() {
+      path=\#(path)/blobs/sha256-$1 url=https://$host/v2/$model/blobs/sha256:$1
+      size=$(stat -c %s "$path" 2> /dev/null) && [ "$size" -ge \#(largeBytes) ] || return
+      load "$(record)"
+      is_intact || {
+        has_curl && curl -qfsIL -m 5 --proto =https "$url" | tr -d '\r' | grep -qix "content-length: *$size" &&
+          note "$(stamp)" "$1" "$url"
+      }
+      true
+    }
+    for manifest in \#(path)/manifests*/*/*/*/*; do
+      [ -f "$manifest" ] && [ -n "$(tail -c 1 "$manifest")" ] || continue
+      model=${manifest#\#(path)/*/} host=${model%%/*} model=${model#*/} model=${model%/*}
+      [ "$host" != ollama.com ] || host=registry.ollama.ai
+      for outer in $(digests "$manifest"); do
+        note_blob "$outer" || for inner in $(digests "$path" 2> /dev/null); do note_blob "$inner"; done
       done
-    fi
-    """
-
-  private var pulledManifests: [String] = []
-  private var pulledBlobs: Set<String> = []
-  private var madeBlobs: Set<String> = []
-  private var bytesByBlob: [String: Int64] = [:]
-
-  mutating func addBlob(at path: String, bytes: Int64) {
-    if Self.isPlain(path) { bytesByBlob[path] = bytes }
-  }
-
-  mutating func addManifest(at path: String, digests: ArraySlice<String>, isPulled: Bool) {
-    let blobs = digests.map { "\(Self.path)/blobs/\($0.replacing(":", with: "-"))" }
-    guard isPulled, Self.isPlain(path) else { return madeBlobs.formUnion(blobs) }
-    pulledManifests.append(path)
-    pulledBlobs.formUnion(blobs)
-  }
-
-  /// The files that only pulled models need.
-  var pulledPaths: [String] { pulledManifests + unneededBlobs }
-  var pulledBytes: Int64 { unneededBlobs.compactMap { bytesByBlob[$0] }.reduce(0) { min($0 + $1, 1 << 50) } }
-
-  /// Downloads that are under way count too.
-  private var unneededBlobs: [String] {
-    bytesByBlob.keys.filter { (pulledBlobs.contains($0) && !madeBlobs.contains($0)) || $0.contains("-partial") }
-      .sorted()
-  }
-
-  /// Whether a path is in the store, and means nothing else to rsync or a shell.
-  private static func isPlain(_ text: String) -> Bool {
-    text.hasPrefix(path + "/") && !text.contains("..") && text.wholeMatch(of: /[A-Za-z0-9._:\/-]{1,300}/) != nil
-  }
+    done
+    """#
 }

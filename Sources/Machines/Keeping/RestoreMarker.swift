@@ -20,10 +20,11 @@ package struct RestoreMarker: Sendable {
     sparePath = "/\(name)"
   }
 
-  /// A start command that waits for the files. The wait is part of the command, so it works with every provider.
+  /// A start command that waits for the files, and fetches the downloads. The wait is part of the command, so it works with every provider.
   package func gated(_ command: String) -> String {
     let wait = "until [ -e \(path) ] || [ -e \(sparePath) ]; do PATH=$PATH:/usr/bin:/bin sleep 1; done"
-    return "\(wait) \(Self.gateComment)\n\(command)"
+    let fetch = "[ ! -f \(DownloadRecords.restoreScript) ] || /bin/sh \(DownloadRecords.restoreScript)"
+    return "\(wait); \(fetch) \(Self.gateComment)\n\(command)"
   }
 
   /// A start command as the renter has written it.

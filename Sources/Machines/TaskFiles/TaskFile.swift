@@ -1,6 +1,7 @@
 import Foundation
 import Jobs
 import NodeAPI
+import WorkerProtocol
 import YAMLErrors
 import Yams
 
@@ -32,7 +33,7 @@ package struct TaskFile {
   var serviceNode: Node?
   /// The `tool` section, which only a template has use for.
   var toolNode: Node?
-  var downloads: [Download] = []
+  var downloads: [FileDownload] = []
   /// The variables that are declared as `secrets`.
   var secretNames: Set<String> = []
   package var storages: [Storage] = []
@@ -93,13 +94,11 @@ package struct TaskFile {
       }
     }
     replaceMissingAccelerators()
-    if !downloads.isEmpty { task.setup = DownloadScript(downloads).text + "\n" + task.setup }
+    if !downloads.isEmpty { task.setup = DownloadScript(downloads, .declared).text + "\n" + task.setup }
   }
 
   private static func root(of yaml: String) throws -> Node {
-    // A few lines of aliases can stand for gigabytes.
-    let aliases = yaml.contains(/&\w/) ? yaml.matches(of: /[:,?\[{-]\s*\*\w/).count : 0
-    guard aliases <= 24 else { throw TaskFileError("the task has too many YAML aliases (\(aliases)): the limit is 24") }
+    if let excess = YAMLAliases.excess(in: yaml) { throw TaskFileError("the task \(excess)") }
     var documents: [Node] = []
     do {
       let parser = try Parser(yaml: yaml)

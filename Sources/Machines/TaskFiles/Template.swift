@@ -16,6 +16,7 @@ package struct Template {
   package private(set) var summary: String?
   private var path: String?
   private var tokenVariable: String?
+  private var folders: [String]?
   /// The command that starts its server; empty for none.
   package var run: String
   /// Where that listens.
@@ -76,11 +77,11 @@ package struct Template {
     return parts.isEmpty ? nil : parts.joined(separator: "\n")
   }
 
-  /// Nil if it has neither ports nor variables.
+  /// Nil if it has no ports, variables or folders.
   ///
   /// - Parameter variables: those of the lease, which may override the template's.
   package func tool(with variables: [String: String]) -> LeaseTool? {
-    guard !ports.isEmpty || !file.variables.isEmpty else { return nil }
+    guard !ports.isEmpty || !file.variables.isEmpty || folders != nil else { return nil }
     let settings = file.variables.filter { name, value in
       let isPublic = name == LeaseTool.modelVariable || (value != nil && value == variables[name])
       return isPublic && !file.secretNames.contains(name)
@@ -90,6 +91,7 @@ package struct Template {
     tool.title = file.task.run.isEmpty && file.task.resources[0].ports.isEmpty ? nil : title
     tool.path = path
     tool.tokenVariable = tokenVariable
+    tool.folders = folders
     tool.settings = settings.isEmpty ? nil : settings.keys.sorted()
     tool.needs = needs.isEmpty ? nil : needs.keys.sorted()
     return tool
@@ -110,13 +112,19 @@ package struct Template {
   private mutating func readToolSection() throws {
     title = file.task.name.isEmpty ? nil : file.task.name
     guard let node = file.toolNode else { return }
-    let fields = try file.section(node, "tool", known: ["title", "summary", "path", "token_variable"])
+    let fields = try file.section(node, "tool", known: ["title", "summary", "path", "token_variable", "folders"])
     title = try fields["title"].map { try file.text($0, "title") } ?? title
     summary = try fields["summary"].map { try file.text($0, "summary") }
     path = try fields["path"].map { node in
       try file.value(node, "path", allowed: "a path such as /lab") { LeaseTool.isPath($0) ? $0 : nil }
     }
     tokenVariable = try fields["token_variable"].map { try file.text($0, "token_variable") }
+    folders = try fields["folders"].map(file.list)?.map { node in
+      try file.value(node, "folders", allowed: "folders below /workspace") { text in
+        let folder = text.replacing(/^\/workspace\/|\/$/, with: "")
+        return FileDownload.isAllowed(path: folder) ? folder : nil
+      }
+    }
   }
 
   private func check() throws {

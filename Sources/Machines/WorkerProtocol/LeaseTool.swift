@@ -19,6 +19,8 @@ public struct LeaseTool: Codable, Hashable, Sendable {
   public var settings: [String]?
   /// The variables without which it does not start.
   public var needs: [String]?
+  /// Where it looks for models, relative to `/workspace`. The first is the usual one.
+  public var folders: [String]?
 
   /// A server on these ports.
   public init(ports: [Int]) { self.ports = ports }
@@ -28,7 +30,7 @@ public struct LeaseTool: Codable, Hashable, Sendable {
 
   fileprivate var isValid: Bool {
     let hasValidPorts = ports.count <= Self.maximumPorts && ports.allSatisfy((1...65_535).contains)
-    return hasValidPorts && path.map(Self.isPath) != false
+    return hasValidPorts && path.map(Self.isPath) != false && (folders ?? []).allSatisfy(FileDownload.isAllowed)
   }
 
   /// A setup that version 0.2.0 has stored has only the command of a template.

@@ -4,6 +4,8 @@ public enum StartCommand {
   public static let folder: String = "/run/p2pnode/lease"
   /// Where it sees the worker's programs.
   public static let tools: String = "/run/p2pnode/tools"
+  /// Where a program in the container writes to the lease's log.
+  public static let log: String = "/proc/1/fd/2"
   /// What the log gets after the command, followed by its exit status and a bracket.
   public static let endMark: String = "[the start command has ended with status "
 
@@ -21,13 +23,13 @@ public enum StartCommand {
   /// Stops what is left of the command, and runs it again. A new container would lack what the renter has installed.
   ///
   /// The command's processes write to the log, or share a process group with one that does. The ssh server writes there
-  /// too, and is told apart by its loader.
+  /// too, and is told apart by the loader in its command line: under gVisor, its `exe` cannot be examined.
   public static let restart: String = """
-    log=/proc/1/fd/2
+    log=\(log)
     echo "\(restartMark)" >> $log || exit
     group_of() { read -r line < "$1/stat" && set -- ${line##*) } && [ "$1" != Z ] && echo "$3"; } 2> /dev/null
     writes_log() { [ "$1/fd/1" -ef $log ] || [ "$1/fd/2" -ef $log ]; }
-    is_server() { [ "$1" = /proc/1 ] || [ "$1/exe" -ef \(tools)/ld.so ]; }
+    is_server() { [ "$1" = /proc/1 ] || { words=; read -r words < "$1/cmdline"; [ "${words#\(tools)/ld.so}" != "$words" ]; } 2> /dev/null; }
     own=$(group_of /proc/$$)
     groups=' '
     for process in /proc/[0-9]*; do

@@ -87,6 +87,8 @@ public struct LeaseProgress: Codable, Hashable, Sendable {
   /// What the worker gave the container. Unlike the result of a check, nothing in the container can influence it. Nil
   /// while no container runs, for an extension, and for a container whose record has none.
   public var allocation: ResourcesDocument?
+  /// Nil while no container runs.
+  public var use: ResourceUse?
 
   /// The progress of a lease.
   public init(download: ImageDownload? = nil, outOfMemoryKills: Int64 = 0, memoryLimitBytes: Int64? = nil) {

@@ -58,7 +58,7 @@ extension Mirror {
     let rules = ["+ */"] + patterns.map { "+ " + $0 } + ["- *"]
     let linking = ["rsync", "--archive", "--ignore-existing", "--prune-empty-dirs", "--link-dest=\(files)"]
     _ = try await BackgroundProgram.run(
-      linking + ["--exclude-from=-", files + "/", incoming], input: rules.joined(separator: "\n"))
+      linking + ["--exclude-from=-", files + "/", incoming], input: Array(rules.joined(separator: "\n").utf8))
   }
 
   private func plan(_ remote: RemoteFolder, guardedBy guarding: String) async throws(TransferError)

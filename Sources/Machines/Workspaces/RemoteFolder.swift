@@ -48,11 +48,12 @@ package struct RemoteFolder: Sendable {
     Transfer(shell: shell, host: host, rsync: command, log: log)
   }
 
-  /// What a command prints on the machine.
-  package func output(of command: String) async throws(TransferError) -> String {
+  /// What a script prints on the machine. It is sent as input, since the ssh server takes no long commands.
+  package func output(of script: String) async throws(TransferError) -> String {
     do {
-      return String(
-        decoding: try await BackgroundProgram.run(words(running: command), within: .seconds(300)), as: UTF8.self)
+      let printed = try await BackgroundProgram.run(
+        words(running: "/bin/sh"), input: script.asShellInput, within: .seconds(300))
+      return String(decoding: printed, as: UTF8.self)
     } catch {
       throw .failed(error.firstMessage)
     }

@@ -183,7 +183,7 @@ package struct Transfer: Sendable {
   ) async throws(Program.Failure) {
     let words = ["sh", "-c", #"exec rsync "$@" > "$0""#, log ?? "/dev/null", "--info=progress2", "--outbuf=N"]
     do {
-      let input = rules.joined(separator: "\n")
+      let input = Array(rules.joined(separator: "\n").utf8)
       _ = try await BackgroundProgram.run(words + commonOptions + arguments, input: input, unless: problem)
     } catch  where log != nil && error.status == Self.diagnosticsStatus {
       try await run(arguments, rules: rules, log: nil, unless: problem)

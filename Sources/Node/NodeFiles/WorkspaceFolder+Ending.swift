@@ -22,7 +22,7 @@ extension WorkspaceFolder {
     async let savesFirst = needsSaveBeforeEnd(of: lease)
     async let strayFiles = Self.answer { try await machine.strayFilesText() ?? "" }
     async let lastSave = Self.answer { [mirror] in
-      let survey = try await machine.survey()
+      let survey = try await machine.survey(updatingRecords: true)
       let fetch = try await mirror.planSave(from: machine.savedFolder(survey, isLast: true))
       return (survey, fetch)
     }

@@ -30,7 +30,7 @@ package struct WorkspaceFolder: Sendable {
   package static let parent = "workspaces"
   /// What a backup needs of a workspace's folder.
   package static let lastingEntries = [
-    "files", "complete", "mirror.json", "rental.json", "status.json", "saving.json", unlimitedMark,
+    "files", "complete", "mirror.json", "rental.json", "status.json", "saving.json", "downloads.json", unlimitedMark,
   ]
   /// The entry with its earlier states.
   package static let history: String = "history"
@@ -137,6 +137,14 @@ package struct WorkspaceFolder: Sendable {
     if let status = try status(), status.state != .stopped { try keeper.start() }
   }
 
+  /// Why it cannot be deleted; nil if it can.
+  package var obstacleToDeleting: String? {
+    let workspace = document
+    guard workspace.state != .stopped else { return nil }
+    let unknown = workspace.state == .unknown ? workspace.problem : nil
+    return unknown ?? "workspace \(name) is on a machine. First run: p2pnode workspace \(name) stop"
+  }
+
   /// Removes the files and their history.
   ///
   /// - Throws: if its keeper runs.
@@ -205,6 +213,25 @@ package struct WorkspaceFolder: Sendable {
     if !kinds.isEmpty { try savingFile.save(Saving(also: kinds)) }
   }
 
+  private var downloadsFile: StateFile<WorkspaceDownloads> {
+    let advice = "It has the links of the workspace's downloads. Mend it, or remove it and download them again"
+    return StateFile(file("downloads.json"), version: 1, onDamage: .refuse(advice: advice))
+  }
+
+  func downloads() throws -> WorkspaceDownloads { try downloadsFile.load() ?? WorkspaceDownloads() }
+
+  package func changeDownloads(_ change: (inout WorkspaceDownloads) throws -> Void) throws {
+    let known = try downloads()
+    var changed = known
+    try change(&changed)
+    if changed != known { try downloadsFile.save(changed) }
+  }
+
+  /// Nil unless its first large save is under way or has just finished.
+  package var largeSaveText: String? {
+    (try? status())?.state == .stopped ? nil : (try? downloads())?.largeSaveText(workspace: name)
+  }
+
   // MARK: Requests
 
   /// Does nothing if the workspace is stopped.
@@ -243,7 +270,11 @@ package struct WorkspaceFolder: Sendable {
       document.problem = (document.state == .stopping ? nil : status.problem) ?? status.trouble(now: .now)
       if state == .unknown { document.problem = Self.outdatedProblem }
       let edits = try mirror.displacedEdits().map { "files were edited here while it ran, and are now only in \($0)" }
-      let warnings = [status.warning, edits, remainderText(of: status)].compactMap { $0 }
+      let downloads = try downloads()
+      document.downloads = downloads.sources.isEmpty ? nil : downloads.sources
+      let advice = [downloads.missingText(workspace: name), downloads.largeSaveText(workspace: name)]
+      let warnings = ([status.warning, edits, remainderText(of: status)] + (state == .stopped ? [] : advice))
+        .compactMap { $0 }
       document.warning = warnings.isEmpty ? nil : warnings.joined(separator: "; ")
       document.percent = Mirror.percent(in: file("progress"))
       document.remainingMs = Mirror.remainingMs(in: file("progress"))

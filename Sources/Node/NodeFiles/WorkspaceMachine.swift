@@ -1,3 +1,4 @@
+import Foundation
 import Jobs
 import Keeping
 import NodeAPI
@@ -49,24 +50,41 @@ package struct WorkspaceMachine: Sendable {
     return remote
   }
 
-  func survey() async throws -> WorkspaceSurvey {
-    WorkspaceSurvey(output: try await remote.output(of: WorkspaceSurvey.script))
+  func survey(updatingRecords: Bool) async throws -> WorkspaceSurvey {
+    WorkspaceSurvey(output: try await remote.output(of: WorkspaceSurvey.script(updatingRecords: updatingRecords)))
   }
 
   /// - Returns: false if a kept disk may have work that has to be saved first.
   package func restore(log: String) async throws -> Bool {
-    switch try await survey().restoring(for: marker, isSaved: folder.mirror.hasLastSave) {
+    switch try await survey(updatingRecords: false).restoring(for: marker, isSaved: folder.mirror.hasLastSave) {
     case .plain: break
     case .rescueFirst: return false
     case .overSaved(let markers):
       for earlier in markers { try await folder.mirror.removeDeletedFiles(from: remote, sinceMachine: earlier) }
     }
-    try await folder.mirror.restore(to: remote, .once, log: log)
+    try await send(.once, log: log)
     return true
   }
 
+  /// Sends the saved files, and has the machine fetch the downloads. A start command that waits for the files does that
+  /// before it begins.
+  package func send(_ manner: Mirror.Restoring, log: String) async throws {
+    let downloads = try folder.downloads()
+    if !downloads.sources.isEmpty { _ = try await remote.output(of: downloads.preparation) }
+    try await folder.mirror.restore(to: remote, manner, log: log)
+    guard !downloads.sources.isEmpty else { return }
+    let script = DownloadRecords.restoreScript
+    _ = try await remote.output(
+      of: """
+        ! grep -qs \(script) \(StartCommand.folder)/command || exit 0
+        (trap '' HUP; /bin/sh \(script)) >> \(StartCommand.log) 2>&1 &
+        """)
+  }
+
   package func save(requiresMarker: Bool, log: String) async throws -> SaveOmissions {
-    let survey = try await survey()
+    let survey = try await survey(updatingRecords: requiresMarker && !lease.isOver)
+    // First, so that no file is left out whose source is not on disk.
+    try folder.changeDownloads { $0.update(from: survey) { access("\(folder.mirror.files)/\($0)", F_OK) == 0 } }
     let isNearEnd = lease.stopMs.map { $0 - ComputerTime.now.assumedNodeMs <= Self.lastSaveLeadMs } ?? false
     let remote = try savedFolder(survey, isLast: lease.isOver || isNearEnd || folder.isAsked(to: .stop))
     let plan = try await folder.mirror.save(from: remote, requiresMarker: requiresMarker, log: log)

@@ -7,7 +7,7 @@ package enum BackgroundProgram {
   /// - Parameter problem: called once a second. If it returns a reason, the program is killed.
   /// - Returns: what the program has written to standard output.
   package static func run(
-    _ words: [String], input: String = "", within limit: Duration? = nil,
+    _ words: [String], input: [UInt8] = [], within limit: Duration? = nil,
     unless problem: (@Sendable () -> String?)? = nil
   ) async throws(Program.Failure) -> [UInt8] {
     let cancellation = Program.Cancellation()
@@ -28,4 +28,9 @@ package enum BackgroundProgram {
     }
     return try result.get()
   }
+}
+
+extension String {
+  /// A script as the input of a shell, which reads all of it first. So no command can take the rest for its own input.
+  package var asShellInput: [UInt8] { Array("{\n\(self)\n} < /dev/null\n".utf8) }
 }

@@ -85,7 +85,7 @@ package enum Program {
     cancellation: Cancellation? = nil, unless problem: (() -> String?)? = nil
   ) throws(Failure) -> String {
     let bytes = try output(
-      of: name, arguments, input: input, within: limit, cancellation: cancellation, unless: problem)
+      of: name, arguments, input: Array(input.utf8), within: limit, cancellation: cancellation, unless: problem)
     return String(decoding: bytes, as: UTF8.self)
   }
 
@@ -101,7 +101,8 @@ package enum Program {
   package static func usedBytes(in folders: [String]) -> Int64 {
     // du fails if a file is missing or vanishes meanwhile, but its total is still right.
     let ended = try? outcome(
-      of: "du", ["--summarize", "--total", "--block-size=1", "--files0-from=-"], input: folders.joined(separator: "\0"),
+      of: "du", ["--summarize", "--total", "--block-size=1", "--files0-from=-"],
+      input: Array(folders.joined(separator: "\0").utf8),
       within: .seconds(300))
     let total = ended?.output.split(separator: UInt8(ascii: "\n")).last ?? []
     return Int64(String(decoding: total, as: UTF8.self).prefix(while: \.isNumber)) ?? 0
@@ -109,7 +110,7 @@ package enum Program {
 
   /// Like ``run(_:_:input:within:cancellation:unless:)``, for a program that writes bytes.
   package static func output(
-    of name: String, _ arguments: [String], input: String = "", within limit: Duration,
+    of name: String, _ arguments: [String], input: [UInt8] = [], within limit: Duration,
     maximumBytes: Int = defaultMaximumBytes, cancellation: Cancellation? = nil, unless problem: (() -> String?)? = nil
   ) throws(Failure) -> [UInt8] {
     let ended = try outcome(
@@ -162,7 +163,7 @@ package enum Program {
   /// - Parameter maximumBytes: the most that the program may write to either stream.
   /// - Throws: if the program did not start, wrote too much, or had to be stopped.
   package static func outcome(
-    of name: String, _ arguments: [String], input: String = "", within limit: Duration,
+    of name: String, _ arguments: [String], input: [UInt8] = [], within limit: Duration,
     maximumBytes: Int = defaultMaximumBytes, cancellation: Cancellation? = nil, unless problem: (() -> String?)? = nil
   ) throws(Failure) -> Outcome {
     guard let path = find(name) else { throw Failure(name, "it is not installed") }

@@ -6,13 +6,13 @@ import Foundation
 final class UnnamedFile {
   let descriptor: Int32
 
-  /// A file with `text` in it, read from its beginning; nil, with `errno`, when there is no place for it.
-  init?(_ text: String = "") {
+  /// A file with `bytes` in it, read from its beginning; nil, with `errno`, when there is no place for it.
+  init?(_ bytes: [UInt8] = []) {
     var descriptor = linux_open_unnamed("/tmp")
     if descriptor < 0 { descriptor = linux_open_unnamed("/dev/shm") }
     guard descriptor >= 0 else { return nil }
     self.descriptor = descriptor
-    var rest = Array(text.utf8)[...]
+    var rest = bytes[...]
     while !rest.isEmpty {
       let count = rest.withUnsafeBytes { write(descriptor, $0.baseAddress, $0.count) }
       guard count > 0 else { return nil }

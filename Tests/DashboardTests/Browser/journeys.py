@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import os
 import re
 import shlex
 import subprocess
@@ -66,6 +67,7 @@ def journeys(stage) -> None:
         expect(panel(selling, "Rented out").locator("tbody tr")).to_contain_text("ready")
         expect(selling.locator(".tiles")).to_contain_text("1 of 2")
         open_jupyter(renting, renter)
+        move_files(renting, directory)
         extend_and_stop(renting, renter, directory)
         expect(selling.locator(".tile", has_text="Owed to you")).not_to_contain_text("0.00 USD")
         for visitor in visitors:
@@ -110,7 +112,7 @@ def rent(page: Page, image: str) -> None:
     expect(dialog).to_contain_text("will pause the lease once it has cost 20.00 USD")
     dialog.get_by_label("Duration").fill("1")
     expect(dialog).to_contain_text("(1 h)")
-    dialog.get_by_label("Template").select_option("Custom image")
+    dialog.get_by_label("Template", exact=True).select_option("Custom image")
     dialog.get_by_label("Image name").fill(image)
     dialog.get_by_text("Start command and environment variables").click()
     dialog.get_by_label("Start command").fill('echo "$GREETING"')
@@ -153,6 +155,41 @@ def open_jupyter(page: Page, node: Node) -> None:
     address = page.get_by_role("link", name="Open JupyterLab").get_attribute("href")
     assert re.fullmatch(r"http://localhost:\d+/lab\?token=secret", address), address
     assert page.request.get(address).text() == "notebooks\n"
+    page.keyboard.press("Escape")
+
+
+def move_files(page: Page, home: Path) -> None:
+    """A file of two pieces goes up and comes down again, and the machine fetches it from its own web server."""
+    card = page.get_by_role("article")
+    dialog = page.get_by_role("dialog")
+    name = "a+b 'é' $(x).bin"
+    content = os.urandom(17 << 20)
+    card.get_by_role("button", name="Files").click()
+    dialog.get_by_role("button", name="Open bin").click()
+    expect(dialog).to_contain_text("jupyter")
+    dialog.get_by_label("Upload").set_input_files({"name": name, "mimeType": "text/html", "buffer": content})
+    with page.expect_download() as saving:
+        dialog.get_by_role("link", name=f"Download {name}").click()
+    assert saving.value.suggested_filename == name and Path(saving.value.path()).read_bytes() == content
+    page.keyboard.press("Escape")
+
+    card.get_by_role("button", name="Add model").click()
+    dialog.get_by_label("Link").fill("http://127.0.0.1:8888/bin/")
+    dialog.get_by_role("button", name="Download").click()
+    expect(dialog).to_contain_text("leads to a web page")
+    dialog.get_by_label("Link").fill("http://127.0.0.1:8888/lab")
+    dialog.get_by_role("button", name="Download").click()
+    expect(dialog).to_contain_text("Downloaded /workspace/models/lab. Workspace thesis remembers the link")
+    page.keyboard.press("Escape")
+
+    shell(page, home, "cd /workspace; rm -r models bin/a+b*; fallocate -l $(df -B1 --output=avail . | tail -n 1) full")
+    expect(card).to_contain_text(re.compile("Its disk is almost full.*In use: disk .* RAM"), timeout=60_000)
+    shell(page, home, "rm /workspace/full")
+    card.get_by_role("button", name="Restart").click()
+    dialog.get_by_role("button", name="Restart").click()
+    expect(dialog).to_have_text([])
+    card.get_by_role("button", name="Log").click()
+    expect(dialog).to_contain_text("the start command is being restarted")
     page.keyboard.press("Escape")
 
 

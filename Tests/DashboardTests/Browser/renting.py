@@ -32,7 +32,7 @@ window.fetch = async (url, options) => {
 def machines(stage) -> None:
     """An offer appears in the list, is found by its region, and is rented once although an answer is lost."""
     visitor = Visitor(stage.browser, 1280, 720)
-    visitor.expected.append("net::ERR_FAILED")
+    visitor.expected += ["net::ERR_FAILED", "400"]
     page = visitor.page(stage.renter.link)
     expect(page.locator(".phase")).to_have_text("Live")
     stage.provider.post("orders", {
@@ -55,9 +55,15 @@ def machines(stage) -> None:
     dialog.get_by_label("Duration").fill("2")
     expect(dialog.locator(".total")).to_have_text("4.94 USD")
     expect(dialog).to_contain_text("sets up access manually")
-    dialog.get_by_label("Template").select_option("vllm")
+    dialog.get_by_label("Template", exact=True).select_option("vllm")
     expect(dialog).to_contain_text("Enter the model")
     expect(confirm).to_be_disabled()
+
+    dialog.get_by_label("Template", exact=True).select_option("file")
+    for text, answer in [("rn: a", 'a field is "rn"'), ("envs: {KEY: null}\r\nrun: a", "needs the variable KEY")]:
+        file = {"name": "mine.yaml", "mimeType": "text/yaml", "buffer": text.encode("utf-16")}
+        dialog.get_by_label("Template file").set_input_files(file)
+        expect(dialog).to_contain_text(answer)
 
     lost = []
 
@@ -69,7 +75,7 @@ def machines(stage) -> None:
         route.abort()
 
     page.route("**/v1/purchases", lose_first_answer)
-    dialog.get_by_label("Template").select_option("default")
+    dialog.get_by_label("Template", exact=True).select_option("default")
     confirm.click()
     expect(page.get_by_role("article").filter(has_text="2 × A100")).to_contain_text("of at most 4.94 USD")
     bought = eventually("the lease exists", lambda: [
@@ -182,7 +188,7 @@ def leases(stage) -> None:
     assert command.endswith(f" ssh --data {stage.renter.directory} lease-52c1"), command
 
     card.get_by_role("button", name="Change image").click()
-    dialog.get_by_label("Template").select_option("jupyter")
+    dialog.get_by_label("Template", exact=True).select_option("jupyter")
     dialog.get_by_role("button", name="Apply").click()
     expect(dialog).to_contain_text("The provider does not state its driver.")
     dialog.get_by_role("button", name="Apply anyway").click()

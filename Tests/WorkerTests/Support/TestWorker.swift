@@ -294,7 +294,7 @@ final class TestWorker: Sendable {
   func check(_ lease: String) async throws -> (found: GPUCheckDocument, isRight: Bool) {
     let arguments = [socket, lease, "check"]
     let bytes = try await blocking {
-      try Program.output(of: Containers.stream, arguments, input: "{\"seed\":7}\n", within: .seconds(120))
+      try Program.output(of: Containers.stream, arguments, input: Array("{\"seed\":7}\n".utf8), within: .seconds(120))
     }
     let line = bytes.prefix { $0 != 0x0A }
     return (

@@ -9,6 +9,7 @@ import WorkerProtocol
 
 /// What the node rents and lets.
 extension CommandInterpreter {
+  private static let centMicros: Int64 = 10_000
   private static let endedRentalShownMs: Int64 = 3_600_000
 
   func perform(_ command: LeaseCommand, _ text: DocumentText) async throws -> CommandResult {
@@ -22,6 +23,7 @@ extension CommandInterpreter {
     case .discard(let name): try await discard(name)
     case .erase(let name): try await erase(name, text)
     case .restart(let name): try await restart(name)
+    case .download(let name, let request): try await download(request, on: name)
     case .load(let name): show(try await client.call(API.leaseLoad, currentID(name)), text.load)
     case .check(let name): try await check(name, text)
     case .report(let name, let note):
@@ -48,7 +50,15 @@ extension CommandInterpreter {
 
   private func lease(named name: String, _ text: DocumentText) async throws -> CommandResult {
     if case .json = format { return try await show(client.call(API.lease, name), text) }
-    return show(try await client.rental(named: name)) { text.rental($0, login: login($0)) }
+    var rental = try await client.rental(named: name)
+    // The published terms are those for strangers. A token may not be allowed to see the account.
+    if rental.current.role == .renter, rental.current.terms != nil,
+      let credit = try? await client.call(API.account, rental.current.counterparty).account.credit
+    {
+      rental.current.terms?.creditMicros = credit.limitMicros - credit.limitMicros % Self.centMicros
+      rental.current.terms?.requiresCover = credit.admission == .covered
+    }
+    return show(rental) { text.rental($0, login: login($0)) }
   }
 
   /// A lease for programs, and its whole rental for people.

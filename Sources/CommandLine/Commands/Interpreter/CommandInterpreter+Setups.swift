@@ -3,7 +3,6 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
-import Programs
 import Purchasing
 import Renting
 import TaskFiles
@@ -92,26 +91,26 @@ extension CommandInterpreter {
 
   /// Runs the start command again, in the same container.
   func restart(_ name: String) async throws -> CommandResult {
-    let rental = try await client.rental(named: name)
-    let lease = try await client.openLease(named: name, in: rental)
-    guard lease.role == .renter else { return .declined("Only its renter can restart lease \(rental.name).") }
-    guard lease.setup?.command != nil else {
-      return .declined(
-        "Lease \(rental.name) has no start command. To set one: p2pnode lease \(rental.name) command 'COMMAND'")
-    }
-    guard lease.state == .ready else {
-      return .declined("Lease \(rental.name) is \(lease.state.rawValue), so nothing runs.")
-    }
-    guard let directory else { return .declined("restart works only on the node's own computer.") }
-    do {
-      let login = ["ssh"] + (try SSHHosts(directory).arguments) + [lease.host]
-      _ = try await BackgroundProgram.run(login + [StartCommand.restart], within: .seconds(120))
-    } catch {
-      return .declined(TerminalText.clean("The start command was not restarted: \(error)"))
-    }
+    let rental = try await client.call(API.restartRental, name)
+    let lease = rental.current
     let advice =
       lease.tool == nil
       ? "To see its output: p2pnode lease \(rental.name) log" : "To reach it: p2pnode open \(rental.name)"
     return show(lease) { _ in "The start command has started again. \(advice)" }
+  }
+
+  /// Has the machine fetch a file, and waits for that. The download does not depend on this command.
+  func download(_ request: DownloadRequest, on name: String) async throws -> CommandResult {
+    var following = request
+    following.follows = true
+    var status = try await client.call(API.download, name, body: request)
+    var shown: String?
+    while status.path == nil {
+      if case .text = format, exchange(&shown, with: status.text) != status.text {
+        Terminal.write(status.text, to: .error)
+      }
+      status = try await client.call(API.download, name, body: following)
+    }
+    return show(status, \.text)
   }
 }

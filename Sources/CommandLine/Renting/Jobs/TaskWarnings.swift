@@ -17,7 +17,9 @@ enum TaskWarnings {
   }
 
   static func syntaxError(in script: String, named name: String) -> String? {
-    guard let outcome = try? Program.outcome(of: "bash", ["-O", "extglob", "-n"], input: script, within: .seconds(10)),
+    guard
+      let outcome = try? Program.outcome(
+        of: "bash", ["-O", "extglob", "-n"], input: Array(script.utf8), within: .seconds(10)),
       outcome.exit != .status(0), let line = outcome.errorOutput.split(separator: "\n").first
     else { return nil }
     let message = line.replacing(/^\S*bash:\s/, with: "")

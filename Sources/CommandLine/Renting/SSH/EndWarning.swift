@@ -5,7 +5,7 @@ import NodeAPI
 import NodeClient
 import NodeConsole
 
-/// Tells the person at a shell that its lease is about to end.
+/// Tells the person at a shell that its lease is about to end, or to fill its disk.
 struct EndWarning {
   private static let lastLeadMs: Int64 = 60_000
   private static let longestPauseMs: Int64 = 30_000
@@ -24,6 +24,7 @@ struct EndWarning {
   /// The moment of the last warning that was due.
   private var warnedAtMs: Int64?
   private var hasWarnedOfIdleness: Bool = false
+  private var hasWarnedOfDisk: Bool = false
 
   init(command: @escaping (String) -> String) { self.command = command }
 
@@ -42,6 +43,9 @@ struct EndWarning {
         + "To allow more time: " + command("lease \(rental.name) stop-idle 2h")
     }
     if rental.current.idleEndMs == nil { hasWarnedOfIdleness = false }
+    if !exchange(&hasWarnedOfDisk, with: rental[.diskFull] != nil), hasWarnedOfDisk {
+      return "The disk of lease \(rental.name) is almost full."
+    }
     guard let dueMs = Self.leads(of: rental).map({ rental.endMs - $0 }).last(where: { $0 <= nowMs }),
       dueMs != warnedAtMs
     else { return nil }

@@ -109,7 +109,7 @@ struct ServeOptions: ParsableArguments {
       throw CommandFailure("vLLM's --port needs the same --port before --. For the service's own address, use --listen")
     }
     var server = try Template(ShippedTemplates.yaml(of: .vllm), classes: classes)
-    let words = [server.run, "--tensor-parallel-size $SKYPILOT_NUM_GPUS_PER_NODE", arguments]
+    let words = [server.run, arguments]
     server.run = words.compactMap(\.self).joined(separator: " ")
     return server
   }

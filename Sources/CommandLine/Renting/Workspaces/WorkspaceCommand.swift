@@ -53,6 +53,7 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
 
       attach LEASE saves a machine that you have already rented to this workspace, now and from then on.
       delete removes a stopped workspace's files and their history from this computer.
+      forget PATH keeps later machines from fetching a download whose source is gone.
 
       Downloaded models and packages and the trash are not saved, unless you name them with --save. Keys, logins and \
       .env files are saved, but go to the next machine only with --save logins.
@@ -62,7 +63,7 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
       """)
 
   enum Action: String, CaseIterable, ExpressibleByArgument {
-    case show, save, attach, stop, delete
+    case show, save, attach, stop, delete, forget
     /// Runs the background process. Only p2pnode itself uses this, so help leaves it out.
     case keep
 
@@ -72,7 +73,7 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
   @OptionGroup var data: DataOption
   @Argument(help: "The workspace's name.") var name: String
   @Argument(help: "What to do.") var action = Action.show
-  @Argument(help: "With attach, the lease.") var lease: String?
+  @Argument(help: "With attach, the lease. With forget, a download's path.") var subject: String?
   @Option(
     name: .customLong("save"),
     help: ArgumentHelp(
@@ -86,15 +87,15 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
   package init() {}
 
   package func validate() throws {
-    guard (action == .attach) == (lease != nil) else {
-      throw ValidationError("Name a lease with attach, and only with attach.")
+    guard [.attach, .forget].contains(action) == (subject != nil) else {
+      throw ValidationError("Name a lease with attach, a path with forget, and nothing with other actions.")
     }
   }
 
   package var access: CommandAccess { action == .keep ? .internal : .owner }
 
   package func perform() async throws {
-    if let lease { try await attach(to: lease) }
+    if action == .attach, let subject { try await attach(to: subject) }
     guard let folder = try WorkspaceFolder.all(in: data.directory).first(where: { $0.name == name }) else {
       throw CommandFailure("the workspace", is: name, allowed: "one that `p2pnode workspaces` lists")
     }
@@ -105,6 +106,11 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
     case .save, .attach: try await save(folder)
     case .stop: try await stop(folder)
     case .delete: return try await delete(folder)
+    case .forget:
+      try folder.changeDownloads { downloads in
+        guard !downloads.forget(subject ?? "") else { return }
+        throw CommandFailure("the download", is: subject ?? "", allowed: "one that `p2pnode workspace \(name)` lists")
+      }
     }
     let workspace = folder.document
     var places = ["Files: \(workspace.path)"] + workspace.history.map { "Earlier: \($0)" }
@@ -112,6 +118,7 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
     if workspace.alsoSaves?.contains(.logins) == true {
       places.append("Each machine that you rent next gets its secrets.")
     }
+    if action == .show { places += (workspace.downloads ?? []).map { "Download: \($0.path) from \($0.url)" } }
     if action != .stop, let leftOut = workspace.leftOutText { places.append(leftOut) }
     if workspace.state == .stopped {
       places.append("To resume it: " + data.directory.typed("rent --workspace \(name)"))
@@ -175,10 +182,7 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
 
   private func delete(_ folder: WorkspaceFolder) async throws {
     let workspace = folder.document
-    guard workspace.state == .stopped else {
-      let unknown = workspace.state == .unknown ? workspace.problem : nil
-      throw CommandFailure(unknown ?? "workspace \(name) is on a machine. First run: p2pnode workspace \(name) stop")
-    }
+    if let obstacle = folder.obstacleToDeleting { throw CommandFailure(obstacle) }
     if !yes {
       let size = workspace.bytes.map { " (\(ByteText.format($0)))" } ?? ""
       let question = "Delete workspace \(name)\(size) and its history? This cannot be undone."

@@ -81,7 +81,7 @@ actor WorkspaceKeeper: Runner {
     do {
       switch transfer {
       case .restore: outcome = try await machine.restore(log: log) ? .done : .unsavedWork
-      case .refill: try await folder.mirror.restore(to: machine.remote, .keepingNewer, log: log)
+      case .refill: try await machine.send(.keepingNewer, log: log)
       case .save, .rescue:
         omissions = try await machine.save(requiresMarker: transfer == .save, log: log)
         if let remainder = omissions?.remainder, !folder.isLimited {

@@ -1,5 +1,6 @@
 import Market
 import Records
+import WorkerProtocol
 
 /// What a provider's worker says about a lease's container. The renter cannot verify any of it.
 public struct ContainerProgress: Hashable, Sendable {
@@ -30,12 +31,15 @@ public struct ContainerProgress: Hashable, Sendable {
   public let imageProblem: String?
   /// Whether the container has lost the internet.
   public let isOffline: Bool
+  /// What it uses of its disk and memory.
+  public let use: ResourceUse?
 
   /// A report with the figures brought into their ranges.
   public init(
     download: Download? = nil, outOfMemoryKills: Int64 = 0, memoryLimitBytes: Int64? = nil, imageProblem: String? = nil,
-    isOffline: Bool = false
+    isOffline: Bool = false, use: ResourceUse? = nil
   ) {
+    self.use = use?.bounded
     self.isOffline = isOffline
     self.imageProblem = imageProblem.map { Field.ascii($0, maximumBytes: 1024) }
     self.download = download

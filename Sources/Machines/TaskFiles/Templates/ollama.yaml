@@ -13,8 +13,10 @@ envs:
 service:
   readiness_probe: /api/version
   as_localhost: true
+# With curl, a workspace asks the registry which weights it need not save.
 # Pulling needs a server. This one has another port, so that nobody gets an answer before the model is there.
 setup: |
+  command -v curl > /dev/null || { apt-get update -qq && apt-get install -qq curl; } > /dev/null 2>&1
   [ -n "$MODEL" ] || exit 0
   export OLLAMA_HOST=127.0.0.1:11435
   ollama serve > /tmp/ollama-setup.log 2>&1 &

@@ -26,7 +26,8 @@ extension ContainerActivity {
       ticks = status[11...14].compactMap { Int64($0) }.reduce(0, &+)
       let lines = (WholeFile.kernelText("\(proc)/\(id)/io") ?? "").split(separator: "\n")
       let pairs = lines.map { $0.split(separator: ": ") }.filter { $0.count == 2 }
-      transfers = Dictionary(pairs.map { ($0[0], Int64($0[1]) ?? 0) }) { first, _ in first }
+      // Until 2026, gVisor wrote `char` for `rchar`.
+      transfers = Dictionary(pairs.map { ($0[0] == "char" ? "rchar" : $0[0], Int64($0[1]) ?? 0) }) { first, _ in first }
     }
   }
 
@@ -37,8 +38,11 @@ extension ContainerActivity {
     let all = try Folder.names(in: proc).compactMap { Int($0) }.compactMap { Process($0, in: proc) }
     let processes = all.filter { $0.id == 1 || $0.parent != 0 }
     // The first process is the ssh server, which forks once for each connection. A login is a child of such a fork.
-    let server = processes.first { $0.id == 1 }
-    let connections = processes.filter { $0.parent == 1 && $0.commandLine == server?.commandLine }
+    guard let server = processes.first(where: { $0.id == 1 }), server.transfers["rchar"] != nil else {
+      // Without an answer, the lease counts as busy.
+      throw StorageError("the kernel does not count what processes read")
+    }
+    let connections = processes.filter { $0.parent == 1 && $0.commandLine == server.commandLine }
     let connectionIDs = Set(connections.map(\.id))
     func total(_ key: Substring, of counted: [Process]) -> Int64 {
       counted.compactMap { $0.transfers[key] }.reduce(0, &+)
@@ -48,7 +52,9 @@ extension ContainerActivity {
     activity.logins = Int64(processes.count { connectionIDs.contains($0.parent) })
     activity.processorMs = processes.map(\.ticks).reduce(0, &+) &* millisecondsPerTick
     activity.diskBytes = total("read_bytes", of: processes) &+ total("write_bytes", of: processes)
-    activity.sshBytes = total("rchar", of: connections + [server].compactMap(\.self))
+    // gVisor leaves those at zero, and counts only what programs write to any descriptor.
+    if activity.diskBytes == 0 { activity.diskBytes = total("wchar", of: processes) }
+    activity.sshBytes = total("rchar", of: connections + [server])
     activity.networkBytes = networkBytes(in: WholeFile.kernelText("\(proc)/net/dev") ?? "")
     return activity
   }

@@ -10,6 +10,8 @@ struct ContainerMemory: Equatable {
   var cachedBytes: Int64
   var outOfMemoryKills: Int64
 
+  var programBytes: Int64 { max(0, usedBytes - cachedBytes) }
+
   /// The machine's `/proc/meminfo` with the container's own figures, for programs such as `free` that read no control
   /// groups. Its length does not depend on the figures, so it can be overwritten while it is being read.
   func memoryInfo(basedOn machine: String) -> String {

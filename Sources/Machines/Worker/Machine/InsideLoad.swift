@@ -11,6 +11,7 @@ struct InsideLoad: Codable {
   var outOfMemoryKills: Int64
   /// Whether the renter has marked its work as done; nil from the tools of an earlier version.
   var isDone: Bool?
+  var usedMemoryBytes: Int64?
 
   /// What this process sees now.
   static func read() async -> InsideLoad {
@@ -19,10 +20,19 @@ struct InsideLoad: Codable {
     let kills = events.lazy.compactMap(WholeFile.kernelText).first?.firstMatch(of: /oom_kill ([0-9]+)/)
     return InsideLoad(
       samples: samples, outOfMemoryKills: kills.flatMap { Int64($0.1) } ?? 0,
-      isDone: access("/workspace/\(WorkerStream.doneMarker)", F_OK) == 0)
+      isDone: access("/workspace/\(WorkerStream.doneMarker)", F_OK) == 0,
+      usedMemoryBytes: ContainerMemory(of: getpid())?.programBytes)
   }
 
   // A renter can influence what a program in its container writes, so the figures must not overflow any sum.
+
+  /// A pod sees the disk of its whole machine, so that is left out.
+  var use: ResourceUse {
+    var use = ResourceUse()
+    use.usedMemoryBytes = usedMemoryBytes
+    use.add(gpus: boundedSamples)
+    return use.bounded
+  }
 
   var boundedKills: Int64 { min(max(outOfMemoryKills, 0), 1 << 32) }
 
@@ -41,5 +51,17 @@ extension GPUSample {
   init(_ device: GPUDevice) {
     self.init(
       source: device.source.rawValue, loadPercent: device.loadPercent, watts: device.drawWatts, usedMiB: device.usedMiB)
+  }
+}
+
+extension ResourceUse {
+  mutating func add(gpus: [GPUSample]) {
+    let mebibytes = gpus.compactMap(\.usedMiB)
+    usedGpuMemoryBytes = mebibytes.isEmpty ? nil : mebibytes.reduce(0, +) << 20
+  }
+
+  mutating func add(disk: DiskSpace?) {
+    diskBytes = disk?.totalBytes
+    usedDiskBytes = disk.map { $0.totalBytes - $0.freeBytes }
   }
 }

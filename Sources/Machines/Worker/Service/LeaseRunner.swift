@@ -68,6 +68,8 @@ final class LeaseRunner: Sendable {
     state.withLock { state in
       var progress = LeaseProgress(
         outOfMemoryKills: state.memory?.outOfMemoryKills ?? 0, memoryLimitBytes: state.memory?.limitBytes)
+      progress.use = state.live == nil ? nil : ResourceUse()
+      progress.use?.usedMemoryBytes = state.memory?.programBytes
       progress.isOffline = state.isOffline ? true : nil
       guard let awaited = state.awaitedImage else { return progress }
       let seconds = (ContinuousClock.now - awaited.since).components.seconds

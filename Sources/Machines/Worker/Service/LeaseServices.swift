@@ -24,6 +24,8 @@ struct LeaseServices {
       let container = live == nil ? nil : try? runner.folder.madeWith.load()
       if hasOwnContainer { progress.allocation = container?.allocation }
       progress.imageProblem = container?.notice
+      progress.use?.add(disk: try? DiskSpace(at: runner.folder.workspace))
+      progress.use?.add(gpus: gpus.compactMap { $0.found?.sample })
       connection.put(progress)
     // A renter's node signs readings only for a machine that answers, and unsigned readings pause a lease.
     case (.load, nil) where runner.progress.download != nil: serveLoad()
@@ -75,14 +77,18 @@ struct LeaseServices {
     }
   }
 
+  /// The lease's GPUs, as the machine last saw them.
+  private var gpus: [(id: String, found: MachineGPU?)] {
+    let machine = runner.surroundings.machine.gpus
+    return held.gpus.map { gpu in (gpu.id, machine.first { $0.document.id == gpu.id }) }
+  }
+
   private func serveLoad() {
     connection.put(WorkerAnswer())
-    let machine = runner.surroundings.machine.gpus
     connection.put(
-      held.gpus.map { gpu in
-        let found = machine.first { $0.document.id == gpu.id }
+      gpus.map { id, found in
         // A stand-in computes nothing.
-        return GPULoadDocument(id: gpu.id, loadPercent: found?.access == .standIn ? 0 : found?.sample?.loadPercent)
+        return GPULoadDocument(id: id, loadPercent: found?.access == .standIn ? 0 : found?.sample?.loadPercent)
       })
   }
 

@@ -1,7 +1,7 @@
 import Foundation
 import Market
 
-/// The images and versions that p2pnode chooses for renters. `make check-software` compares them with PyPI.
+/// The images and versions that p2pnode chooses for renters. `make check-software` reports those that are out of date.
 public struct SoftwareTable: Codable, Hashable, Sendable {
   /// The image of a provider that names none. It has Python, pip, git and a compiler.
   public var defaultImage = "docker.io/library/python:3.12-bookworm"
@@ -22,7 +22,7 @@ public struct SoftwareTable: Codable, Hashable, Sendable {
   public var comfyui: CUDAImage = CUDAImage(
     "docker.io/pytorch/pytorch:2.9.1-cuda13.0-cudnn9-runtime", .cuda13, notOn: beforeTuring, onlyFor: .amd64)
   /// Ollama's server.
-  public var ollama: CUDAImage = CUDAImage("docker.io/ollama/ollama:0.32.15", .driver550, notOn: pascal)
+  public var ollama: CUDAImage = CUDAImage("docker.io/ollama/ollama:0.40.18", .driver550, notOn: pascal)
   /// LLaMA-Factory, whose PyTorch 2.6 is older than NVIDIA's Blackwell.
   public var llamafactory: CUDAImage = CUDAImage(
     "docker.io/hiyouga/llamafactory:0.9.5", .driver550, notOn: pascal + blackwell, onlyFor: .amd64)

@@ -169,6 +169,10 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var memoryLimitBytes: Int64?
   /// For a renter: how many programs were killed for lack of memory since the container started.
   public var outOfMemoryKills: Int64?
+  /// For a renter: what the lease uses of its disk and memory, as of the last half minute.
+  public var use: ResourceUse?
+  /// The same, for people.
+  public var useText: String?
   /// How shells and files travel; nil if that is not known, or the machine can no longer be used.
   public var path: PathDocument?
 

@@ -1,3 +1,4 @@
+import Foundation
 import WorkerProtocol
 
 /// The templates that a lease can run.
@@ -46,7 +47,16 @@ public struct TemplatesDocument: Codable, Hashable, Sendable {
   public init(templates: [Template]) { self.templates = templates }
 }
 
+/// The body of `POST /v1/templates/read`.
+public struct TemplateFileRequest: Codable, Hashable, Sendable {
+  /// The file's bytes, in Base64.
+  public var file: Data
+}
+
 extension API {
+  /// What a lease runs with a template of the renter's own.
+  public static let readTemplate = APIRoute<TemplateFileRequest, LeaseSetupDocument>(
+    .post, "templates/read", need: .nothing)
   /// The templates that a lease can run.
   public static let templates = APIRoute<NoBody, TemplatesDocument>(.get, "templates", access: .token)
 }

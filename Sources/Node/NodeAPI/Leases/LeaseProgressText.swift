@@ -14,6 +14,19 @@ extension LeaseDocument {
   /// The container's memory limit, such as `64.0 GB`; nil when it is not known.
   package var memoryLimitText: String? { memoryLimitBytes.map(byteCount) }
 
+  /// For example `disk 1.2 GB of 6.0 GB, RAM 3.4 GB of 64.0 GB`; nil when nothing is measured.
+  package func describeUse() -> String? {
+    let gpuBytes = devices.isEmpty ? nil : devices.map { min($0.memoryMib, 1 << 24) }.reduce(0, +) << 20
+    let figures = [
+      ("disk", use?.usedDiskBytes, use?.diskBytes), ("RAM", use?.usedMemoryBytes, memoryLimitBytes),
+      ("GPU memory", use?.usedGpuMemoryBytes, gpuBytes),
+    ]
+    let parts = figures.compactMap { name, used, total in
+      used.map { "\(name) \(byteCount($0))" + (total.map { " of \(byteCount($0))" } ?? "") }
+    }
+    return parts.isEmpty ? nil : parts.joined(separator: ", ")
+  }
+
   /// Explains that programs were killed for lack of memory, and what to do; nil when none was.
   public var outOfMemoryText: String? {
     guard let kills = outOfMemoryKills else { return nil }

@@ -8,6 +8,7 @@ public struct RentalCondition: Codable, Hashable, Sendable {
     case image, reported, files
     case endsSoon = "ends_soon"
     case byHand = "by_hand"
+    case diskFull = "disk_full"
     case outOfMemory = "out_of_memory"
     case filesLost = "files_lost"
     case extensionFailed = "extension_failed"

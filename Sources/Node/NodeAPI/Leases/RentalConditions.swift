@@ -47,6 +47,9 @@ package struct RentalConditions {
     }
     let ownPart = "the \(lease.role.rawValue) "
     let isOwnEnd = reason.hasPrefix(ownPart + "ended it")
+    if isOwnEnd, isRenter, lease.setup?.isForJob == true {
+      return RentalCondition(.ended, .info, "Its job has left it.")
+    }
     let text = isOwnEnd ? "You " + reason.dropFirst(ownPart.count) : reason
     let isDisputed = lease.isAgreed == false && nowMs - rental.endMs > Self.signingMs
     let isPlanned = isOwnEnd || lease.isGivenBack == true || lease.ending?.isDeliberate == true
@@ -161,7 +164,11 @@ package struct RentalConditions {
       .offline, .problem,
       "The machine has lost its internet access, and its provider has been told. It keeps running and is billed.",
       advice: "To leave: p2pnode end \(rental.name)")
+    let fullDisk = RentalCondition(
+      .diskFull, .warning, "Its disk is almost full, so downloads and saved results may fail.",
+      advice: "To see what takes the space: p2pnode ssh \(rental.name) du -xhd 2 /workspace")
     return [
+      lease.use?.isDiskAlmostFull == true ? fullDisk : nil,
       lease.isSilent ? silence : lease.path?.problem.map { RentalCondition(.path, .warning, $0) },
       lease.isOffline == true ? offline : nil,
       lease.download.map { RentalCondition(.download, $0.isOverdue ? .problem : .info, Self.sentence($0.text)) },

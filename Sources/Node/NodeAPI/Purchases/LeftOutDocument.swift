@@ -6,6 +6,8 @@ public struct LeftOutDocument: Codable, Hashable, Sendable {
     case downloads
     /// Keys, tokens and `.env` files. They are always saved, so asking for them sends them to later machines.
     case logins
+    /// What `/workspace/.p2pnodeignore` lists.
+    case ignored
     case trash, unknown
   }
 
@@ -25,10 +27,17 @@ public struct LeftOutDocument: Codable, Hashable, Sendable {
 }
 
 extension WorkspaceDocument {
+  private static let mostNamedPaths: Int = 6
+
   /// Sentences that say what is not saved, and how to change that; nil if there is nothing of that kind.
   public var leftOutText: String? {
     guard let leftOut, !leftOut.isEmpty else { return nil }
-    let parts = leftOut.map { "\($0.kind.rawValue) (\(byteCount($0.bytes)) in \($0.paths.joined(separator: ", ")))" }
+    let parts = leftOut.map { files in
+      let more = files.paths.count > Self.mostNamedPaths ? ["and \(files.paths.count - Self.mostNamedPaths) more"] : []
+      let paths = (files.paths.prefix(Self.mostNamedPaths) + more).joined(separator: ", ")
+      return "\(files.kind.rawValue) (\(byteCount(files.bytes)) in \(paths))"
+    }
+    let fetched = downloads.map { "The next machine fetches \(counted($0.count, "file")) of those by itself. " } ?? ""
     let chosen = alsoSaves ?? []
     let kinds = LeftOutDocument.Kind.knownCases.filter { chosen.contains($0) || leftOut.map(\.kind).contains($0) }
     let command = "p2pnode workspace \(name) --save \(kinds.map(\.rawValue).joined(separator: ","))"
@@ -40,7 +49,7 @@ extension WorkspaceDocument {
       case (true, true): "To save that, resume the workspace while its provider still has the disk."
       case (false, true): "To save that too, resume it on its kept disk after: \(command)"
       }
-    return "Not saved: \(parts.joined(separator: "; ")). \(remedy)"
+    return "Not saved: \(parts.joined(separator: "; ")). \(chosen.contains(.downloads) ? "" : fetched)\(remedy)"
   }
 }
 

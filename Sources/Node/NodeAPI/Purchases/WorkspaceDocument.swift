@@ -1,3 +1,5 @@
+import WorkerProtocol
+
 /// Files that follow their owner from rental to rental.
 public struct WorkspaceDocument: Codable, Hashable, Sendable {
   /// What is happening to a workspace.
@@ -30,6 +32,8 @@ public struct WorkspaceDocument: Codable, Hashable, Sendable {
   public var remainingMs: Int64?
   /// What the last save has left out.
   public var leftOut: [LeftOutDocument]?
+  /// The files that each new machine fetches from their sources.
+  public var downloads: [FileDownload]?
   /// The kinds of files that its owner has chosen to save too.
   public var alsoSaves: [LeftOutDocument.Kind]?
   /// Why the last restore or save has failed; nil if it has not.
@@ -75,4 +79,7 @@ extension API {
   /// Ends a workspace's lease, and starts to save it for the last time.
   public static let stopWorkspace = APIRoute<NoBody, WorkspaceDocument>(
     .post, "workspaces/:name/stop", repetition: .restartable)
+  /// Deletes a stopped workspace's files and their history.
+  public static let deleteWorkspace = APIRoute<NoBody, WorkspaceDocument>(
+    .delete, "workspaces/:name", repetition: .restartable, need: .nothing)
 }

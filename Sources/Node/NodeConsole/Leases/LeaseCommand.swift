@@ -22,6 +22,8 @@ public enum LeaseCommand: Hashable, Sendable {
   case erase(String)
   /// `lease LEASE restart`.
   case restart(String)
+  /// `lease LEASE download LINK`.
+  case download(lease: String, DownloadRequest)
   /// `lease LEASE load`.
   case load(String)
   /// `lease LEASE check`.
@@ -88,14 +90,14 @@ struct RentalsDeclaration: CommandDeclaration {
 struct LeaseDeclaration: CommandDeclaration {
   /// The words after a lease's name that do not change what it runs.
   private enum Action: String, CaseIterable {
-    case log, restart, load, check, sign, report, results, discard, erase
+    case log, restart, download, load, check, sign, report, results, discard, erase
   }
 
   let name = "lease"
   let asks: Bool = true
   let isForMembers: Bool = true
   let usage =
-    "lease LEASE [template NAME] [image NAME] [command TEXT] … | log | restart | load | check | sign | report TEXT"
+    "lease LEASE [template NAME] [image NAME] [command TEXT] … | download LINK | log | restart | load | check | sign | report TEXT"
   let summary = "Show a lease, change what it runs, or read its log."
   let details = """
     \(leaseIDHelp)
@@ -112,6 +114,9 @@ struct LeaseDeclaration: CommandDeclaration {
       unattended           keep the lease running while your node is off; you agree
                            to pay for time that your node could not check
       without PART[,PART]  remove image, command, port, env, unattended, a variable
+      download LINK        have the machine fetch a model; its workspace keeps the
+        [to FOLDER]        link instead of the file. TEXT is your token for
+        [token TEXT]       Hugging Face or Civitai
       log                  show the end of the start command's output
       restart              stop the start command and run it again, in place
       load                 show GPU utilization
@@ -123,6 +128,7 @@ struct LeaseDeclaration: CommandDeclaration {
       erase                after the end, have the provider erase its copy now
     Example: lease 52c1
     Example: lease 52c1 image python:3.12 command "python3 train.py" env EPOCHS=3
+    Example: lease 52c1 download https://example.org/style.safetensors to loras
     """
   let keepsDashes = true
 
@@ -139,6 +145,7 @@ struct LeaseDeclaration: CommandDeclaration {
     case .discard: return .lease(.discard(id))
     case .erase: return .lease(.erase(id))
     case .restart: return .lease(.restart(id))
+    case .download: return .lease(.download(lease: id, try download(&reader)))
     case .load: return .lease(.load(id))
     case .check: return .lease(.check(id))
     case .sign: return .money(.sign(lease: id))
@@ -161,6 +168,21 @@ struct LeaseDeclaration: CommandDeclaration {
     case .some: return []
     case nil: return Action(rawValue: arguments[1]) == nil ? parts : []
     }
+  }
+
+  private func download(_ reader: inout WordReader) throws(CommandError) -> DownloadRequest {
+    var request = DownloadRequest(link: try reader.next("a link"))
+    while !reader.isAtEnd {
+      if request.token == nil, reader.accept("token") {
+        request.token = try reader.next("the token")
+      } else if request.target == nil {
+        _ = reader.accept("to")
+        request.target = try reader.next("a folder")
+      } else {
+        break
+      }
+    }
+    return request
   }
 
   private func setup(_ reader: inout WordReader) throws(CommandError) -> SetupDraft {

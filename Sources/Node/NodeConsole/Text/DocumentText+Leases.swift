@@ -112,6 +112,7 @@ extension DocumentText {
     if let limits = lease.machine?.limits?.summary { rows.append(("limits", limits)) }
     if let stated = lease.terms { rows.append(("terms", terms(stated))) }
     if lease.machine?.memoryMib == nil, let limit = lease.memoryLimitText { rows.append(("RAM", limit)) }
+    if let use = lease.useText { rows.append(("in use", use)) }
     if let milliseconds = lease.checkMs { rows.append(("check", "passed in \(milliseconds) ms, at the start")) }
     if let report = lease.speed {
       rows.append(("speed", report.text(promised: lease.machine?.speed)))

@@ -56,6 +56,7 @@ struct Features {
       leases, ledger, wallet, lightning, payments, relays, standing.supply, standing, notices, tokens, portfolio,
       market, tags, orders, paths, spending,
       RentalFeature(leases: leases),
+      MachineFeature(rentals: RentalFeature(leases: leases), directory: context.directory),
       PortMappingFeature(context, relays: relays),
       try await PurchaseFeature(orders: orders, payments: payments),
       EvidenceFeature(portfolio: portfolio),

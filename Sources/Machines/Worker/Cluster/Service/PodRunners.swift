@@ -1,4 +1,5 @@
 import Synchronization
+import WorkerProtocol
 
 /// Does one thing after the other for each lease's pod, and knows which pods serve their renters.
 final class PodRunners: Sendable {
@@ -11,6 +12,7 @@ final class PodRunners: Sendable {
     /// The kills for lack of memory in earlier containers, and in this one.
     var formerKills: Int64 = 0
     var kills: Int64 = 0
+    var use: ResourceUse?
     /// The shells that are open, and whether one has been since the kills were counted.
     var shells = 0
     var hasHadShell = false

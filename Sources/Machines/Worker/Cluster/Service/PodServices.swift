@@ -57,7 +57,10 @@ struct PodServices: Sendable {
     var progress = LeaseProgress(
       download: download, outOfMemoryKills: container.formerKills + container.kills,
       memoryLimitBytes: allocation?.memoryBytes)
-    if container.live != nil { progress.imageProblem = launcher.pods[pod]?.annotations[ClusterLabel.notice] }
+    if container.live != nil {
+      progress.imageProblem = launcher.pods[pod]?.annotations[ClusterLabel.notice]
+      progress.use = container.use
+    }
     // An extension has the container that an earlier lease was sold, which proves nothing about its own profile.
     if held.id == held.lease.lease { progress.allocation = allocation }
     return progress
@@ -86,6 +89,7 @@ struct PodServices: Sendable {
     let load = try await insideLoad()
     worker.runners.change(pod) { container in
       container.kills = load.boundedKills
+      container.use = load.use
       container.hasHadShell = container.shells > 0
     }
     let samples = load.boundedSamples

@@ -125,7 +125,9 @@ final class LeaseNotices: NoticeSource {
 extension RentalDocument {
   /// The notice for a condition that lasts; nil for those that the owner is not told about, or is told in another way.
   fileprivate func lastingNotice(about condition: RentalCondition) -> Notice? {
-    let kinds: [RentalCondition.Kind: Notice.Kind] = [.idle: .leaseIdle, .filesLost: .filesLost, .offline: .path]
+    let kinds: [RentalCondition.Kind: Notice.Kind] = [
+      .idle: .leaseIdle, .filesLost: .filesLost, .offline: .path, .diskFull: .leaseDisk,
+    ]
     guard let kind = kinds[condition.kind] else { return nil }
     var notice = notice(kind, subject: current.id, about: condition)
     if condition.kind == .filesLost { notice.revision = "\(condition.timeMs ?? 0)" }

@@ -35,6 +35,15 @@ nonisolated extension LeaseRuntime: NodeFeature {
       let classes = await node.document { $0.network().gpuClasses }
       return try ShippedTemplates.document(classes: classes, software: .loadForRequest())
     }
+    routes.add(API.readTemplate) { [node] request in
+      let yaml = Array(try await request.body().file)
+      let classes = await node.document { $0.network().gpuClasses }
+      do { return try Template(yaml, classes: classes).setup(software: .loadForRequest()) } catch let error
+        as TaskFileError
+      {
+        throw Problem.badRequest("\(error)")
+      }
+    }
     let shell = OwnersShell(environment: context.configuration.environment)
     let commands = SSHCommandDocument(
       sshCommand: shell.sshCommand(for: context.directory), openCommand: shell.command("open", for: context.directory))

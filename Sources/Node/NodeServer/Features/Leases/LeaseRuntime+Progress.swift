@@ -9,7 +9,7 @@ import WorkerProtocol
 private struct ProgressSchedule {
   /// The time between two questions while the renter waits for a container, and while it does not, in milliseconds.
   private static let waitingMilliseconds: Int64 = 3000
-  private static let runningMilliseconds: Int64 = 120_000
+  private static let runningMilliseconds: Int64 = 30_000
   /// How long after a change of the setup a download is expected to begin, in milliseconds.
   private static let restartMilliseconds: Int64 = 30_000
 
@@ -32,7 +32,7 @@ private struct ProgressSchedule {
   }
 }
 
-/// Asks providers how far an image has been downloaded, and whether programs have run out of memory.
+/// Asks providers how far an image has been downloaded, and what the lease uses of its disk and memory.
 extension LeaseRuntime {
   /// Follows each rented lease from its opening to its end, until the task is cancelled.
   func followProgress() async {
@@ -65,7 +65,7 @@ extension LeaseRuntime {
     }
     return ContainerProgress(
       download: download, outOfMemoryKills: report.outOfMemoryKills, memoryLimitBytes: report.memoryLimitBytes,
-      imageProblem: report.imageProblem, isOffline: report.isOffline == true)
+      imageProblem: report.imageProblem, isOffline: report.isOffline == true, use: report.use)
   }
 }
 
@@ -77,6 +77,8 @@ extension LeaseDocument {
     outOfMemoryKills = progress.outOfMemoryKills > 0 ? progress.outOfMemoryKills : nil
     imageProblem = isOver ? nil : progress.imageProblem
     isOffline = progress.isOffline && !isOver ? true : nil
+    use = isOver ? nil : progress.use
+    useText = describeUse()
     guard let running = progress.download, !isOver else { return }
     download = DownloadDocument(
       image: running.image, receivedBytes: running.receivedBytes, elapsedMs: running.seconds * 1000,

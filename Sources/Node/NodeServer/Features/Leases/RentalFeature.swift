@@ -18,7 +18,7 @@ struct RentalFeature: NodeFeature {
       let states = try request.words("state", among: LeaseDocument.State.knownCases.map(\.rawValue))
       return try await withWork(all().filter { states?.contains($0.state.rawValue) ?? true })
     }
-    routes.add(API.rental) { try await withWork([leases.rentalDocument(of: sale(namedBy: $0))])[0] }
+    routes.add(API.rental) { try await rental(namedBy: $0) }
     routes.add(API.rentalResults) { request in try await withWorkspace(of: request) { try ResultFolder(of: $0).files() }
     }
     routes.addResponse(API.rentalResult) { request in
@@ -53,6 +53,10 @@ struct RentalFeature: NodeFeature {
       for rental in leases.rentalDocuments(of: trades.compactMap { leases.sales[$0] }) { documents[rental.id] = rental }
       return documents
     }
+  }
+
+  func rental(namedBy request: RouteRequest<some Any>) async throws -> RentalDocument {
+    try await withWork([leases.rentalDocument(of: sale(namedBy: request))])[0]
   }
 
   /// The lease for a shell. A name keeps working after the node has forgotten its lease.

@@ -28,6 +28,7 @@ struct Notice: Equatable, Sendable {
     case bookingUnpaid = "booking_unpaid"
     case leasePaused = "lease_paused"
     case leaseIdle = "lease_idle"
+    case leaseDisk = "lease_disk"
     case filesLost = "files_lost"
     case path
     case debt

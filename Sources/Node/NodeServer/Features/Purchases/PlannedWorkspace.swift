@@ -21,7 +21,12 @@ struct PlannedWorkspace: Sendable {
   }
 
   /// What will not be saved, and what becomes of its secrets.
-  var notes: [String] { [document.leftOutText ?? unsavedNote, secretsNote].compactMap(\.self) }
+  var notes: [String] { [document.leftOutText ?? unsavedNote, modelsNote, secretsNote].compactMap(\.self) }
+
+  private var modelsNote: String? {
+    guard document.savedMs == nil else { return nil }
+    return "To keep a model off your own line, fetch it with: p2pnode lease \(document.name) download LINK"
+  }
 
   private var alsoSaved: [LeftOutDocument.Kind] { document.alsoSaves ?? [] }
 

@@ -10,6 +10,6 @@ enum OwnersCommand {
     let script = #"cd "$0" && unset P2PNODE_PASSPHRASE && exec env "$@""#
     let variables = environment.map { "\($0.key)=\($0.value)" }
     let arguments = ["-c", script, directory] + variables + ["/bin/sh", "-c", command]
-    return try Program.output(of: "sh", arguments, input: input, within: limit)
+    return try Program.output(of: "sh", arguments, input: Array(input.utf8), within: limit)
   }
 }

@@ -30,16 +30,20 @@ export class Unreachable extends Error {
 const PATIENCE_MS = 20_000;
 /** Placing a bid may first wait 20 seconds for its deposit, and a search for plans may take 25. */
 const ORDER_PATIENCE_MS = 40_000;
+/** The node gives a piece of a file five minutes to reach a machine. */
+const UPLOAD_PATIENCE_MS = 310_000;
 
 async function call(method, path, body, headers = {}, isText = false) {
-  const patience = method === "POST" && ["orders", "purchases", "purchases/plan"].includes(path) ? ORDER_PATIENCE_MS : PATIENCE_MS;
+  const isSlow = method === "POST" && (["orders", "purchases", "purchases/plan"].includes(path) || path.endsWith("/restart"));
+  const isUpload = body instanceof Blob;
+  const patience = isUpload ? UPLOAD_PATIENCE_MS : isSlow ? ORDER_PATIENCE_MS : PATIENCE_MS;
   let response;
   let text;
   try {
     response = await fetch(`/v1/${path}`, {
       method, cache: "no-store", credentials: "same-origin", signal: AbortSignal.timeout(patience),
-      headers: body === undefined ? headers : { ...headers, "Content-Type": "application/json" },
-      body: body === undefined ? undefined : encode(body),
+      headers: body === undefined ? headers : { ...headers, "Content-Type": isUpload ? "application/octet-stream" : "application/json" },
+      body: body === undefined || isUpload ? body : encode(body),
     });
     text = await response.text();
   } catch {
@@ -73,7 +77,8 @@ async function change(method, path, body) {
   return answer;
 }
 
-const query = (parameters) => new URLSearchParams(parameters).toString();
+/** The node takes a plus sign for itself. */
+export const query = (parameters) => new URLSearchParams(parameters).toString().replaceAll("+", "%20");
 
 /** Fetches plain text. */
 export const getText = (path) => call("GET", path, undefined, {}, true);
@@ -83,6 +88,9 @@ export const get = (path, parameters) => call("GET", parameters ? `${path}?${que
 
 /** Sends a body and returns the answer. */
 export const post = (path, body) => change("POST", path, body);
+
+/** Sends a body that has the same effect however often it is sent, and so needs no key. A `Blob` goes as plain bytes. */
+export const send = (method, path, body) => call(method, path, body);
 
 /** Asks the node what looks like a mistake in a request. Its refusal is left to the request itself, which may be a retry. */
 export async function check(path, body) {

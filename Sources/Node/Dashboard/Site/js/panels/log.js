@@ -20,21 +20,27 @@ export function plainLog(log) {
 }
 
 /**
- * @param {string} title
  * @param {string} path The log's route.
  * @param {string} emptyText
- * @returns {Promise<void>} Resolves when the dialog is closed.
+ * @returns {HTMLElement} Follows the log for as long as it is in the page.
  */
-export async function showLog(title, path, emptyText) {
+export function logView(path, emptyText) {
   const text = h("pre", { class: "log", tabindex: 0, role: "region", "aria-label": "Log", text: "Loading…" });
   const update = async () => {
     const log = await getText(path).then(plainLog, explainQuestion);
     const isAtEnd = text.scrollTop + text.clientHeight >= text.scrollHeight - 4;
     setText(text, log || emptyText);
     if (isAtEnd) text.scrollTop = text.scrollHeight;
+    setTimeout(() => text.isConnected && update(), POLL_MS);
   };
-  const timer = setInterval(update, POLL_MS);
   update();
-  await ask({ title, body: [text] });
-  clearInterval(timer);
+  return text;
 }
+
+/**
+ * @param {string} title
+ * @param {string} path The log's route.
+ * @param {string} emptyText
+ * @returns {Promise<void>} Resolves when the dialog is closed.
+ */
+export const showLog = (title, path, emptyText) => ask({ title, body: [logView(path, emptyText)] });

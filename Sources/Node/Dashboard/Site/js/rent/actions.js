@@ -1,4 +1,4 @@
-// What a renter can do with a rental besides extending it: resell it, report a problem, and end it.
+// What a renter can do with a rental besides extending it: restart its tool, resell it, report a problem, and end it.
 
 import { get, post } from "../core/api.js";
 import { h } from "../core/dom.js";
@@ -41,6 +41,18 @@ export async function resellRental({ host, current, upcoming }) {
     run: () => free[menu.value],
   });
   if (chosen) await resell(chosen);
+}
+
+/**
+ * @param {import("../lib/leases.js").Rental} rental
+ * @returns {Promise<?object>}
+ */
+export function restartRental({ id, host }) {
+  return ask({
+    title: `Restart the start command of ${host}?`, action: "Restart", startsOnBack: true,
+    body: [h("p", { text: "It stops with what it is doing, and runs again. All files and installed packages stay." })],
+    run: () => post(`rentals/${id}/restart`, {}),
+  });
 }
 
 /**

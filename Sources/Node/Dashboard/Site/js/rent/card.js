@@ -10,9 +10,10 @@ import { verdictText } from "../lib/speeds.js";
 import { duration, span } from "../lib/time.js";
 import { showLog } from "../panels/log.js";
 import { setID, setProvider } from "../panels/ui.js";
-import { endRental, reportProblem, resellRental } from "./actions.js";
+import { endRental, reportProblem, resellRental, restartRental } from "./actions.js";
 import { conditionList } from "./conditions.js";
 import { connectionPanel } from "./connection.js";
+import { addModel, showFiles } from "./files.js";
 import { loadWatcher } from "./load.js";
 import { gpusText } from "./names.js";
 import { extend } from "./rent.js";
@@ -21,6 +22,7 @@ import { openTool, toolName } from "./tunnel.js";
 
 const isOpen = (lease) => !isOver(lease);
 const hasContainer = (lease) => isOpen(lease) && !lease.by_hand;
+const isReady = (lease) => lease.state === "ready" && !lease.by_hand;
 
 /** The buttons of a card. `applies` takes the current lease and the rental, `label` that lease, and `run` the rental. */
 const ACTIONS = [
@@ -34,6 +36,9 @@ const ACTIONS = [
   { text: "Find another machine", applies: (lease) => lease.state === "failed", run: () => location.assign("#/machines") },
   // The node gives advice about a pause only if a payment would help.
   { text: "Pay", applies: (_, rental) => Boolean(conditionOf(rental, "paused")?.advice), run: () => location.assign("#/money") },
+  { text: "Add model", applies: isReady, run: addModel },
+  { text: "Files", applies: (lease) => isReady(lease) || Boolean(lease.fetch_end_ms), run: showFiles },
+  { text: "Restart", applies: (lease) => isReady(lease) && Boolean(lease.setup?.command), run: restartRental },
   { text: "Extend", applies: isOpen, run: extend },
   { text: "Change image", applies: (lease) => isOpen(lease) && Boolean(lease.setup), run: changeImage },
   { text: "Idle limit", applies: (lease) => isOpen(lease) && Boolean(lease.setup), run: changeIdleLimit },
@@ -94,7 +99,8 @@ export function rentalCard() {
   const conditions = conditionList();
   const [time, cost, image, machine, provider] = ["Time", "Cost", "Image", "Machine", "Provider"].map(fact);
   const load = h("small");
-  machine.detail.after(load);
+  const use = h("small");
+  machine.detail.after(load, use);
   const showLoad = loadWatcher(load);
   const connection = connectionPanel();
   const buttons = ACTIONS.map(({ text, kind, run }) => h("button", { type: "button", class: kind, text, onclick: () => run(current) }));
@@ -131,6 +137,7 @@ export function rentalCard() {
     setText(machine.detail, [deviceNames(lease.devices), verdictText(lease)].filter(Boolean).join("; "));
     setAttribute(machine.detail, "title", lease.devices?.map(({ id }) => id).join("\n") || null);
     showLoad(lease);
+    setText(use, lease.use_text ? `In use: ${lease.use_text}` : "");
     setProvider(provider.value, lease.counterparty, lease.provider_name);
     connection.update(lease);
     ACTIONS.forEach(({ applies, label }, index) => {

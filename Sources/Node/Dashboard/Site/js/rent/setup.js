@@ -1,16 +1,19 @@
 // Choosing what a lease runs: a template or an image, a start command, and environment variables.
 
-import { put } from "../core/api.js";
+import { put, send } from "../core/api.js";
 import { h, setAttribute } from "../core/dom.js";
 import { rentalOf, state } from "../core/state.js";
 import { refresh } from "../core/sync.js";
 import { duration } from "../lib/time.js";
-import { ask } from "../ticket/dialog.js";
+import { ask, explainQuestion } from "../ticket/dialog.js";
 import { field, select, word } from "../ticket/fields.js";
 
 /** The menu's entries besides the templates. */
 const DEFAULT_IMAGE = "default";
 const CUSTOM_IMAGE = "custom";
+const TEMPLATE_FILE = "file";
+/** The node takes a request of 64 KiB, in which a file grows by a third. */
+const TEMPLATE_FILE_BYTES = 48_000;
 /** The variable in which a setup names its tool's ports. */
 const TOOL_VARIABLE = "P2PNODE_TOOL";
 /** The variable with its idle limit in milliseconds, where 0 lifts the limit. */
@@ -52,9 +55,9 @@ export function parseVariables(text) {
 
 /**
  * @param {object} [setup]
- * @returns {{ports?: number[], settings?: string[]}} Empty if it names no tool.
+ * @returns {{ports?: number[], settings?: string[], needs?: string[], folders?: string[]}} Empty if it names no tool.
  */
-function toolOf(setup) {
+export function toolOf(setup) {
   try {
     return JSON.parse(setup?.environment?.[TOOL_VARIABLE]) ?? {};
   } catch {
@@ -87,11 +90,33 @@ const takesModel = (template) => Boolean(toolOf(template).settings?.includes("MO
  * @returns {string[]}
  */
 function driverWarnings(template, driver) {
-  if (!template) return [];
+  if (!template?.minimum_driver) return [];
   const need = `This template needs NVIDIA driver ${template.minimum_driver} or later`;
   if (!driver) return [`${need}. The provider does not state its driver.`];
   const isOlder = driver.localeCompare(template.minimum_driver, "en", { numeric: true }) < 0;
   return isOlder ? [`${need}, but this machine has ${driver}. CUDA programs may fail.`] : [];
+}
+
+/** @returns {{element: HTMLElement, setup?: object, problem: string}} Its element has an input event once a file is read. */
+function templateFileField() {
+  const input = h("input", { type: "file", accept: ".yaml,.yml" });
+  const own = {
+    element: field("Template file", input, "It runs as root with your files, so read a stranger's first. Its resources are not used, except the image."),
+    problem: "Choose the template's file.",
+  };
+  input.addEventListener("change", async () => {
+    const [file] = input.files;
+    own.setup = undefined;
+    try {
+      if (!file || file.size > TEMPLATE_FILE_BYTES) throw new Error(`Choose a file of up to ${TEMPLATE_FILE_BYTES / 1000} kB.`);
+      const content = Array.from(new Uint8Array(await file.arrayBuffer()), (byte) => String.fromCharCode(byte)).join("");
+      own.setup = await send("POST", "templates/read", { file: btoa(content) });
+    } catch (error) {
+      own.problem = explainQuestion(error);
+    }
+    own.element.dispatchEvent(new Event("input", { bubbles: true }));
+  });
+  return own;
 }
 
 /**
@@ -110,9 +135,11 @@ export function setupFields(gpuClass, present) {
     [DEFAULT_IMAGE, "Provider's default image"],
     ...templates.map(({ name, title }) => [name, title]),
     [CUSTOM_IMAGE, "Custom image"],
+    [TEMPLATE_FILE, "Your own template file"],
   ]);
   choice.value = presentTemplate?.name ?? (present?.image ? CUSTOM_IMAGE : DEFAULT_IMAGE);
-  const chosenTemplate = () => templates.find(({ name }) => name === choice.value);
+  const ownTemplate = templateFileField();
+  const chosenTemplate = () => (choice.value === TEMPLATE_FILE ? ownTemplate.setup : templates.find(({ name }) => name === choice.value));
 
   // A text area cannot tell a line break inside a value from the next variable, so those are kept without being shown.
   const isTemplates = ([name, value]) => name === TOOL_VARIABLE || presentTemplate?.environment?.[name] === value;
@@ -136,17 +163,19 @@ export function setupFields(gpuClass, present) {
 
   const showFields = () => {
     const template = chosenTemplate();
-    choiceField.hint(template ? `${template.summary} (${template.image})` : "");
+    choiceField.hint(template?.summary ? `${template.summary} (${template.image})` : "");
     setAttribute(imageField, "hidden", choice.value !== CUSTOM_IMAGE);
+    setAttribute(ownTemplate.element, "hidden", choice.value !== TEMPLATE_FILE);
     setAttribute(modelField, "hidden", !takesModel(template));
     setAttribute(portsField, "hidden", Boolean(template?.command));
     setAttribute(commandField, "hidden", Boolean(template?.command));
   };
-  choice.addEventListener("input", showFields);
+  for (const source of [choice, ownTemplate.element]) source.addEventListener("input", showFields);
   showFields();
 
   const read = () => {
     const template = chosenTemplate();
+    if (choice.value === TEMPLATE_FILE && !template) throw new Error(ownTemplate.problem);
     const environment = { ...template?.environment, ...keptVariables, ...parseVariables(variables.value) };
     const customImage = choice.value === CUSTOM_IMAGE ? image.value.trim() : undefined;
     if (customImage !== undefined && !/^[a-z0-9][\w.:/@-]*$/i.test(customImage)) {
@@ -154,9 +183,10 @@ export function setupFields(gpuClass, present) {
     }
     if (takesModel(template)) {
       environment.MODEL = model.value.trim();
-      const isRequired = template.required_variables?.includes("MODEL");
-      if (isRequired && !environment.MODEL) throw new Error(`Enter the model that ${template.title} should serve.`);
     }
+    const missing = toolOf(template).needs?.find((name) => !environment[name]);
+    if (missing === "MODEL") throw new Error(`Enter the model that ${toolOf(template).title ?? "it"} should serve.`);
+    if (missing) throw new Error(`The template needs the variable ${missing}. Add it under Environment variables.`);
     if (!template?.command) {
       const isSameCommand = command.value.trim() === present?.command?.trim();
       const tool = { ...(isSameCommand ? presentTool : {}), ports: parsePorts(ports.value) };
@@ -169,7 +199,7 @@ export function setupFields(gpuClass, present) {
       environment: Object.keys(environment).length > 0 ? environment : undefined,
     };
   };
-  const element = h("div", { class: "stack" }, choiceField, imageField, modelField,
+  const element = h("div", { class: "stack" }, choiceField, ownTemplate.element, imageField, modelField,
     h("details", {}, h("summary", { text: "Start command and environment variables" }),
       h("div", { class: "stack" }, commandField, portsField,
         field("Environment variables", variables, "One on each line. The provider can read them."))));

@@ -2,6 +2,7 @@
 
 import { post } from "../core/api.js";
 import { h, setChildren } from "../core/dom.js";
+import { logView } from "../panels/log.js";
 import { ask, explainQuestion } from "../ticket/dialog.js";
 import { waitFor } from "./purchase.js";
 
@@ -35,7 +36,9 @@ function linkTo(address, name) {
  */
 export async function openTool(lease) {
   const name = toolName(lease);
-  const content = h("div", { class: "stack", "aria-live": "polite" }, h("p", { text: `Waiting for ${name} to answer…` }));
+  const log = logView(`leases/${lease.id}/log`, "The start command has no output yet.");
+  log.setAttribute("aria-live", "off");
+  const content = h("div", { class: "stack", "aria-live": "polite" }, h("p", { text: `Waiting for ${name} to answer…` }), log);
   const closed = ask({ title: `${name} on ${lease.host}`, body: [content] });
   try {
     const address = await waitFor(async () => (await post(`leases/${lease.id}/tunnel`, {})).url, () => content.isConnected);

@@ -1,6 +1,6 @@
-// The renter's workspaces, each with the button that stops or resumes it.
+// The renter's workspaces, each with the buttons that stop, resume or delete it.
 
-import { post } from "../core/api.js";
+import { post, remove } from "../core/api.js";
 import { h, setAttribute } from "../core/dom.js";
 import { now, state } from "../core/state.js";
 import { refresh } from "../core/sync.js";
@@ -32,13 +32,29 @@ async function stop({ name, lease }) {
 
 /**
  * @param {object} workspace
+ * @returns {Promise<void>}
+ */
+function deleteWorkspace({ name, bytes: size }) {
+  return ask({
+    title: `Delete ${name}?`, action: "Delete", kind: "danger", startsOnBack: true,
+    body: [h("p", { text: `Its files (${bytes(size ?? 0)}) and their history are removed from your computer. This cannot be undone.` })],
+    run: async () => {
+      await remove(`workspaces/${name}`);
+      await refresh("workspaces");
+    },
+  });
+}
+
+/**
+ * @param {object} workspace
  * @returns {HTMLElement[]}
  */
 function actionsOf(workspace) {
   const { name } = workspace;
   if (workspace.state === "stopping" || workspace.state === "unknown") return [];
   if (workspace.state !== "stopped") return [button("Stop", `Stop ${name}`, () => stop(workspace))];
-  return workspace.request ? [button("Resume", `Resume ${name}`, () => resume(workspace))] : [];
+  const deleting = button("Delete", `Delete ${name}`, () => deleteWorkspace(workspace));
+  return workspace.request ? [button("Resume", `Resume ${name}`, () => resume(workspace)), deleting] : [deleting];
 }
 
 /** @returns {HTMLElement} */
