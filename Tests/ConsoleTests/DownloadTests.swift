@@ -157,6 +157,23 @@ struct DownloadTests {
     #expect(try machine.files() == "")
   }
 
+  @Test("a token that does not help is named")
+  func refusedToken() throws {
+    let machine = try Machine()
+    machine.variables = ["HF_TOKEN": "hf_bad"]
+    #expect(try machine.request("hf.co/a/gated/blob/main/a.bin").contains("403, although a token was sent. Add"))
+  }
+
+  @Test("a file that does not fit gives its room back")
+  func fullDisk() throws {
+    let machine = try Machine(fileBytes: 3_000_000)
+    let download = FileDownload(url: "https://hub.test/plain/a.bin", path: "a.bin")
+    let output = try machine.shell("trap '' XFSZ; ulimit -f 4000\n" + DownloadScript([download], .requested).text)
+      .output
+    #expect(output.contains("the disk has room for only 2 MB of it"))
+    #expect(try machine.shell("find . -size +10k").output == "")
+  }
+
   @Test("a token goes only to its own site, and is stored nowhere")
   func tokens() throws {
     let machine = try Machine()

@@ -41,7 +41,7 @@ struct LeaseGrammarTests {
       (
         "lease 52c1 images x",
         "\"images\" is not understood; did you mean image? allowed here: template, image, command, port, env, key, stop-idle, "
-          + "unattended, without"
+          + "unattended, without, log, restart, download, load, check, sign, report, results, discard, erase"
       ),
       ("lease 52c1 image", "expected an image's name after \"image\""),
       ("lease 52c1 image a image b", "\"image\" is given twice"),

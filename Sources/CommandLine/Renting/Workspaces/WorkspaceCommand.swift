@@ -77,7 +77,8 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
   @Option(
     name: .customLong("save"),
     help: ArgumentHelp(
-      "From now on, also save these: downloads, logins or trash, with commas between them, or none.", valueName: "kinds"
+      "From now on, also save these: downloads, ignored, logins or trash, with commas between them, or none.",
+      valueName: "kinds"
     ))
   var savedKinds: String?
   @Flag(name: .shortAndLong, help: "Do not ask before stopping or deleting.") var yes = false
@@ -130,7 +131,8 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
     guard text != "none" else { return [] }
     let kinds = text.split(separator: ",").map { LeftOutDocument.Kind(name: String($0)) }
     guard !kinds.isEmpty, !kinds.contains(.unknown) else {
-      throw CommandFailure("--save", is: text, allowed: "downloads, logins or trash, with commas between them, or none")
+      throw CommandFailure(
+        "--save", is: text, allowed: "downloads, ignored, logins or trash, with commas between them, or none")
     }
     return LeftOutDocument.Kind.knownCases.filter(kinds.contains)
   }

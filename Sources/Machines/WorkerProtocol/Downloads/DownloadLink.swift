@@ -11,7 +11,7 @@ package struct DownloadLink: Hashable, Sendable {
   package enum Site: CaseIterable, Sendable {
     case huggingFace, civitai
 
-    var host: String { self == .huggingFace ? "huggingface.co" : "civitai.com" }
+    package var host: String { self == .huggingFace ? "huggingface.co" : "civitai.com" }
     package var tokenVariable: String { self == .huggingFace ? "HF_TOKEN" : "CIVITAI_TOKEN" }
 
     /// What a token alone does not settle.

@@ -50,7 +50,8 @@ package struct DownloadScript {
       let remedy = "Add a token that has access, or rent with --env \(site.tokenVariable). \(site.condition)"
       return "  https://\(site.host)/*) token=$\(site.tokenVariable) remedy='. \(remedy)' ;;"
     }
-    return (["token= remedy=", "case $url in"] + cases + ["esac"]).joined(separator: "\n")
+    let refused = #"remedy=${token:+", although a token was sent"}$remedy"#
+    return (["token= remedy=", "case $url in"] + cases + ["esac", refused]).joined(separator: "\n")
   }
 
   private static let chooseVersion: String = #"""
@@ -110,7 +111,7 @@ package struct DownloadScript {
       [ $hash != - ] || [ -n "$(cat "$part.version" 2> /dev/null)" ] || discard
       code=$(get -C - -w '%{http_code}' -D "$part.headers" -o "$part" "$url" 2> "$part.error")
       status=$? pause=
-      [ $status != 23 ] || fail "the disk is full"
+      [ $status != 23 ] || { fitted=$(($(size) / 1000000)); discard; fail "the disk has room for only $fitted MB of it"; }
       is_one_version || status=33
       case $status/$code in
         33/* | */416) discard ;;

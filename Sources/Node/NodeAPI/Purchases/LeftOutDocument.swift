@@ -37,7 +37,7 @@ extension WorkspaceDocument {
       let paths = (files.paths.prefix(Self.mostNamedPaths) + more).joined(separator: ", ")
       return "\(files.kind.rawValue) (\(byteCount(files.bytes)) in \(paths))"
     }
-    let fetched = downloads.map { "The next machine fetches \(counted($0.count, "file")) of those by itself. " } ?? ""
+    let fetched = downloads == nil ? "" : "The next machine fetches those that have a link by itself. "
     let chosen = alsoSaves ?? []
     let kinds = LeftOutDocument.Kind.knownCases.filter { chosen.contains($0) || leftOut.map(\.kind).contains($0) }
     let command = "p2pnode workspace \(name) --save \(kinds.map(\.rawValue).joined(separator: ","))"

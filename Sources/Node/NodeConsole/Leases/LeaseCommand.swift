@@ -135,10 +135,14 @@ struct LeaseDeclaration: CommandDeclaration {
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     let id = try parser.leaseID(&reader)
     if reader.isAtEnd { return .lease(.show(id)) }
-    guard let action = reader.upcoming.flatMap(Action.init(rawValue:)) else {
+    if reader.upcoming.flatMap(SetupDraft.Part.init(rawValue:)) != nil {
       return .lease(.setUp(lease: id, try setup(&reader)))
     }
-    _ = reader.accept(action.rawValue)
+    let word = try reader.next("an action")
+    guard let action = Action(rawValue: word.lowercased()) else {
+      let allowed = SetupDraft.Part.allCases.map(\.rawValue) + Action.allCases.map(\.rawValue)
+      throw reader.failure(.unknownWord(word, allowed: allowed))
+    }
     switch action {
     case .log: return .lease(.log(id))
     case .results: return .lease(.results(id))

@@ -21,7 +21,9 @@ struct RequestedDownload: Sendable {
       throw Problem.badRequest(
         "the target is \"\((request.target ?? "").excerpt)\"; allowed: \(FileDownload.allowedTargets)")
     }
+    try Self.refuseMisspelling(of: folders, in: request.target ?? "")
     token = request.token ?? link.token
+    guard token != "" else { throw Problem.badRequest("the token is empty. If it comes from a variable, set that") }
     guard token == nil || link.site != nil else {
       throw Problem.badRequest("a token is sent only to Hugging Face and Civitai, and the link leads to neither")
     }
@@ -30,6 +32,15 @@ struct RequestedDownload: Sendable {
     }
     self.download = download
     self.shell = shell
+  }
+
+  /// The tool would not look in a folder whose name is only nearly right.
+  private static func refuseMisspelling(of folders: [String], in target: String) throws {
+    let names = folders.compactMap { $0.split(separator: "/").last.map(String.init) }
+    guard !target.contains(/[.\/]/), !names.contains(target),
+      let question = NearestWord.question(for: target, among: names)
+    else { return }
+    throw Problem.badRequest("the tool has no folder \(target); \(question) For a new folder, write ./\(target)")
   }
 
   /// - Parameter starts: whether to start it, unless it is running.

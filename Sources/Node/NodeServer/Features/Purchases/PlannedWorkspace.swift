@@ -1,6 +1,7 @@
 import Market
 import NodeAPI
 import NodeFiles
+import WorkerProtocol
 
 /// What a workspace means for the plans of a rental.
 struct PlannedWorkspace: Sendable {
@@ -22,6 +23,15 @@ struct PlannedWorkspace: Sendable {
 
   /// What will not be saved, and what becomes of its secrets.
   var notes: [String] { [document.leftOutText ?? unsavedNote, modelsNote, secretsNote].compactMap(\.self) }
+
+  /// A workspace stores no token, and a model that is refused shows only in the machine's log.
+  func tokenNotes(given environment: [String: String]) -> [String] {
+    guard !alsoSaved.contains(.downloads) else { return [] }
+    let sites = Set((document.downloads ?? []).compactMap { try? DownloadLink($0.url).site })
+    return DownloadLink.Site.allCases.filter { sites.contains($0) && environment[$0.tokenVariable] == nil }.map {
+      "If its downloads from \($0.host) needed a token, add: --env \($0.tokenVariable)"
+    }
+  }
 
   private var modelsNote: String? {
     guard document.savedMs == nil else { return nil }

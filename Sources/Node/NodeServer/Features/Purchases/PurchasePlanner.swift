@@ -31,7 +31,7 @@ struct PurchasePlanner: Sendable {
     let gaps = await gapsInBook()
     var warnings = await warnings(about: workspace)
     if !isExtension { warnings += gaps }
-    var notes = planned?.notes ?? []
+    var notes = planned.map { $0.notes + $0.tokenNotes(given: asked.environment ?? [:]) } ?? []
     if asked.getsAutomaticWorkspace, Program.find("rsync") != nil {
       let place = Caller.token == nil ? "in " + leases.context.directory.resolve(WorkspaceFolder.parent) : "on the node"
       notes = ["Up to 20 GB of your files in /workspace are saved \(place)."]
