@@ -38,10 +38,10 @@ struct LeaseGrammarTests {
     arguments: [
       ("lease", "expected a lease's name after \"lease\""),
       ("lease 5/2", "the lease's name is \"5/2\"; allowed: 64 hexadecimal digits, or at least the first 4"),
+      ("lease 52c1 images x", "\"images\" is not understood; did you mean image? `help lease` lists what is allowed"),
       (
-        "lease 52c1 images x",
-        "\"images\" is not understood; did you mean image? allowed here: template, image, command, port, env, key, stop-idle, "
-          + "unattended, without, log, restart, download, load, check, sign, report, results, discard, erase"
+        "lease 52c1 downlaod x",
+        "\"downlaod\" is not understood; did you mean download? `help lease` lists what is allowed"
       ),
       ("lease 52c1 image", "expected an image's name after \"image\""),
       ("lease 52c1 image a image b", "\"image\" is given twice"),
@@ -79,8 +79,7 @@ struct LeaseGrammarTests {
     #expect(
       completion.candidates(before: "lease 52c1 ").words == [
         "template", "image", "command", "port", "env", "key", "stop-idle", "unattended", "without", "log", "restart",
-        "load",
-        "check", "sign", "report", "results", "discard", "erase",
+        "download", "load", "check", "sign", "report", "results", "discard", "erase",
       ])
     #expect(completion.candidates(before: "lease 52c1 image ").words == [])
     #expect(completion.candidates(before: "lease 52c1 image x c").words == ["command"])

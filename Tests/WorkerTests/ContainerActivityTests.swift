@@ -1,4 +1,3 @@
-import Foundation
 import Testing
 import WorkerProtocol
 
@@ -8,13 +7,10 @@ import WorkerProtocol
 struct ContainerActivityTests {
   /// Reads a `/proc` with only an ssh server in it.
   private func activity(io: String) throws -> ContainerActivity {
-    let proc = NSTemporaryDirectory() + "p2pnode-proc-\(UUID())"
-    try FileManager.default.createDirectory(atPath: proc + "/1", withIntermediateDirectories: true)
-    defer { try? FileManager.default.removeItem(atPath: proc) }
-    try "1 (sshd) S 0 1 1 0 -1 0 0 0 0 0 3 4 0 0 20 0 1".write(
-      toFile: proc + "/1/stat", atomically: false, encoding: .utf8)
-    try io.write(toFile: proc + "/1/io", atomically: false, encoding: .utf8)
-    return try ContainerActivity.read(from: proc)
+    let proc = try Scratch()
+    try proc.write("1 (sshd) S 0 1 1 0 -1 0 0 0 0 0 3 4 0 0 20 0 1", to: "1/stat")
+    try proc.write(io, to: "1/io")
+    return try withExtendedLifetime(proc) { try ContainerActivity.read(from: proc.path) }
   }
 
   @Test("Linux's and gVisor's names give the same traffic", arguments: ["rchar", "char"])

@@ -29,11 +29,10 @@ struct RouteTests {
   func repetition() async throws {
     let routes = try await TestAPI().server.routes.entries.filter { $0.method != .get }
     let harmless = routes.filter { $0.repetition == .harmless }.map(\.path)
-    // A command's steps are numbered, and the pieces of its upload have offsets.
+    // A command's steps are numbered, and the pieces of an upload have offsets.
     let expected = [
       "check", "commands/:id", "commands/:id", "commands/:id/upload", "orders/:id/check", "ping", "preview",
-      "purchases/plan", "tags/:tag",
-      "quote", "verify",
+      "purchases/plan", "tags/:tag", "rentals/:id/file", "templates/read", "quote", "verify",
     ]
     #expect(harmless.sorted() == expected.sorted(), "declare its `repetition`")
 
@@ -69,7 +68,7 @@ struct RouteTests {
       "GET jobs/:id/results", "GET jobs/:id/result", "POST commands", "POST commands/:id", "DELETE commands/:id",
       "PUT commands/:id/upload", "GET rentals", "GET rentals/:id", "GET rentals/:id/login", "PUT rentals/:id/setup",
       "GET rentals/:id/end", "POST rentals/:id/end", "GET rentals/:id/results", "GET rentals/:id/result",
-      "POST leases/:id/erase",
+      "POST leases/:id/erase", "POST rentals/:id/restart", "POST rentals/:id/downloads",
     ]
     #expect(open.sorted() == expected.sorted())
   }

@@ -53,7 +53,7 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
 
       attach LEASE saves a machine that you have already rented to this workspace, now and from then on.
       delete removes a stopped workspace's files and their history from this computer.
-      forget PATH keeps later machines from fetching a download whose source is gone.
+      forget PATH stops later machines from fetching a download whose source is gone.
 
       Downloaded models and packages and the trash are not saved, unless you name them with --save. Keys, logins and \
       .env files are saved, but go to the next machine only with --save logins.

@@ -12,6 +12,7 @@ struct Features {
     PurchaseFeature.self, EvidenceFeature.self, KeyFeature.self, JobFeature.self, WorkspaceFeature.self,
     ServiceFeature.self, RunnerFeature.self, JoiningFeature.self, BackupFeature.self, RestoreFeature.self,
     TeamFeature.self, RentalFeature.self, PauseFeature.self, DeskFeature.self, ActivityFeature.self, RestFeature.self,
+    MachineFeature.self,
   ]
   static let settingsSections = types.flatMap { $0.settingsSections }
   static let metrics = NodeMetricsCatalog.kernel + types.flatMap { $0.metrics }

@@ -19,7 +19,7 @@ const MOST_ENTRIES = 1000;
  * @returns {Promise<?object>}
  */
 export function addModel({ id, host, current }) {
-  const link = word({ required: true, placeholder: "https://huggingface.co/…" });
+  const link = word({ required: true, placeholder: "huggingface.co/…" });
   const folders = toolOf(current.setup).folders;
   const folder = folders
     ? select([["", "Choose by the link"], ...folders.map((path) => [`${path}/`, path])])
