@@ -1,8 +1,28 @@
+import Foundation
 import NodeAPI
 import Testing
 
 @Suite("The API's JSON")
 struct NodeJSONTests {
+  @Test("fields are named as Foundation would name them, which stored files rely on")
+  func names() throws {
+    struct Names: Encodable {
+      var a = 1
+      var gpuClasses = 1
+      var sha256Hex = 1
+      var isH100Class = 1
+      var ownGPUs = 1
+      var myURL = 1
+      var theURLOfIt = 1
+      var pointX = 1
+      var variables = ["HF_TOKEN": "", "camelCase": ""]
+    }
+    let encoder = JSONEncoder()
+    encoder.keyEncodingStrategy = .convertToSnakeCase
+    encoder.outputFormatting = .sortedKeys
+    #expect(try NodeJSON.text(Names()) == String(decoding: encoder.encode(Names()), as: UTF8.self))
+  }
+
   @Test("names are in snake case, keys sorted, slashes not escaped, and the document is one line")
   func singleLine() throws {
     var request = OrderRequest(side: .bid, gpuClasses: ["h100-sxm-80g"], gpus: 4, priceMicros: 2_400_000)

@@ -9,17 +9,24 @@ extension NodeJSON {
   public static func decodeStrictly<Value: Decodable>(
     _ type: Value.Type = Value.self, from bytes: some Sequence<UInt8>
   ) throws(NodeJSONError) -> Value {
-    let bytes = Array(bytes)
+    let data = Data(bytes)
+    let paths = Mutex<[[any CodingKey]]>([])
+    let decoder = JSONDecoder()
+    decoder.keyDecodingStrategy = .custom { path in
+      paths.withLock { $0.append(path) }
+      let words = (path.last?.stringValue ?? "").split(separator: "_")
+      return JSONKey(
+        words.dropFirst().reduce(String(words.first ?? "")) { $0 + $1.prefix(1).uppercased() + $1.dropFirst() })
+    }
     let value: Value
-    do { value = try decode(type, from: bytes) } catch {
-      guard error == .notJSON, let json = try? JSONSerialization.jsonObject(with: Data(bytes)) else { throw error }
+    do { value = try decoder.decode(type, from: data) } catch {
+      let error = NodeJSONError(error)
+      guard error == .notJSON, let json = try? JSONSerialization.jsonObject(with: data) else { throw error }
       throw fraction(in: json, name: "the document") ?? error
     }
-    let object: Any
-    do {
-      object = try JSONSerialization.jsonObject(with: Data(bytes), options: .fragmentsAllowed)
-    } catch { throw NodeJSONError.notJSON }
-    try check(object, against: value, path: "")
+    // The decoder visits keys in no fixed order.
+    let unknown = paths.withLock { $0 }.compactMap { unknownField(at: $0, in: value) }
+    if let first = unknown.min(by: { $0.description < $1.description }) { throw first }
     return value
   }
 
@@ -33,35 +40,20 @@ extension NodeJSON {
     return .notAllowed(path: name.excerpt, reason: "\(number.doubleValue); allowed: a whole number\(unit)")
   }
 
-  /// Compares the names in JSON with the properties of what they were decoded to.
-  private static func check(_ json: Any, against value: Any, path: String) throws(NodeJSONError) {
-    if let list = json as? [Any] {
-      let mirror = unwrapped(value)
-      guard mirror.displayStyle == .collection else { return }
-      for (index, (json, child)) in zip(list, mirror.children).enumerated() {
-        try check(json, against: child.value, path: "\(path)[\(index)]")
-      }
-    } else if let object = json as? [String: Any] {
-      try check(object, against: value, path: path)
+  /// Compares a name in JSON with the properties of what its object was decoded to.
+  ///
+  /// - Parameter path: the keys that lead to the object, and then the name as it was written.
+  private static func unknownField(at path: [any CodingKey], in document: Any) -> NodeJSONError? {
+    var (object, place) = (document, "")
+    for key in path.dropLast() {
+      let children = unwrapped(object).children
+      let child = key.intValue.map { children.dropFirst($0).first } ?? children.first { $0.label == key.stringValue }
+      guard let child else { return nil }
+      object = child.value
+      place += key.intValue.map { "[\($0)]" } ?? (place.isEmpty ? "" : ".") + snakeCase(key.stringValue)
     }
-  }
-
-  private static func check(_ object: [String: Any], against value: Any, path: String) throws(NodeJSONError) {
-    guard let fields = fields(of: value) else { return }
-    for name in object.keys.sorted() where !fields.contains(name) {
-      throw .unknown(field: name, path: path.isEmpty ? "the document" : path, known: fields.sorted())
-    }
-    let nested = object.filter { hasNames($0.value) }
-    if nested.isEmpty { return }
-    for child in unwrapped(value).children {
-      guard let name = child.label.map(snakeCase), let json = nested[name] else { continue }
-      try check(json, against: child.value, path: path.isEmpty ? name : "\(path).\(name)")
-    }
-  }
-
-  /// Whether a JSON value contains an object.
-  private static func hasNames(_ json: Any) -> Bool {
-    json is [String: Any] || (json as? [Any])?.contains(where: hasNames) ?? false
+    guard let name = path.last?.stringValue, let fields = fields(of: object), !fields.contains(name) else { return nil }
+    return .unknown(field: name, path: place.isEmpty ? "the document" : place, known: fields.sorted())
   }
 
   /// The fields of each type that has been decoded.
@@ -84,10 +76,5 @@ extension NodeJSON {
     let mirror = Mirror(reflecting: value)
     guard mirror.displayStyle == .optional, let wrapped = mirror.children.first?.value else { return mirror }
     return unwrapped(wrapped)
-  }
-
-  /// A property's name as its field: `gpuClasses` is `gpu_classes`.
-  static func snakeCase(_ label: String) -> String {
-    label.reduce(into: "") { $0 += $1.isUppercase ? "_\($1.lowercased())" : String($1) }
   }
 }

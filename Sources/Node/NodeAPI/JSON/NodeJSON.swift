@@ -17,10 +17,45 @@ public enum NodeJSON {
   /// - Throws: what the value's own encoding throws; the documents of this module never throw.
   public static func encode(_ value: some Encodable, layout: Layout = .singleLine) throws -> Data {
     let encoder = JSONEncoder()
-    encoder.keyEncodingStrategy = .convertToSnakeCase
+    encoder.keyEncodingStrategy = .custom { JSONKey(snakeCase($0.last?.stringValue ?? "")) }
     encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
     if layout == .pretty { encoder.outputFormatting.insert(.prettyPrinted) }
     return escaped(try encoder.encode(value))
+  }
+
+  /// A property's name as its field: `gpuClasses` is `gpu_classes`. `convertToSnakeCase` does the same, but takes longer
+  /// than the rest of encoding.
+  static func snakeCase(_ label: String) -> String {
+    guard label.utf8.contains(where: isCapital) else { return label }
+    return String(unsafeUninitializedCapacity: 2 * label.utf8.count) { field in
+      var (count, isAfterCapital) = (0, false)
+      for index in label.utf8.indices {
+        let byte = label.utf8[index]
+        let endsAcronym = isAfterCapital && label.utf8[index...].dropFirst().first.map(isLowercase) == true
+        if isCapital(byte), count > 0, !isAfterCapital || endsAcronym {
+          field[count] = UInt8(ascii: "_")
+          count += 1
+        }
+        isAfterCapital = isCapital(byte)
+        field[count] = isAfterCapital ? byte | caseBit : byte
+        count += 1
+      }
+      return count
+    }
+  }
+
+  private static let caseBit: UInt8 = 0x20
+  private static func isCapital(_ byte: UInt8) -> Bool { byte >= UInt8(ascii: "A") && byte <= UInt8(ascii: "Z") }
+  private static func isLowercase(_ byte: UInt8) -> Bool { isCapital(byte ^ caseBit) }
+
+  /// A key that a strategy has converted.
+  struct JSONKey: CodingKey {
+    let stringValue: String
+    var intValue: Int? { nil }
+
+    init(_ name: String) { stringValue = name }
+    init(stringValue: String) { self.init(stringValue) }
+    init?(intValue: Int) { nil }
   }
 
   /// `json` with escapes for the characters that ``TerminalText`` replaces. The encoder leaves DEL and everything beyond
