@@ -152,11 +152,19 @@ extension BookCore {
   mutating func listOwn(_ slot: Int32) {
     let position = ownPosition(of: slot)
     if records[slot].isBid { ownBids.insert(slot, at: position) } else { ownOffers.insert(slot, at: position) }
+    countOwn(records[slot], times: 1)
   }
 
   mutating func unlistOwn(_ slot: Int32) {
     let position = ownPosition(of: slot)
     if records[slot].isBid { ownBids.remove(at: position) } else { ownOffers.remove(at: position) }
+    countOwn(records[slot], times: -1)
+  }
+
+  private mutating func countOwn(_ record: OrderRecord, times: Int64) {
+    guard !record.isBid, !record.isImmediate, !record.flags.contains(.interruptible) else { return }
+    let window = SlotRange(start: Slot(Int64(record.start)), end: Slot(Int64(record.end)))
+    ownFirmOffers[record.gpuClass, default: StepCalendar()].add(times * Int64(record.gpus), window)
   }
 
   /// Where the order in `slot` stands, or belongs, among the listed owner's.

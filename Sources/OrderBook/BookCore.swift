@@ -25,6 +25,8 @@ struct BookCore: ~Copyable {
   let own: NodeID?
   var ownOffers: [Int32] = []
   var ownBids: [Int32] = []
+  /// By class: the GPUs in that owner's firm offers, sold or not. Offers that only take are left out.
+  var ownFirmOffers: [GPUClassIndex: StepCalendar] = [:]
   var wheel = ExpiryWheel()
   /// Exotic orders, which are in no wheel and on no ladder.
   var exotic: [Int32] = []
@@ -76,6 +78,7 @@ struct BookCore: ~Copyable {
     own = other.own
     ownOffers = other.ownOffers
     ownBids = other.ownBids
+    ownFirmOffers = other.ownFirmOffers
     wheel = ExpiryWheel(copying: other.wheel)
     exotic = other.exotic
     ladders = other.ladders

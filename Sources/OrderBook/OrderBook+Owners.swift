@@ -139,24 +139,10 @@ extension OrderBook {
     }
   }
 
-  /// The windows and GPUs of an owner's firm offers of a class that share a slot with `slots`, sold or not, the earliest offer
-  /// first. Those that only take are left out.
-  ///
-  /// - Complexity: O(orders of `owner`) for the book's own owner, O(n) for others.
-  public func offers(
-    of owner: NodeID, gpuClass: GPUClassIndex, during slots: SlotRange
-  ) -> [(window: SlotRange, gpus: Int32)] {
-    read { core in
-      let candidates = owner == core.own ? core.ownOffers : core.slots(ownedBy: owner)
-      return candidates.compactMap { order in
-        let record = core.records[order]
-        let window = SlotRange(start: Slot(Int64(record.start)), end: Slot(Int64(record.end)))
-        guard !record.isBid, !record.isImmediate, record.gpuClass == gpuClass, window.start < slots.end,
-          slots.start < window.end, !record.flags.contains(.interruptible)
-        else { return nil }
-        return (window, record.gpus)
-      }
-    }
+  /// The most GPUs of a class that the firm offers of the book's own owner have in one of `slots`, sold or not. Those
+  /// that only take are left out.
+  public func ownOfferedGPUs(of gpuClass: GPUClassIndex, during slots: SlotRange) -> Int64 {
+    read { core in core.ownFirmOffers[gpuClass]?.mostUsed(in: slots) ?? 0 }
   }
 }
 

@@ -18,16 +18,7 @@ struct OrderDoubtsTests {
       let text: String?
     }
 
-    /// Offers are their GPUs, start and end in hours.
-    struct GPUCase: Decodable {
-      let offer: [Int64]
-      let others: [[Int64]]
-      let all: Int64?
-      let text: String?
-    }
-
     let prices: [PriceCase]
-    let gpus: [GPUCase]
 
     static func read() throws -> Table {
       let file = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath().deletingLastPathComponent()
@@ -46,18 +37,10 @@ struct OrderDoubtsTests {
     }
   }
 
-  @Test("GPUs that are on offer already are counted at the moment at which most of them are")
-  func gpus() throws {
-    func offered(_ numbers: [Int64]) -> OrderDoubts.OfferedGPUs {
-      OrderDoubts.OfferedGPUs(gpus: numbers[0], startMs: numbers[1] * hour, endMs: numbers[2] * hour)
-    }
-    for one in try Table.read().gpus {
-      let all = OrderDoubts.gpusOnOffer(offered(one.offer), with: one.others.map(offered))
-      #expect(all == one.all, "\(one)")
-      if let all, let text = one.text {
-        #expect(OrderDoubts.gpus(one.offer[0], of: "h100-sxm-80g", amongAll: all) == text)
-      }
-    }
+  @Test("GPUs that are on offer already are named")
+  func gpus() {
+    let text = OrderDoubts.gpus(2, of: "h100-sxm-80g", amongAll: 10)
+    #expect(text.hasPrefix("With this offer, 10 GPUs of h100-sxm-80g are on offer for that time, 8 of them in other"))
   }
 
   @Test("the largest prices do not overflow")

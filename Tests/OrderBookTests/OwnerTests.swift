@@ -61,17 +61,25 @@ struct OwnerTests {
     #expect(book.openOrders(of: [node(6)], expiringAfter: at(1_000_000)).isEmpty)
   }
 
-  @Test("an owner's offers of a class are found by the time that they share, sold or not")
+  @Test("the own offers of a class count at the moment at which they have the most GPUs, sold or not")
   func offers() {
-    var book = OrderBook(
+    var book = OrderBook(own: node(5))
+    let offers: [Order] = [
       .offer(1, owner: 5, time: 10, gpus: 4, window: slots(0, 4)), .offer(2, owner: 5, time: 11, window: slots(4, 8)),
       .offer(3, owner: 5, time: 12, gpuClass: classB), .offer(4, owner: 6, time: 13),
-      .offer(5, owner: 5, time: 14, force: .immediateOrCancel))
+      .offer(5, owner: 5, time: 14, force: .immediateOrCancel),
+      .offer(6, owner: 5, time: 15, gpus: 1, window: slots(3, 5)),
+    ]
+    for offer in offers { book.insert(offer) }
     book.take(orderID(1), gpus: 4, slots: slots(0, 4))
-    func gpus(_ slots: SlotRange) -> [Int32] { book.offers(of: node(5), gpuClass: classA, during: slots).map(\.gpus) }
-    #expect(gpus(slots(0, 8)) == [4, 8])
-    #expect(gpus(slots(3, 4)) == [4])
-    #expect(gpus(slots(8, 9)) == [])
+    func gpus() -> [Int64] {
+      [slots(0, 8), slots(3, 4), slots(8, 9)].map { book.ownOfferedGPUs(of: classA, during: $0) }
+    }
+    #expect(gpus() == [9, 5, 0])
+    _ = book.amend(.offer(6, owner: 5, time: 16, gpus: 2, window: slots(7, 9)))
+    #expect(gpus() == [10, 4, 2])
+    _ = book.cancel(orderID(2))
+    #expect(gpus() == [4, 4, 2])
   }
 
   @Test("an explanation names the silent owners of what matches otherwise")

@@ -23,23 +23,6 @@ public enum OrderDoubts {
     }
   }
 
-  /// GPUs of one class in an offer, and its window.
-  public struct OfferedGPUs: Hashable, Sendable {
-    /// GPUs for sale, those included that are sold.
-    public var gpus: Int64
-    /// Start of the window.
-    public var startMs: Int64
-    /// End of the window.
-    public var endMs: Int64
-
-    /// So many GPUs from `startMs` to `endMs`.
-    public init(gpus: Int64, startMs: Int64, endMs: Int64) {
-      self.gpus = gpus
-      self.startMs = startMs
-      self.endMs = endMs
-    }
-  }
-
   // MARK: Prices
 
   /// A sentence about a price that is far from all known prices of the acceptable classes; nil if it is not, or if none is
@@ -85,25 +68,9 @@ public enum OrderDoubts {
 
   // MARK: GPUs
 
-  /// The most GPUs that `others` and `offer` have on offer at a moment of its window; nil if no other has any then.
-  ///
-  /// - Parameter others: this node's other offers of the class, sold or not.
-  public static func gpusOnOffer(_ offer: OfferedGPUs, with others: [OfferedGPUs]) -> Int64? {
-    let shared = others.filter { $0.startMs < offer.endMs && offer.startMs < $0.endMs && $0.gpus > 0 }
-    guard !shared.isEmpty else { return nil }
-    // At equal times the end of one offer comes before the start of the next.
-    let steps = shared.flatMap { [(max($0.startMs, offer.startMs), $0.gpus), ($0.endMs, -$0.gpus)] }.sorted(by: <)
-    var (present, most): (Int64, Int64) = (0, 0)
-    for (_, change) in steps {
-      present += change
-      most = max(most, present)
-    }
-    return offer.gpus + most
-  }
-
   /// A sentence about an offer of GPUs that may be on offer already.
   ///
-  /// - Parameter all: what ``gpusOnOffer(_:with:)`` gives.
+  /// - Parameter all: the most GPUs that are on offer at a moment of its window, its own included.
   public static func gpus(_ gpus: Int64, of gpuClass: String, amongAll all: Int64) -> String {
     "With this offer, \(all) GPUs of \(gpuClass) are on offer for that time, \(all - gpus) of them in other offers. The same "
       + "GPUs would be sold twice."

@@ -27,10 +27,9 @@ extension DocumentBuilder {
       doubts.warnings.append("you offer some of these hours for no more than this bid, and your own orders never trade")
     }
     guard case .offer(let offer) = body, !offer.timeInForce.isImmediate, !isSublet else { return doubts }
-    let others = core.book.offers(of: core.own, gpuClass: offer.gpuClass, during: offer.window)
+    let others = core.book.ownOfferedGPUs(of: offer.gpuClass, during: offer.window)
     let gpus = Int64(offer.gpus)
-    doubts.gpusOnOffer = OrderDoubts.gpusOnOffer(
-      offered(gpus, offer.window), with: others.map { offered(Int64($0.gpus), $0.window) })
+    if others > 0 { doubts.gpusOnOffer = gpus + others }
     if let all = doubts.gpusOnOffer, !core.machine.isKnown {
       doubts.warnings.append(OrderDoubts.gpus(gpus, of: genesis.gpuClass(at: offer.gpuClass).id, amongAll: all))
     }
@@ -75,9 +74,5 @@ extension DocumentBuilder {
     let last = core.ledger.tape.last(
       of: genesis.gpuClass(at: gpuClass).id, since: now - Self.tradeMemoryMilliseconds)
     return OrderDoubts.ClassPrices(ask: best(.offer), bid: best(.bid), lastTrade: last?.price.micros)
-  }
-
-  private func offered(_ gpus: Int64, _ window: SlotRange) -> OrderDoubts.OfferedGPUs {
-    OrderDoubts.OfferedGPUs(gpus: gpus, startMs: milliseconds(window.start), endMs: milliseconds(window.end))
   }
 }
