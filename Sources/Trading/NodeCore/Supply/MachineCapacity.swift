@@ -219,21 +219,28 @@ public struct MachineCapacity: Sendable {
     tier: Tier = .firm
   ) -> StepCalendar {
     var promised = StepCalendar()
-    func competes(_ sale: SoldGPUs) -> Bool { sale.gpuClass == gpuClass && sale.limits(tier) }
-    for (trade, booking) in bookings(on: name) where competes(booking.sold) {
+    for (trade, booking) in bookings(on: name) where booking.sold.gpuClass == gpuClass && booking.sold.limits(tier) {
       for block in heldHours(of: trade) { promised.add(block.gpus, block.slots) }
     }
-    let pending = unbooked.values.filter {
-      competes($0) && !resales.contains($0.offer) && machine(selling: $0.offer) == name
-    }
+    let pending = pendingSales(of: gpuClass, on: name, limiting: tier)
     for sale in pending { promised.add(sale.gpus, sale.slots) }
-
-    // An open offer cannot sell again what it has sold, wherever that lease runs.
     for (id, offer) in offers where offer.gpuClass == gpuClass && offer.tier == tier {
-      let booked = (tradesByOffer[id] ?? []).compactMap { bookings[$0]?.sold }
-      let sales = (booked + pending).filter { $0.offer == id && $0.gpuClass == gpuClass }
-      promised.add(StepCalendar(offer.outline, less: sales.map(\.block) + cutouts[id]))
+      promised.add(unsold(of: offer, id: id, less: cutouts[id], pending: pending))
     }
     return promised
+  }
+
+  /// The sales that will run on a machine and have no booking yet.
+  func pendingSales(of gpuClass: GPUClassIndex, on name: MachineName, limiting tier: Tier) -> [SoldGPUs] {
+    unbooked.values.filter {
+      $0.gpuClass == gpuClass && $0.limits(tier) && !resales.contains($0.offer) && machine(selling: $0.offer) == name
+    }
+  }
+
+  /// What an open offer still promises. It cannot sell again what it has sold, wherever that lease runs.
+  func unsold(of offer: Offer, id: OrderID, less cutouts: [OfferBlock], pending: [SoldGPUs]) -> StepCalendar {
+    let booked = (tradesByOffer[id] ?? []).compactMap { bookings[$0]?.sold }
+    let sales = (booked + pending).filter { $0.offer == id && $0.gpuClass == offer.gpuClass }
+    return StepCalendar(offer.outline, less: sales.map(\.block) + cutouts)
   }
 }

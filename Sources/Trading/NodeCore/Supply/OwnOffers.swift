@@ -98,7 +98,7 @@ public struct OwnOffers {
   public func overpromised(now: Timestamp, yielding: Set<OrderID> = []) -> [(offer: Order, gpus: Int32)] {
     let first = genesis.slot(startingFrom: now)
     let open = exchange.book.ownOffers().filter { $0.isOpen && $0.order.body.expiry > now && !isResale($0.id) }
-    var kept: [MachineName: [OrderID: Offer]] = [:]
+    var calendars: [Supply: StepCalendar] = [:]
     var found: [(offer: Order, gpus: Int32)] = []
     for held in open.filter({ !yielding.contains($0.id) }) + open.filter({ yielding.contains($0.id) }) {
       guard case .offer(var offer) = held.order.body else { continue }
@@ -107,15 +107,32 @@ public struct OwnOffers {
       if isOutdated(offer, on: name, at: now) {
         offer.gpus = 0
       } else if let installed = stock(of: name).gpus(of: offer.gpuClass) {
-        let promised = machine.promised(
-          with: offer, id: held.id, besides: kept[name] ?? [:], cutouts: exchange.ownCutouts, on: name, from: first)
-        let excess = max(0, promised - installed)
-        offer.gpus = Int32(clamping: max(0, Int64(offered) - excess))
+        let supply = Supply(machine: name, gpuClass: offer.gpuClass, tier: offer.tier)
+        var calendar =
+          calendars.removeValue(forKey: supply) ?? machine.promised(offer.gpuClass, by: [:], on: name, tier: offer.tier)
+        let pending = machine.pendingSales(of: offer.gpuClass, on: name, limiting: offer.tier)
+        func unsold() -> StepCalendar {
+          machine.unsold(of: offer, id: held.id, less: exchange.ownCutouts[held.id], pending: pending)
+        }
+        calendar.add(unsold())
+        let promised = offer.window.remainder(from: first).map(calendar.mostUsed) ?? Int64(offered)
+        if promised > installed {
+          calendar.add(unsold(), times: -1)
+          offer.gpus = Int32(clamping: max(0, Int64(offered) - (promised - installed)))
+          if offer.gpus > 0 { calendar.add(unsold()) }
+        }
+        calendars[supply] = calendar
       }
       if offer.gpus < offered { found.append((held.order, offer.gpus)) }
-      if offer.gpus > 0 { kept[name, default: [:]][held.id] = offer }
     }
     return found
+  }
+
+  /// The GPUs for which offers compete.
+  private struct Supply: Hashable {
+    let machine: MachineName
+    let gpuClass: GPUClassIndex
+    let tier: Tier
   }
 
   /// Whether an offer has to leave the book, however many GPUs its machine has.
