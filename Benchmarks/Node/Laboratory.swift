@@ -153,7 +153,6 @@ final class Subject {
       executable: binary, directory: directory, listen: listen, peers: peers,
       environment: environment,
       log: log, launcher: place.map { $0.lab.commandLine(on: $0.host, launcher) } ?? launcher)
-    // Read from its log: asking for its status would make it compute the digest of the whole book first.
     return try await poll("it accepts peers", every: .milliseconds(2)) {
       let text = FileManager.default.contents(atPath: log).map { String(decoding: $0, as: UTF8.self) } ?? ""
       return text.contains(listen) ? address : nil

@@ -41,7 +41,7 @@ struct ConvergenceCheck {
         doubts.append("node \(node) has \(status.undecided) proposed trades that are not decided yet")
       }
     }
-    doubts += Self.difference("book digest", current.map { ($0.node, String($0.status.bookDigest.prefix(10))) })
+    doubts += Self.difference("book digest", current.map { ($0.node, String($0.status.bookDigest?.prefix(10) ?? "")) })
     doubts += Self.difference("number of settled trades", current.map { ($0.node, String($0.status.trades)) })
     doubts += changes(current)
     previous = Dictionary(uniqueKeysWithValues: current.map { ($0.node, $0.status) })
@@ -52,7 +52,7 @@ struct ConvergenceCheck {
     let entries = previous.values.map(\.entries).max() ?? 0
     return current.compactMap { node, status in
       guard let before = previous[node] else { return "node \(node) has been checked only once" }
-      if before.bookDigest != status.bookDigest || before.trades != status.trades {
+      if status.bookDigest == nil || before.bookDigest != status.bookDigest || before.trades != status.trades {
         return "node \(node)'s book has just changed"
       }
       return status.entries < entries ? "node \(node) has \(status.entries) entries of \(entries)" : nil

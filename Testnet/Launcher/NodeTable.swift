@@ -64,7 +64,7 @@ struct NodeTable: Sendable {
       let status = row.status
       let state = status?.state.rawValue ?? "stopped"
       let figures = [status?.peers, status?.orders, status?.trades].map { TextTable.Cell($0.map(String.init) ?? "-") }
-      let digest = status.map { String($0.bookDigest.prefix(Self.digestLength)) } ?? "-"
+      let digest = status?.bookDigest.map { String($0.prefix(Self.digestLength)) } ?? "-"
       let heading: [TextTable.Cell] = [
         .init(row.node.name, .bold), .init(IdentifierPrefix.short(row.node.id), .cyan), .init(row.node.role.rawValue),
         .init(row.isCutOff && status?.state == .running ? "cut off" : state),

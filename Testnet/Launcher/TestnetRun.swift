@@ -148,7 +148,7 @@ struct TestnetRun: Sendable {
       throw TestnetError.request(node: node.number, reason: error)
     }
     return RunSummary.Holdings(
-      node: status.node, digest: status.bookDigest,
+      node: status.node, digest: status.bookDigest ?? "none yet at \(status.node)",
       settled: trades.filter { $0.state == .settled }.map {
         .init(trade: $0.id, provider: $0.provider, renter: $0.buyer)
       },

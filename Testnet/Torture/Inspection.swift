@@ -29,7 +29,7 @@ struct Inspection {
     for member in market.members {
       do {
         let status = try await member.client.call(API.status)
-        digests.insert("\(status.bookDigest) after \(status.trades) trades")
+        digests.insert("\(status.bookDigest ?? "no digest yet at node \(member.number)") after \(status.trades) trades")
         if status.frozenFeeds > 0 || status.state == .frozen {
           doubts.append(Violation(.fork, "node \(member.number) knows of \(status.frozenFeeds) forked feeds"))
         }

@@ -24,9 +24,10 @@ struct SummaryTests {
     }
     let behind = core.summary()
     #expect(behind == empty, "all of it is of the same moment")
+    #expect(core.presentBookDigest() == nil)
     var pieces = 0
     while !core.reduceDigestBacklog(by: 100) { pieces += 1 }
-    #expect(pieces > 5)
+    #expect(pieces > 5 && core.presentBookDigest() == core.book.digestFromScratch())
     let summary = core.summary()
     #expect(summary.orders == UInt64(256 * entries) && summary.entries == UInt64(entries))
     #expect(summary.bookDigest == core.book.digestFromScratch() && summary.bookTime == epoch + Int64(entries - 1))

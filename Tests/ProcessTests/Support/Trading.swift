@@ -36,7 +36,7 @@ func agreement(of nodes: [TestNode], trades: Int = 0) async throws -> [StatusDoc
     var statuses: [StatusDocument] = []
     for node in nodes { statuses.append(try await node.client.call(API.status)) }
     let isSettled = statuses.allSatisfy { $0.state == .running && $0.undecided == 0 && $0.trades >= trades }
-    let contents = Set(statuses.map { "\($0.bookDigest) \($0.trades)" })
+    let contents = Set(statuses.map { "\($0.bookDigest ?? $0.node) \($0.trades)" })
     guard isSettled, contents.count == 1 else {
       agreed = nil
       throw Disagreement(statuses: statuses)
@@ -56,7 +56,7 @@ private struct Disagreement: Error, CustomStringConvertible {
 
   var description: String {
     let lines = statuses.map { status in
-      "\(status.state), book \(status.bookDigest.prefix(8)), \(status.entries) entries, \(status.trades) trades, "
+      "\(status.state), book \(status.bookDigest?.prefix(8) ?? "-"), \(status.entries) entries, \(status.trades) trades, "
         + "\(status.undecided) undecided, \(status.peers) peers"
     }
     return lines.joined(separator: "; ")

@@ -287,8 +287,9 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   public var timeMs: Int64
   /// The time since the node started, in milliseconds.
   public var uptimeMs: Int64
-  /// The digest of the order book: equal books have equal digests.
-  public var bookDigest: String
+  /// The digest of the order book: equal books have equal digests. It is missing for some seconds after thousands of
+  /// orders have changed at once, as at a start.
+  public var bookDigest: String?
   /// The latest entry time in any feed.
   public var bookTimeMs: Int64
   /// Open orders in the book.
@@ -337,7 +338,7 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   /// A node's state.
   public init(
     node: String, network: String, networkName: String, version: String, state: State, trouble: String?,
-    listen: String?, timeMs: Int64, uptimeMs: Int64, bookDigest: String, bookTimeMs: Int64, orders: Int, feeds: Int,
+    listen: String?, timeMs: Int64, uptimeMs: Int64, bookDigest: String?, bookTimeMs: Int64, orders: Int, feeds: Int,
     entries: Int64, prunedEntries: Int64 = 0, ownSequence: UInt64, peers: Int, trades: Int, ownTrades: Int,
     undecided: Int, frozenFeeds: Int
   ) {

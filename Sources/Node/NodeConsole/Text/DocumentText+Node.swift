@@ -32,7 +32,7 @@ extension DocumentText {
     for peer in status.unreached ?? [] { table.append("", "\(peer.address) is unreachable: \(peer.why)", .yellow) }
     for conflict in status.versionConflicts ?? [] { table.append("", conflict.text, .yellow) }
     if let line = status.rest.flatMap(restLine) { table.append("rest", line) }
-    table.append("book", status.bookDigest)
+    table.append("book", status.bookDigest ?? "its digest is being computed")
     // The book of a new market has no time until the first entry arrives.
     let bookTime = status.bookTimeMs > 0 ? " as of \(time.short(milliseconds: status.bookTimeMs))" : ""
     table.append("", counted(status.orders, "open order") + bookTime)

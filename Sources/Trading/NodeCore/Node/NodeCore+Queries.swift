@@ -45,7 +45,12 @@ extension NodeCore {
     return trader.advanceDigest(by: orders)
   }
 
-  /// The digest of the book.
+  /// The digest of the book; nil while more of the book has changed than can be hashed at once.
+  public mutating func presentBookDigest() -> Digest? {
+    exchange.book.digestBacklog <= Self.changesPerSummary ? trader.digest() : nil
+  }
+
+  /// The digest of the book, however long that takes.
   public mutating func bookDigest() -> Digest { trader.digest() }
 
   /// The book.

@@ -35,14 +35,14 @@ extension DocumentBuilder {
     return unknown.ownerCount == 0 ? nil : UnknownOrdersDocument(orders: unknown.orderCount, owners: unknown.ownerCount)
   }
 
-  func peers(bookDigest: Digest) -> [PeerDocument] {
+  func peers(bookDigest: Digest?) -> [PeerDocument] {
     let mayLackEntries = !core.hasWholeBook || core.catchUp != nil || core.newKeyUsage.isFull
     return core.peers.map { peer in
       var document = PeerDocument(
         node: peer.node.hex, address: peer.address.description,
         direction: peer.direction == .inbound ? "inbound" : "outbound", agent: peer.agent,
         bookDigest: peer.summary?.bookDigest.hex,
-        agrees: peer.summary.flatMap { agrees($0, of: peer, bookDigest, mayLackEntries: mayLackEntries) },
+        agrees: bookDigest.flatMap { agrees(peer, $0, mayLackEntries: mayLackEntries) },
         entries: peer.summary.map { Int64(clamping: $0.entries) }, roundTripMs: peer.roundTripMilliseconds,
         connectedMs: now - peer.connectedAt)
       document.relay = peer.relay?.hex
@@ -56,7 +56,8 @@ extension DocumentBuilder {
   ///
   /// - Parameter mayLackEntries: whether this node is catching up or turns new keys away. Equal numbers of entries may
   ///   then be different entries.
-  private func agrees(_ summary: Summary, of peer: Peer, _ digest: Digest, mayLackEntries: Bool) -> Bool? {
+  private func agrees(_ peer: Peer, _ digest: Digest, mayLackEntries: Bool) -> Bool? {
+    guard let summary = peer.summary else { return nil }
     if summary.bookDigest == digest { return true }
     // A later version lists orders that an earlier one cannot.
     if mayLackEntries || core.hasLaterAuthors { return nil }

@@ -43,7 +43,7 @@ struct CoreFigures: Sendable {
   var isResting: Bool
   var catchUp: CatchUp?
 
-  init(_ core: NodeCore, digest: Digest, now: Timestamp) {
+  init(_ core: NodeCore, digest: Digest?, now: Timestamp) {
     state = core.state
     storeTrouble = core.storeTrouble
     obstacle = core.obstacle(now: now)
@@ -59,7 +59,7 @@ struct CoreFigures: Sendable {
     openBids = core.book.openCount(.bid)
     ownOfferedGPUs = core.ownOfferedGPUs
     peerCount = core.peers.count
-    agreeingCount = core.peers.count { $0.summary?.bookDigest == digest }
+    agreeingCount = core.peers.count { digest != nil && $0.summary?.bookDigest == digest }
     hasNobodyToAsk = core.hasNobodyToAsk
     isResting = core.restState == .resting
     catchUp = core.catchUp

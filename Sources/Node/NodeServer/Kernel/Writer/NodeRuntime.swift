@@ -459,7 +459,7 @@ extension NodeRuntime {
     }
   }
 
-  func bookDigest() -> Digest { core.bookDigest() }
+  func bookDigest() -> Digest? { core.presentBookDigest() }
 
   func takeChanges() -> ChangeLog { core.takeChanges() }
 

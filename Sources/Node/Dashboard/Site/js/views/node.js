@@ -26,7 +26,7 @@ function factsOf(status) {
       ["New keys", newKeys
         ? `${count(newKeys.keys)}, using ${bytes(newKeys.used_bytes)} of ${bytes(newKeys.allowance_bytes)}`
         : "not reported"],
-      ["Book digest", status.book_digest.slice(0, 24).replace(/(.{4})(?=.)/g, "$1 "), status.book_digest],
+      ["Book digest", status.book_digest?.slice(0, 24).replace(/(.{4})(?=.)/g, "$1 ") ?? "being computed", status.book_digest],
       ["Book time", clockWithSeconds(status.book_time_ms), utc(status.book_time_ms)],
       ["Open orders in the book", count(status.orders)],
       ["Trades settled", `${count(status.trades)}, ${count(status.own_trades)} of them yours`],
