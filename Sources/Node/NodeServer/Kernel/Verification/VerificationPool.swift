@@ -138,6 +138,8 @@ final class VerificationPool: Sendable {
       if isLast || outcomes.count >= Self.batchCount {
         if !outcomes.isEmpty { completion(outcomes) }
         outcomes.removeAll(keepingCapacity: true)
+        // A thread that wakes on this core then waits for one group only, not for the rest of this thread's time slice.
+        sched_yield()
       }
       // Proofs, bulletins and receipts wait for a thread too, and a flood of entries must not starve them.
       guard isLast || !outcomes.isEmpty else { return run { self.work() } }
@@ -154,8 +156,6 @@ final class VerificationPool: Sendable {
     var left = jobs[...]
     while let job = left.popFirst() {
       let result = result(of: job.entry)
-      // A thread that wakes on this core then waits for one check only, not for the rest of this thread's time slice.
-      sched_yield()
       outcomes.append(Outcome(entry: job.entry, result: result, credit: job.credit))
       guard case .failure = result else { continue }
       left += state.withLock { $0.waiting.removeAll(from: connection) }
