@@ -48,10 +48,12 @@ final class FeedServer: Sendable {
       let empty = OutgoingMessage.fetchAnswer(id: request, entries: [], done: true)
       connection.send(empty, priority: .answer)
     } else if requestCount == 1 {
-      // Entries are queued for the disk before they are announced, so they are stored after these commits.
-      writer.afterCommits { _ in self.step(id) }
+      begin(id)
     }
   }
+
+  /// Entries are queued for the disk before they are announced, so they are stored after these commits.
+  private func begin(_ id: UInt64) { writer.afterCommits { _ in self.step(id) } }
 
   /// Continues after a connection was full.
   func writable(_ id: UInt64) { step(id) }
@@ -76,7 +78,8 @@ final class FeedServer: Sendable {
         if isDone { jobs[id]?.removeFirst() } else { jobs[id]?[0] = job }
         return jobs[id]?.isEmpty == false
       }
-      if hasMore { self.step(id) }
+      guard hasMore else { return }
+      if isDone { self.begin(id) } else { self.step(id) }
     }
   }
 
