@@ -75,11 +75,16 @@ package enum PassphraseSource: Equatable, Sendable {
 
   /// Reads the passphrase of the identity in `directory`, and checks it. At a prompt, a wrong one can be typed again.
   ///
-  /// - Parameter owner: whose identity it is, if that is not this process's user.
-  package func readVerified(opening directory: DataDirectory, as owner: SystemAccount? = nil) throws -> SecretBytes {
+  /// - Parameters:
+  ///   - owner: whose identity it is, if that is not this process's user.
+  ///   - first: what has been read already, and counts as the first attempt.
+  package func readVerified(
+    opening directory: DataDirectory, as owner: SystemAccount? = nil, first: SecretBytes? = nil
+  ) throws -> SecretBytes {
     var attemptsLeft = self == .prompt ? Self.promptAttempts : 1
+    var untried = first
     while true {
-      let passphrase = try read(opening: directory)
+      let passphrase = try untried.take() ?? read(opening: directory)
       let load = { try IdentityFile.load(fromDirectory: directory.path, passphrase: passphrase) }
       attemptsLeft -= 1
       do {
@@ -128,7 +133,7 @@ package enum PassphraseSource: Equatable, Sendable {
 }
 
 extension SecretBytes {
-  fileprivate func hasSameBytes(as other: SecretBytes) -> Bool {
+  func hasSameBytes(as other: SecretBytes) -> Bool {
     withBytes { left in other.withBytes { right in left.elementsEqual(right) } }
   }
 }

@@ -37,7 +37,14 @@ package struct BackgroundNode {
       throw CommandFailure("there is no node in \(directory.path). Join a market first: p2pnode join INVITATION")
     }
     directory.warnAboutFileSystem()
-    try await start(passphrase: passphrase.readVerified(opening: directory))
+    // Checking a passphrase takes most of a start, and the node checks it anyway.
+    let secret = try passphrase.read(opening: directory)
+    do { try await start(passphrase: secret) } catch {
+      if let service = UserService(forNodeIn: path), !service.isActive { service.stop() }
+      let verified = try passphrase.readVerified(opening: directory, first: secret)
+      guard !verified.hasSameBytes(as: secret) else { throw error }
+      try await start(passphrase: verified)
+    }
     return true
   }
 

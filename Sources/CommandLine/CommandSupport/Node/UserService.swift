@@ -27,10 +27,12 @@ struct UserService {
 
   var isActive: Bool { (try? Program.run("systemctl", ["--user", "is-active", name])) != nil }
 
+  func stop() { _ = try? Program.run("systemctl", ["--user", "stop", name]) }
+
   /// - Parameter arguments: those of `p2pnode`, given the file that holds the passphrase.
   func start(log: String, passphrase: SecretBytes, arguments: (String) -> [String]) throws {
     // A node that keeps failing may still be waiting for its next restart.
-    _ = try? Program.run("systemctl", ["--user", "stop", name])
+    stop()
     try FileManager.default.createDirectory(
       atPath: folder, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
     let passphraseFile = folder + "/passphrase"
