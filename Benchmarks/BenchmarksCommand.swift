@@ -63,7 +63,8 @@ enum BenchmarksCommand {
     ]
     #if NODE_BENCHMARKS
       sections += [
-        NodeSection(options: options), MarketSection(options: options), StreamsSection(options: options),
+        RivalSection(options: options), NodeSection(options: options), MarketSection(options: options),
+        StreamsSection(options: options),
         ResumeSection(options: options), ServeSection(options: options), SpeedSection(options: options),
         TeamSection(options: options),
       ]

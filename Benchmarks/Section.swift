@@ -55,6 +55,8 @@ struct Scale: Hashable, Sendable {
   /// Trades that two nodes settle one by one, and that bids which are all open at once make.
   var settledTrades: Int
   var tradedBids: Int
+  /// Trades at the reference market's rate, during which a bystander's disk is watched.
+  var watchedTrades: Int
   /// The leases that two nodes have with each other, in the two histories that are compared.
   var shortHistory: Int
   var longHistory: Int
@@ -78,7 +80,8 @@ struct Scale: Hashable, Sendable {
     rectangleOffers: 100_000, rectangleBids: 100_000, mixedOperations: 200_000, walkEvery: 50,
     growthSizes: [10_000, 100_000, 1_000_000], growthOperations: 20_000, rebuiltOrders: 1_000_000,
     expiringOrders: 200_000, digestOrders: 10_000, digestChanges: 2_000, replayDays: 7, receipts: 100_000,
-    ingestedEntries: 64_000, ingestedOperations: 640_000, settledTrades: 200, tradedBids: 3_000, shortHistory: 500,
+    ingestedEntries: 64_000, ingestedOperations: 640_000, settledTrades: 200, tradedBids: 3_000, watchedTrades: 30,
+    shortHistory: 500,
     longHistory: 5_000, fetchedLeases: 200, furtherSales: 20, runningLeases: 16, readingSeconds: 5, idleSeconds: 60,
     clusterMachines: 1_000, clusterSeconds: 60, streamedMiB: 1_024, keystrokes: 5_000)
 
@@ -88,7 +91,8 @@ struct Scale: Hashable, Sendable {
     rectangleOffers: 2_000, rectangleBids: 2_000, mixedOperations: 4_000, walkEvery: 10,
     growthSizes: [1_000, 4_000, 16_000], growthOperations: 1_000, rebuiltOrders: 20_000, expiringOrders: 4_000,
     digestOrders: 500, digestChanges: 200, replayDays: 1, receipts: 1_000,
-    ingestedEntries: 640, ingestedOperations: 16_384, settledTrades: 5, tradedBids: 60, shortHistory: 2,
+    ingestedEntries: 640, ingestedOperations: 16_384, settledTrades: 5, tradedBids: 60, watchedTrades: 2,
+    shortHistory: 2,
     longHistory: 20, fetchedLeases: 5, furtherSales: 2, runningLeases: 1, readingSeconds: 1, idleSeconds: 1,
     clusterMachines: 2, clusterSeconds: 1, streamedMiB: 16, keystrokes: 100)
 }

@@ -12,7 +12,8 @@ private let tiny = Scale(
   plainOperations: 600, smallLive: 50, largeLive: 100, restingAdds: 300, sweeps: 60, rectangleOffers: 60,
   rectangleBids: 60, mixedOperations: 300, walkEvery: 2, growthSizes: [20, 40, 80], growthOperations: 20,
   rebuiltOrders: 100, expiringOrders: 100, digestOrders: 40, digestChanges: 20, replayDays: 1,
-  receipts: 100, ingestedEntries: 64, ingestedOperations: 16_384, settledTrades: 1, tradedBids: 6, shortHistory: 2,
+  receipts: 100, ingestedEntries: 64, ingestedOperations: 16_384, settledTrades: 1, tradedBids: 6, watchedTrades: 1,
+  shortHistory: 2,
   longHistory: 4, fetchedLeases: 2, furtherSales: 1, runningLeases: 1, readingSeconds: 1, idleSeconds: 1,
   clusterMachines: 2, clusterSeconds: 1,
   streamedMiB: 2, keystrokes: 20)

@@ -127,6 +127,13 @@ missing_for_benchmarks() {
   missing_venv
   # The floor of the benchmark of services, which runs only as root.
   if is_root; then program haproxy; fi
+  # The rival, and the libraries of the script that compares with it.
+  [ "$package_manager" = apt-get ] || return 0
+  program etcd etcd-server
+  local module
+  for module in aiohttp etcd3 nacl; do
+    /usr/bin/python3 -I -c "import $module" 2> /dev/null || echo "python3-$module"
+  done
 }
 
 missing_for_package() {
