@@ -21,6 +21,21 @@ struct CommandInterpreterTests {
     await interpreter(format).run(line: line)
   }
 
+  @Test("a terminal shows the latest trades and says how to get more, and a program gets all")
+  func latestTrades() async {
+    node.state.withLock { state in
+      state.trades = (16..<76).map { FakeNode.trade(String($0, radix: 16), role: .buyer, state: .settled) }
+    }
+    var terminal = interpreter()
+    terminal.width = { 200 }
+    let (oldest, note) = ("10101010", "These are the latest 50. For more, add: last COUNT")
+    let shown = await terminal.run(line: "trades").output
+    #expect(shown.contains("4b4b4b4b") && !shown.contains(oldest) && shown.hasSuffix(note))
+    for output in [await terminal.run(line: "trades last 60").output, await run("trades").output] {
+      #expect(output.contains(oldest) && !output.contains(note))
+    }
+  }
+
   @Test("an order is placed as typed and shown as understood")
   func place() async {
     let result = await run("offer 8 h100-sxm-80g at 2.10 for 12h")

@@ -46,7 +46,11 @@ extension FakeNode {
       let book = BookDocument(gpuClass: gpuClass, offers: [], bids: [])
       return try answer("book \(gpuClass) \(number("limit") ?? 0)") { _ in book }
     case API.book, API.index, API.candles, API.peers: return try answer(request.path) { _ in [String]() }
-    case API.trades: return try answer("trades \(scope)") { $0.trades }
+    case API.trades:
+      let limit = Int(number("limit") ?? .max)
+      let order = request.query["order"]
+      return try answer("trades \(scope)") { Array($0.trades.filter { order == nil || order == $0.bid }.suffix(limit)) }
+    case API.trade: return try answer("trade") { $0.trades.first { $0.id == id } }
     case API.receipts: return try answer("receipts \(scope)") { $0.receipts }
     case API.proofs: return try answer("proofs") { $0.proofs }
     case API.record, API.ownRecord: return try await record(request.id)

@@ -114,7 +114,10 @@ struct CommandErrorTests {
       "the order's id is \"h100\"; allowed: 64 hexadecimal digits, or at least the first 4"
     ),
     ("cancel 3f2a 3f2b", "unexpected extra word \"3f2b\"; usage: cancel ORDER | all | offers | bids"),
-    ("orders every", "\"every\" is not understood; allowed here: all, mine, open, closed, offers, bids, a GPU class"),
+    (
+      "orders every",
+      "\"every\" is not understood; allowed here: all, mine, open, closed, offers, bids, last, a GPU class"
+    ),
     ("book h300", "unknown GPU class \"h300\". Run `classes` to list them."),
     ("book h100-sxm-80g 5", "\"5\" is not understood; allowed here: top"),
     ("verify", "expected a file's path after \"verify\""),

@@ -29,7 +29,7 @@ struct CompletionTests {
       ("bid 1 h100-sxm-80g,h2", ["h200-sxm-141g"]), ("bid 1 h100-sxm-80g, h2", ["h200-sxm-141g"]),
       ("cancel ", ["3f2a9c81ab", "3f2b000000"]), ("why 3f2a", ["3f2a9c81ab"]), ("cancel 3f2a ", []),
       ("book h1", ["h100-sxm-80g", "h100-nvl-94g"]), ("book h100-sxm-80g ", ["top"]),
-      ("trades ", ["all", "bought", "sold", "settled"]),
+      ("trades ", ["all", "bought", "sold", "settled", "last"]),
       ("help stat", ["status"]), ("status ", []), ("nonsense ", []),
     ])
   func candidates(line: String, expected: [String]) {

@@ -66,6 +66,20 @@ extension NodeProcessTests.TradeMade {
       #expect(lists[0].map(\.taker) == ["buyer"])
     }
 
+    @Test("trades and receipts can be narrowed to an order and to a period")
+    func narrowed() async throws {
+      let settledMs = try #require(await renter.client.trades(.mine).first?.settledMs)
+      let counts: [[String: String]: Int] = [
+        ["order": trade.bid.id]: 1, ["order": trade.offer.id]: 1, ["order": String(repeating: "0", count: 64)]: 0,
+        ["from_ms": "\(settledMs)", "to_ms": "\(settledMs + 1)"]: 1, ["from_ms": "\(settledMs + 1)"]: 0,
+        ["to_ms": "\(settledMs)"]: 0, ["from_ms": "\(settledMs)", "to_ms": "0"]: 0,
+      ]
+      for (filter, count) in counts {
+        #expect(try await renter.client.trades(.mine, filter: filter).count == count, "\(filter)")
+        #expect(try await renter.client.receipts(.mine, filter: filter).count == count, "\(filter)")
+      }
+    }
+
     @Test("the books' digests are equal, and `peers` shows it on both nodes")
     func digests() async throws {
       let statuses = try await agreement(of: [provider, renter], trades: 1)

@@ -64,9 +64,11 @@ extension NodeAPIClient {
     try await allPages(of: API.trades, scope: scope, filter: filter, id: \.id)
   }
 
-  /// All receipts of `scope`, the oldest first.
-  public func receipts(_ scope: ListScope) async throws(NodeClientError) -> [ReceiptDocument] {
-    try await allPages(of: API.receipts, scope: scope, id: \.decoded.trade)
+  /// All receipts of `scope` that the query parameters of `filter` select, the oldest first.
+  public func receipts(_ scope: ListScope, filter: [String: String] = [:]) async throws(NodeClientError)
+    -> [ReceiptDocument]
+  {
+    try await allPages(of: API.receipts, scope: scope, filter: filter, id: \.decoded.trade)
   }
 
   /// The charges for all leases.
@@ -74,14 +76,16 @@ extension NodeAPIClient {
     try await allPages(of: API.charges, scope: nil, id: \.trade)
   }
 
-  /// Reads a list that keeps its items and their order, from the last page backwards.
+  /// Reads a list that keeps its items and their order, from the last page backwards. A `limit` in `filter`
+  /// asks for the last page alone.
   private func allPages<Document: Decodable>(
     of route: APIRoute<NoBody, [Document]>, scope: ListScope?, filter: [String: String] = [:], id: (Document) -> String
   ) async throws(NodeClientError) -> [Document] {
     var query: APIRequest.Query = ["scope": scope?.rawValue, "limit": ListPage.defaultLimit]
     for (name, value) in filter { query[name] = value }
     var pages = [try await call(route, query: query)]
-    while let page = pages.last, page.count == ListPage.defaultLimit, let earliest = page.first {
+    while filter["limit"] == nil, let page = pages.last, page.count == ListPage.defaultLimit, let earliest = page.first
+    {
       query["before"] = id(earliest)
       pages.append(try await call(route, query: query))
     }

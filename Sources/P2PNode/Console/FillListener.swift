@@ -56,8 +56,8 @@ actor FillListener {
       guard let text = try? await interpreter.documentText() else { return }
       feed.post(text.owner(event))
     case .reset:
-      // Events were missed, so all trades and leases are checked.
-      for trade in (try? await interpreter.client.trades(.mine)) ?? [] { await tell(trade) }
+      // Events were missed, so the latest trades and all leases are checked.
+      for trade in (try? await interpreter.client.call(API.trades)) ?? [] { await tell(trade) }
       for rental in (try? await interpreter.client.call(API.rentals)) ?? [] { await tell(rental) }
     case .other: break
     }
@@ -76,7 +76,7 @@ actor FillListener {
   /// Trades that are settled when the console opens are not announced, nor are leases at the point where they are.
   private func begin() async throws(NodeClientError) {
     guard fills == nil else { return }
-    fills = FillNotices(after: try await interpreter.client.trades(.mine))
+    fills = FillNotices(after: try await interpreter.client.call(API.trades))
     rentals = RentalNotices(after: (try? await interpreter.client.call(API.rentals)) ?? [])
     guard let known = try? await interpreter.client.call(API.accounts) else { return }
     accounts = AccountNotices(after: known)

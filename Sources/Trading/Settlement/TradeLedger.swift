@@ -58,10 +58,22 @@ public struct TradeLedger: Sendable {
 
   /// The latest `limit` trades that `isIncluded` accepts, ascending by deadline, then by id; only those before
   /// `cursor`, if there is one. Deadlines never change. O(n + m log m) for m accepted trades.
-  public func latest(_ limit: Int, before cursor: Trade?, where isIncluded: (Trade) -> Bool) -> [Trade] {
+  ///
+  /// - Parameter order: leaves out the trades of all other orders, at no cost.
+  public func latest(
+    _ limit: Int, before cursor: Trade?, of order: OrderID? = nil, where isIncluded: (Trade) -> Bool
+  ) -> [Trade] {
     let end = cursor.map { ($0.terms.deadline, $0.id) }
-    let keys = trades.values.lazy.filter(isIncluded).map { ($0.terms.deadline, $0.id) }
-      .filter { key in end.map { key < $0 } ?? true }
+    var keys: [(Timestamp, TradeID)] = []
+    func consider(_ trade: Trade) {
+      let key = (trade.terms.deadline, trade.id)
+      if end.map({ key < $0 }) ?? true, isIncluded(trade) { keys.append(key) }
+    }
+    if let order {
+      for case let trade? in trades(of: order).map({ self[$0] }) { consider(trade) }
+    } else {
+      for trade in trades.values { consider(trade) }
+    }
     return keys.sorted(by: <).suffix(limit).compactMap { trades[$0.1] }
   }
 

@@ -26,10 +26,11 @@ extension CommandInterpreter {
         export.add(stored.charges(now: clock()))
       } else {
         let status = try await client.call(API.status)
+        let period = ["from_ms": from, "to_ms": to].compactMapValues { $0.map { String(max(0, $0.milliseconds)) } }
         export = TradeExport(
           of: status.node, predecessors: status.predecessors ?? [], network: status.network,
-          receipts: try await client.receipts(.mine), from: from, to: to)
-        export.add(try await client.charges())
+          receipts: try await client.receipts(.mine, filter: period), from: from, to: to)
+        if !export.trades.isEmpty { export.add(try await client.charges()) }
         if namesTokens { export.attribute(to: try await client.call(API.tokenPurchases)) }
       }
     } catch let error as NodeClientError {

@@ -12,11 +12,27 @@ extension CommandInterpreter {
     case .book(let id, let limit, let hours):
       try await showMarket { try await book(of: id, limit: limit, during: hours, status: $0, text) }
     case .trades(let scope, let filter):
-      show(try await client.trades(scope, filter: filter)) {
-        $0.isEmpty && !filter.isEmpty ? "No trade matches." : text.trades($0, scope: scope)
+      try await showLatest("trade", filter, read: { try await client.trades(scope, filter: $0) }) {
+        text.trades($0, scope: scope)
       }
-    case .receipts(let scope): receipts(try await client.receipts(scope), scope: scope)
+    case .receipts(let scope, let filter):
+      try await showLatest("receipt", filter, read: { try await client.receipts(scope, filter: $0) }) {
+        receiptsText($0, scope: scope)
+      }
     }
+  }
+
+  /// Shows a list that only grows. A terminal gets its latest rows, and a program all of them.
+  private func showLatest<Row: Codable & Sendable>(
+    _ noun: String, _ filter: [String: String], read: ([String: String]) async throws -> [Row], table: ([Row]) -> String
+  ) async throws -> CommandResult {
+    var query = filter
+    if case .text = format, width() != nil, filter["limit"] == nil { query["limit"] = String(ListPage.shownCount) }
+    let rows = try await read(query)
+    let isCut = query != filter && rows.count == ListPage.shownCount
+    let note = isCut ? "\nThese are the latest \(rows.count). For more, add: last COUNT" : ""
+    let isNarrowed = filter.keys.contains { $0 != "limit" }
+    return show(rows) { $0.isEmpty && isNarrowed ? "No \(noun) matches." : table($0) + note }
   }
 
   /// Runs a command that reads the market. It gets the status from before its requests, so that part of the market is

@@ -82,7 +82,7 @@ extension CommandInterpreter {
     // The provider may have no profile.
     let profile = try? await client.call(API.profile, lease.counterparty)
     var driver = profile?.machines.first { $0.gpuClass == lease.gpuClass }?.machine.driver
-    if driver == nil, let trade = try await client.trades(.mine).first(where: { $0.id == lease.id }) {
+    if driver == nil, let trade = try? await client.call(API.trade, lease.id) {
       // The offer may have left the book.
       driver = try? await client.call(API.order, trade.offer).attributes?.driver
     }

@@ -206,7 +206,11 @@ package struct CommandInterpreter: Sendable {
 
   /// Shows a list of receipts.
   package func receipts(_ receipts: [ReceiptDocument], scope: ListScope) -> CommandResult {
-    show(receipts) { DocumentText.receipts($0, scope: scope, time: offlineTime, colours: colours, width: width()) }
+    show(receipts) { receiptsText($0, scope: scope) }
+  }
+
+  func receiptsText(_ receipts: [ReceiptDocument], scope: ListScope) -> String {
+    DocumentText.receipts(receipts, scope: scope, time: offlineTime, colours: colours, width: width())
   }
 
   private var offlineTime: TimeText { TimeText(calendar: calendar, now: clock(), showsSeconds: true) }

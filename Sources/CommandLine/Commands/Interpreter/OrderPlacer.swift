@@ -125,8 +125,9 @@ struct OrderPlacer {
   /// The settled trades of some bids, the earliest hours first. JSON does not show them.
   private func purchases(by bids: [String]) async throws -> [TradeDocument] {
     guard case .text = interpreter.format else { return [] }
-    let trades = try await client.call(API.trades, query: ["role": "buyer", "state": "settled"])
-    return trades.filter { bids.contains($0.bid) }.sorted { $0.startMs < $1.startMs }
+    var trades: [TradeDocument] = []
+    for bid in bids { trades += try await client.trades(.mine, filter: ["order": bid, "state": "settled"]) }
+    return trades.sorted { $0.startMs < $1.startMs }
   }
 
   /// A line for each trade, which says how to use it.

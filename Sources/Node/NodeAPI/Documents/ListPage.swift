@@ -2,6 +2,8 @@
 public enum ListPage {
   /// The limit when a request names none.
   public static let defaultLimit = 1_000
+  /// How many a terminal shows unless it is asked for more.
+  public static let shownCount: Int = 50
   /// The highest limit that a request may name.
   public static let maximumLimit = 10_000
 }

@@ -95,7 +95,7 @@ public struct CommandParser: Sendable {
     return try reader.expect("all", "mine") == "all" ? .all : .mine
   }
 
-  /// Reads the words that narrow a list, in any order: `all` or `mine`, a class, and keywords.
+  /// Reads the words that narrow a list, in any order: `all` or `mine`, a class, `last COUNT`, and keywords.
   ///
   /// - Parameter keywords: the query parameter that each one sets, and its value.
   func listQuery(_ reader: inout WordReader, keywords: KeyValuePairs<String, (name: String, value: String)>)
@@ -106,10 +106,12 @@ public struct CommandParser: Sendable {
       let parameter: (name: String, value: String)
       if reader.accept("all") || reader.accept("mine") {
         parameter = ("scope", word)
+      } else if reader.accept("last") {
+        parameter = ("limit", String(try reader.number("number of rows", in: 1...Int64(ListPage.maximumLimit))))
       } else if let keyword = keywords.first(where: { $0.key == word }), reader.accept(word) {
         parameter = keyword.value
       } else {
-        parameter = ("gpu_class", try shownClass(&reader, orOneOf: ["all", "mine"] + keywords.map(\.key)))
+        parameter = ("gpu_class", try shownClass(&reader, orOneOf: ["all", "mine"] + keywords.map(\.key) + ["last"]))
       }
       guard query.updateValue(parameter.value, forKey: parameter.name) == nil else {
         throw reader.failure(.repeated(word))

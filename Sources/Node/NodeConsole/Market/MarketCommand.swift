@@ -10,8 +10,8 @@ public enum MarketCommand: Hashable, Sendable {
   case book(gpuClass: String, limit: Int, during: Range<Timestamp>? = nil)
   /// `trades`, with the query that narrows the list.
   case trades(ListScope, filter: [String: String] = [:])
-  /// `receipts`.
-  case receipts(ListScope)
+  /// `receipts`, likewise.
+  case receipts(ListScope, filter: [String: String] = [:])
 }
 
 extension CommandTopic {
@@ -232,7 +232,7 @@ struct CandlesDeclaration: CommandDeclaration {
 
 struct OrdersDeclaration: CommandDeclaration {
   let name = "orders"
-  let usage = "orders [all] [open | closed] [offers | bids] [CLASS]"
+  let usage = "orders [all] [open | closed] [offers | bids] [CLASS] [last COUNT]"
   let summary = "List your orders, or all open orders."
   let details = """
     Lists your node's orders, the open ones first. With all, it lists every open
@@ -266,12 +266,12 @@ struct OrdersDeclaration: CommandDeclaration {
 struct TradesDeclaration: CommandDeclaration {
   let name = "trades"
   let aliases = ["fills"]
-  let usage = "trades [all] [bought | sold] [settled] [CLASS]"
+  let usage = "trades [all] [bought | sold] [settled] [CLASS] [last COUNT]"
   let summary = "List your trades, or all known trades."
   let details = listDetails(command: "trades", noun: "trade", all: "every trade that the node knows")
   let needsNetwork = true
   let isWatchable = true
-  let firstWords = ["all", "bought", "sold", "settled"]
+  let firstWords = ["all", "bought", "sold", "settled", "last"]
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     var filter = try parser.listQuery(
@@ -283,19 +283,22 @@ struct TradesDeclaration: CommandDeclaration {
 
 struct ReceiptsDeclaration: CommandDeclaration {
   let name = "receipts"
-  let usage = "receipts [all]"
+  let usage = "receipts [all] [CLASS] [last COUNT]"
   let summary = "List the receipts for your trades."
   let details = listDetails(command: "receipts", noun: "receipt", all: "every receipt that the node knows")
-  let firstWords = ["all"]
+  let needsNetwork: Bool = true
+  let firstWords = ["all", "last"]
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    .market(.receipts(try parser.scope(&reader)))
+    var filter = try parser.listQuery(&reader, keywords: [:])
+    let scope: ListScope = filter.removeValue(forKey: "scope") == "all" ? .all : .mine
+    return .market(.receipts(scope, filter: filter))
   }
 }
 
 private func listDetails(command: String, noun: String, all: String) -> String {
   """
-  Lists your node's \(noun)s.
+  Lists your node's \(noun)s. A terminal shows the latest \(ListPage.shownCount), or the last COUNT.
   With all, it lists \(all).
 
   Example: \(command)

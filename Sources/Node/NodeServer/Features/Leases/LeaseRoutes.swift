@@ -16,7 +16,7 @@ struct LeaseRoutes: Sendable {
   let directory: DataDirectory
 
   func addRoutes(to routes: inout Routes) {
-    routes.add(API.leases) { request in try await leases(request) }
+    routes.addList(API.leases) { request in try await leases(request) }
     routes.add(API.lease) { request in try await lease(request) }
     routes.add(API.setUpLease) { try await setUp(identifier($0), as: $0.body()) }
     routes.add(API.endLease) { try await end(identifier($0), as: $0) }
@@ -107,10 +107,7 @@ struct LeaseRoutes: Sendable {
     let states = try request.words("state", among: LeaseDocument.State.knownCases.map(\.rawValue))
     let limit = try request.number("limit", allowed: 1...ListPage.maximumLimit) ?? ListPage.defaultLimit
     var leases = await desk.documents(nowMs: clock.now.milliseconds).filter(tokens.isVisible)
-    if let before = request.query("before") {
-      guard TradeID(hex: before) != nil else {
-        throw Problem.badRequest("before is \"\(before.excerpt)\"; allowed: the id of a lease, 64 hexadecimal digits")
-      }
+    if let before = (try request.identifier("before", of: "a lease") as TradeID?)?.hex {
       guard let index = leases.firstIndex(where: { $0.id == before }) else {
         throw Problem.notFound("lease \(before) was not found; `leases` lists your leases")
       }

@@ -33,7 +33,7 @@ struct AccountRoutes: Sendable {
     routes.add(API.confirmPayment) { try await ledger.answer(payment($0), wasReceived: true) }
     routes.add(API.confirmDelivery) { try await ledger.confirmDelivery($0.parameter("id")) }
     routes.add(API.declinePayment) { try await ledger.answer(payment($0), wasReceived: false) }
-    routes.add(API.charges) { request in
+    routes.addList(API.charges) { request in
       let (accounts, rentalIDs) = await LedgerActor.run { (ledger.core.accounts, ledger.core.rentalIDs) }
       return try request.page(of: accounts.chargeDocuments(rentalIDs: rentalIDs, now: ledger.clock.now), id: \.trade)
     }

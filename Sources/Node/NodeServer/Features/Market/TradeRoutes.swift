@@ -11,11 +11,11 @@ struct TradeRoutes: Sendable {
   let ledger: LedgerRuntime
 
   func addRoutes(to routes: inout Routes) {
-    routes.add(API.trades) { request in
+    routes.addList(API.trades) { request in
       let page = try TradePage(request, in: node.genesis)
       return try await ledger.markingLapses(in: node.document { try page.trades(in: $0.core).map($0.trade) })
     }
-    routes.add(API.receipts) { request in
+    routes.addList(API.receipts) { request in
       let page = try TradePage(request, in: node.genesis)
       let trades = try await node.document { try page.trades(in: $0.core, where: $0.core.hasPublishedReceipt) }
       return try trades.compactMap(\.receipt).map { try ReceiptDocument($0, network: node.genesis.networkID) }
@@ -60,6 +60,9 @@ private struct TradePage: Sendable {
   let gpuClass: String?
   let role: TradeDocument.Role?
   let isSettledOnly: Bool
+  let order: OrderID?
+  /// When the trades became final.
+  let period: Range<Int64>?
 
   /// - Throws: `Problem`, which names a value that is not allowed.
   init(_ request: RouteRequest<some Any>, in genesis: Genesis) throws {
@@ -68,14 +71,11 @@ private struct TradePage: Sendable {
     isSettledOnly = try request.word("state", among: ["settled"]) != nil
     isOwnOnly = try request.isOwnScope()
     limit = try request.number("limit", allowed: 1...ListPage.maximumLimit) ?? ListPage.defaultLimit
-    guard let text = request.query("before") else {
-      before = nil
-      return
-    }
-    before = TradeID(hex: text)
-    guard before != nil else {
-      throw Problem.badRequest("before is \"\(text)\"; allowed: the id of a trade, 64 hexadecimal digits")
-    }
+    before = try request.identifier("before", of: "a trade")
+    order = try request.identifier("order", of: "an order")
+    let from = try request.number("from_ms", allowed: 0...Int.max).map(Int64.init)
+    let to = try request.number("to_ms", allowed: 0...Int.max).map(Int64.init)
+    period = (from ?? to) == nil ? nil : (from ?? 0)..<max(from ?? 0, to ?? .max)
   }
 
   /// The page's trades, in the order of their deadlines.
@@ -84,7 +84,11 @@ private struct TradePage: Sendable {
     if let before, cursor == nil {
       throw Problem.notFound("trade \(before.hex) was not found; `trades` lists the known trades")
     }
-    return core.ledger.latest(limit, before: cursor) { trade in
+    return core.ledger.latest(limit, before: cursor, of: order) { trade in
+      if let period {
+        let final = trade.confirmation?.statement.time ?? trade.acceptance?.statement.time
+        guard trade.state == .settled, let final, period.contains(final.milliseconds) else { return false }
+      }
       let isInScope = !isOwnOnly || core.isOwn(trade.terms.provider) || core.isOwn(trade.terms.buyer)
       let hasRole = role.map { core.isOwn($0 == .buyer ? trade.terms.buyer : trade.terms.provider) } ?? true
       let isOfClass = gpuClass == nil || gpuClass == trade.terms.gpuClass

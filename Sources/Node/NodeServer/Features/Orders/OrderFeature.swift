@@ -57,7 +57,7 @@ struct OrderFeature: NodeFeature {
         for: order)
     }
     routes.addResponse(API.placeOrder) { request in try await place(request) }
-    routes.add(API.orders) { request in
+    routes.addList(API.orders) { request in
       let filter = try OrderFilter(request, in: node.genesis)
       guard try request.isOwnScope() else {
         let book = BookRoutes(node: node)

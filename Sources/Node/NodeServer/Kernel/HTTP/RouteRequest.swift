@@ -3,6 +3,7 @@ import Hummingbird
 import Market
 import NIOCore
 import NodeAPI
+import NodeCrypto
 
 /// A request to a route whose body is a `Body`. Its methods throw a ``Problem`` for a value that is not allowed.
 struct RouteRequest<Body>: Sendable {
@@ -34,6 +35,17 @@ struct RouteRequest<Body>: Sendable {
   func word(_ name: String, among known: [String]) throws -> String? {
     guard let word = query(name), !known.contains(word) else { return query(name) }
     throw Problem.badRequest("\(name) is \"\(word.excerpt)\"; allowed: \(known.joined(separator: ", "))")
+  }
+
+  /// A whole id.
+  ///
+  /// - Parameter what: the kind of thing with its article, for the message.
+  func identifier<Tag>(_ name: String, of what: String) throws -> Identifier<Tag>? {
+    guard let text = query(name) else { return nil }
+    guard let id = Identifier<Tag>(hex: text) else {
+      throw Problem.badRequest("\(name) is \"\(text.excerpt)\"; allowed: the id of \(what), 64 hexadecimal digits")
+    }
+    return id
   }
 
   /// The class that `gpu_class` names.

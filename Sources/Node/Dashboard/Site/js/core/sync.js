@@ -34,7 +34,7 @@ const POLLED_TOPICS = {
   capacity: ["calendar"], portfolio: ["position"],
 };
 /** The topics that events keep up to date only during a view. */
-const FOLLOWED_TOPICS = { portfolio: ["portfolio"], market: ["curve"] };
+const FOLLOWED_TOPICS = { portfolio: ["portfolio"], market: ["curve"], receipts: ["receipts"] };
 /** The topics that are fetched when a view is opened. */
 export const topicsOf = (view) => [...FOLLOWED_TOPICS[view] ?? [], ...POLLED_TOPICS[view] ?? []];
 /** How often to fetch what changes without an event: passing slots, and the index of each minute. */
@@ -232,9 +232,7 @@ function take(topic, change) {
 /** Fetches everything, at the beginning and after missed events. */
 async function refreshAll() {
   if (!state.network) await refresh("network");
-  const topics = [
-    "status", "orders", "trades", "rentals", "accounts", "summaries", "index", "receipts", "peers", "proofs", "renting",
-  ];
+  const topics = ["status", "orders", "trades", "rentals", "accounts", "summaries", "index", "peers", "proofs", "renting"];
   if (state.view === "machines") topics.push("offers");
   topics.push(...FOLLOWED_TOPICS[state.view] ?? []);
   areEarningsStale = true;
@@ -314,9 +312,7 @@ const handlers = {
     if (trade.state !== "settled") return;
     refreshSoon("index");
     if (trade.gpu_class === state.gpuClass) refreshSoon("candles");
-    if (trade.role === "observer") return;
-    refreshSoon("receipts");
-    refreshSoon("rentals");
+    if (trade.role !== "observer" && state.view === "receipts") addReceipt(trade.id);
   },
   orders: (order) => take("orders", () => state.orders.set(order.id, order)),
   rentals: (rental) => {
@@ -352,6 +348,19 @@ const handlers = {
     if (owner.gpu_classes.includes(state.gpuClass)) for (const topic of ["book", "curve"]) refreshSoon(topic);
   },
 };
+
+/** @param {string} trade */
+async function addReceipt(trade) {
+  try {
+    const receipt = await get(`receipts/${trade}`);
+    take("receipts", () => {
+      state.receipts = [...state.receipts.filter(({ decoded }) => decoded.trade !== trade), receipt];
+    });
+  } catch {
+    // Fetching the whole list reports what is wrong.
+    refreshSoon("receipts");
+  }
+}
 
 /** Applies an event of the stream. Unknown kinds are ignored. */
 export function takeEvent({ type, data }) {
