@@ -17,7 +17,8 @@ struct MachineFeature: NodeFeature {
   func addRoutes(to routes: inout Routes) {
     routes.add(API.download) { try await download($0) }
     routes.add(API.restartRental) { request in
-      let shell = try await MachineShell(rentals.rental(namedBy: request), in: directory)
+      // The start command itself waits for the workspace.
+      let shell = try await MachineShell(rentals.rental(namedBy: request), in: directory, usesFiles: false)
       guard shell.rental.current.setup?.command != nil else {
         let name = shell.rental.name
         throw LeaseRefusal.notNow(

@@ -10,14 +10,16 @@ struct MachineShell: Sendable {
   let rental: RentalDocument
   private let directory: DataDirectory
 
-  /// - Parameter onlyReads: whether the files of a lease that is over will do.
-  init(_ rental: RentalDocument, in directory: DataDirectory, onlyReads: Bool = false) throws {
+  /// - Parameters:
+  ///   - onlyReads: whether the files of a lease that is over will do.
+  ///   - usesFiles: whether its workspace has to be restored first.
+  init(_ rental: RentalDocument, in directory: DataDirectory, onlyReads: Bool = false, usesFiles: Bool = true) throws {
     let lease = rental.current
     guard lease.role == .renter else { throw LeaseRefusal.notNow("only its renter can use lease \(rental.name)") }
     guard lease.byHand != true, lease.state == .ready || (onlyReads && lease.fetchEndMs != nil) else {
       throw LeaseRefusal.notNow("lease \(rental.name) is \(lease.state.rawValue), so nothing runs")
     }
-    guard rental.workspace?.state != .restoring else {
+    guard !usesFiles || rental.workspace?.state != .restoring else {
       throw LeaseRefusal.notNow("the workspace of lease \(rental.name) is being restored; try again afterwards")
     }
     self.rental = rental
