@@ -21,7 +21,9 @@ extension ContainerTests {
         #expect(try await renter.command("lease", workspace, "erase").error.contains("is not over"))
 
         let marked = try await scene.rent("h100", "--for", "10m")
-        _ = try await scene.shell(marked, "touch /workspace/.p2pnode-done")
+        _ = try await scene.shell(marked, "true")
+        // The lease may end before ssh has the command's status.
+        _ = try await NodeBinary.run(["ssh", "--data", renter.directory, marked.name, "touch /workspace/.p2pnode-done"])
 
         let ended = try await renter.command("end", workspace)
         let files = renter.file("workspaces/\(workspace)/files")
