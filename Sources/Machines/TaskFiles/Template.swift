@@ -136,7 +136,7 @@ package struct Template {
     }
     var variables = file.variables.mapValues { $0 ?? "" }
     if let tokenVariable { variables[tokenVariable] = "" }
-    if let reserved = variables.keys.filter({ $0.hasPrefix("P2PNODE_") }).min() {
+    if let reserved = variables.keys.filter({ $0.hasPrefix(LeaseSetupDocument.reservedPrefix) }).min() {
       throw TaskFileError("a variable", is: reserved, allowed: "a name that does not begin with P2PNODE_")
     }
     do {

@@ -24,6 +24,8 @@ public struct LeaseSetupDocument: Codable, Hashable, Sendable {
 }
 
 extension LeaseSetupDocument {
+  /// What the names of the program's own variables begin with.
+  public static let reservedPrefix: String = "P2PNODE_"
   /// The variable by which a job marks its machines.
   public static let jobVariable: String = "P2PNODE_JOB"
 

@@ -74,6 +74,12 @@ extension LeaseSetupDocument {
     return remembered.isEmpty ? nil : remembered
   }
 
+  /// The names of the variables that may be secret: all but those, and the ones that nodes set for each other.
+  public var secretVariables: Set<String> {
+    let others = Set((environment ?? [:]).keys).subtracting((rememberedEnvironment ?? [:]).keys)
+    return others.filter { !$0.hasPrefix(Self.reservedPrefix) }
+  }
+
   /// Sets variables that the renter has typed. Those may be secret, so a workspace asks for them again.
   public mutating func override(_ variables: [String: String]) {
     let changed = variables.filter { environment?[$0.key] != $0.value }

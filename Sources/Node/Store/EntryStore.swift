@@ -104,6 +104,8 @@ public final class EntryStore: Sendable {
     let level = try Self.guarding(path) { [pool] in
       try pool.writeWithoutTransaction { database in
         try database.execute(sql: "PRAGMA synchronous = FULL")
+        // A record that is replaced may have held a renter's token.
+        try database.execute(sql: "PRAGMA secure_delete = ON")
         return try Int.fetchOne(database, sql: "PRAGMA synchronous")
       }
     }

@@ -38,7 +38,7 @@ public struct Setup: CosignedStatement {
   /// The start command for the image's shell; empty for none.
   public internal(set) var command: String
   /// Variables for the start command and for shells, by ascending names.
-  public let environment: [Variable]
+  public internal(set) var environment: [Variable]
   /// The public ssh keys that may come in, as lines of `authorized_keys`.
   public let keys: [String]
   /// What is wrong with the machine, for people; empty when nothing is.

@@ -1,4 +1,5 @@
 import Market
+import WorkerProtocol
 
 extension Lease {
   mutating func decideAsRenter(_ signer: LeaseSigner, now: Timestamp) {
@@ -6,6 +7,15 @@ extension Lease {
     // What the provider has signed itself needs no look.
     guard let shortfall = sale.shortfall(of: ready.ready.gpus, at: ready.ready.time) else { return }
     end(.notAsSold, fault: .provider, note: shortfall, signer, now: now)
+  }
+
+  /// Replaces the setup with one that lacks the renter's own variables, so that neither node keeps a token.
+  mutating func eraseSecrets(_ signer: LeaseSigner, now: Timestamp) {
+    guard var setup = record.setup?.setup else { return }
+    let variables = Dictionary(setup.environment.map { ($0.name, $0.value) }) { $1 }
+    let secrets = LeaseSetupDocument(environment: variables).secretVariables
+    setup.environment.removeAll { secrets.contains($0.name) }
+    setUp(setup, signer, now: now)
   }
 
   /// Looks at the machine before the ready is countersigned.

@@ -257,6 +257,7 @@ struct Lease: Hashable, Sendable {
     if !record.hasEnd, sale.useTimes.contains(now) { decideAsRenter(signer, now: now) }
     probe(now: now, into: &effects)
     guard maySign(on: .record) else { return }
+    if now >= fetchEnd(rules) { eraseSecrets(signer, now: now) }
     countersign(signer, rules, isOneOfMany: context.isOneOfMany, now: now, into: &effects)
     if isKept { check(now: now, into: &effects) }
   }
