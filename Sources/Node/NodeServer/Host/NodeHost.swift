@@ -86,7 +86,8 @@ package struct NodeHost {
     let origin = try StoreOrigin(of: store, node: identity.nodeID, in: directory, memory: memory)
     let runtime = await NodeRuntime(
       configuration: configuration(genesis: genesis, addresses: addresses, identity: identity, store: origin),
-      store: store, directory: directory, memory: memory, clock: log.clock, logger: logger, instruments: instruments)
+      store: store, directory: directory, memory: memory, clock: log.clock,
+      logger: logger, instruments: instruments)
 
     if let warning = directory.fileSystemWarning { logger.warning("\(warning)") }
     for warning in settings.warnings {
@@ -146,11 +147,14 @@ package struct NodeHost {
     // Services stop in reverse order: the node, which answers the waiting requests, stops before the API.
     let essential: [any Service] = [socket, httpService(of: api, after: announced), node]
     let others: [any Service] = features.all + [hangupListener, api.operations]
-    var configuration = ServiceGroupConfiguration(
-      services: essential.map { .init(service: $0, successTerminationBehavior: .gracefullyShutdownGroup) },
-      gracefulShutdownSignals: [.sigterm, .sigint], logger: quietLogger)
-    configuration.services += others.map { .init(service: $0, successTerminationBehavior: .ignore) }
-    let group = ServiceGroup(configuration: configuration)
+    // Without a name, each would be described by reflection, which is a third of a start.
+    let services = (essential + others).enumerated().map { index, service in
+      ServiceGroupConfiguration.ServiceConfiguration(
+        service: service, successTerminationBehavior: index < essential.count ? .gracefullyShutdownGroup : .ignore,
+        serviceName: "\(type(of: service))")
+    }
+    let group = ServiceGroup(
+      configuration: .init(services: services, gracefulShutdownSignals: [.sigterm, .sigint], logger: quietLogger))
     stop.whenOpen { Task { await group.triggerGracefulShutdown() } }
     if options.stopsWithStandardInput { watchStandardInput(stop) }
     defer { unlink(socketPath) }
