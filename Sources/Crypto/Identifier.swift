@@ -128,3 +128,11 @@ public typealias PurchaseID = Identifier<PurchaseTag>
 public typealias NoisePublicKey = Identifier<NoiseKeyTag>
 /// A BLAKE2b-256 digest with no narrower name.
 public typealias Digest = Identifier<DigestTag>
+
+extension Identifier {
+  /// The ids that begin with some hexadecimal digits; nil for any other text.
+  public static func range(beginningWith digits: String) -> ClosedRange<Self>? {
+    let bounds = ["0", "f"].compactMap { Self(hex: digits + String(repeating: $0, count: max(0, 64 - digits.count))) }
+    return bounds.isEmpty ? nil : bounds[0]...bounds[1]
+  }
+}

@@ -2,6 +2,7 @@ import Foundation
 import Market
 import NodeAPI
 import NodeClient
+import NodeConsole
 import Testing
 
 @testable import CommandSupport
@@ -28,12 +29,42 @@ struct CommandInterpreterTests {
     }
     var terminal = interpreter()
     terminal.width = { 200 }
-    let (oldest, note) = ("10101010", "These are the latest 50. For more, add: last COUNT")
+    let (oldest, note) = ("10101010", "Only the latest are shown. For more, add: last COUNT")
     let shown = await terminal.run(line: "trades").output
     #expect(shown.contains("4b4b4b4b") && !shown.contains(oldest) && shown.hasSuffix(note))
     for output in [await terminal.run(line: "trades last 60").output, await run("trades").output] {
       #expect(output.contains(oldest) && !output.contains(note))
     }
+  }
+
+  @Test("a terminal shows the latest open orders, and a few closed ones below them")
+  func latestOrders() async throws {
+    _ = await run("offer 8 h100-sxm-80g at 2.10 for 12h")
+    try node.state.withLock { state in
+      let placed = try #require(state.orders.first)
+      state.orders = (16..<96).map { number in
+        var order = placed
+        order.id = String(repeating: String(number, radix: 16), count: 32)
+        order.state = number < 76 ? .open : .cancelled
+        return order
+      }
+    }
+    var terminal = interpreter()
+    terminal.width = { 200 }
+    let shown = await terminal.run(line: "orders").output
+    #expect(shown.ranges(of: " open ").count == 50 && shown.ranges(of: " cancelled ").count == 10)
+    #expect(!shown.contains("10101010") && shown.hasSuffix(ListPage.moreNote))
+    #expect(await run("orders").output.contains("10101010"))
+  }
+
+  @Test("a console that knows only the latest trades takes no earlier one for news")
+  func earlierFills() {
+    let known = FakeNode.trade("aa", role: .buyer, state: .settled)
+    var notices = FillNotices(after: [known], areAll: false)
+    var other = FakeNode.trade("bb", role: .buyer, state: .settled)
+    #expect(notices.isNews(other) == false)
+    other.settledMs = known.deadlineMs + 1
+    #expect(notices.isNews(other) == true)
   }
 
   @Test("an order is placed as typed and shown as understood")

@@ -34,7 +34,12 @@ extension FakeNode {
     case API.news, API.names: return [String]()
     case API.quote: return try await quote(body())
     case API.depth: return try await depth(gpuClass: gpuClass, spanMs: number("span_ms"), gpus: number("gpus"))
-    case API.orders: return try answer("orders \(scope)") { $0.orders }
+    case API.orders:
+      let isOpen = request.query["state"].map { $0 == "open" }
+      return try answer("orders \(scope)") { node in
+        Array(
+          node.orders.filter { isOpen == nil || isOpen == ($0.state == .open) }.suffix(Int(number("limit") ?? .max)))
+      }
     case API.order: return try await order(id)
     case API.cancelOrder: return try await cancel(id)
     case API.cancelOrders:

@@ -52,6 +52,11 @@ extension NodeAPIClient {
     return try await answer(to: request)
   }
 
+  /// The account with a node, without its history.
+  public func account(with node: String) async throws(NodeClientError) -> AccountDocument {
+    try await call(API.account, node, query: ["limit": 1]).account
+  }
+
   /// All leases, the oldest first.
   public func leases() async throws(NodeClientError) -> [LeaseDocument] {
     try await allPages(of: API.leases, scope: nil, id: \.id)

@@ -149,8 +149,9 @@ struct ConsoleSession: Sendable {
   private func nextLine(_ lines: some LineSource) async -> String? {
     let client = interpreter.client
     async let status = try? client.call(API.status)
-    async let orders = try? client.call(API.orders, query: ["state": "open"])
-    async let leases = try? client.leases()
+    async let orders = try? client.call(API.orders, query: ["state": "open", "limit": ListPage.shownCount])
+    async let leases = try? client.call(
+      API.leases, query: ["state": LeaseDocument.State.live, "limit": ListPage.shownCount])
     async let network = try? interpreter.network()
     var completion = CommandCompletion(
       gpuClasses: await network?.gpuClasses.map(\.id) ?? [], orders: await orders ?? [],

@@ -56,9 +56,9 @@ actor FillListener {
       guard let text = try? await interpreter.documentText() else { return }
       feed.post(text.owner(event))
     case .reset:
-      // Events were missed, so the latest trades and all leases are checked.
-      for trade in (try? await interpreter.client.call(API.trades)) ?? [] { await tell(trade) }
-      for rental in (try? await interpreter.client.call(API.rentals)) ?? [] { await tell(rental) }
+      // The stream begins, or events were missed.
+      for trade in (try? await tradesSinceOpening()) ?? [] { await tell(trade) }
+      for rental in (try? await recentRentals()) ?? [] { await tell(rental) }
     case .other: break
     }
   }
@@ -73,11 +73,24 @@ actor FillListener {
     feed.post(text.rentalNotice(rental, login: interpreter.login(rental)))
   }
 
+  private func tradesSinceOpening() async throws(NodeClientError) -> [TradeDocument] {
+    try await interpreter.client.trades(.mine, filter: ["from_ms": "\(fills?.sinceMs ?? 0)"])
+  }
+
+  /// Those that are not over, and the latest of the others.
+  private func recentRentals() async throws(NodeClientError) -> [RentalDocument] {
+    try await interpreter.client.call(API.rentals, query: ["limit": ListPage.shownCount]).filter(\.isOver)
+      + interpreter.client.call(API.rentals, query: ["state": LeaseDocument.State.live])
+  }
+
   /// Trades that are settled when the console opens are not announced, nor are leases at the point where they are.
   private func begin() async throws(NodeClientError) {
     guard fills == nil else { return }
-    fills = FillNotices(after: try await interpreter.client.call(API.trades))
-    rentals = RentalNotices(after: (try? await interpreter.client.call(API.rentals)) ?? [])
+    let latest = try await interpreter.client.call(API.trades, query: ["limit": ListPage.shownCount])
+    fills = FillNotices(after: latest, areAll: latest.count < ListPage.shownCount)
+    let recent = (try? await recentRentals()) ?? []
+    rentals = RentalNotices(
+      after: recent, sinceMs: recent.count < ListPage.shownCount ? 0 : interpreter.now.milliseconds)
     guard let known = try? await interpreter.client.call(API.accounts) else { return }
     accounts = AccountNotices(after: known)
     topics.append(.accounts)

@@ -25,7 +25,21 @@ public struct PriceChange: Sendable {
 /// The trades that have not been forgotten, as a pure function of the feeds. Every change is idempotent, and changes from
 /// different feeds commute.
 public struct TradeLedger: Sendable {
+  /// A trade's place in lists. Deadlines never change.
+  private struct Place: Comparable {
+    let deadline: Timestamp
+    let trade: TradeID
+
+    init(_ trade: Trade) {
+      deadline = trade.terms.deadline
+      self.trade = trade.id
+    }
+
+    static func < (left: Place, right: Place) -> Bool { (left.deadline, left.trade) < (right.deadline, right.trade) }
+  }
+
   private var trades: [TradeID: Trade] = [:]
+  private var places: SortedIndex<Place> = SortedIndex()
   /// Rejects of trades that are not known yet, by author. Only that of the trade's maker will count.
   private var early: [TradeID: [NodeID: (reason: RejectReason, sequence: UInt64)]] = [:]
   private var byOrder: [OrderID: [TradeID]] = [:]
@@ -56,25 +70,29 @@ public struct TradeLedger: Sendable {
   /// The number of settled trades of a node. O(1).
   public func settledCount(of party: NodeID) -> Int { settledByParty[party] ?? 0 }
 
-  /// The latest `limit` trades that `isIncluded` accepts, ascending by deadline, then by id; only those before
-  /// `cursor`, if there is one. Deadlines never change. O(n + m log m) for m accepted trades.
+  /// The latest `limit` trades that `isIncluded` accepts, ascending by deadline, then by id. O(trades after the first).
   ///
-  /// - Parameter order: leaves out the trades of all other orders, at no cost.
+  /// - Parameters:
+  ///   - cursor: leaves out that trade and all later ones.
+  ///   - since: leaves out the trades with earlier deadlines.
+  ///   - order: leaves out the trades of all other orders.
   public func latest(
-    _ limit: Int, before cursor: Trade?, of order: OrderID? = nil, where isIncluded: (Trade) -> Bool
+    _ limit: Int = .max, before cursor: Trade? = nil, since: Timestamp = .zero, of order: OrderID? = nil,
+    where isIncluded: (Trade) -> Bool
   ) -> [Trade] {
-    let end = cursor.map { ($0.terms.deadline, $0.id) }
-    var keys: [(Timestamp, TradeID)] = []
-    func consider(_ trade: Trade) {
-      let key = (trade.terms.deadline, trade.id)
-      if end.map({ key < $0 }) ?? true, isIncluded(trade) { keys.append(key) }
+    var candidates = order == nil ? places : SortedIndex()
+    for case let trade? in order.map(trades(of:))?.map({ self[$0] }) ?? [] { candidates.insert(Place(trade)) }
+    var found: [Trade] = []
+    for place in candidates.descending(below: cursor.map(Place.init)) {
+      guard found.count < limit, place.deadline >= since else { break }
+      if let trade = trades[place.trade], isIncluded(trade) { found.append(trade) }
     }
-    if let order {
-      for case let trade? in trades(of: order).map({ self[$0] }) { consider(trade) }
-    } else {
-      for trade in trades.values { consider(trade) }
-    }
-    return keys.sorted(by: <).suffix(limit).compactMap { trades[$0.1] }
+    return found.reversed()
+  }
+
+  /// The trades whose ids are in a range, in no order. O(trades), but it compares only the ids.
+  public func trades(in range: ClosedRange<TradeID>) -> [Trade] {
+    trades.keys.filter(range.contains).compactMap { trades[$0] }
   }
 
   /// The trades of an order, in the order in which they became known here. Callers must not show that order.
@@ -216,6 +234,7 @@ public struct TradeLedger: Sendable {
     byParty[trade.terms.provider, default: []].insert(id)
     byParty[trade.terms.buyer, default: []].insert(id)
     trades[id] = trade
+    places.insert(Place(trade))
     byOrder[trade.terms.offer, default: []].append(id)
     byOrder[trade.terms.bid, default: []].append(id)
     return change(id, isNew: true, body)
@@ -274,6 +293,7 @@ public struct TradeLedger: Sendable {
   public mutating func forget(_ id: TradeID) {
     _ = takeEarlyRejects(of: id)
     guard let trade = trades.removeValue(forKey: id) else { return }
+    places.remove(Place(trade))
     let terms = trade.terms
     if trade.state == .settled { countSettled(terms, by: -1) }
     for party in [terms.provider, terms.buyer] { unlist(id, of: party) }

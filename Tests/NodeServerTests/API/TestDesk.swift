@@ -22,6 +22,14 @@ final class TestDesk: LeaseDesk {
     all.withLock { $0.filter { $0.id.hasPrefix(digits) } }
   }
 
+  func leases(_ ids: [TradeID]) async -> [LeaseDocument] {
+    all.withLock { all in ids.compactMap { id in all.first { $0.id == id.hex } } }
+  }
+
+  func listedLeases(onlyLive: Bool) async -> [TradeID] {
+    all.withLock { $0.sorted { ($0.startMs, $0.id) < ($1.startMs, $1.id) }.compactMap { TradeID(hex: $0.id) } }
+  }
+
   private func change(
     _ id: TradeID, _ body: (inout LeaseDocument) -> Void
   ) throws(LeaseRefusal) -> LeaseDocument {

@@ -44,7 +44,7 @@ package struct BlockCommand: ReportingCommand {
     guard typed.wholeMatch(of: /[0-9a-f]{4,64}/) != nil else {
       throw CommandFailure("the renter", is: renter, allowed: "4 to 64 hexadecimal digits")
     }
-    guard NodeID(hex: typed) != nil else { return try await node.client.call(API.account, typed).account.node }
+    guard NodeID(hex: typed) != nil else { return try await node.client.account(with: typed).node }
     guard try await node.client.statusIfRunning() != nil else { return typed }
     // A lease's id looks like a node's.
     if let lease = try await node.client.leases().first(where: { $0.id == typed }) { return lease.counterparty }

@@ -51,7 +51,7 @@ struct ProviderRemoval {
     var request = StandingRequest()
     request.offers = []
     _ = try await node.client.call(API.changeStanding, body: request)
-    for order in try await node.client.call(API.orders) where order.isOpenOffer {
+    for order in try await node.client.call(API.orders, query: ["state": "open"]) where order.isOpenOffer {
       _ = try await node.client.call(API.cancelOrder, order.id)
     }
   }

@@ -53,7 +53,7 @@ extension CommandInterpreter {
     var rental = try await client.rental(named: name)
     // The published terms are those for strangers. A token may not be allowed to see the account.
     if rental.current.role == .renter, rental.current.terms != nil,
-      let credit = try? await client.call(API.account, rental.current.counterparty).account.credit
+      let credit = try? await client.account(with: rental.current.counterparty).credit
     {
       rental.current.terms?.creditMicros = credit.limitMicros - credit.limitMicros % Self.centMicros
       rental.current.terms?.requiresCover = credit.admission == .covered

@@ -22,15 +22,18 @@ extension CommandInterpreter {
     }
   }
 
+  /// Whether a person reads the result.
+  var isOnTerminal: Bool { if case .text = format { width() != nil } else { false } }
+
   /// Shows a list that only grows. A terminal gets its latest rows, and a program all of them.
   private func showLatest<Row: Codable & Sendable>(
     _ noun: String, _ filter: [String: String], read: ([String: String]) async throws -> [Row], table: ([Row]) -> String
   ) async throws -> CommandResult {
     var query = filter
-    if case .text = format, width() != nil, filter["limit"] == nil { query["limit"] = String(ListPage.shownCount) }
+    if isOnTerminal, filter["limit"] == nil { query["limit"] = String(ListPage.shownCount) }
     let rows = try await read(query)
     let isCut = query != filter && rows.count == ListPage.shownCount
-    let note = isCut ? "\nThese are the latest \(rows.count). For more, add: last COUNT" : ""
+    let note = isCut ? "\n" + ListPage.moreNote : ""
     let isNarrowed = filter.keys.contains { $0 != "limit" }
     return show(rows) { $0.isEmpty && isNarrowed ? "No \(noun) matches." : table($0) + note }
   }

@@ -64,7 +64,7 @@ extension CommandInterpreter {
         + "A dishonest provider can keep all that you pay in advance."
     ]
     if lease.readyMs == nil { warnings.append("Keep your node running until the lease is ready.") }
-    let lacking = try await client.call(API.account, lease.counterparty).account.lackingCoverMicros
+    let lacking = try await client.account(with: lease.counterparty).lackingCoverMicros
     if lacking > 0 {
       let payment = "pay \(IdentifierPrefix.short(lease.counterparty)) \(Decimal.format(micros: lacking))"
       warnings.append(

@@ -167,8 +167,13 @@ package struct CommandInterpreter: Sendable {
   {
     var text = text
     text.unknownPeriods = status?.unknownPeriods ?? []
-    let output = try await command.run(client, text)
-    let result = show(output.document, isSuccess: output.isSuccess) { _ in output.text() }
+    let result: CommandResult
+    if isOnTerminal, let latestRows = command.latestRows {
+      result = show(try await latestRows(client, text)) { $0 }
+    } else {
+      let output = try await command.run(client, text)
+      result = show(output.document, isSuccess: output.isSuccess) { _ in output.text() }
+    }
     let gaps = [
       status?.catchUp.map { "the node is \($0.summary), so this may be incomplete" },
       status?.clockTrouble.map { "this may be incomplete: \($0)" },
@@ -220,8 +225,8 @@ package struct CommandInterpreter: Sendable {
     var orders: [OrderDocument] = []
     var dependent: [String]
     do {
-      orders = try await client.call(API.orders)
-      let leases = try await client.call(API.rentals).map(\.current)
+      orders = try await client.call(API.orders, query: ["state": "open"])
+      let leases = try await client.call(API.rentals, query: ["state": LeaseDocument.State.live]).map(\.current)
       let workspaces = try await client.call(API.workspaces)
       let services = try await client.call(API.services).services
       dependent = DocumentText.leftBehind(orders: [], leases: leases, workspaces: workspaces, services: services)

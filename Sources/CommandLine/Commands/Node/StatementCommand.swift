@@ -37,7 +37,7 @@ package struct StatementCommand: ReportingCommand {
       API.statementDocument, wanted.description, query: ["node": node, "include": fees ? "fees" : nil])
     var result = CommandResult(output: try format.text(statement))
     let accounts =
-      if let node { [try await client.call(API.account, node).account] } else { try await client.call(API.accounts) }
+      if let node { [try await client.account(with: node)] } else { try await client.call(API.accounts) }
     result.warnings = accounts.compactMap(\.doubt).map { "warning: \($0)" }
     try result.finish()
   }

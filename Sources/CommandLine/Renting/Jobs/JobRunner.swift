@@ -90,7 +90,7 @@ actor JobRunner: Runner {
     case .lease(let id): return .lease(try await owner.call(API.lease, id))
     case .leaseInUse(let id): return .lease(try await client.call(API.lease, id))
     case .allLeases: return .leases(try await owner.leases())
-    case .account(let provider): return .account(try await owner.call(API.account, provider).account)
+    case .account(let provider): return .account(try await owner.account(with: provider))
     case .load(let lease): _ = try await owner.call(API.leaseLoad, lease)
     case .roundTrips(let providers): return .roundTrips(try await client.roundTrips(to: providers))
     case .plans(let request): return .plans(try await client.plans(for: request))

@@ -71,7 +71,7 @@ actor ServiceRunner: Runner {
     var credit = CreditOutlook()
     for provider in providers {
       // A provider that has not stated its terms yet has no account, or no credit in it.
-      guard let account = try? await owner.call(API.account, provider).account, account.credit != nil else { continue }
+      guard let account = try? await owner.account(with: provider), account.credit != nil else { continue }
       credit.spareCoverMicros[provider] = account.spareCoverMicros
     }
     return ServiceFunds(token: token, credit: credit)

@@ -11,10 +11,10 @@ public struct RecentSales: Sendable {
 
   private var sales: [TradeID: Sale] = [:]
   private var ends = Schedule<TradeID>()
-  private var ids: SortedTrades = SortedTrades()
+  private var ids: SortedIndex<TradeID> = SortedIndex()
 
   /// Their ids, ascending.
-  public var trades: [TradeID] { ids.all }
+  public var trades: [TradeID] { ids.matching("") }
 
   /// The sale with this id.
   public subscript(trade: TradeID) -> Sale? { sales[trade] }
@@ -41,7 +41,7 @@ public struct RecentSales: Sendable {
     while let end = ends.next, end <= (sales.count > Self.maximum ? now : now - memory) {
       forgotten += ends.takeDue(now: end).compactMap { sales.removeValue(forKey: $0) }
     }
-    if !forgotten.isEmpty { ids.removeAll { [sales] in sales[$0] == nil } }
+    for sale in forgotten { ids.remove(sale.trade) }
     return forgotten
   }
 }

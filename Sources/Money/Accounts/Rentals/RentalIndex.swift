@@ -7,7 +7,7 @@ import Settlement
 /// index forgets nothing. It is rebuilt from the stored leases at each start.
 struct RentalIndex: Sendable {
   /// The leases of the rentals that have been extended.
-  private(set) var trades: SortedTrades = SortedTrades()
+  private(set) var trades: SortedIndex<TradeID> = SortedIndex()
   /// The id of each such lease's rental, which is that of its first lease.
   private(set) var rentalIDs: [TradeID: TradeID] = [:]
   /// The leases of each rental, in the order of their starts.

@@ -15,9 +15,11 @@ package struct MonthlySpending: Sendable {
   /// - Parameter replaced: a bid that is about to be amended.
   package init(in market: NodeCore, without replaced: OrderID? = nil, now: Timestamp) {
     times = Month(of: now).times
-    let open = market.ownOrders(now: now).filter { [.open, .reserved].contains($0.state) && $0.order.id != replaced }
+    let open = market.book.orders(ownedBy: market.own).filter {
+      $0.id != replaced && market.ownOffers.canStillSell($0.id, now: now)
+    }
     openBidMicros = open.sum { $0.order.body.maximumCostMicros(in: market.genesis) }
-    let trades = market.ledger.latest(.max, before: nil) { trade in
+    let trades = market.ledger.latest(since: times.lowerBound) { trade in
       market.isOwn(trade.terms.buyer) && [.proposed, .held, .settled].contains(trade.state)
     }
     recentPurchases = trades.map(\.terms)

@@ -38,10 +38,9 @@ package struct RaceQueue {
     }
   }
 
-  /// - Complexity: O(trades in memory).
   package init(for gpuClasses: Set<String>, in core: NodeCore, now: Timestamp) {
-    let recent = core.ledger.latest(Self.mostAttempts, before: nil) { trade in
-      now - trade.terms.deadline < Self.memoryMilliseconds && gpuClasses.contains(trade.terms.gpuClass)
+    let recent = core.ledger.latest(Self.mostAttempts, since: now - Self.memoryMilliseconds + 1) { trade in
+      gpuClasses.contains(trade.terms.gpuClass)
     }
     self.init(recent.compactMap(Attempt.init))
   }

@@ -127,7 +127,7 @@ extension NodeCore {
 
   fileprivate var settledOwnTrades: [Trade] {
     let keys = ownKeys
-    return ledger.latest(.max, before: nil) { $0.isSettled(withOneOf: keys) }
+    return ledger.latest { $0.isSettled(withOneOf: keys) }
   }
 
   /// All settled trades of this node's keys.

@@ -333,3 +333,10 @@ extension API {
   /// The end of the start command's output.
   public static let leaseLog = APIRoute<NoBody, RawContent>(.get, "leases/:id/log", access: .token)
 }
+
+extension LeaseDocument.State {
+  /// The value of the parameter `state` that asks for all that is not over.
+  public static var live: String {
+    knownCases.filter { $0 != .ended && $0 != .failed }.map(\.rawValue).joined(separator: ",")
+  }
+}

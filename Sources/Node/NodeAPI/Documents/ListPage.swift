@@ -4,6 +4,8 @@ public enum ListPage {
   public static let defaultLimit = 1_000
   /// How many a terminal shows unless it is asked for more.
   public static let shownCount: Int = 50
+  /// What follows a list that is cut there.
+  public static let moreNote: String = "Only the latest are shown. For more, add: last COUNT"
   /// The highest limit that a request may name.
   public static let maximumLimit = 10_000
 }

@@ -107,7 +107,7 @@ public struct CommandParser: Sendable {
       if reader.accept("all") || reader.accept("mine") {
         parameter = ("scope", word)
       } else if reader.accept("last") {
-        parameter = ("limit", String(try reader.number("number of rows", in: 1...Int64(ListPage.maximumLimit))))
+        parameter = ("limit", String(try reader.rowCount()))
       } else if let keyword = keywords.first(where: { $0.key == word }), reader.accept(word) {
         parameter = keyword.value
       } else {
@@ -178,5 +178,12 @@ public struct CommandParser: Sendable {
     let ids = gpuClasses.contains(id) ? [id] : AcceleratorName(word).matches(among: catalogue)
     guard !ids.isEmpty else { throw reader.failure(.unknownClass(word, allowed: gpuClasses)) }
     return ids
+  }
+}
+
+extension WordReader {
+  /// Reads the count after `last`.
+  mutating func rowCount() throws(CommandError) -> Int64 {
+    try number("number of rows", in: 1...Int64(ListPage.maximumLimit))
   }
 }

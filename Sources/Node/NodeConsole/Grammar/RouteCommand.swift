@@ -17,6 +17,10 @@ public struct RouteCommand: Equatable, Sendable {
   /// Whether the answer is incomplete while the node is catching up.
   package let showsMarket: Bool
   package let run: @Sendable (any NodeAPIClient, DocumentText) async throws(NodeClientError) -> Output
+  /// What a terminal shows in place of an answer that grows with the history.
+  package fileprivate(set) var latestRows: LatestRows?
+
+  package typealias LatestRows = @Sendable (any NodeAPIClient, DocumentText) async throws -> String
 
   fileprivate init<Answer: Codable & Sendable>(
     _ request: APIRequest, topics: [EventTopic]?, showsMarket: Bool, succeeds: @escaping @Sendable (Answer) -> Bool,
@@ -46,6 +50,13 @@ extension Command {
   ) -> Command {
     let request = APIRequest(route, id, query: query)
     return .route(RouteCommand(request, topics: topics, showsMarket: showsMarket, succeeds: succeeds, render: render))
+  }
+
+  /// The same route's command, of which a terminal shows less unless the query has a limit.
+  func abridged(to latestRows: @escaping RouteCommand.LatestRows) -> Command {
+    guard case .route(var command) = self, command.request.query["limit"] == nil else { return self }
+    command.latestRows = latestRows
+    return .route(command)
   }
 
   /// Sends a document to a route, and prints the answer with `render` or as JSON.

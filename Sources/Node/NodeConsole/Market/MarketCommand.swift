@@ -257,10 +257,29 @@ struct OrdersDeclaration: CommandDeclaration {
     let topics: [EventTopic]? = scope == .mine ? [.orders, .trades] : nil
     var query: APIRequest.Query = filter.mapValues { $0 }
     query["scope"] = scope.rawValue
-    return .call(API.orders, query: query, topics: topics, showsMarket: scope == .all) {
-      $1.isEmpty && isFiltered ? "No order matches." : $0.orders($1, scope: scope, shortens: !isFiltered)
+    let render = { @Sendable (text: DocumentText, orders: [OrderDocument]) in
+      orders.isEmpty && isFiltered ? "No order matches." : text.orders(orders, scope: scope)
+    }
+    let command = Command.call(API.orders, query: query, topics: topics, showsMarket: scope == .all, render: render)
+    guard scope == .mine else { return command }
+    let limits =
+      filter["state"].map { [($0, ListPage.shownCount)] } ?? [
+        ("closed", Self.closedCount), ("open", ListPage.shownCount),
+      ]
+    return command.abridged { [query] client, text in
+      var orders: [OrderDocument] = []
+      var isCut = false
+      for (state, limit) in limits {
+        let some = try await client.call(API.orders, query: query.merging(["state": state, "limit": limit + 1]) { $1 })
+        isCut = isCut || some.count > limit
+        orders += some.suffix(limit)
+      }
+      return render(text, orders) + (isCut ? "\n" + ListPage.moreNote : "")
     }
   }
+
+  /// How many closed orders a terminal shows below the open ones.
+  private static let closedCount: Int = 10
 }
 
 struct TradesDeclaration: CommandDeclaration {

@@ -35,7 +35,7 @@ extension CommandTopic {
 struct AccountsDeclaration: CommandDeclaration {
   let name = "accounts"
   let aliases = ["balance"]
-  let usage = "accounts [NODE]"
+  let usage = "accounts [NODE [last COUNT]]"
   let summary = "Show balances, or your history with one node."
   let details = """
     A balance includes only amounts that both nodes have signed. An amount that
@@ -47,7 +47,12 @@ struct AccountsDeclaration: CommandDeclaration {
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     guard !reader.isAtEnd else { return .money(.accounts) }
-    return .call(API.account, try parser.nodeID(&reader)) { $0.history($1) }
+    let node = try parser.nodeID(&reader)
+    let limit = reader.accept("last") ? try reader.rowCount() : nil
+    return Command.call(API.account, node, query: ["limit": limit]) { $0.history($1) }.abridged { client, text in
+      let history = try await client.call(API.account, node, query: ["limit": ListPage.shownCount])
+      return text.history(history) + (history.lines.count == ListPage.shownCount ? "\n" + ListPage.moreNote : "")
+    }
   }
 }
 

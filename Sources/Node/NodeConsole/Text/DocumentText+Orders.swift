@@ -232,9 +232,7 @@ extension DocumentText {
   }
 
   /// The list that `orders` shows.
-  ///
-  /// - Parameter shortens: whether a terminal gets only the latest of the closed orders.
-  public func orders(_ orders: [OrderDocument], scope: ListScope, shortens: Bool = false) -> String {
+  public func orders(_ orders: [OrderDocument], scope: ListScope) -> String {
     guard !orders.isEmpty else {
       return scope == .mine
         ? "You have no orders. Place one: offer 8 h100-sxm-80g at 2.10 for 12h"
@@ -247,8 +245,7 @@ extension DocumentText {
       ],
       spare: ["TRADES", "EXPIRES", "TO", "GPUH LEFT"] + (scope == .mine ? ["TOKEN"] : ["STATE", "GPUS", "FOR"]))
     let closed = orders.reversed().filter { !$0.canTrade }
-    let shownCount = shortens && width != nil ? Self.shownClosedOrders : closed.count
-    for order in scope == .mine ? orders.reversed().filter(\.canTrade) + closed.prefix(shownCount) : orders {
+    for order in scope == .mine ? orders.reversed().filter(\.canTrade) + closed : orders {
       table.append([
         .init(Self.short(order.id), .cyan), .init(order.side.rawValue, side(order.side)),
         order.gpusLapsed == order.gpus ? .init("lapsed", .red) : .init(order.state.rawValue, state(order.state)),
@@ -261,11 +258,8 @@ extension DocumentText {
         scope == .all ? record(order.ownerRecord) : "", .init(order.token ?? ""), .init(details(order)),
       ])
     }
-    let older = closed.count - shownCount
-    return render(table, notes: older > 0 ? ["`orders closed` also has \(counted(older, "older order"))."] : [])
+    return render(table)
   }
-
-  private static let shownClosedOrders: Int = 10
 
   /// GPU-hours with two decimals, rounded down; empty when they are not known.
   func gpuHours(_ gpuSeconds: Int64?) -> String {

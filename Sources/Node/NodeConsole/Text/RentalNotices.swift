@@ -13,13 +13,17 @@ public struct RentalNotices: Sendable {
   private var steps: [String: Step] = [:]
   private var warnings: [String: Set<RentalCondition>] = [:]
 
-  /// What `rentals` show is already known.
-  public init(after rentals: [RentalDocument]) {
+  private let sinceMs: Int64
+
+  /// What `rentals` show is already known, and so is every other rental that has ended before `sinceMs`.
+  public init(after rentals: [RentalDocument], sinceMs: Int64 = 0) {
+    self.sinceMs = sinceMs
     for rental in rentals { _ = isNews(rental) }
   }
 
   /// Whether `rental` has reached a stage, or has a warning, that was not announced before.
   public mutating func isNews(_ rental: RentalDocument) -> Bool {
+    if rental.isOver, rental.endMs < sinceMs, steps[rental.id] == nil { return false }
     let step: Step = rental.isOver ? .over : rental.state == .ready ? .ready : .nothing
     let present = Set(rental.conditions.filter { $0.severity != .info && !Self.restlessKinds.contains($0.kind) })
     let known = warnings.updateValue(present, forKey: rental.id) ?? []

@@ -36,6 +36,7 @@ struct Exchange: Sendable {
   var authors = AuthorStates()
   /// Every order that this node has placed, as it last was.
   var ownOrders: [OrderID: OwnOrder] = [:]
+  var ownOrderPlaces: SortedIndex<OrderPlace> = SortedIndex()
   var ownCutouts = Cutouts()
   /// Authors whose feeds are frozen by a proof of fraud; for look-up only.
   var frozen: Set<NodeID> = []

@@ -15,6 +15,7 @@ extension Exchange {
     undoRotation(by: author, into: &changes)
     if author == own {
       ownOrders = [:]
+      ownOrderPlaces = SortedIndex()
       ownCutouts = Cutouts()
     }
     let trades = ledger.retract(by: author)

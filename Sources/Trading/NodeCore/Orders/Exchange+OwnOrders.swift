@@ -82,6 +82,7 @@ extension Exchange {
 
   /// Whether an own order is in the book, with something left or reserved.
   func canStillSell(_ id: OrderID, now: Timestamp) -> Bool {
+    guard book.order(id) != nil else { return false }
     let state = ownOrders[id].map { self.state(of: $0, now: now) }
     return state == .open || state == .reserved
   }

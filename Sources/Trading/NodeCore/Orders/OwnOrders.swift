@@ -27,14 +27,32 @@ struct OwnOrder: Sendable {
   var isCancelled = false
 }
 
+/// An own order's place in lists.
+struct OrderPlace: Comparable, Sendable {
+  let placed: OrderPriority
+  let order: OrderID
+
+  init(_ own: OwnOrder) {
+    placed = own.placed
+    order = own.order.id
+  }
+
+  static func < (left: OrderPlace, right: OrderPlace) -> Bool { left.placed < right.placed }
+}
+
 extension Exchange {
+  private mutating func keep(_ own: OwnOrder) {
+    ownOrders[own.order.id] = own
+    ownOrderPlaces.insert(OrderPlace(own))
+  }
+
   /// Applies an operation of this node to the list of its own orders.
   mutating func noteOwn(_ operation: Operation, at position: OperationPosition, hasEffect: Bool) {
     switch operation {
     case .place(let body):
       let id = position.orderID(network: genesis.networkID)
       log?.note(order: id)
-      ownOrders[id] = OwnOrder(order: Order(id: id, priority: position.priority, body: body), placed: position.priority)
+      keep(OwnOrder(order: Order(id: id, priority: position.priority, body: body), placed: position.priority))
     case .cancel(let id): if hasEffect { ownOrders[id]?.isCancelled = true }
     case .amend(let id, let body):
       // The priority follows from the own feed alone, as in a checkpoint. The order may have left the book by now.
@@ -60,19 +78,35 @@ extension Exchange {
       let order = order(item, of: own)
       let placed = OrderPriority(
         time: item.time, owner: own, sequence: item.position.sequence, index: item.position.index)
-      ownOrders[order.id] = OwnOrder(order: order, placed: ownOrders[order.id]?.placed ?? placed)
+      keep(OwnOrder(order: order, placed: ownOrders[order.id]?.placed ?? placed))
     }
   }
 }
 
 /// What became of this node's orders.
 extension NodeCore {
+  /// The latest `limit` own orders that `isIncluded` accepts, in the order in which they were placed.
+  ///
+  /// - Parameter cursor: leaves out that order and all later ones.
+  public func latestOwnOrders(_ limit: Int = .max, before cursor: OrderID? = nil, where isIncluded: (Order) -> Bool)
+    -> [Order]
+  {
+    let orders = exchange.ownOrders
+    var found: [Order] = []
+    for place in exchange.ownOrderPlaces.descending(below: cursor.flatMap { orders[$0] }.map(OrderPlace.init)) {
+      guard found.count < limit else { break }
+      if let order = orders[place.order]?.order, isIncluded(order) { found.append(order) }
+    }
+    return found.reversed()
+  }
+
   /// All orders that this node has placed, in that order, with what became of them.
   public func ownOrders(now: Timestamp) -> [(order: Order, state: OwnOrderState)] {
-    exchange.ownOrders.values.sorted { $0.placed < $1.placed }.map {
-      ($0.order, state(of: $0, now: now))
-    }
+    latestOwnOrders { _ in true }.compactMap { ownOrderState($0.id, now: now) }
   }
+
+  /// The own orders whose ids are in a range, in no order. O(own orders), but it compares only the ids.
+  public func ownOrders(in range: ClosedRange<OrderID>) -> [OrderID] { exchange.ownOrders.keys.filter(range.contains) }
 
   /// An order with what became of it; nil if this node did not place it.
   public func ownOrderState(_ id: OrderID, now: Timestamp) -> (order: Order, state: OwnOrderState)? {

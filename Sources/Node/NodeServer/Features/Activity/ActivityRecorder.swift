@@ -26,8 +26,7 @@ final class ActivityRecorder {
   init(node: NodeRuntime) throws {
     self.node = node
     let lastTime = try node.store.activity(after: nil, of: nil, limit: 1).last?.activity.time ?? node.clock.now
-    for (order, _) in node.core.ownOrders(now: node.clock.now)
-    where order.body.expiry > lastTime - Self.expiryLagMilliseconds {
+    for order in node.core.latestOwnOrders(where: { $0.body.expiry > lastTime - Self.expiryLagMilliseconds }) {
       expiries[order.id] = order.body.expiry
     }
     node.observe { update in self.follow(update) }

@@ -7,6 +7,14 @@ protocol LeaseDesk: Sendable {
   /// The leases whose ids begin with these digits, in any order. ``LeaseDocument/endsSoon`` is left out.
   func leases(matching digits: String) async -> [LeaseDocument]
 
+  /// The same for some of the listed leases, in their order.
+  func leases(_ ids: [TradeID]) async -> [LeaseDocument]
+
+  /// All leases, in the order of their starts.
+  ///
+  /// - Parameter onlyLive: whether it may leave out those that are over.
+  func listedLeases(onlyLive: Bool) async -> [TradeID]
+
   /// A lease that is no longer listed, as its charge describes it, if the caller may see it.
   func forgottenLease(named digits: String) async -> LeaseDocument?
 
@@ -62,14 +70,6 @@ extension LeaseRefusal: CustomStringConvertible {
     case .over(let lease): "lease \(lease.short()) is already over"
     case .notNow(let why): why
     }
-  }
-}
-
-extension LeaseDesk {
-  /// The leases as clients get them, in the order of their starts.
-  func documents(matching digits: String = "", nowMs: Int64) async -> [LeaseDocument] {
-    let leases = await leases(matching: digits)
-    return leases.map { $0.markedIfEndingSoon(atMs: nowMs) }.sorted { ($0.startMs, $0.id) < ($1.startMs, $1.id) }
   }
 }
 

@@ -103,22 +103,24 @@ struct LeaseRoutes: Sendable {
   }
 
   /// A page of the leases: the latest ones, or those before the one that the request names.
-  private func leases(_ request: RouteRequest<some Any>) async throws -> [LeaseDocument] {
-    let states = try request.words("state", among: LeaseDocument.State.knownCases.map(\.rawValue))
-    let limit = try request.number("limit", allowed: 1...ListPage.maximumLimit) ?? ListPage.defaultLimit
-    var leases = await desk.documents(nowMs: clock.now.milliseconds).filter(tokens.isVisible)
-    if let before = (try request.identifier("before", of: "a lease") as TradeID?)?.hex {
-      guard let index = leases.firstIndex(where: { $0.id == before }) else {
-        throw Problem.notFound("lease \(before) was not found; `leases` lists your leases")
-      }
-      leases.removeSubrange(index...)
+  private func leases(_ request: RouteRequest<some Any>) async throws -> Listing<LeaseDocument> {
+    let states = try LeaseStates(request)
+    let limit = try request.limit() ?? ListPage.defaultLimit
+    var ids = await desk.listedLeases(onlyLive: states.needsOnlyLive)
+    if let before: TradeID = try request.identifier("before", of: "a lease") {
+      guard let index = ids.firstIndex(of: before), await desk.leases(matching: before.hex).allSatisfy(tokens.isVisible)
+      else { throw Problem.notFound("lease \(before.hex) was not found; `leases` lists your leases") }
+      ids.removeSubrange(index...)
     }
-    return leases.filter { states?.contains($0.state.rawValue) ?? true }.suffix(limit).map { tokens.marked($0) }
+    let leases = await ids.latest(limit) { ids in
+      await desk.leases(Array(ids)).filter { tokens.isVisible($0) && states.includes($0.state) }
+    }
+    return Listing(leases.map { tokens.marked($0.markedIfEndingSoon(atMs: clock.now.milliseconds)) })
   }
 
   private func lease(_ request: RouteRequest<some Any>) async throws -> LeaseDocument {
     let digits = try await digits(in: request)
-    let leases = await desk.documents(matching: digits, nowMs: clock.now.milliseconds)
+    let leases = await desk.leases(matching: digits).map { $0.markedIfEndingSoon(atMs: clock.now.milliseconds) }
     if leases.isEmpty, let forgotten = await desk.forgottenLease(named: digits) { return tokens.marked(forgotten) }
     let id = try identifier(digits, among: leases)
     guard let lease = leases.first(where: { $0.id == id.hex }) else { throw LeaseRefusal.unknown(id) }
@@ -170,4 +172,20 @@ extension LeaseRefusal: ProblemConvertible {
     case .rentersOnly, .over, .notNow: .notNow("Not possible for this lease", description)
     }
   }
+}
+
+/// The states of leases or rentals that a request asks for.
+struct LeaseStates: Sendable {
+  /// Nil for all.
+  private let states: [LeaseDocument.State]?
+  /// Whether nothing that is over is asked for, or can be the item that a page ends before.
+  let needsOnlyLive: Bool
+
+  init(_ request: RouteRequest<some Any>) throws {
+    states = try request.words("state", among: LeaseDocument.State.knownCases.map(\.rawValue))?
+      .map(LeaseDocument.State.init(name:))
+    needsOnlyLive = states?.contains { $0 == .ended || $0 == .failed } == false && request.query("before") == nil
+  }
+
+  func includes(_ state: LeaseDocument.State) -> Bool { states?.contains(state) ?? true }
 }

@@ -16,6 +16,15 @@ extension LeaseRuntime: LeaseDesk {
     return sales.matching(digits).map { document($0, now: now) }
   }
 
+  func leases(_ ids: [TradeID]) async -> [LeaseDocument] {
+    let now = clock.now
+    return ids.compactMap { sales[$0] }.map { document($0, now: now) }
+  }
+
+  func listedLeases(onlyLive: Bool) async -> [TradeID] {
+    (onlyLive ? ledger.core.liveSales : sales.matching("")).inOrderOfStarts
+  }
+
   /// Throws if a setup leaves no room for a report.
   nonisolated static func checkSize(of setup: LeaseSetupDocument) throws(LeaseRefusal) {
     let anyLease: TradeID = Blake2b.hash([])

@@ -58,3 +58,7 @@ extension LeaseRuntime {
     LeaseDocument.hostPrefix + trade.hex.prefix(max(4, ledger.core.distinctDigitCount(of: trade)))
   }
 }
+
+extension Sequence<Sale> {
+  var inOrderOfStarts: [TradeID] { map { ($0.terms.start, $0.trade) }.sorted(by: <).map(\.1) }
+}

@@ -43,7 +43,7 @@ final class LeaseRuntime {
     networkFile: NetworkFileServer(file: node.genesis.file, clock: clock), logger: logger)
 
   private(set) lazy var ender = LeaseEnder(leases: self)
-  private(set) lazy var relistings = Relistings(node: node)
+  let relistings: Relistings
   private(set) lazy var idleStopper = IdleStopper(leases: self)
 
   var core: LeaseCore { ledger.core.leases }
@@ -71,6 +71,7 @@ final class LeaseRuntime {
     keys = LeaseKeys(context.directory)
     logs = LeaseLogs(context.directory)
     tickets = StreamTickets(node: node)
+    relistings = Relistings(node: node)
     let socket = context.settings.worker
     machine = WorkerMachine(node.genesis, health: socket.map { MachineHealth(socket: $0, now: context.clock.now) })
     worker = socket.map { WorkerLink(path: $0, clock: context.clock, logger: context.logger) }
@@ -141,7 +142,8 @@ final class LeaseRuntime {
   }
 
   /// Waits a moment for hours that this node has just given back, since a purchase should find them.
-  func waitForRelistings(of classes: Set<String>) async {
+  nonisolated func waitForRelistings(of classes: Set<String>) async {
+    guard relistings.isExpectingAny else { return }
     await relistings.wait(forClasses: classes, leadMs: core.rules.immediateMilliseconds)
   }
 

@@ -4,6 +4,7 @@ import NodeCore
 import NodeCrypto
 import OrderBook
 import Settlement
+import Synchronization
 
 /// Remembers the hours that this node has just given back. Until their provider has put them on sale again, the machine
 /// looks busy to the next purchase.
@@ -19,25 +20,33 @@ final class Relistings {
   /// An offer that has other GPUs to spare is about to be replaced.
   private static let replacementTimeout: Duration = .seconds(2)
   /// A busy provider may take this long to review its offers.
-  private static let timeout: Duration = .seconds(8)
+  private nonisolated static let timeout: Duration = .seconds(8)
 
   private let node: NodeRuntime
-  private var recent: [GivenBack] = []
+  /// Every bid reads it, and must not wait for this actor.
+  private nonisolated let recent: Mutex<[GivenBack]> = Mutex([])
 
   init(node: NodeRuntime) { self.node = node }
 
   /// Notes a lease whose early end both parties have signed.
   func noteEnd(of lease: LeaseView) {
     guard lease.own == .renter, let endTime = lease.endTime, lease.encumbrance == Encumbrance() else { return }
-    recent.removeAll { $0.agreedAt + Self.timeout < .now }
-    recent.append(GivenBack(terms: lease.sale.terms, endTime: endTime, agreedAt: .now))
+    let given = GivenBack(terms: lease.sale.terms, endTime: endTime, agreedAt: .now)
+    recent.withLock { $0 = $0.filter(Self.isRecent) + [given] }
+  }
+
+  private nonisolated static func isRecent(_ given: GivenBack) -> Bool { .now <= given.agreedAt + timeout }
+
+  /// Whether there can be anything to wait for.
+  nonisolated var isExpectingAny: Bool {
+    recent.withLock { $0.last.map(Self.isRecent) ?? false }
   }
 
   /// Returns once the hours of these classes are on sale again, or can no longer be expected to be.
   ///
   /// - Parameter leadMs: how soon a slot can start and still be sold.
   func wait(forClasses classes: Set<String>, leadMs: Int64) async {
-    for given in recent where classes.contains(given.terms.gpuClass) {
+    for given in recent.withLock({ $0 }) where classes.contains(given.terms.gpuClass) {
       let terms = given.terms
       guard let sold = node.genesis.sold(by: terms) else { continue }
       let slot = max(sold.slots.start, node.genesis.slot(startingFrom: given.endTime + leadMs))

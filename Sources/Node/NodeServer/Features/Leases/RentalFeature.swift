@@ -14,9 +14,13 @@ struct RentalFeature: NodeFeature {
   private var leaseRoutes: LeaseRoutes { leases.routes }
 
   func addRoutes(to routes: inout Routes) {
-    routes.add(API.rentals) { request in
-      let states = try request.words("state", among: LeaseDocument.State.knownCases.map(\.rawValue))
-      return try await withWork(all().filter { states?.contains($0.state.rawValue) ?? true })
+    routes.addList(API.rentals) { request in
+      let states = try LeaseStates(request)
+      let ids = try await request.items(before: rentalIDs(onlyLive: states.needsOnlyLive), id: \.hex)
+      let rentals = try await ids.latest(request.limit() ?? .max) { ids in
+        await documents(of: ids).filter { states.includes($0.state) }
+      }
+      return Listing(try await withWork(rentals))
     }
     routes.add(API.rental) { try await rental(namedBy: $0) }
     routes.add(API.rentalResults) { request in try await withWorkspace(of: request) { try ResultFolder(of: $0).files() }
@@ -107,9 +111,14 @@ struct RentalFeature: NodeFeature {
   }
 
   /// Those with a lease that the node still lists, in the order of their starts.
-  @LedgerActor private func all() -> [RentalDocument] {
-    let rentals = leases.rentalDocuments(of: leases.sales.matching("").filter(isVisible))
-    return rentals.sorted { ($0.startMs, $0.id) < ($1.startMs, $1.id) }
+  @LedgerActor private func rentalIDs(onlyLive: Bool) -> [TradeID] {
+    let core = leases.ledger.core
+    let listed = (onlyLive ? core.liveSales : core.sales.matching("")).filter(isVisible)
+    return Dictionary(listed.map { core.sales(inRentalOf: $0)[0] }.map { ($0.trade, $0) }) { $1 }.values.inOrderOfStarts
+  }
+
+  @LedgerActor private func documents(of rentals: ArraySlice<TradeID>) -> [RentalDocument] {
+    rentals.compactMap { leases.ledger.core.sales(named: $0.hex).first }.map(leases.rentalDocument)
   }
 
   @LedgerActor private func isVisible(_ sale: Sale) -> Bool {

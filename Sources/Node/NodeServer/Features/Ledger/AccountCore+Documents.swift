@@ -39,12 +39,15 @@ extension AccountCore {
     return document
   }
 
-  func history(of node: NodeID, now: Timestamp) -> AccountHistoryDocument {
+  /// - Parameter leaseCount: how many of the latest leases get their lines.
+  func history(of node: NodeID, leaseCount: Int = .max, now: Timestamp) -> AccountHistoryDocument {
     let journal = journal(of: node)
     let sold = revenue(with: node, by: .own)
     let bought = revenue(with: node, by: .other)
     let leases = journal.charges.values.filter { $0.sale.terms.start <= now || $0.record.hasEnd }
-    let leaseLines = leases.flatMap { charge in
+    let places = leases.indices.map { (time: leases[$0].lineTime, trade: leases[$0].sale.trade, index: $0) }
+    let leaseLines = places.sorted(by: >).prefix(leaseCount).flatMap { place in
+      let charge = leases[place.index]
       let figures = (journal.isSold(charge) ? sold : bought)[charge.sale.trade]
       // What the renter has admitted for a lease is on the correction's line.
       return self.lines(charge, in: journal, unpaid: min(figures.unpaidMicros, journal.cost(of: charge)), now: now)
@@ -65,7 +68,7 @@ extension AccountCore {
     let sign: Int64 = journal.isSold(charge) ? 1 : -1
     var agreed = AccountLineDocument(
       id: charge.sale.trade.hex, kind: .lease, state: .agreed,
-      timeMs: (charge.reading?.time ?? charge.sale.terms.start).milliseconds,
+      timeMs: charge.lineTime.milliseconds,
       amountMicros: sign * charge.agreedMicros, text: charge.text)
     if !charge.isLease || charge.isByHand { agreed.byHand = true }
     var claimed = agreed
@@ -164,6 +167,10 @@ extension AccountCore {
     }
     return line
   }
+}
+
+extension Charge {
+  fileprivate var lineTime: Timestamp { reading?.time ?? sale.terms.start }
 }
 
 extension AccountLineDocument.Kind {

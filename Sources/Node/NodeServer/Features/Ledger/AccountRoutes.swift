@@ -18,7 +18,9 @@ struct AccountRoutes: Sendable {
       try await request.page(of: ledger.read { $0.documents() }, id: \.node)
     }
     routes.add(API.account) { request in
-      var history = try await ledger.history(of: counterparty(request))
+      let leaseCount = try request.query("before") == nil ? request.limit() : nil
+      let node = try await counterparty(request)
+      var history = await ledger.history(of: node, leaseCount: leaseCount ?? .max)
       history.lines = try request.page(of: history.lines.reversed(), id: \.id).reversed()
       return history
     }
@@ -35,7 +37,8 @@ struct AccountRoutes: Sendable {
     routes.add(API.declinePayment) { try await ledger.answer(payment($0), wasReceived: false) }
     routes.addList(API.charges) { request in
       let (accounts, rentalIDs) = await LedgerActor.run { (ledger.core.accounts, ledger.core.rentalIDs) }
-      return try request.page(of: accounts.chargeDocuments(rentalIDs: rentalIDs, now: ledger.clock.now), id: \.trade)
+      let charges = accounts.chargeDocuments(rentalIDs: rentalIDs, now: ledger.clock.now)
+      return Listing(try request.page(of: charges, id: \.trade))
     }
     routes.add(API.earnings) { _ in
       let (log, accounts) = await LedgerActor.run { (ledger.service, ledger.core.accounts) }

@@ -20,9 +20,9 @@ extension LedgerRuntime {
   }
 
   /// An account's history, with what the program has noted about its payments.
-  nonisolated func history(of node: NodeID) async -> AccountHistoryDocument {
+  nonisolated func history(of node: NodeID, leaseCount: Int) async -> AccountHistoryDocument {
     let (accounts, notes) = await LedgerActor.run { (self.core.accounts, self.payments.notes) }
-    var history = accounts.history(of: node, now: clock.now)
+    var history = accounts.history(of: node, leaseCount: leaseCount, now: clock.now)
     for (index, line) in history.lines.enumerated() {
       guard let id = Digest(hex: line.id), let note = notes[id] else { continue }
       history.lines[index].warnings = [note] + (line.warnings ?? [])

@@ -35,18 +35,10 @@ struct BookRoutes: Sendable {
     }
   }
 
-  /// The orders whose documents the writer makes at a time, less than a millisecond's work.
-  private static let ordersPerTurn = 256
-
   /// The documents of open orders. They are made in groups, so that the writer can do other work in between; orders
   /// that are closed by then are left out.
   func openOrders(_ ids: [OrderID]) async -> [OrderDocument] {
-    var documents: [OrderDocument] = []
-    for start in stride(from: 0, to: ids.count, by: Self.ordersPerTurn) {
-      let some = ids[start..<min(start + Self.ordersPerTurn, ids.count)]
-      documents += await node.document { some.compactMap($0.openOrder) }
-    }
-    return documents
+    await ids.latest(.max) { slice in await node.document { slice.compactMap($0.openOrder) } }
   }
 
   /// All open orders, each once, although a bid is in the ladder of every class that it accepts.

@@ -18,7 +18,7 @@ extension DocumentBuilder {
       taker: terms.takerSide == .offer ? "provider" : "buyer", gpuClass: terms.gpuClass, gpus: Int64(terms.gpus),
       startMs: terms.start.milliseconds, endMs: terms.end.milliseconds, priceMicros: terms.price.micros,
       totalMicros: terms.total.micros, currency: terms.currency, deadlineMs: terms.deadline.milliseconds,
-      settledMs: isSettled ? trade.acceptance?.statement.time.milliseconds : nil)
+      settledMs: isSettled ? trade.finalTime?.milliseconds : nil)
     document.tag = tag(role == .buyer ? terms.bid : terms.offer)
     document.providerName = name(of: terms.provider)
     document.buyerName = name(of: terms.buyer)
@@ -27,7 +27,6 @@ extension DocumentBuilder {
     if let leg = terms.leg {
       document.purchase = leg.purchase.hex
       document.confirmMs = leg.confirmBy.milliseconds
-      document.settledMs = isSettled ? trade.confirmation?.statement.time.milliseconds : nil
     }
     return document
   }
@@ -44,4 +43,9 @@ extension DocumentBuilder {
     case .proposed: now > trade.terms.deadline ? (.held, TradeDocument.makerSilent) : (.proposed, nil)
     }
   }
+}
+
+extension Trade {
+  /// When it became final, if it is settled.
+  var finalTime: Timestamp? { terms.leg == nil ? acceptance?.statement.time : confirmation?.statement.time }
 }

@@ -74,7 +74,7 @@ final class EventCollector: EventSource {
       }
     }
     if topics.contains(.trades) {
-      let undecided = core.ledger.latest(.max, before: nil) { $0.state == .proposed && now <= $0.terms.deadline }
+      let undecided = core.ledger.latest(since: now) { $0.state == .proposed }
       proposed = Dictionary(uniqueKeysWithValues: undecided.map { ($0.id, $0.terms.deadline) })
     }
     if topics.contains(.peers) { peers = peerStates }

@@ -13,12 +13,16 @@ struct TradeRoutes: Sendable {
   func addRoutes(to routes: inout Routes) {
     routes.addList(API.trades) { request in
       let page = try TradePage(request, in: node.genesis)
-      return try await ledger.markingLapses(in: node.document { try page.trades(in: $0.core).map($0.trade) })
+      return Listing(try await node.document { try page.trades(in: $0.core) }) { trades in
+        await ledger.markingLapses(in: node.document { trades.map($0.trade) })
+      }
     }
     routes.addList(API.receipts) { request in
       let page = try TradePage(request, in: node.genesis)
       let trades = try await node.document { try page.trades(in: $0.core, where: $0.core.hasPublishedReceipt) }
-      return try trades.compactMap(\.receipt).map { try ReceiptDocument($0, network: node.genesis.networkID) }
+      return Listing(trades) { trades in
+        try trades.compactMap(\.receipt).map { try ReceiptDocument($0, network: node.genesis.networkID) }
+      }
     }
     routes.add(API.trade) { request in try await ledger.markingLapses(in: [trade(request).document])[0] }
     routes.add(API.receipt) { request in
@@ -37,7 +41,7 @@ struct TradeRoutes: Sendable {
     if let id = TradeID(hex: query.text) {
       found = try await node.trade(id).map { [$0] } ?? []
     } else {
-      found = await node.read { core, _ in core.ledger.latest(.max, before: nil) { query.matches($0.id) } }
+      found = await node.read { core, _ in core.ledger.trades(in: query.range()) }
     }
     try query.only(
       among: found.map(\.id),
@@ -70,7 +74,7 @@ private struct TradePage: Sendable {
     role = try request.word("role", among: ["buyer", "provider"]).map(TradeDocument.Role.init(name:))
     isSettledOnly = try request.word("state", among: ["settled"]) != nil
     isOwnOnly = try request.isOwnScope()
-    limit = try request.number("limit", allowed: 1...ListPage.maximumLimit) ?? ListPage.defaultLimit
+    limit = try request.limit() ?? ListPage.defaultLimit
     before = try request.identifier("before", of: "a trade")
     order = try request.identifier("order", of: "an order")
     let from = try request.number("from_ms", allowed: 0...Int.max).map(Int64.init)
@@ -86,8 +90,9 @@ private struct TradePage: Sendable {
     }
     return core.ledger.latest(limit, before: cursor, of: order) { trade in
       if let period {
-        let final = trade.confirmation?.statement.time ?? trade.acceptance?.statement.time
-        guard trade.state == .settled, let final, period.contains(final.milliseconds) else { return false }
+        guard trade.state == .settled, let final = trade.finalTime, period.contains(final.milliseconds) else {
+          return false
+        }
       }
       let isInScope = !isOwnOnly || core.isOwn(trade.terms.provider) || core.isOwn(trade.terms.buyer)
       let hasRole = role.map { core.isOwn($0 == .buyer ? trade.terms.buyer : trade.terms.provider) } ?? true

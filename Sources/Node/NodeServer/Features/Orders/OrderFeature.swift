@@ -15,6 +15,9 @@ struct OrderFeature: NodeFeature {
   private static let catchUpWarning =
     "the node is catching up with the market, and matches this order once it has caught up"
 
+  /// The preference of a program that needs only an order's id.
+  private static let minimalAnswer: String = "return=minimal"
+
   private static let longestWaitMs: Int = 10_000
 
   /// The kind of the problem with which a bid is refused while its deposit is on its way.
@@ -60,12 +63,18 @@ struct OrderFeature: NodeFeature {
     routes.addList(API.orders) { request in
       let filter = try OrderFilter(request, in: node.genesis)
       guard try request.isOwnScope() else {
-        let book = BookRoutes(node: node)
-        return try await book.openOrders(
-          request.page(of: book.openOrderIDs { filter.includes($0, in: .open) }, id: \.hex))
+        let open = await BookRoutes(node: node).openOrderIDs { filter.includes($0, canTrade: true) }
+        return Listing(try request.page(of: open, id: \.hex)) { ids in
+          await node.document { ids.compactMap($0.openOrder) }
+        }
       }
-      let own = try request.page(of: await filter.ownOrders(of: node), id: \.hex)
-      return await leases.ledger.markingLapses(in: node.document { own.compactMap($0.ownOrder) }).map(tokens.marked)
+      let before = try request.query("before").map { text in
+        guard let id = OrderID(hex: text) else { throw Problem.notInList(text) }
+        return id
+      }
+      return Listing(try await filter.ownOrders(of: node, limit: request.limit() ?? .max, before: before)) { ids in
+        await leases.ledger.markingLapses(in: node.document { ids.compactMap($0.ownOrder) }).map(tokens.marked)
+      }
     }
     routes.add(API.order) { request in
       let id = try await identifier(request)
@@ -77,7 +86,7 @@ struct OrderFeature: NodeFeature {
     routes.add(API.cancelOrders) { request in
       try tokens.requireTrading()
       let filter = try OrderFilter(try await request.body(), in: node.genesis)
-      return try await cancel(await filter.ownOrders(of: node))
+      return try await cancel(filter.ownOrders(of: node))
     }
     routes.add(API.cancelOrder) { request in
       let id = try await identifier(request)
@@ -117,20 +126,23 @@ struct OrderFeature: NodeFeature {
     let key = try request.http.headers[.idempotencyKey].map {
       try IdempotencyKey($0, request: asked, token: Caller.token)
     }
-    let (id, doubts) = try await place(asked, under: key)
+    let isMinimal = request.prefers(Self.minimalAnswer)
+    let (id, doubts) = try await place(asked, under: key, looksForMistakes: !isMinimal)
+    let location: HTTPFields = [.location: "/v1/orders/\(id.hex)"]
+    let status: HTTPResponse.Status = doubts == nil ? .ok : .created
+    if isMinimal { return Response(status: status, headers: location + [.preferenceApplied: Self.minimalAnswer]) }
     var answer = try await document(of: id).repeatingFigures(of: asked.requirements)
-    guard let doubts else { return try Response.json(answer) }
-    answer.gpusOnOffer = doubts.gpusOnOffer
-    answer.warnings = doubts.warnings.isEmpty ? nil : doubts.warnings
-    var response = try Response.json(answer, status: .created)
-    response.headers[.location] = "/v1/orders/\(id.hex)"
+    answer.gpusOnOffer = doubts?.gpusOnOffer
+    answer.warnings = doubts.flatMap { $0.warnings.isEmpty ? nil : $0.warnings }
+    var response = try Response.json(answer, status: status)
+    response.headers += location
     return response
   }
 
   /// Places an order within the caller's budget, after the deposits that it needs.
   ///
   /// - Returns: no doubts for an order that was placed before under the same key.
-  func place(_ asked: OrderRequest, under key: IdempotencyKey?) async throws -> (
+  func place(_ asked: OrderRequest, under key: IdempotencyKey?, looksForMistakes: Bool = true) async throws -> (
     id: OrderID, doubts: DocumentBuilder.Doubts?
   ) {
     let (lease, token) = (try await extendedLease(of: asked), Caller.token)
@@ -150,7 +162,7 @@ struct OrderFeature: NodeFeature {
         // Times that count from now have moved on. What the bid can cost has not.
         if prepayment.hasWaited { command = try await placing(asked) }
         let displaced = try await makeRoom(for: command)
-        found = await doubts(about: command)
+        if looksForMistakes { found = await doubts(about: command) }
         found.warnings += Self.warnings(displacing: displaced) + prepayment.warnings
         return .success(command)
       } catch { return .failure(error) }
@@ -407,8 +419,10 @@ struct OrderFeature: NodeFeature {
     let text = try request.parameter("id").lowercased()
     if let id = OrderID(hex: text) { return id }
     let query = try IdentifierQuery("order", text)
-    let known = await node.read { core, now in
-      core.ownOrders(now: now).map(\.order.id) + core.restingOrders(expiringAfter: .zero)
+    // An own order comes first, so that no stranger's can make its name ambiguous.
+    let known = await node.read { core, _ in
+      let own = core.ownOrders(in: query.range())
+      return own.isEmpty ? core.restingOrders(expiringAfter: .zero) : own
     }
     return try query.only(among: known, hint: "`orders` lists your orders and `book` lists everyone's")
   }

@@ -25,18 +25,18 @@ struct OrderFilter: Sendable {
     label = try .ofCaller(tag: request.tag)
   }
 
-  func includes(_ body: OrderBody, in state: OwnOrderState) -> Bool {
-    let canTrade = [.open, .reserved, .suspended].contains(state)
+  func includes(_ body: OrderBody, canTrade: @autoclosure () -> Bool) -> Bool {
     let isOfClass = gpuClass.map { body.gpuClasses.contains($0) } ?? true
-    return isOfClass && (side == nil || side == body.side) && (isOpen == nil || isOpen == canTrade)
+    return isOfClass && (side == nil || side == body.side) && (isOpen == nil || isOpen == canTrade())
   }
 
-  /// The own orders that it includes, the oldest first.
-  func ownOrders(of node: NodeRuntime) async -> [OrderID] {
-    await node.read { core, now in
-      core.ownOrders(now: now).filter { own in
-        includes(own.order.body, in: own.state) && label?.selects(node.labels[own.order.id]) != false
-      }.map(\.order.id)
-    }
+  /// The latest own orders that it includes, the oldest first.
+  @WriterActor func ownOrders(of node: NodeRuntime, limit: Int = .max, before: OrderID? = nil) throws -> [OrderID] {
+    let (core, now) = (node.core, node.clock.now)
+    if let before, core.ownOrderState(before, now: now) == nil { throw Problem.notInList(before.hex) }
+    return core.latestOwnOrders(limit, before: before) { order in
+      label?.selects(node.labels[order.id]) != false
+        && includes(order.body, canTrade: core.mayTrade(order.id, now: now))
+    }.map(\.id)
   }
 }

@@ -25,7 +25,7 @@ struct PurchaseFeature: NodeFeature {
   func addRoutes(to routes: inout Routes) {
     let searches = RunningSearches(planner: planner)
     routes.add(API.planPurchase) { call in
-      let reportsProgress = call.http.headers[.prefer] == API.progressPreference
+      let reportsProgress = call.prefers(API.progressPreference)
       let request = try await permitted(call.body())
       try await checkTokenCovers(request.atMostMicros)
       return try await searches.plans(for: request, reportsProgress: reportsProgress)

@@ -10,6 +10,8 @@ extension HTTPField.Name {
   static let lastEventID = Self("Last-Event-ID")!
   /// `Prefer`, from RFC 7240.
   static let prefer = Self("Prefer")!
+  /// `Preference-Applied`, its answer.
+  static let preferenceApplied = Self("Preference-Applied")!
   /// `Referrer-Policy`.
   static let referrerPolicy = Self("Referrer-Policy")!
   /// `Sec-Fetch-Site`, in which a browser tells whether the request comes from the same site.

@@ -18,6 +18,12 @@ struct IdentifierQuery: Sendable {
     self.prefix = prefix
   }
 
+  /// The ids that begin with the digits.
+  func range<Tag>() -> ClosedRange<Identifier<Tag>> {
+    guard let range = Identifier<Tag>.range(beginningWith: text) else { preconditionFailure("the digits are checked") }
+    return range
+  }
+
   func matches<Tag>(_ id: Identifier<Tag>) -> Bool { prefix.matches(id) }
 
   /// The one id that matches. The candidates may contain duplicates.

@@ -88,15 +88,31 @@ struct RouteRequest<Body>: Sendable {
     return value
   }
 
+  /// How many items of a list are asked for.
+  func limit() throws -> Int? { try number("limit", allowed: 1...ListPage.maximumLimit) }
+
+  /// The part of a list that comes before the id in `before`.
+  func items<Item>(before items: [Item], id: (Item) -> String) throws -> [Item] {
+    guard let before = query("before") else { return items }
+    guard let end = items.firstIndex(where: { id($0) == before }) else { throw Problem.notInList(before) }
+    return Array(items[..<end])
+  }
+
   /// The part of a list that `limit` and `before` ask for: the last ones before that id. Without either it is all.
-  func page<Item>(of items: [Item], id: (Item) -> String) throws -> [Item] {
-    let limit = try number("limit", allowed: 1...ListPage.maximumLimit) ?? .max
-    guard let before = query("before") else { return items.suffix(limit) }
-    guard let end = items.firstIndex(where: { id($0) == before }) else {
-      throw Problem.notFound(
-        "before is \"\(before.excerpt)\", which is not the full id of an item in this list")
-    }
-    return items[..<end].suffix(limit)
+  func page<Item>(of all: [Item], id: (Item) -> String) throws -> [Item] {
+    let limit = try limit() ?? .max
+    return try items(before: all, id: id).suffix(limit)
+  }
+
+  /// Whether `Prefer`, from RFC 7240, has a preference.
+  func prefers(_ preference: String) -> Bool {
+    http.headers[values: .prefer].contains { $0.split { ",; ".contains($0) }.contains(preference[...]) }
+  }
+}
+
+extension Problem {
+  static func notInList(_ before: String) -> Problem {
+    .notFound("before is \"\(before.excerpt)\", which is not the full id of an item in this list")
   }
 }
 

@@ -14,11 +14,7 @@ struct Routes: Sendable {
     let respond: @Sendable (Request, APIRequestContext) async throws -> Response
   }
 
-  /// A list of at most so many items takes about as long as any other answer.
-  private static let shortListCount: Int = 100
-
   private(set) var entries: [Entry] = []
-  private let longLists: TaskQueue = TaskQueue()
 
   /// Answers a route with its document.
   mutating func add<Body, Answer: Encodable & SendableMetatype>(
@@ -27,18 +23,11 @@ struct Routes: Sendable {
     addResponse(route) { try await .json(answer($0)) }
   }
 
-  /// Answers a route whose list grows with the node's history. Long lists are made one at a time, which leaves a thread
-  /// to all other requests, and not for a client that has left meanwhile.
-  mutating func addList<Item: Encodable & SendableMetatype>(
-    _ route: APIRoute<NoBody, [Item]>, _ answer: @escaping @Sendable (RouteRequest<NoBody>) async throws -> [Item]
+  /// Answers a route whose list can be long.
+  mutating func addList<Item>(
+    _ route: APIRoute<NoBody, [Item]>, _ list: @escaping @Sendable (RouteRequest<NoBody>) async throws -> Listing<Item>
   ) {
-    addResponse(route) { [longLists] request in
-      let limit = request.query("limit").flatMap { Int($0) } ?? .max
-      if limit <= Self.shortListCount || request.query("order") != nil { return try await .json(answer(request)) }
-      return try await longLists.run {
-        request.context.channel.isActive ? try await .json(answer(request)) : Response(status: .requestTimeout)
-      }
-    }
+    addResponse(route) { try await list($0).response() }
   }
 
   /// Answers a route that chooses its status, headers or format.
