@@ -321,7 +321,7 @@ def crowd(stage) -> None:
         "machine": {"gpus": 1, "memory_mib": 300_000 if number == 0 else 1000, "images": [], "measured": []},
         "owner_record": {"settled": number, "expiries": 0, "proofs": 0}} for number in range(1000)]
     answers = {
-        r"/v1/rentals$": rentals,
+        r"/v1/rentals\?": rentals,
         r"/v1/book$": [{"gpu_class": CLASS, "offers": 1000, "gpus_offered": 8000, "bids": 0, "gpus_wanted": 0}],
         r"/v1/book\?": {"gpu_class": CLASS, "offers": offers, "bids": []},
     }

@@ -11,7 +11,7 @@ import { horizons } from "../lib/periods.js";
  * | `network`, `status`, `history` | `network`, `status` | the market, the node, and its recent reports |
  * | `requirements` | `network` | the figures that a bid can require |
  * | `summaries`, `index` | `summaries`, `index` | each class at a glance, and its spot index |
- * | `book` | `book` | the open orders of the selected class |
+ * | `book` | `book` | the open orders of the selected class; up to date only while the market is shown |
  * | `curveQuery`, `curve` | `curve` | the horizon and the GPUs that were chosen, and their prices in the selected class |
  * | `calendarHorizon`, `calendars` | `calendar` | what is sold and free, by class |
  * | `position`, `news` | `position` | what is held and owed, and the unread news |
@@ -78,6 +78,8 @@ export const state = {
   claims: [],
   /** Errors of the last fetches, by topic. */
   failures: new Map(),
+  /** Topics of which only the latest rows have been fetched. */
+  cut: new Set(),
   /** Topics that have been fetched at least once. */
   loaded: new Set(),
 };

@@ -14,9 +14,11 @@ import { Stream } from "./stream.js";
 /** How many orders of each side are fetched for a class. */
 const BOOK_LIMIT = 10_000;
 /** How many trades of others are kept. */
-const OTHERS_TRADES = 5000;
-/** How many own trades and receipts are fetched, the latest ones. */
-const OWN_TRADES = 10_000;
+const OTHERS_TRADES = 500;
+/** How many rows of a list that only grows are fetched at first, and at most. */
+export const RECENT_ROWS = 100;
+const MOST_ROWS = 10_000;
+const LIVE_STATES = "scheduled,preparing,ready,paused,withheld";
 /** How many of the cheapest offers a provider compares its own with. */
 const COMPETING_OFFERS = 200;
 const HISTORY = 240;
@@ -34,7 +36,10 @@ const POLLED_TOPICS = {
   capacity: ["calendar"], portfolio: ["position"],
 };
 /** The topics that events keep up to date only during a view. */
-const FOLLOWED_TOPICS = { portfolio: ["portfolio"], market: ["curve"], receipts: ["receipts"] };
+const FOLLOWED_TOPICS = {
+  portfolio: ["portfolio"], market: ["book", "candles", "curve"], receipts: ["receipts"], money: ["accounts"],
+  overview: ["accounts"],
+};
 /** The topics that are fetched when a view is opened. */
 export const topicsOf = (view) => [...FOLLOWED_TOPICS[view] ?? [], ...POLLED_TOPICS[view] ?? []];
 /** How often to fetch what changes without an event: passing slots, and the index of each minute. */
@@ -56,6 +61,30 @@ async function wakingBook() {
     throw error;
   }
 }
+
+/** The topics of which the person has asked for more than the latest rows. */
+const wholeTopics = new Set();
+
+/** The latest rows of the list that has the name of `topic`. */
+async function latestRows(topic, query = {}) {
+  const isWhole = wholeTopics.has(topic);
+  const rows = await get(topic, { ...query, limit: isWhole ? MOST_ROWS : RECENT_ROWS });
+  if (!isWhole && rows.length === RECENT_ROWS) state.cut.add(topic);
+  else state.cut.delete(topic);
+  return rows;
+}
+
+/** Fetches the earlier rows of `topic` too, now and from now on. */
+export async function fetchWhole(topic) {
+  wholeTopics.add(topic);
+  if (state.cut.has(topic)) await refresh(topic);
+}
+
+/** For the latest rows of all classes, and of the selected one. */
+const recentQueries = () =>
+  [{}, ...state.gpuClass ? [{ gpu_class: state.gpuClass }] : []].map((query) => ({ ...query, limit: RECENT_ROWS }));
+
+const byID = (...lists) => new Map(lists.flat().map((item) => [item.id, item]));
 
 const fetches = {
   network: async () => {
@@ -105,6 +134,7 @@ const fetches = {
   },
   book: async () => {
     const gpuClass = state.gpuClass;
+    if (!state.network || !gpuClass) return;
     const document = await get("book", { gpu_class: gpuClass, limit: BOOK_LIMIT });
     if (gpuClass === state.gpuClass) state.book = Book.from(document);
   },
@@ -122,6 +152,7 @@ const fetches = {
   },
   candles: async () => {
     const { gpuClass, interval } = state;
+    if (!state.network || !gpuClass) return;
     const parameters = { gpu_class: gpuClass, interval_ms: interval, count: CANDLES };
     const [candles, series] = await Promise.all([get("candles", parameters), get("index", parameters)]);
     if (gpuClass !== state.gpuClass || interval !== state.interval) return;
@@ -129,21 +160,19 @@ const fetches = {
     state.series = series;
   },
   orders: async () => {
-    state.orders = new Map((await get("orders", { scope: "mine" })).map((order) => [order.id, order]));
+    const latest = await latestRows("orders");
+    // Open orders may be older than those. Even after the most rows, "Cancel all" must know each of them.
+    const queries = wholeTopics.has("orders") ? [{}] : state.cut.has("orders") ? recentQueries() : [];
+    state.orders = byID(latest, ...await Promise.all(queries.map((query) => get("orders", { ...query, state: "open" }))));
   },
   trades: async () => {
-    const [all, mine] = await Promise.all([
-      get("trades", { scope: "all", limit: OTHERS_TRADES }),
-      get("trades", { scope: "mine", limit: OWN_TRADES }),
-    ]);
-    state.trades = new Map([...all, ...mine].map((trade) => [trade.id, trade]));
-    forgetTrades();
+    const recent = recentQueries().map((query) => get("trades", { ...query, scope: "all" }));
+    state.trades = byID(...await Promise.all([...recent, latestRows("trades")]));
   },
   rentals: async () => {
     try {
-      const rentals = await get("rentals");
-      state.rentals = new Map(rentals.map((rental) => [rental.id, rental]));
-      announce(rentals);
+      state.rentals = byID(...await Promise.all([latestRows("rentals"), get("rentals", { state: LIVE_STATES })]));
+      announce([...state.rentals.values()]);
     } catch (error) {
       if (!(error instanceof Refusal && error.status === 404)) throw error;
       state.rentals = null;
@@ -165,7 +194,7 @@ const fetches = {
     state.holdings = await get("holdings");
   },
   receipts: async () => {
-    state.receipts = await get("receipts", { scope: "mine", limit: OWN_TRADES });
+    state.receipts = await latestRows("receipts");
   },
   peers: async () => {
     state.peers = await get("peers");
@@ -232,11 +261,10 @@ function take(topic, change) {
 /** Fetches everything, at the beginning and after missed events. */
 async function refreshAll() {
   if (!state.network) await refresh("network");
-  const topics = ["status", "orders", "trades", "rentals", "accounts", "summaries", "index", "peers", "proofs", "renting"];
+  const topics = ["status", "orders", "trades", "rentals", "summaries", "index", "peers", "proofs", "renting"];
   if (state.view === "machines") topics.push("offers");
   topics.push(...FOLLOWED_TOPICS[state.view] ?? []);
   areEarningsStale = true;
-  if (state.gpuClass) topics.push("book", "candles");
   await Promise.all(topics.map(refresh));
 }
 
@@ -263,10 +291,8 @@ export function showClass(gpuClass, interval = state.interval) {
   if (isOther) {
     state.book = new Book(gpuClass);
     state.curve = [];
-    for (const topic of ["book", "curve"]) {
-      state.loaded.delete(topic);
-      if (state.network) refresh(topic);
-    }
+    for (const topic of ["book", "curve"]) state.loaded.delete(topic);
+    if (state.network) for (const topic of ["book", "curve", "orders", "trades"]) refresh(topic);
   }
   if (state.network) refresh("candles");
   mark("class", "book", "candles");
@@ -307,11 +333,11 @@ const handlers = {
   trades: (trade) => {
     take("trades", () => {
       state.trades.set(trade.id, trade);
-      forgetTrades();
+      if (trade.role === "observer") forgetTrades();
     });
     if (trade.state !== "settled") return;
     refreshSoon("index");
-    if (trade.gpu_class === state.gpuClass) refreshSoon("candles");
+    if (state.view === "market" && trade.gpu_class === state.gpuClass) refreshSoon("candles");
     if (trade.role !== "observer" && state.view === "receipts") addReceipt(trade.id);
   },
   orders: (order) => take("orders", () => state.orders.set(order.id, order)),
@@ -345,7 +371,8 @@ const handlers = {
     refreshSoon("summaries");
     if (state.view === "machines") refreshSoon("offers");
     // All orders of the owner have changed: nobody takes them now, or they can be taken again.
-    if (owner.gpu_classes.includes(state.gpuClass)) for (const topic of ["book", "curve"]) refreshSoon(topic);
+    if (state.view !== "market" || !owner.gpu_classes.includes(state.gpuClass)) return;
+    for (const topic of ["book", "curve"]) refreshSoon(topic);
   },
 };
 
@@ -385,8 +412,8 @@ const isClass = (name) => state.network.gpu_classes.some((known) => known.id ===
 
 /** Drops the oldest trades of others when there are too many. */
 function forgetTrades() {
-  if (state.trades.size < (OTHERS_TRADES + OWN_TRADES) * 1.2) return;
   const others = [...state.trades.values()].filter((trade) => trade.role === "observer");
+  if (others.length < 2 * OTHERS_TRADES) return;
   others.sort((a, b) => (b.settled_ms ?? b.deadline_ms) - (a.settled_ms ?? a.deadline_ms));
   for (const trade of others.slice(OTHERS_TRADES)) state.trades.delete(trade.id);
 }
@@ -420,9 +447,9 @@ export function start() {
   }, 1000);
   setInterval(() => {
     if (state.phase !== "live" || !state.gpuClass) return;
-    for (const topic of ["book", "index", "candles"]) refresh(topic);
+    refresh("index");
     if (state.view === "machines") refresh("offers");
-    if (state.view === "market") refresh("curve");
+    if (state.view === "market") for (const topic of FOLLOWED_TOPICS.market) refresh(topic);
   }, MINUTE_MS);
   // One tab stays connected for the notifications. The lock passes to another tab when that one is closed.
   let holdsLock = false;

@@ -18,16 +18,19 @@ import { button, download, idButton, price, table } from "./ui.js";
 
 const hoursText = (item) => `${item.duration_ms ? `${duration(item.duration_ms)} in ` : ""}${span(item.start_ms, item.end_ms, now())}`;
 
-/** A row with links to the latest trades in which an order or a node takes part. */
-function tradesOf(id) {
-  const trades = [...state.trades.values()].filter((trade) => [trade.offer, trade.bid, trade.provider, trade.buyer].includes(id))
-    .sort((a, b) => b.deadline_ms - a.deadline_ms).slice(0, 20);
-  return trades.length > 0 && ["Trades", trades.map((trade) => [idButton("trade", trade.id), " "])];
+const LISTED_TRADES = 20;
+
+/** A row with links to the latest of some trades. */
+function tradeLinks(trades) {
+  const latest = trades.toSorted((a, b) => b.deadline_ms - a.deadline_ms).slice(0, LISTED_TRADES);
+  return latest.length > 0 && ["Trades", latest.map((trade) => [idButton("trade", trade.id), " "])];
 }
 
 const kinds = {
   async order(id) {
-    const [order, activity] = await Promise.all([get(`orders/${id}`), get("activity", { order: id })]);
+    const [order, activity, trades] = await Promise.all([
+      get(`orders/${id}`), get("activity", { order: id }), get("trades", { scope: "all", order: id, limit: LISTED_TRADES }),
+    ]);
     return [
       ["Summary", `${order.side} of ${order.gpus} × ${order.gpu_classes.join(", ")}, ${order.state}`, "strong"],
       ["Price", `${price(order.price_micros)} ${currency()} per GPU-hour`], ["Hours", hoursText(order)],
@@ -35,7 +38,7 @@ const kinds = {
       ...Object.entries(order.attributes ?? order.requirements ?? {})
         .filter(([name]) => !(name === "driver" && order.machine?.driver)).map(([name, value]) => [words(name), `${value}`]),
       ...(order.side === "offer" ? offerFacts(order, currency()) : []),
-      tradesOf(id),
+      tradeLinks(trades),
       ...activity.map((item) => [moment(item.time_ms, now()), activityText(item, currency(), now())]),
     ];
   },
@@ -63,7 +66,8 @@ const kinds = {
       record.since_ms && ["Known since", moment(record.since_ms, now())],
       ["GPU-hours", `${gpuHours(record.sold_gpu_seconds)} sold, ${gpuHours(record.bought_gpu_seconds)} bought`],
       ...(machines.length > 0 ? machines : [["Machines", "unknown"]]), ["Terms", providerTermsText(profile.terms, currency())],
-      account && ["Account", h("a", { href: link("money"), text: balanceText(account) })], tradesOf(id),
+      account && ["Account", h("a", { href: link("money"), text: balanceText(account) })],
+      tradeLinks([...state.trades.values()].filter((trade) => [trade.provider, trade.buyer].includes(id))),
     ];
   },
 };

@@ -36,7 +36,7 @@ export function minePanel() {
       .sort((a, b) => b.placed_ms - a.placed_ms || (a.id < b.id ? -1 : 1));
     rows(own.slice(0, ROWS));
     setAttribute(element, "hidden", own.length === 0);
-    setText(all, own.length > ROWS ? `All ${count(own.length)}` : "All orders");
+    setText(all, own.length > ROWS && !state.cut.has("orders") ? `All ${count(own.length)}` : "All orders");
   });
   return element;
 }

@@ -3,7 +3,7 @@
 import { h, keyedRows, setAttribute, setChildren, setProperty, setText } from "../core/dom.js";
 import { mark } from "../core/frames.js";
 import { currency, now, state } from "../core/state.js";
-import { showCalendar } from "../core/sync.js";
+import { fetchWhole, showCalendar } from "../core/sync.js";
 import { bar } from "../charts/gantt.js";
 import { micros, roundMicros } from "../lib/money.js";
 import { horizons } from "../lib/periods.js";
@@ -35,6 +35,7 @@ export function capacityView() {
     const button = h("button", {
       type: "button", class: "gantt-row", "aria-expanded": "false", onclick: () => {
         opened = opened === gpuClass ? null : gpuClass;
+        fetchWhole("trades");
         mark("calendar");
       },
     }, h("span", { class: "gantt-label" }, h("b", { text: gpuClass }), about), picture);

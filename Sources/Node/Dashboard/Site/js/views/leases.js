@@ -4,6 +4,7 @@ import { h, keyedRows, setAttribute, setText } from "../core/dom.js";
 import { mark } from "../core/frames.js";
 import { link } from "../core/router.js";
 import { allRentals, now } from "../core/state.js";
+import { RECENT_ROWS, fetchWhole } from "../core/sync.js";
 import { inOrder, isOver, summary } from "../lib/leases.js";
 import { count, plural } from "../lib/text.js";
 import { HOUR } from "../lib/time.js";
@@ -53,9 +54,10 @@ export const rentedOutPanel = (view) => rentalsPanel({
 /** The rentals that `includes` accepts. Those that are over are folded, unless the user searches. */
 function rentalsPanel({ view, title, emptyText, list, includes, usual = "Running first" }) {
   let isUnfolded = false;
-  const find = finder(title.toLowerCase(), () => mark("rentals"), { usual, terms: ({ current }) => current });
+  const find = finder(title.toLowerCase(), () => mark("rentals"), { topic: "rentals", usual, terms: ({ current }) => current });
   const fold = h("button", { type: "button", class: "more-rows", onclick: () => {
     isUnfolded = !isUnfolded;
+    fetchWhole("rentals");
     mark("rentals");
   } });
   const empty = emptyLine("rentals", emptyText);
@@ -69,10 +71,12 @@ function rentalsPanel({ view, title, emptyText, list, includes, usual = "Running
     const foldedCount = own.length - inSight.length;
     list.show(find.page(isUnfolded || find.isSearching ? own : inSight));
     const wanted = find.found;
+    // All that are not over have been fetched.
+    if (find.isCut && !isUnfolded && wanted.length <= RECENT_ROWS) setAttribute(find.more, "hidden", true);
     setAttribute(list, "hidden", wanted.length === 0);
     for (const tool of find.tools) setAttribute(tool, "hidden", own.length === 0);
     setAttribute(fold, "hidden", foldedCount === 0 || find.isSearching);
-    setText(fold, `${isUnfolded ? "Hide" : "Show"} ${plural(foldedCount, "earlier lease")}`);
+    setText(fold, `${isUnfolded ? "Hide" : "Show"} ${find.isCut ? "earlier leases" : plural(foldedCount, "earlier lease")}`);
     empty.update(wanted.length === 0);
     if (find.isSearching) setText(empty, "No leases match your search.");
     setText(total, summary(own.map(({ current }) => current)));

@@ -4,6 +4,7 @@ import { get, post } from "../core/api.js";
 import { h, setAttribute, setText } from "../core/dom.js";
 import { mark } from "../core/frames.js";
 import { currency, now, state } from "../core/state.js";
+import { RECENT_ROWS } from "../core/sync.js";
 import { balanceText, conductText, taskText } from "../lib/accounts.js";
 import { accountDepositText } from "../lib/deposits.js";
 import { micros, roundMicros } from "../lib/money.js";
@@ -84,13 +85,20 @@ function historyPanel() {
     ["State", "strong", (line) => (line.state === "claimed" ? "unconfirmed" : line.state)],
     ["Details", "what", ({ text, warnings = [] }) => [text, ...warnings].join(" — ")],
   ], (line) => [answers(line), deliveryAnswer(line), claimList(line)]);
+  let isWhole = false;
+  const more = h("button", { type: "button", class: "more-rows", text: "Show all", hidden: true, onclick: () => {
+    isWhole = true;
+    mark("accounts");
+  } });
   const element = panel("History", { tools: statementTools(() => ({ node: chosen })) }, rows, follow(rows, async () => {
     chosen ??= state.accounts.keys().next().value;
     setAttribute(element, "hidden", !chosen);
     if (!chosen) return [];
     setText(element.heading, `History with ${shortID(chosen)}`);
-    return (await get(`accounts/${chosen}`)).lines;
-  }));
+    const { lines } = await get(`accounts/${chosen}`, isWhole ? {} : { limit: RECENT_ROWS });
+    setAttribute(more, "hidden", isWhole || lines.length < RECENT_ROWS);
+    return lines;
+  }), more);
   return element;
 }
 

@@ -4,6 +4,7 @@ import { h, keyedRows, setAttribute, setText } from "../core/dom.js";
 import { mark } from "../core/frames.js";
 import { go } from "../core/router.js";
 import { now, state } from "../core/state.js";
+import { fetchWhole } from "../core/sync.js";
 import { roundMicros } from "../lib/money.js";
 import { isCancellable, isOpen, orderStates, tradeReason } from "../lib/reasons.js";
 import { isInterruptible } from "../lib/terms.js";
@@ -24,8 +25,12 @@ export function ordersView() {
 function ordersPanel() {
   const columns = ["id", "", "", "number", "number", "", "", "number", "actions"];
   let filter = "open";
-  const find = finder("orders", () => mark("orders"));
-  const cancelAll = h("button", { type: "button", class: "danger", onclick: () => confirmCancelAll(find.found.filter(isCancellable)) });
+  const find = finder("orders", () => mark("orders"), { topic: "orders" });
+  const cancelAll = h("button", { type: "button", class: "danger", onclick: async () => {
+    await fetchWhole("orders");
+    draw();
+    confirmCancelAll(find.found.filter(isCancellable));
+  } });
   const choice = segments("Orders", [["open", "Open"], ["all", "All"]], filter, (value) => {
     filter = value;
     mark("orders");
@@ -90,7 +95,7 @@ function ordersPanel() {
     return line;
   }
 
-  onView("orders", ["orders", "network"], () => {
+  function draw() {
     const all = [...state.orders.values()].sort((a, b) => b.placed_ms - a.placed_ms || (a.id < b.id ? -1 : 1));
     const shown = find.page(filter === "open" ? all.filter(isCancellable) : all);
     const wanted = find.found;
@@ -100,13 +105,14 @@ function ordersPanel() {
     ]));
     const closed = all.length - all.filter(isCancellable).length;
     empty.update(wanted.length === 0);
-    if (wanted.length === 0 && closed > 0 && state.loaded.has("orders")) setText(empty,
+    if (wanted.length === 0 && closed > 0 && !find.isCut && state.loaded.has("orders")) setText(empty,
       `No open orders. ${plural(closed, "order is", "orders are")} closed.`);
     if (find.isSearching) setText(empty, "No orders match your search.");
     setText(cancelAll, find.isSearching ? "Cancel matching" : "Cancel all");
     setAttribute(cancelAll, "hidden", wanted.filter(isCancellable).length < 2);
-    setText(element.heading, `My orders${wanted.length ? ` (${count(wanted.length)})` : ""}`);
-  });
+    setText(element.heading, `My orders${find.note}`);
+  }
+  onView("orders", ["orders", "network"], draw);
   return element;
 }
 
@@ -127,7 +133,7 @@ function whyRow(id, columns) {
 }
 
 function tradesPanel() {
-  const find = finder("trades", () => mark("trades"));
+  const find = finder("trades", () => mark("trades"), { topic: "trades" });
   const list = table("My trades", [
     ["Trade", "id"], ["Role"], ["Class"], ["GPUs", "number"], ["Price", "number"], ["Total", "number"], ["Delivery"],
     ["State"], ["Counterparty", "id"], ["When"],
@@ -166,9 +172,9 @@ function tradesPanel() {
       settled.filter((trade) => trade.role === role).reduce((all, trade) => all + BigInt(trade.total_micros), 0n);
     const parts = [["buyer", "bought"],
       ["provider", "sold"]].map(([role, word]) => [sum(role), word]).filter(([value]) => value > 0n);
-    setText(total, parts.map(([value, word]) =>
+    setText(total, find.isCut ? "" : parts.map(([value, word]) =>
       `${word} for ${roundMicros(value)} ${state.network?.currency ?? ""}`).join(", "));
-    setText(element.heading, `My trades${own.length ? ` (${count(own.length)})` : ""}`);
+    setText(element.heading, `My trades${own.length ? ` (${count(own.length)}${find.isCut ? "+" : ""})` : ""}`);
   });
   return element;
 }

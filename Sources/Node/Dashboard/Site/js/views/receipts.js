@@ -4,6 +4,7 @@ import { h, keyedRows, setAttribute, setText } from "../core/dom.js";
 import { post } from "../core/api.js";
 import { mark } from "../core/frames.js";
 import { now, state } from "../core/state.js";
+import { fetchWhole } from "../core/sync.js";
 import { batches, matches } from "../lib/receipts.js";
 import { count, plural, shortID } from "../lib/text.js";
 import { span, utc } from "../lib/time.js";
@@ -42,11 +43,16 @@ async function verify(receipts, note) {
 }
 
 export function receiptsView() {
-  const find = finder("receipts", () => mark("receipts"), { matches, terms: (receipt) => receipt.decoded });
+  const find = finder("receipts", () => mark("receipts"), { topic: "receipts", matches, terms: (receipt) => receipt.decoded });
+  const allFound = async () => {
+    await fetchWhole("receipts");
+    draw();
+    return find.found;
+  };
   const note = h("p", { class: "verify-note", role: "status" });
-  const verifyAll = h("button", { type: "button", text: "Verify all", onclick: () => verify(find.found, note) });
+  const verifyAll = h("button", { type: "button", text: "Verify all", onclick: async () => verify(await allFound(), note) });
   const downloadAll = h("button",
-    { type: "button", text: "Download all", onclick: () => download("receipts.json", find.found) });
+    { type: "button", text: "Download all", onclick: async () => download("receipts.json", await allFound()) });
   const list = table("Receipts", [
     ["Trade", "id"], ["Accepted"], ["Class"], ["GPUs", "number"], ["Lease"], ["Price", "number"], ["Total", "number"],
     ["Provider", "id"], ["Buyer", "id"], ["Verification"], ["", "actions"],
@@ -83,7 +89,7 @@ export function receiptsView() {
     };
     return line;
   });
-  onView("receipts", ["receipts", "network"], () => {
+  function draw() {
     const all = state.receipts
       .toSorted((a, b) => b.decoded.accepted_ms - a.decoded.accepted_ms || (a.decoded.trade < b.decoded.trade ? -1 : 1));
     rows(find.page(all));
@@ -93,7 +99,8 @@ export function receiptsView() {
     setAttribute(downloadAll, "disabled", find.found.length === 0);
     setText(verifyAll, find.isSearching ? "Verify matching" : "Verify all");
     setText(downloadAll, find.isSearching ? "Download matching" : "Download all");
-    setText(element.heading, `Receipts${find.found.length ? ` (${count(find.found.length)})` : ""}`);
-  });
+    setText(element.heading, `Receipts${find.note}`);
+  }
+  onView("receipts", ["receipts", "network"], draw);
   return h("div", { class: "stack" }, element);
 }
