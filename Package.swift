@@ -297,7 +297,7 @@ let tools: [Target] = [
       "Purchasing", "Records", "Settlement", "Simulator", "Standing", "Store", "Transport", "Wire", "Worker",
       "WorkerProtocol", "Workspaces",
     ],
-    path: "Benchmarks", exclude: ["Rival", "Serving/token_streams.py"]),
+    path: "Benchmarks", exclude: ["Rival", "Serving/token_streams.py", "Year"]),
 ]
 
 let tests: [Target] = [
@@ -569,7 +569,7 @@ if part == "fuzz" {
 for target in package.targets where target.name == "Benchmarks" {
   if part == "core" {
     // Without the node's rows, which need the network libraries.
-    target.exclude = ["Node", "Rival", "Serving", "Streams"]
+    target.exclude = ["Node", "Rival", "Serving", "Streams", "Year"]
     target.dependencies.removeAll { dependency in
       guard case .byNameItem(let name, _) = dependency else { return true }
       return ["Accounts", "NodeClient", "NodeProcesses", "Programs", "Simulator", "Store", "Transport", "Worker"]

@@ -34,7 +34,7 @@ enum BenchmarksCommand {
   @MainActor
   static func report(_ options: Options, progress: Progress) async throws -> Report {
     #if !NODE_BENCHMARKS
-      let missing = ["node", "market", "streams", "resume", "serve", "speed", "team"]
+      let missing = ["rival", "year", "node", "market", "streams", "resume", "serve", "speed", "team"]
       if missing.contains(where: options.selection.includes(section:)) { throw MissingSection() }
     #endif
     var rows: [Row] = []
@@ -63,7 +63,8 @@ enum BenchmarksCommand {
     ]
     #if NODE_BENCHMARKS
       sections += [
-        RivalSection(options: options), NodeSection(options: options), MarketSection(options: options),
+        RivalSection(options: options), YearSection(options: options), NodeSection(options: options),
+        MarketSection(options: options),
         StreamsSection(options: options),
         ResumeSection(options: options), ServeSection(options: options), SpeedSection(options: options),
         TeamSection(options: options),

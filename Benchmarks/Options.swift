@@ -38,8 +38,8 @@ struct Options: Sendable {
   static let help = """
     usage: make bench ARGS="OPTIONS"
 
-      --only NAME,...   measure these sections (book, replay, verify, node, market, streams, resume, serve, speed, team) or
-                        workloads (book/rectangle) and nothing else; without it, all but these:
+      --only NAME,...   measure these sections (book, replay, verify, rival, year, node, market, streams, resume, serve,
+                        speed, team) or workloads (book/rectangle) and nothing else; without it, all but these:
                         \(Benchmark.all.filter { !$0.isDefault }.map(\.name).joined(separator: ", "))
       --replay          the same as --only replay: the real offers and a week of the real demand
       --runs N          run each workload N times, in turn with the others; 1 to 100, 2 without it

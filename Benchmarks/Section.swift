@@ -19,6 +19,23 @@ protocol Workload {
   var rows: [Row] { get }
 }
 
+/// The history of a provider and its main renter.
+struct YearSize: Hashable, Sendable {
+  /// Between the two nodes.
+  var trades: Int
+  /// Of each of them.
+  var openOrders: Int
+  /// Further renters, with one lease each.
+  var customers: Int
+
+  /// How many times as large a busy year is as the one that it is compared with.
+  static let growth: Int = 10
+
+  var tenth: YearSize {
+    YearSize(trades: trades / Self.growth, openOrders: openOrders / Self.growth, customers: customers / Self.growth)
+  }
+}
+
 /// How large the workloads are.
 struct Scale: Hashable, Sendable {
   /// Operations of the two mixed plain workloads, and the live orders that these keep.
@@ -52,17 +69,18 @@ struct Scale: Hashable, Sendable {
   /// Entries with one operation, and operations in entries of 256, that a node takes in.
   var ingestedEntries: Int
   var ingestedOperations: Int
-  /// Trades that two nodes settle one by one, and that bids which are all open at once make.
+  /// Trades that two nodes settle one by one, and bids that are all open at once.
   var settledTrades: Int
   var tradedBids: Int
   /// Trades at the reference market's rate, during which a bystander's disk is watched.
   var watchedTrades: Int
+  /// Orders that a node catches up with, beside etcd.
+  var caughtUpOrders: Int
+  var year: YearSize
   /// The leases that two nodes have with each other, in the two histories that are compared.
   var shortHistory: Int
   var longHistory: Int
-  /// What one run measures on top of a history: requests for a lease, sales, and leases that are metered for a time.
-  var fetchedLeases: Int
-  var furtherSales: Int
+  /// What one run measures on top of a history: leases that are metered for a time.
   var runningLeases: Int
   var readingSeconds: Int
   /// How long nodes are watched that have nothing to do.
@@ -80,9 +98,9 @@ struct Scale: Hashable, Sendable {
     rectangleOffers: 100_000, rectangleBids: 100_000, mixedOperations: 200_000, walkEvery: 50,
     growthSizes: [10_000, 100_000, 1_000_000], growthOperations: 20_000, rebuiltOrders: 1_000_000,
     expiringOrders: 200_000, digestOrders: 10_000, digestChanges: 2_000, replayDays: 7, receipts: 100_000,
-    ingestedEntries: 64_000, ingestedOperations: 640_000, settledTrades: 200, tradedBids: 3_000, watchedTrades: 30,
-    shortHistory: 500,
-    longHistory: 5_000, fetchedLeases: 200, furtherSales: 20, runningLeases: 16, readingSeconds: 5, idleSeconds: 60,
+    ingestedEntries: 32_000, ingestedOperations: 320_000, settledTrades: 200, tradedBids: 3_000, watchedTrades: 30,
+    caughtUpOrders: 1_000_000, year: YearSize(trades: 10_000, openOrders: 3_000, customers: 300), shortHistory: 500,
+    longHistory: 5_000, runningLeases: 16, readingSeconds: 5, idleSeconds: 60,
     clusterMachines: 1_000, clusterSeconds: 60, streamedMiB: 1_024, keystrokes: 5_000)
 
   /// Small enough for every build of continuous integration.
@@ -92,8 +110,8 @@ struct Scale: Hashable, Sendable {
     growthSizes: [1_000, 4_000, 16_000], growthOperations: 1_000, rebuiltOrders: 20_000, expiringOrders: 4_000,
     digestOrders: 500, digestChanges: 200, replayDays: 1, receipts: 1_000,
     ingestedEntries: 640, ingestedOperations: 16_384, settledTrades: 5, tradedBids: 60, watchedTrades: 2,
-    shortHistory: 2,
-    longHistory: 20, fetchedLeases: 5, furtherSales: 2, runningLeases: 1, readingSeconds: 1, idleSeconds: 1,
+    caughtUpOrders: 1_000, year: YearSize(trades: 120, openOrders: 30, customers: 10), shortHistory: 2,
+    longHistory: 20, runningLeases: 1, readingSeconds: 1, idleSeconds: 1,
     clusterMachines: 2, clusterSeconds: 1, streamedMiB: 16, keystrokes: 100)
 }
 

@@ -3,8 +3,6 @@ import NodeAPI
 /// One buyer with thousands of open bids, all of which one older offer can fill. The buyer proposes each trade and
 /// waits for the answer before it proposes the next.
 struct BacklogWorkload {
-  private static let floorSamples = 50
-
   private let bids: Int
 
   /// A workload of so many bids.
@@ -24,20 +22,12 @@ struct BacklogWorkload {
     laboratory.tell("trading")
     try await provider.launch(peers: [address])
     try await buyer.wait("the first trade settles") { status in status.trades > 0 ? () : nil }
-    let start = ContinuousClock.now
     let before = try ProcessUse(buyer.identifier)
     try await buyer.wait("all bids are settled", every: .milliseconds(100)) { status in
       status.trades == bids && status.undecided == 0 ? () : nil
     }
-    let seconds = (ContinuousClock.now - start).seconds
     let processorSeconds = try ProcessUse(buyer.identifier).processorSeconds - before.processorSeconds
 
-    let bare = try BareSettlement(file: laboratory.path("bare"), network: laboratory.genesis.networkID)
-    var floor = Series()
-    for _ in 0..<Self.floorSamples { floor.append(try bare.run()) }
-    return [
-      Row("backlog/rate", Double(bids) / seconds, "1/s", floor: 1 / floor.median, goal: .atLeast(0.25)),
-      Row("backlog/processor", processorSeconds * 1000 / Double(bids), "ms"),
-    ]
+    return [Row("backlog/processor", processorSeconds * 1000 / Double(bids), "ms")]
   }
 }

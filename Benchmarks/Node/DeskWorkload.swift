@@ -30,7 +30,7 @@ struct DeskWorkload {
     let address = try await renter.start(peers: [try await provider.start()])
     let feeds = SignedFeeds(
       orders: offers, operations: Self.operationsPerEntry, startSlots: Self.startSlots, in: laboratory)
-    _ = try await Ingestion(feeds, by: renter, at: address, in: laboratory)
+    try await renter.ingest(feeds, at: address, in: laboratory)
     var offer = OrderRequest(side: .offer, gpuClasses: [Laboratory.classes[1]], gpus: 64, priceMicros: 2_000_000)
     offer.durationMs = 600 * 3_600_000
     _ = try await provider.client.place(offer)

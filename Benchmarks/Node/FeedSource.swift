@@ -16,8 +16,6 @@ import Wire
 /// A peer in this process that has feeds and gives them to whoever asks: the node's gossip core on real connections, its
 /// entries in memory, so that giving takes next to nothing of the cores on which taking is measured.
 final class FeedSource: TransportDelegate, @unchecked Sendable {
-  /// When the first entries were asked for; nil before.
-  let firstRequest = Mutex<ContinuousClock.Instant?>(nil)
   /// When each pong arrived.
   let pongs = Mutex<[ContinuousClock.Instant]>([])
 
@@ -177,7 +175,6 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
       // With the priority of all else: the node would ban a peer whose ping overtakes its hello.
       connections[connection]?.send(OutgoingMessage.summary(kind, id: id, summary: summary), priority: .answer)
     case .serve(let connection, let request, let ranges):
-      firstRequest.withLock { $0 = $0 ?? .now }
       answers[connection, default: []].append(Answer(request: request, ranges: ranges[...]))
       answer(connection)
     case .dial(let address): dial(address)

@@ -1,5 +1,5 @@
-/// What one more sale, one reading and fetching one lease cost two nodes with a long history, against two with a short
-/// one. The two pairs take turns, so that a slow minute of the machine falls on both.
+/// What one reading costs two nodes with a long history, against two with a short one.
+/// The two pairs take turns, so that a slow minute of the machine falls on both.
 struct HistoryWorkload {
   /// A lease starts within seconds, and is read once a second.
   static let timing = Laboratory.Timing(slotSeconds: 2, proposalMilliseconds: 3000)
@@ -23,14 +23,10 @@ struct HistoryWorkload {
       pairs.append(pair)
     }
 
-    laboratory.tell("fetching leases")
-    var rows = try await compare("fetch", pairs) { try await $0.fetchLease(times: scale.fetchedLeases) }
-    laboratory.tell("selling")
-    rows += try await compare("sale", pairs) { try await $0.sell(times: scale.furtherSales) }
     laboratory.tell("reading meters")
     for pair in pairs { try await pair.buyRunningLeases(scale.runningLeases) }
     for pair in pairs { try await pair.waitForFirstReadings() }
-    rows += try await compare("reading", pairs) { try await $0.takeReadings(seconds: scale.readingSeconds) }
+    let rows = try await compare("reading", pairs) { try await $0.takeReadings(seconds: scale.readingSeconds) }
     for pair in pairs { try await pair.worker.stop() }
     return rows
   }

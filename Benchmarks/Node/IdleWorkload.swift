@@ -37,7 +37,6 @@ struct IdleWorkload {
     let span = Double(seconds)
     return [
       Row("idle/processor", 100 * (after.0.processorSeconds - before.0.processorSeconds) / span, "% of core"),
-      Row("idle/resident", Double(after.0.residentBytes) / 1e6, "MB"),
       Row("idle/network", Double(after.1 - before.1) / span, "byte/s"),
     ]
   }

@@ -102,6 +102,10 @@ final class Laboratory {
 
 /// One node that is measured: a process.
 final class Subject {
+  /// Nodes count as idle when they use less than this part of a core together, for so long.
+  private static let idleLoad: Double = 0.02
+  private static let idleInterval: Duration = .milliseconds(30)
+
   let name: String
   let identity: Identity
   let client: NodeClient
@@ -109,6 +113,8 @@ final class Subject {
   var place: (lab: NATLab, host: NATLab.Host)?
   /// The setting `rest_after` from its next start on. Most workloads measure a node that follows the market.
   var restAfter: String = "off"
+  /// Further variables, from its next start on.
+  var environment: [String: String] = [:]
   let directory: String
   private let binary: String
   private let launcher: [String]
@@ -133,9 +139,11 @@ final class Subject {
   @discardableResult
   func start(peers: [String] = []) async throws -> String {
     let address = try await launch(peers: peers)
-    try await wait("it runs") { status in status.state == .running ? () : nil }
+    try await waitUntilRunning()
     return address
   }
+
+  func waitUntilRunning() async throws { try await wait("it runs") { $0.state == .running ? () : nil } }
 
   /// Starts the node and returns its address as soon as it accepts peers, after it has restored its store.
   @discardableResult
@@ -145,13 +153,13 @@ final class Subject {
     let port = try LoopbackPort.findFree()
     let listen = place == nil ? port.description : "0.0.0.0:\(port.port)"
     let address = place.map { "\($0.lab.address(of: $0.host)):\(port.port)" } ?? listen
-    let environment = [
+    let usual = [
       "P2PNODE_PASSPHRASE": Laboratory.passphrase, "P2PNODE_REST_AFTER": restAfter, "HOME": directory,
       "PATH": "/usr/bin:/bin",
     ]
     process = try NodeProcess(
       executable: binary, directory: directory, listen: listen, peers: peers,
-      environment: environment,
+      environment: usual.merging(environment) { $1 },
       log: log, launcher: place.map { $0.lab.commandLine(on: $0.host, launcher) } ?? launcher)
     return try await poll("it accepts peers", every: .milliseconds(2)) {
       let text = FileManager.default.contents(atPath: log).map { String(decoding: $0, as: UTF8.self) } ?? ""
@@ -185,6 +193,22 @@ final class Subject {
       try await Task.sleep(for: pause)
     }
     throw NodeBenchmarkError.timeout(what: "\(name): \(what)", log: process?.logTail() ?? "")
+  }
+
+  func waitForAgreedReading(of lease: String) async throws {
+    try await poll("both nodes sign a reading", every: .milliseconds(50)) {
+      try await client.call(API.lease, lease).reading?.agreedMicros ?? 0 > 0 ? () : nil
+    }
+  }
+
+  /// Waits until nodes have finished their work. It watches from outside, since a request would be work too.
+  static func waitUntilIdle(_ subjects: [Subject]) async throws {
+    func seconds() throws -> Double { try subjects.map { try ProcessUse($0.identifier).processorSeconds }.reduce(0, +) }
+    try await subjects[0].poll("the nodes are idle", every: .zero) {
+      let before = try seconds()
+      try await Task.sleep(for: idleInterval)
+      return try (seconds() - before) / idleInterval.seconds < idleLoad ? () : nil
+    }
   }
 
   /// Places the same order many times, 32 requests at a time.

@@ -1,6 +1,6 @@
 import Foundation
 
-/// The whole node, as a process of its own, compared with the cost of its signatures, syncs and reads alone.
+/// The whole node, as a process of its own.
 struct NodeSection: Section {
   let name = "node"
   private let options: Options
@@ -12,10 +12,7 @@ struct NodeSection: Section {
     let scale = options.scale
     let usual = Laboratory.Timing()
     let workloads: [LaboratoryWorkload] = [
-      ("ingest", usual, { try await IngestWorkload(scale, runs: options.runs).measure(in: $0) }),
-      ("settle", usual, { try await SettleWorkload(scale).measure(in: $0) }),
       ("desk", DeskWorkload.timing, { try await DeskWorkload(scale).measure(in: $0) }),
-      ("trades", usual, { try await TradesWorkload(scale).measure(in: $0) }),
       ("backlog", usual, { try await BacklogWorkload(scale).measure(in: $0) }),
       ("growth", usual, { try await GrowingWorkload(scale).measure(in: $0) }),
       ("history", HistoryWorkload.timing, { try await HistoryWorkload(scale, runs: options.runs).measure(in: $0) }),
@@ -76,8 +73,11 @@ extension Duration {
 
 extension Options {
   /// The path of the node's program: the one that was named, or the one beside this program.
-  var nodeProgram: String {
+  var nodeProgram: String { nodeBinary ?? Self.sibling("p2pnode") }
+
+  /// The path of something that was built with this program.
+  static func sibling(_ name: String) -> String {
     let own = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
-    return nodeBinary ?? URL(fileURLWithPath: own).deletingLastPathComponent().appendingPathComponent("p2pnode").path
+    return URL(fileURLWithPath: own).deletingLastPathComponent().appendingPathComponent(name).path
   }
 }

@@ -10,8 +10,6 @@ final class RentalPair {
   }
 
   private static let hour: Int64 = 3_600_000
-  /// The nodes count as idle when they use less than this part of a core together.
-  private static let idleLoad = 0.02
 
   let worker: StandInWorker
   let provider: Subject
@@ -19,7 +17,6 @@ final class RentalPair {
   /// The hours of all leases that do not run begin here.
   private let tomorrowMs = Int64(Date().timeIntervalSince1970 * 1000) + 24 * RentalPair.hour
   private var soldCount = 0
-  private var fetchedLease = ""
   private var runningLeases: [String] = []
 
   /// Starts the worker and both nodes.
@@ -34,13 +31,9 @@ final class RentalPair {
 
   // MARK: Preparing
 
-  /// Makes leases of both kinds that a node keeps: half have ended and are charged by a reading that both nodes have
-  /// signed, and half are still to come.
+  /// Makes leases of both kinds that a node keeps: half have ended, and half are still to come.
   func makeHistory(leases count: Int) async throws {
-    let ended = try await bookLeases(count / 2)
-    try await endLeases(ended)
-    fetchedLease = ended[ended.count / 2]
-
+    try await endLeases(bookLeases(count / 2))
     _ = try await provider.client.place(startingTomorrow(CheapOrders.offer))
     try await buy(startingTomorrow(CheapOrders.bid), times: count - count / 2)
   }
@@ -54,10 +47,14 @@ final class RentalPair {
     return try await renter.client.leases().map(\.id)
   }
 
-  /// Ends leases, and waits until both nodes have signed what they cost.
+  /// Ends leases, and waits until both nodes have signed that.
   func endLeases(_ ids: [String]) async throws {
     for id in ids { _ = try await renter.client.call(API.endLease, id, body: LeaseNote(note: nil)) }
-    for id in ids { try await waitForAgreedReading(of: id) }
+    for id in ids {
+      try await provider.poll("both nodes sign an end", every: .milliseconds(50)) {
+        try await provider.client.call(API.lease, id).isAgreed == true ? () : nil
+      }
+    }
   }
 
   /// Buys leases that begin at once.
@@ -76,7 +73,7 @@ final class RentalPair {
 
   /// Returns when each running lease has been checked and metered.
   func waitForFirstReadings() async throws {
-    for id in runningLeases { try await waitForAgreedReading(of: id) }
+    for id in runningLeases { try await provider.waitForAgreedReading(of: id) }
   }
 
   private func startingTomorrow(_ order: OrderRequest) -> OrderRequest {
@@ -91,7 +88,7 @@ final class RentalPair {
     try await renter.place(bid, times: count)
     soldCount += count
     try await waitForTrades()
-    try await waitUntilIdle()
+    try await Subject.waitUntilIdle([provider, renter])
   }
 
   private func waitForTrades() async throws {
@@ -100,47 +97,7 @@ final class RentalPair {
     }
   }
 
-  private func waitForAgreedReading(of id: String) async throws {
-    try await provider.poll("both nodes sign a reading", every: .milliseconds(50)) {
-      let agreedMicros = try await provider.client.call(API.lease, id).reading?.agreedMicros ?? 0
-      return agreedMicros > 0 ? () : nil
-    }
-  }
-
-  /// Waits until both nodes have finished their work. It watches from outside, since a request would be work too.
-  private func waitUntilIdle() async throws {
-    let interval = Duration.milliseconds(30)
-    try await provider.poll("both nodes are idle", every: .zero) {
-      let used = try await cost(ofOperations: 1) { try await Task.sleep(for: interval) }
-      let load = (used.providerMilliseconds + used.renterMilliseconds) / 1000 / interval.seconds
-      return load < Self.idleLoad ? () : nil
-    }
-  }
-
   // MARK: Measuring
-
-  /// The cost of `GET /v1/leases/ID`.
-  func fetchLease(times count: Int) async throws -> Cost {
-    try await cost(ofOperations: count) {
-      for _ in 0..<count {
-        _ = try await provider.client.call(API.lease, fetchedLease)
-        _ = try await renter.client.call(API.lease, fetchedLease)
-      }
-    }
-  }
-
-  /// The cost of a sale on idle nodes, from the bid until both have stored the lease.
-  func sell(times count: Int) async throws -> Cost {
-    let cost = try await cost(ofOperations: count) {
-      for _ in 0..<count {
-        _ = try await renter.client.place(startingTomorrow(CheapOrders.bid))
-        try await waitUntilIdle()
-      }
-    }
-    soldCount += count
-    try await waitForTrades()
-    return cost
-  }
 
   /// The cost of a reading that both nodes sign, including a share of all that they do in between.
   func takeReadings(seconds: Int) async throws -> Cost {

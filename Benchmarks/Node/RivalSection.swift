@@ -25,6 +25,7 @@ struct RivalSection: Section {
       Comparison(name: "disk", unit: "bytes", goal: nil, count: scale.watchedTrades),
       Comparison(name: "eight", unit: "us", goal: .atMost(0.5), count: scale.tradedBids),
       Comparison(name: "three", unit: "us", goal: .atMost(1), count: scale.tradedBids),
+      Comparison(name: "catch-up", unit: "s", goal: .atMost(0.5), count: scale.caughtUpOrders),
     ]
   }
 

@@ -16,8 +16,6 @@ struct SignedFeeds: Sendable {
   /// Orders in each entry.
   let operations: Int
 
-  private let network: NetworkID
-
   /// Feeds of at least `orders` orders together, with `operations` of them in each entry.
   ///
   /// - Parameter startSlots: the number of slots over which the offers' starts are spread.
@@ -35,7 +33,6 @@ struct SignedFeeds: Sendable {
     }
     self.feeds = feeds.withLock { $0 }
     self.operations = operations
-    network = genesis.networkID
   }
 
   private static func feed(
@@ -69,46 +66,4 @@ struct SignedFeeds: Sendable {
 
   /// How many orders they place.
   var orderCount: Int { entryCount * operations }
-
-  /// What it takes to verify the signatures of all entries on all cores with libsodium, and nothing else.
-  func bareVerification() throws -> Spent {
-    let all = feeds.flatMap { $0 }
-    // The strict check of a key costs more than a verification and is not what is measured.
-    let keys = try feeds.map { try VerifyingKey($0[0].author) }
-    let each = feeds[0].count
-    let batch = max(1, min(64, all.count / 64))
-    let valid = Atomic<Int>(0)
-    let spent = Spent.measure {
-      DispatchQueue.concurrentPerform(iterations: (all.count + batch - 1) / batch) { number in
-        for place in number * batch..<min((number + 1) * batch, all.count) {
-          let entry = all[place]
-          guard keys[place / each].isValid(entry.signature, over: entry.bytes, domain: .entry, network: network) else {
-            continue
-          }
-          valid.add(1, ordering: .relaxed)
-        }
-      }
-    }
-    precondition(valid.load(ordering: .relaxed) == all.count, "an entry of our own is not valid")
-    return spent
-  }
-}
-
-/// Seconds by the clock and of processors.
-struct Spent: Hashable, Sendable {
-  var wall: Double
-  var processor: Double
-
-  /// What `body` takes in this process.
-  static func measure(_ body: () throws -> Void) rethrows -> Spent {
-    let (processor, wall) = (Stopwatch.allProcessors(), Stopwatch.now())
-    try body()
-    return Spent(
-      wall: Double(Stopwatch.now() - wall) / 1e9, processor: Double(Stopwatch.allProcessors() - processor) / 1e9)
-  }
-
-  /// The mean of two.
-  static func mean(_ first: Spent, _ second: Spent) -> Spent {
-    Spent(wall: (first.wall + second.wall) / 2, processor: (first.processor + second.processor) / 2)
-  }
 }

@@ -15,9 +15,6 @@ struct StoreReader {
     database = try DatabaseQueue(path: path, configuration: configuration)
   }
 
-  /// Whether the store has this entry.
-  func holds(_ entry: SignedEntry) throws -> Bool { try holds(entry.author, at: entry.sequence) }
-
   /// Whether the store has an entry of `author` at `sequence`.
   func holds(_ author: NodeID, at sequence: UInt64) throws -> Bool {
     try database.read { database in
@@ -44,21 +41,5 @@ struct StoreReader {
         try SignedEntry(bytes: Array(row[0] as Data), signature: Array(row[1] as Data), maximumBytes: .max)
       }
     }
-  }
-
-  /// Seconds that reading the bytes of all entries takes, in the order in which a node restores them.
-  func scan() throws -> Double {
-    var byteCount = 0
-    let spent = try Spent.measure {
-      try database.read { database in
-        let rows = try GRDB.Row.fetchCursor(
-          database, sql: "SELECT author, sequence, bytes, signature FROM entry ORDER BY author, sequence")
-        while let row = try rows.next() {
-          try row.withUnsafeData(atIndex: 2) { byteCount += $0?.count ?? 0 }
-        }
-      }
-    }
-    guard byteCount > 0 else { throw NodeBenchmarkError.wrong(what: "a store without entries") }
-    return spent.wall
   }
 }

@@ -46,9 +46,13 @@ class Cluster(abc.ABC):
         self.cleanup.enter_context(server)
         self.cleanup.callback(server.kill)
 
-    def processor_seconds(self) -> float:
-        """Of all servers. The id of a process's clock is what clock_getcpuclockid(3) returns on Linux."""
-        return sum(time.clock_gettime((~server.pid << 3) | 2) for server in self.servers)
+    def new_folder(self) -> Path:
+        self.folders.append(self.folders[0].with_name(str(len(self.folders))))
+        return self.folders[-1]
+
+    def processor_seconds(self, first: int = 0) -> float:
+        """Of the servers from `first` on. A process's clock has the id that clock_getcpuclockid(3) returns."""
+        return sum(time.clock_gettime((~server.pid << 3) | 2) for server in self.servers[first:])
 
     def bystander_bytes(self) -> int:
         """What the last server has sent to the disk."""
@@ -70,6 +74,14 @@ class Cluster(abc.ABC):
     @abc.abstractmethod
     async def wait_for_copies(self) -> None:
         """Returns when every server has every order."""
+
+    @abc.abstractmethod
+    async def fill(self, count: int) -> None:
+        """Gives the only server so many orders, by whatever way is quick."""
+
+    @abc.abstractmethod
+    async def add_newcomer(self) -> None:
+        """Starts one more server, without any order."""
 
     @abc.abstractmethod
     async def open_market(self) -> None:

@@ -70,12 +70,20 @@ async def orders(cluster: Cluster, count: int) -> Figures:
     return {"processor": (settled - before - idle) / count * 1e6}
 
 
+async def catch_up(cluster: Cluster, _count: int) -> Figures:
+    await cluster.add_newcomer()
+    await cluster.wait_for_copies()
+    await asyncio.sleep(SETTLING_SECONDS)
+    return {"processor": cluster.processor_seconds(first=-1)}
+
+
 # The number of servers, and the work.
 WORKLOADS: dict[str, tuple[int, Callable[[Cluster, int], Awaitable[Figures]]]] = {
     "receipt": (3, receipts),
     "disk": (3, disk),
     "three": (3, orders),
     "eight": (8, orders),
+    "catch-up": (1, catch_up),
 }
 
 
@@ -89,7 +97,10 @@ async def compare(program: str, workload: str, runs: int, count: int) -> None:
         ]
         for cluster in clusters:
             await cluster.start()
-            if work is not orders:
+            if work is catch_up:
+                await cluster.fill(count)
+                await cluster.wait_for_copies()
+            elif work is not orders:
                 await cluster.open_market()
         for _ in range(runs):
             ours, theirs = [await work(cluster, count) for cluster in clusters]

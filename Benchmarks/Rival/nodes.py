@@ -1,32 +1,43 @@
 """A market of nodes with default settings and real keys, used through the public API."""
 
+import contextlib
 import json
+import sqlite3
 import subprocess
 from pathlib import Path
 from typing import Any
 
 import aiohttp
+import feeds
 from cluster import Cluster, free_port, wait_for
 
 HOUR_MS = 3_600_000
 GPU_CLASS = "h100-sxm-80g"
 PRICE_MICROS = 2_000_000
+# By default, new keys have no room for a million orders.
+ROOM_FOR_ALL = {"P2PNODE_NEW_KEY_ALLOWANCE": "1tib"}
 
 
 class Nodes(Cluster):
     async def start(self) -> None:
         self.sessions: list[aiohttp.ClientSession] = []
         self.order_count = self.round = 0
-        for folder in self.folders:
-            address = f"127.0.0.1:{free_port()}"
-            if folder == self.folders[0]:
-                self.prepare(folder, "network", "create", "rival", "--at", address)
-            else:
-                self.prepare(folder, "init", "--network", str(self.folders[0] / "network.json"))
-            self.launch(folder, ["run", "--listen", address], self.environment(folder))
-            session = aiohttp.ClientSession("http://localhost", connector=aiohttp.UnixConnector(f"{folder}/node.sock"))
-            self.sessions.append(await self.cleanup.enter_async_context(session))
-        await self.wait_for_status(state="running", peers=len(self.folders) - 1)
+        first, *others = self.folders
+        self.address = f"127.0.0.1:{free_port()}"
+        self.prepare(first, "network", "create", "rival", "--at", self.address)
+        await self.run(first, self.address)
+        for folder in others:
+            await self.join(folder)
+        await self.wait_for_status(state="running", peers=len(others))
+
+    async def join(self, folder: Path, **settings: str) -> None:
+        self.prepare(folder, "init", "--network", str(self.folders[0] / "network.json"))
+        await self.run(folder, f"127.0.0.1:{free_port()}", **settings)
+
+    async def run(self, folder: Path, address: str, **settings: str) -> None:
+        self.launch(folder, ["run", "--listen", address], self.environment(folder) | settings)
+        session = aiohttp.ClientSession("http://localhost", connector=aiohttp.UnixConnector(f"{folder}/node.sock"))
+        self.sessions.append(await self.cleanup.enter_async_context(session))
 
     @staticmethod
     def environment(folder: Path) -> dict[str, str]:
@@ -45,13 +56,15 @@ class Nodes(Cluster):
 
         await wait_for(has_status, aiohttp.ClientConnectionError)
 
-    async def submit(self, node: int, side: str, gpus: int, hours: int, **terms: int) -> bytes:
+    async def submit(self, node: int, side: str, gpus: int, hours: int, **terms: int) -> str:
+        """Returns the order's id, which is all that it asks for."""
         order: dict[str, Any] = {"side": side, "gpu_classes": [GPU_CLASS], "gpus": gpus, "duration_ms": hours * HOUR_MS}
-        async with self.sessions[node].post("/v1/orders", json=order | terms) as response:
-            answer: bytes = await response.read()
+        headers = {"Prefer": "return=minimal"}
+        async with self.sessions[node].post("/v1/orders", json=order | terms, headers=headers) as response:
+            answer = await response.text()
             if not response.ok:
-                raise RuntimeError(f"an order was refused: {answer.decode()}")
-            return answer
+                raise RuntimeError(f"an order was refused: {answer}")
+            return str(response.headers["Location"]).removeprefix("/v1/orders/")
 
     async def begin_round(self) -> None:
         # A new key may have only 4,096 GPUs in open orders.
@@ -64,6 +77,20 @@ class Nodes(Cluster):
     async def wait_for_copies(self) -> None:
         await self.wait_for_status(orders=self.order_count)
 
+    async def fill(self, count: int) -> None:
+        async with self.sessions.pop().get("/v1/status") as response:
+            network = bytes.fromhex((await response.json())["network"])
+        server = self.servers.pop()
+        server.terminate()
+        server.wait()
+        with contextlib.closing(sqlite3.connect(self.folders[0] / "store.sqlite")) as store, store:
+            store.executemany("INSERT INTO entry VALUES (?, ?, ?, ?)", feeds.entries(network, count))
+        self.order_count = count
+        await self.run(self.folders[0], self.address, **ROOM_FOR_ALL)
+
+    async def add_newcomer(self) -> None:
+        await self.join(self.new_folder(), **ROOM_FOR_ALL)
+
     async def open_market(self) -> None:
         await self.submit(1, "offer", 64, 480, price_micros=PRICE_MICROS)
         await self.wait_for_status(orders=1)
@@ -71,7 +98,7 @@ class Nodes(Cluster):
         self.events = (await self.cleanup.enter_async_context(stream)).content
 
     async def trade(self) -> None:
-        bid = json.loads(await self.submit(0, "bid", 1, 1, price_micros=PRICE_MICROS, within_ms=470 * HOUR_MS))["id"]
+        bid = await self.submit(0, "bid", 1, 1, price_micros=PRICE_MICROS, within_ms=470 * HOUR_MS)
         async for line in self.events:
             trade = json.loads(line.removeprefix(b"data:")) if line.startswith(b"data:") else {}
             if trade.get("bid") == bid and trade["state"] == "settled":

@@ -13,8 +13,8 @@ private let tiny = Scale(
   rectangleBids: 60, mixedOperations: 300, walkEvery: 2, growthSizes: [20, 40, 80], growthOperations: 20,
   rebuiltOrders: 100, expiringOrders: 100, digestOrders: 40, digestChanges: 20, replayDays: 1,
   receipts: 100, ingestedEntries: 64, ingestedOperations: 16_384, settledTrades: 1, tradedBids: 6, watchedTrades: 1,
-  shortHistory: 2,
-  longHistory: 4, fetchedLeases: 2, furtherSales: 1, runningLeases: 1, readingSeconds: 1, idleSeconds: 1,
+  caughtUpOrders: 100, year: YearSize(trades: 120, openOrders: 10, customers: 10), shortHistory: 2,
+  longHistory: 4, runningLeases: 1, readingSeconds: 1, idleSeconds: 1,
   clusterMachines: 2, clusterSeconds: 1,
   streamedMiB: 2, keystrokes: 20)
 
@@ -94,25 +94,28 @@ private func report(_ arguments: String...) async throws -> Report {
     #expect(
       rows.map(\.name)
         == [
-          "ingest/entries", "ingest/entries/processor", "ingest/operations", "ingest/operations/processor",
-          "settle/p50", "settle/p99", "desk/fill", "desk/processor", "trades/rate", "trades/entries", "backlog/rate",
-          "backlog/processor", "join",
-          "join/processor", "join/digest", "restart", "memory", "growth/entries/20", "growth/entries/40",
-          "growth/entries/80", "growth/operations/20", "growth/operations/40", "growth/operations/80",
-          "history/fetch/provider", "history/fetch/renter", "history/sale/provider", "history/sale/renter",
-          "history/reading/provider", "history/reading/renter", "idle/processor", "idle/resident", "idle/network",
-          "idle", "idle/renter",
+          "desk/fill", "desk/processor", "backlog/processor", "growth/entries/20", "growth/operations/20",
+          "growth/entries/40", "growth/operations/40", "growth/entries/80", "growth/operations/80",
+          "history/reading/provider", "history/reading/renter", "idle/processor", "idle/network", "idle", "idle/renter",
           "cluster/processor", "cluster/processor/worker", "cluster/resident", "cluster/resident/worker",
           "cluster/leases-behind", "cluster/child-processes", "cluster/owner-page", "few-renters/processor",
         ].map { "node/\($0)" })
     #expect(rows.first { $0.name == "node/cluster/child-processes" }?.value == 1)
     #expect(rows.first { $0.name == "node/cluster/leases-behind" }?.value == 0)
     let compared = rows.filter { !$0.name.hasPrefix("node/cluster/") }
-    for row in compared where !["trades/entries", "join/digest"].contains(row.name.dropFirst(5)) {
+    for row in compared {
       // An idle node may use nothing at all, and not every processor row has a floor.
       let isCounted = row.name.hasPrefix("node/idle/") || row.name.hasSuffix("/processor")
       #expect(isCounted || (row.ratio ?? 0) > 0, "\(row)")
       #expect(isCounted || row.isMet != nil, "\(row)")
+    }
+  }
+
+  @Test("the year has a row for each kind of client, at both nodes")
+  func year() async throws {
+    let names = Set(try await report("--only", "year").rows.map(\.name))
+    for name in ["start", "GET /v1/status", "desk", "page money", "python orders", "mcp position", "trade"] {
+      #expect(names.isSuperset(of: ["year/provider/\(name)", "year/renter/\(name)"]))
     }
   }
 

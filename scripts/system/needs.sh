@@ -125,6 +125,7 @@ missing_for_tests() {
 
 missing_for_benchmarks() {
   missing_venv
+  path "${P2PNODE_CHROMIUM:-/usr/bin/chromium-headless-shell}" chromium-headless-shell
   # The floor of the benchmark of services, which runs only as root.
   if is_root; then program haproxy; fi
   # The rival, and the libraries of the script that compares with it.

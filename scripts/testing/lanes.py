@@ -13,7 +13,7 @@ class Lane(enum.Enum):
     CONTAINERS = r"^ProcessTests\.ContainerTests|^WorkerTests\.|ReportTests/streams"
     BROWSER = r"BrowserTests"
     SIMULATIONS = r"^(Gossip|Leases|NodeCore|Simulator|Standing)Tests\."
-    PROCESSES = r"^ProcessTests\.|ReportTests/node"
+    PROCESSES = r"^ProcessTests\.|ReportTests/(node|year)"
     SMALL = r""
 
     @classmethod

@@ -42,7 +42,7 @@ struct MarketJoin {
     let network = market.laboratory.genesis.networkID
     let feeds = Array(market.peer.source.feeds.filter { $0[0].sequence > 1 }.prefix(sampledFeeds))
     let keys = try feeds.map { try VerifyingKey($0[0].author) }
-    let spent = Spent.measure {
+    let spent = ContinuousClock().measure {
       DispatchQueue.concurrentPerform(iterations: feeds.count) { number in
         for entry in feeds[number] {
           let isValid = keys[number].isValid(entry.signature, over: entry.bytes, domain: .entry, network: network)
@@ -50,6 +50,6 @@ struct MarketJoin {
         }
       }
     }
-    return spent.wall / Double(feeds.joined().reduce(0) { $0 + $1.wire.encoded().count })
+    return spent.seconds / Double(feeds.joined().reduce(0) { $0 + $1.wire.encoded().count })
   }
 }
