@@ -396,9 +396,10 @@ let tests: [Target] = [
   .testTarget(
     name: "NodeServerTests",
     dependencies: [
-      "Accounts", "Coordination", "Files", "Gossip", "Invoicing", "Leases", "Logging", "Market", "Metrics", "NIOCore",
-      "NIOPosix", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles", "NodeMetrics", "NodeServer",
-      "Profiles", "Proofs", "Purchasing", "Records", "Relaying", "Settlement", "Store", "Transport", "WorkerProtocol",
+      "Accounts", "Coordination", "Files", "Gossip", "HTTPTypes", "Hummingbird", "Invoicing", "Leases", "Logging",
+      "Market", "Metrics", "NIOCore", "NIOPosix", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles",
+      "NodeMetrics", "NodeServer", "Profiles", "Proofs", "Purchasing", "Records", "Relaying", "Settlement", "Store",
+      "Transport", "WorkerProtocol",
     ]),
   .testTarget(name: "DashboardTests", dependencies: ["Dashboard"], exclude: ["Browser", "Modules"]),
   .testTarget(

@@ -1,5 +1,4 @@
 import Testing
-import WorkerProtocol
 
 @testable import Leases
 

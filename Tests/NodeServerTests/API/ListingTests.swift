@@ -11,14 +11,14 @@ import Testing
 struct ListingTests {
   /// Reads so many pieces of an answer, and then leaves.
   private final class Client: ResponseBodyWriter {
-    var patience: Int
+    var pieceCount: Int
     var received = ByteBuffer()
 
-    init(patience: Int = .max) { self.patience = patience }
+    init(pieceCount: Int = .max) { self.pieceCount = pieceCount }
 
     func write(_ buffer: ByteBuffer) throws {
-      guard patience > 0 else { throw ChannelError.ioOnClosedChannel }
-      patience -= 1
+      guard pieceCount > 0 else { throw ChannelError.ioOnClosedChannel }
+      pieceCount -= 1
       received.writeImmutableBuffer(buffer)
     }
 
@@ -41,7 +41,7 @@ struct ListingTests {
       described.withLock { $0 += slice.count }
       return Array(slice)
     }.response()
-    await #expect(throws: ChannelError.ioOnClosedChannel) { try await response.body.write(Client(patience: 1)) }
+    await #expect(throws: ChannelError.ioOnClosedChannel) { try await response.body.write(Client(pieceCount: 1)) }
     #expect(described.withLock { $0 } == 2 * ListPage.sliceCount)
   }
 
