@@ -34,9 +34,13 @@ struct OrderFilter: Sendable {
   @WriterActor func ownOrders(of node: NodeRuntime, limit: Int = .max, before: OrderID? = nil) throws -> [OrderID] {
     let (core, now) = (node.core, node.clock.now)
     if let before, core.ownOrderState(before, now: now) == nil { throw Problem.notInList(before.hex) }
+    func canTrade(_ id: OrderID) -> Bool {
+      // The state of a closed order takes a look at its trades.
+      core.mayTrade(id, now: now) && [.open, .reserved, .suspended].contains(core.ownOrderState(id, now: now)?.state)
+    }
     return core.latestOwnOrders(limit, before: before) { order in
       label?.selects(node.labels[order.id]) != false
-        && includes(order.body, canTrade: core.mayTrade(order.id, now: now))
+        && includes(order.body, canTrade: canTrade(order.id))
     }.map(\.id)
   }
 }
