@@ -30,7 +30,7 @@ def notifications(stage) -> None:
     rental = canned_rental()
     visitor = Visitor(stage.browser)
     visitor.context.add_init_script(NOTIFICATIONS + HIDING + CANNED_EVENTS)
-    visitor.context.route(re.compile("/v1/rentals$"), lambda route: route.fulfill(json=[rental]))
+    visitor.context.route(re.compile(r"/v1/rentals\?"), lambda route: route.fulfill(json=[rental]))
     visitor.context.route(re.compile("/v1/leases/.*/load"), lambda route: route.fulfill(json=[]))
     clock = visitor.context.clock
     clock.install()

@@ -229,7 +229,7 @@ def extended(stage) -> None:
     for number, one in enumerate(over):
         one["end_ms"] = one["start_ms"] + number
     answers = {
-        "rentals$": [*over, rental],
+        r"rentals\?": [*over, rental],
         f"rentals/{first}/end": {"warnings": [], "notes": [], "resalable": [current, last]},
         f"leases/{current}/load": [],
         "holdings": [{**HOLDING, "lease": lease} for lease in (last, "ff" * 32, current)],
