@@ -27,7 +27,7 @@ ARGUMENTS = {
     "order": ["{order}"],
     "pay": ["{node}"],
     "ping": ["{node}"],
-    "prove": ["{lease} to /dev/null"],
+    "prove": ["{lease} to evidence.html"],
     "quote": ["1 {class} for 1h"],
     "rent": ["{class} --for 1h --dry-run"],
     "token": ["list"],
@@ -50,7 +50,9 @@ def run(subject: Subject, name: str, arguments: str) -> Use:
     termios.tcsetwinsize(terminal, ROWS_AND_COLUMNS)
     words = [subject.program, name, *arguments.format(**subject.names).split()]
     environment = subject.environment | {"TERM": "xterm-256color"}
-    process = subprocess.Popen(words, env=environment, stdin=terminal, stdout=terminal, stderr=terminal)
+    process = subprocess.Popen(
+        words, env=environment, cwd=subject.folder, stdin=terminal, stdout=terminal, stderr=terminal
+    )
     os.close(terminal)
     shown = b""
     # Reading fails once the command has closed the terminal.

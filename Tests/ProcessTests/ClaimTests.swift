@@ -180,6 +180,13 @@ private struct Financing {
         try await NodeBinary.run(["verify", "-"], input: edited).output.contains(
           "the visible page does not match the signed documents"))
     }
+    // These stand for /dev/null and /dev/stdout.
+    let (pipe, link) = (rental.market.directory.file("pipe"), rental.market.directory.file("link"))
+    try #require(mkfifo(pipe, 0o600) == 0 && symlink("evidence-0.html", link) == 0)
+    for file in [pipe, link] {
+      #expect(try await lender.command("prove", share.id, "to", file).error.contains("is not an evidence file"))
+      #expect(try FileManager.default.attributesOfItem(atPath: file)[.type] as? FileAttributeType != .typeRegular)
+    }
     var evidence = try await lender.client.call(API.evidenceDocument, query: ["id": share.id])
     #expect(evidence.summary?.claims.map(\.distributedMicros) == [proceedsMicros])
     evidence.summary?.signed.revenueMicros += 1

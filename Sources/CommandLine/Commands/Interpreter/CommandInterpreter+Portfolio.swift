@@ -169,9 +169,7 @@ extension CommandInterpreter {
     let name = evidence.subject.map(IdentifierPrefix.short) ?? "\(Month(of: Timestamp(milliseconds: evidence.startMs)))"
     let path = file ?? "evidence-\(name).html"
     do {
-      if let present = FileManager.default.contents(atPath: path), !present.isEmpty,
-        (try? EvidenceFormat.read(Array(present))) == nil
-      {
+      guard Self.mayHoldEvidence(path) else {
         let detail = "\(path) already exists and is not an evidence file; choose another name"
         return failure(kind: "bad-file", title: "The file was not written", status: 400, detail: detail)
       }
@@ -185,6 +183,15 @@ extension CommandInterpreter {
       let summary = written.summary.map { DocumentText.evidence($0, colours: colours) + "\n" } ?? ""
       return summary + TerminalText.clean("Wrote \(path). Anyone can check it with: p2pnode verify FILE")
     }
+  }
+
+  /// Writing replaces whatever has that name, even a device such as /dev/null, or a link such as /dev/stdout.
+  private static func mayHoldEvidence(_ path: String) -> Bool {
+    guard let attributes = try? FileManager.default.attributesOfItem(atPath: path) else { return true }
+    guard attributes[.type] as? FileAttributeType == .typeRegular,
+      let present = FileManager.default.contents(atPath: path)
+    else { return false }
+    return present.isEmpty || (try? EvidenceFormat.read(Array(present))) != nil
   }
 }
 
