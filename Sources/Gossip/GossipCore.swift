@@ -70,6 +70,7 @@ public struct GossipCore: Sendable {
     set { ownFeed.isWithheld = newValue }
   }
   var ownFeed: OwnFeed
+  var doubt: Doubt?
   var clocks: PeerClocks
   var nextAntiEntropy: Timestamp
   var nextSilence = Timestamp.zero
@@ -129,10 +130,10 @@ public struct GossipCore: Sendable {
     return peers.contains { $0.link != nil } && peers.allSatisfy(\.hasGreeted)
   }
 
-  /// Since when a peer is connected that holds entries of the own feed, and none has arrived; nil without such a peer.
+  /// Since when a sure peer is connected that holds entries of the own feed, and none has arrived; nil without one.
   public var ownFeedQuietSince: Timestamp? {
     let holders = peers.unordered.filter { antiEntropy.holds($0.node, author: own, sequence: 1) }
-    return holders.map(\.connectedAt).min().map { max($0, ownFeed.grewAt ?? .zero) }
+    return holders.compactMap(\.sureSince).min().map { max($0, ownFeed.grewAt ?? .zero) }
   }
 
   /// Until when this node waits for entries of its own feed that peers claim to hold; nil when it lacks none.
@@ -204,7 +205,7 @@ public struct GossipCore: Sendable {
   mutating func greet(_ connection: UInt64, into effects: inout [GossipEffect]) {
     let sender = Hello.Sender(
       agent: agent, listenPort: isResting ? 0 : listenPort,
-      advertisedHost: advertisedHost, delivery: delivery, features: offeredFeatures)
+      advertisedHost: advertisedHost, delivery: delivery, features: offeredFeatures, isUnsure: doubt != nil)
     // A restored peer must not take a resting node's word for where its feed ends.
     let peerHead = isResting ? nil : peers[connection].map { feeds.head(of: $0.node) }
     effects.send(.hello(sender.wire(peerHead: peerHead)), to: connection, priority: .urgent)
@@ -299,6 +300,7 @@ public struct GossipCore: Sendable {
     if let deadline = antiEntropy.nextDeadline { next = min(next, deadline) }
     if let due = intake.nextDue(feeds: feeds) { next = min(next, due) }
     if let due = broadcast.nextDue { next = min(next, due) }
+    if let deadline = doubt?.deadline { next = min(next, deadline) }
     if let due = catchUpDue { next = min(next, due) }
     return next
   }

@@ -154,6 +154,8 @@ public struct Peer: Sendable {
   /// Whether its hello has come.
   public internal(set) var hasGreeted = false
 
+  /// Since when it has had no ``Doubt``, as far as this connection shows.
+  var sureSince: Timestamp?
   var lastHeard: Timestamp
   /// When it is pinged next, however much it sends.
   var nextPing: Timestamp

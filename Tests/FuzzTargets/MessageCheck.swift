@@ -195,7 +195,7 @@ private struct FuzzedNode {
     case .verifyReceipts(let receipts, let connection):
       let trades = receipts.compactMap { Trade(verifying: $0, network: core.genesis.networkID) }
       core.handle(.receiptsVerified(trades, connection: connection), now: now, into: &effects)
-    case .queryHistory, .changeHistory: break
+    case .queryHistory, .changeHistory, .commit: break
     case .dial(let address): core.handle(.dialFailed(address, isOwn: false), now: now, into: &effects)
     case .disconnect(_, let cause):
       isPeerConnected = false

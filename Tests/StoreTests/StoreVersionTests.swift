@@ -37,4 +37,16 @@ struct StoreVersionTests {
       #expect(error?.message?.contains("0.4.0") == true)
     }
   }
+
+  @Test("a store knows whether it was closed, and so has all that its node held")
+  func leftOpen() throws {
+    try inTemporaryDirectory { directory in
+      _ = try closedStore(in: directory)
+      let running = try EntryStore(in: directory)
+      #expect(!running.wasLeftOpen)
+      try running.append([entry(1, 2)])
+      #expect(try EntryStore(in: directory).wasLeftOpen)
+      try running.close()
+    }
+  }
 }

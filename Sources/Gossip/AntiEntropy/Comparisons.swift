@@ -124,22 +124,19 @@ struct Comparisons: Sendable {
 
   // MARK: Sending
 
+  /// - Parameter header: the fields that all messages share.
   mutating func send(
-    _ parts: [ComparisonPart], salt: UInt64, reply: Bool, isPartial: Bool, to connection: UInt64,
-    into effects: inout [GossipEffect]
+    _ parts: [ComparisonPart], as header: WireCompare, to connection: UInt64, into effects: inout [GossipEffect]
   ) {
     let encoded = Comparison.messages(parts, maximumBytes: parameters.comparisonBytes)
     let messages = encoded.isEmpty ? [[]] : encoded
     for (index, part) in messages.enumerated() {
-      var message = WireCompare()
-      message.salt = salt
+      var message = header
       message.parts = .init(part)
-      message.reply = reply
-      message.more = reply && index + 1 < messages.count
-      message.partial = isPartial
+      message.more = header.reply && index + 1 < messages.count
       pacing[connection]?.enqueue(OutgoingMessage.encode(.compare(message)))
     }
-    if !reply { pacing[connection]?.unanswered += messages.count }
+    if !header.reply { pacing[connection]?.unanswered += messages.count }
     sendPage(to: connection, into: &effects)
   }
 

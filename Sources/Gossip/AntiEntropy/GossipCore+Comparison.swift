@@ -40,7 +40,14 @@ extension GossipCore {
     let asksForAll = isFirstAttempt && catchUp.isFarBehind == true && peer.features.contains(.history)
     catchUp.beganComparison(with: peer.connection, isOrdered: asksForAll, now: now)
     let parts = asksForAll ? [.list(.all, [])] : comparison(salt: salt).opening
-    comparisons.send(parts, salt: salt, reply: false, isPartial: false, to: peer.connection, into: &effects)
+    comparisons.send(parts, as: header(salt: salt), to: peer.connection, into: &effects)
+  }
+
+  private func header(salt: UInt64) -> WireCompare {
+    var message = WireCompare()
+    message.salt = salt
+    message.unsure = doubt != nil
+    return message
   }
 
   private mutating func comparison(salt: UInt64) -> Comparison {
@@ -56,18 +63,21 @@ extension GossipCore {
   ) throws(Misbehaviour) {
     let connection = peer.connection
     guard let parts = try comparisons.accept(message, from: peer, headCount: feeds.count, now: now) else { return }
+    if !message.unsure { peers.noteSure(peer, since: now) }
     let outcome = parts.isEmpty ? Comparison.Outcome() : comparison(salt: message.salt).answer(parts)
     let missing = take(outcome.claims, from: peer, now: now, into: &effects)
     suspect(peer, outcome.forks, now: now, into: &effects)
     // The answering side always replies, even with no parts, so that the other knows that the comparison is over.
     if !message.reply || !outcome.answer.isEmpty {
-      let isPartial = !message.reply && (catchUp.isPartial || restState == .waking)
-      comparisons.send(
-        outcome.answer, salt: message.salt, reply: !message.reply, isPartial: isPartial, to: connection, into: &effects)
+      var answer = header(salt: message.salt)
+      answer.reply = !message.reply
+      answer.partial = answer.reply && (catchUp.isPartial || restState == .waking)
+      comparisons.send(outcome.answer, as: answer, to: connection, into: &effects)
     }
     if message.reply {
       let isLast = comparisons.noteReply(message, on: connection)
       catchUp.heard(missing, on: connection, isPartial: message.partial, isLast: isLast, now: now)
+      if isLast { doubt?.noteComparison(isPeerUnsure: message.unsure, now: now) }
       if isLast, comparisons.end(salt: message.salt) { beginComparison(now: now, into: &effects) }
     }
     plan(now: now, into: &effects)

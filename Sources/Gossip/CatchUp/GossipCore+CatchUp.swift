@@ -15,7 +15,14 @@ extension GossipCore {
     if !lookups.isEmpty { effects.append(.lookUp(lookups)) }
     if catchUp.isBehind, !isResting { advanceCatchUp(now: now, into: &effects) }
     if let end = wakingEnd, end <= now { restState = .awake }
+    guard doubt?.isOver(isFetching: antiEntropy.awaitsAnswer || !endedFetches.isEmpty, now: now) == true else { return }
+    doubt = nil
+    // A restored peer waits to hear this.
+    for peer in neighbours where peer.sureSince == nil { compareSoon(with: peer.connection, now: now, into: &effects) }
   }
+
+  /// Notes that the store may lack entries that this node had received.
+  public mutating func doubtStore() { doubt = Doubt() }
 
   private mutating func advanceCatchUp(now: Timestamp, into effects: inout [GossipEffect]) {
     for connection in catchUp.rounds.keys.sorted() where bulletins.hasHeartbeats(from: connection) {

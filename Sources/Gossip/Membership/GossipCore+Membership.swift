@@ -124,7 +124,7 @@ extension GossipCore {
     // A comparison shows to both sides what they lack, but only the side that begins it knows when it is over.
     let isDialled = peer.direction == .outbound
     if catchUp.isBehind { catchUp.add(connection, isDialled: isDialled, gap: now - feeds.latestTime) }
-    if isDialled || catchUp.isBehind { compare(with: connection, now: now, into: &effects) }
+    if isDialled || catchUp.isBehind || doubt != nil { compare(with: connection, now: now, into: &effects) }
   }
 
   // MARK: Messages

@@ -11,6 +11,7 @@ struct Hello {
     let advertisedHost: String?
     let delivery: Delivery
     let features: PeerFeatures
+    let isUnsure: Bool
 
     /// - Parameter peerHead: where the peer's feed ends here; nil for a peer that is turned away.
     func wire(peerHead: Head?) -> WireHello {
@@ -22,6 +23,7 @@ struct Hello {
       hello.delivery = delivery.wire
       if delivery != .unknown { hello.ledgerVersion = GossipCore.ledgerVersion }
       hello.features = features.rawValue
+      hello.unsure = isUnsure
       if let head = peerHead {
         hello.yourSequence = head.sequence
         if head.sequence > 0 { hello.yourEntry = .init(head.entry.bytes) }
@@ -55,6 +57,8 @@ struct Hello {
   var delivery: Delivery { Delivery(wire: wire.delivery) }
 
   var features: PeerFeatures { PeerFeatures(rawValue: wire.features) }
+
+  var isUnsure: Bool { wire.unsure }
 
   /// Where this node's own feed ends at the peer; nil when the peer holds none of it.
   func ownHead() throws(Misbehaviour) -> (sequence: UInt64, entry: EntryID)? {

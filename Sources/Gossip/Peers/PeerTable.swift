@@ -74,6 +74,11 @@ public struct PeerTable: Sendable {
     byConnection[connection]?.agent = hello.agent
     byConnection[connection]?.delivery = hello.delivery
     byConnection[connection]?.features = hello.features
+    if !hello.isUnsure, let peer = byConnection[connection] { noteSure(peer, since: peer.connectedAt) }
+  }
+
+  mutating func noteSure(_ peer: Peer, since time: Timestamp) {
+    byConnection[peer.connection]?.sureSince = peer.sureSince ?? time
   }
 
   mutating func note(listens address: PeerAddress, on connection: UInt64) {

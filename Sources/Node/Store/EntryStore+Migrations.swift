@@ -163,6 +163,18 @@ extension EntryStore {
           INSERT INTO activity_log VALUES (lower(hex(randomblob(6))));
           """)
     }
+    migrator.registerMigration("18 entries with row ids") { database in
+      // Without them, an entry of a kilobyte takes a page of its own, and each author's entries dirty another page.
+      try database.execute(
+        sql: """
+          ALTER TABLE entry RENAME TO former_entry;
+          CREATE TABLE entry (
+            author BLOB NOT NULL, sequence INTEGER NOT NULL, bytes BLOB NOT NULL, signature BLOB NOT NULL,
+            PRIMARY KEY (author, sequence));
+          INSERT INTO entry SELECT * FROM former_entry;
+          DROP TABLE former_entry;
+          """)
+    }
     return migrator
   }
 }

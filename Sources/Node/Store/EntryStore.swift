@@ -67,6 +67,8 @@ public struct StoredBase: Hashable, Sendable {
 public final class EntryStore: Sendable {
   /// The database's path.
   public let path: String
+  /// Whether the last process that wrote to it ended without ``close()``.
+  public let wasLeftOpen: Bool
 
   private let pool: DatabasePool
   /// The reads and writes in progress.
@@ -87,6 +89,7 @@ public final class EntryStore: Sendable {
   ) throws(StoreError) {
     self.path = path
     self.node = node
+    wasLeftOpen = Self.hasLog(path)
     pool = try Self.guarding(path) {
       var configuration = Configuration()
       configuration.label = "p2pnode.store"

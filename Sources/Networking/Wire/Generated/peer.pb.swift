@@ -475,6 +475,9 @@ public nonisolated struct WireHello: Sendable {
   /// bits from the lowest: bulletins, relay, history
   public var features: UInt32 = 0
 
+  /// whether the sender may have lost entries that it had received
+  public var unsure: Bool = false
+
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
   public init() {}
@@ -532,6 +535,9 @@ public nonisolated struct WireCompare: Sendable {
 
   /// whether the sender is still fetching much of the market itself
   public var partial: Bool = false
+
+  /// as in Hello, at the time of this message
+  public var unsure: Bool = false
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()
 
@@ -1624,7 +1630,7 @@ nonisolated extension WirePeerMessage: SwiftProtobuf.Message, SwiftProtobuf._Mes
 
 nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Hello"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}protocol\0\u{1}agent\0\u{3}listen_port\0\u{1}advertise\0\u{3}your_sequence\0\u{3}your_entry\0\u{1}delivery\0\u{3}ledger_version\0\u{1}features\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}protocol\0\u{1}agent\0\u{3}listen_port\0\u{1}advertise\0\u{3}your_sequence\0\u{3}your_entry\0\u{1}delivery\0\u{3}ledger_version\0\u{1}features\0\u{1}unsure\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1641,6 +1647,7 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
       case 7: try { try decoder.decodeSingularEnumField(value: &self.delivery) }()
       case 8: try { try decoder.decodeSingularUInt32Field(value: &self.ledgerVersion) }()
       case 9: try { try decoder.decodeSingularUInt32Field(value: &self.features) }()
+      case 10: try { try decoder.decodeSingularBoolField(value: &self.unsure) }()
       default: break
       }
     }
@@ -1674,6 +1681,9 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if self.features != 0 {
       try visitor.visitSingularUInt32Field(value: self.features, fieldNumber: 9)
     }
+    if self.unsure != false {
+      try visitor.visitSingularBoolField(value: self.unsure, fieldNumber: 10)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1687,6 +1697,7 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
     if lhs.delivery != rhs.delivery {return false}
     if lhs.ledgerVersion != rhs.ledgerVersion {return false}
     if lhs.features != rhs.features {return false}
+    if lhs.unsure != rhs.unsure {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -1764,7 +1775,7 @@ nonisolated extension WireTree: SwiftProtobuf.Message, SwiftProtobuf._MessageImp
 
 nonisolated extension WireCompare: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   public static let protoMessageName: String = _protobuf_package + ".Compare"
-  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}salt\0\u{1}parts\0\u{1}reply\0\u{1}more\0\u{1}partial\0")
+  public static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}salt\0\u{1}parts\0\u{1}reply\0\u{1}more\0\u{1}partial\0\u{1}unsure\0")
 
   public mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1777,6 +1788,7 @@ nonisolated extension WireCompare: SwiftProtobuf.Message, SwiftProtobuf._Message
       case 3: try { try decoder.decodeSingularBoolField(value: &self.reply) }()
       case 4: try { try decoder.decodeSingularBoolField(value: &self.more) }()
       case 5: try { try decoder.decodeSingularBoolField(value: &self.partial) }()
+      case 6: try { try decoder.decodeSingularBoolField(value: &self.unsure) }()
       default: break
       }
     }
@@ -1798,6 +1810,9 @@ nonisolated extension WireCompare: SwiftProtobuf.Message, SwiftProtobuf._Message
     if self.partial != false {
       try visitor.visitSingularBoolField(value: self.partial, fieldNumber: 5)
     }
+    if self.unsure != false {
+      try visitor.visitSingularBoolField(value: self.unsure, fieldNumber: 6)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1807,6 +1822,7 @@ nonisolated extension WireCompare: SwiftProtobuf.Message, SwiftProtobuf._Message
     if lhs.reply != rhs.reply {return false}
     if lhs.more != rhs.more {return false}
     if lhs.partial != rhs.partial {return false}
+    if lhs.unsure != rhs.unsure {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

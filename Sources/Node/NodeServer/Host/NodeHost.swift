@@ -84,9 +84,10 @@ package struct NodeHost {
     let identity = try IdentityFile.load(fromDirectory: directory.path, passphrase: passphrase)
     let memory = try MachineMemory(of: identity.nodeID)
     let origin = try StoreOrigin(of: store, node: identity.nodeID, in: directory, memory: memory)
+    var configuration = configuration(genesis: genesis, addresses: addresses, identity: identity, store: origin)
+    configuration.hasCrashed = store.wasLeftOpen
     let runtime = await NodeRuntime(
-      configuration: configuration(genesis: genesis, addresses: addresses, identity: identity, store: origin),
-      store: store, directory: directory, memory: memory, clock: log.clock,
+      configuration: configuration, store: store, directory: directory, memory: memory, clock: log.clock,
       logger: logger, instruments: instruments)
 
     if let warning = directory.fileSystemWarning { logger.warning("\(warning)") }

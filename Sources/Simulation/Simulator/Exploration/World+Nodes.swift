@@ -63,7 +63,8 @@ extension World {
       }
     case .disconnect, .verifyProof, .places, .lieApart, .changeHistory, .queryHistory, .verifyReceipts, .serve, .dial,
       .reply, .rotated, .prune,
-      .greeted, .heard, .verifyBulletin, .keepBulletin, .dropBulletin, .profileRefused, .callRoll, .restChanged:
+      .greeted, .heard, .verifyBulletin, .keepBulletin, .dropBulletin, .profileRefused, .callRoll, .restChanged,
+      .commit:
       break
     }
   }

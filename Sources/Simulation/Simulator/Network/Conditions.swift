@@ -20,6 +20,8 @@ public struct Conditions: Sendable, Equatable {
   public var slowBytesPerSecond: Int64 = 16_384
   /// Duration of a commit to disk.
   public var commit: ClosedRange<Int64> = 1...8
+  /// Whether disks hold writes for as long as the core allows, or write everything at once.
+  public var holdsWrites: Bool = false
   /// Duration of verifying an entry.
   public var verification: ClosedRange<Int64> = 0...5
   /// The least time after which a node's timer fires, in milliseconds.

@@ -40,6 +40,7 @@ extension VirtualNode {
       }
       later(network.conditions.commit, .proofFound(proof))
     case .persist(let entry, _): persist(entry)
+    case .commit: commit()
     case .persistProof(let proof):
       network.tell("\(index) keeps a proof against \(proof.author.short(6)): \(proof.kind.name) at \(proof.sequence)")
       store.keep(proof)
@@ -49,8 +50,9 @@ extension VirtualNode {
       commit()
     case .changeHistory(let change):
       store.keep(change)
-      commit()
+      hold()
     case .queryHistory(let query):
+      commit()
       queries.append(query)
       answerQueries()
     case .verifyReceipts(let receipts, let link):
@@ -59,6 +61,7 @@ extension VirtualNode {
         network.conditions.verification,
         .receiptsVerified(trades.count == receipts.count ? trades : nil, connection: link))
     case .serve(let link, let request, let ranges):
+      commit()
       let service = Service(link: link, request: request, ranges: ranges[...], next: ranges.first?.from ?? 0)
       schedule(service, after: network.conditions.commit)
     case .dial(let address): network.dial(address, from: self)
@@ -76,7 +79,9 @@ extension VirtualNode {
     case .dropBulletin(let bulletin): store.bulletins[bulletin.name] = nil
     case .callRoll(let nodes): post(.rollCalled(Dictionary(uniqueKeysWithValues: nodes.map { ($0, presence(of: $0)) })))
     case .profileRefused(let reason): preconditionFailure("a simulated node has an invalid profile: \(reason)")
-    case .restChanged(let state): network.tell("\(index) is \(state.rawValue)")
+    case .restChanged(let state):
+      network.tell("\(index) is \(state.rawValue)")
+      commit()
     case .places, .greeted, .heard: break
     case .lieApart(let bid, let isApart): store.keep(bid, isApart: isApart)
     case .reply(let id, let result):
@@ -112,10 +117,23 @@ extension VirtualNode {
     if keepsHistory, entry.author == nodeID { written.append(entry) }
     network.observer?.persists(entry, number: number, at: self)
     store.keep(entry)
-    commit()
+    hold()
+  }
+
+  private func hold() {
+    guard network.conditions.holdsWrites else { return commit() }
+    guard store.beginHold() else { return }
+    network.schedule(after: NodeEffect.holdMilliseconds) { [weak self, life] in
+      if self?.life == life { self?.commit() }
+    }
   }
 
   private func commit() {
+    store.endHold()
+    beginCommit()
+  }
+
+  private func beginCommit() {
     guard store.beginCommit() else { return }
     guard network.conditions.commit != 0...0 || isStoreFailing else { return endCommit() }
     endCommitLater(network.conditions.commit)
@@ -138,7 +156,7 @@ extension VirtualNode {
     let written = queries.isEmpty ? store.endCommit(own: nodeID) : store.commitAll(own: nodeID)
     answerQueries()
     for sequence in written { durable(sequence) }
-    commit()
+    beginCommit()
   }
 
   private func answerQueries() {

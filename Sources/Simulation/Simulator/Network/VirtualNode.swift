@@ -31,6 +31,8 @@ public final class VirtualNode: Participant {
   public var store: VirtualStore
   /// What is known of the disk at the next start. A node that has found the end of its feed writes to the latest.
   public var storeOrigin = StoreOrigin.latest
+  /// Whether its last process may have taken held entries with it.
+  private var hasCrashed: Bool = false
   /// Incremented at each start and crash. Events scheduled in an earlier life are ignored.
   public private(set) var life = 0
   private var inbox: [NodeEvent] = []
@@ -139,6 +141,7 @@ public final class VirtualNode: Participant {
       bootstrap: bootstrap, seed: UInt64(index) << 32 | UInt64(life), gossip: network.gossip,
       store: storeOrigin)
     configuration.features = features
+    configuration.hasCrashed = hasCrashed
     configuration.keepsHistory = keepsAllFeeds
     if let newKeyAllowanceBytes { configuration.newKeyAllowanceBytes = newKeyAllowanceBytes }
     process = Process(core: NodeCore(configuration, now: time))
@@ -179,6 +182,7 @@ public final class VirtualNode: Participant {
     guard let lost = process?.core else { return }
     addresses = lost.keptAddresses.map(\.address)
     if lost.isFeedEndKnown { storeOrigin = .latest }
+    hasCrashed = network.conditions.holdsWrites
     network.note(.crash, index, UInt64(survivingWrites))
     network.tell("\(index) crashes; \(survivingWrites) of \(store.committingCount) writes of its commit survive")
     process = nil

@@ -40,6 +40,9 @@ public struct VirtualStore {
   private var committing: [Write] = []
   /// Writes waiting for the next commit.
   private var waiting: [Write] = []
+  /// Whether those are to be written as soon as possible, and whether a timer will say so.
+  private var isDue: Bool = false
+  private var isHolding: Bool = false
 
   init(pool: EntryPool) { self.pool = pool }
 
@@ -65,9 +68,18 @@ public struct VirtualStore {
   /// Notes whether the pieces of a bid may lie apart, together with the next entry.
   mutating func keep(_ bid: OrderID, isApart: Bool) { waiting.append(.lieApart(bid, isApart)) }
 
-  /// Starts a commit of all waiting writes; returns false when a commit is running or nothing is waiting.
+  /// Returns whether the waiting writes need a timer that ends their hold.
+  mutating func beginHold() -> Bool { !exchange(&isHolding, with: true) }
+
+  mutating func endHold() {
+    isDue = !waiting.isEmpty
+    isHolding = false
+  }
+
+  /// Starts a commit of all waiting writes; returns false when a commit is running or nothing is due.
   mutating func beginCommit() -> Bool {
-    guard committing.isEmpty, !waiting.isEmpty else { return false }
+    guard isDue, committing.isEmpty, !waiting.isEmpty else { return false }
+    isDue = false
     swap(&committing, &waiting)
     return true
   }
@@ -96,6 +108,7 @@ public struct VirtualStore {
     _ = apply(written, own: own)
     committing = []
     waiting = []
+    endHold()
   }
 
   /// Number of writes in the commit in progress.

@@ -22,6 +22,7 @@ struct PlanDraw {
     milliseconds = 1000 * number(15...50)
     conditions.latency = 1...number(5...200)
     conditions.commit = 1...number(2...60)
+    conditions.holdsWrites = true
     conditions.verification = 0...number(0...40)
     conditions.batching = 0...number(0...15)
     weights = [(30, { .place(node: $0.node(), $0.order()) }), (4, { $0.amend() }), (4, { .cancel(order: $0.pick()) })]

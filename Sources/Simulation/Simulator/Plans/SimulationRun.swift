@@ -296,14 +296,13 @@ public final class SimulationRun {
     }
   }
 
-  /// Restores a backup only if all other nodes are honest and hold the complete feed: otherwise its lost end could not
-  /// be fetched again, and the node would fork its feed. One that has never written would wait for its owner's word.
+  /// Restores a backup only if all other nodes are honest and hold the complete feed, one of them on its disk:
+  /// otherwise its lost end could not be fetched again, and the node would fork its feed. One that has never written would wait for its owner's word.
   private func restoreBackup(_ node: VirtualNode, _ entries: Int, after span: Int64) {
-    guard node.process?.core.state == .running, node.store.isIdle,
+    guard node.process?.core.state == .running,
       let head = node.process?.core.feeds.head(of: node.nodeID), head.sequence > 0,
-      network.nodes.allSatisfy({
-        $0.isHonest && $0.process?.core.feeds.head(of: node.nodeID) == head && $0.store.isIdle
-      })
+      network.nodes.allSatisfy({ $0.isHonest && $0.process?.core.feeds.head(of: node.nodeID) == head }),
+      network.nodes.contains(where: { $0 !== node && $0.store.lastEntry(of: node.nodeID)?.sequence == head.sequence })
     else { return }
     node.crash(commitSurvives: true)
     node.store.truncate(node.nodeID, from: max(1, head.sequence - min(head.sequence, UInt64(entries)) + 1))

@@ -27,6 +27,8 @@ public struct NodeConfiguration: Sendable {
   public var keepsHistory: Bool
   /// What is known of the store from which the node is restored.
   public var store: StoreOrigin
+  /// Whether the last run ended without writing the entries that it held.
+  public var hasCrashed: Bool = false
   /// The optional parts of the protocol that the node speaks.
   public var features = allFeatures
 

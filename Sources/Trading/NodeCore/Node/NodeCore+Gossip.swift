@@ -93,6 +93,14 @@ extension NodeCore {
     }
   }
 
+  private func mustBeStoredAtOnce(_ change: Change) -> Bool {
+    switch change {
+    case .trade(let id): ledger[id].map { isOwn($0.terms.provider) || isOwn($0.terms.buyer) } ?? false
+    case .handedOver, .checkpoint, .falseCheckpoint, .overfilled, .understated: true
+    case .placed, .amended, .notPlaced, .cancelled, .freed, .narrowed, .record: false
+    }
+  }
+
   /// Applies the next entry of a feed, and works out what it means for this node.
   private mutating func deliver(_ entry: SignedEntry, now: Timestamp, into effects: inout [NodeEffect]) {
     guard let operations = checkedOperations.take(of: entry.id) ?? (try? codec.operations(of: entry)) else {
@@ -101,6 +109,7 @@ extension NodeCore {
     effects.append(.persist(entry, operations))
     var changes: [Change] = []
     apply(entry, operations: operations, into: &changes)
+    if isOwn(entry.author) || changes.contains(where: mustBeStoredAtOnce) { effects.append(.commit) }
     consider(changes)
     trader.afterEntry(of: entry.author, feeds: gossip.feeds)
     retention.scheduleReview(of: entry.author, lastActive: entry.time, now: now)

@@ -29,7 +29,7 @@ extension NodeCore {
     checkpoints.noteWritten(entry)
     outbox.inFlight = Outbox.InFlight(
       entry: entry, counterparties: builder.counterparties, replies: builder.replies, trades: builder.trades)
-    effects.append(.persist(entry, builder.operations))
+    effects += [.persist(entry, builder.operations), .commit]
   }
 
   var hasWork: Bool {
@@ -74,7 +74,7 @@ extension NodeCore {
     apply(entry, operations: [operation], into: &changes)
     consider(changes)
     outbox.inFlight = Outbox.InFlight(entry: entry, rotation: rotation)
-    effects.append(.persist(entry, [operation]))
+    effects += [.persist(entry, [operation]), .commit]
   }
 
   // MARK: The disk

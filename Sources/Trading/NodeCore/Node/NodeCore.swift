@@ -82,6 +82,7 @@ public struct NodeCore: Sendable {
     gossip.features = configuration.features
     gossip.skipsHistory = !configuration.keepsHistory
     gossip.withholdsOwnFeed = configuration.store == .copied
+    if configuration.hasCrashed || configuration.store == .copied { gossip.doubtStore() }
   }
 
   /// This node's id.

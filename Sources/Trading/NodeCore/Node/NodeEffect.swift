@@ -3,6 +3,9 @@ import NodeCrypto
 
 /// What the node wants done.
 public enum NodeEffect: Sendable {
+  /// How long others' entries may wait for the disk. A crash loses them, and the peers still have them.
+  public static let holdMilliseconds: Int64 = 10_000
+
   /// Send a message over a connection.
   case send(connection: UInt64, message: [UInt8], priority: SendPriority)
   /// Read the operations of an entry and check its signatures; comes back as ``NodeEvent/verified(_:_:)``.
@@ -20,8 +23,11 @@ public enum NodeEffect: Sendable {
   /// and given to ``NodeCore/restore(apart:)`` after a restart.
   case lieApart(OrderID, Bool)
   /// Store an entry, whose operations are given. An own one comes back as ``NodeEvent/durable(sequence:)`` when it is
-  /// on disk.
+  /// on disk. Entries and changes of history are held for up to ``holdMilliseconds``, so that many share a sync. Any
+  /// other effect that writes or reads the store ends the hold.
   case persist(SignedEntry, [Operation])
+  /// End the hold: write now what was handed over so far.
+  case commit
   /// Forget the entries of a feed before a sequence, once everything stored earlier is on disk. Own entries are kept,
   /// for their receipts.
   case prune(NodeID, below: UInt64)

@@ -32,6 +32,8 @@ public enum WriteObstacle: Hashable, Sendable {
 /// | latest | all peers have told what they hold, or none has for ``timeoutMilliseconds`` |
 /// | original | a peer that holds entries of the feed has told, or all others have for ``timeoutMilliseconds`` |
 /// | copied | a peer that holds entries of the feed has told, and the feed has not grown for ``quietMilliseconds`` |
+///
+/// A peer that may have lost entries in a crash counts as one that holds none.
 struct WriteGuard: Hashable, Sendable {
   /// How long a started node waits for peers where it need not hear one that holds its feed.
   static let timeoutMilliseconds: Int64 = 10_000

@@ -1,10 +1,12 @@
 import Dispatch
 import Gossip
+import NodeCore
 import NodeCrypto
 import Store
 import Synchronization
 
-/// Writes entries to disk by group commit: everything that waits when one commit ends goes into the next. When the
+/// Writes entries to disk by group commit: everything that waits when one commit ends goes into the next. Entries that
+/// are not due are held until something is, so the disk always has a prefix of what was queued. When the
 /// store fails, the same entries are tried again, in the same order, until it takes them.
 final class StoreWriter: Sendable {
   /// A report about the store.
@@ -19,6 +21,18 @@ final class StoreWriter: Sendable {
     case drained
   }
 
+  /// A record of a lease or an account, and what follows when it is on disk.
+  private typealias WaitingRecord = (record: StoredRecord, done: @Sendable () -> Void)
+
+  private struct Commit {
+    var entries: [SignedEntry]
+    var proofs: [FraudProof]
+    var records: [WaitingRecord]
+    var notes: [OrderNotes] = []
+    var bases: [StoredBase] = []
+    var history: [StoredHistory] = []
+  }
+
   private struct State {
     var entries: [SignedEntry] = []
     var byteCount = 0
@@ -30,17 +44,24 @@ final class StoreWriter: Sendable {
     var proofs: [FraudProof] = []
     var bases: [StoredBase] = []
     var history: [StoredHistory] = []
-    /// Records of leases and accounts, and what follows when they are on disk.
-    var records: [(record: StoredRecord, done: @Sendable () -> Void)] = []
+    var records: [WaitingRecord] = []
     /// What is noted of the orders in own entries, by the entry's sequence.
     var notes: [UInt64: OrderNotes] = [:]
+    /// Whether what waits is to be written now.
+    var isDue: Bool = false
+    /// Whether a timer will end the hold.
+    var isHolding: Bool = false
     var isScheduled = false
     var isFailing = false
+
+    var isEmpty: Bool { entries.isEmpty && proofs.isEmpty && bases.isEmpty && records.isEmpty && history.isEmpty }
   }
 
   private static let batch = 4096
   /// Bytes of entries that may wait before peers have to wait too: some seconds of the fastest sender.
   static let maximumBytes = 32 << 20
+  /// So much is worth a commit of its own.
+  private static let heldBytes: Int = 1 << 20
   private static let busyHistoryCount = 1024
   private static let retry = DispatchTimeInterval.milliseconds(1000)
   /// Pruned entries that are deleted at a time, and the pause in between that leaves the disk to commits.
@@ -72,14 +93,22 @@ final class StoreWriter: Sendable {
   /// - Parameters:
   ///   - notes: what is noted of the orders in own entries, by the entries' sequences.
   ///   - history: changes that follow the entries.
-  func keep(_ entries: [SignedEntry], notes: [UInt64: OrderNotes] = [:], history: [StoredHistory] = []) {
-    guard !entries.isEmpty || !history.isEmpty else { return }
-    schedule { state in
+  ///   - isDue: ends the hold.
+  func keep(_ entries: [SignedEntry], notes: [UInt64: OrderNotes] = [:], history: [StoredHistory] = [], isDue: Bool) {
+    guard isDue || !entries.isEmpty || !history.isEmpty else { return }
+    let (mustCommit, mustTime) = state.withLock { state in
       state.history += history
       state.entries += entries
       state.notes.merge(notes) { $1 }
       state.byteCount += entries.reduce(0) { $0 + $1.bytes.count }
       if state.byteCount > Self.maximumBytes { state.isOverBound = true }
+      let mustCommit = isDue || state.byteCount >= Self.heldBytes || state.history.count >= Self.busyHistoryCount / 2
+      return (mustCommit, !mustCommit && !exchange(&state.isHolding, with: true))
+    }
+    if mustCommit { commit() }
+    guard mustTime else { return }
+    queue.asyncAfter(deadline: .now() + .milliseconds(Int(NodeEffect.holdMilliseconds))) { [weak self] in
+      self?.commit { $0.isHolding = false }
     }
   }
 
@@ -93,35 +122,39 @@ final class StoreWriter: Sendable {
   var waiting: (entries: Int, byteCount: Int) { state.withLock { ($0.entries.count, $0.byteCount) } }
 
   /// Queues a proof of fraud.
-  func keep(_ proof: FraudProof) { schedule { $0.proofs.append(proof) } }
+  func keep(_ proof: FraudProof) { commit { $0.proofs.append(proof) } }
 
   /// Queues a record; `done` is called when it is on disk.
   func keep(_ record: StoredRecord, done: @escaping @Sendable () -> Void) {
-    schedule { $0.records.append((record, done)) }
+    commit { $0.records.append((record, done)) }
   }
 
   /// Prunes a feed below `first`, after everything that was queued before.
   func prune(_ author: NodeID, below first: UInt64) {
-    schedule { $0.bases.append(StoredBase(author: author, first: first)) }
+    commit { $0.bases.append(StoredBase(author: author, first: first)) }
   }
 
-  private func schedule(_ change: (inout State) -> Void) {
+  /// Has everything written that waits after `change`.
+  private func commit(after change: (inout State) -> Void = { _ in }) {
     let mustStart = state.withLock { state in
       change(&state)
-      defer { state.isScheduled = true }
-      return !state.isScheduled
+      guard !state.isEmpty else { return false }
+      state.isDue = true
+      return !exchange(&state.isScheduled, with: true)
     }
     if mustStart { queue.async { self.commitWaiting() } }
   }
 
   /// Runs `body` on the store's queue, after one attempt to write everything that was queued before.
   func afterCommits(_ body: @escaping @Sendable (EntryStore) -> Void) {
+    commit()
     queue.async { body(self.store) }
   }
 
   /// Runs `body` on the store's queue once everything that was queued before is on disk, and again later until it returns
   /// true.
   func whenWritten(_ body: @escaping @Sendable (EntryStore) -> Bool) {
+    commit()
     queue.async {
       guard self.state.withLock({ $0.isFailing }) || !body(self.store) else { return }
       self.queue.asyncAfter(deadline: .now() + Self.retry) { [weak self] in self?.whenWritten(body) }
@@ -141,41 +174,45 @@ final class StoreWriter: Sendable {
 
   /// Runs `body` on the store's queue and waits for it.
   func syncAfterCommits<Value>(_ body: (EntryStore) -> Value) -> Value {
-    queue.sync {
+    commit()
+    return queue.sync {
       // The caller needs everything on disk, including what is scheduled behind this call.
       commitWaiting()
       return body(store)
     }
   }
 
+  /// What the next commit writes; nil if nothing is due. It stays queued until it is on disk.
+  private func takeCommit(from state: inout State) -> Commit? {
+    guard state.isDue, !state.isEmpty else {
+      state.isDue = false
+      state.isScheduled = false
+      return nil
+    }
+    var next = Commit(entries: Array(state.entries.prefix(Self.batch)), proofs: state.proofs, records: state.records)
+    if !state.notes.isEmpty {
+      next.notes = next.entries.filter { $0.author == own }.compactMap { state.notes[$0.sequence] }
+    }
+    // Neither a base nor a change of history may be written before the entries that were queued before it.
+    guard next.entries.count == state.entries.count else { return next }
+    next.bases = state.bases
+    next.history = state.history
+    state.isDue = false
+    return next
+  }
+
   private func commitWaiting() {
-    while true {
-      let (entries, proofs, bases, notes, records, history) = state.withLock { state in
-        if state.entries.isEmpty, state.proofs.isEmpty, state.bases.isEmpty, state.records.isEmpty,
-          state.history.isEmpty
-        {
-          state.isScheduled = false
-        }
-        // Neither a base nor a change of history may be written before the entries that were queued before it.
-        let hasAllEntries = state.entries.count <= Self.batch
-        let history = hasAllEntries ? state.history : []
-        let bases = hasAllEntries ? state.bases : []
-        let entries = Array(state.entries.prefix(Self.batch))
-        let notes =
-          state.notes.isEmpty ? [] : entries.filter { $0.author == own }.compactMap { state.notes[$0.sequence] }
-        return (entries, state.proofs, bases, notes, state.records, history)
-      }
-      guard !entries.isEmpty || !proofs.isEmpty || !bases.isEmpty || !records.isEmpty || !history.isEmpty else {
-        return
-      }
+    while let next = state.withLock({ takeCommit(from: &$0) }) {
       let started = MonotonicTime.nanoseconds
       do {
         try store.append(
-          entries.map(\.stored), proofs: proofs.map(\.stored), bases: bases, keys: notes.flatMap(\.keys),
-          pieces: notes.flatMap(\.pieces), records: records.map(\.record), history: history)
+          next.entries.map(\.stored), proofs: next.proofs.map(\.stored), bases: next.bases,
+          keys: next.notes.flatMap(\.keys), pieces: next.notes.flatMap(\.pieces), records: next.records.map(\.record),
+          history: next.history)
       } catch {
         instruments.storeFailures.increment()
         let isNew = state.withLock { state in
+          state.isDue = true
           defer { state.isFailing = true }
           return !state.isFailing
         }
@@ -184,15 +221,15 @@ final class StoreWriter: Sendable {
         return
       }
       instruments.commit.recordNanoseconds(MonotonicTime.nanoseconds - started)
-      instruments.commitEntries.record(entries.count)
+      instruments.commitEntries.record(next.entries.count)
       let (hasRecovered, hasDrained) = state.withLock { state in
-        state.entries.removeFirst(entries.count)
-        state.proofs.removeFirst(proofs.count)
-        state.bases.removeFirst(bases.count)
-        state.records.removeFirst(records.count)
-        state.history.removeFirst(history.count)
-        for entry in entries where entry.author == own { state.notes[entry.sequence] = nil }
-        state.byteCount -= entries.reduce(0) { $0 + $1.bytes.count }
+        state.entries.removeFirst(next.entries.count)
+        state.proofs.removeFirst(next.proofs.count)
+        state.bases.removeFirst(next.bases.count)
+        state.records.removeFirst(next.records.count)
+        state.history.removeFirst(next.history.count)
+        for entry in next.entries where entry.author == own { state.notes[entry.sequence] = nil }
+        state.byteCount -= next.entries.reduce(0) { $0 + $1.bytes.count }
         let hasDrained = state.isOverBound && state.byteCount <= Self.maximumBytes / 2
         if hasDrained { state.isOverBound = false }
         defer { state.isFailing = false }
@@ -200,9 +237,9 @@ final class StoreWriter: Sendable {
       }
       if hasRecovered { report(.recovered) }
       if hasDrained { report(.drained) }
-      for entry in entries where entry.author == own { report(.durable(entry.sequence)) }
-      for record in records { record.done() }
-      if !bases.isEmpty { startPruning(bases) }
+      for entry in next.entries where entry.author == own { report(.durable(entry.sequence)) }
+      for record in next.records { record.done() }
+      if !next.bases.isEmpty { startPruning(next.bases) }
     }
   }
 

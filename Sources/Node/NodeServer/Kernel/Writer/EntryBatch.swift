@@ -23,6 +23,8 @@ struct EntryBatch {
   private var keyedOrders: [(key: IdempotencyKey, order: OrderID)] = []
   /// The labels of the orders in the next own entry.
   private var labels: [StoredHistory] = []
+  /// Whether these entries, and those that the writer holds, are to be written at once.
+  var isDue: Bool = false
 
   /// Notes that the next own entry places an order with a label.
   mutating func note(_ label: OrderLabel, of order: OrderID) { labels.append(.label(label, of: order)) }
@@ -50,7 +52,7 @@ struct EntryBatch {
 
   /// Hands all entries to the disk together.
   mutating func write(to writer: StoreWriter) {
-    writer.keep(entries, notes: notes, history: history)
+    writer.keep(entries, notes: notes, history: history, isDue: exchange(&isDue, with: false))
     history = []
     entries.removeAll(keepingCapacity: true)
     notes = [:]

@@ -75,7 +75,7 @@ extension NodeRuntime {
       return .receipt(price, bytes: receipt.encoded(), expiry: nil, isRecovered: false)
     }
     keepEntries()
-    writer.keep([], history: rows)
+    writer.keep([], history: rows, isDue: true)
   }
 
   /// Brings a node's feed back from the archive if it is there, so that its record is complete for a minute.

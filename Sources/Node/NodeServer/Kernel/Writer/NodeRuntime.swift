@@ -316,7 +316,10 @@ final class NodeRuntime {
   }
 
   /// Adds to the log of activity. What an observer adds for an own entry shares the commit of that entry.
-  func log(_ activity: [StoredActivity]) { toWrite.append(activity.map(StoredHistory.activity)) }
+  func log(_ activity: [StoredActivity]) {
+    toWrite.append(activity.map(StoredHistory.activity))
+    if !activity.isEmpty { toWrite.isDue = true }
+  }
 
   /// Hands the entries so far to the disk.
   func keepEntries() { toWrite.write(to: writer) }
@@ -363,6 +366,7 @@ final class NodeRuntime {
       }
       if entry.author == own, core.state == .recovering { announce(.foundOwnEntry) }
       toWrite.append(entry, isOwn: entry.author == own)
+    case .commit: toWrite.isDue = true
     case .prune(let author, let first):
       keepEntries()
       writer.prune(author, below: first)
@@ -395,6 +399,7 @@ final class NodeRuntime {
     case .profileRefused(let reason): logger.error("could not publish the profile", metadata: ["why": "\(reason)"])
     case .callRoll(let nodes): onRollCall(nodes)
     case .restChanged(let state):
+      toWrite.isDue = true
       resting.store(state == .resting, ordering: .relaxed)
       transport?.setRefusesConnections(state == .resting)
       announce(.restChanged(state))
