@@ -78,7 +78,7 @@ extension OrderBook {
       core.forEachResting(gpuClass, isBid: side == .bid) { order in
         let record = core.records[order]
         guard core.expires(order, after: time), !skipped.contains(record.owner) else { return true }
-        if let slots, Int64(record.end) <= slots.start.index || slots.end.index <= Int64(record.start) { return true }
+        guard record.overlaps(slots) else { return true }
         found.append(core.orders[order])
         return found.count < limit
       }

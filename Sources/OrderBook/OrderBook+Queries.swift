@@ -27,8 +27,10 @@ extension OrderBook {
   }
 
   /// The offers of the book's own owner, open or not, the earliest first. O(those offers).
-  public func ownOffers() -> [OrderState] {
-    read { core in core.ownOffers.map { core.state($0) } }
+  ///
+  /// - Parameter slots: leaves out those whose windows share no slot with these, at little cost.
+  public func ownOffers(during slots: SlotRange? = nil) -> [OrderState] {
+    read { core in core.ownOffers.filter { core.records[$0].overlaps(slots) }.map { core.state($0) } }
   }
 
   /// Whether any order of `owner` is in the book, open or not. O(1).

@@ -199,3 +199,10 @@ struct OrderDetails: Sendable {
   /// The whole order, when it is exotic.
   var exotic: Order?
 }
+
+extension OrderRecord {
+  /// Whether its window may share a slot with these; true for nil.
+  func overlaps(_ slots: SlotRange?) -> Bool {
+    flags.contains(.exotic) || slots.map { $0.start.index < Int64(end) && Int64(start) < $0.end.index } ?? true
+  }
+}

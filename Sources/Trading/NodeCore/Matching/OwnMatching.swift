@@ -19,6 +19,8 @@ struct OwnMatching: Sendable {
   private(set) var reopened: Set<OrderID> = []
   /// Own bids that wait until the open purchase is decided, since there is one at a time.
   private(set) var waiting: Set<OrderID> = []
+  /// Own orders that wait until the makers of their matches have answered a call.
+  private var awaitingCalls: Set<OrderID> = []
   /// Own immediate orders in the book. They are matched once, when they are placed, and cancelled as soon as none of
   /// their trades is undecided.
   private(set) var immediate: Set<OrderID> = []
@@ -106,11 +108,23 @@ struct OwnMatching: Sendable {
   mutating func matched(_ id: OrderID) {
     due.remove(id)
     waiting.remove(id)
+    awaitingCalls.remove(id)
     unmatched.remove(id)
   }
 
   /// Notes that an own order cannot be matched now. An immediate one keeps its turn.
   mutating func postpone(_ id: OrderID) { due.remove(id) }
+
+  /// Notes that an own order cannot be matched before some calls are answered.
+  mutating func awaitCalls(_ id: OrderID) {
+    postpone(id)
+    awaitingCalls.insert(id)
+  }
+
+  /// Matches the orders that have waited for calls: one is answered.
+  mutating func noteAnswer() {
+    for id in exchange(&awaitingCalls, with: []) { match(id) }
+  }
 
   /// Notes that the own orders which cross a counter-order are to be matched, until one of them takes from it.
   mutating func reopen(_ counter: OrderID) { reopened.insert(counter) }

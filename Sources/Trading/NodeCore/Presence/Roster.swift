@@ -157,15 +157,18 @@ struct Roster: Sendable {
     for node in nodes where presence(of: node, among: peers) == nil { rollCall.call(node, now: now) }
   }
 
-  mutating func note(_ answers: [NodeID: Presence], among peers: PeerTable, now: Timestamp) -> Bool {
-    var hasNews = false
+  /// What answers to calls have shown. A first one concerns only the orders that wait for it.
+  enum CallNews: Comparable { case nothingNew, firstAnswer, changedAnswer }
+
+  mutating func note(_ answers: [NodeID: Presence], among peers: PeerTable, now: Timestamp) -> CallNews {
+    var news = CallNews.nothingNew
     // Each node is looked at by itself, so the order of this loop has no effect.
     for (node, answer) in answers {
       let before = rollCall[node]
       rollCall.note(peers[node]?.presence ?? answer, of: node, now: now)
-      if rollCall[node] != before { hasNews = true }
+      if rollCall[node] != before { news = max(news, before == nil ? .firstAnswer : .changedAnswer) }
     }
-    return hasNews
+    return news
   }
 
   mutating func makeCalls(now: Timestamp, into effects: inout [NodeEffect]) -> Bool {

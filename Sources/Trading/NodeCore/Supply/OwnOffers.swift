@@ -144,10 +144,14 @@ public struct OwnOffers {
   }
 
   /// The offers of a machine's own hours that have something left, the earliest first.
-  func openOwnOffers(on name: MachineName, now: Timestamp) -> [(id: OrderID, offer: Offer)] {
+  ///
+  /// - Parameter slots: it may leave out the offers of other slots.
+  func openOwnOffers(on name: MachineName, during slots: SlotRange? = nil, now: Timestamp) -> [(
+    id: OrderID, offer: Offer
+  )] {
     let states =
       machine.cluster == nil
-      ? exchange.book.ownOffers()
+      ? exchange.book.ownOffers(during: slots)
       : machine.placements.offers(on: name).compactMap(exchange.book.state).sorted {
         $0.order.priority < $1.order.priority
       }
@@ -164,7 +168,9 @@ public struct OwnOffers {
     with offer: Offer, less cutouts: [OfferBlock] = [], replacing id: OrderID?, on name: MachineName, at time: Timestamp
   ) -> Int64 {
     var others: [OrderID: Offer] = [:]
-    for open in openOwnOffers(on: name, now: time) where open.id != id { others[open.id] = open.offer }
+    for open in openOwnOffers(on: name, during: offer.window, now: time) where open.id != id {
+      others[open.id] = open.offer
+    }
     return machine.promised(
       with: offer, less: cutouts, id: id, besides: others, cutouts: exchange.ownCutouts, on: name,
       from: genesis.slot(startingFrom: time))

@@ -176,7 +176,11 @@ struct Trader: Sendable {
   }
 
   mutating func note(_ answers: [NodeID: Presence], among peers: PeerTable, now: Timestamp) {
-    if roster.note(answers, among: peers, now: now) { matchAgain() }
+    switch roster.note(answers, among: peers, now: now) {
+    case .nothingNew: break
+    case .firstAnswer: matching.noteAnswer()
+    case .changedAnswer: matchAgain()
+    }
   }
 
   private mutating func noteSignOfLife(of node: NodeID, in feeds: Feeds) {
@@ -783,7 +787,7 @@ extension Trader {
       before: matches, of: order, in: exchange.book, feeds: node.feeds, peers: node.peers, now: now)
     guard !nodes.isEmpty else { return false }
     roster.call(nodes, among: node.peers, now: now)
-    matching.postpone(id)
+    matching.awaitCalls(id)
     return true
   }
 
