@@ -60,7 +60,7 @@ struct CommandInterpreterTests {
   @Test("a console that knows only the latest trades takes no earlier one for news")
   func earlierFills() {
     let known = FakeNode.trade("aa", role: .buyer, state: .settled)
-    var notices = FillNotices(after: [known], areAll: false)
+    var notices = FillNotices(after: [known], sinceMs: known.deadlineMs + 1)
     var other = FakeNode.trade("bb", role: .buyer, state: .settled)
     #expect(notices.isNews(other) == false)
     other.settledMs = known.deadlineMs + 1

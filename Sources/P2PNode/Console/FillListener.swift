@@ -86,11 +86,12 @@ actor FillListener {
   /// Trades that are settled when the console opens are not announced, nor are leases at the point where they are.
   private func begin() async throws(NodeClientError) {
     guard fills == nil else { return }
+    let nowMs = try await interpreter.client.call(API.status).timeMs
     let latest = try await interpreter.client.call(API.trades, query: ["limit": ListPage.shownCount])
-    fills = FillNotices(after: latest, areAll: latest.count < ListPage.shownCount)
     let recent = (try? await recentRentals()) ?? []
-    rentals = RentalNotices(
-      after: recent, sinceMs: recent.count < ListPage.shownCount ? 0 : interpreter.now.milliseconds)
+    // Where a list is cut, only the time tells what is new.
+    fills = FillNotices(after: latest, sinceMs: latest.count < ListPage.shownCount ? 0 : nowMs)
+    rentals = RentalNotices(after: recent, sinceMs: recent.count < ListPage.shownCount ? 0 : nowMs)
     guard let known = try? await interpreter.client.call(API.accounts) else { return }
     accounts = AccountNotices(after: known)
     topics.append(.accounts)

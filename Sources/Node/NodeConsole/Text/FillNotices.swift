@@ -6,10 +6,9 @@ public struct FillNotices: Sendable {
   public let sinceMs: Int64
   private var known: Set<String> = []
 
-  /// The settled ones of the latest `trades` are already known.
-  public init(after trades: [TradeDocument], areAll: Bool = true) {
-    // A trade is accepted by its deadline, and those that are left out have earlier deadlines.
-    sinceMs = areAll ? 0 : (trades.first?.deadlineMs ?? 0) + 1
+  /// The settled ones of `trades` are already known.
+  public init(after trades: [TradeDocument], sinceMs: Int64 = 0) {
+    self.sinceMs = sinceMs
     for trade in trades { _ = isNews(trade) }
   }
 
