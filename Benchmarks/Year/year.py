@@ -87,7 +87,7 @@ def main(program: str, folders: list[str], word: str) -> None:
             for name, case in itertools.chain(*sources):
                 if word in f"{role}/{name}":
                     report(f"{role}/{name}", [cost(case, subject) for subject in sizes])
-        if word not in "trade":
+        if word and "trade" not in word:
             return
         for provider in roles["provider"]:
             provider.call("POST", "orders", terms("offer", 60, 1))

@@ -130,6 +130,12 @@ public typealias NoisePublicKey = Identifier<NoiseKeyTag>
 public typealias Digest = Identifier<DigestTag>
 
 extension Identifier {
+  /// The same bytes as the name of another kind of thing.
+  @inlinable
+  public init(retagging other: Identifier<some Any>) {
+    self.init(word0: other.word0, word1: other.word1, word2: other.word2, word3: other.word3)
+  }
+
   /// The ids that begin with some hexadecimal digits; nil for any other text.
   public static func range(beginningWith digits: String) -> ClosedRange<Self>? {
     let bounds = ["0", "f"].compactMap { Self(hex: digits + String(repeating: $0, count: max(0, 64 - digits.count))) }

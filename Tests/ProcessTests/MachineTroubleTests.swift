@@ -59,6 +59,7 @@ extension NodeProcessTests {
           return open.map(\.priceMicros) == [2_000_000, 5_000_000] ? open : nil
         }
         #expect(resumed[0].endMs == kept.endMs && resumed.allSatisfy { $0.attributes == kept.attributes })
+        #expect(try await node.client.call(API.orders, query: ["state": "open"]).map(\.id) == resumed.map(\.id))
         try await eventually("the recovery is told") { try told(node).last?.hasPrefix("machine_down resolved") == true }
         #expect(try await node.client.call(API.status).trouble == nil)
 

@@ -60,6 +60,6 @@ struct ListingTests {
       described += slice.count
       return slice.filter { $0.isMultiple(of: 2) }
     }
-    #expect(found == [990, 992, 994, 996, 998] && described == 10)
+    #expect(found == [990, 992, 994, 996, 998] && described == 5 + ListPage.sliceCount)
   }
 }

@@ -11,9 +11,10 @@ extension Lease {
 
   /// Replaces the setup with one that lacks the renter's own variables, so that neither node keeps a token.
   mutating func eraseSecrets(_ signer: LeaseSigner, now: Timestamp) {
-    guard var setup = record.setup?.setup else { return }
+    guard var setup = record.setup?.setup, !setup.environment.isEmpty else { return }
     let variables = Dictionary(setup.environment.map { ($0.name, $0.value) }) { $1 }
     let secrets = LeaseSetupDocument(environment: variables).secretVariables
+    guard !secrets.isEmpty else { return }
     setup.environment.removeAll { secrets.contains($0.name) }
     setUp(setup, signer, now: now)
   }

@@ -12,6 +12,9 @@ extension LedgerCore {
   /// The own offers that sell on the hours of a purchase.
   public func sublets(of trade: TradeID) -> Set<OrderID> { byHand.sublets[trade] }
 
+  /// The purchases of which this node has offered hours again, in any order.
+  public var subletPurchases: some Collection<TradeID> { byHand.sublets.keys }
+
   /// Whether a trade is known to have no lease.
   public func isByHand(_ sale: Sale) -> Bool {
     guard leases.lease(sale.trade) == nil, let charge = accounts.charge(of: sale) else { return false }

@@ -42,6 +42,11 @@ extension AccountCore {
   /// The trades with all owners, in any order.
   public var charges: [Charge] { accounts.values.flatMap(\.journal.charges.values) }
 
+  /// Those whose ids are in a range. It compares only the ids of the others.
+  public func charges(in range: ClosedRange<TradeID>) -> [Charge] {
+    journals.flatMap { journal in journal.charges.keys.filter(range.contains).compactMap { journal.charges[$0] } }
+  }
+
   /// The journals of all accounts, in any order.
   public var journals: [Journal] { accounts.values.map(\.journal) }
 

@@ -9,10 +9,11 @@ extension Journal {
   ///
   /// - Complexity: O(n log n) in the account's entries.
   func sales(by seller: AccountSide, _ rules: LeaseRules, claims: ClaimBook) -> [SalesEntry] {
-    let leases = charges.values.filter { $0.isBilled && provider(of: $0) == seller }
-      .sorted { $0.sale.trade < $1.sale.trade }
+    // Charges are too large to be sorted themselves.
+    let trades = charges.compactMap { $1.isBilled && provider(of: $1) == seller ? $0 : nil }
+    let leases = trades.sorted().lazy.compactMap { charges[$0] }
     let adjustments = attributedCorrections(rules).filter { $0.seller == seller }
-    return leases.map { SalesEntry(.lease($0), claimedMicros: claim(for: $0)) }
+    return Array(leases.map { SalesEntry(.lease($0), claimedMicros: claim(for: $0)) })
       + adjustments.map { SalesEntry($0.source) } + claimSales(by: seller, claims: claims)
   }
 

@@ -56,10 +56,8 @@ public struct Revenue: Sendable {
   /// - Complexity: O(n log n) in the account's entries, and O(n) more for each correction.
   init(of seller: AccountSide, in journal: Journal, entries: [SalesEntry], claims: Claims, _ rules: LeaseRules) {
     self.entries = entries
-    let charges = journal.charges.values.filter { journal.provider(of: $0) == seller }
-      .sorted { ($0.finalTime, $0.sale.trade) < ($1.finalTime, $1.sale.trade) }
     addSales(in: journal)
-    addAdmissions(for: charges, in: journal, rules)
+    addAdmissions(to: seller, in: journal, rules)
     addFinancing(owedTo: seller, in: journal)
     debts.sort { $0.time < $1.time }
     applyDiscounts(sparing: claims.resales)
@@ -118,7 +116,10 @@ public struct Revenue: Sendable {
 
   /// A correction names no trade. An admitted debt belongs to the oldest trades that no reading covers, and then to
   /// hours that were delivered by hand and waived. Otherwise a claim would get nothing of what was paid for those.
-  private mutating func addAdmissions(for charges: [Charge], in journal: Journal, _ rules: LeaseRules) {
+  private mutating func addAdmissions(to seller: AccountSide, in journal: Journal, _ rules: LeaseRules) {
+    guard entries.contains(where: { if case .unmeteredSale = $0.source { true } else { false } }) else { return }
+    let charges = journal.charges.values.filter { journal.provider(of: $0) == seller }
+      .sorted { ($0.finalTime, $0.sale.trade) < ($1.finalTime, $1.sale.trade) }
     let waived = charges.filter { $0.isByHand && journal.waived[$0.sale.trade] != nil }
     var uncovered = charges.map { charge in
       min(journal.uncoveredMicros(of: charge), max(0, charge.sale.terms.total.micros - journal.cost(of: charge)))

@@ -11,7 +11,7 @@ extension LeaseDocument {
   /// The document of a trade. Where people hand the machine over, only time says anything about its state.
   package init(_ sale: Sale, role: Role, host: String, in ledger: LedgerCore, now: Timestamp) {
     let terms = sale.terms
-    let state: State = now < terms.start ? .scheduled : now < terms.end ? .preparing : .ended
+    let state = State(of: sale, in: ledger, now: now)
     self.init(
       id: sale.trade.hex, host: host, role: role, counterparty: (role == .provider ? terms.buyer : terms.provider).hex,
       state: state, gpuClass: terms.gpuClass, gpus: Int64(terms.gpus), startMs: terms.start.milliseconds,
@@ -30,12 +30,9 @@ extension LeaseDocument {
     if terms.tier == .interruptible { self.terms?.restrictToInterruptibleHours() }
     if let lease = ledger.leases.lease(sale.trade) {
       addStatus(of: lease, in: ledger, now: now)
-    } else if let record = ledger.accounts.charge(of: sale)?.record, record.isByHand, record.hasEnd,
-      record.reading == nil
-    {
-      self.state = .failed
+    } else if state == .failed {
       isCancelled = true
-      isAgreed = record.agreedEnd != nil
+      isAgreed = ledger.accounts.charge(of: sale)?.record.agreedEnd != nil
       reason = "the renter ended it"
     } else if ledger.canCancelByHand(sale, now: now) {
       costMicros = 0
@@ -45,7 +42,6 @@ extension LeaseDocument {
 
   /// Adds the state of a lease that a worker delivers, and what it costs its renter.
   private mutating func addStatus(of lease: LeaseView, in ledger: LedgerCore, now: Timestamp) {
-    state = State(name: lease.state(now: now).name)
     readyMs = lease.record.ready?.check?.time.milliseconds
     devices = (lease.record.ready?.ready.gpus ?? []).map(LeasedGPUDocument.init)
     speed = lease.record.speedReport
@@ -120,4 +116,19 @@ extension LeaseState {
 
 extension EarlyEndDocument {
   package init(_ term: EarlyEndTerm) { self = term == .timeUsed ? .used : .window }
+}
+
+extension LeaseDocument.State {
+  /// A trade that is delivered by hand goes by the clock, and fails only by being cancelled.
+  package init(of sale: Sale, in ledger: LedgerCore, now: Timestamp) {
+    if let lease = ledger.leases.lease(sale.trade) {
+      self.init(name: lease.state(now: now).name)
+    } else if let record = ledger.accounts.charge(of: sale)?.record, record.isByHand, record.hasEnd,
+      record.reading == nil
+    {
+      self = .failed
+    } else {
+      self = now < sale.terms.start ? .scheduled : now < sale.terms.end ? .preparing : .ended
+    }
+  }
 }

@@ -30,11 +30,12 @@ package struct MonthlySpending: Sendable {
   /// - Complexity: O(the ledger's trades and Lightning payments).
   package func micros(with ledger: LedgerCore, now: Timestamp) -> Int64 {
     let accounts = ledger.accounts
-    let known = Set(recentPurchases + accounts.charges.map(\.sale.terms))
-    let purchases = known.filter { terms in
+    func counts(_ terms: Terms) -> Bool {
       times.contains(terms.deadline) && accounts.ownKeys.contains(terms.buyer)
         && !accounts.ownKeys.contains(terms.provider)
     }
+    let charged = accounts.journals.flatMap { $0.charges.values.lazy.map(\.sale.terms).filter(counts) }
+    let purchases = Set(recentPurchases.filter(counts) + charged)
     let leaseMicros = purchases.sum { ledger.cost(ofPurchase: $0, now: now).micros }
     let gasMicros = accounts.gasCosts.filter { times.contains($0.time) }.sum(\.micros)
     let routingMicros = accounts.lightningStatus.routingFees.filter { times.contains($0.time) }.sum(\.micros)

@@ -208,7 +208,7 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   }
 
   /// Whether the lease is over.
-  public var isOver: Bool { state == .ended || state == .failed }
+  public var isOver: Bool { state.isOver }
 
   /// Whether the provider of a rented lease that should be usable does not answer.
   public var isSilent: Bool { role == .renter && state == .ready && path?.kind == .unreachable }
@@ -335,8 +335,9 @@ extension API {
 }
 
 extension LeaseDocument.State {
+  /// Whether nothing more happens in it.
+  public var isOver: Bool { self == .ended || self == .failed }
+
   /// The value of the parameter `state` that asks for all that is not over.
-  public static var live: String {
-    knownCases.filter { $0 != .ended && $0 != .failed }.map(\.rawValue).joined(separator: ",")
-  }
+  public static var live: String { knownCases.filter { !$0.isOver }.map(\.rawValue).joined(separator: ",") }
 }

@@ -11,22 +11,19 @@ public struct IdentifierPrefix: Hashable, Sendable {
   /// The same with a node's name. The id comes first, so that a narrow column never leaves only the name.
   public static func short(_ id: String, named name: String?) -> String { short(id) + (name.map { " (\($0))" } ?? "") }
 
-  private let digits: [UInt8]
+  private let digests: ClosedRange<Digest>
 
   /// The digits, in upper or lower case; nil when they are too few, too many or not hexadecimal.
   public init?(_ text: some StringProtocol) {
-    guard (Self.shortest...64).contains(text.utf8.count) else { return nil }
-    digits = text.utf8.compactMap { Hex.digit(ofCharacter: $0) }
-    guard digits.count == text.utf8.count else { return nil }
+    guard text.utf8.count >= Self.shortest, let range = Digest.range(beginningWith: String(text)) else { return nil }
+    digests = range
+  }
+
+  /// The ids that begin with these digits.
+  public func range<Tag>() -> ClosedRange<Identifier<Tag>> {
+    Identifier(retagging: digests.lowerBound)...Identifier(retagging: digests.upperBound)
   }
 
   /// Whether `id` begins with these digits.
-  public func matches<Tag>(_ id: Identifier<Tag>) -> Bool {
-    id.withBytes { bytes in
-      digits.indices.allSatisfy { index in
-        let byte = bytes[index / 2]
-        return digits[index] == (index.isMultiple(of: 2) ? byte >> 4 : byte & 15)
-      }
-    }
-  }
+  public func matches<Tag>(_ id: Identifier<Tag>) -> Bool { digests.contains(Digest(retagging: id)) }
 }

@@ -143,9 +143,11 @@ final class Portfolio: Sendable {
   @LedgerActor func heldHours() -> [Holding] {
     let core = ledger.core
     let now = clock.now
-    let byHand = core.sales.trades.compactMap { core.sales[$0].flatMap { Subletting($0, in: core) } }
-    return core.leases.leases.compactMap { Holding($0, in: core, now: now) }
-      + byHand.compactMap { Holding($0, now: now) }
+    let trades = Set(core.liveSales.map(\.trade) + ledger.claimedLeases + core.subletPurchases)
+    return trades.compactMap { trade in
+      if let lease = core.leases.lease(trade) { return Holding(lease, in: core, now: now) }
+      return core.sales[trade].flatMap { Subletting($0, in: core) }.flatMap { Holding($0, now: now) }
+    }
   }
 
   func documents(of holdings: [Holding]) async -> [HoldingDocument] {

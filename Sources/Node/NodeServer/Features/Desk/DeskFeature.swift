@@ -39,9 +39,10 @@ struct DeskFeature: NodeFeature {
   @LedgerActor private func openSales(with label: OrderLabel? = nil) -> [PricedHours] {
     let core = ledger.core
     let now = ledger.clock.now
-    return core.sales.trades.compactMap { trade in
-      guard let sale = core.leases.lease(trade)?.sale ?? core.sales[trade], now < sale.terms.end,
-        core.accounts.ownKeys.contains(sale.terms.provider), core.accounts.charge(of: sale)?.record.hasEnd != true,
+    return core.liveSales.compactMap { listed in
+      let sale = core.leases.lease(listed.trade)?.sale ?? listed
+      guard now < sale.terms.end, core.accounts.ownKeys.contains(sale.terms.provider),
+        core.accounts.charge(of: sale)?.record.hasEnd != true,
         label?.selects(node.labels[sale.terms.offer]) != false
       else { return nil }
       return PricedHours(

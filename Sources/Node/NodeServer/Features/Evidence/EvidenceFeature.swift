@@ -82,8 +82,8 @@ struct EvidenceFeature: NodeFeature {
   private func subject(named text: String) async throws -> EvidenceWriter.Subject {
     let query = try IdentifierQuery("lease or claim", text)
     let files = await portfolio.files(matching: query)
-    let charges = await ledger.read { $0.charges.filter { query.matches($0.sale.trade) } }
-    let ids = files.map(\.id) + charges.compactMap { Digest(bytes: $0.sale.trade.bytes) }
+    let charges = await ledger.read { $0.charges(in: query.range()) }
+    let ids = files.map(\.id) + charges.map { Digest(retagging: $0.sale.trade) }
     try query.only(among: ids, hint: "`leases all` and `holdings all` list them")
     return files.first.map(EvidenceWriter.Subject.claim) ?? .lease(charges[0])
   }

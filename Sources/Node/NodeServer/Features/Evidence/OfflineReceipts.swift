@@ -34,7 +34,7 @@ package struct OfflineReceipts {
     for handover in ledger.accounts.watchedKeys.flatMap(core.handovers(of:)) {
       ledger.handle(handover, now: now, into: &effects)
     }
-    return ledger.accounts.chargeDocuments(rentalIDs: ledger.rentalIDs, now: now)
+    return ledger.accounts.chargeDocuments(of: ledger.accounts.billedTrades, rentalIDs: ledger.rentalIDs, now: now)
   }
 
   /// Reads the store in a data directory.

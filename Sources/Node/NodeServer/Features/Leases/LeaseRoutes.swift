@@ -184,7 +184,7 @@ struct LeaseStates: Sendable {
   init(_ request: RouteRequest<some Any>) throws {
     states = try request.words("state", among: LeaseDocument.State.knownCases.map(\.rawValue))?
       .map(LeaseDocument.State.init(name:))
-    needsOnlyLive = states?.contains { $0 == .ended || $0 == .failed } == false && request.query("before") == nil
+    needsOnlyLive = states?.contains(where: \.isOver) == false && request.query("before") == nil
   }
 
   func includes(_ state: LeaseDocument.State) -> Bool { states?.contains(state) ?? true }

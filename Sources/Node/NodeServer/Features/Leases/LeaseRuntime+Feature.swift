@@ -62,17 +62,27 @@ nonisolated extension LeaseRuntime: NodeFeature {
   func apply(_ settings: NodeSettings) async { await declare(settings.section()) }
 
   func samples() async -> [MetricSample] {
-    let leases = await leases(matching: "")
+    let (tally, problemCount) = await tally()
     let counts = LeaseDocument.Role.knownCases.flatMap { role in
       LeaseDocument.State.knownCases.map { state in
-        let count = leases.count { $0.role == role && $0.state == state }
-        return MetricSample("p2pnode_leases", [role.rawValue, state.rawValue], count)
+        MetricSample("p2pnode_leases", [role.rawValue, state.rawValue], tally[role]?[state] ?? 0)
       }
     }
     return counts + [
-      MetricSample("p2pnode_lease_problems", leases.count { !$0.isOver && $0.problem != nil }),
+      MetricSample("p2pnode_lease_problems", problemCount),
       MetricSample("p2pnode_worker_connected", isTrue: worker?.isConnected ?? false),
     ]
+  }
+
+  /// Only the live leases are worth a whole document.
+  @LedgerActor private func tally() -> (leases: [LeaseDocument.Role: [LeaseDocument.State: Int]], problemCount: Int) {
+    let now = clock.now
+    var counts: [LeaseDocument.Role: [LeaseDocument.State: Int]] = [:]
+    for sale in sales.matching("") {
+      let state = LeaseDocument.State(of: sale, in: ledger.core, now: now)
+      counts[sale.terms.provider == own ? .provider : .renter, default: [:]][state, default: 0] += 1
+    }
+    return (counts, ledger.core.liveSales.map { document($0, now: now) }.count { !$0.isOver && $0.problem != nil })
   }
 
   func makeEventSource() async -> (any EventSource)? {

@@ -130,7 +130,7 @@ struct RentalFeature: NodeFeature {
     let query = try IdentifierQuery("lease", digits)
     var found = leases.ledger.core.sales(named: query.text).filter(isVisible)
     if found.isEmpty {
-      found = leases.ledger.core.accounts.charges.map(\.sale).filter { query.matches($0.trade) && isVisible($0) }
+      found = leases.ledger.core.accounts.charges(in: query.range()).map(\.sale).filter(isVisible)
     }
     let trade = try query.only(among: found.map(\.trade), hint: "`leases` lists them")
     return found.filter { $0.trade == trade }[0]

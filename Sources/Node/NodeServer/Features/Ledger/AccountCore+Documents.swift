@@ -7,6 +7,12 @@ import NodeAPI
 import NodeCrypto
 import Settlement
 
+/// Where a charge is found.
+struct BilledTrade: Sendable {
+  let trade: TradeID
+  let counterparty: NodeID
+}
+
 /// Accounts as the API shows them.
 extension AccountCore {
   /// All accounts, the largest balance first.
@@ -17,17 +23,24 @@ extension AccountCore {
   }
 
   /// The charges for all leases, in the order of their ids. A trade that is delivered by hand has one once it is billed.
-  func chargeDocuments(rentalIDs: [TradeID: TradeID], now: Timestamp) -> [ChargeDocument] {
-    let documents = journals.flatMap { journal in
-      journal.charges.values.filter(\.isBilled).map { charge in
-        let hasEnded = charge.record.hasEnd || charge.stopTime <= now
-        return ChargeDocument(
-          trade: charge.sale.trade.hex, rental: (rentalIDs[charge.sale.trade] ?? charge.sale.trade).hex,
-          chargedMicros: journal.bill(for: charge),
-          deliveredGpuSeconds: charge.deliveredGPUSeconds, endedMs: hasEnded ? charge.stopTime.milliseconds : nil)
-      }
+  var billedTrades: [BilledTrade] {
+    counterparties.flatMap { node in
+      journal(of: node).charges.compactMap { $1.isBilled ? BilledTrade(trade: $0, counterparty: node) : nil }
+    }.sorted { $0.trade < $1.trade }
+  }
+
+  func chargeDocuments(of trades: some Sequence<BilledTrade>, rentalIDs: [TradeID: TradeID], now: Timestamp)
+    -> [ChargeDocument]
+  {
+    trades.compactMap { billed in
+      let journal = journal(of: billed.counterparty)
+      guard let charge = journal.charges[billed.trade] else { return nil }
+      let hasEnded = charge.record.hasEnd || charge.stopTime <= now
+      return ChargeDocument(
+        trade: billed.trade.hex, rental: (rentalIDs[billed.trade] ?? billed.trade).hex,
+        chargedMicros: journal.bill(for: charge),
+        deliveredGpuSeconds: charge.deliveredGPUSeconds, endedMs: hasEnded ? charge.stopTime.milliseconds : nil)
     }
-    return documents.sorted { $0.trade < $1.trade }
   }
 
   func statusDocument(now: Timestamp) -> LedgerStatusDocument {

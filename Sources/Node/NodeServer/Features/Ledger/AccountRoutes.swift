@@ -37,8 +37,9 @@ struct AccountRoutes: Sendable {
     routes.add(API.declinePayment) { try await ledger.answer(payment($0), wasReceived: false) }
     routes.addList(API.charges) { request in
       let (accounts, rentalIDs) = await LedgerActor.run { (ledger.core.accounts, ledger.core.rentalIDs) }
-      let charges = accounts.chargeDocuments(rentalIDs: rentalIDs, now: ledger.clock.now)
-      return Listing(try request.page(of: charges, id: \.trade))
+      return Listing(try request.page(of: accounts.billedTrades, id: \.trade.hex)) {
+        accounts.chargeDocuments(of: $0, rentalIDs: rentalIDs, now: ledger.clock.now)
+      }
     }
     routes.add(API.earnings) { _ in
       let (log, accounts) = await LedgerActor.run { (ledger.service, ledger.core.accounts) }

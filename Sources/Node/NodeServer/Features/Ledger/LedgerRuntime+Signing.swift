@@ -94,7 +94,7 @@ extension LedgerRuntime {
   /// Confirms the delivery of the purchase whose id begins with `digits`.
   func confirmDelivery(_ digits: String) async throws -> AccountLineDocument {
     let query = try IdentifierQuery("trade", digits)
-    let found = core.accounts.charges.map(\.sale).filter { query.matches($0.trade) }
+    let found = core.accounts.charges(in: query.range()).map(\.sale)
     let trade = try query.only(among: found.map(\.trade), hint: "`accounts NODE` lists them")
     let provider = found[0].terms.provider
     let paymentCount = core.accounts.journal(of: provider).payments.count

@@ -52,10 +52,9 @@ extension DocumentBuilder {
   }
 
   private func crossesOwnOffer(_ bid: Bid) -> Bool {
-    core.book.ownOffers().contains { state in
+    core.book.ownOffers(during: bid.window).contains { state in
       guard state.isOpen, case .offer(let offer) = state.order.body else { return false }
       return offer.price <= bid.price && offer.expiry > now && bid.gpuClasses.contains(offer.gpuClass)
-        && offer.window.common(with: bid.window) != nil
     }
   }
 

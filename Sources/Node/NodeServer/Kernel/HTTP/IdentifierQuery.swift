@@ -19,10 +19,7 @@ struct IdentifierQuery: Sendable {
   }
 
   /// The ids that begin with the digits.
-  func range<Tag>() -> ClosedRange<Identifier<Tag>> {
-    guard let range = Identifier<Tag>.range(beginningWith: text) else { preconditionFailure("the digits are checked") }
-    return range
-  }
+  func range<Tag>() -> ClosedRange<Identifier<Tag>> { prefix.range() }
 
   func matches<Tag>(_ id: Identifier<Tag>) -> Bool { prefix.matches(id) }
 

@@ -46,7 +46,8 @@ extension Array {
     var rest = self[...]
     var reversed: [Item] = []
     while reversed.count < limit, !rest.isEmpty {
-      let slice = rest.suffix(Swift.min(limit, ListPage.sliceCount))
+      // If the first slice was not enough, many are left out.
+      let slice = rest.suffix(rest.count == count ? Swift.min(limit, ListPage.sliceCount) : ListPage.sliceCount)
       rest.removeLast(slice.count)
       reversed += await describe(slice).reversed()
     }
