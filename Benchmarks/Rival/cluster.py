@@ -30,6 +30,9 @@ async def wait_for(condition: Callable[[], Awaitable[bool]], *passing: type[Exce
 class Cluster(abc.ABC):
     """The first server has the buyer, the second the seller, and the others only keep copies."""
 
+    # By then, a server has written what it held back.
+    settling_seconds: float
+
     def __init__(self, program: str, folder: Path, size: int, cleanup: contextlib.AsyncExitStack) -> None:
         self.program = program
         self.folders = [folder / str(number) for number in range(size)]

@@ -25,8 +25,7 @@ ORDERS_IN_FLIGHT = 64
 RECEIPT_PAUSE_SECONDS = 0.1
 # The reference market's rate.
 TRADES_PER_SECOND = 0.6
-# Both systems have written what they held back by then.
-SETTLING_SECONDS = 11
+IDLE_SECONDS = 10
 
 Figures = dict[str, float]
 
@@ -43,11 +42,11 @@ async def receipts(cluster: Cluster, count: int) -> Figures:
 
 
 async def disk(cluster: Cluster, count: int) -> Figures:
-    await asyncio.sleep(SETTLING_SECONDS)
+    await asyncio.sleep(cluster.settling_seconds)
     before = cluster.bystander_bytes()
     for _ in range(count):
         await asyncio.gather(asyncio.wait_for(cluster.trade(), PATIENCE_SECONDS), asyncio.sleep(1 / TRADES_PER_SECOND))
-    await asyncio.sleep(SETTLING_SECONDS)
+    await asyncio.sleep(cluster.settling_seconds)
     return {"bytes": (cluster.bystander_bytes() - before) / count}
 
 
@@ -62,18 +61,18 @@ async def orders(cluster: Cluster, count: int) -> Figures:
     before = cluster.processor_seconds()
     await asyncio.gather(*(place_some() for _ in range(ORDERS_IN_FLIGHT)))
     await cluster.wait_for_copies()
-    await asyncio.sleep(SETTLING_SECONDS)
+    await asyncio.sleep(cluster.settling_seconds)
     settled = cluster.processor_seconds()
     # What idle servers use in that time is not part of the orders' cost.
-    await asyncio.sleep(SETTLING_SECONDS)
-    idle = cluster.processor_seconds() - settled
+    await asyncio.sleep(IDLE_SECONDS)
+    idle = (cluster.processor_seconds() - settled) * cluster.settling_seconds / IDLE_SECONDS
     return {"processor": (settled - before - idle) / count * 1e6}
 
 
 async def catch_up(cluster: Cluster, _count: int) -> Figures:
     await cluster.add_newcomer()
     await cluster.wait_for_copies()
-    await asyncio.sleep(SETTLING_SECONDS)
+    await asyncio.sleep(cluster.settling_seconds)
     return {"processor": cluster.processor_seconds(first=-1)}
 
 

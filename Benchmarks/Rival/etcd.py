@@ -18,6 +18,8 @@ PUTS_PER_TRANSACTION = 125
 
 
 class Etcd(Cluster):
+    settling_seconds = 5
+
     async def start(self) -> None:
         self.revision_count = 0
         self.peers = {folder.name: f"http://127.0.0.1:{free_port()}" for folder in self.folders}

@@ -19,6 +19,8 @@ ROOM_FOR_ALL = {"P2PNODE_NEW_KEY_ALLOWANCE": "1tib"}
 
 
 class Nodes(Cluster):
+    settling_seconds = 31
+
     async def start(self) -> None:
         self.sessions: list[aiohttp.ClientSession] = []
         self.order_count = self.round = 0

@@ -19,7 +19,7 @@ struct HeldEntryTests {
     return (genesis, network, nodes)
   }
 
-  @Test("the parties store their trade at once, and a bystander within ten seconds")
+  @Test("the parties store their trade at once, and a bystander when the hold ends")
   func bystander() throws {
     let (genesis, network, nodes) = try market(of: 3, seed: 1)
     let before = nodes[2].store.sortedEntries.count
