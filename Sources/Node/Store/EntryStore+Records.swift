@@ -86,6 +86,16 @@ extension EntryStore {
     }
   }
 
+  /// The bytes of the ledger's rows of one kind, in the order of `keys`; nil for a row that does not exist.
+  public func ledgerBytes(ofKind kind: Int, keys: [[UInt8]]) throws(StoreError) -> [[UInt8]?] {
+    try using { pool in
+      try pool.read { database in
+        let query = try database.cachedStatement(sql: "SELECT bytes FROM ledger WHERE kind = ? AND key = ?")
+        return try keys.map { try Data.fetchOne(query, arguments: [kind, Data($0)]).map(Array.init) }
+      }
+    }
+  }
+
   /// All times of service, the oldest first.
   public func services() throws(StoreError) -> [GPUService] {
     try using { pool in

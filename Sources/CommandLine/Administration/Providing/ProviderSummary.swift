@@ -34,7 +34,7 @@ struct ProviderSummary {
       if let shed = standing.shed, shed.onlyGpus == nil, shed.machines == nil {
         return ["You have taken all GPUs back. To sell again: \(node.command("shed off"))"]
       }
-      let orders = try await node.client.call(API.orders)
+      let orders = try await node.client.call(API.orders, query: ["state": "open"])
       if orders.contains(where: \.isOpenOffer), standing.awaitsWorker != true { return [] }
       if try await node.client.call(API.status).isWaitingForPeer {
         return ["Selling starts when another node connects."]

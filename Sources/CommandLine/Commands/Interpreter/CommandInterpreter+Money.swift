@@ -33,7 +33,8 @@ extension CommandInterpreter {
 
   /// Lets a person confirm the hours that a provider has billed without a meter.
   private func askAboutDeliveries(of node: String, _ text: DocumentText) async throws {
-    guard let question, let history = try? await client.call(API.account, node) else { return }
+    guard let question, (try? await client.account(with: node))?.toConfirmMicros != nil else { return }
+    let history = try await client.call(API.account, node)
     for line in history.lines.reversed() where line.awaitsConfirmation {
       guard await question(text.line(line) + "\nDid you get these hours?") else { continue }
       _ = try await client.call(API.confirmDelivery, line.id)

@@ -91,7 +91,7 @@ struct EvidenceWriter {
   private func leases(_ charges: [Charge], in accounts: AccountCore, network: NetworkID) throws -> [EvidenceDocument
     .Lease]
   {
-    let stored = try storedRecords(of: Set(charges.map(\.sale.trade)))
+    let stored = try storedRecords(of: charges.map(\.sale.trade))
     var revenues: [NodeID: Revenue] = [:]
     return try charges.sorted { ($0.time, $0.sale.trade) < ($1.time, $1.sale.trade) }.map { charge in
       let sale = charge.sale
@@ -114,12 +114,10 @@ struct EvidenceWriter {
   }
 
   /// Accounts do not keep the checks of machines, but the store does.
-  private func storedRecords(of trades: Set<TradeID>) throws -> [TradeID: LeaseRecord] {
+  private func storedRecords(of trades: [TradeID]) throws -> [TradeID: LeaseRecord] {
+    let rows = try node.store.ledgerBytes(ofKind: StoredRow.Kind.lease.rawValue, keys: trades.map(\.bytes))
     var records: [TradeID: LeaseRecord] = [:]
-    for row in try node.store.ledgerRows() where row.kind == StoredRow.Kind.lease.rawValue {
-      guard let trade = TradeID(bytes: row.key), trades.contains(trade) else { continue }
-      records[trade] = try SavedLease(decoding: row.bytes ?? []).record
-    }
+    for case (let trade, let bytes?) in zip(trades, rows) { records[trade] = try SavedLease(decoding: bytes).record }
     return records
   }
 }
