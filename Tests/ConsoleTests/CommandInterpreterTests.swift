@@ -52,9 +52,17 @@ struct CommandInterpreterTests {
     var terminal = interpreter()
     terminal.width = { 200 }
     let shown = await terminal.run(line: "orders").output
-    #expect(shown.ranges(of: " open ").count == 50 && shown.ranges(of: " cancelled ").count == 10)
-    #expect(!shown.contains("10101010") && shown.hasSuffix(ListPage.moreNote))
+    let rows = shown.split(separator: "\n").dropLast(2)
+    #expect(rows.count { $0.contains(" open ") } == 50 && rows.count { $0.contains(" cancelled ") } == 10)
+    #expect(!shown.contains("10101010") && shown.hasSuffix("For more, add: open last COUNT"))
     #expect(await run("orders").output.contains("10101010"))
+  }
+
+  @Test("a note that many leases share is printed once")
+  func sharedNotes() async {
+    node.state.withLock { $0.leases = (0..<5).map { _ in FakeNode.lease(.preparing) { $0.byHand = true } } }
+    let notes = await run("leases").output.split(separator: "\n").filter { $0.contains("manually") }
+    #expect(notes.count == 1 && notes[0].contains(" and 2 more: "))
   }
 
   @Test("a console that knows only the latest trades takes no earlier one for news")

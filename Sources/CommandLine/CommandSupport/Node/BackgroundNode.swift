@@ -59,7 +59,8 @@ package struct BackgroundNode {
       try await startDetached(passphrase: secret)
       manner = "in the background"
     }
-    Terminal.write("Your node now runs \(manner), and logs to \(log). To stop it: p2pnode stop", to: .error)
+    Terminal.write(
+      "Your node now runs \(manner), and logs to \(log). To stop it: \(directory.typed("stop"))", to: .error)
   }
 
   /// Also gives a node that has just started the time to find the market.

@@ -170,7 +170,7 @@ extension CommandInterpreter {
     let path = file ?? "evidence-\(name).html"
     do {
       guard Self.mayHoldEvidence(path) else {
-        let detail = "\(path) already exists and is not an evidence file; choose another name"
+        let detail = "\(path) is a link, or is not an evidence file; choose another name"
         return failure(kind: "bad-file", title: "The file was not written", status: 400, detail: detail)
       }
       let format: EvidenceFormat = path.hasSuffix(".json") ? .json : .html

@@ -27,7 +27,7 @@ package struct SSHHosts {
   package init(_ directory: DataDirectory, program: String = Program.ownPath, connectOptions: [String] = [])
     throws(SSHSetupError)
   {
-    let path = Self.absolute(directory.path)
+    let path = directory.absolutePath
     let identity = LeaseKeys(DataDirectory(path: path)).privateFile
     for path in [identity, program]
     where path.contains(where: { $0.isNewline || "\"\\".contains($0) }) || path.contains("${") {
@@ -86,21 +86,13 @@ package struct SSHHosts {
   {
     guard User.computer.hasNode else { return { "p2pnode ssh \($0.name)" } }
     let name = Program.find("p2pnode") != nil ? "p2pnode" : Program.ownPath.shellWord
-    let long = "\(name) ssh \(isStandard(directory) ? "" : "--data \(directory.path.shellWord) ")"
+    let long = "\(name) ssh \(directory.isStandard ? "" : "--data \(directory.path.shellWord) ")"
     guard let identity = try? SSHHosts(directory).identity else { return { long + $0.name } }
     return { lease in
       let written = (try? WholeFile.read(SSHUserFiles(home: home).hosts, limit: SSHUserFiles.maximumBytes)) ?? []
       let isKnown = String(decoding: written, as: UTF8.self).contains("IdentityFile \(identity)\n")
       return isKnown ? "ssh \(lease.host)" : long + lease.name
     }
-  }
-
-  fileprivate static func isStandard(_ directory: DataDirectory) -> Bool {
-    absolute(directory.path) == absolute(DataDirectory.standard().path)
-  }
-
-  private static func absolute(_ path: String) -> String {
-    URL(fileURLWithPath: path).standardizedFileURL.path
   }
 
   /// A value in which `ssh` replaces nothing.
@@ -126,12 +118,5 @@ package enum SSHSetupError: Error, Equatable, CustomStringConvertible {
     case .file(let why): why
     case .noKey(let path): "\(path) contains no public key; expected \(SSHPublicKey.allowed)"
     }
-  }
-}
-
-extension DataDirectory {
-  /// A command for this node as the user has to type it.
-  package func typed(_ words: String) -> String {
-    "p2pnode \(words)" + (SSHHosts.isStandard(self) ? "" : " --data \(path.shellWord)")
   }
 }

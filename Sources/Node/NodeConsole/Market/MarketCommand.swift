@@ -235,8 +235,8 @@ struct OrdersDeclaration: CommandDeclaration {
   let usage = "orders [all] [open | closed] [offers | bids] [CLASS] [last COUNT]"
   let summary = "List your orders, or all open orders."
   let details = """
-    Lists your node's orders, the open ones first. With all, it lists every open
-    order in the book.
+    Lists your node's orders, the open ones first. With last, it lists only the
+    latest that you placed. With all, it lists every open order in the book.
 
     Example: orders
     Example: orders open bids
@@ -268,13 +268,16 @@ struct OrdersDeclaration: CommandDeclaration {
       ]
     return command.abridged { [query] client, text in
       var orders: [OrderDocument] = []
-      var isCut = false
+      var notes: [String] = []
       for (state, limit) in limits {
         let some = try await client.call(API.orders, query: query.merging(["state": state, "limit": limit + 1]) { $1 })
-        isCut = isCut || some.count > limit
+        if some.count > limit {
+          let words = filter["state"] == nil ? "\(state) last COUNT" : "last COUNT"
+          notes.append("Only the latest \(limit) \(state) orders are shown. For more, add: \(words)")
+        }
         orders += some.suffix(limit)
       }
-      return render(text, orders) + (isCut ? "\n" + ListPage.moreNote : "")
+      return ([render(text, orders)] + notes).joined(separator: "\n")
     }
   }
 

@@ -88,6 +88,7 @@ extension DocumentText {
     if let doubt = account.doubt { lines.insert(style("Caution: \(doubt).", .yellow), at: 1) }
     lines += history.lines.map(line)
     if account.claimed.soldMicros > 0 {
+      lines.insert("It has not confirmed a further \(cost(account.claimed.soldMicros)).", at: 1)
       lines.append("To waive the unconfirmed amount: waive \(Self.short(account.node))")
     }
     for line in history.lines where line.awaitsConfirmation {

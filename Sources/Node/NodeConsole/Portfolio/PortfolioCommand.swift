@@ -251,7 +251,8 @@ struct ProveDeclaration: CommandDeclaration {
   let details = """
     The file covers a lease, a claim, or one or more months of your business. It is
     a web page with charts, and anyone can check it offline with `verify`. If FILE
-    ends in .json, it contains only the data.
+    ends in .json, it contains only the data. It replaces an earlier evidence file
+    of that name, and nothing else.
 
     The file reveals your counterparties' ids, and the prices and measurements of
     the leases.

@@ -28,10 +28,22 @@ extension DocumentText {
       let work: [TextTable.Cell] = [.init(CostText.format(micros: rental.costMicros)), .init(Self.work(on: rental))]
       table.append(cells + (rents ? work : []) + (hasTokens ? [.init(rental.token ?? "")] : []))
     }
+    return render(table, notes: notes(on: rentals))
+  }
+
+  /// A note that many rentals share is printed once, or it would push the table off the screen.
+  private func notes(on rentals: [RentalDocument]) -> [String] {
+    let mostNames = 3
     let notes = rentals.flatMap { rental in
-      rental.conditions.filter { !rental.isOver || $0.severity != .info }.map { "\(rental.name): \(words($0))" }
+      rental.conditions.filter { !rental.isOver || $0.severity != .info }.map { (rental: rental.name, text: words($0)) }
     }
-    return render(table, notes: notes)
+    var sharers = Dictionary(grouping: notes, by: \.text)
+    return notes.compactMap { note in
+      guard let names = sharers[note.text]?.map(\.rental) else { return nil }
+      guard names.count > mostNames else { return "\(note.rental): \(note.text)" }
+      sharers[note.text] = nil
+      return "\(names.prefix(mostNames).joined(separator: ", ")) and \(names.count - mostNames) more: \(note.text)"
+    }
   }
 
   /// What tells a rental from the others.

@@ -35,7 +35,8 @@ struct IdentifierQuery: Sendable {
   }
 
   func ambiguity<Tag>(among found: [Identifier<Tag>]) -> Problem {
+    let plural = what.replacing(" or ", with: "s or ") + "s"
     let examples = found.prefix(3).map { $0.short(16) }.joined(separator: ", ")
-    return .badRequest("\(found.count) \(what)s start with \(text): \(examples); type more digits")
+    return .badRequest("\(found.count) \(plural) start with \(text): \(examples); type more digits")
   }
 }

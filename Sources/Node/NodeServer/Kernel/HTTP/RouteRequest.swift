@@ -93,7 +93,7 @@ struct RouteRequest<Body>: Sendable {
 
   /// The part of a list that comes before the id in `before`.
   func items<Item>(before items: [Item], id: (Item) -> String) throws -> [Item] {
-    guard let before = query("before") else { return items }
+    guard let before = query("before")?.lowercased() else { return items }
     guard let end = items.firstIndex(where: { id($0) == before }) else { throw Problem.notInList(before) }
     return Array(items[..<end])
   }
