@@ -34,10 +34,10 @@ struct HeldEntryTests {
     #expect(nodes[2].store.sortedEntries.count == stored)
   }
 
-  @Test("a node that is restored beside a peer which has lost its held entries does not fork", arguments: 1...40)
+  @Test("a node that is restored beside a peer which has lost its held entries does not fork", arguments: 1...20)
   func restore(seed: Int) throws {
     let (genesis, network, nodes) = try market(of: 3, seed: UInt64(seed))
-    let (peer, author) = (nodes[0], nodes[1])
+    let (peer, author, witness) = (nodes[0], nodes[1], nodes[2])
     let backup = author.store
     try network.place(genesis.offer(8, at: 2.00), on: author)
     network.run(for: 500)
@@ -47,14 +47,22 @@ struct HeldEntryTests {
     try #require(peer.store.sortedEntries.count { $0.author == author.nodeID } == 1)
     author.store = backup
     author.storeOrigin = .copied
+    // The owner tries again and again, so that the node writes at its first chance.
+    func keepTrying(for seconds: Int) {
+      for _ in 0..<seconds {
+        author.command(.place(genesis.offer(1, at: 3.00)))
+        network.run(for: 1000)
+      }
+    }
+    // In every second run the author never reaches the witness, and the peer does so only after the author's quiet time.
+    let isCutOff = seed.isMultiple(of: 2)
+    if isCutOff { network.partition([[author, peer], [witness]]) }
     peer.start()
     author.start()
-
-    // The owner tries again and again, so that the node writes at its first chance.
-    for _ in 0..<120 {
-      author.command(.place(genesis.offer(1, at: 3.00)))
-      network.run(for: 500)
-    }
+    keepTrying(for: 35)
+    if isCutOff { network.partition([[author], [peer], [witness]], oneWay: [(0, 1), (1, 0), (1, 2), (2, 1)]) }
+    keepTrying(for: 85)
+    network.heal()
     network.runUntilQuiet()
     #expect(try #require(author.core).feeds.head(of: author.nodeID).sequence > 2)
     #expect(nodes.allSatisfy { $0.core?.fraudProofs.isEmpty == true })

@@ -308,9 +308,6 @@ struct AntiEntropy: Sendable {
     [outstanding.values.lazy.map(\.deadline).min(), delayed.values.min()].compactMap { $0 }.min()
   }
 
-  /// Whether an answer with entries is awaited.
-  var awaitsAnswer: Bool { !outstanding.isEmpty }
-
   /// Whether some peer claims more of the feed of `author` than is held.
   func isBehind(_ author: NodeID, head: UInt64) -> Bool {
     claims.values.contains { ($0[author] ?? 0) > head }

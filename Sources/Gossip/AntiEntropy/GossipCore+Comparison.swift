@@ -77,7 +77,7 @@ extension GossipCore {
     if message.reply {
       let isLast = comparisons.noteReply(message, on: connection)
       catchUp.heard(missing, on: connection, isPartial: message.partial, isLast: isLast, now: now)
-      if isLast { doubt?.noteComparison(isPeerUnsure: message.unsure, now: now) }
+      doubt?.heard(missing, isSureAndLast: isLast && !message.unsure, now: now)
       if isLast, comparisons.end(salt: message.salt) { beginComparison(now: now, into: &effects) }
     }
     plan(now: now, into: &effects)

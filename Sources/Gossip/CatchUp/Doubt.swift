@@ -11,13 +11,19 @@ struct Doubt: Sendable {
   /// Nil until a peer has answered.
   private(set) var deadline: Timestamp?
   private var hasComparedWithSurePeer: Bool = false
+  /// What comparisons have shown to be missing, less some that has come since.
+  private var missing: [CatchUpTracker.Target] = []
 
-  mutating func noteComparison(isPeerUnsure: Bool, now: Timestamp) {
+  /// Takes a reply in a comparison that this node began.
+  mutating func heard(_ targets: [CatchUpTracker.Target], isSureAndLast: Bool, now: Timestamp) {
     deadline = deadline ?? now + Self.longestMilliseconds
-    if !isPeerUnsure { hasComparedWithSurePeer = true }
+    missing += targets
+    if isSureAndLast { hasComparedWithSurePeer = true }
   }
 
-  func isOver(isFetching: Bool, now: Timestamp) -> Bool {
-    (hasComparedWithSurePeer && !isFetching) || deadline.map { $0 <= now } == true
+  /// Returns whether the doubt is over. An entry that has only arrived does not count: the heads do not show it yet.
+  mutating func advance(now: Timestamp, isHeld: (CatchUpTracker.Target) -> Bool) -> Bool {
+    while missing.last.map(isHeld) == true { missing.removeLast() }
+    return (hasComparedWithSurePeer && missing.isEmpty) || deadline.map { $0 <= now } == true
   }
 }

@@ -15,8 +15,15 @@ extension GossipCore {
     if !lookups.isEmpty { effects.append(.lookUp(lookups)) }
     if catchUp.isBehind, !isResting { advanceCatchUp(now: now, into: &effects) }
     if let end = wakingEnd, end <= now { restState = .awake }
-    guard doubt?.isOver(isFetching: antiEntropy.awaitsAnswer || !endedFetches.isEmpty, now: now) == true else { return }
-    doubt = nil
+    advanceDoubt(now: now, into: &effects)
+  }
+
+  private mutating func advanceDoubt(now: Timestamp, into effects: inout [GossipEffect]) {
+    guard var remaining = exchange(&doubt, with: nil) else { return }
+    guard remaining.advance(now: now, isHeld: { state(of: $0, claimedOn: nil) == .reached }) else {
+      doubt = remaining
+      return
+    }
     // A restored peer waits to hear this.
     for peer in neighbours where peer.sureSince == nil { compareSoon(with: peer.connection, now: now, into: &effects) }
   }
@@ -60,9 +67,10 @@ extension GossipCore {
     }
   }
 
-  private func state(of target: CatchUpTracker.Target, claimedOn connection: UInt64) -> CatchUpTracker.TargetState {
+  private func state(of target: CatchUpTracker.Target, claimedOn connection: UInt64?) -> CatchUpTracker.TargetState {
     target.state(
-      claimedBy: peers[connection]?.node, isArchived: isArchived(target.author, through: target.sequence), feeds: feeds,
+      claimedBy: connection.flatMap { peers[$0]?.node },
+      isArchived: isArchived(target.author, through: target.sequence), feeds: feeds,
       intake: intake, antiEntropy: antiEntropy, newKeys: newKeys)
   }
 }

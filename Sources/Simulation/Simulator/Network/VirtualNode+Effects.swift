@@ -63,7 +63,9 @@ extension VirtualNode {
     case .serve(let link, let request, let ranges):
       commit()
       let service = Service(link: link, request: request, ranges: ranges[...], next: ranges.first?.from ?? 0)
-      schedule(service, after: network.conditions.commit)
+      // As on a real disk, what was held is written before it is read.
+      let isBehindWrites = network.conditions.holdsWrites && !store.isIdle && !isStoreFailing
+      if isBehindWrites { waitingServices.append(service) } else { schedule(service, after: network.conditions.commit) }
     case .dial(let address): network.dial(address, from: self)
     case .disconnect(let link, let cause):
       if keepsHistory { disconnects.append(cause) }
@@ -153,8 +155,10 @@ extension VirtualNode {
     if hasReportedFailure { post(.storeRecovered) }
     hasReportedFailure = false
     // A question waits for all that was handed over before it, and a busy disk may never be idle.
-    let written = queries.isEmpty ? store.endCommit(own: nodeID) : store.commitAll(own: nodeID)
+    let isAwaited = !queries.isEmpty || !waitingServices.isEmpty
+    let written = isAwaited ? store.commitAll(own: nodeID) : store.endCommit(own: nodeID)
     answerQueries()
+    for service in exchange(&waitingServices, with: []) { serve(service) }
     for sequence in written { durable(sequence) }
     beginCommit()
   }

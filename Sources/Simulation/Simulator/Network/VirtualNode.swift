@@ -74,6 +74,8 @@ public final class VirtualNode: Participant {
   public var newKeyAllowanceBytes: Int?
   /// The questions to the disk that wait for a commit.
   var queries: [HistoryQuery] = []
+  /// The same for peers' fetches.
+  var waitingServices: [Service] = []
   /// Whether all writes to the disk fail.
   public var isStoreFailing = false
   var hasReportedFailure = false
@@ -131,6 +133,7 @@ public final class VirtualNode: Participant {
     life += 1
     inbox = []
     queries = []
+    waitingServices = []
     unanswered = []
     isDraining = false
     wakeAt = nil
