@@ -97,7 +97,8 @@ extension NodeProcessTests {
         try await ReleasedNode.launchTogether(released, daysLater: 30)
         let (seller, provider, renter) = (released[0].node, released[1].node, released[2].node)
         let earlier = try await renter.client.trades(.mine).count { $0.state == .settled }
-        try await eventually("the seller offers") {
+        // All three are copies, so none can vouch for another's feed until two minutes have passed.
+        try await eventually("the seller offers", within: .seconds(240)) {
           try await seller.command("offer", "1", "h100-sxm-80g", "at", "1", "for", "2h").isSuccess
         }
         try await eventually("the renter bids") {
