@@ -98,7 +98,7 @@ struct Scale: Hashable, Sendable {
     rectangleOffers: 100_000, rectangleBids: 100_000, mixedOperations: 200_000, walkEvery: 50,
     growthSizes: [10_000, 100_000, 1_000_000], growthOperations: 20_000, rebuiltOrders: 1_000_000,
     expiringOrders: 200_000, digestOrders: 10_000, digestChanges: 2_000, replayDays: 7, receipts: 100_000,
-    ingestedEntries: 32_000, ingestedOperations: 320_000, settledTrades: 200, tradedBids: 3_000, watchedTrades: 30,
+    ingestedEntries: 32_000, ingestedOperations: 320_000, settledTrades: 200, tradedBids: 3_000, watchedTrades: 54,
     caughtUpOrders: 1_000_000, year: YearSize(trades: 10_000, openOrders: 3_000, customers: 300), shortHistory: 500,
     longHistory: 5_000, runningLeases: 16, readingSeconds: 5, idleSeconds: 60,
     clusterMachines: 1_000, clusterSeconds: 60, streamedMiB: 1_024, keystrokes: 5_000)

@@ -26,7 +26,7 @@ struct Benchmark: Hashable, Sendable {
     Benchmark("replay", seconds: 30, isDefault: false),
     Benchmark("verify", seconds: 10, perRun: 10, isDefault: false),
     Benchmark("rival/receipt", seconds: 5, perRun: 42),
-    Benchmark("rival/disk", seconds: 5, perRun: 175),
+    Benchmark("rival/disk", seconds: 5, perRun: 255),
     Benchmark("rival/eight", seconds: 10, perRun: 62),
     Benchmark("rival/three", seconds: 5, perRun: 60),
     Benchmark("rival/catch-up", seconds: 90, perRun: 70),
