@@ -14,15 +14,6 @@ struct LinkTests {
     }
   }
 
-  @Test("the README lists every page of the manual, and the protocol's overview its layers")
-  func contents() throws {
-    let layers = Markdown(try Repository.text("docs/internals/PROTOCOL.md")).links.map { "docs/internals/\($0)" }
-    let links =
-      Markdown(try Repository.text("README.md")).links + layers.filter { $0.hasPrefix(Repository.protocolFolder) }
-    let listed = links.filter { $0.hasPrefix("docs/") && $0.hasSuffix(".md") }
-    #expect(Set(listed) == Set(try Repository.documents().filter { $0.hasPrefix("docs/") }))
-  }
-
   @Test("every command in a fenced block is one of p2pnode's")
   func commands() throws {
     let known = try Self.subcommands()

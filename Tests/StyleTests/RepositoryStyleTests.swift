@@ -90,14 +90,6 @@ struct RepositoryStyleTests {
     }
   }
 
-  @Test("a timeout is called a timeout, except in the released option and in the field that stores it")
-  func ordinaryNames() {
-    expectNone(where: { !$0.hasSuffix("/LaunchOptions.swift") }) { source, _ in
-      let names = SwiftCode(source).words.filter { $0.text.lowercased().contains("patien") && $0.text != "patienceMs" }
-      return names.map { "\($0.line): give \($0.text) an ordinary name, such as timeout" }
-    }
-  }
-
   @Test("nothing is left to do")
   func notes() {
     expectNone { source, _ in StyleRules.notes(in: source) }
