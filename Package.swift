@@ -26,15 +26,15 @@ let topLevel: [Target] = [
   // Named NodeCrypto because a module named Crypto would clash with swift-crypto's.
   .target(
     name: "NodeCrypto", dependencies: ["CAES", "CFiles", "CSecp256k1", "CSodium"], path: "Sources/Crypto",
-    linkerSettings: [unportable("secp256k1")]),
-  .target(name: "OrderBook", dependencies: ["CMemory", "Market", "NodeCrypto"]),
-  .target(name: "Gossip", dependencies: ["DequeModule", "Market", "NodeCrypto", "Wire"]),
+    exclude: ["README.md"], linkerSettings: [unportable("secp256k1")]),
+  .target(name: "OrderBook", dependencies: ["CMemory", "Market", "NodeCrypto"], exclude: ["README.md"]),
+  .target(name: "Gossip", dependencies: ["DequeModule", "Market", "NodeCrypto", "Wire"], exclude: ["README.md"]),
   .executableTarget(
     name: "P2PNode",
     dependencies: [
       "Administration", "ArgumentParser", "CLibedit", "CommandSupport", "Commands", "Logging", "NodeAPI", "NodeClient",
       "NodeConsole", "NodeFiles", "NodeServer", "Programs", "Renting",
-    ]),
+    ], exclude: ["README.md"]),
 ]
 
 /// C libraries and the operating system.

@@ -23,10 +23,12 @@ enum Repository {
     return try (["docs/internals/PROTOCOL.md"] + pages).map(text).joined(separator: "\n")
   }
 
-  /// The documents for people: those in the root, and everything under `docs`.
+  /// The documents for people: those in the root, everything under `docs`, and the introductions in `Sources`.
   static func documents() throws -> [String] {
     let names = try FileManager.default.subpathsOfDirectory(atPath: url("docs").path)
     let pages = names.filter { $0.hasSuffix(".md") }.sorted().map { "docs/\($0)" }
-    return ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md"] + pages
+    let groups = try FileManager.default.contentsOfDirectory(atPath: url("Sources").path)
+    let introductions = groups.sorted().map { "Sources/\($0)/README.md" }
+    return ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md"] + pages + introductions
   }
 }
