@@ -11,7 +11,7 @@ struct Doubt: Sendable {
   /// Nil until a peer has answered.
   private(set) var deadline: Timestamp?
   private var hasComparedWithSurePeer: Bool = false
-  /// What comparisons have shown to be missing, less some that has come since.
+  /// The entries that comparisons found missing. Some of them may have arrived since.
   private var missing: [CatchUpTracker.Target] = []
 
   /// Takes a reply in a comparison that this node began.

@@ -42,7 +42,7 @@ extension AccountCore {
   /// The trades with all owners, in any order.
   public var charges: [Charge] { accounts.values.flatMap(\.journal.charges.values) }
 
-  /// Those whose ids are in a range. It compares only the ids of the others.
+  /// The trades whose ids are in a range. It does not copy the charges outside that range.
   public func charges(in range: ClosedRange<TradeID>) -> [Charge] {
     journals.flatMap { journal in journal.charges.keys.filter(range.contains).compactMap { journal.charges[$0] } }
   }

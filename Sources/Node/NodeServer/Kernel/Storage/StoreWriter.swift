@@ -60,7 +60,7 @@ final class StoreWriter: Sendable {
   private static let batch = 4096
   /// Bytes of entries that may wait before peers have to wait too: some seconds of the fastest sender.
   static let maximumBytes = 32 << 20
-  /// So much is worth a commit of its own.
+  /// Held entries are written early when they reach this size.
   private static let heldBytes: Int = 1 << 20
   private static let busyHistoryCount = 1024
   private static let retry = DispatchTimeInterval.milliseconds(1000)
@@ -134,7 +134,7 @@ final class StoreWriter: Sendable {
     commit { $0.bases.append(StoredBase(author: author, first: first)) }
   }
 
-  /// Has everything written that waits after `change`.
+  /// Applies `change`, and then starts to write everything that is queued.
   private func commit(after change: (inout State) -> Void = { _ in }) {
     let mustStart = state.withLock { state in
       change(&state)
