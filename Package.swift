@@ -25,8 +25,8 @@ func group(_ folder: String, _ targets: [Target]) -> [Target] {
 let topLevel: [Target] = [
   // Named NodeCrypto because a module named Crypto would clash with swift-crypto's.
   .target(
-    name: "NodeCrypto", dependencies: ["CAES", "CFiles", "CSecp256k1", "CSodium"], path: "Sources/Crypto",
-    exclude: ["README.md"], linkerSettings: [unportable("secp256k1")]),
+    name: "NodeCrypto", dependencies: ["CFiles", "CSodium"], path: "Sources/Crypto",
+    exclude: ["README.md"]),
   .target(name: "OrderBook", dependencies: ["CMemory", "Market", "NodeCrypto"], exclude: ["README.md"]),
   .target(name: "Gossip", dependencies: ["DequeModule", "Market", "NodeCrypto", "Wire"], exclude: ["README.md"]),
   .executableTarget(
@@ -78,11 +78,11 @@ let trading = group(
     .target(name: "Market", dependencies: ["NodeCrypto"]),
     .target(name: "MarketData", dependencies: ["Market", "NodeCrypto"]),
     .target(name: "Settlement", dependencies: ["Market", "MarketData", "NodeCrypto", "Wire"]),
+    .target(name: "Records", dependencies: ["HeapModule", "Market", "NodeCrypto", "Settlement", "Wire"]),
+    .target(name: "ProviderTerms", dependencies: ["Market", "NodeCrypto", "Records", "Settlement", "Wire"]),
     .target(
       name: "Profiles",
-      dependencies: [
-        "Channels", "GPUChecks", "Gossip", "Leases", "Market", "NodeCrypto", "Records", "Settlement", "Wire",
-      ]),
+      dependencies: ["Gossip", "Market", "NodeCrypto", "ProviderTerms", "Records", "Settlement", "Wire"]),
     .target(
       name: "NodeCore",
       dependencies: [
@@ -94,7 +94,7 @@ let trading = group(
       dependencies: ["Market", "MarketData", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "WorkerProtocol"]),
     .target(
       name: "Supplying",
-      dependencies: ["Accounts", "Leases", "Market", "NodeCore", "NodeCrypto", "Profiles", "Standing"]),
+      dependencies: ["Accounts", "Leases", "Market", "NodeCore", "NodeCrypto", "Profiles", "ProviderTerms", "Standing"]),
     .target(name: "PriceFiles", dependencies: ["Market", "NodeAPI", "Standing"]),
   ])
 
@@ -102,24 +102,28 @@ let trading = group(
 let money = group(
   "Money",
   [
-    .target(name: "Records", dependencies: ["HeapModule", "Market", "NodeCrypto", "Settlement", "Wire"]),
+    .target(
+      name: "WalletKeys", dependencies: ["CAES", "CSecp256k1", "CSodium", "NodeCrypto"],
+      linkerSettings: [unportable("secp256k1")]),
     .target(name: "Invoicing", dependencies: ["Market", "NodeCrypto", "Records", "Settlement", "Wire"]),
-    .target(name: "EVM", dependencies: ["NodeCrypto"]),
-    .target(name: "Channels", dependencies: ["EVM", "Market", "NodeCrypto", "Records", "Settlement", "Wire"]),
+    .target(name: "EVM", dependencies: ["NodeCrypto", "ProviderTerms", "WalletKeys"]),
+    .target(
+      name: "Channels",
+      dependencies: ["EVM", "Market", "NodeCrypto", "ProviderTerms", "Records", "Settlement", "WalletKeys", "Wire"]),
     .target(name: "Lightning", dependencies: ["Market", "NodeCrypto", "Records", "Wire"]),
     .target(
       name: "Accounts",
       dependencies: [
         "Channels", "EVM", "Gossip", "Invoicing", "Leases", "Lightning", "Market", "MarketData", "NodeCore",
-        "NodeCrypto", "Profiles", "Records", "Settlement", "Wire",
+        "NodeCrypto", "Profiles", "ProviderTerms", "Records", "Settlement", "Wire",
       ]),
-    .target(name: "ChainClient", dependencies: ["CHTTP", "Channels", "EVM", "Market", "NodeCrypto"]),
-    .target(name: "WalletConnect", dependencies: ["Lightning", "Market", "NodeCrypto", "Records"]),
+    .target(name: "ChainClient", dependencies: ["CHTTP", "Channels", "EVM", "Market", "NodeCrypto", "ProviderTerms"]),
+    .target(name: "WalletConnect", dependencies: ["Lightning", "Market", "NodeCrypto", "Records", "WalletKeys"]),
     .target(
       name: "LightningClient",
       dependencies: [
         "CHTTP", "Lightning", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket", "NodeCrypto",
-        "WalletConnect",
+        "WalletConnect", "WalletKeys",
       ]),
   ])
 
@@ -127,7 +131,9 @@ let money = group(
 let machines = group(
   "Machines",
   [
-    .target(name: "Leases", dependencies: ["Market", "NodeCrypto", "Records", "Settlement", "Wire", "WorkerProtocol"]),
+    .target(
+      name: "Leases",
+      dependencies: ["Market", "NodeCrypto", "ProviderTerms", "Records", "Settlement", "Wire", "WorkerProtocol"]),
     .target(name: "GPUChecks", dependencies: ["Market"]),
     .target(name: "WorkerProtocol", dependencies: ["Market"]),
     .target(name: "WorkerCore", dependencies: ["WorkerProtocol"]),
@@ -165,7 +171,7 @@ let node = group(
       name: "Coordination",
       dependencies: [
         "Accounts", "Channels", "EVM", "Gossip", "Leases", "Lightning", "Market", "NodeAPI", "NodeCore", "NodeCrypto",
-        "OrderBook", "Profiles", "Settlement", "WorkerProtocol",
+        "OrderBook", "Profiles", "ProviderTerms", "Settlement", "WorkerProtocol",
       ]),
     .target(name: "NodeClient", dependencies: ["NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "WorkerProtocol"]),
     .target(name: "NodeConsole", dependencies: ["Market", "NodeAPI", "NodeClient", "WorkerProtocol"]),
@@ -179,7 +185,7 @@ let node = group(
       name: "Proofs",
       dependencies: [
         "Accounts", "Channels", "Coordination", "Gossip", "Invoicing", "Leases", "Market", "NodeAPI", "NodeCore",
-        "NodeCrypto", "Profiles", "Records", "Settlement",
+        "NodeCrypto", "Profiles", "ProviderTerms", "Records", "Settlement",
       ]),
     // Named NodeMetrics because a module named Metrics would clash with swift-metrics's.
     .target(name: "NodeMetrics", dependencies: ["CoreMetrics"]),
@@ -192,9 +198,9 @@ let node = group(
         "Dashboard", "EVM", "Files", "GPUChecks", "Gossip", "HTTPTypes", "Hummingbird", "HummingbirdCore", "Invoicing",
         "Jobs", "Keeping", "Leases", "Lightning", "LightningClient", "Logging", "Market", "MarketData", "Metrics",
         "NIOCore", "NIOHTTP1", "NIOHTTPTypes", "NIOPosix", "NIOWebSocket", "NodeAPI", "NodeCore", "NodeCrypto",
-        "NodeFiles", "NodeMetrics", "OrderBook", "PriceFiles", "Profiles", "Programs", "Proofs", "Purchasing",
-        "Records", "Relaying", "ServiceLifecycle", "Settlement", "Standing", "Store", "Supplying", "TaskFiles",
-        "Transport", "UnixSignals", "WalletConnect", "WorkerProtocol", "YAMLErrors", "Yams",
+        "NodeFiles", "NodeMetrics", "OrderBook", "PriceFiles", "Profiles", "Programs", "Proofs", "ProviderTerms",
+        "Purchasing", "Records", "Relaying", "ServiceLifecycle", "Settlement", "Standing", "Store", "Supplying",
+        "TaskFiles", "Transport", "UnixSignals", "WalletConnect", "WalletKeys", "WorkerProtocol", "YAMLErrors", "Yams",
       ]),
   ])
 
@@ -245,12 +251,12 @@ let simulation = group(
       name: "LedgerSimulator",
       dependencies: [
         "Accounts", "Channels", "Coordination", "EVM", "Gossip", "Invoicing", "Jobs", "Keeping", "Leases", "Lightning",
-        "Market", "MarketData", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "Purchasing", "Records",
-        "Relaying", "Running", "Serving", "Settlement", "Simulator", "Standing", "Supplying", "Wire", "WorkerCore",
-        "WorkerProtocol",
+        "Market", "MarketData", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "ProviderTerms",
+        "Purchasing", "Records", "Relaying", "Running", "Serving", "Settlement", "Simulator", "Standing", "Supplying",
+        "WalletKeys", "Wire", "WorkerCore", "WorkerProtocol",
       ]),
     .executableTarget(
-      name: "Simulate", dependencies: ["ArgumentParser", "Gossip", "LedgerSimulator", "Market", "Simulator"]),
+      name: "Simulate", dependencies: ["ArgumentParser", "Gossip", "LedgerSimulator", "Simulator"]),
   ])
 
 /// Programs that start real nodes.
@@ -331,7 +337,7 @@ let tests: [Target] = [
     name: "FuzzTests",
     dependencies: [
       "Accounts", "Channels", "EVM", "FuzzTargets", "Gossip", "Invoicing", "Leases", "Lightning", "Market", "NodeAPI",
-      "NodeCrypto", "Profiles", "Records", "Relaying", "Settlement", "Wire",
+      "NodeCrypto", "Profiles", "ProviderTerms", "Records", "Relaying", "Settlement", "WalletKeys", "Wire",
     ]),
   .testTarget(name: "GossipTests", dependencies: ["Gossip", "Market", "NodeCrypto", "TestLength", "Wire"]),
   .testTarget(
@@ -342,22 +348,26 @@ let tests: [Target] = [
     name: "InvoicingTests", dependencies: ["Invoicing", "Market", "NodeCrypto", "Records", "Wire"],
     exclude: ["Validator"]),
   .testTarget(
-    name: "ChannelsTests", dependencies: ["ChainClient", "Channels", "EVM", "Market", "NodeCrypto", "NodeProcesses"],
+    name: "ChannelsTests",
+    dependencies: [
+      "ChainClient", "Channels", "EVM", "Market", "NodeCrypto", "NodeProcesses", "ProviderTerms", "WalletKeys",
+    ],
     exclude: ["x402_opinion.py"]),
   .testTarget(
     name: "LightningTests",
-    dependencies: ["Lightning", "LightningClient", "Market", "NodeCrypto", "Records", "WalletConnect"]),
+    dependencies: ["Lightning", "LightningClient", "Market", "NodeCrypto", "Records", "WalletConnect", "WalletKeys"]),
   .testTarget(
     name: "LeasesTests",
     dependencies: [
       "Accounts", "Channels", "EVM", "GPUChecks", "Gossip", "Invoicing", "Leases", "LedgerSimulator", "Lightning",
-      "Market", "NodeCore", "NodeCrypto", "Profiles", "Records", "Settlement", "Simulator", "TestLength", "Wire",
+      "Market", "NodeCore", "NodeCrypto", "Profiles", "ProviderTerms", "Records", "Settlement", "Simulator",
+      "TestLength", "WalletKeys", "Wire",
     ]),
   .testTarget(
     name: "NodeCoreTests",
     dependencies: [
       "Accounts", "Coordination", "Gossip", "Leases", "Market", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook",
-      "Profiles", "Records", "Settlement", "Simulator", "Standing", "Supplying", "TestLength", "Wire",
+      "Profiles", "ProviderTerms", "Records", "Settlement", "Simulator", "Standing", "Supplying", "TestLength", "Wire",
     ]),
   .testTarget(
     name: "SimulatorTests",
@@ -398,8 +408,8 @@ let tests: [Target] = [
     dependencies: [
       "Accounts", "Coordination", "Files", "Gossip", "HTTPTypes", "Hummingbird", "Invoicing", "Leases", "Logging",
       "Market", "Metrics", "NIOCore", "NIOPosix", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles",
-      "NodeMetrics", "NodeServer", "Profiles", "Proofs", "Purchasing", "Records", "Relaying", "Settlement", "Store",
-      "Transport", "WorkerProtocol",
+      "NodeMetrics", "NodeServer", "Profiles", "Proofs", "ProviderTerms", "Purchasing", "Records", "Relaying",
+      "Settlement", "Store", "Transport", "WorkerProtocol",
     ]),
   .testTarget(name: "DashboardTests", dependencies: ["Dashboard"], exclude: ["Browser", "Modules"]),
   .testTarget(
@@ -414,7 +424,7 @@ let tests: [Target] = [
     name: "DocsTests",
     dependencies: [
       "Gossip", "Leases", "Market", "MarketData", "NodeAPI", "NodeConsole", "NodeCore", "NodeCrypto", "OrderBook",
-      "Profiles", "Records", "Settlement", "Wire",
+      "Profiles", "ProviderTerms", "Records", "Settlement", "Wire",
     ],
     exclude: ["vectors"]),
   .testTarget(name: "StyleTests"),
@@ -422,9 +432,8 @@ let tests: [Target] = [
     name: "ProcessTests",
     dependencies: [
       "Accounts", "Files", "Gossip", "Jobs", "Leases", "Logging", "Market", "NIOCore", "NIOPosix", "NodeAPI",
-      "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles", "NodeProcesses", "NodeServer", "OrderBook", "PlayedMembers",
-      "Profiles", "Programs", "Proofs", "Records", "Relaying", "Settlement", "Store", "TestLength", "Transport", "Wire",
-      "Worker",
+      "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles", "NodeProcesses", "NodeServer", "PlayedMembers", "Profiles",
+      "Programs", "Proofs", "Records", "Relaying", "Settlement", "Store", "TestLength", "Transport", "Wire", "Worker",
       "WorkerProtocol",
     ],
     exclude: ["API", "Client", "Tools"]),

@@ -61,7 +61,7 @@ extension UnsafeMutableRawBufferPointer: ByteSource {
 extension UnsafeRawBufferPointer {
   /// The address for C functions that take `const unsigned char *` and require it even for zero bytes.
   @inline(__always)
-  var octets: UnsafePointer<UInt8> {
+  package var octets: UnsafePointer<UInt8> {
     baseAddress?.assumingMemoryBound(to: UInt8.self) ?? ("" as StaticString).utf8Start
   }
 }
@@ -69,7 +69,9 @@ extension UnsafeRawBufferPointer {
 extension UnsafeMutableRawBufferPointer {
   /// The address for C functions that take `unsigned char *` and require it even for zero bytes.
   @inline(__always)
-  var octets: UnsafeMutablePointer<UInt8> { UnsafeMutablePointer(mutating: UnsafeRawBufferPointer(self).octets) }
+  package var octets: UnsafeMutablePointer<UInt8> {
+    UnsafeMutablePointer(mutating: UnsafeRawBufferPointer(self).octets)
+  }
 
   /// The `count` bytes from `offset` on.
   @inline(__always)

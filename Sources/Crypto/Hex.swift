@@ -123,3 +123,13 @@ public enum Hex {
     }
   }
 }
+
+extension Hex {
+  /// The bytes as `0x` and hexadecimal digits.
+  public static func encode(prefixing bytes: some Sequence<UInt8>) -> String { "0x" + encode(bytes) }
+
+  /// The bytes that `0x` and hexadecimal digits in either case spell.
+  public static func decode(prefixed text: String) -> [UInt8]? {
+    text.hasPrefix("0x") ? decode(text.dropFirst(2).lowercased()) : nil
+  }
+}

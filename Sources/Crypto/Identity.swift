@@ -58,7 +58,7 @@ public final class Identity: Sendable {
   }
 
   /// Calls `body` with the 32 bytes of the seed.
-  func withSeed<Output>(_ body: (UnsafeRawBufferPointer) -> Output) -> Output {
+  package func withSeed<Output>(_ body: (UnsafeRawBufferPointer) -> Output) -> Output {
     secretKey.withBytes { body(UnsafeRawBufferPointer(rebasing: $0[..<Self.seedByteCount])) }
   }
 }

@@ -3,7 +3,7 @@ import CSodium
 /// Encrypts a secret so that only one identity can read it. Sealing needs only the node's id.
 public enum SealedBox {
   /// How many bytes a box is longer than its secret.
-  static let overhead = crypto_box_sealbytes()
+  package static let overhead = crypto_box_sealbytes()
 
   /// The secret in a box for `node`; nil if `node` is not a public key.
   public static func seal(_ secret: SecretBytes, for node: NodeID) -> [UInt8]? {

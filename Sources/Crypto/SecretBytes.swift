@@ -5,11 +5,11 @@ import CSodium
 ///
 /// It is `@unchecked Sendable` because each allocation has one owner, which is not copyable or never writes. It is a
 /// class because Swift 6.3's optimizer crashes on a noncopyable struct's deinitializer inside `NoiseSession`.
-final class SecureAllocation: @unchecked Sendable {
-  let bytes: UnsafeMutableRawBufferPointer
+package final class SecureAllocation: @unchecked Sendable {
+  package let bytes: UnsafeMutableRawBufferPointer
 
   /// `byteCount` uninitialized bytes; traps when the system has no memory left, as Swift's own allocations do.
-  init(byteCount: Int) {
+  package init(byteCount: Int) {
     Sodium.initialize()
     guard let address = sodium_malloc(byteCount) else {
       preconditionFailure("no memory for a secret of \(byteCount) bytes")

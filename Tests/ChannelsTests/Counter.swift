@@ -4,7 +4,9 @@ import Foundation
 import Market
 import NodeCrypto
 import NodeProcesses
+import ProviderTerms
 import Testing
+import WalletKeys
 
 @testable import Channels
 

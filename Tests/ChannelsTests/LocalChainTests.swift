@@ -1,6 +1,7 @@
 import ChainClient
 import EVM
 import NodeProcesses
+import ProviderTerms
 import Testing
 
 @testable import Channels

@@ -1,7 +1,9 @@
 import EVM
 import Market
 import NodeCrypto
+import ProviderTerms
 import Testing
+import WalletKeys
 
 @testable import Channels
 

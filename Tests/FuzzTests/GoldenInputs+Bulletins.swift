@@ -5,6 +5,7 @@ import Leases
 import Market
 import NodeCrypto
 import Profiles
+import ProviderTerms
 import Records
 import Settlement
 import Wire
@@ -33,7 +34,7 @@ extension GoldenInputs {
     record.insert(claim.countersigned(by: FuzzMarket.buyer, as: .renter, network: network))
     return [
       "profile": profile.signed(by: FuzzMarket.provider, network: network).bulletin.bytes,
-      "broken-lease": BrokenLease(sale: sale, record: record)?.bulletin.bytes ?? [],
+      "broken-lease": record.agreedEnd.flatMap({ BrokenLease($0, of: sale.terms) })?.bulletin.bytes ?? [],
     ]
   }
 

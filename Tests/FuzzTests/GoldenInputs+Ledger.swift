@@ -5,8 +5,10 @@ import FuzzTargets
 import Leases
 import Market
 import NodeCrypto
+import ProviderTerms
 import Records
 import Settlement
+import WalletKeys
 import Wire
 
 @testable import Accounts

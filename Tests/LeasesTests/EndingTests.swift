@@ -1,4 +1,5 @@
 import Market
+import ProviderTerms
 import Records
 import Testing
 

@@ -1,6 +1,7 @@
 import Foundation
 import Market
 import NodeCrypto
+import ProviderTerms
 import Testing
 
 @testable import Leases

@@ -1,6 +1,7 @@
 import Gossip
 import Market
 import NodeCrypto
+import ProviderTerms
 import Records
 import Settlement
 import Testing

@@ -3,6 +3,7 @@ import Lightning
 import Market
 import NodeCrypto
 import Testing
+import WalletKeys
 
 @testable import LightningClient
 @testable import WalletConnect

@@ -30,6 +30,12 @@ struct Manifest {
     }
   }
 
+  /// A target's name with those of all that it depends on, also indirectly.
+  func modules(neededBy name: String) -> Set<String> {
+    let dependencies = targets.first { $0.name == name }?.dependencies ?? []
+    return dependencies.reduce(into: [name]) { $0.formUnion(modules(neededBy: $1)) }
+  }
+
   /// The target to which the file at `path` belongs, or nil.
   func target(ofFile path: String) -> Target? { targets.first { path.hasPrefix($0.path + "/") } }
 }

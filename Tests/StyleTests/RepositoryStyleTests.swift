@@ -37,6 +37,16 @@ struct RepositoryStyleTests {
     expectNone { StyleRules.badImports(in: $0, path: $1, manifest: manifest) }
   }
 
+  @Test("the exchange depends on nothing about leases, machines or money, and on libsodium alone for cryptography")
+  func exchangeStandsAlone() {
+    let exchange: Set = [
+      "Gossip", "Market", "MarketData", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "ProviderTerms", "Records",
+      "Settlement", "Wire",
+    ]
+    let libraries: Set = ["CFiles", "CMemory", "CSodium", "DequeModule", "HeapModule", "SwiftProtobuf"]
+    #expect(manifest.modules(neededBy: "NodeCore") == exchange.union(libraries))
+  }
+
   @Test(
     "pure targets have no clock, no chance without a seed and no concurrency",
     arguments: StyleRules.pureModules.keys.sorted())

@@ -18,6 +18,8 @@ enum StyleRules {
     "Invoicing": [],
     "Lightning": [],
     "Records": [],
+    "ProviderTerms": [],
+    "WalletKeys": [],
     "Relaying": [],
     "Leases": [],
     "GPUChecks": [],

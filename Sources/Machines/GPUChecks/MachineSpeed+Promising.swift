@@ -1,27 +1,8 @@
 import Market
 
-/// Which speeds the test can prove, and what a machine promises.
+/// What a machine promises.
 extension MachineSpeed {
-  /// Shorter chains would be too cheap to derive again, and longer ones too slow for a renter to sample.
-  private static let rounds: ClosedRange<Int64> = 16...8192
-  /// The walks read the memory at least so many times over.
-  private static let minimumPasses: Int64 = 6
   private static let memoryPercentage: Int64 = 90
-  /// A position in a bank has 32 bits.
-  private static let maximumMemoryMb: Int64 = 270_000
-
-  /// As much of this speed as the test can prove.
-  public var provable: MachineSpeed {
-    let filledMb = self[.compute] * SpeedWork.cellBytes / (Self.rounds.lowerBound * SpeedWork.operationsPerRound)
-    var speed = self
-    speed[.memory] = min(self[.memory], filledMb, self[.bandwidth] / Self.minimumPasses, Self.maximumMemoryMb)
-    let mostCompute = speed[.memory] * Self.rounds.upperBound * SpeedWork.operationsPerRound / SpeedWork.cellBytes
-    speed[.compute] = min(self[.compute], mostCompute)
-    return speed
-  }
-
-  /// Whether the test can prove all of it. Any other promise counts as none.
-  public var isProvable: Bool { self[.memory] > 0 && self == provable }
 
   /// What a machine that has measured this promises.
   ///

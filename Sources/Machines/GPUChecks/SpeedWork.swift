@@ -19,14 +19,14 @@ public struct SpeedWork: Codable, Hashable, Sendable {
   /// OpenCL need not allow a buffer of more than a quarter of the memory.
   public static let banks: Int = 4
   /// The size of a cell.
-  public static let cellBytes: Int64 = 16
+  public static let cellBytes: Int64 = MachineSpeed.cellBytes
   /// How many cells a walk reads.
   public static let readsPerWalk: Int = 64
   /// So many neighbouring walks read neighbouring cells, as a GPU needs for its full bandwidth.
   public static let lanes: UInt64 = 32
   /// The number of cells in a bank and that of walks are multiples of this.
   public static let groupSize: Int64 = 256
-  static let operationsPerRound: Int64 = 13
+  static let operationsPerRound: Int64 = MachineSpeed.operationsPerRound
 
   /// The cells in each bank.
   public let bankCells: UInt32

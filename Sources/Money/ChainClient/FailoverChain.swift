@@ -1,5 +1,6 @@
 import Channels
 import EVM
+import ProviderTerms
 
 /// A chain behind several servers. The next one takes over when one fails. One thread at a time may use it.
 public final class FailoverChain: Chain {

@@ -1,6 +1,7 @@
 import Channels
 import EVM
 import Market
+import ProviderTerms
 
 /// A chain as one JSON-RPC server shows it.
 final class RPCChain {

@@ -1,3 +1,5 @@
+import ProviderTerms
+
 /// An argument of a contract's function, in Solidity's application binary interface.
 public enum ABIValue: Sendable {
   /// A number, an address or `bytes32`.

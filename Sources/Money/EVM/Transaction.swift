@@ -1,4 +1,6 @@
 import NodeCrypto
+import ProviderTerms
+import WalletKeys
 
 /// An amount of a chain's own currency, in units of 10^-18.
 public typealias Wei = UInt128

@@ -1,4 +1,6 @@
 import NodeCrypto
+import ProviderTerms
+import WalletKeys
 
 /// A struct type of EIP-712, whose members are all static.
 public struct TypedStruct: Sendable {

@@ -1,4 +1,5 @@
 import NodeCrypto
+import ProviderTerms
 
 /// The EVM's unit of data: 32 bytes that are a hash, an address or a big-endian number.
 public struct Word: Hashable, Comparable, Sendable, CustomStringConvertible {
@@ -67,14 +68,4 @@ extension Word: Codable {
 
   /// Writes the word's ``description``.
   public func encode(to encoder: any Encoder) throws { try description.encode(to: encoder) }
-}
-
-extension Hex {
-  /// The bytes as `0x` and hexadecimal digits.
-  public static func encode(prefixing bytes: some Sequence<UInt8>) -> String { "0x" + encode(bytes) }
-
-  /// The bytes that `0x` and hexadecimal digits in either case spell.
-  public static func decode(prefixed text: String) -> [UInt8]? {
-    text.hasPrefix("0x") ? decode(text.dropFirst(2).lowercased()) : nil
-  }
 }

@@ -2,6 +2,7 @@ import Lightning
 import Market
 import NodeCrypto
 import WalletConnect
+import WalletKeys
 
 /// Asks a Lightning wallet through its relays. It connects when it is first asked, and after each failure tries the next
 /// relay. It repeats no request: its caller knows which ones may be repeated.

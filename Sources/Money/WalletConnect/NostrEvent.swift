@@ -1,5 +1,6 @@
 import Foundation
 import NodeCrypto
+import WalletKeys
 
 /// A signed message on Nostr (NIP-01).
 struct NostrEvent: Codable, Sendable {

@@ -1,5 +1,6 @@
 import Foundation
 import NodeCrypto
+import WalletKeys
 
 /// A Nostr Wallet Connect string (NIP-47): where a wallet listens, and the key that it obeys.
 package struct WalletConnection: Sendable {

@@ -3,6 +3,7 @@ import Lightning
 import Market
 import NodeCrypto
 import Records
+import WalletKeys
 
 /// What a node and a wallet say to each other through one connection to a relay. It does no I/O.
 ///

@@ -1,6 +1,6 @@
 import Gossip
-import Leases
 import NodeCrypto
+import ProviderTerms
 import Records
 import Settlement
 import Wire
@@ -14,10 +14,10 @@ public struct BrokenLease: Hashable, Sendable {
   /// The end that both parties signed.
   public let signedEnd: SignedEnd
 
-  /// The proof in a lease's record; nil unless both parties have signed that the provider is at fault.
-  public init?(sale: Sale, record: LeaseRecord) {
-    guard let end = record.agreedEnd, Self.isFailure(end.end, of: sale.terms) else { return nil }
-    terms = sale.terms
+  /// Nil unless both parties have signed that the provider is at fault.
+  public init?(_ end: SignedEnd, of terms: Terms) {
+    guard end.isAgreed, Self.isFailure(end.end, of: terms) else { return nil }
+    self.terms = terms
     signedEnd = end
   }
 
@@ -49,8 +49,6 @@ public struct BrokenLease: Hashable, Sendable {
 
   /// Checks that the end belongs to the terms, and both signatures.
   func verify(network: NetworkID) throws(DocumentError) {
-    var record = LeaseRecord()
-    record.insert(signedEnd)
-    try record.verify(Sale(terms, memoryMiB: 0), network: network)
+    try signedEnd.verify(terms, network: network)
   }
 }

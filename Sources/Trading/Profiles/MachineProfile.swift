@@ -1,6 +1,5 @@
-import GPUChecks
-import Leases
 import Market
+import ProviderTerms
 import Records
 import Wire
 

@@ -1,7 +1,7 @@
 import Gossip
-import Leases
 import Market
 import NodeCrypto
+import ProviderTerms
 import Records
 import Settlement
 import Wire

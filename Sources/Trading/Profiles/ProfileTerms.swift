@@ -1,5 +1,4 @@
-import Channels
-import Leases
+import ProviderTerms
 import Records
 import Wire
 

@@ -4,6 +4,7 @@ import Market
 import NodeCore
 import NodeCrypto
 import Profiles
+import ProviderTerms
 import Standing
 
 /// What decides the supply, besides the market's state: the owner's policy, the machines and the claims.

@@ -3,9 +3,11 @@ import Leases
 import Market
 import NodeCore
 import NodeCrypto
+import ProviderTerms
 import Records
 import Settlement
 import Testing
+import WalletKeys
 
 @testable import Accounts
 @testable import Channels

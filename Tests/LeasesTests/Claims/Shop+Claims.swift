@@ -3,6 +3,7 @@ import Leases
 import Market
 import NodeCore
 import NodeCrypto
+import ProviderTerms
 import Records
 import Settlement
 

@@ -1,5 +1,6 @@
 import Accounts
 import EVM
+import ProviderTerms
 import Testing
 
 /// Most addresses are the examples of BIP 173, BIP 350 and EIP-55.

@@ -4,6 +4,7 @@ import Market
 import NodeCore
 import NodeCrypto
 import Profiles
+import ProviderTerms
 import Records
 import Settlement
 import Simulator
@@ -123,7 +124,7 @@ struct ProfileGossipTests {
   @Test("a broken lease counts on every node, after a restart too, and keeps a demanding bid from trading")
   func brokenLease() throws {
     let (sale, record) = try endedLease(fault: .provider)
-    let proof = try #require(BrokenLease(sale: sale, record: record))
+    let proof = try #require(record.agreedEnd.flatMap({ BrokenLease($0, of: sale.terms) }))
     for party in [provider, renter] { party.post(.leaseBroken(proof)) }
     network.run(for: 1000)
     restart(stranger)
@@ -168,7 +169,7 @@ struct ProfileGossipTests {
       .countersigned(by: renter.identity, as: .renter, network: genesis.networkID)
     var record = LeaseRecord()
     record.insert(signed)
-    #expect((BrokenLease(sale: sale, record: record) == nil) == isInterruption)
+    #expect((record.agreedEnd.flatMap({ BrokenLease($0, of: sale.terms) }) == nil) == isInterruption)
 
     var wire = WireBulletin()
     wire.brokenLease.terms = .init(terms.encoded())

@@ -1,4 +1,5 @@
 import Market
+import ProviderTerms
 
 /// The documents of a trade whose provider hands the machine over without a worker. They travel in the account.
 private enum ByHand {

@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import ProviderTerms
 import Records
 
 /// What a node knows of a lease: the documents that count of all that it has made or received.
@@ -145,7 +146,7 @@ public struct LeaseRecord: Hashable, Sendable {
     if let ready, ready != known.ready { try ready.verify(sale, network: network) }
     if let speed, speed != known.speed { try speed.verify(sale, network: network) }
     if let interruption, interruption != known.interruption { try interruption.verify(sale, network: network) }
-    for end in ends where !known.ends.contains(end) { try end.verify(sale, network: network) }
+    for end in ends where !known.ends.contains(end) { try end.verify(sale.terms, network: network) }
     for reading in readings where !known.readings.contains(reading) { try reading.verify(sale, network: network) }
   }
 }

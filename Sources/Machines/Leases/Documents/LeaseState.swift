@@ -1,4 +1,5 @@
 import Market
+import ProviderTerms
 
 /// How far a lease has come: a function of the receipt's terms, the documents and the time, so that two nodes with the same
 /// documents agree.

@@ -1,23 +1,8 @@
 import Market
 import NodeCrypto
+import ProviderTerms
 import Records
 import Settlement
-
-/// One of the two sides of a lease.
-public enum Party: UInt8, Hashable, Sendable {
-  /// The owner of the machine.
-  case provider = 1
-  /// The buyer of the trade, who uses the machine.
-  case renter = 2
-
-  /// The other side.
-  public var other: Party { self == .provider ? .renter : .provider }
-}
-
-extension Cosigned where Statement.Role == Party {
-  /// Whether both parties have signed.
-  public var isAgreed: Bool { isSigned(by: .provider) && isSigned(by: .renter) }
-}
 
 /// A settled trade, with all that the rules of its lease need to know of it.
 public struct Sale: Hashable, Sendable {
@@ -38,7 +23,7 @@ public struct Sale: Hashable, Sendable {
   }
 
   /// The node of a party.
-  public func node(_ party: Party) -> NodeID { party == .provider ? terms.provider : terms.buyer }
+  public func node(_ party: Party) -> NodeID { terms.node(party) }
 
   /// The length of the lease.
   public var milliseconds: Int64 { terms.end - terms.start }

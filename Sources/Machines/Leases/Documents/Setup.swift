@@ -1,4 +1,5 @@
 import NodeCrypto
+import ProviderTerms
 import Records
 import Wire
 

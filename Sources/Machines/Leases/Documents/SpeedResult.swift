@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import ProviderTerms
 import Records
 import Wire
 
@@ -49,24 +50,5 @@ extension Cosigned<SpeedResult> {
     try sale.checkTrade(statement.trade)
     try sale.checkUse(statement.time)
     try verifySignatures(network: network, node: sale.node)
-  }
-}
-
-extension MachineSpeed {
-  /// The figures as a message.
-  public var wire: WireSpeed {
-    var wire = WireSpeed()
-    wire.computeMops = computeMops
-    wire.vramMb = vramMb
-    wire.vramMbPerSecond = vramMbPerSecond
-    wire.diskMbPerSecond = diskMbPerSecond
-    return wire
-  }
-
-  /// Reads the figures.
-  public init(wire: WireSpeed) {
-    self.init(
-      computeMops: wire.computeMops, vramMb: wire.vramMb, vramMbPerSecond: wire.vramMbPerSecond,
-      diskMbPerSecond: wire.diskMbPerSecond)
   }
 }

@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import ProviderTerms
 
 /// What happens to a node's leases.
 public enum LeaseEvent: Sendable {

@@ -1,4 +1,5 @@
 import Market
+import ProviderTerms
 
 /// What a node knows of a lease, to be shown.
 public struct LeaseView: Sendable {

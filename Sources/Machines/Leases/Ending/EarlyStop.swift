@@ -1,14 +1,5 @@
 import Market
 
-/// What it costs a renter to end a lease before its window is over.
-public enum EarlyEndTerm: UInt8, CaseIterable, Sendable {
-  /// The whole window.
-  case wholeWindow = 1
-  /// The time used, or the time for which the booking was held before its start if that is longer. Otherwise every
-  /// booking would be a free option.
-  case timeUsed = 2
-}
-
 /// An early end as one node saw it happen. It is fixed when the first end arrives, so that a later one cannot move it.
 struct EarlyStop: Hashable, Sendable {
   /// Why the lease stopped, in this node's judgement.

@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import ProviderTerms
 import Records
 
 /// Taking back interruptible hours.

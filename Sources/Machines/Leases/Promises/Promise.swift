@@ -1,3 +1,5 @@
+import ProviderTerms
+
 /// What the provider's profile promised for a whole lease when it was sold.
 public struct Promise: Hashable, Sendable {
   /// What the profile at the trade says.

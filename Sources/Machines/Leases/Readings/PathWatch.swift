@@ -1,4 +1,5 @@
 import Market
+import ProviderTerms
 
 /// What a provider's node sees of the network path to a renter.
 public enum PathNews: Sendable {

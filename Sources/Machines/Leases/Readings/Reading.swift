@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import ProviderTerms
 import Records
 import Settlement
 import Wire

@@ -2,6 +2,7 @@ import Invoicing
 import Leases
 import NodeCrypto
 import Profiles
+import ProviderTerms
 
 /// What a node's owner has decided about money.
 public struct MoneyPolicy: Hashable, Sendable {

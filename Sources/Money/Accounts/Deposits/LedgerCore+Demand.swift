@@ -2,6 +2,7 @@ import Channels
 import Leases
 import Market
 import NodeCrypto
+import ProviderTerms
 import Settlement
 
 extension LedgerCore {

@@ -2,6 +2,7 @@ import Channels
 import Leases
 import Market
 import NodeCrypto
+import ProviderTerms
 import Settlement
 
 /// Money that a renter has paid and its leases have not used. Both owners are told about it.

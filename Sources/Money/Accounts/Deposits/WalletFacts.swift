@@ -2,6 +2,7 @@ import Channels
 import EVM
 import Market
 import NodeCrypto
+import ProviderTerms
 
 /// What the node's wallets have told the accounts.
 struct WalletFacts: Sendable {

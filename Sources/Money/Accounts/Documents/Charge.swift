@@ -2,6 +2,7 @@ import Leases
 import Market
 import NodeCrypto
 import Profiles
+import ProviderTerms
 import Records
 import Settlement
 import Wire
@@ -60,7 +61,7 @@ public final class Charge: Sendable {
   public var billedMicros: Int64 { sale.micros(for: record.reading) }
 
   /// The public proof against the provider; nil unless both parties have signed that it failed.
-  var brokenLease: BrokenLease? { BrokenLease(sale: sale, record: record) }
+  var brokenLease: BrokenLease? { record.agreedEnd.flatMap { BrokenLease($0, of: sale.terms) } }
 
   /// The moment under which it is booked: the last one of its window, so that no late reading moves it to another month.
   public var time: Timestamp { sale.terms.end - 1 }

@@ -1,6 +1,7 @@
 import Channels
 import Market
 import NodeCrypto
+import ProviderTerms
 import Records
 import Settlement
 import Wire

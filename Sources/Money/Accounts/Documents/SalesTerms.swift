@@ -1,4 +1,5 @@
 import Leases
+import ProviderTerms
 import Records
 import Wire
 

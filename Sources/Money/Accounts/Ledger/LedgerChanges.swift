@@ -1,6 +1,7 @@
 import Leases
 import Market
 import NodeCrypto
+import ProviderTerms
 
 /// The leases and claims that may have changed, for programs that show them. Some may have been forgotten since.
 public struct LedgerChanges: Sendable {

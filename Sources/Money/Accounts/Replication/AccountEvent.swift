@@ -3,6 +3,7 @@ import Leases
 import Lightning
 import NodeCore
 import NodeCrypto
+import ProviderTerms
 import Records
 
 /// What happens to a node's accounts.

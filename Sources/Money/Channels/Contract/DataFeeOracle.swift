@@ -1,4 +1,5 @@
 import EVM
+import ProviderTerms
 
 /// The contract in which a rollup of the OP Stack, such as Base, states what it charges for a transaction's data. No gas
 /// estimate includes that fee.

@@ -1,5 +1,6 @@
 import EVM
 import Market
+import ProviderTerms
 
 /// Reading the contract's state. Many questions go into one call, since RPC servers limit requests.
 extension Escrow {

@@ -1,6 +1,8 @@
 import EVM
 import Market
 import NodeCrypto
+import ProviderTerms
+import WalletKeys
 
 /// The calls and signatures of x402's batch settlement contract, which holds the channels.
 public enum Escrow {

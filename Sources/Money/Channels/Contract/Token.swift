@@ -1,5 +1,7 @@
 import EVM
 import NodeCrypto
+import ProviderTerms
+import WalletKeys
 
 /// The calls and signatures of a token like USDC: ERC-20 with transfers by authorization (EIP-3009).
 public enum Token {

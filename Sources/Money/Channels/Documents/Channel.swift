@@ -1,6 +1,7 @@
 import EVM
 import Market
 import NodeCrypto
+import ProviderTerms
 import Records
 import Wire
 

@@ -1,5 +1,6 @@
 import EVM
 import Market
+import ProviderTerms
 import Records
 import Wire
 

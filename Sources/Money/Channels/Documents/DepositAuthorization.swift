@@ -1,7 +1,9 @@
 import EVM
 import Market
 import NodeCrypto
+import ProviderTerms
 import Records
+import WalletKeys
 import Wire
 
 /// A deposit that a renter has signed, and that anybody can submit. It can move the tokens only into its channel.

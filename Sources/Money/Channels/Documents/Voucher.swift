@@ -1,8 +1,10 @@
 import EVM
 import Market
 import NodeCrypto
+import ProviderTerms
 import Records
 import Settlement
+import WalletKeys
 import Wire
 
 /// A renter's permission to take a running total out of a channel. A voucher for a higher total replaces a lower one.

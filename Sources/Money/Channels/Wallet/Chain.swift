@@ -1,5 +1,6 @@
 import EVM
 import Market
+import ProviderTerms
 
 /// A chain as a wallet uses it. A node implements it over JSON-RPC, and the simulator with a model.
 public protocol Chain {

@@ -1,4 +1,5 @@
 import EVM
+import ProviderTerms
 
 /// What a transaction of a wallet does.
 public enum WalletAction: Hashable, Sendable {

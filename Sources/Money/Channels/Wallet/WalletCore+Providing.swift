@@ -1,5 +1,6 @@
 import EVM
 import Market
+import ProviderTerms
 
 /// The provider's side: when to redeem vouchers, and when to return the rest of a deposit.
 extension WalletCore {

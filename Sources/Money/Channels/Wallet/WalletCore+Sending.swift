@@ -1,5 +1,6 @@
 import EVM
 import Market
+import ProviderTerms
 
 /// Why an action that is due has not been carried out.
 public struct Obstacle: Hashable, Sendable {

@@ -1,6 +1,8 @@
 import EVM
 import Market
 import NodeCrypto
+import ProviderTerms
+import WalletKeys
 
 /// One wallet as a value: what it has read of the chain, and which transaction it sends next.
 ///

@@ -1,6 +1,8 @@
 import EVM
 import Market
 import NodeCrypto
+import ProviderTerms
+import WalletKeys
 
 /// What a wallet tells the ledger after it has read the chain.
 public struct WalletReport: Sendable {

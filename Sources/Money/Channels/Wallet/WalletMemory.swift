@@ -1,5 +1,6 @@
 import EVM
 import Market
+import ProviderTerms
 
 /// What a wallet keeps across a restart.
 ///

@@ -1,4 +1,5 @@
 import EVM
+import ProviderTerms
 
 /// What a wallet's owner has decided. Amounts are in micro-units of the market's currency.
 public struct WalletPolicy: Hashable, Sendable {

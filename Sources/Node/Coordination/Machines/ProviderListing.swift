@@ -2,6 +2,7 @@ import Accounts
 import Channels
 import NodeCore
 import Profiles
+import ProviderTerms
 import WorkerProtocol
 
 /// Derives the machines and terms in this node's profile from the worker's reports and the owner's settings.

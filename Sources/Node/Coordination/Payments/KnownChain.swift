@@ -2,6 +2,7 @@ import Channels
 import EVM
 import Market
 import NodeAPI
+import ProviderTerms
 
 /// A chain that can be chosen by its name. The addresses of USDC are those that x402's library uses.
 package struct KnownChain: Equatable, Sendable {

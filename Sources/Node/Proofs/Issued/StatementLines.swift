@@ -4,6 +4,7 @@ import Leases
 import Market
 import NodeAPI
 import NodeCrypto
+import ProviderTerms
 import Settlement
 
 // The texts of a statement's lines, which are part of its format: see `IssuedText`. `accounts` shows them too.

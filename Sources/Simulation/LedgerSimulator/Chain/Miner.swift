@@ -2,6 +2,7 @@ import Accounts
 import Channels
 import EVM
 import Market
+import ProviderTerms
 
 /// Mines the transactions that wallets send, and undoes some of them.
 final class Miner {

@@ -1,6 +1,7 @@
 import Channels
 import EVM
 import Market
+import ProviderTerms
 
 /// The balances of a token and the channel contract, with the contract's rules. It shares no decision with the wallet.
 struct ChainState {

@@ -1,6 +1,7 @@
 import Channels
 import EVM
 import Market
+import ProviderTerms
 
 /// One round of a wallet, with the RPC server that it uses and the node that it runs in. Either can fail at any step.
 final class ModelServer: Chain, WalletHost {

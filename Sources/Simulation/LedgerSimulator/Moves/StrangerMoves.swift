@@ -3,6 +3,7 @@ import Channels
 import Leases
 import Market
 import NodeCore
+import ProviderTerms
 
 /// How a node with a fresh key tries to use or block GPUs without paying.
 enum Cheat: CaseIterable {

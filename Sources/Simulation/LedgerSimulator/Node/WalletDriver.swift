@@ -4,6 +4,7 @@ import Coordination
 import EVM
 import Market
 import NodeCrypto
+import ProviderTerms
 
 /// Runs the rounds of a node's USDC wallets.
 final class WalletDriver {

@@ -2,6 +2,7 @@ import Leases
 import Market
 import NodeAPI
 import NodeCrypto
+import ProviderTerms
 import Settlement
 
 /// A trade, and what really became of it.

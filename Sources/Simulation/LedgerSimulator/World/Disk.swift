@@ -2,6 +2,7 @@ import Accounts
 import Channels
 import EVM
 import NodeAPI
+import ProviderTerms
 
 /// What a node stores besides the feeds.
 struct Disk {

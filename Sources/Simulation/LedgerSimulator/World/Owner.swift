@@ -5,7 +5,9 @@ import Leases
 import Market
 import NodeCore
 import NodeCrypto
+import ProviderTerms
 import Simulator
+import WalletKeys
 
 /// A party with all that outlives its node's process: keys, settings, disk and machine.
 final class Owner: CustomStringConvertible {

@@ -1,5 +1,6 @@
 import EVM
 import Market
+import ProviderTerms
 
 /// Carries out a wallet's searches for the deposits that it does not remember.
 struct DepositFinder: Sendable {

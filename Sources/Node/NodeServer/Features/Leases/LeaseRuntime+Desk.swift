@@ -6,6 +6,7 @@ import Market
 import NodeAPI
 import NodeCrypto
 import Profiles
+import ProviderTerms
 import Records
 import Settlement
 import WorkerProtocol

@@ -3,6 +3,7 @@ import Leases
 import Market
 import NodeAPI
 import NodeCrypto
+import ProviderTerms
 import Settlement
 import WorkerProtocol
 

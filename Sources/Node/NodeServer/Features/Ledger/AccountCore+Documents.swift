@@ -5,6 +5,7 @@ import Leases
 import Market
 import NodeAPI
 import NodeCrypto
+import ProviderTerms
 import Settlement
 
 /// Where a charge is found.

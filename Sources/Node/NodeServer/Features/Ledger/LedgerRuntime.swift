@@ -9,6 +9,7 @@ import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import ProviderTerms
 import Records
 import ServiceLifecycle
 import Settlement

@@ -6,6 +6,7 @@ import Market
 import NodeAPI
 import NodeCrypto
 import Profiles
+import ProviderTerms
 import Yams
 
 /// The settings under `credit`, `resale`, `pay` and `invoice`, checked.

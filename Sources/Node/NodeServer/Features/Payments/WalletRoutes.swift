@@ -3,6 +3,7 @@ import EVM
 import Hummingbird
 import Market
 import NodeAPI
+import ProviderTerms
 
 /// Setting up and emptying the USDC wallet.
 struct WalletRoutes: Sendable {

@@ -4,6 +4,8 @@ import Files
 import Logging
 import NodeCrypto
 import NodeFiles
+import ProviderTerms
+import WalletKeys
 
 /// The wallets' files in the data directory. None of them contains a key that can be read without the identity.
 struct WalletFiles: Sendable {

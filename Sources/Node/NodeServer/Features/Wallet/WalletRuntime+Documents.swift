@@ -5,6 +5,7 @@ import Files
 import Market
 import NodeAPI
 import NodeCrypto
+import ProviderTerms
 
 /// The wallet as the API and the notices show it.
 nonisolated extension WalletRuntime: NoticeSource {

@@ -14,9 +14,11 @@ import NodeCore
 import NodeCrypto
 import NodeFiles
 import Profiles
+import ProviderTerms
 import ServiceLifecycle
 import Settlement
 import Synchronization
+import WalletKeys
 
 /// Runs the node's wallets against the chain in its settings. Without a chain it does nothing.
 ///

@@ -4,6 +4,7 @@ import Channels
 import Coordination
 import EVM
 import Market
+import ProviderTerms
 
 /// The settings under `wallet`, checked.
 struct WalletSettings: Equatable, SettingsSection {

@@ -3,6 +3,7 @@ import Coordination
 import EVM
 import Market
 import NodeCrypto
+import ProviderTerms
 
 /// A wallet's problems in sentences that say what to do.
 struct WalletText {

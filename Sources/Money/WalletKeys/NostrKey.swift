@@ -1,4 +1,5 @@
 import CSecp256k1
+import NodeCrypto
 
 /// Marks a public key of Nostr.
 public enum NostrKeyTag {}

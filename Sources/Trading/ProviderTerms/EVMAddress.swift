@@ -30,9 +30,6 @@ public struct EVMAddress: Hashable, Comparable, Sendable, CustomStringConvertibl
     self = address
   }
 
-  /// The address of a wallet.
-  public init(of key: WalletKey) { bytes = key.addressBytes }
-
   /// Whether it is the zero address, which nobody owns.
   public var isZero: Bool { bytes.allSatisfy { $0 == 0 } }
 

@@ -1,5 +1,3 @@
-import EVM
-import NodeCrypto
 import Records
 import Wire
 
@@ -71,22 +69,10 @@ extension ChannelTerms: WireCoded {
 }
 
 extension Field {
-  static func address(_ bytes: some Collection<UInt8>, _ name: String) throws(DocumentError) -> EVMAddress {
+  package static func address(_ bytes: some Collection<UInt8>, _ name: String) throws(DocumentError) -> EVMAddress {
     guard let address = EVMAddress(bytes: bytes), !address.isZero else {
       throw .field(name, value: "\(bytes.count) bytes", allowed: "20 bytes that are not all zero")
     }
     return address
-  }
-
-  static func walletSignature(_ bytes: some Collection<UInt8>) throws(DocumentError) -> [UInt8] {
-    guard bytes.count == WalletKey.signatureByteCount else {
-      throw .field("signature", value: "\(bytes.count) bytes", allowed: "65 bytes")
-    }
-    return Array(bytes)
-  }
-
-  static func word(_ bytes: some Collection<UInt8>, _ name: String) throws(DocumentError) -> Word {
-    guard let word = Word(bytes: bytes) else { throw .field(name, value: "\(bytes.count) bytes", allowed: "32 bytes") }
-    return word
   }
 }

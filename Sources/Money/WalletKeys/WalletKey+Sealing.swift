@@ -1,3 +1,5 @@
+import NodeCrypto
+
 /// Passing wallet keys on to the identity that takes over, so that it can move their money.
 extension WalletKey {
   /// The length of a sealed key.

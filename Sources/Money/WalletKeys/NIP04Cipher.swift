@@ -1,4 +1,5 @@
 import CAES
+import NodeCrypto
 
 /// Nostr's older encryption, AES-256-CBC, which is the only one that some wallets support.
 ///

@@ -1,5 +1,6 @@
 import CSecp256k1
 import CSodium
+import NodeCrypto
 
 /// The secp256k1 key of a node's wallet. It is derived from the identity, so it needs no file or backup of its own, and
 /// it is kept in the same guarded memory.

@@ -17,7 +17,7 @@ public struct InterruptionHistory: Hashable, Sendable {
     return hasOtherCount || abs(rentedSeconds - published.rentedSeconds) > max(3600, published.rentedSeconds / 4)
   }
 
-  mutating func replace(_ old: InterruptionHistory?, with new: InterruptionHistory?) {
+  package mutating func replace(_ old: InterruptionHistory?, with new: InterruptionHistory?) {
     count += (new?.count ?? 0) - (old?.count ?? 0)
     rentedSeconds += (new?.rentedSeconds ?? 0) - (old?.rentedSeconds ?? 0)
   }

@@ -20,7 +20,7 @@ public enum EndReason: UInt8, Hashable, Sendable, CaseIterable {
   case interrupted = 6
 
   /// Whose fault it can be.
-  var faults: [Party] {
+  package var faults: [Party] {
     switch self {
     case .renterAbsent, .unpaid: [.renter]
     case .notAsSold, .notPrepared, .interrupted: [.provider]
@@ -102,19 +102,20 @@ extension Cosigned<End> {
   public var end: End { statement }
 
   /// The party whose claim it is; the provider if both have signed.
-  var claimant: Party { isSigned(by: .provider) ? .provider : .renter }
+  package var claimant: Party { isSigned(by: .provider) ? .provider : .renter }
 
-  /// Checks that this belongs to the sale, and the signatures.
-  func verify(_ sale: Sale, network: NetworkID) throws(DocumentError) {
-    try sale.checkTrade(end.trade)
-    guard end.reason != .interrupted || (sale.terms.tier == .interruptible && isSigned(by: .provider)) else {
+  /// Checks that this belongs to the trade with these terms, and the signatures.
+  package func verify(_ terms: Terms, network: NetworkID) throws(DocumentError) {
+    let trade: TradeID = Blake2b.hash(terms.encoded())
+    guard end.trade == trade else { throw .field("trade", value: end.trade.hex, allowed: trade.hex) }
+    guard end.reason != .interrupted || (terms.tier == .interruptible && isSigned(by: .provider)) else {
       throw .field("reason", value: "interrupted", allowed: "only from the provider of an interruptible lease")
     }
-    guard end.time < sale.terms.end else {
+    guard end.time < terms.end else {
       throw .field(
         "time_ms", value: "\(end.time.milliseconds)",
-        allowed: "at most \(sale.terms.end.milliseconds - 1), before the lease ends by itself")
+        allowed: "at most \(terms.end.milliseconds - 1), before the lease ends by itself")
     }
-    try verifySignatures(network: network, node: sale.node)
+    try verifySignatures(network: network, node: terms.node)
   }
 }

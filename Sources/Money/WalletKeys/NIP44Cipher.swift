@@ -1,4 +1,5 @@
 import CSodium
+import NodeCrypto
 
 /// Version 2 of Nostr's encryption (NIP-44): ChaCha20 and HMAC-SHA256, under keys from HKDF.
 public struct NIP44Cipher: Sendable {
