@@ -94,7 +94,9 @@ let trading = group(
       dependencies: ["Market", "MarketData", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "WorkerProtocol"]),
     .target(
       name: "Supplying",
-      dependencies: ["Accounts", "Leases", "Market", "NodeCore", "NodeCrypto", "Profiles", "ProviderTerms", "Standing"]),
+      dependencies: [
+        "Accounts", "Claims", "Leases", "Market", "NodeCore", "NodeCrypto", "Profiles", "ProviderTerms", "Standing",
+      ]),
     .target(name: "PriceFiles", dependencies: ["Market", "NodeAPI", "Standing"]),
   ])
 
@@ -112,10 +114,25 @@ let money = group(
       dependencies: ["EVM", "Market", "NodeCrypto", "ProviderTerms", "Records", "Settlement", "WalletKeys", "Wire"]),
     .target(name: "Lightning", dependencies: ["Market", "NodeCrypto", "Records", "Wire"]),
     .target(
+      name: "Payments",
+      dependencies: [
+        "Channels", "Leases", "Market", "NodeCrypto", "Profiles", "ProviderTerms", "Records", "Settlement", "Wire",
+      ]),
+    .target(
+      name: "Claims",
+      dependencies: [
+        "Leases", "Market", "MarketData", "NodeCore", "NodeCrypto", "Payments", "Records", "Settlement", "Wire",
+      ]),
+    .target(
+      name: "Deposits",
+      dependencies: ["Channels", "EVM", "Market", "NodeCrypto", "ProviderTerms", "Records", "Settlement"]),
+    .target(
+      name: "LightningPayments", dependencies: ["Leases", "Lightning", "Market", "NodeCrypto", "Payments", "Records"]),
+    .target(
       name: "Accounts",
       dependencies: [
-        "Channels", "EVM", "Gossip", "Invoicing", "Leases", "Lightning", "Market", "MarketData", "NodeCore",
-        "NodeCrypto", "Profiles", "ProviderTerms", "Records", "Settlement", "Wire",
+        "Channels", "Claims", "Deposits", "EVM", "Gossip", "Invoicing", "Leases", "Lightning", "LightningPayments",
+        "Market", "NodeCore", "NodeCrypto", "Payments", "Profiles", "ProviderTerms", "Records", "Settlement", "Wire",
       ]),
     .target(name: "ChainClient", dependencies: ["CHTTP", "Channels", "EVM", "Market", "NodeCrypto", "ProviderTerms"]),
     .target(name: "WalletConnect", dependencies: ["Lightning", "Market", "NodeCrypto", "Records", "WalletKeys"]),
@@ -170,8 +187,9 @@ let node = group(
     .target(
       name: "Coordination",
       dependencies: [
-        "Accounts", "Channels", "EVM", "Gossip", "Leases", "Lightning", "Market", "NodeAPI", "NodeCore", "NodeCrypto",
-        "OrderBook", "Profiles", "ProviderTerms", "Settlement", "WorkerProtocol",
+        "Accounts", "Channels", "Claims", "EVM", "Gossip", "Leases", "Lightning", "LightningPayments", "Market",
+        "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Payments", "Profiles", "ProviderTerms", "Settlement",
+        "WorkerProtocol",
       ]),
     .target(name: "NodeClient", dependencies: ["NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "WorkerProtocol"]),
     .target(name: "NodeConsole", dependencies: ["Market", "NodeAPI", "NodeClient", "WorkerProtocol"]),
@@ -184,8 +202,9 @@ let node = group(
     .target(
       name: "Proofs",
       dependencies: [
-        "Accounts", "Channels", "Coordination", "Gossip", "Invoicing", "Leases", "Market", "NodeAPI", "NodeCore",
-        "NodeCrypto", "Profiles", "ProviderTerms", "Records", "Settlement",
+        "Accounts", "Channels", "Claims", "Coordination", "Deposits", "Gossip", "Invoicing", "Leases",
+        "LightningPayments", "Market", "NodeAPI", "NodeCore", "NodeCrypto", "Payments", "Profiles", "ProviderTerms",
+        "Records", "Settlement",
       ]),
     // Named NodeMetrics because a module named Metrics would clash with swift-metrics's.
     .target(name: "NodeMetrics", dependencies: ["CoreMetrics"]),
@@ -194,13 +213,14 @@ let node = group(
     .target(
       name: "NodeServer",
       dependencies: [
-        "Accounts", "CPortMapping", "CQREncode", "ChainClient", "Channels", "Configuration", "Coordination",
-        "Dashboard", "EVM", "Files", "GPUChecks", "Gossip", "HTTPTypes", "Hummingbird", "HummingbirdCore", "Invoicing",
-        "Jobs", "Keeping", "Leases", "Lightning", "LightningClient", "Logging", "Market", "MarketData", "Metrics",
-        "NIOCore", "NIOHTTP1", "NIOHTTPTypes", "NIOPosix", "NIOWebSocket", "NodeAPI", "NodeCore", "NodeCrypto",
-        "NodeFiles", "NodeMetrics", "OrderBook", "PriceFiles", "Profiles", "Programs", "Proofs", "ProviderTerms",
-        "Purchasing", "Records", "Relaying", "ServiceLifecycle", "Settlement", "Standing", "Store", "Supplying",
-        "TaskFiles", "Transport", "UnixSignals", "WalletConnect", "WalletKeys", "WorkerProtocol", "YAMLErrors", "Yams",
+        "Accounts", "CPortMapping", "CQREncode", "ChainClient", "Channels", "Claims", "Configuration", "Coordination",
+        "Dashboard", "Deposits", "EVM", "Files", "GPUChecks", "Gossip", "HTTPTypes", "Hummingbird", "HummingbirdCore",
+        "Invoicing", "Jobs", "Keeping", "Leases", "Lightning", "LightningClient", "LightningPayments", "Logging",
+        "Market", "MarketData", "Metrics", "NIOCore", "NIOHTTP1", "NIOHTTPTypes", "NIOPosix", "NIOWebSocket", "NodeAPI",
+        "NodeCore", "NodeCrypto", "NodeFiles", "NodeMetrics", "OrderBook", "Payments", "PriceFiles", "Profiles",
+        "Programs", "Proofs", "ProviderTerms", "Purchasing", "Records", "Relaying", "ServiceLifecycle", "Settlement",
+        "Standing", "Store", "Supplying", "TaskFiles", "Transport", "UnixSignals", "WalletConnect", "WalletKeys",
+        "WorkerProtocol", "YAMLErrors", "Yams",
       ]),
   ])
 
@@ -250,10 +270,10 @@ let simulation = group(
     .target(
       name: "LedgerSimulator",
       dependencies: [
-        "Accounts", "Channels", "Coordination", "EVM", "Gossip", "Invoicing", "Jobs", "Keeping", "Leases", "Lightning",
-        "Market", "MarketData", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Profiles", "ProviderTerms",
-        "Purchasing", "Records", "Relaying", "Running", "Serving", "Settlement", "Simulator", "Standing", "Supplying",
-        "WalletKeys", "Wire", "WorkerCore", "WorkerProtocol",
+        "Accounts", "Channels", "Claims", "Coordination", "EVM", "Gossip", "Invoicing", "Jobs", "Keeping", "Leases",
+        "Lightning", "LightningPayments", "Market", "MarketData", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook",
+        "Payments", "Profiles", "ProviderTerms", "Purchasing", "Records", "Relaying", "Running", "Serving",
+        "Settlement", "Simulator", "Standing", "Supplying", "WalletKeys", "Wire", "WorkerCore", "WorkerProtocol",
       ]),
     .executableTarget(
       name: "Simulate", dependencies: ["ArgumentParser", "Gossip", "LedgerSimulator", "Simulator"]),
@@ -336,8 +356,9 @@ let tests: [Target] = [
   .testTarget(
     name: "FuzzTests",
     dependencies: [
-      "Accounts", "Channels", "EVM", "FuzzTargets", "Gossip", "Invoicing", "Leases", "Lightning", "Market", "NodeAPI",
-      "NodeCrypto", "Profiles", "ProviderTerms", "Records", "Relaying", "Settlement", "WalletKeys", "Wire",
+      "Accounts", "Channels", "Claims", "EVM", "FuzzTargets", "Gossip", "Invoicing", "Leases", "Lightning", "Market",
+      "NodeAPI", "NodeCrypto", "Payments", "Profiles", "ProviderTerms", "Records", "Relaying", "Settlement",
+      "WalletKeys", "Wire",
     ]),
   .testTarget(name: "GossipTests", dependencies: ["Gossip", "Market", "NodeCrypto", "TestLength", "Wire"]),
   .testTarget(
@@ -359,15 +380,16 @@ let tests: [Target] = [
   .testTarget(
     name: "LeasesTests",
     dependencies: [
-      "Accounts", "Channels", "EVM", "GPUChecks", "Gossip", "Invoicing", "Leases", "LedgerSimulator", "Lightning",
-      "Market", "NodeCore", "NodeCrypto", "Profiles", "ProviderTerms", "Records", "Settlement", "Simulator",
-      "TestLength", "WalletKeys", "Wire",
+      "Accounts", "Channels", "Claims", "EVM", "GPUChecks", "Gossip", "Invoicing", "Leases", "LedgerSimulator",
+      "Lightning", "LightningPayments", "Market", "NodeCore", "NodeCrypto", "Payments", "Profiles", "ProviderTerms",
+      "Records", "Settlement", "Simulator", "TestLength", "WalletKeys", "Wire",
     ]),
   .testTarget(
     name: "NodeCoreTests",
     dependencies: [
-      "Accounts", "Coordination", "Gossip", "Leases", "Market", "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook",
-      "Profiles", "ProviderTerms", "Records", "Settlement", "Simulator", "Standing", "Supplying", "TestLength", "Wire",
+      "Accounts", "Claims", "Coordination", "Gossip", "Leases", "Market", "NodeAPI", "NodeCore", "NodeCrypto",
+      "OrderBook", "Profiles", "ProviderTerms", "Records", "Settlement", "Simulator", "Standing", "Supplying",
+      "TestLength", "Wire",
     ]),
   .testTarget(
     name: "SimulatorTests",
@@ -406,10 +428,10 @@ let tests: [Target] = [
   .testTarget(
     name: "NodeServerTests",
     dependencies: [
-      "Accounts", "Coordination", "Files", "Gossip", "HTTPTypes", "Hummingbird", "Invoicing", "Leases", "Logging",
-      "Market", "Metrics", "NIOCore", "NIOPosix", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles",
-      "NodeMetrics", "NodeServer", "Profiles", "Proofs", "ProviderTerms", "Purchasing", "Records", "Relaying",
-      "Settlement", "Store", "Transport", "WorkerProtocol",
+      "Accounts", "Claims", "Coordination", "Files", "Gossip", "HTTPTypes", "Hummingbird", "Invoicing", "Leases",
+      "Logging", "Market", "Metrics", "NIOCore", "NIOPosix", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto",
+      "NodeFiles", "NodeMetrics", "NodeServer", "Payments", "Profiles", "Proofs", "ProviderTerms", "Purchasing",
+      "Records", "Relaying", "Settlement", "Store", "Transport", "WorkerProtocol",
     ]),
   .testTarget(name: "DashboardTests", dependencies: ["Dashboard"], exclude: ["Browser", "Modules"]),
   .testTarget(
@@ -432,9 +454,9 @@ let tests: [Target] = [
     name: "ProcessTests",
     dependencies: [
       "Accounts", "Files", "Gossip", "Jobs", "Leases", "Logging", "Market", "NIOCore", "NIOPosix", "NodeAPI",
-      "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles", "NodeProcesses", "NodeServer", "PlayedMembers", "Profiles",
-      "Programs", "Proofs", "Records", "Relaying", "Settlement", "Store", "TestLength", "Transport", "Wire", "Worker",
-      "WorkerProtocol",
+      "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles", "NodeProcesses", "NodeServer", "Payments", "PlayedMembers",
+      "Profiles", "Programs", "Proofs", "Records", "Relaying", "Settlement", "Store", "TestLength", "Transport", "Wire",
+      "Worker", "WorkerProtocol",
     ],
     exclude: ["API", "Client", "Tools"]),
 ]
@@ -536,8 +558,8 @@ let optimized: [String: Set<String>] = [
   "minimal": hotSpots,
   // Simulations of whole networks then take a seventh of the time, and compiling these targets five times as long.
   "cores": hotSpots.union([
-    "Accounts", "Channels", "EVM", "Gossip", "Jobs", "Leases", "LedgerSimulator", "NodeCore", "Profiles", "Records",
-    "Settlement", "Simulator",
+    "Accounts", "Channels", "Claims", "Deposits", "EVM", "Gossip", "Jobs", "Leases", "LedgerSimulator",
+    "LightningPayments", "NodeCore", "Payments", "Profiles", "ProviderTerms", "Records", "Settlement", "Simulator",
   ]),
 ]
 if let level = Context.environment["P2PNODE_OPTIMIZE"], let names = optimized[level] {

@@ -12,6 +12,8 @@ import WalletKeys
 import Wire
 
 @testable import Accounts
+@testable import Claims
+@testable import Payments
 
 extension GoldenInputs {
   /// One input for each parser of the ledger, with every kind of document among them.

@@ -8,6 +8,7 @@ import Testing
 
 @testable import Accounts
 @testable import Leases
+@testable import Payments
 
 @Suite("A lease after a restore")
 struct RestoredLeaseTests {

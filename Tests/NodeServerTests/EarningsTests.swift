@@ -9,6 +9,7 @@ import Testing
 
 @testable import Accounts
 @testable import NodeServer
+@testable import Payments
 
 @Suite("Earnings")
 struct EarningsTests {

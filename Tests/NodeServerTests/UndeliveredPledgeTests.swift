@@ -9,6 +9,7 @@ import Settlement
 import Testing
 
 @testable import Accounts
+@testable import Claims
 @testable import NodeServer
 @testable import Proofs
 

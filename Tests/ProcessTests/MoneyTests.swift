@@ -10,6 +10,7 @@ import Wire
 
 @testable import Accounts
 @testable import NodeClient
+@testable import Payments
 @testable import Proofs
 
 /// At 900 USD an hour a renter has used up this credit with the first reading.

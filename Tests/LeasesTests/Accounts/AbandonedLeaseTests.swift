@@ -6,6 +6,7 @@ import Records
 import Testing
 
 @testable import Accounts
+@testable import Payments
 
 @Suite("Leases whose renter has fallen silent or replaced its key")
 struct AbandonedLeaseTests {

@@ -5,6 +5,8 @@ import Settlement
 import Testing
 
 @testable import Accounts
+@testable import Claims
+@testable import Payments
 
 @Suite("Which leases and claims are live, and which have changed")
 struct ActivityTests {

@@ -7,6 +7,7 @@ import Settlement
 import Testing
 
 @testable import Accounts
+@testable import Payments
 
 /// The ledgers of the provider (0) and the renter (1), with their disks and what is under way.
 struct Books {

@@ -4,6 +4,7 @@ import Testing
 
 @testable import Accounts
 @testable import Leases
+@testable import Payments
 
 @Suite("Trades that are delivered by hand")
 struct ByHandTests {

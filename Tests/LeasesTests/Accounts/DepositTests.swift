@@ -11,6 +11,8 @@ import WalletKeys
 
 @testable import Accounts
 @testable import Channels
+@testable import Claims
+@testable import Payments
 
 @Suite("Deposits and vouchers in an account")
 struct DepositTests {

@@ -4,6 +4,7 @@ import NodeCrypto
 import Testing
 
 @testable import Accounts
+@testable import Payments
 
 @Suite("Who learns an owner's details")
 struct DisclosureTests {

@@ -7,6 +7,7 @@ import Settlement
 import Testing
 
 @testable import Accounts
+@testable import Payments
 
 @Suite("Invoices and sales in an account")
 struct InvoiceTests {

@@ -4,6 +4,7 @@ import Records
 import Testing
 
 @testable import Accounts
+@testable import Payments
 
 @Suite("Ways to pay")
 struct PayingTests {

@@ -7,6 +7,7 @@ import Settlement
 import Testing
 
 @testable import Accounts
+@testable import Payments
 
 @Suite("A lease and its extensions as one rental")
 struct RentalTests {

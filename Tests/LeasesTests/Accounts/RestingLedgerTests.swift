@@ -4,6 +4,7 @@ import Settlement
 import Testing
 
 @testable import Accounts
+@testable import Payments
 
 @Suite("The ledger of a resting node")
 struct RestingLedgerTests {

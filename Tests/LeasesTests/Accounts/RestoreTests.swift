@@ -6,6 +6,7 @@ import Testing
 import Wire
 
 @testable import Accounts
+@testable import Payments
 
 @Suite("Accounts after a restore")
 struct RestoreTests {

@@ -7,6 +7,7 @@ import Records
 import Settlement
 
 @testable import Accounts
+@testable import Payments
 
 /// A provider's ledger with a prompt disk and worker, and renters that sign everything and pay nothing by themselves.
 struct Shop {

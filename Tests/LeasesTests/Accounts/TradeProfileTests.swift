@@ -7,6 +7,7 @@ import Settlement
 import Testing
 
 @testable import Accounts
+@testable import Payments
 
 @Suite("The profile that a trade keeps")
 struct TradeProfileTests {

@@ -5,6 +5,8 @@ import Settlement
 import Testing
 
 @testable import Accounts
+@testable import Claims
+@testable import Payments
 
 @Suite("Pledges, payments and failures")
 struct PledgeTests {

@@ -6,6 +6,8 @@ import Settlement
 import Testing
 
 @testable import Accounts
+@testable import Claims
+@testable import Payments
 
 @Suite("Resales, credit and failures")
 struct ResaleCoverTests {

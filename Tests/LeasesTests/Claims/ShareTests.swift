@@ -6,6 +6,8 @@ import Settlement
 import Testing
 
 @testable import Accounts
+@testable import Claims
+@testable import Payments
 
 @Suite("Revenue shares, and a provider that cheats the parties of its claims")
 struct ShareTests {

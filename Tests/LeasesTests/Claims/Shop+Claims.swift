@@ -8,6 +8,7 @@ import Records
 import Settlement
 
 @testable import Accounts
+@testable import Claims
 
 let lender = Identity(seed: [UInt8](repeating: 3, count: 32))
 

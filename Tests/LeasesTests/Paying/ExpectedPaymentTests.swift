@@ -2,6 +2,7 @@ import Market
 import Testing
 
 @testable import Accounts
+@testable import Payments
 
 @Suite("The payments that a program may confirm")
 struct ExpectedPaymentTests {

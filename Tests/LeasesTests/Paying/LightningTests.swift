@@ -8,6 +8,8 @@ import Settlement
 import Testing
 
 @testable import Accounts
+@testable import LightningPayments
+@testable import Payments
 
 @Suite("Paying by Lightning")
 struct LightningTests {

@@ -5,6 +5,7 @@ import NodeCrypto
 import Testing
 
 @testable import Accounts
+@testable import Payments
 
 @Suite("Two nodes that rent from each other by Lightning")
 struct MutualRentalTests {

@@ -1,4 +1,5 @@
 import Accounts
+import Payments
 import Testing
 
 @Suite("The names of payment methods")

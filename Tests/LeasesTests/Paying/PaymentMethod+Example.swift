@@ -1,4 +1,5 @@
 import Accounts
+import Payments
 
 extension PaymentMethod {
   static var exampleBank: PaymentMethod {

@@ -1,5 +1,6 @@
 import Accounts
 import Market
+import Payments
 import Testing
 
 @Suite("The history of rates")

@@ -7,6 +7,7 @@ import Records
 import Settlement
 
 @testable import Accounts
+@testable import LightningPayments
 
 /// Two ledgers whose wallets answer at once. The simulation has the faults of wallets and relays; these tests have
 /// nodes that cheat.

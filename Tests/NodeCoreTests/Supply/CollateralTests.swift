@@ -7,6 +7,7 @@ import Simulator
 import Testing
 
 @testable import Accounts
+@testable import Claims
 
 @Suite("The value of pledged hours")
 struct CollateralTests {

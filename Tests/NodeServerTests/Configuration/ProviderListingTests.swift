@@ -1,6 +1,7 @@
 import Accounts
 import Market
 import NodeCore
+import Payments
 import Profiles
 import Testing
 import WorkerProtocol

@@ -1,3 +1,4 @@
+import Claims
 import Leases
 import Market
 import NodeCrypto
@@ -167,10 +168,4 @@ extension AccountCore {
     let offers = journal.soldMicrosByOffer.filter { claims.claim(selling: $0.key) != nil }
     return offers.values.sum { $0 }
   }
-}
-
-extension Price {
-  /// What withheld hours cost, in micro-units. Readings round up, so this rounds down, and the two never exceed a
-  /// lease's total.
-  public func cost(gpuSeconds: Int64) -> Int64 { micros.scaled(by: gpuSeconds, over: 3600) }
 }

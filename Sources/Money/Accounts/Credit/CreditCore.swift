@@ -2,6 +2,7 @@ import Leases
 import Market
 import NodeCore
 import NodeCrypto
+import Payments
 import Records
 
 /// Decides what renters may cost this node: each one alone, and all strangers together.

@@ -1,5 +1,6 @@
 import Lightning
 import NodeCrypto
+import Payments
 
 /// What the credit rules need to know of an account, in micro-units.
 struct Funds: Sendable {

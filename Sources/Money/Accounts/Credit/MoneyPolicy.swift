@@ -1,6 +1,7 @@
 import Invoicing
 import Leases
 import NodeCrypto
+import Payments
 import Profiles
 import ProviderTerms
 

@@ -2,6 +2,7 @@ import Leases
 import Market
 import NodeCore
 import NodeCrypto
+import Payments
 import Settlement
 
 /// One renter's credit with this node: its funds, its leases, and its share of the budget for strangers.

@@ -1,4 +1,5 @@
 import Channels
+import Deposits
 import Market
 import NodeCrypto
 import Records

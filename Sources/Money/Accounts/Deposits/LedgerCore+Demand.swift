@@ -1,7 +1,9 @@
 import Channels
+import Deposits
 import Leases
 import Market
 import NodeCrypto
+import Payments
 import ProviderTerms
 import Settlement
 

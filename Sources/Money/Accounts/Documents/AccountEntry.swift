@@ -1,8 +1,10 @@
 import Channels
+import Claims
 import Invoicing
 import Leases
 import Market
 import NodeCrypto
+import Payments
 import Records
 import Settlement
 import Wire
@@ -28,10 +30,7 @@ public enum AccountEntry: Sendable {
     case .waiver(let signed): Blake2b.hash(Array("waiver".utf8) + signed.statement.trade.bytes + signed.signer.bytes)
     // By content, not by number: an invoice must never replace another one.
     case .invoice(let signed): Blake2b.hash(Array("invoice".utf8) + signed.bytes)
-    // One for each month, so that a later voucher does not change a closed month's statement.
-    case .voucher(let signed):
-      Blake2b.hash(
-        Array("voucher".utf8) + signed.statement.channel.id.bytes + Month(of: signed.statement.time).description.utf8)
+    case .voucher(let signed): signed.statement.key
     case .deposit(let signed): Blake2b.hash(Array("deposit".utf8) + signed.statement.channel.bytes)
     case .claim(let entry): entry.key
     }

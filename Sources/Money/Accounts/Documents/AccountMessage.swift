@@ -1,6 +1,7 @@
 import Channels
 import Lightning
 import NodeCrypto
+import Payments
 import Records
 import Settlement
 import Wire

@@ -53,15 +53,3 @@ struct RunningTotals: Sendable {
       corrected: sum(.corrected), receivable: sum(.receivable), payable: sum(.payable))
   }
 }
-
-extension Int64 {
-  /// The nearest value that every JSON reader takes exactly.
-  init(jsonClamping value: Int128) { self = Int64(Swift.max(-(1 << 53), Swift.min(value, 1 << 53))) }
-}
-
-extension Sequence {
-  /// The sum of a figure. It stays within what every JSON reader takes exactly, whatever strangers have signed.
-  public func sum(_ figure: (Element) -> Int64) -> Int64 {
-    Int64(jsonClamping: reduce(Int128(0)) { $0 + Int128(figure($1)) })
-  }
-}

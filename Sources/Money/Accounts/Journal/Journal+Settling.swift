@@ -1,6 +1,7 @@
 import Leases
 import Market
 import NodeCrypto
+import Payments
 import Settlement
 
 /// Which claims corrections settle. Both nodes derive the same from the same entries.

@@ -1,7 +1,11 @@
+import Claims
+import Deposits
 import Invoicing
 import Leases
+import LightningPayments
 import Market
 import NodeCrypto
+import Payments
 import Records
 import Settlement
 

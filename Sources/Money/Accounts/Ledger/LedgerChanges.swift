@@ -1,3 +1,4 @@
+import Claims
 import Leases
 import Market
 import NodeCrypto

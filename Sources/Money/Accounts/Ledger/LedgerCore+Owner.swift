@@ -1,8 +1,10 @@
+import Claims
 import Invoicing
 import Leases
 import Lightning
 import Market
 import NodeCrypto
+import Payments
 import Records
 import Settlement
 

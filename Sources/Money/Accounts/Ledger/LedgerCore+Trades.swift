@@ -2,6 +2,7 @@ import Gossip
 import Leases
 import Market
 import NodeCrypto
+import Payments
 import Records
 import Settlement
 

@@ -1,8 +1,11 @@
+import Claims
+import Deposits
 import Gossip
 import Leases
 import Lightning
 import Market
 import NodeCrypto
+import Payments
 import Records
 import Settlement
 
@@ -69,7 +72,7 @@ public struct LedgerCore: Sendable {
     accounts.restore = stored.restore
     accounts.payer = AccountPayer(
       wallets: WalletFacts(statuses: stored.channels),
-      lightning: LightningPayments(historyReadAfter: stored.historyReadAfter, fees: stored.routingFees))
+      lightning: LightningAccounts(historyReadAfter: stored.historyReadAfter, fees: stored.routingFees))
     accounts.load(stored.accounts, now: now)
     for open in stored.openInvoices.sorted(by: { $0.deadline < $1.deadline }) {
       accounts.ensureAccount(with: open.node)

@@ -1,10 +1,13 @@
 import Channels
+import Claims
 import Gossip
 import Leases
 import Lightning
+import LightningPayments
 import Market
 import NodeCore
 import NodeCrypto
+import Payments
 import Profiles
 import Records
 import Settlement

@@ -1,9 +1,11 @@
 import Channels
+import Claims
 import Gossip
 import Leases
 import Lightning
 import Market
 import NodeCrypto
+import Payments
 import Profiles
 import Records
 import Wire

@@ -1,6 +1,7 @@
 import Lightning
 import Market
 import NodeCrypto
+import Payments
 import Records
 
 /// Signs the entries for Lightning payments that a wallet has reported.

@@ -1,6 +1,8 @@
 import Lightning
+import LightningPayments
 import Market
 import NodeCrypto
+import Payments
 
 /// What an account's Lightning payments add up to, counting those that are not in its journal yet.
 extension Account {

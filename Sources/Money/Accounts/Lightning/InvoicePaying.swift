@@ -1,10 +1,11 @@
 import Lightning
+import LightningPayments
 import Market
 import NodeCrypto
 
 /// Decides which of the other node's invoices an account's payer pursues. Like ``LightningDues``, it holds copies.
 struct InvoicePaying {
-  let payments: LightningPayments
+  let payments: LightningAccounts
   let context: PayerContext
   let now: Timestamp
 

@@ -1,5 +1,6 @@
 import Leases
 import Lightning
+import LightningPayments
 import Market
 import NodeCrypto
 
@@ -14,7 +15,7 @@ struct DuePayment {
 ///
 /// It holds copies, so it must be gone before the accounts change, or they would copy their history.
 struct LightningDues {
-  let payments: LightningPayments
+  let payments: LightningAccounts
   let context: PayerContext
   let account: Account
   let now: Timestamp

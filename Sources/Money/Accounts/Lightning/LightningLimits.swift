@@ -18,7 +18,7 @@ struct LightningLimits {
   /// A smaller part of a payment is not worth its routing fee.
   private static let smallestPartSatoshis: Int64 = 100
 
-  let payments: LightningPayments
+  let payments: LightningAccounts
   let context: PayerContext
   let account: Account
   let now: Timestamp

@@ -1,4 +1,5 @@
 import Lightning
+import LightningPayments
 import Market
 import NodeCrypto
 

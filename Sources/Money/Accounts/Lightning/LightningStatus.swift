@@ -1,7 +1,9 @@
 import Leases
 import Lightning
+import LightningPayments
 import Market
 import NodeCrypto
+import Payments
 
 /// What a node can tell of its Lightning payments at one moment.
 public struct LightningStatus {
@@ -12,7 +14,7 @@ public struct LightningStatus {
 
   fileprivate init(_ core: AccountCore) { self.core = core }
 
-  private var payments: LightningPayments { core.payer.lightning }
+  private var payments: LightningAccounts { core.payer.lightning }
 
   // MARK: The wallet
 

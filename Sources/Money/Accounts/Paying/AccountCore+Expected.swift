@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import Payments
 
 /// A payment that a program may confirm, with what it needs to avoid crediting one transfer twice.
 public struct ExpectedPayment: Hashable, Sendable {

@@ -1,6 +1,8 @@
 import Channels
+import Deposits
 import Leases
 import Lightning
+import LightningPayments
 import Market
 import NodeCrypto
 import Records

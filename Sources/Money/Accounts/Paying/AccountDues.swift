@@ -1,7 +1,9 @@
 import Channels
+import Deposits
 import Leases
 import Market
 import NodeCrypto
+import Payments
 import Settlement
 
 /// What one account owes and is owed, in micro-units. Vouchers, deposits, Lightning payments, refunds and plans all

@@ -1,8 +1,11 @@
 import Channels
+import Deposits
 import Leases
 import Lightning
+import LightningPayments
 import Market
 import NodeCrypto
+import Payments
 import Records
 
 /// Pays an account's ``AccountDues`` without the owner, and decides by which method.
@@ -11,9 +14,9 @@ import Records
 /// first, because an invoice that may have been paid lowers the dues before a voucher is signed for the same debt.
 struct AccountPayer: Sendable {
   private(set) var wallets: WalletFacts
-  private(set) var lightning: LightningPayments
+  private(set) var lightning: LightningAccounts
 
-  init(wallets: WalletFacts = WalletFacts(), lightning: LightningPayments = LightningPayments()) {
+  init(wallets: WalletFacts = WalletFacts(), lightning: LightningAccounts = LightningAccounts()) {
     self.wallets = wallets
     self.lightning = lightning
   }

@@ -1,5 +1,6 @@
 import Channels
 import EVM
+import Payments
 import ProviderTerms
 
 /// Why money that is sent to a payment method's address would be lost.

@@ -1,6 +1,7 @@
 import Leases
 import Market
 import NodeCrypto
+import Payments
 import Records
 
 /// What ``AccountPayer`` may read of a node's accounts.

@@ -1,3 +1,5 @@
+import Payments
+
 /// A payee's methods, under the names by which a payer chooses them.
 ///
 /// On the wire, the kind `bank` is an IBAN that is paid in euros. Any other bank transfer has the kind `other`, and one

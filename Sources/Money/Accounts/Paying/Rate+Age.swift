@@ -1,4 +1,5 @@
 import Market
+import Payments
 
 /// The age of a rate. A rate has no date on the wire, so its date is the one that its source names.
 extension Rate {

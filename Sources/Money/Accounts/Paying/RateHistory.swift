@@ -1,4 +1,5 @@
 import Market
+import Payments
 
 /// The rates that the owner has stated, and when, by this node's clock.
 ///

@@ -1,6 +1,8 @@
+import Claims
 import Leases
 import Market
 import NodeCrypto
+import Payments
 import Settlement
 
 /// What the owner can do about a claim now.

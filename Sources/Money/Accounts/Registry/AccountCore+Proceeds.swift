@@ -1,6 +1,8 @@
+import Claims
 import Leases
 import Market
 import NodeCrypto
+import Payments
 import Settlement
 
 /// What the last distribution of proceeds was based on, so that the next one looks only at what has changed.

@@ -1,6 +1,8 @@
+import Claims
 import Leases
 import Market
 import NodeCrypto
+import Payments
 import Settlement
 
 /// What the registry of claims asks of the accounts.

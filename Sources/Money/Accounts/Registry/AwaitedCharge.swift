@@ -1,3 +1,4 @@
+import Claims
 import Market
 import NodeCrypto
 
@@ -9,14 +10,6 @@ import NodeCrypto
 ///
 /// A resale at a loss cannot hold it up for long. That goes off sale if it needs the same money as cover.
 struct AwaitedCharge {
-  /// The state of its payment.
-  enum Progress {
-    case unpaid
-    /// It is paid, and takes effect once the party's resales at a loss have had time to go off sale.
-    case clearing
-    case paid
-  }
-
   let kind: ClaimPosting.Kind
   /// What the party has been billed for leases so far, after corrections.
   let billedMicros: Int64
@@ -57,7 +50,7 @@ struct AwaitedCharge {
   /// - Parameters:
   ///   - billedBefore: ``billedMicros`` when the charge was made.
   ///   - highestRisk: the highest ``otherRiskMicros`` since then.
-  func progress(billedBefore: Int64, highestRisk: Int64) -> Progress {
+  func progress(billedBefore: Int64, highestRisk: Int64) -> ChargeProgress {
     let billedSince = max(0, billedMicros - billedBefore)
     let acceptedRisk = max(limitMicros, highestRisk)
     guard owedMicros <= billedSince, riskMicros <= acceptedRisk else { return .unpaid }

@@ -1,3 +1,4 @@
+import Claims
 import Leases
 import Market
 import NodeCrypto
@@ -50,7 +51,7 @@ struct ClaimObserver {
     return resold
   }
 
-  private func chargeProgress(of file: ClaimFile, now: Timestamp) -> [ClaimPosting.Kind: AwaitedCharge.Progress] {
+  private func chargeProgress(of file: ClaimFile, now: Timestamp) -> [ClaimPosting.Kind: ChargeProgress] {
     // What is still being written may be another charge, or a payout.
     guard let party = file.awaitedPosting?.key.party,
       accounts.accounts[accounts.presentKey(of: party)]?.replica.isDurable == true,

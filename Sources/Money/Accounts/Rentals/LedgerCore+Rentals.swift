@@ -1,6 +1,7 @@
 import Leases
 import Market
 import NodeCrypto
+import Payments
 import Settlement
 
 /// Derives rentals from the leases and the charges. Charges are permanent, so a rental's bill is complete at any age.

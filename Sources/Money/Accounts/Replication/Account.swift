@@ -1,6 +1,9 @@
+import Deposits
 import Lightning
+import LightningPayments
 import Market
 import NodeCrypto
+import Payments
 import Records
 import Settlement
 import Wire

@@ -3,6 +3,7 @@ import Invoicing
 import Leases
 import Market
 import NodeCrypto
+import Payments
 import Records
 import Settlement
 

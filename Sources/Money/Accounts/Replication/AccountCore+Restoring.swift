@@ -1,6 +1,7 @@
 import Leases
 import Market
 import NodeCrypto
+import Payments
 import Records
 import Settlement
 

@@ -1,7 +1,9 @@
+import Claims
 import Leases
 import Lightning
 import Market
 import NodeCrypto
+import Payments
 import Records
 import Settlement
 

@@ -1,8 +1,11 @@
 import Channels
+import Claims
 import Leases
 import Lightning
+import LightningPayments
 import NodeCore
 import NodeCrypto
+import Payments
 import ProviderTerms
 import Records
 

@@ -1,6 +1,7 @@
 import Channels
 import Invoicing
 import NodeCrypto
+import Payments
 import Records
 import Settlement
 

@@ -1,3 +1,5 @@
+import Payments
+
 /// Which of its owner's personal details a node states to another. Anybody can ask for conditions, so each detail goes
 /// only to those who need it to pay or to invoice.
 struct Disclosure {

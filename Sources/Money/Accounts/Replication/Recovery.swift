@@ -1,18 +1,8 @@
 import Leases
 import Market
 import NodeCrypto
+import Payments
 import Settlement
-
-/// A time at which the node's store was found to be a backup, a copy or empty.
-struct Restore: Hashable, Sendable {
-  /// For how long decisions wait for counterparties to return what they know. Their nodes call several times a day.
-  static let comparisonMilliseconds: Int64 = 86_400_000
-
-  /// When the node started with that store.
-  let time: Timestamp
-  /// The last moment of which the store knew; zero for a restore from the key alone.
-  let backupTime: Timestamp
-}
 
 /// Why a balance may be incomplete after a restore.
 public enum Doubt: Hashable, Sendable {

@@ -1,6 +1,7 @@
 import Invoicing
 import Market
 import NodeCrypto
+import Payments
 import Settlement
 
 /// What the owner wants to issue to a customer.

@@ -1,6 +1,8 @@
+import Claims
 import Leases
 import Market
 import NodeCrypto
+import Payments
 import Settlement
 
 /// Splits an account, which nets both directions, into each owner's sales.

@@ -2,6 +2,7 @@ import Invoicing
 import Leases
 import Market
 import NodeCrypto
+import Payments
 import Settlement
 
 /// What one owner of an account has earned from the other, and how much of that is paid. Amounts are in micro-units and
@@ -221,13 +222,4 @@ extension Journal {
 
 extension Charge {
   fileprivate var finalTime: Timestamp { max(sale.terms.start, stopTime) }
-}
-
-extension Int64 {
-  /// Removes as much of an amount as there is, and returns that.
-  mutating func take(atMost wanted: Int64) -> Int64 {
-    let taken = Swift.min(self, wanted)
-    self -= taken
-    return taken
-  }
 }

@@ -1,7 +1,9 @@
+import Claims
 import Invoicing
 import Leases
 import Market
 import NodeCrypto
+import Payments
 import Settlement
 
 /// One of the two owners of an account.

@@ -1,4 +1,5 @@
 import Accounts
+import Claims
 import NodeAPI
 
 // The API's words for the ledger's cases.

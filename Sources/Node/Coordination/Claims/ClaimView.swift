@@ -1,9 +1,11 @@
 import Accounts
+import Claims
 import Leases
 import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import Payments
 import Profiles
 import Settlement
 

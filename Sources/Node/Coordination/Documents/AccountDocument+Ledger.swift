@@ -2,6 +2,7 @@ import Accounts
 import Market
 import NodeAPI
 import NodeCrypto
+import Payments
 
 extension AccountCore {
   package func document(of node: NodeID) -> AccountDocument {

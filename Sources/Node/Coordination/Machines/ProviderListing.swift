@@ -1,6 +1,7 @@
 import Accounts
 import Channels
 import NodeCore
+import Payments
 import Profiles
 import ProviderTerms
 import WorkerProtocol

@@ -1,9 +1,11 @@
 import Accounts
 import Channels
+import LightningPayments
 import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import Payments
 
 /// A way to pay providers without the owner, as a value that purchases are planned with.
 package protocol AutomaticPayment: Sendable {

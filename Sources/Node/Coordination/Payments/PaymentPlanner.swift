@@ -1,4 +1,5 @@
 import Accounts
+import LightningPayments
 import Market
 import NodeAPI
 import NodeCore

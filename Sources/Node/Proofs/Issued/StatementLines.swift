@@ -1,9 +1,13 @@
 import Accounts
 import Channels
+import Claims
+import Deposits
 import Leases
+import LightningPayments
 import Market
 import NodeAPI
 import NodeCrypto
+import Payments
 import ProviderTerms
 import Settlement
 

@@ -1,11 +1,15 @@
 import Accounts
 import Channels
+import Claims
+import Deposits
 import Foundation
 import Invoicing
 import Leases
+import LightningPayments
 import Market
 import NodeAPI
 import NodeCrypto
+import Payments
 import Records
 import Settlement
 

@@ -1,6 +1,8 @@
 import Accounts
 import Foundation
+import LightningPayments
 import NodeAPI
+import Payments
 
 /// The lines of a statement for routing fees. They have no proof, because only the issuer's wallet knows of them.
 extension InvoiceLineDocument {

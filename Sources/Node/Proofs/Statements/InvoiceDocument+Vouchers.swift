@@ -1,5 +1,6 @@
 import Accounts
 import Channels
+import Deposits
 import Foundation
 import Market
 import NodeAPI

@@ -1,8 +1,10 @@
 import Accounts
 import Channels
+import Claims
 import Leases
 import Market
 import NodeCrypto
+import Payments
 import Records
 import Settlement
 import Wire

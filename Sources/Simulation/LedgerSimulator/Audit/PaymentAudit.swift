@@ -1,7 +1,9 @@
 import Accounts
 import Channels
+import Claims
 import Invoicing
 import Market
+import Payments
 
 /// Promise 4, for accounts: what is paid stays paid, and both sides see the same.
 struct PaymentAudit {

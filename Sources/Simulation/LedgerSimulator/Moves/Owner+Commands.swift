@@ -1,10 +1,12 @@
 import Accounts
+import Claims
 import Coordination
 import Leases
 import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import Payments
 import Profiles
 import Purchasing
 import WorkerProtocol

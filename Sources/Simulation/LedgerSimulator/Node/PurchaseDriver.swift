@@ -3,6 +3,7 @@ import Coordination
 import Jobs
 import Keeping
 import Leases
+import LightningPayments
 import Market
 import NodeAPI
 import NodeCore

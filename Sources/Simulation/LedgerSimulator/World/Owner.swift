@@ -1,4 +1,5 @@
 import Accounts
+import Claims
 import EVM
 import Invoicing
 import Leases

@@ -1,4 +1,5 @@
 import Accounts
+import Claims
 import Hummingbird
 import Leases
 import Market

@@ -1,10 +1,12 @@
 import Accounts
+import Claims
 import Foundation
 import Leases
 import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import Payments
 import Profiles
 import Proofs
 import Records

@@ -3,6 +3,7 @@ import Coordination
 import Market
 import NodeAPI
 import NodeCrypto
+import Payments
 import Purchasing
 import Records
 

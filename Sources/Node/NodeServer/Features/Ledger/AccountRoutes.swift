@@ -7,6 +7,7 @@ import NIOCore
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import Payments
 import Proofs
 
 /// Accounts, payments, earnings and statements of account.

@@ -2,6 +2,7 @@ import Accounts
 import Market
 import NodeAPI
 import NodeCrypto
+import Payments
 
 /// The owner's program in `pay.confirm`. It reads the expected payments as JSON, and prints the id of each one that has
 /// arrived. A line of the form `ID note TEXT` tells the owner something about a payment.

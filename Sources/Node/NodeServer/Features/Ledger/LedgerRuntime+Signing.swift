@@ -5,6 +5,7 @@ import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
+import Payments
 import Records
 
 /// What the owner signs or decides in an account. Each method answers once the result is on disk.

@@ -5,6 +5,7 @@ import Leases
 import Market
 import NodeAPI
 import NodeCrypto
+import Payments
 import Profiles
 import ProviderTerms
 import Yams

@@ -1,6 +1,7 @@
 import Accounts
 import Market
 import NodeAPI
+import Payments
 
 /// Translates between the API's document and the settings.
 extension PaymentMethodSettings {

@@ -1,5 +1,6 @@
 import Accounts
 import Market
+import Payments
 import Records
 
 /// Reads the settings under `pay` that say how the node takes money.

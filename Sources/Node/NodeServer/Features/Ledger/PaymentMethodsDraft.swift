@@ -1,5 +1,6 @@
 import Accounts
 import NodeAPI
+import Payments
 import Records
 import Yams
 

@@ -2,6 +2,7 @@ import Accounts
 import Leases
 import Market
 import NodeAPI
+import Payments
 import Settlement
 import Store
 

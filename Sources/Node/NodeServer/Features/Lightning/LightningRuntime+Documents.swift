@@ -1,6 +1,7 @@
 import Accounts
 import Lightning
 import LightningClient
+import LightningPayments
 import Market
 import NodeAPI
 import NodeCrypto

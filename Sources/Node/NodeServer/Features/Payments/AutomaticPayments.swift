@@ -1,5 +1,6 @@
 import Accounts
 import Coordination
+import LightningPayments
 import Market
 import NodeAPI
 import NodeCore

@@ -5,6 +5,7 @@ import LightningClient
 import Market
 import NodeAPI
 import NodeCrypto
+import Payments
 import WalletConnect
 
 /// Connecting and disconnecting the Lightning wallet, and deciding what it leaves open.

@@ -2,6 +2,7 @@ import Accounts
 import Channels
 import Market
 import NodeAPI
+import Payments
 
 /// What the node has earned on each of the last days. The page asks every few seconds, so all sales are added up only
 /// after a change.

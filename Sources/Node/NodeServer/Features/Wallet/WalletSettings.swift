@@ -4,6 +4,7 @@ import Channels
 import Coordination
 import EVM
 import Market
+import Payments
 import ProviderTerms
 
 /// The settings under `wallet`, checked.

@@ -1,0 +1,58 @@
+import Market
+
+/// When a question may be put to the wallet again: one at a time, and after pauses that double.
+struct WalletRetry: Sendable {
+  /// The longest pause, in milliseconds.
+  enum Limit: Int64 {
+    case seconds = 15_000
+    case minute = 60_000
+    case hour = 3_600_000
+    case day = 86_400_000
+  }
+
+  private static let firstPauseMilliseconds: Int64 = 1000
+
+  /// Nil while a call is under way.
+  private var next: Timestamp?
+  private var pauseMilliseconds = Self.firstPauseMilliseconds
+
+  init(at time: Timestamp = .zero) { next = time }
+
+  var isUnderWay: Bool { next == nil }
+
+  /// A clock that was set back must not put the call off.
+  func isDue(now: Timestamp) -> Bool { next.map { $0 <= now || $0 > now + Limit.day.rawValue } ?? false }
+
+  /// - Returns: whether the call is due. The caller then has to make it.
+  mutating func begin(now: Timestamp) -> Bool {
+    guard isDue(now: now) else { return false }
+    next = nil
+    return true
+  }
+
+  mutating func end(now: Timestamp, longest: Limit) {
+    next = now + pauseMilliseconds
+    pauseMilliseconds = min(2 * pauseMilliseconds, longest.rawValue)
+  }
+
+  mutating func skipPause() { next = .zero }
+}
+
+/// Limits the calls that strangers can cause, so that they cannot flood the owner's wallet or its relay.
+package struct StrangerPace: Sendable {
+  private static let intervalMilliseconds: Int64 = 2000
+  private static let burst: Int64 = 20
+
+  private var busyUntil = Timestamp.zero
+
+  package init() {}
+
+  /// - Returns: whether a call may be made now.
+  package mutating func take(now: Timestamp) -> Bool {
+    let limit = now + Self.burst * Self.intervalMilliseconds
+    busyUntil = min(max(busyUntil, now), limit + Self.intervalMilliseconds)
+    guard busyUntil < limit else { return false }
+    busyUntil = busyUntil + Self.intervalMilliseconds
+    return true
+  }
+}
