@@ -79,15 +79,15 @@ extension GossipCore {
   // MARK: History
 
   /// Notes what a peer holds; what is missing here may be asked for at once.
-  mutating func claim(_ peer: Peer, author: NodeID, sequence: UInt64) {
-    noteClaim(peer.node, author: author, sequence: sequence)
+  mutating func takeHead(of peer: Peer, author: NodeID, sequence: UInt64) {
+    noteAdvertisedHead(peer.node, author: author, sequence: sequence)
     if sequence > intake.horizon(of: author, feeds: feeds) { antiEntropy.noteBehind(author, peer: peer.node) }
   }
 
-  mutating func noteClaim(_ peer: NodeID, author: NodeID, sequence: UInt64) {
+  mutating func noteAdvertisedHead(_ peer: NodeID, author: NodeID, sequence: UInt64) {
     let isHeld = author == own || feeds.feed(of: author) != nil
     if !isHeld, archive.location(of: author) == nil, !archive.lookUp(author) { return }
-    antiEntropy.claim(peer, author: author, sequence: sequence, isHeld: isHeld)
+    antiEntropy.noteHead(of: peer, author: author, sequence: sequence, isHeld: isHeld)
   }
 
   private mutating func receivedAnswer(

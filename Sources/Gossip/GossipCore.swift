@@ -63,7 +63,7 @@ public struct GossipCore: Sendable {
   var endedFetches: [UInt64: NodeID] = [:]
   /// The last own sequence that others may hear of. Entries that are not on disk yet may be lost in a crash.
   public var publishedOwnSequence: UInt64 { ownFeed.publishedSequence }
-  /// Whether nobody gets entries of the own feed from here: what peers hold of it then shows what this node has once
+  /// Whether nobody gets entries of our feed from here: what peers hold of it then shows what this node has once
   /// told them, before its store was copied or put back.
   public var withholdsOwnFeed: Bool {
     get { ownFeed.isWithheld }
@@ -130,15 +130,15 @@ public struct GossipCore: Sendable {
     return peers.contains { $0.link != nil } && peers.allSatisfy(\.hasGreeted)
   }
 
-  /// Since when a sure peer is connected that holds entries of the own feed, and none has arrived; nil without one.
+  /// Since when a sure peer is connected that holds entries of our feed, and none has arrived; nil without one.
   public var ownFeedQuietSince: Timestamp? {
     let holders = peers.unordered.filter { antiEntropy.holds($0.node, author: own, sequence: 1) }
     return holders.compactMap(\.sureSince).min().map { max($0, ownFeed.grewAt ?? .zero) }
   }
 
-  /// Until when this node waits for entries of its own feed that peers claim to hold; nil when it lacks none.
+  /// Until when this node waits for entries of its own feed that peers advertise to hold; nil when it lacks none.
   ///
-  /// After that, claims that no entries have backed are disregarded. The wait begins with the first peer's hello, and
+  /// After that, advertised heads that no entries have backed are disregarded. The wait begins with the first peer's hello, and
   /// anew whenever a peer brings an entry of the feed.
   public var ownFeedAwaitedUntil: Timestamp? {
     guard antiEntropy.isBehind(own, head: feeds.head(of: own).sequence) else { return nil }

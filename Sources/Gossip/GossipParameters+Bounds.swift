@@ -31,9 +31,9 @@ extension GossipParameters {
     static let requestsPerPeer = 1
     /// A peer that leaves this many requests in a row unanswered is disconnected.
     static let maximumStrikes = 3
-    /// Feeds of which one peer's claims are noted: far more than any market has, and a bound on the memory that a liar
+    /// Feeds of which one peer's advertised heads are noted: far more than any market has, and a bound on the memory that a liar
     /// uses.
-    static let maximumClaims = 131_072
+    static let maximumAdvertisedHeads = 131_072
     /// Feeds without any entry here that may wait to be asked for from one peer.
     static let maximumUnknown = 16_384
     /// The entries that a range is expected to bring if the peer may skip to a checkpoint.

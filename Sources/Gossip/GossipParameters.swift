@@ -169,9 +169,9 @@ public struct GossipParameters: Sendable {
     public var maximumTests = 10
     /// After this many failures without a success any other address may replace an address.
     public var hopelessFailures = 3
-    /// With at most this many addresses in the book, untested claims are handed on, too.
+    /// With at most this many addresses in the book, untested advertised heads are handed on, too.
     public var smallCount = 16
-    /// How long an untested claim is handed on to nodes without links: long enough for a network whose nodes all start
+    /// How long an untested advertised head is handed on to nodes without links: long enough for a network whose nodes all start
     /// together.
     public var claimMilliseconds: Int64 = 30_000
     /// Addresses that are kept over a restart.
@@ -252,7 +252,7 @@ public struct GossipParameters: Sendable {
   public var eviction = Eviction()
   /// How often heads are compared with a random neighbour.
   public var antiEntropyMilliseconds: Int64 = 30_000
-  /// How long a starting node waits for entries of its own feed that peers claim to hold: many times what one answer
+  /// How long a starting node waits for entries of its own feed that peers advertise to hold: many times what one answer
   /// may take.
   public var ownFeedTimeoutMilliseconds: Int64 = 300_000
   /// After this time an unfinished comparison of heads is given up for the next one. It is also the least time between

@@ -105,7 +105,7 @@ extension BookCore {
     let limit = max(0, min(time, OrderRecord.maximumTime).milliseconds)
     wheel.advance(to: UInt64(limit), records: records, expired: &slots)
     for slot in slots { records[slot].flags.remove(.waiting) }
-    for slot in exotic where expiry(slot) <= time { slots.append(slot) }
+    for slot in outOfRange where expiry(slot) <= time { slots.append(slot) }
     slots.sort { expires($0, before: $1) }
     return slots
   }
@@ -131,7 +131,7 @@ extension BookCore {
   /// Whether an order expires before another, or at the same time and has the better priority.
   private func expires(_ left: Int32, before right: Int32) -> Bool {
     let (one, other) = (records[left], records[right])
-    if one.flags.union(other.flags).contains(.exotic) {
+    if one.flags.union(other.flags).contains(.outOfRange) {
       return (expiry(left), priority(left)) < (expiry(right), priority(right))
     }
     return one.expiry != other.expiry ? one.expiry < other.expiry : precedes(left, right)
@@ -147,8 +147,8 @@ extension BookCore {
     var flags = record.flags.union(old)
     if !flags.contains(.listed), !digestState.willLook(at: slot) { append(slot) }
     flags.insert(.listed)
-    if flags.contains(.exotic) {
-      exotic.append(slot)
+    if flags.contains(.outOfRange) {
+      outOfRange.append(slot)
     } else {
       wheel.insert(slot, expiry: record.expiry)
       flags.insert(.waiting)
@@ -165,8 +165,8 @@ extension BookCore {
     if record.leaf >= 0 { leaveLadders(slot, record) }
     if record.flags.contains(.waiting) {
       wheel.remove(slot)
-    } else if record.flags.contains(.exotic) {
-      exotic.removeAll { $0 == slot }
+    } else if record.flags.contains(.outOfRange) {
+      outOfRange.removeAll { $0 == slot }
     }
     ownerCounts[record.owner].present -= 1
     if let own, owners[record.owner] == own { unlistOwn(slot) }
@@ -188,7 +188,7 @@ extension BookCore {
   @inline(__always)
   func hasSomethingLeft(_ slot: Int32) -> Bool {
     let record = records[slot]
-    guard record.extra >= 0, !record.flags.contains(.exotic) else { return record.isOpenWhole }
+    guard record.extra >= 0, !record.flags.contains(.outOfRange) else { return record.isOpenWhole }
     if record.isBid { return remaining(record) > 0 }
     guard record.isOpenWhole, extras[record.extra].calendar.count > 0 else { return record.isOpenWhole }
     return calendars.withSteps(of: extras[record.extra].calendar) { steps in

@@ -37,9 +37,9 @@ extension BookCore {
     if order.body.tier == .interruptible { records[slot].flags.insert(.interruptible) }
     switch order.body {
     case .offer(let offer):
-      attach(slot, OrderDetails(attributes: offer.attributes, exotic: exoticOrder(slot, order)))
+      attach(slot, OrderDetails(attributes: offer.attributes, outOfRange: outOfRangeOrder(slot, order)))
     case .bid(let bid):
-      var details = OrderDetails(requirements: bid.requirements, exotic: exoticOrder(slot, order))
+      var details = OrderDetails(requirements: bid.requirements, outOfRange: outOfRangeOrder(slot, order))
       if bid.gpuClasses.count > 1 {
         details.classes = bid.gpuClasses
         details.leaves = [Int32](repeating: -1, count: bid.gpuClasses.count)
@@ -48,8 +48,8 @@ extension BookCore {
     }
   }
 
-  private func exoticOrder(_ slot: Int32, _ order: borrowing Order) -> Order? {
-    records[slot].flags.contains(.exotic) ? copy order : nil
+  private func outOfRangeOrder(_ slot: Int32, _ order: borrowing Order) -> Order? {
+    records[slot].flags.contains(.outOfRange) ? copy order : nil
   }
 
   private mutating func attach(_ slot: Int32, _ new: OrderDetails) {
@@ -82,12 +82,12 @@ extension BookCore {
 
   /// When the order in `slot` expires.
   func expiry(_ slot: Int32) -> Timestamp {
-    exoticOrder(slot)?.body.expiry ?? Timestamp(milliseconds: Int64(records[slot].expiry))
+    outOfRangeOrder(slot)?.body.expiry ?? Timestamp(milliseconds: Int64(records[slot].expiry))
   }
 
   /// The priority of the order in `slot`.
   func priority(_ slot: Int32) -> OrderPriority {
-    if let exotic = exoticOrder(slot) { return exotic.priority }
+    if let outOfRange = outOfRangeOrder(slot) { return outOfRange.priority }
     let record = records[slot]
     return OrderPriority(
       time: Timestamp(milliseconds: Int64(record.time)), owner: owners[record.owner], sequence: record.position >> 12,
@@ -96,7 +96,7 @@ extension BookCore {
 
   /// The order in `slot`, as it was inserted or amended.
   func order(_ slot: Int32) -> Order {
-    if let exotic = exoticOrder(slot) { return exotic }
+    if let outOfRange = outOfRangeOrder(slot) { return outOfRange }
     let record = records[slot]
     let index = detailsIndex(record)
     let window = SlotRange(start: Slot(Int64(record.start)), end: Slot(Int64(record.end)))
@@ -142,9 +142,9 @@ extension BookCore {
     return details[detailsIndex(record)].classes
   }
 
-  private func exoticOrder(_ slot: Int32) -> Order? {
-    guard records[slot].flags.contains(.exotic) else { return nil }
-    return details[detailsIndex(records[slot])].exotic
+  private func outOfRangeOrder(_ slot: Int32) -> Order? {
+    guard records[slot].flags.contains(.outOfRange) else { return nil }
+    return details[detailsIndex(records[slot])].outOfRange
   }
 
   // MARK: The listed owner

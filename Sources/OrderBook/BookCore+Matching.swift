@@ -20,9 +20,9 @@ extension BookCore {
       return nil
     }
     if context.hours != .apart { gather(&taker, id, context) }
-    var vain = VainHints()
-    let candidate = search(taker, context, planned: plannedCalendars(with: context.pending), vain: &vain)
-    refresh(vain, after: taker)
+    var stale = StaleHints()
+    let candidate = search(taker, context, planned: plannedCalendars(with: context.pending), stale: &stale)
+    refresh(stale, after: taker)
     guard let candidate else { return nil }
     return match(taker, id: id, candidate)
   }
@@ -41,8 +41,8 @@ extension BookCore {
   func match(_ order: Order, _ context: MatchContext) -> Match? {
     guard var taker = taker(order, earliestStart: context.earliestStart) else { return nil }
     if context.hours != .apart { gather(&taker, order.id, context) }
-    var vain = VainHints()
-    return search(taker, context, planned: [:], vain: &vain).map { match(taker, id: order.id, $0) }
+    var stale = StaleHints()
+    return search(taker, context, planned: [:], stale: &stale).map { match(taker, id: order.id, $0) }
   }
 
   // MARK: Quotes
@@ -68,9 +68,9 @@ extension BookCore {
     var planned: [Int32: CapacityCalendar] = [:]
     var matches: [Match] = []
     while taker.gpus > 0 {
-      var vain = VainHints()
+      var stale = StaleHints()
       let candidate =
-        isSoonest ? soonest(taker, context, planned) : search(taker, context, planned: planned, vain: &vain)
+        isSoonest ? soonest(taker, context, planned) : search(taker, context, planned: planned, stale: &stale)
       guard let candidate else { break }
       let match = match(taker, id: bid.id, candidate)
       matches.append(match)
@@ -145,8 +145,8 @@ extension BookCore {
 
   /// Whether an all-or-none bid can have all that it wants now, of one offer or of several.
   private func canTakeWhole(_ whole: borrowing Taker, in slot: Int32, _ context: MatchContext) -> Bool {
-    var vain = VainHints()
-    if search(whole, context, planned: [:], vain: &vain) != nil { return true }
+    var stale = StaleHints()
+    if search(whole, context, planned: [:], stale: &stale) != nil { return true }
     guard let buyer = taker(slot, earliestStart: context.earliestPurchaseStart) else { return false }
     return !purchase(buyer, orders[slot], minimumGPUs: records[slot].minimumGPUs, context).isEmpty
   }

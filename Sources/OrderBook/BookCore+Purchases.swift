@@ -1,7 +1,7 @@
 import NodeCrypto
 
 /// The legs that a split bid takes of several offers at once, as they are found.
-struct Purchase {
+struct PurchaseLegs {
   let bid: OrderID
   /// What is still wanted.
   var taker: Taker
@@ -25,9 +25,9 @@ extension BookCore {
     guard gather(&purchase) else { return [] }
     var isGoingOn = true
     while isGoingOn {
-      var vain = VainHints()
-      isGoingOn = addLeg(to: &purchase, vain: &vain)
-      refresh(vain, after: purchase.taker)
+      var stale = StaleHints()
+      isGoingOn = addLeg(to: &purchase, stale: &stale)
+      refresh(stale, after: purchase.taker)
     }
     return whole.isWhole && purchase.taker.gpus > 0 ? [] : purchase.legs
   }
@@ -42,12 +42,12 @@ extension BookCore {
   }
 
   /// Adds all the legs that there are. Corrects no hints.
-  func complete(_ purchase: inout Purchase) {
-    var vain = VainHints()
-    while addLeg(to: &purchase, vain: &vain) {}
+  func complete(_ purchase: inout PurchaseLegs) {
+    var stale = StaleHints()
+    while addLeg(to: &purchase, stale: &stale) {}
   }
 
-  func begin(_ whole: Taker, _ id: OrderID, minimumGPUs: Int32, _ context: MatchContext) -> Purchase {
+  func begin(_ whole: Taker, _ id: OrderID, minimumGPUs: Int32, _ context: MatchContext) -> PurchaseLegs {
     var taker = whole
     taker.keep(to: context.hours)
     if whole.isWhole {
@@ -55,13 +55,13 @@ extension BookCore {
       taker = inPieces(taker, minimumGPUs: minimumGPUs)
       taker.alone = alone
     }
-    return Purchase(bid: id, taker: taker, context: context)
+    return PurchaseLegs(bid: id, taker: taker, context: context)
   }
 
   /// Adds the next leg; false when there is none, or none is wanted.
-  private func addLeg(to purchase: inout Purchase, vain: inout VainHints) -> Bool {
+  private func addLeg(to purchase: inout PurchaseLegs, stale: inout StaleHints) -> Bool {
     guard purchase.taker.gpus > 0, purchase.legs.count < purchase.context.maximumLegs,
-      let candidate = search(purchase.taker, purchase.context, planned: [:], vain: &vain)
+      let candidate = search(purchase.taker, purchase.context, planned: [:], stale: &stale)
     else { return false }
     purchase.context.triedOrders.insert(orders[candidate.slot])
     purchase.legs.append(match(purchase.taker, id: purchase.bid, candidate))

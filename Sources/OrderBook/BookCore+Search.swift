@@ -8,10 +8,10 @@ extension BookCore {
   ///
   /// - Parameters:
   ///   - planned: offers of which more is to count as taken than is, with their calendars.
-  ///   - vain: receives the blocks whose hints were wrong.
+  ///   - stale: receives the blocks whose hints were wrong.
   func search(
     _ taker: borrowing Taker, _ context: borrowing MatchContext, planned: borrowing [Int32: CapacityCalendar],
-    vain: inout VainHints
+    stale: inout StaleHints
   ) -> Candidate? {
     guard taker.isBid else {
       return searchBids(taker, context, ladder: Self.ladderIndex(of: taker.classes[0], isBid: true))
@@ -21,7 +21,8 @@ extension BookCore {
     for gpuClass in taker.classes {
       let ladder = Self.ladderIndex(of: gpuClass, isBid: false)
       let limit = best?.rank ?? taker.limit
-      guard let found = searchOffers(taker, context, ladder: ladder, limit: limit, planned: planned, vain: &vain) else {
+      guard let found = searchOffers(taker, context, ladder: ladder, limit: limit, planned: planned, stale: &stale)
+      else {
         continue
       }
       if let best, isBetter(best, than: found) { continue }
@@ -37,9 +38,9 @@ extension BookCore {
   }
 
   /// Brings the hints that promised `taker` too much back to the truth.
-  mutating func refresh(_ vain: borrowing VainHints, after taker: borrowing Taker) {
+  mutating func refresh(_ stale: borrowing StaleHints, after taker: borrowing Taker) {
     let gpuRow = StartSummary.gpuRow(taker.minimumGPUs)
-    for index in 0..<vain.count { refreshRow(gpuRow, of: vain[index]) }
+    for index in 0..<stale.count { refreshRow(gpuRow, of: stale[index]) }
   }
 
   /// The best offer so far on the way through a ladder, and what it takes to beat it.
@@ -53,7 +54,7 @@ extension BookCore {
   /// The best offer of a ladder up to a rank. After a find, it continues through that price for an earlier start.
   private func searchOffers(
     _ taker: borrowing Taker, _ context: borrowing MatchContext, ladder: Int, limit: Int64,
-    planned: borrowing [Int32: CapacityCalendar], vain: inout VainHints
+    planned: borrowing [Int32: CapacityCalendar], stale: inout StaleHints
   ) -> Candidate? {
     guard ladder < ladders.count, taker.slots >= 1, taker.start <= taker.lastStart else { return nil }
     var search = LadderSearch(limit: limit, need: Need(taker, lastStart: taker.lastStart, scale))
@@ -62,18 +63,18 @@ extension BookCore {
       if blocks.key(shelf, 0).rank > search.limit { break }
       guard mayServe(blocks[shelf].hints, search.need) else { continue }
       prefetchRows(ofLeavesOn: shelf, for: search.need)
-      var isShelfVain = true
+      var isShelfStale = true
       for position in 0..<blocks[shelf].count {
         let leaf = blocks.member(shelf, position)
         if blocks.key(shelf, position).rank > search.limit { return search.best }
         guard mayServe(blocks[leaf].hints, search.need) else { continue }
         switch advance(&search, through: leaf, for: taker, context, planned: planned) {
         case .over: return search.best
-        case .hadRoom: isShelfVain = false
-        case .vain: if isCertainlyStale(blocks[leaf].hints, for: taker, by: search.need.lastStart) { vain.add(leaf) }
+        case .hadRoom: isShelfStale = false
+        case .stale: if isCertainlyStale(blocks[leaf].hints, for: taker, by: search.need.lastStart) { stale.add(leaf) }
         }
       }
-      if isShelfVain, search.best == nil { vain.add(shelf) }
+      if isShelfStale, search.best == nil { stale.add(shelf) }
     }
     return search.best
   }
@@ -95,7 +96,7 @@ extension BookCore {
     case over
     case hadRoom
     /// Nothing had room, although its hints said so.
-    case vain
+    case stale
   }
 
   @inline(__always)
@@ -103,7 +104,7 @@ extension BookCore {
     _ search: inout LadderSearch, through leaf: Int32, for taker: borrowing Taker, _ context: borrowing MatchContext,
     planned: borrowing [Int32: CapacityCalendar]
   ) -> LeafResult {
-    var result = LeafResult.vain
+    var result = LeafResult.stale
     for position in offers(in: leaf, fitting: search.need) {
       let rank = blocks.key(leaf, position).rank
       if rank > search.limit { return .over }

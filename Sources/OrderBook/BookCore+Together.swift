@@ -127,7 +127,7 @@ extension BookCore {
   /// - Returns: false if it gets nothing at any.
   /// - Complexity: O(offers x (runs + steps)), of offers that may serve the bid, until dearer ones cannot change the
   ///   choice; at most ``maximumVisits``.
-  func gather(_ purchase: inout Purchase, _ choice: HourChoice = .cheapest) -> Bool {
+  func gather(_ purchase: inout PurchaseLegs, _ choice: HourChoice = .cheapest) -> Bool {
     guard purchase.context.hours == .together else { return true }
     guard let start = commonStart(of: purchase, choice) else { return false }
     purchase.taker.keep(toStart: start)
@@ -140,11 +140,11 @@ extension BookCore {
     guard taker.isBid else { return }
     taker.keep(to: context.hours)
     guard context.hours == .together, !taker.isWhole, taker.minimumGPUs < taker.gpus else { return }
-    let purchase = Purchase(bid: id, taker: taker, context: context)
+    let purchase = PurchaseLegs(bid: id, taker: taker, context: context)
     if let start = commonStart(of: purchase, .cheapest) { taker.keep(toStart: start) }
   }
 
-  private func commonStart(of purchase: Purchase, _ choice: HourChoice) -> Int64? {
+  private func commonStart(of purchase: PurchaseLegs, _ choice: HourChoice) -> Int64? {
     let bid = purchase.taker
     guard bid.gpus > 0, bid.slots >= 1, bid.start <= bid.lastStart else { return nil }
     var runs = StartRuns(of: bid, maximumLegs: purchase.context.maximumLegs)
@@ -186,7 +186,7 @@ extension BookCore {
   }
 
   /// What a purchase gets at one start.
-  private func outcome(of purchase: Purchase, at start: Int64) -> Outcome {
+  private func outcome(of purchase: PurchaseLegs, at start: Int64) -> Outcome {
     var purchase = purchase
     purchase.taker.keep(toStart: start)
     complete(&purchase)
@@ -219,9 +219,9 @@ extension BookCore {
     if several.count > 1 { return several }
     guard bid.body.isWhole else { return together(bid, context, choice, from: context.earliestStart) }
     guard let whole = taker(bid, earliestStart: context.earliestStart) else { return [] }
-    var vain = VainHints()
+    var stale = StaleHints()
     let candidate =
-      choice == .soonest ? soonest(whole, context, [:]) : search(whole, context, planned: [:], vain: &vain)
+      choice == .soonest ? soonest(whole, context, [:]) : search(whole, context, planned: [:], stale: &stale)
     return candidate.map { [match(whole, id: bid.id, $0)] } ?? []
   }
 

@@ -28,8 +28,8 @@ struct BookCore: ~Copyable {
   /// By class: the GPUs in that owner's firm offers, sold or not. Offers that only take are left out.
   var ownFirmOffers: [GPUClassIndex: StepCalendar] = [:]
   var wheel = ExpiryWheel()
-  /// Exotic orders, which are in no wheel and on no ladder.
-  var exotic: [Int32] = []
+  /// Orders out of range, which are in no wheel and on no ladder.
+  var outOfRange: [Int32] = []
 
   /// By class and side: see ``ladderIndex(of:isBid:)``. The shelves of each, the best first.
   var ladders: [[Int32]] = []
@@ -80,7 +80,7 @@ struct BookCore: ~Copyable {
     ownBids = other.ownBids
     ownFirmOffers = other.ownFirmOffers
     wheel = ExpiryWheel(copying: other.wheel)
-    exotic = other.exotic
+    outOfRange = other.outOfRange
     ladders = other.ladders
     blocks = Blocks(copying: other.blocks)
     rows = RunPool(copying: other.rows)
@@ -94,7 +94,7 @@ struct BookCore: ~Copyable {
     2 * Int(gpuClass.position) + (isBid ? 1 : 0)
   }
 
-  /// Whether the order in `left` comes before the one in `right`. Neither is exotic.
+  /// Whether the order in `left` comes before the one in `right`. Neither is out of range.
   @inline(__always)
   func precedes(_ left: Int32, _ right: Int32) -> Bool {
     let one = records[left]

@@ -214,7 +214,7 @@ public struct OrderBook: Sendable {
   }
 
   /// The open orders of `owner` that came after `id` and might take from it: on the other side, of an acceptable class,
-  /// at a crossing price. When another node's order arrives or gets something back, these are the own orders to match
+  /// at a crossing price. When another node's order arrives or gets something back, these are our orders to match
   /// again. The earliest first; none when `id` does not rest or belongs to `owner`.
   ///
   /// - Complexity: O(orders of `owner`) for the book's own owner, O(n) for others.

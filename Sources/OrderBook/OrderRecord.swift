@@ -2,7 +2,7 @@ import Market
 
 /// What matching reads of an order: one cache line.
 ///
-/// The widths are those of any market: see ``of(_:owner:)``. An order that does not fit is *exotic*: kept with all its
+/// The widths are those of any market: see ``of(_:owner:)``. An order that does not fit is *out of range*: kept with all its
 /// values in its ``OrderDetails``, never open.
 struct OrderRecord: BitwiseCopyable, Sendable {
   /// Micro-units per GPU-hour.
@@ -44,7 +44,7 @@ struct OrderRecord: BitwiseCopyable, Sendable {
     /// Something is left to trade.
     static let open = Flags(rawValue: 16)
     /// Does not fit: its details have the whole order.
-    static let exotic = Flags(rawValue: 32)
+    static let outOfRange = Flags(rawValue: 32)
     /// Its elements are in the digest's hash.
     static let hashed = Flags(rawValue: 64)
     /// Its slot is in the list of those whose elements may have to change.
@@ -66,7 +66,7 @@ struct OrderRecord: BitwiseCopyable, Sendable {
   /// A vacant record.
   init() {}
 
-  /// The record of `order`, whose owner has the slot `owner`: exotic where a number does not fit.
+  /// The record of `order`, whose owner has the slot `owner`: out of range where a number does not fit.
   @inline(never)
   static func of(_ order: borrowing Order, owner: Int32) -> OrderRecord {
     var record = OrderRecord()
@@ -119,9 +119,9 @@ struct OrderRecord: BitwiseCopyable, Sendable {
       start = UInt32(truncatingIfNeeded: window.start.index)
       length = Int32(truncatingIfNeeded: count)
       slots = Int32(truncatingIfNeeded: duration)
-      if gpuClass == nil { flags.formUnion([.exotic, .detailed]) }
+      if gpuClass == nil { flags.formUnion([.outOfRange, .detailed]) }
     } else {
-      flags.formUnion([.exotic, .detailed])
+      flags.formUnion([.outOfRange, .detailed])
     }
     self.flags = flags
   }
@@ -165,7 +165,7 @@ struct OrderRecord: BitwiseCopyable, Sendable {
 
   /// Whether something is left to trade of the order, of which nothing is taken.
   @inline(__always) var isOpenWhole: Bool {
-    if flags.contains(.exotic) { return false }
+    if flags.contains(.outOfRange) { return false }
     if isBid { return gpus > 0 }
     return minimumGPUs >= 1 && slots >= 1 && gpus >= minimumGPUs && length >= slots
   }
@@ -196,13 +196,13 @@ struct OrderDetails: Sendable {
   var classes: GPUClassList = []
   /// By position in `classes`: the leaf in which the bid rests, or -1. The first is in the record.
   var leaves: [Int32] = []
-  /// The whole order, when it is exotic.
-  var exotic: Order?
+  /// The whole order, when it is out of range.
+  var outOfRange: Order?
 }
 
 extension OrderRecord {
   /// Whether its window may share a slot with these; true for nil.
   func overlaps(_ slots: SlotRange?) -> Bool {
-    flags.contains(.exotic) || slots.map { $0.start.index < Int64(end) && Int64(start) < $0.end.index } ?? true
+    flags.contains(.outOfRange) || slots.map { $0.start.index < Int64(end) && Int64(start) < $0.end.index } ?? true
   }
 }

@@ -71,7 +71,7 @@ struct Candidate: BitwiseCopyable {
 }
 
 /// Blocks whose hints promised what they did not have. So many are remembered in one search, the rest in the next ones.
-struct VainHints: ~Copyable {
+struct StaleHints: ~Copyable {
   private var blocks = InlineArray<48, Int32>(repeating: 0)
   private(set) var count = 0
 
@@ -104,7 +104,7 @@ extension BookCore {
   /// An order that is not in the book as a taker of which nothing is taken; nil when it could never be open.
   func taker(_ order: Order, earliestStart: Slot) -> Taker? {
     let record = OrderRecord.of(order, owner: -1)
-    guard !record.flags.contains(.exotic), record.gpus >= 1, record.isBid || record.gpus >= record.minimumGPUs,
+    guard !record.flags.contains(.outOfRange), record.gpus >= 1, record.isBid || record.gpus >= record.minimumGPUs,
       record.isBid || (record.minimumGPUs >= 1 && record.slots >= 1 && record.length >= record.slots)
     else { return nil }
     var taker = Taker(

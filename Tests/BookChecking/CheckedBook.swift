@@ -37,7 +37,7 @@ package protocol CheckedBook: Sendable {
 
 extension OrderBook: CheckedBook {
   package static func empty(classVRAMMiB: [UInt32], seed: UInt64) -> OrderBook {
-    // The nodes of streams have numbers; for one in four books the first of them is the own node.
+    // The nodes of streams have numbers; for one in four books the first of them is our node.
     let own = NodeID(word0: 1, word1: 0, word2: 0, word3: 1)
     return OrderBook(classVRAMMiB: classVRAMMiB, own: seed % 4 == 0 ? nil : own, seed: seed)
   }

@@ -100,7 +100,7 @@ final class Counter {
     guard micros > 0 else { return }
     let terms = try #require(provider.core.terms)
     renter.demand.add(
-      Purchase(
+      DepositedHours(
         provider: provider.identity.nodeID, terms: terms, micros: micros, requiresCover: true, providerPaysGas: true))
   }
 

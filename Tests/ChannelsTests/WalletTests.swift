@@ -42,7 +42,8 @@ struct WalletTests {
     -> DepositPlan
   {
     var demand = WalletDemand(node: identity.nodeID)
-    demand.add(Purchase(provider: provider, terms: terms ?? self.terms(), micros: micros, requiresCover: requiresCover))
+    demand.add(
+      DepositedHours(provider: provider, terms: terms ?? self.terms(), micros: micros, requiresCover: requiresCover))
     return core.plan(for: demand.rentals[0], demand, now: now)
   }
 
@@ -166,13 +167,13 @@ struct WalletTests {
     core.memory.channels[0].state?.withdrawal = ChannelState.Withdrawal(micros: 9 * dollar, time: now)
     demand.channels[channel.id]?.advanceMicros = 2 * dollar
     demand.channels[channel.id]?.hasOpenLease = true
-    func totals(at time: Timestamp, sinceLastClaim: Int64) -> [Int64] {
-      core.memory.channels[0].claimedAt = time - sinceLastClaim
+    func totals(at time: Timestamp, sinceLastCollection: Int64) -> [Int64] {
+      core.memory.channels[0].claimedAt = time - sinceLastCollection
       return core.redemptions(demand, chainTime: time, now: time).map(\.totalMicros)
     }
-    #expect(totals(at: now + 2 * hour, sinceLastClaim: 60_000) == [])
-    #expect(totals(at: now + 2 * hour, sinceLastClaim: hour) == [2 * dollar])
-    #expect(totals(at: now + 23 * hour, sinceLastClaim: 60_000) == [2 * dollar])
+    #expect(totals(at: now + 2 * hour, sinceLastCollection: 60_000) == [])
+    #expect(totals(at: now + 2 * hour, sinceLastCollection: hour) == [2 * dollar])
+    #expect(totals(at: now + 23 * hour, sinceLastCollection: 60_000) == [2 * dollar])
   }
 
   @Test("a provider refunds a deposit only after it has claimed its vouchers")

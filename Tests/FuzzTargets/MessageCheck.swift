@@ -134,7 +134,7 @@ private struct FuzzedNode {
     restore(into: &restored)
     try require(restored.feeds.entryCount == running.feeds.entryCount, "a restored node holds other entries")
     try require(restored.bookDigest() == running.bookDigest(), "a restored node has another book")
-    try require(restored.ledger.settledCount == running.ledger.settledCount, "a restored node has other trades")
+    try require(restored.tradeTable.settledCount == running.tradeTable.settledCount, "a restored node has other trades")
   }
 
   private func restore(into core: inout NodeCore) {

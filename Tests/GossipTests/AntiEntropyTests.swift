@@ -15,7 +15,7 @@ struct AntiEntropyTests {
   }
 
   private mutating func claim(_ peer: UInt64, _ author: UInt64, _ sequence: UInt64) {
-    antiEntropy.claim(node(peer), author: node(author), sequence: sequence, isHeld: held[node(author)] != nil)
+    antiEntropy.noteHead(of: node(peer), author: node(author), sequence: sequence, isHeld: held[node(author)] != nil)
     if sequence > held[node(author)] ?? 0 { antiEntropy.noteBehind(node(author), peer: node(peer)) }
   }
 
@@ -58,7 +58,7 @@ struct AntiEntropyTests {
   mutating func overtaken() {
     connect(1)
     for author in [50, 51] as [UInt64] {
-      antiEntropy.claim(node(1), author: node(author), sequence: 2, isHeld: false)
+      antiEntropy.noteHead(of: node(1), author: node(author), sequence: 2, isHeld: false)
       antiEntropy.noteOvertaken(node(author), until: at(1300))
     }
     let due = 1300 as Int64
@@ -72,7 +72,7 @@ struct AntiEntropyTests {
   mutating func severalOvertaken() {
     connect(1)
     for author in (50..<80 as Range<UInt64>).reversed() {
-      antiEntropy.claim(node(1), author: node(author), sequence: 2, isHeld: false)
+      antiEntropy.noteHead(of: node(1), author: node(author), sequence: 2, isHeld: false)
       antiEntropy.noteOvertaken(node(author), until: at(1300))
     }
     let authors = plan(at: 1300).flatMap(\.ranges).map(\.author)
@@ -183,15 +183,15 @@ struct AntiEntropyTests {
   mutating func claims() {
     connect(1)
     let (all, unknown) = (
-      UInt64(GossipParameters.Fetching.maximumClaims), UInt64(GossipParameters.Fetching.maximumUnknown)
+      UInt64(GossipParameters.Fetching.maximumAdvertisedHeads), UInt64(GossipParameters.Fetching.maximumUnknown)
     )
     for number in 0..<2 * unknown { claim(1, 1000 + number, 1) }
-    #expect(antiEntropy.sizes.claims == Int(unknown))
+    #expect(antiEntropy.sizes.advertisedHeads == Int(unknown))
     for number in 0..<all {
       held[node(1_000_000 + number)] = 1
       claim(1, 1_000_000 + number, 1)
     }
-    #expect(antiEntropy.sizes.claims == Int(all) && antiEntropy.sizes.queued == Int(unknown))
+    #expect(antiEntropy.sizes.advertisedHeads == Int(all) && antiEntropy.sizes.queued == Int(unknown))
     #expect(!antiEntropy.holds(node(1), author: node(1000 + unknown), sequence: 1))
     claim(1, 1000, 7)
     #expect(antiEntropy.holds(node(1), author: node(1000), sequence: 7))

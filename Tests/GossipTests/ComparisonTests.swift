@@ -28,7 +28,7 @@ private struct Pair {
         bytes += message.count
         messages += 1
         let outcome = comparison(1 - from, salt: salt).answer(try ComparisonReader.parts(message))
-        for claim in outcome.claims { learned[1 - from][claim.author] = claim.sequence }
+        for claim in outcome.advertisedHeads { learned[1 - from][claim.author] = claim.sequence }
         forks += outcome.forks.map(\.author)
         if !outcome.answer.isEmpty { pending.append((1 - from, outcome.answer)) }
       }

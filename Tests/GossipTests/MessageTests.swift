@@ -211,7 +211,7 @@ struct MessageTests {
     let answer = try #require(effects.comparisons.first)
     #expect(answer.connection == 5 && answer.message.reply && answer.message.salt == 77)
     let outcome = peer.answer(try ComparisonReader.parts(Array(answer.message.parts)))
-    #expect(outcome.claims.contains { $0.author == author.nodeID && $0.sequence == 2 })
+    #expect(outcome.advertisedHeads.contains { $0.author == author.nodeID && $0.sequence == 2 })
     // So far only the tag of the peer's other feed is known.
     #expect(effects.fetches.isEmpty)
     compare(outcome.answer, salt: 77, on: 5)

@@ -69,7 +69,7 @@ struct CommitmentTests {
     var seller = Desk(.provider, at: start - 2 * Self.hour)
     _ = seller.post(.workerConnected(running: [:]), .settled(sale, notes: notes(bookedHoursAhead: 2)))
     _ = seller.wait(until: start + Self.hour)
-    #expect(seller.disk.providerClaim?.end.fault == .renter)
+    #expect(seller.disk.providerEndStatement?.end.fault == .renter)
     #expect(seller.disk.reading?.gpuSeconds == 13_200)
     #expect(seller.disk.agreedReading == nil)
   }
@@ -106,7 +106,7 @@ struct CommitmentTests {
     stored.pendingEnd = "a typo"
     var desk = Desk(.renter, at: start - minute)
     _ = desk.post(.settled(sale, notes: stored))
-    #expect(desk.disk.renterClaim?.end.note == "a typo")
+    #expect(desk.disk.renterEndStatement?.end.note == "a typo")
   }
 
   @Test("an extension of a running rental ends at once and for nothing")

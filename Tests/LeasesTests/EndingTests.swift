@@ -35,7 +35,7 @@ struct EndingTests {
     pair.post(.givenUp(pair.sale.trade, note: ""), to: side)
     #expect(pair.agreedMinutes == [minutes, minutes])
     pair.run(to: 61)
-    #expect(pair.agreedMinutes == [minutes, minutes] && pair.desks[0].disk.claimedReading == nil)
+    #expect(pair.agreedMinutes == [minutes, minutes] && pair.desks[0].disk.unconfirmedReading == nil)
   }
 
   @Test("a renter that bought by the time used does not sign for the whole window")
@@ -102,7 +102,7 @@ struct EndingTests {
     _ = desk.wait(until: start + 50 * minute)
     #expect(!desk.disk.hasEnd)
     _ = desk.post(.received(LeaseMessage(trade: sale.trade, record: LeaseRecord()), from: renter.nodeID))
-    #expect(desk.disk.providerClaim?.end.reason == .renterAbsent)
+    #expect(desk.disk.providerEndStatement?.end.reason == .renterAbsent)
   }
 }
 

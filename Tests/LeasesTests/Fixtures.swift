@@ -70,7 +70,7 @@ extension Sale {
 extension SignedEnd {
   /// The same with both signatures.
   var agreed: SignedEnd {
-    claimant == .provider
+    author == .provider
       ? countersigned(by: renter, as: .renter, network: networkID)
       : countersigned(by: provider, as: .provider, network: networkID)
   }

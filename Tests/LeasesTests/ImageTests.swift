@@ -72,7 +72,7 @@ struct ProviderImageTests {
     _ = desk.wait(until: start + 30 * minute)
     _ = desk.post(received(record(sale, image: "other", revision: 3)), .worker(sale.trade, .prepared(makeGPUs(2))))
     _ = desk.wait(until: start + 35 * minute)
-    #expect(desk.disk.providerClaim?.end.reason == .renterAbsent)
+    #expect(desk.disk.providerEndStatement?.end.reason == .renterAbsent)
   }
 
   @Test("a report that crosses a change of image does not make the lease ready")

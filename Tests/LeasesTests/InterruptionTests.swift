@@ -42,7 +42,7 @@ struct InterruptionTests {
     var record = LeaseRecord()
     record.insert(sale.setup())
     _ = desk.post(.received(LeaseMessage(trade: sale.trade, record: record), from: renter.nodeID))
-    #expect(desk.disk.providerClaim?.end.reason == .interrupted)
+    #expect(desk.disk.providerEndStatement?.end.reason == .interrupted)
   }
 
   @Test("a restored provider that knows no setup still warns the container")
@@ -74,7 +74,7 @@ struct InterruptionTests {
     pair.run(to: 10)
     pair.post(.reclaimed(pair.sale.trade), to: 0)
     #expect(pair.desks[0].core.lease(pair.sale.trade)?.record.noticePeriod?.until == start + 12 * minute)
-    #expect(pair.desks[0].core.lease(next.trade)?.record.providerClaim?.end.reason == .interrupted)
+    #expect(pair.desks[0].core.lease(next.trade)?.record.providerEndStatement?.end.reason == .interrupted)
   }
 
   @Test("an extension gets no new container during its notice, once the lease before it has ended")

@@ -57,7 +57,7 @@ struct PathTests {
   func neutralEnd() throws {
     var pair = try blockedPair(minutes: 600, isUnattended: false)
     pair.run(to: 70)
-    #expect(pair.desks[1].disk.providerClaim?.end.isPathFailure == true)
+    #expect(pair.desks[1].disk.providerEndStatement?.end.isPathFailure == true)
     #expect(pair.agreedMinutes == [6, 6] && pair.billedMinutes == 6)
   }
 
@@ -81,7 +81,7 @@ struct PathTests {
     _ = desk.wait(until: start + 14 * minute)
     _ = desk.post(.path(to: renter.nodeID, .callFailed))
     _ = desk.wait(until: start + 15 * minute)
-    #expect(desk.disk.providerClaim?.end.isPathFailure == true && desk.disk.reading == nil)
+    #expect(desk.disk.providerEndStatement?.end.isPathFailure == true && desk.disk.reading == nil)
   }
 
   @Test("a provider that was cut off takes all of that time off the meter")

@@ -67,7 +67,7 @@ struct PromiseTests {
   @Test("a shortfall that the provider's worker confirms ends as a failure that both sign, and costs nothing")
   func confirmed() throws {
     var rentersDesk = renterAfterCheck(finding: Self.small)
-    #expect(rentersDesk.disk.renterClaim?.end.note == Self.complaint && !rentersDesk.disk.isCountersigned)
+    #expect(rentersDesk.disk.renterEndStatement?.end.note == Self.complaint && !rentersDesk.disk.isCountersigned)
     let providersDesk = providerAfterReview(
       promise: Promise(Self.promised), allocation: Self.small, check: .unreachable)
     #expect(providersDesk.disk.reading == nil)

@@ -97,7 +97,7 @@ struct ProviderTests {
     _ = desk.post(.sold(sale), .worker(sale.trade, .prepared(makeGPUs(2))))
     #expect(desk.wait(until: start + 15 * minute - 1).acts == [])
     let effects = desk.wait(until: start + 15 * minute)
-    let end = try #require(effects.sent?.providerClaim?.end)
+    let end = try #require(effects.sent?.providerEndStatement?.end)
     #expect(end.reason == .renterAbsent && end.fault == .renter && end.time == start + 15 * minute)
     #expect(effects.acts == [.stop(sale.trade), .tell(sale.trade, .failed(.claimed(end, by: .provider)))])
   }
@@ -141,7 +141,7 @@ struct ProviderTests {
     ]
     for (report, note) in reports {
       var desk = desk(at: 0)
-      let end = desk.post(.sold(sale), .worker(sale.trade, report)).sent?.providerClaim?.end
+      let end = desk.post(.sold(sale), .worker(sale.trade, report)).sent?.providerEndStatement?.end
       #expect(end?.reason == .notPrepared && end?.fault == .provider && end?.note == note)
     }
   }
@@ -149,7 +149,7 @@ struct ProviderTests {
   @Test("a provider does not sign its own fault for a container that the renter may have broken")
   func unrunnable() {
     var desk = desk(at: 0)
-    let end = desk.post(.sold(sale), .worker(sale.trade, .unrunnable("a bad key"))).sent?.providerClaim?.end
+    let end = desk.post(.sold(sale), .worker(sale.trade, .unrunnable("a bad key"))).sent?.providerEndStatement?.end
     #expect(end?.fault == .renter && end?.note == "the renter's container does not start: a bad key")
   }
 

@@ -42,7 +42,7 @@ struct ReadingTests {
     pair.run(to: 76)
     #expect(pair.state == .paused)
     pair.run(to: 78)
-    #expect(pair.desks[0].disk.providerClaim?.end.reason == .unpaid)
+    #expect(pair.desks[0].disk.providerEndStatement?.end.reason == .unpaid)
     #expect(pair.agreedMinutes == [0, 0] && pair.desks[0].disk.reading?.gpuSeconds == Int64(17 * 120))
   }
 

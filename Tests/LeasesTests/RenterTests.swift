@@ -40,7 +40,7 @@ struct RenterTests {
       _ = desk.post(.settled(sale), received(LeaseRecord(sale.ready())))
       let sent = desk.post(.checked(sale.ready().ready, result)).sent
       #expect(sent?.isCountersigned == false)
-      let end = sent?.renterClaim?.end
+      let end = sent?.renterEndStatement?.end
       #expect(end?.reason == .notAsSold && end?.fault == .provider && end?.note == note)
     }
   }
@@ -49,7 +49,7 @@ struct RenterTests {
   func signedShortfall() {
     var desk = Desk(.renter)
     let effects = desk.post(.settled(sale), received(LeaseRecord(sale.ready(on: makeGPUs(1)))))
-    #expect(effects.sent?.renterClaim?.end.reason == .notAsSold)
+    #expect(effects.sent?.renterEndStatement?.end.reason == .notAsSold)
     #expect(effects.acts.count == 1 && effects.notices.count == 1)
   }
 

@@ -1,8 +1,8 @@
 import Foundation
+import NodeCrypto
 import Testing
-import WalletKeys
 
-@testable import NodeCrypto
+@testable import WalletKeys
 
 extension NostrKey {
   static func number(_ value: UInt8) throws -> NostrKey {

@@ -8,7 +8,7 @@ import Testing
 @Suite("Statements of account")
 struct StatementTests {
   /// Written by the first release. It taxes a sale without a worker at the buyer's 20%, not at the seller's 19%.
-  private let statement: InvoiceDocument
+  private let statement: StatementDocument
 
   init() throws {
     statement = try NodeJSON.decode(from: Repository.data("Tests/Fixtures/statements/first-release.json"))
@@ -49,9 +49,9 @@ struct StatementTests {
     #expect(error?.description.contains("format") == true)
 
     changed.format = StatementVersion.current.rawValue
-    for format in [InvoiceFormat.html, .csv] {
+    for format in [StatementFormat.html, .csv] {
       let text = try format.text(changed)
-      let read = try #require(try InvoiceFormat.read(Array(text.utf8)))
+      let read = try #require(try StatementFormat.read(Array(text.utf8)))
       #expect(text.contains("may be incomplete") && read.invoice == changed && read.isUnchanged)
     }
   }

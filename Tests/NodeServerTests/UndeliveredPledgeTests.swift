@@ -51,12 +51,12 @@ struct UndeliveredPledgeTests {
 
   @Test("a statement taxes only the delivered hours, and its set-off cannot be changed alone")
   func statement() throws {
-    func party(_ key: Identity) -> InvoicePartyDocument {
-      InvoicePartyDocument(keys: [key.nodeID.hex], name: "", address: "", taxId: "", taxBasisPoints: 2500)
+    func party(_ key: Identity) -> StatementPartyDocument {
+      StatementPartyDocument(keys: [key.nodeID.hex], name: "", address: "", taxId: "", taxBasisPoints: 2500)
     }
     let posting = ClaimPosting(
       claim: pledge.id, party: borrower.nodeID, kind: .hours, time: now, micros: 800, lease: lease)
-    var statement = InvoiceDocument(
+    var statement = StatementDocument(
       format: StatementVersion.setOff.rawValue, network: network.hex, month: "\(Month(of: now))", currency: "USD",
       issuer: party(borrower), parties: [party(provider)], lines: [], grossMicros: -800, taxMicros: -100, paidMicros: 0)
     statement.lines = try statement.postingLines(

@@ -77,7 +77,7 @@ private struct SellerAndCustomer {
     let earnings = try await seller.client.call(API.earnings)
     let statement = try await seller.command("invoice", "--month", month, "--format", "json").output
     #expect(try await seller.command("verify", "-", input: statement).isSuccess)
-    let stated: InvoiceDocument = try NodeJSON.decode(from: statement.utf8)
+    let stated: StatementDocument = try NodeJSON.decode(from: statement.utf8)
     return [earnings.map(\.taxMicros).reduce(0, +), stated.taxMicros]
   }
 

@@ -4,12 +4,12 @@ import NodeCrypto
 
 /// Finds out what this node lacks from its peers' heads and fetches it, each range from one peer at a time.
 ///
-/// A peer's claim is the last sequence of a feed that it is known to hold. A feed is behind while some peer claims more
+/// A peer's advertised head is the last sequence of a feed that it is known to hold. A feed is behind while some peer advertises more
 /// than this node holds, has waiting or is verifying (``Intake/horizon(of:feeds:)``); the missing entries are requested
 /// from one of those peers, and from the next one when the answer lacks them or does not come in time.
 ///
 /// Each peer has a queue of the feeds that it may have to be asked for, so that planning need not go through all
-/// claims. A feed leaves the queue when it is considered, and returns when something has changed: a new claim, a
+/// advertised heads. A feed leaves the queue when it is considered, and returns when something has changed: a new advertised head, a
 /// request for the feed that ended, or a holder that left.
 ///
 /// A peer that has pruned what is asked for says where its feed begins: at a checkpoint. It is asked for the feed from
@@ -43,7 +43,7 @@ struct AntiEntropy: Sendable {
   }
 
   private let own: NodeID
-  private(set) var claims: [NodeID: [NodeID: UInt64]] = [:]
+  private(set) var advertisedHeads: [NodeID: [NodeID: UInt64]] = [:]
   /// By peer and author, where the peer's copy of the feed begins, if it is pruned.
   private var bases: [NodeID: [NodeID: UInt64]] = [:]
   /// By author, the checkpoint with which a feed that is being fetched continues.
@@ -63,16 +63,16 @@ struct AntiEntropy: Sendable {
   /// The feeds of which this node needs every entry that anybody has, besides its own.
   var wholeFeeds: Set<NodeID> = []
 
-  /// Nothing is claimed, and nothing missing.
+  /// Nothing is advertised, and nothing missing.
   init(own: NodeID) { self.own = own }
 
   mutating func connected(_ peer: NodeID) {
-    claims[peer] = [:]
+    advertisedHeads[peer] = [:]
     queues[peer] = AuthorQueue()
   }
 
   mutating func disconnected(_ peer: NodeID) {
-    claims[peer] = nil
+    advertisedHeads[peer] = nil
     queues[peer] = nil
     bases[peer] = nil
     strikes[peer] = nil
@@ -83,23 +83,23 @@ struct AntiEntropy: Sendable {
 
   /// Notes that `peer` claims to hold the feed of `author` up to `sequence`.
   ///
-  /// - Parameter isHeld: whether anything of the feed is held here. Far fewer claims are noted of unknown feeds, since
+  /// - Parameter isHeld: whether anything of the feed is held here. Far fewer advertised heads are noted of unknown feeds, since
   ///   a liar can invent them at no cost. The next comparison brings the others.
-  mutating func claim(_ peer: NodeID, author: NodeID, sequence: UInt64, isHeld: Bool) {
-    guard let count = claims[peer]?.count else { return }
-    if let before = claims[peer]?[author] {
-      claims[peer]?[author] = max(before, sequence)
+  mutating func noteHead(of peer: NodeID, author: NodeID, sequence: UInt64, isHeld: Bool) {
+    guard let count = advertisedHeads[peer]?.count else { return }
+    if let before = advertisedHeads[peer]?[author] {
+      advertisedHeads[peer]?[author] = max(before, sequence)
       return
     }
-    guard count < GossipParameters.Fetching.maximumClaims,
+    guard count < GossipParameters.Fetching.maximumAdvertisedHeads,
       isHeld || queues[peer]?.count ?? 0 < GossipParameters.Fetching.maximumUnknown
     else { return }
-    claims[peer]?[author] = sequence
+    advertisedHeads[peer]?[author] = sequence
   }
 
-  /// Notes that `peer` claims more of a feed than this node is about to hold.
+  /// Notes that `peer` advertised heads more of a feed than this node is about to hold.
   mutating func noteBehind(_ author: NodeID, peer: NodeID) {
-    if claims[peer]?[author] != nil { queues[peer]?.append(author) }
+    if advertisedHeads[peer]?[author] != nil { queues[peer]?.append(author) }
   }
 
   /// Notes that an entry has overtaken the one before it, which is given time to come by itself.
@@ -109,7 +109,7 @@ struct AntiEntropy: Sendable {
 
   /// Notes that `peer` says that it holds a feed only from a checkpoint at `base` on.
   mutating func note(base: UInt64, of author: NodeID, peer: NodeID) {
-    guard claims[peer]?[author] != nil else { return }
+    guard advertisedHeads[peer]?[author] != nil else { return }
     bases[peer, default: [:]][author] = base
     if deferred.contains(author) { recheck(author) }
   }
@@ -131,9 +131,9 @@ struct AntiEntropy: Sendable {
   /// Whether a request for entries of a feed is under way.
   func isFetching(_ author: NodeID) -> Bool { fetching.contains(author) }
 
-  /// Forgets what peers claim of a feed that is no longer wanted. O(peers).
+  /// Forgets what peers advertise of a feed that is no longer wanted. O(peers).
   mutating func forget(_ author: NodeID) {
-    for index in claims.values.indices { claims.values[index][author] = nil }
+    for index in advertisedHeads.values.indices { advertisedHeads.values[index][author] = nil }
     for index in bases.values.indices { bases.values[index][author] = nil }
     deferred.remove(author)
   }
@@ -143,7 +143,7 @@ struct AntiEntropy: Sendable {
 
   /// Whether `peer` is known to hold the entry.
   func holds(_ peer: NodeID, author: NodeID, sequence: UInt64) -> Bool {
-    (claims[peer]?[author] ?? 0) >= sequence
+    (advertisedHeads[peer]?[author] ?? 0) >= sequence
   }
 
   /// Registers a request, which need not come from ``plan(now:horizon:limit:)``.
@@ -168,7 +168,7 @@ struct AntiEntropy: Sendable {
     strikes[asked.peer] = nil
   }
 
-  /// Notes that an answer has ended. What it did not bring counts as not held by the peer, whatever that claimed.
+  /// Notes that an answer has ended. What it did not bring counts as not held by the peer, whatever that advertised.
   ///
   /// - Returns: the authors of whose feeds something was asked for.
   mutating func finished(_ id: UInt64, from peer: NodeID, horizon: (NodeID) -> UInt64) -> [NodeID] {
@@ -182,7 +182,7 @@ struct AntiEntropy: Sendable {
   }
 
   /// Gives up answers that are overdue. What they did not bring counts as not held, as with an answer that has ended:
-  /// this node must not wait for a false claim for ever. If the peer claims the same again, it is asked again.
+  /// this node must not wait for a false advertised head for ever. If the peer advertises the same again, it is asked again.
   ///
   /// - Returns: peers that have left too many requests unanswered, ascending.
   mutating func expire(now: Timestamp, horizon: (NodeID) -> UInt64) -> [NodeID] {
@@ -200,7 +200,7 @@ struct AntiEntropy: Sendable {
   /// Lets idle peers take over what slow answers have not brought yet. Otherwise a peer that sends one entry now and
   /// then could keep feeds from arriving for as long as it likes.
   mutating func shareSlowRequests(now: Timestamp) {
-    guard outstanding.count < claims.count else { return }
+    guard outstanding.count < advertisedHeads.count else { return }
     for id in outstanding.keys.sorted() {
       guard let slow = outstanding[id], let sharedAt = slow.sharedAt, sharedAt <= now else { continue }
       outstanding[id]?.sharedAt = nil
@@ -212,18 +212,18 @@ struct AntiEntropy: Sendable {
   }
 
   private mutating func lower(_ peer: NodeID, below range: Range) {
-    guard let claimed = claims[peer]?[range.author] else { return }
-    let left = min(claimed, range.from - 1)
-    // A claim below the peer's own base would keep others from being asked for their later checkpoints.
+    guard let advertised = advertisedHeads[peer]?[range.author] else { return }
+    let left = min(advertised, range.from - 1)
+    // An advertised head below the peer's own base would keep others from being asked for their later checkpoints.
     let holdsNothing = left < bases[peer]?[range.author] ?? 1
-    claims[peer]?[range.author] = holdsNothing ? nil : left
+    advertisedHeads[peer]?[range.author] = holdsNothing ? nil : left
     if holdsNothing { bases[peer]?[range.author] = nil }
   }
 
   /// The requests to send now.
   ///
-  /// For this node's own feed every peer that claims to hold the next entry is asked for it, even if another one has
-  /// been asked already: this node writes nothing until each claim has proved true or false.
+  /// For this node's own feed every peer that advertises to hold the next entry is asked for it, even if another one has
+  /// been asked already: this node writes nothing until each advertised head has proved true or false.
   ///
   /// - Parameter horizon: the last sequence of a feed that this node is about to hold.
   /// - Parameter limit: the last sequence of a feed to ask for: before entries that have arrived already, and before
@@ -274,19 +274,19 @@ struct AntiEntropy: Sendable {
   ) -> Range? {
     while let author = queues[peer]?.popFirst() {
       let (head, last) = (horizon(author), limit(author))
-      guard let claimed = claims[peer]?[author], min(claimed, last) > head else { continue }
+      guard let advertised = advertisedHeads[peer]?[author], min(advertised, last) > head else { continue }
       let isFetched = fetching.contains(author)
-      // A second peer is asked only for the next entry of the own feed, which shows whether its claim is true.
+      // A second peer is asked only for the next entry of our feed, which shows whether its advertised head is true.
       guard !isFetched || author == own else { continue }
       let maySkip = maySkip(peer, in: author)
       let from = maySkip ? head + 1 : start(of: author, after: head, limit: last)
-      guard maySkip || bases[peer]?[author] ?? 0 <= from, claimed >= from else {
+      guard maySkip || bases[peer]?[author] ?? 0 <= from, advertised >= from else {
         deferred.insert(author)
         continue
       }
       // Entries that wait before the checkpoint can never be appended, so they must not keep it from being fetched.
       let end = max(last, from)
-      let through = min(claimed, end, from - 1 + (isFetched ? 1 : GossipParameters.Arrivals.windowPerFeed))
+      let through = min(advertised, end, from - 1 + (isFetched ? 1 : GossipParameters.Arrivals.windowPerFeed))
       if from > head + 1 { jumps[author] = from }
       return Range(author: author, from: from, through: through)
     }
@@ -297,7 +297,7 @@ struct AntiEntropy: Sendable {
   /// checkpoint with which a peer's copy begins. O(peers).
   private func start(of author: NodeID, after head: UInt64, limit: UInt64) -> UInt64 {
     var earliest = UInt64.max
-    for (peer, claimed) in claims where min(claimed[author] ?? 0, limit) > head {
+    for (peer, advertised) in advertisedHeads where min(advertised[author] ?? 0, limit) > head {
       earliest = min(earliest, bases[peer]?[author] ?? 0)
     }
     return max(earliest, head + 1)
@@ -308,18 +308,18 @@ struct AntiEntropy: Sendable {
     [outstanding.values.lazy.map(\.deadline).min(), delayed.values.min()].compactMap { $0 }.min()
   }
 
-  /// Whether some peer claims more of the feed of `author` than is held.
+  /// Whether some peer advertises more of the feed of `author` than is held.
   func isBehind(_ author: NodeID, head: UInt64) -> Bool {
-    claims.values.contains { ($0[author] ?? 0) > head }
+    advertisedHeads.values.contains { ($0[author] ?? 0) > head }
   }
 
-  /// Authors of whom a peer claims something.
-  func authorsClaimed(by peer: NodeID) -> some Sequence<NodeID> { (claims[peer] ?? [:]).keys }
+  /// Authors of whom a peer advertises something.
+  func authorsAdvertised(by peer: NodeID) -> some Sequence<NodeID> { (advertisedHeads[peer] ?? [:]).keys }
 
-  /// Queues a feed again for every peer that claims something of it. O(peers).
+  /// Queues a feed again for every peer that advertises something of it. O(peers).
   mutating func recheck(_ author: NodeID) {
     deferred.remove(author)
-    for peer in claims.keys { noteBehind(author, peer: peer) }
+    for peer in advertisedHeads.keys { noteBehind(author, peer: peer) }
   }
 
   private mutating func end(_ id: UInt64) -> [Range] {
@@ -336,10 +336,10 @@ struct AntiEntropy: Sendable {
 
   // MARK: Bounds
 
-  /// The most claims that are noted of one peer, the most feeds in one queue, feeds deferred, and jumps.
-  var sizes: (claims: Int, queued: Int, deferred: Int, jumps: Int) {
+  /// The most advertised heads that are noted of one peer, the most feeds in one queue, feeds deferred, and jumps.
+  var sizes: (advertisedHeads: Int, queued: Int, deferred: Int, jumps: Int) {
     (
-      claims.values.map(\.count).max() ?? 0, queues.values.map(\.count).max() ?? 0, deferred.count, jumps.count
+      advertisedHeads.values.map(\.count).max() ?? 0, queues.values.map(\.count).max() ?? 0, deferred.count, jumps.count
     )
   }
 }

@@ -23,7 +23,7 @@ struct Comparison {
   /// What a message led to.
   struct Outcome {
     /// What the sender holds.
-    var claims: [(author: NodeID, sequence: UInt64)] = []
+    var advertisedHeads: [(author: NodeID, sequence: UInt64)] = []
     /// Positions at which the sender holds another entry than this node.
     var forks: [(author: NodeID, sequence: UInt64)] = []
     /// What to answer, ascending.
@@ -112,7 +112,7 @@ struct Comparison {
         answers.append(.unlisted(author, sequence: head.sequence))
         continue
       }
-      outcome.claims.append((author, sequence))
+      outcome.advertisedHeads.append((author, sequence))
       if sequence != head.sequence { isSame = false }
       if sequence < head.sequence { answers.append(.ahead(tag: tag, sequence: head.sequence)) }
     }
@@ -132,11 +132,11 @@ struct Comparison {
       switch answer {
       case .ahead(let tag, let sequence):
         for index in range where self.tag(index, in: prefix) == tag {
-          outcome.claims.append((heads[index].author, sequence))
+          outcome.advertisedHeads.append((heads[index].author, sequence))
         }
-      case .unlisted(let author, let sequence): outcome.claims.append((author, sequence))
+      case .unlisted(let author, let sequence): outcome.advertisedHeads.append((author, sequence))
       case .head(let author, let sequence, let entry):
-        outcome.claims.append((author, sequence))
+        outcome.advertisedHeads.append((author, sequence))
         if let own = held(author, sequence), own != entry { outcome.forks.append((author, sequence)) }
       case .unknown(let tag):
         for index in range where self.tag(index, in: prefix) == tag {

@@ -15,7 +15,7 @@ extension AntiEntropy.Request {
     let named: [AntiEntropy.Range]
     if ranges.count >= GossipParameters.Fetching.leastShortRanges {
       // The authors that the peer knows: most likely those of the feeds held here, and those that it has told of.
-      let unknown = antiEntropy.authorsClaimed(by: peer).filter { feeds.feed(of: $0) == nil }
+      let unknown = antiEntropy.authorsAdvertised(by: peer).filter { feeds.feed(of: $0) == nil }
       let authors = unknown.isEmpty ? feeds.authorsInOrder() : (feeds.authorsInOrder() + unknown).sorted()
       let minimumBits = isCatchingUp ? GossipParameters.Fetching.catchUpPrefixBits : 0
       let short = ShortRanges(ranges, among: authors, minimumBits: minimumBits)

@@ -5,7 +5,7 @@ import Wire
 /// Answers a peer's fetch: says where pruned feeds begin, and which entries the store is to send.
 struct FetchServer {
   let own: NodeID
-  /// The last entry of the own feed that others may get.
+  /// The last entry of our feed that others may get.
   let lastOwnSequence: UInt64
 
   /// - Parameter feeds: changed only in that its authors are put in order.
@@ -25,7 +25,7 @@ struct FetchServer {
       guard let feed = feeds.feed(of: range.author) else { continue }
       let head = feed.head.sequence
       let held = range.author == own ? min(lastOwnSequence, head) : head
-      // The own feed's last checkpoint may not be on disk yet.
+      // Our feed's last checkpoint may not be on disk yet.
       let maySkip = fetch.maySkip && !whole.contains(range.author) && held >= feed.checkpoints.last ?? 0
       let from = maySkip ? feed.start(skippingFrom: range.from) : max(range.from, feed.base + 1)
       var through = min(range.through, held)

@@ -65,7 +65,7 @@ extension GossipCore {
     guard let parts = try comparisons.accept(message, from: peer, headCount: feeds.count, now: now) else { return }
     if !message.unsure { peers.noteSure(peer, since: now) }
     let outcome = parts.isEmpty ? Comparison.Outcome() : comparison(salt: message.salt).answer(parts)
-    let missing = take(outcome.claims, from: peer, now: now, into: &effects)
+    let missing = take(outcome.advertisedHeads, from: peer, now: now, into: &effects)
     suspect(peer, outcome.forks, now: now, into: &effects)
     // The answering side always replies, even with no parts, so that the other knows that the comparison is over.
     if !message.reply || !outcome.answer.isEmpty {
@@ -85,14 +85,15 @@ extension GossipCore {
 
   /// Notes what a peer says that it holds, and returns what of it is missing here.
   private mutating func take(
-    _ claims: [(author: NodeID, sequence: UInt64)], from peer: Peer, now: Timestamp, into effects: inout [GossipEffect]
+    _ advertisedHeads: [(author: NodeID, sequence: UInt64)], from peer: Peer, now: Timestamp,
+    into effects: inout [GossipEffect]
   ) -> [CatchUpTracker.Target] {
     var missing: [CatchUpTracker.Target] = []
     var unwantedCount = 0
-    for (author, sequence) in claims {
+    for (author, sequence) in advertisedHeads {
       let feed = feeds.feed(of: author)
       let isWelcome = isWelcome(author, now: now)
-      if isWelcome { claim(peer, author: author, sequence: sequence) }
+      if isWelcome { takeHead(of: peer, author: author, sequence: sequence) }
       if isWelcome, author != own, sequence > feed?.head.sequence ?? 0 {
         missing.append(CatchUpTracker.Target(author: author, sequence: sequence))
       }

@@ -7,7 +7,7 @@ extension Broadcast {
   struct Item: Sendable {
     let author: NodeID
     let sequence: UInt64
-    /// From whom it first came; nil for an own one.
+    /// From whom it first came; nil for one of ours.
     var from: UInt64?
     /// Whether it goes out eagerly.
     let isNew: Bool

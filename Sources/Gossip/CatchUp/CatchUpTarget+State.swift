@@ -3,9 +3,9 @@ import NodeCrypto
 extension CatchUpTracker.Target {
   /// What has become of it.
   ///
-  /// - Parameter peer: who claimed it; nil when that peer has left.
+  /// - Parameter peer: who advertised it; nil when that peer has left.
   func state(
-    claimedBy peer: NodeID?, isArchived: Bool, feeds: Feeds, intake: Intake, antiEntropy: AntiEntropy,
+    advertisedBy peer: NodeID?, isArchived: Bool, feeds: Feeds, intake: Intake, antiEntropy: AntiEntropy,
     newKeys: NewKeyPool
   ) -> CatchUpTracker.TargetState {
     let feed = feeds.feed(of: author)

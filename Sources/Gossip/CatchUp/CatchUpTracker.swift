@@ -13,19 +13,19 @@ public enum CatchUp: Equatable, Sendable {
 
 /// Decides when a node holds the feeds that its peers have.
 ///
-/// A **round** is one comparison with a peer, and the fetching of what it has shown to be missing. What the peer claims
+/// A **round** is one comparison with a peer, and the fetching of what it has shown to be missing. What the peer advertises
 /// later does not count, or a busy market would never be caught up with. At least one round has to be complete.
 ///
 /// | another round is waited for | because |
 /// |---|---|
 /// | only if this node dialled its peer, once such a round is complete | anybody can dial in |
-/// | only while its peer keeps delivering, and for two minutes at most | claims cost a liar nothing |
+/// | only while its peer keeps delivering, and for two minutes at most | advertised heads cost a liar nothing |
 struct CatchUpTracker: Sendable {
-  /// What has become of a feed that a peer claimed.
+  /// What has become of a feed that a peer advertised.
   enum TargetState {
     case reached
     case awaited
-    /// The peer has not delivered it, or there was no room to note the claim.
+    /// The peer has not delivered it, or there was no room to note the advertised head.
     case lost
   }
 
@@ -129,7 +129,8 @@ struct CatchUpTracker: Sendable {
   mutating func heard(_ targets: [Target], on connection: UInt64, isPartial: Bool, isLast: Bool, now: Timestamp) {
     guard var round = rounds.removeValue(forKey: connection) else { return }
     // The end of a long ordered list is history or a flood. It is fetched too, but nothing waits for it.
-    let limit = round.isOrdered ? GossipParameters.Fetching.maximumUnknown : GossipParameters.Fetching.maximumClaims
+    let limit =
+      round.isOrdered ? GossipParameters.Fetching.maximumUnknown : GossipParameters.Fetching.maximumAdvertisedHeads
     let awaited = targets.prefix(max(0, limit - round.total))
     round.targets += awaited
     round.total += awaited.count

@@ -7,7 +7,7 @@ extension GossipCore {
   public var isCaughtUp: Bool { !catchUp.isBehind }
 
   /// How far it is from that; nil when it has caught up. O(missing feeds).
-  public var feedProgress: CatchUp? { catchUp.progress { state(of: $1, claimedOn: $0) } }
+  public var feedProgress: CatchUp? { catchUp.progress { state(of: $1, advertisedOn: $0) } }
 
   /// Runs after every event: sends pending archive lookups, and checks whether the node has caught up.
   public mutating func proceed(now: Timestamp, into effects: inout [GossipEffect]) {
@@ -20,7 +20,7 @@ extension GossipCore {
 
   private mutating func advanceDoubt(now: Timestamp, into effects: inout [GossipEffect]) {
     guard var remaining = exchange(&doubt, with: nil) else { return }
-    guard remaining.advance(now: now, isHeld: { state(of: $0, claimedOn: nil) == .reached }) else {
+    guard remaining.advance(now: now, isHeld: { state(of: $0, advertisedOn: nil) == .reached }) else {
       doubt = remaining
       return
     }
@@ -36,7 +36,7 @@ extension GossipCore {
       catchUp.noteHeartbeats(from: connection)
     }
     var tracker = exchange(&catchUp, with: CatchUpTracker())
-    let repeated = tracker.advance(now: now, isDialling: !membership.dials.isEmpty) { state(of: $1, claimedOn: $0) }
+    let repeated = tracker.advance(now: now, isDialling: !membership.dials.isEmpty) { state(of: $1, advertisedOn: $0) }
     if hasNobodyToAsk { tracker.finish() }
     catchUp = tracker
     catchUpDue = tracker.nextDue(after: now)
@@ -67,9 +67,9 @@ extension GossipCore {
     }
   }
 
-  private func state(of target: CatchUpTracker.Target, claimedOn connection: UInt64?) -> CatchUpTracker.TargetState {
+  private func state(of target: CatchUpTracker.Target, advertisedOn connection: UInt64?) -> CatchUpTracker.TargetState {
     target.state(
-      claimedBy: connection.flatMap { peers[$0]?.node },
+      advertisedBy: connection.flatMap { peers[$0]?.node },
       isArchived: isArchived(target.author, through: target.sequence), feeds: feeds,
       intake: intake, antiEntropy: antiEntropy, newKeys: newKeys)
   }

@@ -25,7 +25,7 @@ extension GossipCore {
         broadcast.arrived(entry, from: peer.connection, isPush: isPush, isOwn: isOwn, now: now)
         continue
       }
-      noteClaim(peer.node, author: entry.author, sequence: entry.sequence)
+      noteAdvertisedHead(peer.node, author: entry.author, sequence: entry.sequence)
       guard !intake.isKnown(entry, feeds: feeds) else {
         if isPush { broadcast.arrivedAgain(entry.id, from: peer.connection, isOwn: isOwn, now: now) }
         continue
@@ -149,7 +149,7 @@ extension GossipCore {
     }
   }
 
-  /// Counts an entry against the allowance for new keys. Without room, its feed is not asked for until it is claimed again.
+  /// Counts an entry against the allowance for new keys. Without room, its feed is not asked for until it is advertised again.
   private mutating func makeRoom(for entry: SignedEntry, now: Timestamp, into effects: inout [GossipEffect]) -> Bool {
     if charge(entry.author, bytes: NewKeyPool.cost(of: entry), now: now, into: &effects) { return true }
     antiEntropy.forget(entry.author)

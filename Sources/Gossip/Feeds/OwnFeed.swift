@@ -34,7 +34,7 @@ struct OwnFeed: Sendable {
     return true
   }
 
-  /// Where the own feed ends for others. Entries that are not on disk yet may be lost in a crash.
+  /// Where our feed ends for others. Entries that are not on disk yet may be lost in a crash.
   func publishedHead(in feeds: Feeds) -> Head {
     if isWithheld { return .origin(of: feeds.network) }
     let head = feeds.head(of: own)

@@ -158,7 +158,7 @@ extension GossipCore {
   ) {
     do throws(Misbehaviour) {
       guard let head = try hello.ownHead() else { return }
-      claim(peer, author: own, sequence: head.sequence)
+      takeHead(of: peer, author: own, sequence: head.sequence)
       if let held = feeds.feed(of: own)?.id(at: head.sequence), held != head.entry {
         suspect(peer, [(own, head.sequence)], now: now, into: &effects)
       }

@@ -170,11 +170,11 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
   /// Closes the connection without the end of the answer, so that the client cannot take it for complete.
   ///
   /// - Parameter isFramed: whether the client expects a length or a last chunk. If not, only a reset is an error.
-  func breakAnswer(lastWords: String, isFramed: Bool) {
+  func breakAnswer(closingMessage: String, isFramed: Bool) {
     endRequest(.closing)
     setDeadline(in: Refusal.linger)
     if !isFramed { _ = (channel as? any SocketOptionProvider)?.setSoLinger(.init(l_onoff: 1, l_linger: 0)) }
-    close(after: .body(.byteBuffer(ByteBuffer(string: lastWords))))
+    close(after: .body(.byteBuffer(ByteBuffer(string: closingMessage))))
   }
 
   func refuse(_ refusal: Refusal) {

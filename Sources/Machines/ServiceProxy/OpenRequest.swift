@@ -194,7 +194,7 @@ final class OpenRequest: AnswerReader {
     let isEventStream = answer.headers.first(name: "content-type")?.hasPrefix("text/event-stream") == true
     let takesEvent = isEventStream && !hasLength && !answer.headers.contains(name: "content-encoding")
     let event = takesEvent ? "\n\ndata: \(Refusal.replicaFailed.json)\n\n" : ""
-    client.breakAnswer(lastWords: event, isFramed: hasLength || isChunkedForClient)
+    client.breakAnswer(closingMessage: event, isFramed: hasLength || isChunkedForClient)
   }
 
   private func fail(_ refusal: Refusal) {

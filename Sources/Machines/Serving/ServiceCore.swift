@@ -89,8 +89,8 @@ package struct ServiceCore: RunnerCore {
     effects += journal.lines(from: former, to: state, seen: seen, rate: situation.rate).map(ServiceEffect.log)
     measureNewReplicas(since: former, seen: seen, into: &effects)
     guard seen.isStopRequested, state.fleet.replicas.isEmpty else { return }
-    let lastWords = state.failure.map { "the service has failed: \($0)" } ?? "the service has stopped"
-    effects.append(.close(token: funds?.funds.isRevoked == true ? nil : service.token, lastWords: lastWords))
+    let closingMessage = state.failure.map { "the service has failed: \($0)" } ?? "the service has stopped"
+    effects.append(.close(token: funds?.funds.isRevoked == true ? nil : service.token, closingMessage: closingMessage))
   }
 
   private mutating func advanceFleet(in situation: Fleet.Situation, seen: ServiceObservation) {

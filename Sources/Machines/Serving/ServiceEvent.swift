@@ -57,5 +57,5 @@ package enum ServiceEffect: Equatable, RunnerEffect {
   case requestStop
   case log(String)
   /// Revokes the token unless that is nil, closes the proxy, and deletes the versions' files and secrets.
-  case close(token: String?, lastWords: String)
+  case close(token: String?, closingMessage: String)
 }

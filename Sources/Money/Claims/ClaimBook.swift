@@ -5,7 +5,7 @@ import Settlement
 
 /// The claims of all of a node's accounts, with the indexes that keep an event from looking at more than it concerns.
 ///
-/// A document of another node is added once it is on disk. An own one is added when it is signed, so that the next
+/// A document of another node is added once it is on disk. One of ours is added when it is signed, so that the next
 /// decision sees it.
 public struct ClaimBook: Sendable {
   /// For look-up, or to be sorted.

@@ -14,7 +14,7 @@ public struct ClaimInstruction: Signable {
   public enum Action: Hashable, Sendable {
     /// Take a share or a pledge that is offered, and owe its price.
     case accept
-    /// Decline what is offered, or withdraw an own offer, resale or transfer.
+    /// Decline what is offered, or withdraw one of our offers, resale or transfer.
     case cancel
     /// Sell a resale's hours at another price.
     case reprice(Price)

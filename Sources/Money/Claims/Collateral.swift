@@ -41,7 +41,7 @@ public struct Collateral: Sendable {
       of: unsold, gpuClass: hours.gpuClass, provider: claim.provider, offers: file.status?.offers ?? [],
       parties: [claim.grantor, file.beneficiary], now: now)
     let parts = valuation?.parts ?? []
-    let leasePrice = market.ledger[hours.lease]?.terms.price
+    let leasePrice = market.tradeTable[hours.lease]?.terms.price
     costMicros = leasePrice?.cost(gpuSeconds: unsold.gpuSeconds)
     pricedGPUSeconds = parts.sum(\.gpuSeconds)
 

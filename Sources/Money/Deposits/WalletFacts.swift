@@ -83,12 +83,14 @@ package struct WalletFacts: Sendable {
       return new
     }
     // A wallet remembers only its latest transactions, and a reorganisation can undo a claim.
-    let totals = Set(new.claims.map(\.totalMicros))
-    let earlier = known.claims.filter { !totals.contains($0.totalMicros) && $0.totalMicros <= new.state.claimedMicros }
+    let totals = Set(new.collections.map(\.totalMicros))
+    let earlier = known.collections.filter {
+      !totals.contains($0.totalMicros) && $0.totalMicros <= new.state.claimedMicros
+    }
     let merged = ChannelStatus(
       id: new.id, state: new.state, isRetired: known.isRetired || new.isRetired,
       changedAt: new.state == known.state ? known.changedAt : new.changedAt,
-      claims: (earlier + new.claims).sorted { $0.totalMicros < $1.totalMicros })
+      claims: (earlier + new.collections).sorted { $0.totalMicros < $1.totalMicros })
     guard merged != known else { return nil }
     statuses[new.id] = merged
     return merged

@@ -8,13 +8,13 @@ public struct NodeEvent: Equatable, Sendable {
     case reset
     /// A trade is new or changed its state.
     case trade(TradeDocument)
-    /// An own order is new or changed.
+    /// One of our orders is new or changed.
     case order(OrderDocument)
     /// The owner of open orders has fallen silent, or is back.
     case owner(OwnerEventDocument)
-    /// An own lease is new or changed.
+    /// One of our leases is new or changed.
     case lease(LeaseDocument)
-    /// An own rental is new or changed.
+    /// One of our rentals is new or changed.
     case rental(RentalDocument)
     /// An account is new or changed.
     case account(AccountDocument)

@@ -27,7 +27,7 @@ package enum ReceiptChecks {
   private static func checkReport(_ verdict: inout ReceiptVerdict, _ file: [UInt8]) -> Bool {
     var kind = "statement"
     do {
-      if let (invoice, isUnchanged) = try InvoiceFormat.read(file) {
+      if let (invoice, isUnchanged) = try StatementFormat.read(file) {
         let sum = try invoice.verify()
         guard isUnchanged else { throw InvoiceError("the visible content does not match the signed proofs") }
         verdict.invoice = sum

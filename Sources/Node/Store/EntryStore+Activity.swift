@@ -12,7 +12,7 @@ public struct StoredActivity: Sendable {
 
   /// The terms of an order or a fill.
   public struct Terms: Sendable {
-    /// The side of the own order.
+    /// The side of our order.
     public let side: Side
     /// The class's id.
     public let gpuClass: String
@@ -39,7 +39,7 @@ public struct StoredActivity: Sendable {
   public let time: Timestamp
   /// Keeps an event out of the log if it is found a second time.
   public var uniqueName: String?
-  /// The own order that it concerns.
+  /// Our order that it concerns.
   public var order: OrderID?
   /// Nil for a notice.
   public var terms: Terms?

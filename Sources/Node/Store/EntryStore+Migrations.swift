@@ -133,7 +133,7 @@ extension EntryStore {
           """)
     }
     migrator.registerMigration("15 no earlier versions") { database in
-      // Versions up to 0.3.0 open any store. They would drop entries that they cannot read, and so fork the own feed. Their
+      // Versions up to 0.3.0 open any store. They would drop entries that they cannot read, and so fork our feed. Their
       // first write is an attempt to insert the owner again.
       try database.execute(
         sql: """

@@ -19,7 +19,7 @@ public struct StoredPieces: Hashable, Sendable {
 
 /// Bids whose pieces may lie apart.
 extension EntryStore {
-  /// Notes a bid whose pieces may lie apart, or forgets it when they no longer may. Like the own entries, a note is kept for
+  /// Notes a bid whose pieces may lie apart, or forgets it when they no longer may. Like our entries, a note is kept for
   /// ever.
   static func note(_ bid: StoredPieces, in database: Database) throws {
     let sql =

@@ -26,7 +26,7 @@ public enum StoredHistory: Sendable {
   case unknownPeriods([Range<Timestamp>])
   /// Adds to the log of activity.
   case activity(StoredActivity)
-  /// Keeps the label of an own order.
+  /// Keeps the label of one of our orders.
   case label(OrderLabel, of: OrderID)
 }
 

@@ -117,7 +117,7 @@ final class ConsoleFeed: Sendable {
     }
   }
 
-  /// Offers an own order for completion as long as it is open.
+  /// Offers one of our orders for completion as long as it is open.
   func note(_ order: OrderDocument) { state.withLock { $0.completion.note(order) } }
 
   /// Offers a lease for completion until it is over.

@@ -50,7 +50,7 @@ actor DeskUpdater {
     }
   }
 
-  /// An own fill does not wait for the next refresh.
+  /// One of our fills does not wait for the next refresh.
   private func add(_ trade: TradeDocument) async {
     guard trade.state == .settled, trade.role != .observer,
       contents?.trades.contains(where: { $0.id == trade.id }) == false

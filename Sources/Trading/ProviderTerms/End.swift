@@ -102,7 +102,7 @@ extension Cosigned<End> {
   public var end: End { statement }
 
   /// The party whose claim it is; the provider if both have signed.
-  package var claimant: Party { isSigned(by: .provider) ? .provider : .renter }
+  package var author: Party { isSigned(by: .provider) ? .provider : .renter }
 
   /// Checks that this belongs to the trade with these terms, and the signatures.
   package func verify(_ terms: Terms, network: NetworkID) throws(DocumentError) {

@@ -16,7 +16,7 @@ struct AbandonedLeaseTests {
   mutating func lateAnswer() {
     let sale = shop.sell(minutes: 60, takerSide: .offer)
     shop.run(to: 10)
-    #expect(shop.lease(sale)?.record.providerClaim?.end.reason == .unpaid)
+    #expect(shop.lease(sale)?.record.providerEndStatement?.end.reason == .unpaid)
     #expect(shop.running.isEmpty)
     #expect(shop.owed(by: renter) == 0)
   }

@@ -32,13 +32,13 @@ struct AccountTests {
     try books.note(payment)
     #expect(books.balances == [4 * dollar, -4 * dollar])
     #expect(
-      books.journal(0).claimed
+      books.journal(0).unconfirmed
         == Balance(sold: 2 * dollar, bought: 0, received: 5 * dollar, paid: 0, corrected: 0, receivable: 0, payable: 0))
     #expect(throws: DocumentError.self) {
       try books.perform(.answer(payment, wasReceived: true), by: 1)
     }
     try books.answer(payment, wasReceived: false)
-    #expect(books.journal(1).claimed.paid == 0 && books.journal(1).agreed.paid == 0)
+    #expect(books.journal(1).unconfirmed.paid == 0 && books.journal(1).agreed.paid == 0)
     try books.answer(payment)
     #expect(books.balances == [-dollar, dollar])
     #expect(throws: DocumentError.self) { try books.answer(payment, wasReceived: false) }
@@ -69,7 +69,7 @@ struct AccountTests {
     #expect(throws: DocumentError.self) { try books.note(payment) }
     books.receive(.payment(.signed(payment, by: renter, network: networkID)))
     books.settle()
-    #expect(books.balances == [-dollar, dollar] && books.journal(0).claimed.net == 0)
+    #expect(books.balances == [-dollar, dollar] && books.journal(0).unconfirmed.net == 0)
   }
 
   @Test("a forged confirmation is refused, and a payment of other nodes is not taken")
@@ -100,14 +100,14 @@ struct AccountTests {
   @Test("a claim that the renter admits or the provider waives is gone on both sides")
   func settledClaim() throws {
     var books = charged(agreed: 0, claimed: 300)
-    let trade = try #require(books.journal(0).openClaims.first).sale.trade
+    let trade = try #require(books.journal(0).unconfirmedCharges.first).sale.trade
     try books.note(correction(15 * dollar, by: 1, in: books))
     #expect(books.balances == [15 * dollar, -15 * dollar])
-    #expect(books.journal(0).claimed.sold == 5 * dollar && books.journal(1).claimed.bought == 5 * dollar)
+    #expect(books.journal(0).unconfirmed.sold == 5 * dollar && books.journal(1).unconfirmed.bought == 5 * dollar)
     #expect(throws: DocumentError.self) { try books.perform(.waive(trade, renter: provider.nodeID), by: 1) }
     try books.perform(.waive(trade, renter: renter.nodeID), by: 0)
     books.settle()
-    #expect(books.journal(0).claimed.net == 0 && books.journal(1).claimed.net == 0)
+    #expect(books.journal(0).unconfirmed.net == 0 && books.journal(1).unconfirmed.net == 0)
     #expect(books.balances == [15 * dollar, -15 * dollar] && books.accounts(0).creditStatus(of: renter.nodeID).sells)
   }
 
@@ -132,19 +132,19 @@ struct AccountTests {
     var journal = Journal(ownKeys: [renter.nodeID], other: provider.nodeID)
     journal.post(.charge(ended(SignedEnd(early, by: renter, as: .renter, network: networkID))))
     journal.post(.payment(confirmed))
-    #expect(journal.claimed.bought == 5 * dollar)
+    #expect(journal.unconfirmed.bought == 5 * dollar)
     journal.post(.charge(ended(agreed)))
-    #expect(journal.claimed.bought == 20 * dollar)
+    #expect(journal.unconfirmed.bought == 20 * dollar)
   }
 
   @Test("a renter cannot waive a claim against itself")
   func ownWaiver() throws {
     var books = charged(agreed: 0, claimed: 300)
-    let trade = try #require(books.journal(0).openClaims.first).sale.trade
+    let trade = try #require(books.journal(0).unconfirmedCharges.first).sale.trade
     let waiver = Waiver(trade: trade, renter: provider.nodeID, micros: 20 * dollar, time: books.now)
     books.receive(.waiver(waiver.signed(by: renter, network: networkID)))
     books.settle()
-    #expect(books.journal(0).claimed.sold == 20 * dollar)
+    #expect(books.journal(0).unconfirmed.sold == 20 * dollar)
   }
 
   @Test("a payment that is dated ahead waits for its time, and a backdated correction for the owner")
@@ -155,7 +155,7 @@ struct AccountTests {
     try books.note(early)
     #expect(books.journal(0).payments.isEmpty)
     books.heal()
-    #expect(books.journal(0).claimed.received == dollar)
+    #expect(books.journal(0).unconfirmed.received == dollar)
     var old = correction(dollar, by: 1, in: books)
     old.time = books.now - 8 * day
     try books.note(old)
@@ -193,12 +193,12 @@ struct AccountTests {
     var books = Books()
     try books.note(books.payment(5 * dollar))
     books.rotate(0, to: Identity(seed: [UInt8](repeating: 3, count: 32)))
-    #expect([books.journal(0).claimed.received, books.journal(1).claimed.paid] == [5 * dollar, 5 * dollar])
+    #expect([books.journal(0).unconfirmed.received, books.journal(1).unconfirmed.paid] == [5 * dollar, 5 * dollar])
 
     try books.answer(#require(books.accounts(0).waitingPayments.first))
     books.rotate(0, to: Identity(seed: [UInt8](repeating: 4, count: 32)))
     #expect(books.balances == [-5 * dollar, 5 * dollar])
-    #expect(books.journal(1).claimed.paid == 0)
+    #expect(books.journal(1).unconfirmed.paid == 0)
     #expect(books.accounts(0).waitingPayments.isEmpty)
   }
 

@@ -43,7 +43,7 @@ struct ByHandTests {
       books.restart(0, trades: [trade])
       books.heal()
       #expect(books.balances == [Self.totalMicros, -Self.totalMicros])
-      #expect(books.journal(0).claimed.net == 0)
+      #expect(books.journal(0).unconfirmed.net == 0)
     }
   }
 
@@ -56,7 +56,7 @@ struct ByHandTests {
     try books.perform(.confirmDelivery(sale), by: 1)
     books.heal()
     #expect(books.balances == [Self.totalMicros, -Self.totalMicros])
-    #expect(books.journal(0).claimed.net == 0)
+    #expect(books.journal(0).unconfirmed.net == 0)
   }
 
   @Test("hours that were waived, and that their buyer admits anyway, are their trade's revenue")
@@ -86,9 +86,9 @@ struct ByHandTests {
     var journal = Journal(ownKeys: [provider.nodeID], other: renter.nodeID)
     journal.post(.charge(Charge(sale, receipt: trade.receipt, record: nil)))
     for entry in entries where entry.key != cancellation.key { journal.post(entry) }
-    #expect(journal.claimed.sold == Self.totalMicros)
+    #expect(journal.unconfirmed.sold == Self.totalMicros)
     journal.post(cancellation)
-    #expect(journal.claimed.sold == Self.totalMicros - dollar)
+    #expect(journal.unconfirmed.sold == Self.totalMicros - dollar)
   }
 
   @Test("a trade from before the upgrade is never billed")
@@ -98,7 +98,7 @@ struct ByHandTests {
     finish(&books)
     books.restart(0, trades: [trade])
     finish(&books)
-    #expect(books.journal(0).claimed.net == 0 && books.journal(1).unconfirmedByHandMicros == 0)
+    #expect(books.journal(0).unconfirmed.net == 0 && books.journal(1).unconfirmedByHandMicros == 0)
   }
 
   @Test("it can be cancelled only within its free minutes, and not once it is on sale")
@@ -116,6 +116,6 @@ struct ByHandTests {
     books.settle()
     #expect(books.journal(0).booked.sold == 0)
     finish(&books)
-    #expect(books.journal(0).claimed.net == 0)
+    #expect(books.journal(0).unconfirmed.net == 0)
   }
 }

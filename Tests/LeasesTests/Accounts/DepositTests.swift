@@ -119,7 +119,7 @@ struct DepositTests {
     books.receive(.charge(.lease(Sale(terms, memoryMiB: 80_000), agreed: 0, billed: 15)), from: renter, on: 0)
     rentAnHour()
     for _ in 0..<2 { books.heal() }
-    #expect(books.journal(0).claimed.bought == dollar && books.journal(0).agreed.net == dollar)
+    #expect(books.journal(0).unconfirmed.bought == dollar && books.journal(0).agreed.net == dollar)
     #expect(
       cover > 0
         && books.accounts(0).fundsMicros(of: renter.nodeID) == books.accounts(1).fundsMicros(at: provider.nodeID))

@@ -133,7 +133,7 @@ struct Shop {
         let check = Check(of: ready.ready, time: now, found: makeGPUs(2))
         message.record.insert(ready.countersigned(check, by: key, network: networkID))
       }
-      if let claim = message.record.claimedReading {
+      if let claim = message.record.unconfirmedReading {
         message.record.insert(claim.countersigned(by: key, as: .renter, network: networkID))
       }
       return [.received(.lease(LeaseMessage(trade: message.trade, record: message.record).encoded()), from: node)]

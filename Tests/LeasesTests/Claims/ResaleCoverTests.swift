@@ -142,7 +142,7 @@ struct ResaleCoverTests {
 
     books.post(.greeted(newKey, .worker), to: 1)
     books.heal()
-    #expect(books.sides[1].core.abandonedRentals.map(\.record.renterClaim?.end.fault) == [.provider])
+    #expect(books.sides[1].core.abandonedRentals.map(\.record.renterEndStatement?.end.fault) == [.provider])
     #expect(books.journal(1).bookedMicros == 0)
     #expect(books.journal(1).agreed.net == 0)
   }

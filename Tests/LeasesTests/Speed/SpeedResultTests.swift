@@ -40,7 +40,7 @@ struct SpeedResultTests {
       let record = try providerAfterHearing(rentersRecord).disk
       let isFailure = verdict == .missed || verdict == .wrong
       #expect(record.speed?.isAgreed == true && record.speedReport == rentersRecord.speedReport)
-      #expect(record.isAccepted != isFailure && record.renterClaim?.end.reason == (isFailure ? .notAsSold : nil))
+      #expect(record.isAccepted != isFailure && record.renterEndStatement?.end.reason == (isFailure ? .notAsSold : nil))
       #expect(record.reading == nil && record.agreedEnd.flatMap({ BrokenLease($0, of: sale.terms) }) == nil)
     }
   }

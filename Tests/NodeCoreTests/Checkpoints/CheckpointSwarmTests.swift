@@ -52,7 +52,7 @@ struct CheckpointSwarmTests {
     // A node keeps all of its own orders and trades.
     #expect(core.ownOrders(now: node.time).map(\.order) == held.ownOrders(now: node.time).map(\.order))
     let own = { (core: NodeCore) in
-      core.ledger.sorted.filter { $0.terms.provider == core.own || $0.terms.buyer == core.own }
+      core.tradeTable.sorted.filter { $0.terms.provider == core.own || $0.terms.buyer == core.own }
         .filter { $0.state == .settled }.map(\.id)
     }
     #expect(own(core) == own(held))

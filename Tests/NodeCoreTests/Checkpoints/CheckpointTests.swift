@@ -98,7 +98,7 @@ struct CheckpointTests {
   mutating func goesOn() throws {
     trade()
     let full = core(maker.entries + taker.entries)
-    let open = try #require(full.ledger.sorted.first { $0.terms.gpus == 2 })
+    let open = try #require(full.tradeTable.sorted.first { $0.terms.gpus == 2 })
     taker.append([.checkpoint(try truth(full, taker.identity.nodeID))], at: epoch + 2500)
     let start = taker.entries.count - 1
     taker.append([.release(open.id, isClosure: true)], at: epoch + 9000)

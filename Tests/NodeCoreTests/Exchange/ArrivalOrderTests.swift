@@ -39,7 +39,7 @@ struct ArrivalOrderTests {
 
   private func fingerprint(_ core: NodeCore) -> [String] {
     var core = core
-    let trades = core.ledger.sorted.map {
+    let trades = core.tradeTable.sorted.map {
       "\($0.id) \($0.state) \($0.isProposed) \($0.isAcknowledged) \($0.receipt?.acceptanceBytes ?? [])"
     }
     return ["\(core.bookDigest())", "\(core.book.count)"] + trades

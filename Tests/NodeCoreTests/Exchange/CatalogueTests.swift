@@ -59,6 +59,6 @@ struct CatalogueTests {
     network.settleDown()
     try network.place(genesis.bid(2, at: 1, gpuClass: Self.newClass), on: older)
     network.settleDown()
-    #expect(try provider.running().ledger.sorted.isEmpty)
+    #expect(try provider.running().tradeTable.sorted.isEmpty)
   }
 }

@@ -155,12 +155,12 @@ struct ForkTests {
     network.run(for: 1000)
     let bid = try network.place(genesis.bid(2, at: 2.40), on: nodes[1])
     network.run(for: 500)
-    let trade = try #require(nodes[0].core?.ledger.sorted.first)
+    let trade = try #require(nodes[0].core?.tradeTable.sorted.first)
     var rival = feed
     feed.append([accept(trade, in: feed)], at: network.time)
     maker.push([feed.entries[1]], over: link)
     network.run(for: 2000)
-    #expect(nodes[2].core?.ledger[trade.id]?.isAcknowledged == true)
+    #expect(nodes[2].core?.tradeTable[trade.id]?.isAcknowledged == true)
     rival.append([], at: network.time)
     maker.push([rival.entries[1]], over: link)
     network.run(for: 5000)
@@ -184,7 +184,7 @@ struct ForkTests {
     network.run(for: 1000)
     let bid = try network.place(genesis.bid(2, at: 2.40), on: nodes[1])
     network.run(for: 500)
-    let trade = try #require(nodes[0].core?.ledger.sorted.first)
+    let trade = try #require(nodes[0].core?.tradeTable.sorted.first)
     feed.append([accept(trade, in: feed)], at: network.time)
     var left = feed
     left.append([], at: network.time)
@@ -193,12 +193,12 @@ struct ForkTests {
     let proof = try #require(FraudProof(left.entries[2], right.entries[2]))
     maker.send(proof, over: link)
     network.run(for: 20_000)
-    #expect(nodes[1].core?.ledger[trade.id]?.state == .proposed)
+    #expect(nodes[1].core?.tradeTable[trade.id]?.state == .proposed)
     maker.push([feed.entries[1]], over: link)
     network.run(for: 5000)
     network.runUntilQuiet()
     expectFrozen(at: 3)
-    #expect(nodes[3].core?.ledger[trade.id]?.state == .settled)
+    #expect(nodes[3].core?.tradeTable[trade.id]?.state == .settled)
     #expect(nodes[3].remaining(bid) == 0)
   }
 
@@ -221,7 +221,7 @@ struct ForkTests {
     network.run(for: 2000)
     network.runUntilQuiet()
     expectFrozen(at: 2)
-    #expect(nodes[3].core?.ledger.sorted.map(\.state) == [.released])
+    #expect(nodes[3].core?.tradeTable.sorted.map(\.state) == [.released])
     #expect(nodes[3].remaining(bid) == 2)
   }
 

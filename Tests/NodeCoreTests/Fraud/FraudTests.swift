@@ -92,7 +92,7 @@ struct FraudTests {
     tell(makerFirst ? [maker, takers[0]] : [takers[0], maker])
     expectFrozen(maker, at: 2, .phantomAccept)
     // Whoever has what both parties signed has a receipt.
-    let trade = try #require(nodes[2].core?.ledger[Blake2b.hash(terms.bytes)])
+    let trade = try #require(nodes[2].core?.tradeTable[Blake2b.hash(terms.bytes)])
     #expect(trade.state == .settled && nodes[2].core?.isDisputed(trade) == false)
     _ = try trade.receipt?.verify(network: genesis.networkID)
   }
@@ -184,11 +184,11 @@ struct FraudTests {
     expectFrozen(maker, at: 3, .overfill)
     for node in nodes {
       let core = try #require(node.core)
-      let settled = try trades.map { try #require(core.ledger[$0]) }
+      let settled = try trades.map { try #require(core.tradeTable[$0]) }
       #expect(settled.map(\.state) == [.settled, .settled])
       #expect(settled.map { core.isDisputed($0) } == [false, true])
-      #expect(core.ledger.tape.count == 2)
-      let withheld = core.withheldTrades(of: core.ledger.tape.gpuClasses, from: .zero, until: .maximum)
+      #expect(core.tradeTable.tape.count == 2)
+      let withheld = core.withheldTrades(of: core.tradeTable.tape.gpuClasses, from: .zero, until: .maximum)
       #expect(Array(withheld.keys) == [trades[1]])
       for trade in settled { _ = try trade.receipt?.verify(network: genesis.networkID) }
     }

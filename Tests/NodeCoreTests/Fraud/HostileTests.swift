@@ -171,7 +171,7 @@ struct HostileTests {
     for node in nodes {
       #expect(node.remaining(bid) == 4)
       #expect(node.remaining(offer) == 8)
-      #expect(node.core?.ledger.sorted.first?.rejection?.reason == .badTerms)
+      #expect(node.core?.tradeTable.sorted.first?.rejection?.reason == .badTerms)
     }
   }
 
@@ -184,7 +184,7 @@ struct HostileTests {
     nodes[1].command(.place(genesis.bid(4, at: 2.40, from: 60, until: 120)))
     nodes[2].command(.place(genesis.bid(4, at: 2.40, from: 60, until: 120)))
     network.run(for: 1000)
-    let proposed = try nodes[0].running().ledger.sorted
+    let proposed = try nodes[0].running().tradeTable.sorted
     try #require(proposed.count == 2)
     push(accept(proposed[0]))
     network.run(for: 500)
@@ -205,16 +205,16 @@ struct HostileTests {
     network.run(for: 1000)
     let bid = try network.place(genesis.bid(4, at: 2.40), on: nodes[1])
     network.run(for: 500)
-    let trade = try #require(nodes[0].core?.ledger.sorted.first)
+    let trade = try #require(nodes[0].core?.tradeTable.sorted.first)
     push(.reject(trade.id, .noCapacity, gpusLeft: 0))
     network.run(for: 500)
-    #expect(nodes[1].core?.ledger[trade.id]?.state == .released)
+    #expect(nodes[1].core?.tradeTable[trade.id]?.state == .released)
     push(accept(trade))
     network.run(for: 1000)
     network.runUntilQuiet()
     network.checkAgreement()
     for node in nodes {
-      #expect(node.core?.ledger[trade.id]?.state == .released)
+      #expect(node.core?.tradeTable[trade.id]?.state == .released)
       #expect(node.remaining(bid) == 4)
     }
   }

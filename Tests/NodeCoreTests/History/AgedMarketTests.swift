@@ -41,7 +41,7 @@ struct AgedMarketTests {
       try network.skip(182 * day)
       let core = try witness.running()
       #expect(core.feeds.sorted.map(\.author) == [provider.nodeID])
-      #expect(core.ledger.count == 0 && core.ledger.tape.count == 0)
+      #expect(core.tradeTable.count == 0 && core.tradeTable.tape.count == 0)
     }
     #expect(witness.store.history.archivedCount == 4 && witness.store.history.archivedEntryCount == 4)
     #expect(witness.store.history.prices.count == 4)
@@ -110,9 +110,10 @@ struct AgedMarketTests {
     try network.waitUntilCaughtUp([newcomer])
     for _ in 0..<2 {
       let core = try newcomer.running()
-      #expect(core.ledger.count == 0 && core.feeds.feed(of: left.nodeID) == nil)
+      #expect(core.tradeTable.count == 0 && core.feeds.feed(of: left.nodeID) == nil)
       #expect(
-        core.ledger.tape.trades(of: "h100-sxm-80g", from: epoch, until: .maximum).map(\.price.micros) == [3_000_000])
+        core.tradeTable.tape.trades(of: "h100-sxm-80g", from: epoch, until: .maximum).map(\.price.micros) == [3_000_000]
+      )
       #expect(core.record(of: provider.nodeID).settled == 2)
       try network.skip(minute)
     }

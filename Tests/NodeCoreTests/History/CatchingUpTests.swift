@@ -43,7 +43,8 @@ struct CatchingUpTests {
     let renter = try returningRenter()
     renter.command(.place(network.bidNow(at: 4).works(.immediateOrCancel)))
     network.run(for: 11_000)
-    #expect(renter.core?.catchUp == .waitingForPeers && renter.core?.book.count == 2 && renter.core?.ledger.count == 0)
+    #expect(
+      renter.core?.catchUp == .waitingForPeers && renter.core?.book.count == 2 && renter.core?.tradeTable.count == 0)
     network.heal()
     network.run(for: 20_000)
     #expect(renter.settled.map(\.terms.price.micros) == [2_000_000])
@@ -58,7 +59,7 @@ struct CatchingUpTests {
     renter.command(.place(network.bidNow(at: 4), placement: placement))
     network.run(for: 11_000)
     #expect(renter.core?.hasWholeBook == false)
-    #expect(renter.core?.ledger.sorted.map(\.terms.price.micros) == [3_900_000])
+    #expect(renter.core?.tradeTable.sorted.map(\.terms.price.micros) == [3_900_000])
   }
 
   @Test("a node falls behind when it has been cut off for three ticks")

@@ -50,7 +50,7 @@ struct CreditLimitTests {
   }
 
   private func boughtGPUs() throws -> [Int32] {
-    let settled = try provider.running().ledger.sorted.filter { $0.state == .settled }
+    let settled = try provider.running().tradeTable.sorted.filter { $0.state == .settled }
     return buyers.map { buyer in settled.filter { $0.terms.buyer == buyer.nodeID }.reduce(0) { $0 + $1.terms.gpus } }
   }
 
@@ -61,7 +61,9 @@ struct CreditLimitTests {
     #expect(try boughtGPUs() == [0, 2])
     var core = try provider.running()
     #expect(core.explain(offer, now: provider.time)?.staleOwners == [buyers[0].nodeID])
-    if !providerIsMaker { #expect(core.ledger.sorted.count == 1, "nothing is proposed to the buyer without credit") }
+    if !providerIsMaker {
+      #expect(core.tradeTable.sorted.count == 1, "nothing is proposed to the buyer without credit")
+    }
 
     limit()
     network.run(for: 60_000)
@@ -105,7 +107,7 @@ struct CreditLimitTests {
     network.run(for: 10_000)
     buyers[0].start()
     network.run(for: 60_000)
-    #expect(try provider.running().ledger.sorted.map(\.state) == [.released])
+    #expect(try provider.running().tradeTable.sorted.map(\.state) == [.released])
     #expect(try provider.running().trader.credit.limits.otherBuyers == allowance)
   }
 

@@ -199,7 +199,7 @@ struct DemandTradeTests {
       try network.place(offer, on: nodes[0])
     }
     settle()
-    #expect(nodes[3].core?.ledger.count == 0)
+    #expect(nodes[3].core?.tradeTable.count == 0)
     let explanation = nodes[1].explain(demanding)
     #expect(explanation?.count(.demand(.record)) == 1)
     try network.place(genesis.bid(1, at: 2.00), on: nodes[2])

@@ -36,7 +36,7 @@ struct ImmediateOrderTests {
     #expect(nodes[1].ownState(bid) == .cancelled)
     for node in nodes {
       #expect(node.core?.book.count == 0)
-      #expect(node.core?.ledger.count == 0)
+      #expect(node.core?.tradeTable.count == 0)
     }
   }
 
@@ -119,7 +119,7 @@ struct ImmediateOrderTests {
     #expect(nodes[1].ownState(bid) == .open)
     try network.place(genesis.offer(8, at: 2.10), on: nodes[2])
     network.run(for: 2000)
-    #expect(nodes[2].core?.ledger.count == 1, "the later offer proposes nothing to it")
+    #expect(nodes[2].core?.tradeTable.count == 1, "the later offer proposes nothing to it")
     #expect(nodes[2].core?.book.openCount(.bid) == 0)
     network.heal()
     network.run(for: 30_000)
@@ -156,8 +156,8 @@ struct ImmediateOrderTests {
     network.run(for: 40_000)
     network.settleDown()
     #expect(nodes[1].ownState(bid) == .cancelled)
-    #expect(nodes[2].core?.ledger.sorted.allSatisfy { $0.terms.offer != bid && $0.terms.gpus <= 3 } == true)
-    #expect(nodes[2].core?.ledger.count == 1)
+    #expect(nodes[2].core?.tradeTable.sorted.allSatisfy { $0.terms.offer != bid && $0.terms.gpus <= 3 } == true)
+    #expect(nodes[2].core?.tradeTable.count == 1)
     #expect(nodes[0].core?.book.openCount(.bid) == 0)
   }
 
@@ -216,7 +216,7 @@ struct ImmediateOrderTests {
     network.settleDown()
     #expect(nodes[1].ownState(bid) == .cancelled)
     #expect(nodes.allSatisfy { $0.core?.book.order(bid) == nil && $0.core?.fraudProofs.isEmpty == true })
-    #expect(nodes[2].core?.ledger.count == 1)
+    #expect(nodes[2].core?.tradeTable.count == 1)
   }
 
   @Test("a stopping node cancels what it has not matched yet")

@@ -75,7 +75,7 @@ struct PostOnlyTests {
     network.checkAgreement()
     #expect(nodes[1].ownState(bid) == .cancelled)
     for node in nodes {
-      #expect(node.core?.ledger.count == 0)
+      #expect(node.core?.tradeTable.count == 0)
       #expect(node.core?.book.state(of: bid) == nil && node.remaining(offer) == 8)
     }
   }

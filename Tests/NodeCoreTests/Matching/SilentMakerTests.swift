@@ -53,7 +53,7 @@ struct SilentMakerTests {
     network.run(for: 16_000) { nodes[2].ownState(order) == .filled }
     #expect(nodes[2].ownState(order) == .filled)
     #expect(attempts(of: nodes[2], to: silent.nodeID) == 1)
-    let settled = try nodes[3].running().ledger.sorted.filter { $0.state == .settled }
+    let settled = try nodes[3].running().tradeTable.sorted.filter { $0.state == .settled }
     #expect(settled.allSatisfy { $0.terms.maker != silent.nodeID })
     let record = try #require(nodes[3].core?.records[silent.nodeID])
     #expect(record.expiries > 0 && record.own.settled == 0)

@@ -61,7 +61,7 @@ struct WaitingBidsTests {
     }
     #expect(mostOpen == ProposalWindows.maximumSize)
     #expect(try states(of: commands) == Array(repeating: .filled, count: 100) + Array(repeating: .open, count: 10))
-    #expect(try buyer.running().ledger.sorted.count == 100, "no proposal was rejected")
+    #expect(try buyer.running().tradeTable.sorted.count == 100, "no proposal was rejected")
     #expect(try buyer.running().trader.taker.sent.windows.summary.isEmpty)
   }
 
@@ -101,6 +101,6 @@ struct WaitingBidsTests {
     network.run(for: 120_000)
     network.settleDown()
     #expect(provider.settled.count == 120)
-    #expect(try provider.running().ledger.sorted.contains { $0.rejection != nil }, "they have competed")
+    #expect(try provider.running().tradeTable.sorted.contains { $0.rejection != nil }, "they have competed")
   }
 }

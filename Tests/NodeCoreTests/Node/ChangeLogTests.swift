@@ -18,7 +18,7 @@ struct ChangeLogTests {
       for author in core.feeds.sorted.map(\.author) {
         for state in core.book.orders(ownedBy: author) { orders[state.id] = state }
       }
-      for trade in core.ledger.sorted { trades[trade.id] = trade.state }
+      for trade in core.tradeTable.sorted { trades[trade.id] = trade.state }
     }
 
     func changedOrders(since old: Picture) -> Set<OrderID> {

@@ -47,7 +47,7 @@ struct ClockTests {
       Issue.record("an order was not refused")
       return
     }
-    #expect(nodes[0].core?.ledger.sorted.isEmpty == true)
+    #expect(nodes[0].core?.tradeTable.sorted.isEmpty == true)
 
     nodes[2].crash(commitSurvives: true)
     nodes[2].clockOffset = 0

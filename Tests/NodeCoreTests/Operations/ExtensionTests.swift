@@ -94,7 +94,7 @@ struct ExtensionTests {
     feed.append([.unknown(Self.optional)], at: network.time)
     publish(feed)
     try network.place(genesis.bid(1, at: 3), on: neighbour)
-    #expect(neighbour.core?.ledger.sorted.map(\.terms.offer) == [feed.orderID(sequence: 2)] && unknown == 1)
+    #expect(neighbour.core?.tradeTable.sorted.map(\.terms.offer) == [feed.orderID(sequence: 2)] && unknown == 1)
   }
 
   @Test("an amend can take an order out of the book, and only a checkpoint brings it back")
@@ -160,7 +160,7 @@ struct ExtensionTests {
     sell(&feed, nonce: 1, extensions: [field])
     publish(feed)
     let core = try neighbour.running()
-    #expect(core.ledger.count == 0 && core.record(of: later.nodeID).settled == 1)
+    #expect(core.tradeTable.count == 0 && core.record(of: later.nodeID).settled == 1)
     #expect(core.book.state(of: feed.orderID(sequence: 1))?.calendar?.minimumFree(in: genesis.slots(60, 120)) == 0)
     guard case .accept(let terms, _) = try OperationCodec(genesis: genesis).operations(of: feed.entries[1])[0] else {
       Issue.record("the second entry is no accept")
@@ -245,7 +245,7 @@ struct ExtensionTests {
       try network.place(genesis.bid(gpus, at: 3).with(bid: { $0.requirements.minimumNotice = shortest }), on: neighbour)
     }
     network.run(for: 5000)
-    let trades = try #require(node.core?.ledger.sorted)
+    let trades = try #require(node.core?.tradeTable.sorted)
     #expect(trades.map(\.terms.gpus) == [3] && trades.map(\.terms.notice) == [notice])
 
     // The lease is still in a firm renter's way after its offer is gone.

@@ -131,7 +131,7 @@ struct AmendTests {
     network.heal()
     network.run(for: 30_000)
     settle()
-    let trades = try nodes[3].running().ledger.sorted
+    let trades = try nodes[3].running().tradeTable.sorted
     let declined = trades.filter { $0.state == .released }
     #expect(declined.allSatisfy { $0.rejection == nil || $0.rejection?.reason == .badTerms })
     // The amended offer is the later of the two: its owner takes, at the bid's price.
@@ -153,7 +153,7 @@ struct AmendTests {
     network.heal()
     network.run(for: 40_000)
     settle()
-    #expect(nodes[2].core?.ledger.sorted.contains { $0.state == .proposed } == false)
+    #expect(nodes[2].core?.tradeTable.sorted.contains { $0.state == .proposed } == false)
   }
 
   @Test("an order that another feed's time has taken out of the book comes back when its owner amends it in time")

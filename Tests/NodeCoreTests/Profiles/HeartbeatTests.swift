@@ -52,7 +52,7 @@ struct HeartbeatTests {
     provider.crash(commitSurvives: true, isSilent: true)
     network.run(for: silence + 1000)
     try network.place(bid(), on: witness)
-    #expect(isSilent(at: witness) && witness.core?.ledger.count == 0)
+    #expect(isSilent(at: witness) && witness.core?.tradeTable.count == 0)
     provider.start()
     #expect(network.run(for: 20_000) { witness.settled.count == 1 })
   }
@@ -96,7 +96,7 @@ struct HeartbeatTests {
     try network.cancel(bid, on: witness)
     provider.start()
     network.run(for: 5 * minute)
-    #expect(witness.core?.ledger.sorted.map(\.state) == [.released])
+    #expect(witness.core?.tradeTable.sorted.map(\.state) == [.released])
     #expect(provider.written.count == 2)
   }
 

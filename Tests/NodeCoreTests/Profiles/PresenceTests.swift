@@ -51,7 +51,7 @@ struct PresenceTests {
     #expect(staleness == nil)
     #expect(try seller() == working.nodeID)
     #expect(try seller(upTo: 1) == nil)
-    #expect(staleness == .noAnswer && renter.core?.ledger.count == 1)
+    #expect(staleness == .noAnswer && renter.core?.tradeTable.count == 1)
     cheap.start()
     #expect(network.run(for: 5000) { renter.settled.count == 2 })
   }

@@ -31,7 +31,7 @@ extension PurchaseStateTests {
     // The checkpoint follows the confirm, which the second maker does not know.
     confirmed.taker.append([confirmed.confirm(at: 3000)], at: epoch + 3000)
     var part = try truth(confirmed.core([confirmed.taker] + makers), confirmed.taker)
-    let held = try #require(confirmed.core([confirmed.taker] + confirmed.makers).ledger[trades[0]]?.confirmation)
+    let held = try #require(confirmed.core([confirmed.taker] + confirmed.makers).tradeTable[trades[0]]?.confirmation)
     part.items.purchases = [
       CheckpointItems.Purchase(
         legs: legs, confirmed: (held, accepted))
@@ -85,7 +85,7 @@ extension PurchaseStateTests {
       for feeds in lies.orders {
         let core = core(feeds)
         #expect(core.doubtedAuthors == [taker.identity.nodeID])
-        #expect(trades.map { core.ledger[$0]?.state } == [.settled, .settled])
+        #expect(trades.map { core.tradeTable[$0]?.state } == [.settled, .settled])
       }
     }
   }
@@ -139,7 +139,7 @@ extension PurchaseStateTests {
         let from = feed.identity.nodeID == taker.identity.nodeID ? start : 0
         for entry in feed.entries[from...] { #expect(late.restore(entry) == nil) }
       }
-      #expect(late.ledger[trades[0]]?.state == .released)
+      #expect(late.tradeTable[trades[0]]?.state == .released)
     }
   }
 
@@ -153,7 +153,7 @@ extension PurchaseStateTests {
     for feeds in orders {
       let core = core(feeds)
       #expect(core.doubtedAuthors == [taker.identity.nodeID])
-      #expect(trades.map { core.ledger[$0]?.state } == [.released, .released])
+      #expect(trades.map { core.tradeTable[$0]?.state } == [.released, .released])
     }
   }
 }

@@ -17,9 +17,9 @@ extension PurchaseStateTests {
     let id: TradeID = Blake2b.hash(again[0].bytes)
     var early = self
     early.taker.append([.purchase(again)], at: epoch + 1000)
-    #expect(early.core([early.taker] + early.makers).ledger[id] == nil)
+    #expect(early.core([early.taker] + early.makers).tradeTable[id] == nil)
     taker.append([.withdraw(purchase, silent: []), .purchase(again)], at: epoch + 1000)
-    #expect(core([taker] + makers).ledger[id]?.state == .proposed)
+    #expect(core([taker] + makers).tradeTable[id]?.state == .proposed)
     try expect([.released, .released], used: [0, 0], taken: 2)
   }
 
@@ -29,7 +29,7 @@ extension PurchaseStateTests {
     try accept(0)
     var twice = self
     twice.taker.append([twice.confirm(at: 3000)], at: epoch + 3000)
-    #expect(twice.core([twice.taker] + twice.makers).ledger[trades[0]]?.state == .held)
+    #expect(twice.core([twice.taker] + twice.makers).tradeTable[trades[0]]?.state == .held)
   }
 
   @Test("a maker's first answer counts: an accept after its reject holds nothing and is not confirmed into a trade")
@@ -161,7 +161,7 @@ extension PurchaseStateTests {
         #expect(own.restore(entry) == nil)
       }
       let purchase = own.exchange.authors[own.own]?.state.purchase
-      guard case .withdraw(let silent)? = purchase?.step(in: own.ledger, feeds: own.feeds, isStopping: false) else {
+      guard case .withdraw(let silent)? = purchase?.step(in: own.tradeTable, feeds: own.feeds, isStopping: false) else {
         Issue.record("the purchase is not doomed")
         continue
       }

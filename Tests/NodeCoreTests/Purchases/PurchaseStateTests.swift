@@ -73,14 +73,14 @@ struct PurchaseStateTests {
     var digests: Set<Digest> = []
     for feeds in orders {
       var core = core(feeds)
-      #expect(trades.map { core.ledger[$0]?.state } == states, sourceLocation: sourceLocation)
+      #expect(trades.map { core.tradeTable[$0]?.state } == states, sourceLocation: sourceLocation)
       let calendars = makers.map { maker -> Int64 in
         core.book.state(of: maker.orderID(sequence: 1))?.calendar?.runs.map { Int64($0.used) }.max() ?? 0
       }
       #expect(calendars == used, sourceLocation: sourceLocation)
       let bid = try #require(core.book.state(of: taker.orderID(sequence: 1)), sourceLocation: sourceLocation)
       #expect(bid.remainingGPUs == 8 - taken, sourceLocation: sourceLocation)
-      for trade in core.ledger.sorted where trade.state == .settled {
+      for trade in core.tradeTable.sorted where trade.state == .settled {
         _ = try #require(trade.receipt, sourceLocation: sourceLocation).verify(network: genesis.networkID)
       }
       digests.insert(core.bookDigest())
@@ -122,7 +122,7 @@ struct PurchaseStateTests {
     makers[0].append([.settle(trades[0], confirmation)], at: epoch + 13_000)
     try expect([.settled, .settled], used: [4, 4], taken: 8)
     let core = core([taker] + makers)
-    #expect(core.ledger[trades[0]]?.isAcknowledged == true && core.ledger[trades[1]]?.isAcknowledged == false)
+    #expect(core.tradeTable[trades[0]]?.isAcknowledged == true && core.tradeTable[trades[1]]?.isAcknowledged == false)
     #expect(core.record(of: taker.identity.nodeID).settled == 2)
     let records = makers.map { core.record(of: $0.identity.nodeID).own }
     #expect(records.map(\.settled) == [1, 0] && records.map(\.accepts) == [1, 1])
@@ -189,8 +189,8 @@ struct PurchaseStateTests {
       now: epoch)
     core.restore(proof)
     for feed in [taker] + makers { for entry in feed.entries { #expect(core.restore(entry) == nil) } }
-    #expect(core.ledger[trades[0]]?.state == .settled)
-    #expect(core.ledger[trades[1]]?.state == .held)
+    #expect(core.tradeTable[trades[0]]?.state == .settled)
+    #expect(core.tradeTable[trades[1]]?.state == .held)
     #expect(core.book.state(of: makers[1].orderID(sequence: 1))?.remainingGPUs == 6, "other slots")
   }
 
@@ -215,7 +215,7 @@ struct PurchaseStateTests {
         let start = feed.entries.lastIndex { OperationCodec.isCheckpoint((try? codec.operations(of: $0)) ?? []) } ?? 0
         for entry in feed.entries[start...] { #expect(late.restore(entry) == nil, sourceLocation: sourceLocation) }
       }
-      #expect(trades.map { late.ledger[$0]?.state } == states, sourceLocation: sourceLocation)
+      #expect(trades.map { late.tradeTable[$0]?.state } == states, sourceLocation: sourceLocation)
       #expect(late.bookDigest() == full.bookDigest(), sourceLocation: sourceLocation)
       #expect(late.records == full.records, sourceLocation: sourceLocation)
     }

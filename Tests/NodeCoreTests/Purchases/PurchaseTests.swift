@@ -36,7 +36,7 @@ struct PurchaseTests {
     }
   }
 
-  private func trades(_ node: Int = 3) throws -> [Trade] { try nodes[node].running().ledger.sorted }
+  private func trades(_ node: Int = 3) throws -> [Trade] { try nodes[node].running().tradeTable.sorted }
 
   @Test("a split bid over two offers is one purchase: one confirm, and a receipt of each leg that names it")
   func twoOffers() throws {
@@ -84,7 +84,7 @@ struct PurchaseTests {
     network.runUntilQuiet()
     let whole = try network.place(bid(6, whole: true), on: nodes[2])
     network.settleDown()
-    #expect(nodes[3].core?.ledger.count == 0)
+    #expect(nodes[3].core?.tradeTable.count == 0)
     let why = try #require(nodes[2].explain(whole))
     #expect(why.count(.together) == 1)
     _ = try offer(3, at: 2.20, on: 1)
@@ -108,7 +108,7 @@ struct PurchaseTests {
     network.runUntilQuiet()
     let killed = try network.place(bid(9, whole: true, .fillOrKill), on: nodes[2])
     network.settleDown()
-    #expect(nodes[2].ownState(killed) == .cancelled && nodes[3].core?.ledger.count == 0)
+    #expect(nodes[2].ownState(killed) == .cancelled && nodes[3].core?.tradeTable.count == 0)
     let filled = try network.place(bid(8, whole: true, .fillOrKill), on: nodes[2])
     network.settleDown()
     #expect(nodes[2].ownState(filled) == .filled && nodes[3].settled.count == 2)
@@ -234,7 +234,7 @@ struct PurchaseTests {
     network.partition([[nodes[1]], [nodes[0], nodes[2], nodes[3]]], breaking: 0)
     nodes[2].command(.place(genesis.bid(9, at: 2.40, for: 120, from: 600, until: 720, minimumGPUs: 1)))
     network.run(for: 500)
-    #expect(nodes[0].core?.ledger.sorted.contains { $0.state == .held } == true)
+    #expect(nodes[0].core?.tradeTable.sorted.contains { $0.state == .held } == true)
     network.heal()
     network.settleDown()
     #expect(nodes[3].settled.count == 2)

@@ -105,7 +105,7 @@ struct RotationTests {
       let successor = core.successor(of: maker.identity.nodeID)
       #expect(successor?.key == heir.identity.nodeID && successor?.time == epoch + 7000)
       #expect(core.predecessors(of: heir.identity.nodeID) == [maker.identity.nodeID])
-      let receipt = try #require(core.ledger.sorted.first { $0.state == .settled }?.receipt)
+      let receipt = try #require(core.tradeTable.sorted.first { $0.state == .settled }?.receipt)
       #expect(try receipt.verify(network: genesis.networkID).terms.provider == maker.identity.nodeID)
       digests.insert(core.bookDigest())
     }

@@ -48,7 +48,7 @@ struct CollateralTests {
   /// What the lender sees when it is offered that hour for a debt of 1.00.
   private func collateral(askMicros: Int64? = nil, warningBasisPoints: Int64 = 12_000) throws -> Collateral {
     let core = try lender.running()
-    let trade = try #require(core.ledger.sorted.first { $0.state == .settled })
+    let trade = try #require(core.tradeTable.sorted.first { $0.state == .settled })
     let terms = trade.terms
     let hours = Claim.LeaseHours(
       lease: trade.id, timetable: Sale(terms, memoryMiB: 0).hours, ask: askMicros.map(Price.init) ?? terms.price,

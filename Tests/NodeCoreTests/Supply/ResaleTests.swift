@@ -30,7 +30,7 @@ struct ResaleTests {
     network.run(for: 3000)
     core = try provider.running()
     now = provider.time
-    trade = try #require(core.ledger.sorted.first { $0.state == .settled })
+    trade = try #require(core.tradeTable.sorted.first { $0.state == .settled })
     core.install(8)
     let sold = try #require(genesis.sold(by: trade.terms))
     core.take(.supply(.sold(trade.id, trade.terms)), now: now)

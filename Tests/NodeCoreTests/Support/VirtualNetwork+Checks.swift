@@ -67,14 +67,14 @@ extension VirtualNetwork {
 
 extension VirtualNode {
   /// The settled trades that this node knows, ascending by id.
-  var settled: [Trade] { core?.ledger.sorted.filter { $0.state == .settled } ?? [] }
+  var settled: [Trade] { core?.tradeTable.sorted.filter { $0.state == .settled } ?? [] }
 
   /// The node's core, which must be running.
   func running(sourceLocation: SourceLocation = #_sourceLocation) throws -> NodeCore {
     try #require(core, sourceLocation: sourceLocation)
   }
 
-  /// What became of an own order.
+  /// What became of one of our orders.
   func ownState(_ order: OrderID) -> OwnOrderState? { core?.ownOrderState(order, now: time)?.state }
 
   /// The state of an order in this node's book.

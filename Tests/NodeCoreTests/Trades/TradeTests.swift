@@ -134,14 +134,14 @@ struct TradeTests {
     network.partition([[nodes[0]], Array(nodes.dropFirst())], breaking: 100)
     try network.place(genesis.bid(4, at: 2.40, expiry: 50), on: nodes[1])
     network.run(for: 20_000)
-    let trade = try #require(nodes[1].core?.ledger.sorted.first)
+    let trade = try #require(nodes[1].core?.tradeTable.sorted.first)
     #expect(trade.state == .proposed && nodes[1].core?.undecidedCount == 1)
     network.run(for: 40_000)
-    #expect(nodes[1].core?.ledger[trade.id]?.state == .proposed && nodes[1].core?.undecidedCount == 0)
+    #expect(nodes[1].core?.tradeTable[trade.id]?.state == .proposed && nodes[1].core?.undecidedCount == 0)
     network.heal()
     network.run(for: 20_000)
     network.runUntilQuiet()
-    #expect(nodes.allSatisfy { $0.core?.ledger[trade.id]?.state == .released })
+    #expect(nodes.allSatisfy { $0.core?.tradeTable[trade.id]?.state == .released })
     #expect(nodes[2].core?.record(of: nodes[0].nodeID).failed == 1)
     network.checkAgreement()
   }
@@ -183,7 +183,7 @@ struct TradeTests {
     try network.place(genesis.offer(8, at: 2.00), on: nodes[0])
     let bid = try network.place(genesis.bid(4, at: 2.40), on: nodes[0])
     network.run(for: 20_000)
-    #expect(nodes[1].core?.ledger.count == 0)
+    #expect(nodes[1].core?.tradeTable.count == 0)
     let explanation = try #require(nodes[0].explain(bid))
     #expect(explanation.count(.ownOrder) == 1 && explanation.counterOrders == 1)
     try network.place(genesis.bid(4, at: 2.30), on: nodes[1])
@@ -204,7 +204,7 @@ struct TradeTests {
     nodes[3].command(.place(genesis.bid(4, at: 2.40, from: 60, until: 120)))
     network.runUntilQuiet()
     network.checkAgreement()
-    let trades = try nodes[0].running().ledger.sorted
+    let trades = try nodes[0].running().tradeTable.sorted
     #expect(trades.filter { $0.state == .settled }.map(\.terms.offer).sorted() == [wanted, second].sorted())
     let declined = trades.filter { $0.state == .released }
     #expect(declined.count == 1)

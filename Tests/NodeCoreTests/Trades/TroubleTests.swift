@@ -27,7 +27,7 @@ struct TroubleTests {
     network.partition([[nodes[0]], [nodes[1], nodes[2]]])
     let bid = try network.place(genesis.bid(4, at: 2.40), on: nodes[1])
     network.run(for: 30_000)
-    let held = try #require(nodes[1].core?.ledger.sorted.first)
+    let held = try #require(nodes[1].core?.tradeTable.sorted.first)
     #expect(held.state == .proposed, "the deadline alone ends nothing")
     #expect(nodes[1].core?.undecidedCount == 1)
     #expect(nodes[1].core?.ownOrderState(bid, now: nodes[1].time)?.state == .reserved)
@@ -37,7 +37,7 @@ struct TroubleTests {
     network.runUntilQuiet()
     network.checkAgreement()
     for node in nodes {
-      let trades = try node.running().ledger.sorted
+      let trades = try node.running().tradeTable.sorted
       #expect(trades.first { $0.id == held.id }?.state == .released)
       #expect(trades.filter { $0.state == .settled }.count == 1, "and a new proposal has settled")
     }
@@ -53,13 +53,13 @@ struct TroubleTests {
     network.runUntilQuiet()
     network.partition([[nodes[0]], [nodes[1], nodes[2]]], breaking: 0)
     try network.place(genesis.bid(4, at: 2.40), on: nodes[1])
-    let first = try #require(nodes[1].core?.ledger.sorted.first)
+    let first = try #require(nodes[1].core?.tradeTable.sorted.first)
     network.run(for: away - (nodes[1].time - first.terms.deadline + genesis.limits.proposalMilliseconds))
     network.heal()
     network.run(for: 40_000)
     network.runUntilQuiet()
     network.checkAgreement()
-    let trades = try nodes[2].running().ledger.sorted
+    let trades = try nodes[2].running().tradeTable.sorted
     #expect(trades.filter { $0.state == .settled }.count == 1)
     let end = trades.first { $0.id == first.id }?.state
     #expect(end == (away < 5900 ? .settled : away > 6000 ? .released : end))
@@ -78,7 +78,7 @@ struct TroubleTests {
     #expect(nodes[2].remaining(bid) == 0, "not even when the lease would have started")
     network.run(for: 30_000)
     #expect(nodes[1].core?.undecidedCount == 0)
-    #expect(nodes[2].core?.ledger.sorted.map(\.state) == [.proposed])
+    #expect(nodes[2].core?.tradeTable.sorted.map(\.state) == [.proposed])
     #expect(nodes[1].core?.ownOrderState(bid, now: nodes[1].time)?.state == .expired)
     #expect(nodes[1].busyWakes == 0)
   }
@@ -93,7 +93,7 @@ struct TroubleTests {
     network.run(for: 20_000)
     let bid = try network.place(genesis.bid(4, at: 2.40), on: nodes[1])
     network.run(for: 10_000)
-    #expect(nodes[1].core?.ledger.count == 0)
+    #expect(nodes[1].core?.tradeTable.count == 0)
     #expect(nodes[1].explain(bid)?.count(.staleOwner) == 1)
     network.heal()
     network.run(for: 30_000)
@@ -127,7 +127,7 @@ struct TroubleTests {
     let offer = try network.place(genesis.offer(8, at: 2.00), on: nodes[0])
     let bid = try network.place(genesis.bid(4, at: 2.40), on: nodes[2])
     network.run(for: 60_000)
-    #expect(nodes.allSatisfy { $0.core?.ledger.count == 0 })
+    #expect(nodes.allSatisfy { $0.core?.tradeTable.count == 0 })
     network.heal()
     network.run(for: 90_000)
     network.runUntilQuiet()
@@ -153,7 +153,7 @@ struct TroubleTests {
     network.run(for: 2000)
     #expect(nodes[0].core?.hasFinished == true)
     #expect(throws: CommandRefusal.notWriting(.stopping)) { try nodes[0].replies[refused]?.get() }
-    let trade = try #require(nodes[1].core?.ledger.sorted.first)
+    let trade = try #require(nodes[1].core?.tradeTable.sorted.first)
     #expect(trade.rejection?.reason == .stopping && trade.state == .released)
   }
 

@@ -26,7 +26,7 @@ struct CrookedBuyerTests {
   /// Legs of hostile purchases, as their honest makers see them.
   private func legs(_ run: SimulationRun) -> [Trade] {
     run.network.nodes.filter(\.isHonest).flatMap { node in
-      node.core?.ledger.sorted.filter { leg in
+      node.core?.tradeTable.sorted.filter { leg in
         leg.terms.leg != nil && leg.isAccepted && node.nodeID == leg.terms.maker
           && !run.network.nodes.contains { $0.nodeID == leg.terms.taker }
       } ?? []

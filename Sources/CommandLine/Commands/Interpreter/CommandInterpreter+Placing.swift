@@ -70,7 +70,7 @@ extension CommandInterpreter {
     }
   }
 
-  /// Amends an own order. The allowed changes depend on its side, so the order is fetched first.
+  /// Amends one of our orders. The allowed changes depend on its side, so the order is fetched first.
   private func amend(_ id: String, _ draft: AmendDraft) async throws -> CommandResult {
     let current = try await client.call(API.order, id)
     var changes = try draft.request(for: current.side, lasting: current.durationMs)

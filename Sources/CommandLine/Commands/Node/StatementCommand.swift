@@ -22,7 +22,7 @@ package struct StatementCommand: ReportingCommand {
   @Option(help: "Include only your business with this node.")
   var node: String?
   @Option(help: "The output format.")
-  var format = InvoiceFormat.csv
+  var format = StatementFormat.csv
   @Flag(help: "Add the Lightning routing fees that you have paid, which the other node has not signed.")
   var fees = false
 
@@ -43,4 +43,4 @@ package struct StatementCommand: ReportingCommand {
   }
 }
 
-extension InvoiceFormat: ExpressibleByArgument {}
+extension StatementFormat: ExpressibleByArgument {}

@@ -9,7 +9,7 @@ import Purchasing
 /// Shows the node's plans for a rental, and has it carry out the one that the user confirms.
 struct RentalDialog {
   /// A lease, and the plan that the user has agreed to.
-  struct Purchase {
+  struct RentedLease {
     let lease: LeaseDocument
     let plan: PurchasePlan
   }
@@ -99,7 +99,7 @@ struct RentalDialog {
       + plan.details
   }
 
-  mutating func rent(from first: PurchasePlans) async throws -> Purchase {
+  mutating func rent(from first: PurchasePlans) async throws -> RentedLease {
     var found = first
     while true {
       Terminal.write(text(of: found), to: .error)
@@ -111,7 +111,7 @@ struct RentalDialog {
       }
       let start = ContinuousClock.now
       let outcome = try await buy(plan)
-      if let lease = outcome.leases.first { return Purchase(lease: lease, plan: plan) }
+      if let lease = outcome.leases.first { return RentedLease(lease: lease, plan: plan) }
       let reason = TerminalText.clean(outcome.reason ?? "the plan is out of date").trimmingCharacters(in: ["."])
       Terminal.write("Nothing was rented: \(reason). Looking again.", to: .error)
       let elapsedMs = Int64((ContinuousClock.now - start) / .milliseconds(1))
@@ -122,7 +122,7 @@ struct RentalDialog {
   }
 
   /// The lease once it is ready; nil if its provider has failed to deliver it. It is then ended.
-  func waitForDelivery(of rental: Purchase) async throws -> LeaseDocument? {
+  func waitForDelivery(of rental: RentedLease) async throws -> LeaseDocument? {
     var watch = DeliveryWatch(startMs: max(rental.lease.startMs, nowMs), waitMs: rental.plan.quote.waitMs)
     var hasFailed = false
     let lease = try await LeaseEntry.wait(
@@ -153,14 +153,14 @@ struct RentalDialog {
   }
 
   /// Buys another machine on the terms that the user has agreed to, or else shows new plans.
-  mutating func replace(_ failed: Purchase) async throws -> Purchase {
+  mutating func replace(_ failed: RentedLease) async throws -> RentedLease {
     attempts.avoid(failed.lease.counterparty)
     let found = try await otherPlans(after: "lease \(failed.lease.name) has failed")
     let slotMs = words.slotMs
     if let plan = found.plans.first(where: { failed.plan.terms.allows($0.terms, now: nowMs, slotMs: slotMs) }),
       let lease = try await buy(plan).leases.first
     {
-      return Purchase(lease: lease, plan: plan)
+      return RentedLease(lease: lease, plan: plan)
     }
     return try await rent(from: found)
   }

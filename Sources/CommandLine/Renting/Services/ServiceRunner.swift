@@ -51,11 +51,11 @@ actor ServiceRunner: Runner {
       if !job(id).isToStop { try job(id).requestStop() }
     case .requestStop: try folder.requestStop()
     case .log(let line): try folder.log(line)
-    case .close(let token, let lastWords):
+    case .close(let token, let closingMessage):
       if let token { _ = try await owner.call(API.revokeToken, token) }
       try await proxy.take()?.close()
       // A full disk must not keep the service from ending.
-      try? folder.log(lastWords)
+      try? folder.log(closingMessage)
       try folder.markDone()
       return .closed
     }

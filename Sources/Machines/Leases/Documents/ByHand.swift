@@ -25,6 +25,6 @@ extension End {
 extension LeaseRecord {
   /// Whether it has one of those documents.
   public var isByHand: Bool {
-    reading?.evidence?.source == ByHand.source || (agreedEnd ?? renterClaim)?.end.note == ByHand.cancellationNote
+    reading?.evidence?.source == ByHand.source || (agreedEnd ?? renterEndStatement)?.end.note == ByHand.cancellationNote
   }
 }

@@ -18,9 +18,9 @@ public struct LeaseRecord: Hashable, Sendable {
   /// The end that both parties have signed.
   public private(set) var agreedEnd: SignedEnd?
   /// The end that only the provider has signed; nil once there is one that both have.
-  public private(set) var providerClaim: SignedEnd?
+  public private(set) var providerEndStatement: SignedEnd?
   /// The end that only the renter has signed; nil once there is one that both have.
-  public private(set) var renterClaim: SignedEnd?
+  public private(set) var renterEndStatement: SignedEnd?
   /// The provider's notice that it interrupts the lease.
   public private(set) var interruption: SignedInterruption?
   /// The provider's latest reading, with its signature alone.
@@ -44,22 +44,24 @@ public struct LeaseRecord: Hashable, Sendable {
   public var hasLapsed: Bool { !isAccepted && reading == nil && ends.contains { $0.end.reason == .unpaid } }
 
   /// Whether a party has ended the lease before the end of its window.
-  public var hasEnd: Bool { agreedEnd != nil || providerClaim != nil || renterClaim != nil }
+  public var hasEnd: Bool { agreedEnd != nil || providerEndStatement != nil || renterEndStatement != nil }
 
   /// What the latest speed test has shown.
   public var speedReport: SpeedReport? { speed?.statement.report }
 
   /// The end that only this party has signed.
-  public func claim(of party: Party) -> SignedEnd? { party == .provider ? providerClaim : renterClaim }
+  public func endStatement(of party: Party) -> SignedEnd? {
+    party == .provider ? providerEndStatement : renterEndStatement
+  }
 
   /// The reading that waits for the renter's signature.
-  public var claimedReading: SignedReading? {
+  public var unconfirmedReading: SignedReading? {
     guard let latest = latestReading?.reading, let agreed = agreedReading?.reading else { return latestReading }
     return (latest.gpuSeconds, latest.number) > (agreed.gpuSeconds, agreed.number) ? latestReading : nil
   }
 
   /// Where the meter stands according to the provider.
-  public var reading: Reading? { (claimedReading ?? agreedReading)?.reading }
+  public var reading: Reading? { (unconfirmedReading ?? agreedReading)?.reading }
   /// Whether the provider has paused the machine.
   public var isPaused: Bool { reading?.isPaused == true }
 
@@ -83,7 +85,7 @@ public struct LeaseRecord: Hashable, Sendable {
   var readings: [SignedReading] { [latestReading, agreedReading].compactMap { $0 } }
 
   /// All ends, the provider's claim first.
-  public var ends: [SignedEnd] { [agreedEnd, providerClaim, renterClaim].compactMap { $0 } }
+  public var ends: [SignedEnd] { [agreedEnd, providerEndStatement, renterEndStatement].compactMap { $0 } }
 
   /// The end in which the provider has admitted its own fault.
   var admittedFault: End? { ends.first { $0.end.fault == .provider && $0.isSigned(by: .provider) }?.end }
@@ -113,13 +115,13 @@ public struct LeaseRecord: Hashable, Sendable {
   public mutating func insert(_ other: SignedEnd) {
     if other.isAgreed {
       agreedEnd = Self.greatest(agreedEnd, other)
-      providerClaim = nil
-      renterClaim = nil
+      providerEndStatement = nil
+      renterEndStatement = nil
     } else if agreedEnd == nil {
-      if other.claimant == .provider {
-        providerClaim = Self.greatest(providerClaim, other)
+      if other.author == .provider {
+        providerEndStatement = Self.greatest(providerEndStatement, other)
       } else {
-        renterClaim = Self.greatest(renterClaim, other)
+        renterEndStatement = Self.greatest(renterEndStatement, other)
       }
     }
   }

@@ -66,7 +66,7 @@ public enum LeaseEnding: Hashable, Sendable {
 
   /// The ending that the documents show; nil when there is none before the window's end.
   init?(_ record: LeaseRecord) {
-    switch (record.agreedEnd, record.providerClaim, record.renterClaim) {
+    switch (record.agreedEnd, record.providerEndStatement, record.renterEndStatement) {
     case (let agreed?, _, _): self = .agreed(agreed.end)
     case (nil, let provider?, let renter?): self = .disputed(provider: provider.end, renter: renter.end)
     case (nil, let provider?, nil): self = .claimed(provider.end, by: .provider)

@@ -30,7 +30,7 @@ public struct Sale: Hashable, Sendable {
 
   /// Whether its machine can continue in another lease of the same renter: as many GPUs of the same class and tier, right
   /// after it.
-  public func canGoOn(in next: Sale) -> Bool {
+  public func canContinue(in next: Sale) -> Bool {
     let hasSameParties = terms.provider == next.terms.provider && terms.buyer == next.terms.buyer
     let hasSameGPUs = terms.gpuClass == next.terms.gpuClass && terms.gpus == next.terms.gpus
     return hasSameParties && hasSameGPUs && terms.tier == next.terms.tier && terms.end == next.terms.start

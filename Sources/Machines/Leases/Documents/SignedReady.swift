@@ -5,17 +5,17 @@ import Wire
 
 /// A ready that the provider has signed and, once the renter's node has looked at the machine, the check of it.
 public struct SignedReady: Hashable, Sendable {
-  private let claim: Cosigned<Ready>
+  private let announcement: Cosigned<Ready>
   /// What the renter has found; nil while the ready is only the provider's claim.
   public private(set) var countersignature: Cosigned<Check>?
 
   /// A ready that the provider signs.
   public init(_ ready: Ready, by provider: Identity, network: NetworkID) {
-    claim = Cosigned(ready, by: provider, as: .provider, network: network)
+    announcement = Cosigned(ready, by: provider, as: .provider, network: network)
   }
 
   /// What the provider says.
-  public var ready: Ready { claim.statement }
+  public var ready: Ready { announcement.statement }
   /// What the renter has found, once it has signed that.
   public var check: Check? { countersignature?.statement }
 
@@ -39,7 +39,7 @@ public struct SignedReady: Hashable, Sendable {
   func verify(_ sale: Sale, network: NetworkID) throws(DocumentError) {
     try sale.checkTrade(ready.trade)
     try sale.checkUse(ready.time)
-    try claim.verifySignatures(network: network, node: sale.node)
+    try announcement.verifySignatures(network: network, node: sale.node)
     guard let countersignature else { return }
     let check = countersignature.statement
     let digest: Digest = Blake2b.hash(ready.encoded())
@@ -53,7 +53,7 @@ public struct SignedReady: Hashable, Sendable {
 extension SignedReady: WireCoded {
   /// The ready and the check as a message.
   public var wire: WireSignedReady {
-    let ready = claim.wire
+    let ready = announcement.wire
     let check = countersignature?.wire ?? WireCosigned()
     var wire = WireSignedReady()
     wire.ready = ready.statement
@@ -69,7 +69,7 @@ extension SignedReady: WireCoded {
     var ready = WireCosigned()
     ready.statement = wire.ready
     ready.firstSignature = wire.providerSignature
-    claim = try Cosigned(wire: ready)
+    announcement = try Cosigned(wire: ready)
     var check = WireCosigned()
     check.statement = wire.check
     check.firstSignature = wire.renterSignature

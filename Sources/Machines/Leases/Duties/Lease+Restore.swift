@@ -20,7 +20,7 @@ extension Lease {
   private static let groundsBeforeComparison: Set<Ground> = [.worker, .interruption, .request, .abandonment]
 
   /// Whether a restored node has yet to hear what it has lost.
-  var awaitsComparison: Bool { origin == .restored || mayLackClaims }
+  var awaitsComparison: Bool { origin == .restored || mayLackEndStatements }
 
   /// The gate that every signature passes.
   func maySign(on ground: Ground) -> Bool { !awaitsComparison || Self.groundsBeforeComparison.contains(ground) }

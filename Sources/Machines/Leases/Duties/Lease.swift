@@ -37,7 +37,7 @@ struct Lease: Hashable, Sendable {
   /// The hours that are on sale for the renter.
   var consigned = Timetable()
   /// Of a restored provider: whether hours may be withheld or on sale without its knowing.
-  var mayLackClaims = false
+  var mayLackEndStatements = false
   /// Whether it extends a lease that the renter has accepted, directly or through other extensions.
   private(set) var extendsAcceptedLease = false
   /// That of ``LeaseRules``.
@@ -242,11 +242,11 @@ struct Lease: Hashable, Sendable {
     if !record.hasEnd, sale.useTimes.contains(now) { decideAsProvider(signer, rules, now: now) }
     review(now: now, into: &effects)
     // While the disk takes nothing, readings would pile up unsent and count against the renter.
-    if isKept, !mayLackClaims { read(signer, rules, now: now) }
+    if isKept, !mayLackEndStatements { read(signer, rules, now: now) }
     askWhetherDone(into: &effects)
     stopIfOver(context: context, now: now, into: &effects)
     if isKept { warnContainer(into: &effects) }
-    if isKept, !mayLackClaims { prepare(rules, availability: context.availability, now: now, into: &effects) }
+    if isKept, !mayLackEndStatements { prepare(rules, availability: context.availability, now: now, into: &effects) }
     noteWaiting(now: now)
   }
 

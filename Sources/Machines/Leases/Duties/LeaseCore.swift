@@ -292,7 +292,7 @@ public struct LeaseCore: Sendable {
   /// The same, even if it has been ended.
   private func extended(by lease: Lease) -> Lease? {
     guard let trade = lease.record.setup?.setup.continues, let former = held[trade] else { return nil }
-    return former.sale.canGoOn(in: lease.sale) ? former : nil
+    return former.sale.canContinue(in: lease.sale) ? former : nil
   }
 
   private func extendsAcceptedLease(_ lease: Lease) -> Bool {
@@ -404,7 +404,7 @@ extension LeaseCore {
   /// The lease in which the machine of a lease continues; nil when it is not extended.
   public func successor(of sale: Sale) -> LeaseView? {
     let candidates = index.byFormer[sale.trade].filter { trade in
-      held[trade].map { !$0.hasFailed && sale.canGoOn(in: $0.sale) } ?? false
+      held[trade].map { !$0.hasFailed && sale.canContinue(in: $0.sale) } ?? false
     }
     return candidates.min().flatMap(lease)
   }
@@ -428,7 +428,7 @@ extension LeaseCore {
   /// The leases whose machines could continue in a sale, ascending.
   public func extendableLeases(into sale: Sale) -> [LeaseView] {
     index.byEnd[sale.terms.start].sorted().compactMap(lease).filter {
-      $0.sale.canGoOn(in: sale) && !$0.record.hasEnd && successor(of: $0.sale) == nil
+      $0.sale.canContinue(in: sale) && !$0.record.hasEnd && successor(of: $0.sale) == nil
     }
   }
 

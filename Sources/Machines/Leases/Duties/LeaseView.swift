@@ -111,14 +111,14 @@ public struct LeaseView: Sendable {
 
   /// Of a renter: the most that it can rightly be billed; nil once no more readings are expected.
   public func costCeilingMicros(now: Timestamp) -> Int64? {
-    guard state(now: now).isOver, !awaitsClaims(now: now) else { return sale.terms.total.micros }
+    guard state(now: now).isOver, !awaitsEndStatements(now: now) else { return sale.terms.total.micros }
     let awaitsReading = now < settlingEnd || lease.hasUrgentNews || lease.owedRest > 0
     let gpuSeconds = max(lease.ceiling(at: sale.terms.end), lease.commitment.abandonedGPUSeconds)
     return awaitsReading ? sale.micros(gpuSeconds: gpuSeconds) : nil
   }
 
   /// Whether hours that are resold, pledged or on sale may still be charged.
-  public func awaitsClaims(now: Timestamp) -> Bool {
+  public func awaitsEndStatements(now: Timestamp) -> Bool {
     now < sale.terms.end && !(sale.withheld.isEmpty && lease.consigned.isEmpty)
   }
 
@@ -136,7 +136,7 @@ public struct LeaseView: Sendable {
     var encumbrance = Encumbrance()
     encumbrance.withheld = sale.withheld
     encumbrance.consigned = lease.consigned
-    encumbrance.isIncomplete = lease.mayLackClaims
+    encumbrance.isIncomplete = lease.mayLackEndStatements
     return encumbrance
   }
 

@@ -45,8 +45,10 @@ struct Commitment {
   /// What is owed if the renter stayed away, did not pay, or named an image that does not start, whoever ended the lease
   /// then. That is as much as leaving would have cost, and the renter's node does not sign for it by itself.
   var abandonedGPUSeconds: Int64 {
-    if let claim = record.providerClaim?.end, claim.fault == .renter, !claim.isPathFailure, !record.hasLapsed {
-      return committedGPUSeconds(at: claim.time)
+    if let statement = record.providerEndStatement?.end, statement.fault == .renter, !statement.isPathFailure,
+      !record.hasLapsed
+    {
+      return committedGPUSeconds(at: statement.time)
     }
     guard let stop = notes.stop, stop.cause == .renterLeft else { return 0 }
     return abandonedGPUSeconds(leavingAt: stop.time)

@@ -118,9 +118,9 @@ extension Lease {
   /// Signs an end for which the other party takes the blame, if its time is believable. What the other party says of
   /// this one stays a claim.
   mutating func agreeToEnd(_ signer: LeaseSigner, _ rules: LeaseRules) {
-    guard let claim = record.claim(of: own.other), claim.end.fault == own.other else { return }
-    if let stop = notes.stop, own == .provider, abs(claim.end.time - stop.time) > rules.skewMilliseconds { return }
-    add(claim.countersigned(by: signer.identity, as: own, network: signer.network))
+    guard let statement = record.endStatement(of: own.other), statement.end.fault == own.other else { return }
+    if let stop = notes.stop, own == .provider, abs(statement.end.time - stop.time) > rules.skewMilliseconds { return }
+    add(statement.countersigned(by: signer.identity, as: own, network: signer.network))
   }
 
   // MARK: Reviewing a report

@@ -49,20 +49,22 @@ extension Lease {
     _ signer: LeaseSigner, _ rules: LeaseRules, isOneOfMany: Bool, now: Timestamp, into effects: inout [LeaseEffect]
   ) {
     let waiting = watch.waiting.take()
-    guard var claim = record.claimedReading else {
+    guard var unconfirmed = record.unconfirmedReading else {
       watch.objection = nil
       return
     }
     let agreed = record.agreedReading?.reading ?? zeroReading
-    if min(claim.reading.time, stopTime) > now, let waiting, waiting.reading.number > agreed.number { claim = waiting }
-    let reading = claim.reading
+    if min(unconfirmed.reading.time, stopTime) > now, let waiting, waiting.reading.number > agreed.number {
+      unconfirmed = waiting
+    }
+    let reading = unconfirmed.reading
     let added = max(0, reading.gpuSeconds - agreed.gpuSeconds - owedRest)
     if let objection = objection(to: reading, adding: added, rules) {
       watch.objection = objection
       return
     }
     if added > 0 {
-      watch.waiting = claim
+      watch.waiting = unconfirmed
       guard now >= min(reading.time, stopTime) else { return }
       let isAnswerRecent = watch.answerTime.map { ($0..<$0 + LeaseRules.lookMilliseconds).contains(now) } ?? false
       if isOneOfMany, isAnswerRecent { watch.hasAnswered = true }
@@ -77,7 +79,7 @@ extension Lease {
     watch.hasAnswered = false
     watch.objection = nil
     watch.waiting = nil
-    add(claim.countersigned(by: signer.identity, as: .renter, network: signer.network))
+    add(unconfirmed.countersigned(by: signer.identity, as: .renter, network: signer.network))
   }
 
   /// A machine that does not answer now says nothing about time that was over long before the renter first tried it. Waiting
@@ -118,8 +120,8 @@ extension Lease {
 
   /// Signs a reading for the owner, whatever this node has seen.
   mutating func accept(_ reading: Reading, _ signer: LeaseSigner) {
-    guard own == .renter, let claim = record.claimedReading, claim.reading == reading else { return }
+    guard own == .renter, let unconfirmed = record.unconfirmedReading, unconfirmed.reading == reading else { return }
     watch.unseen = 0
-    add(claim.countersigned(by: signer.identity, as: .renter, network: signer.network), on: .request)
+    add(unconfirmed.countersigned(by: signer.identity, as: .renter, network: signer.network), on: .request)
   }
 }

@@ -49,7 +49,7 @@ extension Lease {
   /// Takes the worker's report. A meter that has started again no longer shows its earlier run, so that is read now.
   mutating func takeUsage(_ usage: Usage, _ signer: LeaseSigner) {
     let hasRestarted = meter.usage.map { $0.until < usage.since } ?? false
-    guard hasRestarted, isKept, !mayLackClaims, !record.hasEnd, !record.isInterrupted else {
+    guard hasRestarted, isKept, !mayLackEndStatements, !record.hasEnd, !record.isInterrupted else {
       meter.usage = usage
       return
     }
@@ -120,7 +120,7 @@ extension Lease {
     if owedRest > 0, last.time < sale.terms.end {
       next.time = sale.terms.end
       next.gpuSeconds = min(next.gpuSeconds + owedRest, ceiling(at: next.time))
-    } else if record.providerClaim?.end.reason == .renterAbsent, !record.isAccepted, sale.terms.tier == .firm {
+    } else if record.providerEndStatement?.end.reason == .renterAbsent, !record.isAccepted, sale.terms.tier == .firm {
       next.time = stopTime
       next.gpuSeconds = sale.gpuSeconds(from: max(sale.terms.start, record.ready?.ready.time ?? .zero), to: stopTime)
     }

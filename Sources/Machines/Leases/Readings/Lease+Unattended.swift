@@ -17,7 +17,7 @@ extension Lease {
   mutating func noteAnswer(_ answers: Bool) {
     if answers {
       watch.unansweredReadings = []
-    } else if signsUnseenTime, let number = record.claimedReading?.reading.number {
+    } else if signsUnseenTime, let number = record.unconfirmedReading?.reading.number {
       watch.unansweredReadings.insert(number)
     }
   }

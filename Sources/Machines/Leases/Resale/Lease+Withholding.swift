@@ -52,7 +52,7 @@ extension Lease {
   mutating func apply(_ encumbrance: Encumbrance) {
     sale.withheld = encumbrance.withheld.intersection(sale.hours)
     consigned = encumbrance.consigned
-    mayLackClaims = encumbrance.isIncomplete
+    mayLackEndStatements = encumbrance.isIncomplete
   }
 
   /// Whether its container can pass to an extension without stopping. The worker hands it over at the end of the stage
@@ -67,7 +67,7 @@ extension Lease {
   var earlyEnding: EarlyEnding? {
     guard let endTime, !isUnderReview else { return nil }
     if committedUntil == sale.terms.end { return EarlyEnding(time: endTime, cause: .left) }
-    if record.providerClaim?.end.reason == .renterAbsent { return EarlyEnding(time: endTime, cause: .absent) }
+    if record.providerEndStatement?.end.reason == .renterAbsent { return EarlyEnding(time: endTime, cause: .absent) }
     return EarlyEnding(time: endTime, cause: hasProviderFailed ? .failure : .released)
   }
 

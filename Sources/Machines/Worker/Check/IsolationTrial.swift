@@ -9,20 +9,20 @@ struct IsolationTrial {
   private static let attempts = 2
   private static let risk: String = "a renter who breaks out of its container is root on this machine"
 
-  let surroundings: Surroundings
+  let shared: WorkerContext
   let gpus: [String]
 
-  private var namespaces: UserNamespaces { surroundings.namespaces }
+  private var namespaces: UserNamespaces { shared.namespaces }
 
   func run() -> [CheckFinding] {
     // Leases wait for their GPUs until the result is known.
-    defer { surroundings.trialClaim.set([]) }
+    defer { shared.trialClaim.set([]) }
     let untried = findingWithoutTrial
     var isolation = untried
     var unmapped: [CheckFinding] = []
     for attempt in 1...Self.attempts {
       if untried == nil {
-        let mapped = TrialLease(surroundings, isMapped: true).run(on: gpus)
+        let mapped = TrialLease(shared, isMapped: true).run(on: gpus)
         guard let failure = mapped.firstFailure else { return mapped + [record(Self.mapped, isProven: true)] }
         // A line that is down for a moment must not cost the machine its user namespaces.
         if failure.name == TrialLease.Step.internet.name {
@@ -34,17 +34,17 @@ struct IsolationTrial {
           fix: "update podman and its runtime, or try --runtime \(otherRuntime)")
       }
       let hasPassed = !unmapped.isEmpty && unmapped.firstFailure == nil
-      if !hasPassed { unmapped = TrialLease(surroundings, isMapped: false).run(on: gpus) }
+      if !hasPassed { unmapped = TrialLease(shared, isMapped: false).run(on: gpus) }
     }
     guard unmapped.firstFailure == nil, let isolation else { return unmapped }
     return unmapped + [record(isolation, isProven: false)]
   }
 
-  private var otherRuntime: String { surroundings.settings.runtimeInUse.hasSuffix("crun") ? "runc" : "crun" }
+  private var otherRuntime: String { shared.settings.runtimeInUse.hasSuffix("crun") ? "runc" : "crun" }
 
   /// The isolation of a machine on which there is no point in trying a user namespace.
   private var findingWithoutTrial: CheckFinding? {
-    let settings = surroundings.settings
+    let settings = shared.settings
     if settings.isSandbox {
       return CheckFinding(CheckFinding.isolation, .ok, "leases rely on the sandbox of the runtime that you have chosen")
     }
@@ -58,7 +58,7 @@ struct IsolationTrial {
 
   private func record(_ finding: CheckFinding, isProven: Bool) -> CheckFinding {
     do { try namespaces.setProven(isProven) } catch {
-      return CheckFinding(finding.name, .failed, "\(error)", fix: "check the disk of \(surroundings.settings.storage)")
+      return CheckFinding(finding.name, .failed, "\(error)", fix: "check the disk of \(shared.settings.storage)")
     }
     return finding
   }

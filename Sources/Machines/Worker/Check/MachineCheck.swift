@@ -12,8 +12,8 @@ public enum MachineCheck {
   {
     guard geteuid() == 0 else { return Prerequisites(settings).rightsAndPrograms }
     let own = scratchSettings(settings)
-    let surroundings = try Surroundings(own, log: log)
-    let inventory = surroundings.machine.look()
+    let shared = try WorkerContext(own, log: log)
+    let inventory = shared.machine.look()
     let findings = Prerequisites(settings).all(inventory, router: [])
     if findings.firstFailure != nil {
       try CDICopies(storage: own.storage).removeAll()
@@ -22,8 +22,8 @@ public enum MachineCheck {
 
     let held = try heldGPUs(in: settings.storage, among: inventory.gpus.map(\.id))
     let free = inventory.gpus.filter { $0.observed.isForRent && $0.observed.use == nil && !held.contains($0.id) }
-    let trial = IsolationTrial(surroundings: surroundings, gpus: free.map(\.id)).run()
-    try surroundings.clear()
+    let trial = IsolationTrial(shared: shared, gpus: free.map(\.id)).run()
+    try shared.clear()
     try Program.remove(own.storage)
     return findings + inUse(inventory.gpus.filter { !held.contains($0.id) }) + trial
   }
@@ -59,20 +59,20 @@ public enum MachineCheck {
   }
 
   /// The check of a running worker.
-  static func run(_ scope: CheckScope, in surroundings: Surroundings) -> MachineCheckResult {
-    let prerequisites = Prerequisites(surroundings.settings)
-    let inventory = scope == .prerequisites ? surroundings.machine.inventory : surroundings.machine.look()
+  static func run(_ scope: CheckScope, in shared: WorkerContext) -> MachineCheckResult {
+    let prerequisites = Prerequisites(shared.settings)
+    let inventory = scope == .prerequisites ? shared.machine.inventory : shared.machine.look()
     var result = MachineCheckResult(
-      findings: prerequisites.all(inventory, router: surroundings.router.current),
+      findings: prerequisites.all(inventory, router: shared.router.current),
       fingerprint: prerequisites.fingerprint(inventory))
     guard result.findings.firstFailure == nil else { return result }
     if case .trial(let gpus) = scope {
-      surroundings.tools.refresh()
-      result.findings += IsolationTrial(surroundings: surroundings, gpus: gpus).run()
+      shared.tools.refresh()
+      result.findings += IsolationTrial(shared: shared, gpus: gpus).run()
       result.triedGPUs = gpus
     }
     // After the trial, which may have downloaded the default image.
-    result.specification = MachineSpecification(inventory, in: surroundings)
+    result.specification = MachineSpecification(inventory, in: shared)
     return result
   }
 

@@ -19,25 +19,25 @@ struct TrialLease {
   /// What the ids of trials begin with. No renter's lease has such an id.
   static let idPrefix = "trial-"
 
-  private let surroundings: Surroundings
+  private let shared: WorkerContext
   private let runner: LeaseRunner
   private let isMapped: Bool
   private let cancellation = Program.Cancellation()
 
   /// - Parameter isMapped: whether it runs in a user namespace.
-  init(_ surroundings: Surroundings, isMapped: Bool) {
+  init(_ shared: WorkerContext, isMapped: Bool) {
     self.isMapped = isMapped
-    self.surroundings = surroundings
-    runner = LeaseRunner(Self.idPrefix + String(UInt32.random(in: .min ... .max), radix: 16), surroundings)
+    self.shared = shared
+    runner = LeaseRunner(Self.idPrefix + String(UInt32.random(in: .min ... .max), radix: 16), shared)
   }
 
-  private var settings: WorkerSettings { surroundings.settings }
+  private var settings: WorkerSettings { shared.settings }
   /// The renter's side of the trial: its key, ssh configuration and files.
   private var client: String { runner.folder.path + "/client" }
 
   /// Runs the steps up to the first that fails, and wipes the lease. The caller releases the ``TrialClaim``.
   func run(on ids: [String]) -> [CheckFinding] {
-    let gpus = surroundings.machine.gpus.filter { $0.observed.isForRent && ids.contains($0.id) }
+    let gpus = shared.machine.gpus.filter { $0.observed.isForRent && ids.contains($0.id) }
     var steps: [(Step, () throws -> String)] = [
       (.image, fetchImage), (.container, { try start(on: gpus) }), (.gpus, { try check(gpus) }), (.ssh, logIn),
       (.rsync, copyFiles),
@@ -66,28 +66,28 @@ struct TrialLease {
   /// Also removes earlier trials, which a crash or a broken engine may have left.
   private func wipeTrials() throws {
     let folders = try LeaseFolder.all(in: settings.storage).map(\.id).filter { $0.hasPrefix(Self.idPrefix) }
-    for id in folders { try LeaseRunner(id, surroundings).wipeNow(keepsWorkspace: false) }
-    if try LeaseFolder.all(in: settings.storage).isEmpty { try surroundings.tools.removeFormer() }
+    for id in folders { try LeaseRunner(id, shared).wipeNow(keepsWorkspace: false) }
+    if try LeaseFolder.all(in: settings.storage).isEmpty { try shared.tools.removeFormer() }
   }
 
   // MARK: Steps
 
   private func fetchImage() throws -> String {
-    try surroundings.images.fetch(settings.images[0], login: nil, isKnown: false, cancellation) { $0 }
+    try shared.images.fetch(settings.images[0], login: nil, isKnown: false, cancellation) { $0 }
   }
 
   private func start(on gpus: [MachineGPU]) throws -> String {
     try Folder.create(client)
     try Program.run("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", client + "/key"])
     let key = try String(contentsOfFile: client + "/key.pub", encoding: .utf8).trimmingCharacters(in: .newlines)
-    surroundings.trialClaim.set(Set(gpus.map(\.id)))
+    shared.trialClaim.set(Set(gpus.map(\.id)))
     let deadline = ContinuousClock.now + .seconds(60)
-    while let busy = gpus.first(where: { surroundings.idle.runs(on: $0.id) }) {
+    while let busy = gpus.first(where: { shared.idle.runs(on: $0.id) }) {
       guard ContinuousClock.now < deadline else { throw StorageError("idle work did not release \(busy.id)") }
       poll(nil, 0, 100)
     }
     let container = MadeContainer(setup: LeaseSetupDocument(keys: [key]), image: settings.images[0])
-    try surroundings.namespaces.assignIDs(to: runner.folder, isMapped: isMapped)
+    try shared.namespaces.assignIDs(to: runner.folder, isMapped: isMapped)
     try runner.launch(container, for: .trial, on: gpus, cancellation)
     return "it runs with its disk, limits and firewall"
   }

@@ -112,7 +112,7 @@ extension ContainerEngine {
   func process(of name: String) throws -> pid_t {
     switch state(of: name) {
     case .running(let process, _): return process
-    case .gone: throw StorageError("the container has ended at its start\(lastWords(of: name))")
+    case .gone: throw StorageError("the container has ended at its start\(lastOutput(of: name))")
     case .unknown(let reason): throw StartFailure.engineUnavailable(reason)
     }
   }
@@ -162,7 +162,7 @@ extension ContainerEngine {
   }
 
   /// The last line that a container has written, as the end of an error message.
-  func lastWords(of name: String) -> String {
+  func lastOutput(of name: String) -> String {
     let log = (try? run(["logs", "--tail", "3", name])) ?? ""
     return log.split(separator: "\n").last.map { ": \($0.prefix(300))" } ?? ""
   }

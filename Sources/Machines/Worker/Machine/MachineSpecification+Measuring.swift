@@ -21,13 +21,13 @@ extension MachineSpecification {
   }
 
   /// Measures the machine now; nil when it has no GPU for rent, or its disk cannot be read.
-  init?(_ inventory: MachineGPUs.Inventory, in surroundings: Surroundings) {
-    let settings = surroundings.settings
+  init?(_ inventory: MachineGPUs.Inventory, in shared: WorkerContext) {
+    let settings = shared.settings
     guard inventory.mostForRent > 0, let disk = try? DiskBudget(settings) else { return nil }
     self.init(gpus: inventory.mostForRent, of: .read(), disk: disk, settings: settings)
-    images = surroundings.images.readyImages()
+    images = shared.images.readyImages()
     keepsDisks = true
-    downloadMbps = surroundings.images.speeds.megabitsPerSecond
+    downloadMbps = shared.images.speeds.megabitsPerSecond
     limits = settings.currentLimits
     architecture = .current
     // The inventory has the first GPU's driver, which says nothing about GPUs of another maker.

@@ -32,8 +32,8 @@ struct ChangingAddresses: Equatable {
 
 extension ChangingAddresses {
   /// Looks up the present addresses for a lease with these limits.
-  init(for limits: LeaseLimits, in surroundings: Surroundings) {
-    router = surroundings.settings.forbids(.router) ? surroundings.router.current : []
+  init(for limits: LeaseLimits, in shared: WorkerContext) {
+    router = shared.settings.forbids(.router) ? shared.router.current : []
     hosts = Destination.resolve(limits.destinations)
   }
 }

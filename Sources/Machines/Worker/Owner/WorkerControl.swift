@@ -135,13 +135,13 @@ public struct WorkerControl {
   public static func clear(_ settings: WorkerSettings, log: @escaping @Sendable (String) -> Void) throws -> Int {
     var own = settings
     own.socket = ""
-    let surroundings = try Surroundings(own, log: log)
+    let shared = try WorkerContext(own, log: log)
     let scratch = MachineCheck.scratchSettings(own)
     if access(scratch.storage, F_OK) == 0 {
-      try Surroundings(scratch, log: log).clear()
+      try WorkerContext(scratch, log: log).clear()
       try Program.remove(scratch.storage)
     }
-    let count = try surroundings.clear()
+    let count = try shared.clear()
     try OwnerFiles(storage: own.storage).bind(to: nil)
     return count
   }

@@ -2,11 +2,11 @@ import Dispatch
 
 /// Keeps the firewalls of running leases up to date with the router's address and the listed hosts.
 struct FirewallRefresher: Sendable {
-  private let surroundings: Surroundings
+  private let shared: WorkerContext
   /// Looking up names can take a while, and must not hold up the core.
   private let queue = DispatchQueue(label: "p2pnode.worker.firewalls")
 
-  init(_ surroundings: Surroundings) { self.surroundings = surroundings }
+  init(_ shared: WorkerContext) { self.shared = shared }
 
   func refreshEveryMinute(_ runners: @escaping @Sendable () -> [LeaseRunner]) {
     runners().forEach(refresh)
@@ -14,21 +14,21 @@ struct FirewallRefresher: Sendable {
   }
 
   func noteRouter(at addresses: [String], for runners: [LeaseRunner]) {
-    do { try surroundings.router.replace(with: addresses) } catch {
-      surroundings.log("the router's address cannot be saved: \(error)")
+    do { try shared.router.replace(with: addresses) } catch {
+      shared.log("the router's address cannot be saved: \(error)")
     }
     runners.forEach(refresh)
   }
 
   /// The container may have been adopted, or the router's address may have changed during its start.
   func noteStart(of runner: LeaseRunner) {
-    if runner.live?.addresses?.router != surroundings.router.current { refresh(runner) }
+    if runner.live?.addresses?.router != shared.router.current { refresh(runner) }
   }
 
   private func refresh(_ runner: LeaseRunner) {
     queue.async {
       do { try runner.refreshFirewall() } catch {
-        surroundings.log("the firewall of lease \(runner.lease.prefix(8)) cannot be updated: \(error)")
+        shared.log("the firewall of lease \(runner.lease.prefix(8)) cannot be updated: \(error)")
       }
     }
   }

@@ -4,7 +4,7 @@ import Dispatch
 struct InternetWatch: Sendable {
   private static let pause: DispatchTimeInterval = .seconds(20)
 
-  let surroundings: Surroundings
+  let shared: WorkerContext
   let runners: @Sendable () -> [LeaseRunner]
   /// Takes a warning for the owner about the leases that stay offline; nil without any.
   let report: @Sendable (String?) -> Void
@@ -18,13 +18,13 @@ struct InternetWatch: Sendable {
   }
 
   private func look() {
-    guard let probe = InternetProbe(surroundings.settings) else { return }
+    guard let probe = InternetProbe(shared.settings) else { return }
     let runners = runners()
     for runner in runners { runner.noteOffline(!reconnect(runner, probe)) }
     let offline = runners.filter { $0.progress.isOffline == true }.map { $0.lease.prefix(8) }.sorted()
     let warning =
       "these leases have no internet: \(offline.joined(separator: ", ")). If the machine itself is online, "
-      + TrialAdvice.forwarding(surroundings.settings)
+      + TrialAdvice.forwarding(shared.settings)
     report(offline.isEmpty ? nil : warning)
   }
 
@@ -39,11 +39,11 @@ struct InternetWatch: Sendable {
     do {
       try runner.engine.restoreNetwork(of: runner.name)
     } catch {
-      if runner.progress.isOffline != true { surroundings.log("lease \(runner.lease.prefix(8)) is offline: \(error)") }
+      if runner.progress.isOffline != true { shared.log("lease \(runner.lease.prefix(8)) is offline: \(error)") }
       return false
     }
     guard live.network.passes(probe.isAnswered) else { return false }
-    surroundings.log("restored the firewall rules of lease \(runner.lease.prefix(8)), which had lost the internet")
+    shared.log("restored the firewall rules of lease \(runner.lease.prefix(8)), which had lost the internet")
     return true
   }
 }

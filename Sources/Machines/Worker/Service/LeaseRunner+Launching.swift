@@ -22,7 +22,7 @@ extension LeaseRunner {
     _ wanted: MadeContainer, for purpose: Purpose, on gpus: [MachineGPU], isNew: Bool = true,
     minimumDiskBytes: Int64? = nil, _ cancellation: Program.Cancellation
   ) throws {
-    let settings = surroundings.settings
+    let settings = shared.settings
     let disk = LeaseDisk(folder: folder)
     if isNew {
       try disk.detachRoot()
@@ -30,7 +30,7 @@ extension LeaseRunner {
     }
     let imageFiles = try holdImage(of: wanted, isKnown: !isNew, cancellation)
     let image = try engine.image(heldBy: imageHolder)
-    let fit = DriverFit(gpus, in: surroundings.machine.inventory, software: settings.software)
+    let fit = DriverFit(gpus, in: shared.machine.inventory, software: settings.software)
     if isNew, wanted.image != settings.images[0] {
       try fit?.check(image: wanted.image, variables: image.environment.merging(wanted.setup.environment ?? [:]) { $1 })
     }
@@ -64,7 +64,7 @@ extension LeaseRunner {
     container.allocation = allocation(of: share, disk: disk)
     let limits = container.limits ?? settings.currentLimits
     container.limits = limits
-    let addresses = ChangingAddresses(for: limits, in: surroundings)
+    let addresses = ChangingAddresses(for: limits, in: shared)
     // DNS would be a way around a list of destinations.
     let nameServers = limits.internet == .listed ? [] : settings.currentNameServers
     try writeScripts(
@@ -72,7 +72,7 @@ extension LeaseRunner {
       logsConnections: purpose == .trial)
     try folder.put(DriverSetup.script(for: gpus.compactMap(\.driverSetup)), as: ContainerFiles.driverScript)
     let plan = ContainerPlan(
-      lease: lease, storage: settings.storage, root: folder.root, tools: try surroundings.tools.path(), share: share,
+      lease: lease, storage: settings.storage, root: folder.root, tools: try shared.tools.path(), share: share,
       mounts: try workspaceMounts(home: container.home, isReadOnly: purpose == .fetching)
         + systemFiles(share: share, nameServers: nameServers, addresses: addresses) + descriptions(of: gpus),
       gpus: gpus, network: purpose == .fetching ? "none" : settings.network, processLimits: ProcessLimits.options,
@@ -100,7 +100,7 @@ extension LeaseRunner {
     let login = image == container.setup.image ? RegistryLogin(environment: container.setup.environment) : nil
     noteAwaited(image: image)
     defer { noteAwaited(image: nil) }
-    return try surroundings.images.fetch(image, login: login, isKnown: isKnown, cancellation) { name in
+    return try shared.images.fetch(image, login: login, isKnown: isKnown, cancellation) { name in
       try engine.hold(name, as: imageHolder, ids: folder.ids)
       return try engine.files(heldBy: imageHolder, cancellation)
     }
@@ -108,7 +108,7 @@ extension LeaseRunner {
 
   /// The GPUs among which the machine is shared. A lease may hold one that the owner no longer rents out.
   private func gpusForRent(including own: [MachineGPU]) -> [MachineGPU] {
-    let forRent = surroundings.machine.gpus.filter(\.observed.isForRent)
+    let forRent = shared.machine.gpus.filter(\.observed.isForRent)
     return forRent + own.filter { gpu in !forRent.contains { $0.id == gpu.id } }
   }
 
@@ -116,11 +116,11 @@ extension LeaseRunner {
     guard !gpus.isEmpty else { return .forFetching }
     let indexes = forRent.indices.filter { index in gpus.contains { $0.id == forRent[index].id } }
     return ResourceShare(
-      gpus: indexes, memoryNodes: forRent.map(\.observed.memoryNode), of: .read(), settings: surroundings.settings)
+      gpus: indexes, memoryNodes: forRent.map(\.observed.memoryNode), of: .read(), settings: shared.settings)
   }
 
   private func allocation(of share: ResourceShare, disk: LeaseDisk) -> ResourcesDocument {
-    let inventory = surroundings.machine.inventory
+    let inventory = shared.machine.inventory
     let pinnedMilliCPUs = share.cpus.map { Int64($0.count) * 1000 }
     return ResourcesDocument(
       milliCpus: min(share.milliCPUs, pinnedMilliCPUs ?? .max), memoryBytes: share.memoryBytes, diskBytes: disk.bytes,
@@ -130,14 +130,14 @@ extension LeaseRunner {
   // MARK: The ssh server
 
   private func waitForServer(_ cancellation: Program.Cancellation) throws -> Live {
-    var hasEnded: StorageError { StorageError("the container has ended at its start\(engine.lastWords(of: name))") }
+    var hasEnded: StorageError { StorageError("the container has ended at its start\(engine.lastOutput(of: name))") }
     guard let live = Live(try engine.process(of: name)) else { throw hasEnded }
     // The driver's setup comes first, and may have to wake several GPUs.
     let deadline = ContinuousClock.now + .seconds(60)
     while !answers(live.network) {
       guard live.network.has(live.process) else { throw hasEnded }
       guard ContinuousClock.now < deadline else {
-        throw StorageError("the container's ssh server does not answer\(engine.lastWords(of: name))")
+        throw StorageError("the container's ssh server does not answer\(engine.lastOutput(of: name))")
       }
       guard !cancellation.isCancelled else { throw StorageError("it was stopped") }
       poll(nil, 0, 10)
@@ -146,7 +146,7 @@ extension LeaseRunner {
   }
 
   func answers(_ network: NetworkNamespace) -> Bool {
-    if surroundings.settings.isSandbox { return (try? engine.run(inside("--ssh"))) != nil }
+    if shared.settings.isSandbox { return (try? engine.run(inside("--ssh"))) != nil }
     return network.passes {
       guard let connection = NetworkNamespace.connectHere(to: ContainerFiles.port) else { return false }
       close(connection)
@@ -204,7 +204,7 @@ extension LeaseRunner {
       ("containerenv", "/run/.containerenv", ""),
     ]
     // Programs size their pools and caches by these. A sandbox has its own.
-    if !surroundings.settings.isSandbox {
+    if !shared.settings.isSandbox {
       let memory = ContainerMemory(limitBytes: share.memoryBytes, usedBytes: 0, cachedBytes: 0, outOfMemoryKills: 0)
       files.append(
         ("meminfo", "/proc/meminfo", memory.memoryInfo(basedOn: WholeFile.kernelText("/proc/meminfo") ?? "")))

@@ -49,8 +49,8 @@ extension LeaseRunner {
   private func madeContainer(for setup: LeaseSetupDocument) throws -> MadeContainer? {
     do { return try folder.madeWith.load() } catch {
       if case .unreadable = error { throw error }
-      try folder.madeWith.setAsideIfDamaged(warn: surroundings.log)
-      let assumed = MadeContainer(setup: setup, image: setup.image ?? surroundings.settings.images[0])
+      try folder.madeWith.setAsideIfDamaged(warn: shared.log)
+      let assumed = MadeContainer(setup: setup, image: setup.image ?? shared.settings.images[0])
       try folder.madeWith.save(assumed)
       return assumed
     }
@@ -62,12 +62,12 @@ extension LeaseRunner {
     try folder.madeWith.remove()
     let gpus = try waitForGPUs(held, cancellation)
     if isFirst { try requireUnused(gpus) }
-    let own = surroundings.settings.images[0]
+    let own = shared.settings.images[0]
     let hasFiles = LeaseDisk(folder: folder).bytes != nil
     // The files belong to the lease's ids, so those never change.
     if !hasFiles {
-      let isMapped = surroundings.settings.supportsUserNamespaces && surroundings.namespaces.areProven
-      try surroundings.namespaces.assignIDs(to: folder, isMapped: isMapped)
+      let isMapped = shared.settings.supportsUserNamespaces && shared.namespaces.areProven
+      try shared.namespaces.assignIDs(to: folder, isMapped: isMapped)
     }
     if hasFiles, held.isOnKeptDisk { try KeptFiles(folder: folder).handOver() }
     func start(_ container: MadeContainer) throws {
@@ -92,7 +92,7 @@ extension LeaseRunner {
   func runForFetching(_ held: HeldLease) throws {
     try engine.remove(name)
     let container = MadeContainer(
-      setup: LeaseSetupDocument(keys: held.lease.setup.keys), image: surroundings.settings.images[0],
+      setup: LeaseSetupDocument(keys: held.lease.setup.keys), image: shared.settings.images[0],
       notice: ContainerFiles.fetchingNotice)
     try launch(container, for: .fetching, on: [], Program.Cancellation())
   }
@@ -100,9 +100,9 @@ extension LeaseRunner {
   /// The lease's GPUs, once idle work and trials have left them. After a start of the machine its drivers may need a while.
   private func waitForGPUs(_ held: HeldLease, _ cancellation: Program.Cancellation) throws -> [MachineGPU] {
     while !cancellation.isCancelled {
-      let machine = surroundings.machine.gpus
+      let machine = shared.machine.gpus
       let gpus = held.gpus.compactMap { gpu in machine.first { $0.id == gpu.id } }
-      let isBusy = gpus.contains { surroundings.idle.runs(on: $0.id) || surroundings.trialClaim.gpus.contains($0.id) }
+      let isBusy = gpus.contains { shared.idle.runs(on: $0.id) || shared.trialClaim.gpus.contains($0.id) }
       guard gpus.count < held.gpus.count || isBusy else {
         for gpu in gpus {
           if case .unavailable(let reason, _) = gpu.access { throw StorageError("GPU \(gpu.index): \(reason)") }
@@ -119,10 +119,10 @@ extension LeaseRunner {
     var attemptsLeft = 3
     while true {
       let start = ContinuousClock.now
-      let inventory = surroundings.machine.look()
+      let inventory = shared.machine.look()
       let inUse = inventory.gpus.first { gpu in gpu.observed.use != nil && gpus.contains { $0.id == gpu.id } }
       guard inventory.failure == nil, let inUse, let use = inUse.observed.use else { return }
-      let mayBeTrial = surroundings.trialClaim.gpus(since: start).contains(inUse.id)
+      let mayBeTrial = shared.trialClaim.gpus(since: start).contains(inUse.id)
       if !mayBeTrial { attemptsLeft -= 1 }
       guard attemptsLeft > 0 else { throw .gpuInUse(id: inUse.id, use: use) }
       // A driver takes a moment to free the memory of a program that was just killed.

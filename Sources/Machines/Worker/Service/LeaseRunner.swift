@@ -27,18 +27,18 @@ final class LeaseRunner: Sendable {
   }
 
   let lease: String
-  let surroundings: Surroundings
+  let shared: WorkerContext
   let folder: LeaseFolder
   private let queue = DispatchQueue(label: "p2pnode.worker.lease")
   private let state = Mutex(State())
 
-  init(_ lease: String, _ surroundings: Surroundings) {
+  init(_ lease: String, _ shared: WorkerContext) {
     self.lease = lease
-    self.surroundings = surroundings
-    folder = LeaseFolder(of: lease, in: surroundings.settings.storage)
+    self.shared = shared
+    folder = LeaseFolder(of: lease, in: shared.settings.storage)
   }
 
-  var engine: any ContainerEngine { surroundings.settings.containers }
+  var engine: any ContainerEngine { shared.settings.containers }
   /// The container's name.
   var name: String { ContainerPlan.name(of: lease) }
   /// The name of the container that never runs and keeps the image.
@@ -73,7 +73,7 @@ final class LeaseRunner: Sendable {
       progress.isOffline = state.isOffline ? true : nil
       guard let awaited = state.awaitedImage else { return progress }
       let seconds = (ContinuousClock.now - awaited.since).components.seconds
-      if let download = surroundings.images.download(of: awaited.name) {
+      if let download = shared.images.download(of: awaited.name) {
         state.awaitedImage?.bytes = download.receivedBytes
         progress.download = download
       } else if seconds >= 5 {
@@ -117,9 +117,9 @@ final class LeaseRunner: Sendable {
   /// Follows changes of the router's address and of the listed hosts. It blocks while names are looked up.
   func refreshFirewall() throws {
     guard live != nil, let limits = try folder.madeWith.load()?.limits, limits.internet != .closed else { return }
-    let addresses = ChangingAddresses(for: limits, in: surroundings).completed(by: live?.addresses)
+    let addresses = ChangingAddresses(for: limits, in: shared).completed(by: live?.addresses)
     guard let live, live.network.has(live.process), addresses != live.addresses else { return }
-    try NetworkNamespace.update(addresses, of: live.process, isSandbox: surroundings.settings.isSandbox)
+    try NetworkNamespace.update(addresses, of: live.process, isSandbox: shared.settings.isSandbox)
     // The file of an adopted container may have addresses that this worker has never seen.
     guard live.addresses != nil || !addresses.hosts.values.contains([]) else { return }
     try folder.overwrite("hosts", with: addresses.hostsFile(hostname: ContainerPlan.hostname(of: lease)))
@@ -180,7 +180,7 @@ final class LeaseRunner: Sendable {
           break
         } catch {
           if "\(error)" != lastProblem {
-            self.surroundings.log("lease \(self.lease.prefix(8)) is not wiped yet: \(error)")
+            self.shared.log("lease \(self.lease.prefix(8)) is not wiped yet: \(error)")
           }
           lastProblem = "\(error)"
           poll(nil, 0, 1000)
@@ -199,7 +199,7 @@ final class LeaseRunner: Sendable {
         try LeaseDisk(folder: self.folder).detachRoot()
         try KeptFiles(folder: self.folder).reduce(byBytes: bytes)
       } catch {
-        self.surroundings.log("the files of lease \(self.lease.prefix(8)) were not reduced: \(error)")
+        self.shared.log("the files of lease \(self.lease.prefix(8)) were not reduced: \(error)")
       }
     }
   }
@@ -214,7 +214,7 @@ final class LeaseRunner: Sendable {
     try keepsWorkspace ? disk.shrink(after: try? folder.madeWith.load()) : disk.wipe()
     try folder.madeWith.remove()
     for name in ["environment", "profile"] { try folder.put(nil, as: name) }
-    try surroundings.images.trim()
+    try shared.images.trim()
   }
 
   /// The engine's arguments that run `p2pnode inside` in the container.
@@ -227,7 +227,7 @@ final class LeaseRunner: Sendable {
   /// - Returns: the answer of the service `check`.
   func checkGPUs(seed: UInt64?) throws -> [UInt8] {
     let arguments = seed.map { inside("--seed", "\($0)") } ?? inside()
-    let gpuCount = surroundings.machine.inventory.gpus.count
+    let gpuCount = shared.machine.inventory.gpus.count
     // One product for each GPU, and room for the line that names them.
     let maximumBytes = (gpuCount + 1) * CapacityCheck.productBytes
     return try Program.output(

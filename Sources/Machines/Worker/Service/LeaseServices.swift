@@ -46,7 +46,7 @@ struct LeaseServices {
   }
 
   private func serveShell(_ live: LeaseRunner.Live) {
-    if runner.surroundings.settings.isSandbox {
+    if runner.shared.settings.isSandbox {
       connection.put(WorkerAnswer())
       return join(runner.inside("--ssh"))
     }
@@ -79,7 +79,7 @@ struct LeaseServices {
 
   /// The lease's GPUs, as the machine last saw them.
   private var gpus: [(id: String, found: MachineGPU?)] {
-    let machine = runner.surroundings.machine.gpus
+    let machine = runner.shared.machine.gpus
     return held.gpus.map { gpu in (gpu.id, machine.first { $0.document.id == gpu.id }) }
   }
 

@@ -18,7 +18,7 @@ public final class WorkerHost: Sendable {
     var loggedStatus = MachineStatus(.testing)
   }
 
-  let surroundings: Surroundings
+  let shared: WorkerContext
   let state: Mutex<State>
   private let gateway: NodeGateway
   let firewalls: FirewallRefresher
@@ -26,8 +26,8 @@ public final class WorkerHost: Sendable {
 
   var queue: DispatchQueue { gateway.queue }
   var runners: [LeaseRunner] { state.withLock { Array($0.runners.values) } }
-  var settings: WorkerSettings { surroundings.settings }
-  var log: @Sendable (String) -> Void { surroundings.log }
+  var settings: WorkerSettings { shared.settings }
+  var log: @Sendable (String) -> Void { shared.log }
 
   /// Takes the storage. Anything else that the machine lacks is reported to the node, and stops sales.
   ///
@@ -35,8 +35,8 @@ public final class WorkerHost: Sendable {
   /// - Throws: without root's rights, and when another worker uses the storage.
   public init(_ settings: WorkerSettings, log: @escaping @Sendable (String) -> Void) throws {
     guard geteuid() == 0 else { throw StorageError("only root can run containers with GPUs; use sudo") }
-    surroundings = try Surroundings(settings, log: log)
-    firewalls = FirewallRefresher(surroundings)
+    shared = try WorkerContext(settings, log: log)
+    firewalls = FirewallRefresher(shared)
     gateway = NodeGateway(storage: settings.storage, log: log)
     state = Mutex(State(meters: try MeterFile(in: settings.storage, log: log)))
   }
@@ -46,7 +46,7 @@ public final class WorkerHost: Sendable {
   /// Returns after the first trial, so that a script can sell at once. A long download is not waited for.
   public func start() throws {
     let socket = try SocketFile(path: settings.socket, group: settings.group)
-    try surroundings.idle.clear()
+    try shared.idle.clear()
     let hasTried = DispatchSemaphore(value: 0)
     state.withLock { $0.owners.append { _ in hasTried.signal() } }
     try queue.sync { try takeUpLeases() }
@@ -55,7 +55,7 @@ public final class WorkerHost: Sendable {
     queue.async { self.tick() }
     firewalls.refreshEveryMinute { self.runners }
     let internet = InternetWatch(
-      surroundings: surroundings, runners: { self.runners },
+      shared: shared, runners: { self.runners },
       report: { warning in self.queue.async { self.handle(.internetProbed(warning: warning)) } })
     internet.start()
     _ = hasTried.wait(timeout: .now() + 30)
@@ -86,8 +86,8 @@ public final class WorkerHost: Sendable {
       let startedMs = gateway.nowMs
       let start = ContinuousClock.now
       let idleBefore = gpusWithIdleWork
-      let inventory = surroundings.machine.look()
-      let own = surroundings.trialClaim.gpus(since: start).union(idleBefore + gpusWithIdleWork)
+      let inventory = shared.machine.look()
+      let own = shared.trialClaim.gpus(since: start).union(idleBefore + gpusWithIdleWork)
       var gpus = inventory.gpus.map(\.observed)
       for index in gpus.indices where own.contains(gpus[index].id) { gpus[index].use = nil }
 
@@ -101,7 +101,7 @@ public final class WorkerHost: Sendable {
     }
   }
 
-  private var gpusWithIdleWork: [String] { surroundings.machine.gpus.map(\.id).filter(surroundings.idle.runs) }
+  private var gpusWithIdleWork: [String] { shared.machine.gpus.map(\.id).filter(shared.idle.runs) }
 
   // MARK: The core
 
@@ -114,9 +114,9 @@ public final class WorkerHost: Sendable {
       return state.core
     }
     // Before a lease starts, which then waits for the work to leave.
-    let idle = core.idleGPUs(now: now).subtracting(surroundings.trialClaim.gpus)
-    surroundings.idle.keep(on: surroundings.machine.gpus.filter { idle.contains($0.id) })
-    surroundings.images.want(now: core.currentImages, later: core.prefetchImages)
+    let idle = core.idleGPUs(now: now).subtracting(shared.trialClaim.gpus)
+    shared.idle.keep(on: shared.machine.gpus.filter { idle.contains($0.id) })
+    shared.images.want(now: core.currentImages, later: core.prefetchImages)
     sleepInhibitor.setActive(!core.taken.isEmpty, log: log)
     meter(after: event)
     logChanges(of: core.status)
@@ -165,7 +165,7 @@ public final class WorkerHost: Sendable {
     case .wipe(let lease): wipe(lease, keepsWorkspace: false)
     case .check(let scope):
       Thread.detachNewThread {
-        let result = MachineCheck.run(scope, in: self.surroundings)
+        let result = MachineCheck.run(scope, in: self.shared)
         self.queue.async { self.handle(.checked(result)) }
       }
     case .answerOwner(let findings):
@@ -189,7 +189,7 @@ public final class WorkerHost: Sendable {
   private func runner(_ lease: String) -> LeaseRunner {
     state.withLock { state in
       if let runner = state.runners[lease] { return runner }
-      let runner = LeaseRunner(lease, surroundings)
+      let runner = LeaseRunner(lease, shared)
       state.runners[lease] = runner
       return runner
     }
@@ -207,7 +207,7 @@ public final class WorkerHost: Sendable {
   /// Tells the node of the meters: of all when it connects, otherwise of those that run.
   private func meter(after event: WorkerEvent) {
     var samples: [String: GPUSample] = [:]
-    for gpu in surroundings.machine.gpus { samples[gpu.id] = gpu.sample }
+    for gpu in shared.machine.gpus { samples[gpu.id] = gpu.sample }
     let now = gateway.nowMs
     let meters: [String: LeaseMeter]? = state.withLock { state in
       let (changed, hasSwitched) = state.meters.meters.advance(state.core.delivered, samples: samples, now: now)
@@ -224,8 +224,8 @@ public final class WorkerHost: Sendable {
 
   private var uses: [GPUUseDocument] {
     let taken = state.withLock { $0.core.taken }
-    let idle = surroundings.idle
-    return surroundings.machine.gpus.map { gpu in
+    let idle = shared.idle
+    return shared.machine.gpus.map { gpu in
       let user: GPUUseDocument.Use = idle.runs(on: gpu.id) ? .idle : taken.contains(gpu.id) ? .lease : .off
       var use = GPUUseDocument(id: gpu.id, use: user, hasIdleWork: idle.isMeant(for: gpu.id))
       use.index = gpu.index

@@ -26,7 +26,7 @@ struct HandDeliveries: Sendable {
   /// Trades up to this one may have been settled outside the accounts, so they are never billed. Nil before the first
   /// start.
   var lastUnbilledDeadline: Timestamp?
-  /// The own offers that sell on the hours of each purchase.
+  /// Our offers that sell on the hours of each purchase.
   var sublets: Multimap<TradeID, OrderID> = Multimap()
   private var unbilled: [TradeID: Sale] = [:]
   private var billingTimes: Schedule<TradeID> = Schedule()

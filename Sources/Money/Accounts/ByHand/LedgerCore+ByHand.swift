@@ -11,7 +11,7 @@ import Settlement
 extension LedgerCore {
   private static let comparisonRetryMilliseconds: Int64 = 60_000
 
-  /// The own offers that sell on the hours of a purchase.
+  /// Our offers that sell on the hours of a purchase.
   public func sublets(of trade: TradeID) -> Set<OrderID> { byHand.sublets[trade] }
 
   /// The purchases of which this node has offered hours again, in any order.
@@ -48,7 +48,7 @@ extension LedgerCore {
     for sale in byHand.takeDueSales(now: now) {
       let mayHaveLostLease = accounts.policy.hasWorker && predatesRestore(sale)
       guard leases.lease(sale.trade) == nil, !mayHaveLostLease, let charge = accounts.charge(of: sale),
-        charge.record.reading == nil, charge.record.agreedEnd == nil, charge.record.providerClaim == nil
+        charge.record.reading == nil, charge.record.agreedEnd == nil, charge.record.providerEndStatement == nil
       else { continue }
       // The buyer may have a cancellation that the restore has lost.
       guard !predatesRestore(sale) || !accounts.awaitsComparison(with: sale.terms.buyer) else {
@@ -73,7 +73,7 @@ extension LedgerCore {
       // A stranger's debt counts against the budget for all strangers.
       guard now < sale.terms.end + MoneyPolicy.strangerMemoryMilliseconds else { return }
       post(.booked(Booking(past: sale, record: charge.record, notes: nil, rules)), now: now, into: &effects)
-    } else if isTimely, let claim = charge.record.renterClaim {
+    } else if isTimely, let claim = charge.record.renterEndStatement {
       let agreed = claim.countersigned(by: accounts.identity, as: .provider, network: accounts.network)
       add(charge.adding { $0.insert(agreed) }, now: now, into: &effects)
     }
@@ -107,8 +107,8 @@ extension LedgerCore {
       throw .cannotSign(
         "trade \(sale.trade.short()) has no bill to confirm; its provider sends one when its hours are over")
     }
-    let openMicros = journal.claim(for: charge)
-    guard let bill = charge.record.claimedReading, openMicros > 0 else { return }
+    let openMicros = journal.unconfirmedMicros(of: charge)
+    guard let bill = charge.record.unconfirmedReading, openMicros > 0 else { return }
     guard !accounts.waitingPayments.contains(where: { $0.kind == .correction && $0.payer == provider }) else {
       throw .cannotSign("\(provider.short()) has not signed your correction yet, which may be for the same hours")
     }

@@ -97,14 +97,14 @@ extension AccountCore {
   mutating func updateCover(of node: NodeID, now: Timestamp) {
     guard let journal = accounts[node]?.journal, !journal.channels.channels.isEmpty else { return }
     let agreed = journal.agreed
-    let claims = journal.runningClaims
+    let claims = journal.runningUnconfirmed
     let pending = pendingClaimMicros(with: node)
     // What this node has paid ahead comes back the way that it went, so no voucher is due for it.
     let paid = Advances.paid(in: journal, unknownMicros: 0)
     let ownAdvance = paid.inChannelsMicros + max(paid.keptMicros, accounts[node]?.ownPrepaymentMicros ?? 0)
     // The other node keeps proceeds back for the leases that this one has bought from it.
     let keptProceeds = min(journal.bookedMicros, agreed.receivable)
-    let usedAdvance = journal.ours.surplus(usedBy: journal.claimed.bought)
+    let usedAdvance = journal.ours.surplus(usedBy: journal.unconfirmed.bought)
     let owed = agreed.net + claims.sold - ownAdvance - usedAdvance - keptProceeds - pending.incoming
     accounts[node]?.arrears.note(
       paidMicros: agreed.received, owedMicros: owed, isPaused: journal.creditPauses.sold > 0, now: now)

@@ -22,11 +22,11 @@ struct Advances {
 
   /// The advances that this node has received.
   static func received(in journal: Journal) -> Advances {
-    let onItsWay = journal.claimed.paid
+    let onItsWay = journal.unconfirmed.paid
     // Purchases and proceeds are paid out. They do not undo what the other node has paid.
     let ownDebt = max(0, journal.ours.debt - onItsWay)
     let surplus = -journal.creditGiven - onItsWay - ownDebt
-    let billed = journal.theirs.charged + journal.claimed.sold
+    let billed = journal.theirs.charged + journal.unconfirmed.sold
     return Advances(min(surplus, journal.theirs.sent), billedMicros: billed, in: journal.channels, isIncoming: true)
   }
 
@@ -35,7 +35,7 @@ struct Advances {
   /// - Parameter unknownMicros: what the other node may have earned beyond what the journal shows.
   static func paid(in journal: Journal, unknownMicros: Int64) -> Advances {
     let surplus = -journal.creditTaken - unknownMicros - journal.theirs.debt
-    let billed = journal.ours.charged + journal.claimed.bought
+    let billed = journal.ours.charged + journal.unconfirmed.bought
     return Advances(min(surplus, journal.ours.sent), billedMicros: billed, in: journal.channels, isIncoming: false)
   }
 

@@ -119,7 +119,7 @@ extension AccountCore {
     let debt = dues.payableMicros
     let paidAhead = max(0, agreed.net - dues.paidAdvances.inClosingChannelsMicros)
     rental.owedMicros = debt > 0 ? min(debt, dues.allowanceOfNewChannels) : -paidAhead
-    rental.claimedMicros = journal.claimed.bought
+    rental.claimedMicros = journal.unconfirmed.bought
     rental.bookedMicros = lightningStatus.isPaying(account.node) ? 0 : journal.bookedMicros
     if account.hasClaims {
       rental.terms = account.record.conditions[account.node]?.statement.deposits

@@ -11,7 +11,7 @@ extension Journal {
 
   /// A renter that admits a debt by a correction settles the provider's claims for leases that were over by then, the
   /// oldest first. Otherwise the same time would count twice.
-  mutating func settleClaims() {
+  mutating func settleUnconfirmedCharges() {
     let allocation = allocateCorrections(toSold: true).merging(allocateCorrections(toSold: false), uniquingKeysWith: +)
     for trade in Set(settled.keys).union(allocation.keys) where settled[trade] != allocation[trade] {
       repost(trade) { $0.settled[trade] = allocation[trade] }
@@ -50,7 +50,7 @@ extension Journal {
   /// a bill, or the admission of an earlier one would settle the bill of a later one.
   private func admissibleDebts(ofSales: Bool) -> [(charge: Charge, micros: Int64)] {
     let claimed = unsigned.compactMap { charges[$0] }.filter { isSold($0) == ofSales }
-    var debts = claimed.map { (charge: $0, micros: unwaivedClaim(for: $0)) }
+    var debts = claimed.map { (charge: $0, micros: unwaivedUnconfirmedMicros(for: $0)) }
     if claimed.contains(where: \.isByHand) {
       let unbilled = charges.values.filter { isSold($0) == ofSales && $0.record == LeaseRecord() }
       debts += unbilled.map { ($0, $0.sale.terms.total.micros) }
@@ -59,8 +59,8 @@ extension Journal {
   }
 
   /// The leases for which the provider still claims something, the oldest first.
-  public var openClaims: [Charge] {
-    unsigned.compactMap { charges[$0] }.filter { claim(for: $0) > 0 }
+  public var unconfirmedCharges: [Charge] {
+    unsigned.compactMap { charges[$0] }.filter { unconfirmedMicros(of: $0) > 0 }
       .sorted { ($0.stopTime, $0.sale.trade) < ($1.stopTime, $1.sale.trade) }
   }
 }

@@ -75,12 +75,12 @@ public struct Journal: Sendable {
 
   private var agreedTotals = RunningTotals()
   private var refundTotals = RunningTotals()
-  private var claimedTotals = RunningTotals()
+  private var unconfirmedTotals = RunningTotals()
   private var bookedTotal: Int128 = 0
   private var soldAheadTotal: Int128 = 0
   /// The trades without a lease that are not over. They stay out of the sums above, for which wallets pay ahead.
   private var bookedByHand = RunningTotals()
-  private var claimedByHand = RunningTotals()
+  private var unconfirmedByHand = RunningTotals()
   /// The ends of the windows that are not over. Conduct and bookings change when they pass.
   private var windows = Schedule<TradeID>()
   private var clock = Timestamp.zero
@@ -107,7 +107,7 @@ public struct Journal: Sendable {
     Position(agreed.mirrored, refunds: refundTotals.balance().mirrored, lightningMicros: lightning.receivedMicros)
   }
   /// What only one has signed, without the claims that are settled or waived.
-  public var claimed: Balance { claimedTotals.balance() }
+  public var unconfirmed: Balance { unconfirmedTotals.balance() }
   /// What this node's open leases with the other node will still cost it.
   public var bookedMicros: Int64 { Int64(jsonClamping: bookedTotal) }
 
@@ -120,15 +120,15 @@ public struct Journal: Sendable {
     return (soldAheadMicros + byHand.sold, bookedMicros + byHand.bought)
   }
   /// What the other node has billed for hours that it delivered by hand, and this node's owner has not confirmed.
-  public var unconfirmedByHandMicros: Int64 { claimedByHand.balance().bought }
+  public var unconfirmedByHandMicros: Int64 { unconfirmedByHand.balance().bought }
   /// What each of the two has paid beyond its rent.
   public var paidAhead: (ours: Int64, theirs: Int64) {
     (max(0, min(agreed.net, -ours.rent.due)), max(0, min(-agreed.net, -theirs.rent.due)))
   }
   /// What counts against the other node's limit. Claims do, or a renter that signs nothing would never reach it.
-  public var creditGiven: Int64 { agreed.net + claimed.sold }
+  public var creditGiven: Int64 { agreed.net + unconfirmed.sold }
   /// What counts against this node's limit with the other.
-  public var creditTaken: Int64 { claimed.bought - agreed.net }
+  public var creditTaken: Int64 { unconfirmed.bought - agreed.net }
 
   /// Whether this node is the provider of a trade.
   public func isSold(_ charge: Charge) -> Bool { ownKeys.contains(charge.sale.terms.provider) }
@@ -148,17 +148,19 @@ public struct Journal: Sendable {
   }
 
   /// What the provider still claims for a lease beyond the agreed reading, in micro-units.
-  public func claim(for charge: Charge) -> Int64 {
-    max(0, unwaivedClaim(for: charge) - settled[charge.sale.trade, default: 0])
+  public func unconfirmedMicros(of charge: Charge) -> Int64 {
+    max(0, unwaivedUnconfirmedMicros(for: charge) - settled[charge.sale.trade, default: 0])
   }
 
   /// All that a lease has been billed, whether or not its renter has signed for it. Every figure for a lease is this one.
-  public func bill(for charge: Charge) -> Int64 { cost(of: charge) + claim(for: charge) }
+  public func bill(for charge: Charge) -> Int64 { cost(of: charge) + unconfirmedMicros(of: charge) }
 
   /// What is claimed for the leases that are not over.
-  var runningClaims: (sold: Int64, bought: Int64) {
+  var runningUnconfirmed: (sold: Int64, bought: Int64) {
     let running = unsigned.compactMap { charges[$0] }.filter { !isOver($0) }
-    return (running.filter(isSold).sum(claim(for:)), running.filter { !isSold($0) }.sum(claim(for:)))
+    return (
+      running.filter(isSold).sum(unconfirmedMicros(of:)), running.filter { !isSold($0) }.sum(unconfirmedMicros(of:))
+    )
   }
 
   /// What a trade will still come to.
@@ -171,7 +173,7 @@ public struct Journal: Sendable {
     charge.record.hasEnd || charge.isByHand || charge.sale.terms.end <= clock
   }
 
-  func unwaivedClaim(for charge: Charge) -> Int64 {
+  func unwaivedUnconfirmedMicros(for charge: Charge) -> Int64 {
     max(0, charge.billedMicros - charge.agreedMicros - waived[charge.sale.trade, default: 0])
   }
 
@@ -191,13 +193,13 @@ public struct Journal: Sendable {
       if merged.billedMicros > merged.agreedMicros { unsigned.insert(trade) } else { unsigned.remove(trade) }
       if merged.isLease, !isSold(merged) { latestRentalEnd = max(latestRentalEnd, merged.sale.terms.end) }
       if merged.sale.terms.end > clock { windows.set(trade, to: merged.sale.terms.end) }
-      if tookCorrections || mayTakeCorrections(trade) { settleClaims() }
+      if tookCorrections || mayTakeCorrections(trade) { settleUnconfirmedCharges() }
     case .payment(let signed):
       post(signed)
     case .waiver(let signed):
       let trade = signed.statement.trade
       repost(trade) { $0.waived[trade] = max($0.waived[trade, default: 0], signed.statement.micros) }
-      if latestCorrection != nil { settleClaims() }
+      if latestCorrection != nil { settleUnconfirmedCharges() }
     case .invoice(let signed):
       invoices[entry.key] = signed.statement
     case .voucher(let signed):
@@ -241,7 +243,7 @@ public struct Journal: Sendable {
     guard isCorrection || corrections[key] != nil else { return }
     corrections[key] = isCorrection ? payment : nil
     latestCorrection = max(latestCorrection ?? .zero, payment.time)
-    settleClaims()
+    settleUnconfirmedCharges()
   }
 
   /// Lets the windows pass that have ended by `now`.
@@ -281,7 +283,7 @@ public struct Journal: Sendable {
     if posting.isAgreed {
       agreedTotals.add(sign * posting.micros, to: posting.column)
     } else {
-      claimedTotals.add(sign * posting.micros, to: posting.column)
+      unconfirmedTotals.add(sign * posting.micros, to: posting.column)
     }
   }
 
@@ -291,9 +293,9 @@ public struct Journal: Sendable {
     guard charge.isBilled else {
       return bookedByHand.add(sign * remainingMicros(of: charge), to: isSold ? .sold : .bought)
     }
-    let claim = claim(for: charge)
-    apply(Posting(column: isSold ? .sold : .bought, isAgreed: false, micros: claim), sign: sign)
-    if charge.isByHand { claimedByHand.add(sign * claim, to: isSold ? .sold : .bought) }
+    let unconfirmed = unconfirmedMicros(of: charge)
+    apply(Posting(column: isSold ? .sold : .bought, isAgreed: false, micros: unconfirmed), sign: sign)
+    if charge.isByHand { unconfirmedByHand.add(sign * unconfirmed, to: isSold ? .sold : .bought) }
     if isSold { soldMicrosByOffer[charge.sale.terms.offer, default: 0] += sign * charge.agreedMicros }
 
     let withheld = withheldMicros[charge.sale.trade]
@@ -308,7 +310,7 @@ public struct Journal: Sendable {
     }
     if let blame = charge.blame(of: isSold ? .renter : .provider) {
       if blame.isAgreed { conduct.broken += Int(sign) } else { conduct.accused += Int(sign) }
-    } else if charge.agreedMicros > 0, claim == 0 {
+    } else if charge.agreedMicros > 0, unconfirmed == 0 {
       conduct.kept += Int(sign)
     } else if !isSold, charge.record == LeaseRecord(), withheld ?? 0 == 0 {
       // A provider that never shows up leaves no end, only a receipt without a reading.

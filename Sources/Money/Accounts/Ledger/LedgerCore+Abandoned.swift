@@ -7,7 +7,7 @@ import Settlement
 extension LedgerCore {
   /// The live leases that this node has ended for that reason.
   public var abandonedRentals: [LeaseView] {
-    liveLeasesWithFormerKeys(as: .renter).filter { $0.record.renterClaim?.end.reason == .notPrepared }
+    liveLeasesWithFormerKeys(as: .renter).filter { $0.record.renterEndStatement?.end.reason == .notPrepared }
   }
 
   func hasReplacedKey(_ node: NodeID) -> Bool { accounts.presentKey(of: node) != node }

@@ -47,9 +47,9 @@ extension LedgerCore {
     guard hasStarted else { return }
     let isRecovering = accounts.isRecovering(now: now)
     if isRecovering {
-      let mayLackClaims = accounts.mayLackClaims(now: now)
+      let mayLackEndStatements = accounts.mayLackEndStatements(now: now)
       for lease in leases.leases
-      where lease.encumbrance.isIncomplete != (mayLackClaims && accounts.awaitsRenter(of: lease.sale)) {
+      where lease.encumbrance.isIncomplete != (mayLackEndStatements && accounts.awaitsRenter(of: lease.sale)) {
         encumber(lease, now: now, into: &effects)
       }
     }

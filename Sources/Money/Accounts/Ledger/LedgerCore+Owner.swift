@@ -75,10 +75,10 @@ extension LedgerCore {
   }
 
   /// What the provider still claims for a lease, counting a reading that is not on disk yet.
-  public func claim(for lease: LeaseView) -> Int64 {
+  public func unconfirmedMicros(of lease: LeaseView) -> Int64 {
     guard let receipt = receipts[lease.sale.trade] else { return 0 }
     let journal = accounts.journal(of: lease.sale.node(lease.own.other))
-    return journal.claim(for: Charge(lease.sale, receipt: receipt, record: lease.record))
+    return journal.unconfirmedMicros(of: Charge(lease.sale, receipt: receipt, record: lease.record))
   }
 
   /// What has to be finished before the node's key is replaced.

@@ -148,7 +148,7 @@ extension LedgerCore {
     let wasUncompared = accounts.restore != nil && leases.lease(message.trade)?.isRestored == true
     post(.received(message, from: node), now: now, into: &effects)
     guard wasUncompared, let sale = sales[message.trade], sale.terms.buyer == own else { return }
-    for next in [sale] + liveSales.filter(sale.canGoOn) { ensureSetup(of: next, now: now, into: &effects) }
+    for next in [sale] + liveSales.filter(sale.canContinue) { ensureSetup(of: next, now: now, into: &effects) }
   }
 
   private mutating func ensureSetup(of sale: Sale, now: Timestamp, into effects: inout [LedgerEffect]) {

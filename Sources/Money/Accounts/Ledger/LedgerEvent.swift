@@ -36,7 +36,7 @@ public enum LedgerEvent: Sendable {
   case asked(NodeID, opens: Bool)
   /// A bid buys the hours after a lease, or with nil a new machine. It has left the book by `expiry`.
   case extends(OrderID, lease: TradeID?, expiry: Timestamp)
-  /// An own offer sells on the hours of a purchase that is delivered by hand.
+  /// One of our offers sells on the hours of a purchase that is delivered by hand.
   case sublet(OrderID, of: TradeID)
   /// The feeds say that another node's key has taken over from an earlier one.
   case handedOver(from: NodeID, to: NodeID)

@@ -52,7 +52,7 @@ public struct RestoreReview {
   /// Whether a lease has its machine's files, and its renter has not given them up.
   private func hasFiles(_ lease: LeaseView) -> Bool {
     guard lease.state(now: time).isOver else { return true }
-    let wasLeft = lease.record.renterClaim != nil || lease.record.agreedEnd?.end.fault == .renter
+    let wasLeft = lease.record.renterEndStatement != nil || lease.record.agreedEnd?.end.fault == .renter
     return !wasLeft && time < lease.fetchEnd && !lease.areFilesGone && leases.successor(of: lease.sale) == nil
   }
 }

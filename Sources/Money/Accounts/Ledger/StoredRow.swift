@@ -38,7 +38,7 @@ public struct StoredRow: Hashable, Sendable {
     case routingFee
     /// A note of the last trade from before this node billed what it delivers by hand.
     case lastUnbilledTrade
-    /// A note of the trade whose hours an own offer sells on, by the offer.
+    /// A note of the trade whose hours one of our offers sells on, by the offer.
     case sublet
     /// A note of how much the owner has released for payout in all, by the other node.
     case releasedPayouts

@@ -67,8 +67,10 @@ public struct LightningPlan: Sendable {
     let sellsAsPaid = account.lightning.heard?.terms?.sellsAsPaid ?? true
     let journal = account.journal
     guard sellsAsPaid || trustedMicros >= totalMicros else { throw .wholePriceFirst }
-    let unsigned = journal.openClaims.filter { !journal.isSold($0) && !journal.openPurchases.contains($0.sale.trade) }
+    let unsigned = journal.unconfirmedCharges.filter {
+      !journal.isSold($0) && !journal.openPurchases.contains($0.sale.trade)
+    }
     // A prepayment is topped up when half of it is left, so the provider may take some of that half.
-    guard unsigned.sum(journal.claim(for:)) <= trustedMicros / 4 else { throw .unconfirmedTime }
+    guard unsigned.sum(journal.unconfirmedMicros(of:)) <= trustedMicros / 4 else { throw .unconfirmedTime }
   }
 }

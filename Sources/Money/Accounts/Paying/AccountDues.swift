@@ -19,7 +19,7 @@ struct AccountDues {
 
   private var journal: Journal { account.journal }
   /// The payments that one of the two nodes has not signed yet.
-  private var onItsWayMicros: Int64 { journal.claimed.paid + account.reservedMicros }
+  private var onItsWayMicros: Int64 { journal.unconfirmed.paid + account.reservedMicros }
 
   // MARK: Debts
 
@@ -45,7 +45,7 @@ struct AccountDues {
     // An uncollected advance goes back through its own channel.
     let received = Advances.received(in: journal)
     let held = received.inChannelsMicros
-    let used = theirs.surplus(usedBy: journal.claimed.sold)
+    let used = theirs.surplus(usedBy: journal.unconfirmed.sold)
     let onItsWay = onItsWayMicros
     let owed = advanceMicros - agreed.net - onItsWay - held - used
     guard account.hasClaims, agreed.payable > 0 || agreed.sold > 0 else { return max(0, owed) }
@@ -108,7 +108,7 @@ struct AccountDues {
   /// What a restored node may owe a provider that has not returned the account yet. Lost vouchers may have paid it.
   var possibleDebtMicros: Int64 { doubt == .notCompared ? max(0, journal.creditTaken + unknownCostMicros) : 0 }
 
-  /// The most that the readings which a restore has lost can add. The own feed still lists the trades.
+  /// The most that the readings which a restore has lost can add. Our feed still lists the trades.
   private var unknownCostMicros: Int64 {
     guard let restore, doubt == .notCompared else { return 0 }
     let affected = journal.charges.values.filter { charge in

@@ -27,7 +27,7 @@ extension LedgerCore {
     }
     guard let ceiling = lease.costCeilingMicros(now: now) else { return PurchaseCost(micros: billed, isFinal: true) }
     // A budget shows the same figure as the rental, but keeps following it for as long as a reading can still come.
-    let isBilled = hasLastBill(lease, now: now) && !lease.awaitsClaims(now: now)
+    let isBilled = hasLastBill(lease, now: now) && !lease.awaitsEndStatements(now: now)
     return PurchaseCost(micros: isBilled ? billed : max(billed, ceiling), isFinal: false)
   }
 

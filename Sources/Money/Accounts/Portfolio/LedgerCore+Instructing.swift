@@ -50,11 +50,11 @@ extension AccountCore {
     // A refund that is under way will not be there to pay the charge.
     let owed = lightningStatus.returningMicros(from: provider) - journal.agreed.net
     let risk = journal.creditTaken + ResaleRisk(of: own, at: provider, in: self, nil, now: now).undiscountedMicros
-    guard max(owed, risk - limit) > journal.claimed.paid else { return nil }
+    guard max(owed, risk - limit) > journal.unconfirmed.paid else { return nil }
 
     let advance = (journal.claimPostings[key]?.statement.micros ?? 0) - owed
-    let neededByLeases = journal.bookedMicros + journal.claimed.bought - limit
-    let payable = owed + max(0, min(advance, neededByLeases)) - journal.claimed.paid
+    let neededByLeases = journal.bookedMicros + journal.unconfirmed.bought - limit
+    let payable = owed + max(0, min(advance, neededByLeases)) - journal.unconfirmed.paid
     return payable > 0 ? payable : nil
   }
 
@@ -94,7 +94,7 @@ extension AccountCore {
     let node = presentKey(of: payee)
     let journal = journal(of: node)
     let payout = payoutsByHand.first { $0.node == node }
-    let onItsWay = journal.claimed.paid + (accounts[node]?.reservedMicros ?? 0)
+    let onItsWay = journal.unconfirmed.paid + (accounts[node]?.reservedMicros ?? 0)
     let owed = payout?.micros ?? -journal.agreed.net - onItsWay
     return claims.openClaims(with: node).compactMap { payableMicros(for: $0, now: now) }.reduce(owed, max)
   }

@@ -37,7 +37,7 @@ extension AccountCore {
   }
 
   /// Whether this node was restored, and its renters may hold claims that it has lost.
-  func mayLackClaims(now: Timestamp) -> Bool {
+  func mayLackEndStatements(now: Timestamp) -> Bool {
     guard let restore, now < restore.time + Self.claimRecoveryMilliseconds else { return false }
     return isFeedRecovering || !hasAllClaims(now: now)
   }

@@ -55,7 +55,7 @@ struct ClaimOutlook {
   /// What the claims on a lease mean for it.
   func encumbrance(of sale: Sale, now: Timestamp) -> Encumbrance {
     var encumbrance = Encumbrance()
-    encumbrance.isIncomplete = accounts.awaitsRenter(of: sale) && accounts.mayLackClaims(now: now)
+    encumbrance.isIncomplete = accounts.awaitsRenter(of: sale) && accounts.mayLackEndStatements(now: now)
     for file in accounts.claims(on: sale) {
       let isProvider = accounts.provides(file.claim)
       var status = file.status

@@ -70,7 +70,7 @@ extension LedgerCore {
   private func add(_ part: Rental.Part, from journal: Journal, to bill: inout RentalBill, now: Timestamp) {
     let terms = part.sale.terms
     let charge = journal.charges[part.trade]
-    let claimedMicros = charge.map(journal.claim(for:)) ?? 0
+    let claimedMicros = charge.map(journal.unconfirmedMicros(of:)) ?? 0
     let billedMicros = charge.map(journal.bill(for:)) ?? 0
     let cost: PurchaseCost
     if accounts.ownKeys.contains(terms.provider) {

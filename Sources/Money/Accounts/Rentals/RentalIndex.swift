@@ -20,7 +20,7 @@ struct RentalIndex: Sendable {
 
   /// Adds an extension to the rental of the lease that it continues. After a restore, it may bring extensions of its own.
   mutating func join(_ next: Sale, after former: Sale) {
-    guard rentalID(of: next.trade) == next.trade, former.canGoOn(in: next) else { return }
+    guard rentalID(of: next.trade) == next.trade, former.canContinue(in: next) else { return }
     let rental = rentalID(of: former.trade)
     let joining = salesByRental.removeValue(forKey: next.trade) ?? [next]
     var sales = salesByRental.removeValue(forKey: rental) ?? [former]

@@ -79,6 +79,6 @@ extension Journal {
   /// Whether either owner may still owe the other. What this node has paid ahead does not count.
   var hasUnpaidBalance: Bool {
     let isOwed = agreed.net > 0 && (agreed.sold > 0 || agreed.receivable > 0)
-    return isOwed || agreed.net < claimed.bought
+    return isOwed || agreed.net < unconfirmed.bought
   }
 }

@@ -85,7 +85,7 @@ extension AccountCore {
   /// The claims against a node that this one can waive: those of leases that are over, the oldest first.
   public func waivableClaims(against node: NodeID, now: Timestamp) -> [Charge] {
     let journal = journal(of: node)
-    return journal.openClaims.filter { journal.isSold($0) && ($0.record.hasEnd || $0.sale.terms.end <= now) }
+    return journal.unconfirmedCharges.filter { journal.isSold($0) && ($0.record.hasEnd || $0.sale.terms.end <= now) }
   }
 
   /// Gives up what is claimed for a lease.
@@ -99,7 +99,7 @@ extension AccountCore {
     }
     // Only the open part is waived. What a correction has settled must not become free for another claim.
     let waived = accounts[node]?.journal.waived[trade] ?? 0
-    let micros = min(waived + journal(of: node).claim(for: charge), Payment.amounts.upperBound)
+    let micros = min(waived + journal(of: node).unconfirmedMicros(of: charge), Payment.amounts.upperBound)
     let waiver = Waiver(trade: trade, renter: node, micros: micros, time: now)
     add(.waiver(waiver.signed(by: identity, network: network)), to: node, now: now, into: &effects)
   }

@@ -17,7 +17,7 @@ struct Disclosure {
     let isBlocked = !policy.blocked.isDisjoint(with: account.keys)
     self.policy = policy
     mayPay = owesMoney || (!isBlocked && (isCustomer || isNamed || admission == .coveredOnly))
-    isSupplier = agreed.bought > 0 || journal.claimed.bought > 0 || journal.booked.bought > 0
+    isSupplier = agreed.bought > 0 || journal.unconfirmed.bought > 0 || journal.booked.bought > 0
     isTradingPartner = !journal.charges.isEmpty || !journal.claimPostings.isEmpty
   }
 

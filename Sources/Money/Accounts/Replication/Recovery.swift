@@ -15,7 +15,7 @@ public enum Doubt: Hashable, Sendable {
 /// What is known of how complete an account is after a restore.
 ///
 /// The other node cannot add anything that this one has not signed, but it can leave things out. The only independent
-/// record is the own feed, which lists the trades. So a trade without its readings keeps the account in doubt.
+/// record is our feed, which lists the trades. So a trade without its readings keeps the account in doubt.
 struct Recovery: Sendable {
   /// What has happened since the restore. A later stage replaces an earlier one.
   enum Stage: UInt8, Comparable, CaseIterable, Sendable {

@@ -15,7 +15,7 @@ extension Journal {
     let trades = charges.compactMap { $1.isBilled && provider(of: $1) == seller ? $0 : nil }
     let leases = trades.sorted().lazy.compactMap { charges[$0] }
     let adjustments = attributedCorrections(rules).filter { $0.seller == seller }
-    return Array(leases.map { SalesEntry(.lease($0), claimedMicros: claim(for: $0)) })
+    return Array(leases.map { SalesEntry(.lease($0), claimedMicros: unconfirmedMicros(of: $0)) })
       + adjustments.map { SalesEntry($0.source) } + claimSales(by: seller, claims: claims)
   }
 
@@ -61,7 +61,7 @@ extension Journal {
 
   /// What a trade has delivered, or may have, beyond its agreed reading.
   func uncoveredMicros(of charge: Charge) -> Int64 {
-    charge.isBilled ? unwaivedClaim(for: charge) : charge.sale.terms.total.micros
+    charge.isBilled ? unwaivedUnconfirmedMicros(for: charge) : charge.sale.terms.total.micros
   }
 
   /// Decides whose sales each correction belongs to.

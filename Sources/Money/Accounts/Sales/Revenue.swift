@@ -212,10 +212,10 @@ extension Journal {
     switch seller {
     case .own:
       let paidAhead = max(0, sums.paid - sums.bought - sums.payable)
-      return sums.net - min(bookedMicros + claimed.bought, paidAhead)
+      return sums.net - min(bookedMicros + unconfirmed.bought, paidAhead)
     case .other:
       let paidAhead = max(0, sums.received - sums.sold - sums.receivable)
-      return -sums.net - min(soldAheadMicros + claimed.sold, paidAhead)
+      return -sums.net - min(soldAheadMicros + unconfirmed.sold, paidAhead)
     }
   }
 }

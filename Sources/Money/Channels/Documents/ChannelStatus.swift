@@ -44,7 +44,7 @@ public struct ChannelState: Hashable, Codable, Sendable {
 }
 
 /// A transaction in which this node has redeemed a voucher.
-public struct ChannelClaim: Hashable, Codable, Sendable {
+public struct VoucherCollection: Hashable, Codable, Sendable {
   /// The transaction's hash.
   public let transaction: Word
   /// By how much it raised the claimed total.
@@ -69,15 +69,17 @@ public struct ChannelStatus: Hashable, Sendable {
   /// When the state was last seen to change.
   public let changedAt: Timestamp
   /// This node's claims, the oldest first.
-  public var claims: [ChannelClaim]
+  public var collections: [VoucherCollection]
 
   /// A channel's status.
-  public init(id: ChannelID, state: ChannelState, isRetired: Bool, changedAt: Timestamp, claims: [ChannelClaim] = []) {
+  public init(
+    id: ChannelID, state: ChannelState, isRetired: Bool, changedAt: Timestamp, claims: [VoucherCollection] = []
+  ) {
     self.id = id
     self.state = state
     self.isRetired = isRetired
     self.changedAt = changedAt
-    self.claims = claims
+    self.collections = claims
   }
 
   /// Whether the channel has been empty for so long that it need not be watched.
@@ -98,7 +100,7 @@ extension ChannelStatus: WireCoded {
     wire.withdrawalMs = state.withdrawal?.time.wire ?? 0
     wire.isRetired = isRetired
     wire.changedMs = changedAt.wire
-    wire.claims = claims.map(\.wire)
+    wire.claims = collections.map(\.wire)
     return wire
   }
 
@@ -113,11 +115,11 @@ extension ChannelStatus: WireCoded {
       withdrawal: withdrawalTime.map { ChannelState.Withdrawal(micros: withdrawalMicros, time: $0) })
     isRetired = wire.isRetired
     changedAt = try Field.time(wire.changedMs, "changed_ms")
-    claims = try wire.claims.map(ChannelClaim.init(wire:))
+    collections = try wire.claims.map(VoucherCollection.init(wire:))
   }
 }
 
-extension ChannelClaim {
+extension VoucherCollection {
   fileprivate var wire: WireChannelClaim {
     var wire = WireChannelClaim()
     wire.transaction = .init(transaction.bytes)

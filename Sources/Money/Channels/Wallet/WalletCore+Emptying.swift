@@ -12,7 +12,7 @@ extension WalletCore {
     guard let destination else { return [] }
     if snapshot.tokenMicros > 0 { return [.transfer(destination, micros: snapshot.tokenMicros)] }
     // Claims have deadlines, so they keep all the gas.
-    guard !hasUnclaimedChannel, !isSearching else { return [] }
+    guard !hasUncollectedChannel, !isSearching else { return [] }
     let transactions = isWaitingForMoney(demand) ? Self.waitingReserve : Self.finalReserve
     let reserve = transactions * typicalCost(feePerGas: marketFees(snapshot).maximum, snapshot)
     return snapshot.gasBalance > 2 * reserve ? [.gasTransfer(destination, snapshot.gasBalance - reserve)] : []
@@ -21,10 +21,10 @@ extension WalletCore {
   /// Whether there is nothing left to send, and nothing more will come.
   public func isEmptied(_ demand: WalletDemand) -> Bool {
     guard let snapshot, destination != nil, !hasTransactionInFlight, !isSearching else { return false }
-    return !hasUnclaimedChannel && !isWaitingForMoney(demand) && transfers(demand, snapshot).isEmpty
+    return !hasUncollectedChannel && !isWaitingForMoney(demand) && transfers(demand, snapshot).isEmpty
   }
 
-  private var hasUnclaimedChannel: Bool { memory.channels.contains { $0.isIncoming && $0.state?.isEmpty != true } }
+  private var hasUncollectedChannel: Bool { memory.channels.contains { $0.isIncoming && $0.state?.isEmpty != true } }
 
   private func isWaitingForMoney(_ demand: WalletDemand) -> Bool {
     if successor == nil, demand.awaitsHandover { return true }

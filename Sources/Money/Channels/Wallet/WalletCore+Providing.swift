@@ -64,24 +64,24 @@ extension WalletCore {
   {
     guard let state = record.state else { return false }
     let cost = typicalCostMicros
-    let sinceLastClaim = record.claimedAt.map { chainTime - $0 } ?? now - record.watchedSince
+    let sinceLastCollection = record.claimedAt.map { chainTime - $0 } ?? now - record.watchedSince
     if state.withdrawal != nil || record.isRetired {
       // Each reading earns a little more of an advance, and claiming every time would spend it on gas.
       let hasTime = chainTime + Self.closingIntervalMilliseconds < record.withdrawalDeadline ?? .maximum
       let isStillEarning = use.hasOpenLease && use.advanceMicros > 0
-      if isStillEarning, hasTime { return sinceLastClaim >= Self.closingIntervalMilliseconds }
+      if isStillEarning, hasTime { return sinceLastCollection >= Self.closingIntervalMilliseconds }
       let isFirst = record.claimedAt.map { $0 < state.withdrawal?.time ?? .maximum } ?? true
-      return isFirst || added >= cost || sinceLastClaim >= Self.closingIntervalMilliseconds
+      return isFirst || added >= cost || sinceLastCollection >= Self.closingIntervalMilliseconds
     }
     // The renter of a channel that is spent has nothing to take back, so no notice will come.
     let isSpent = state.claimedMicros + added == state.balanceMicros
     if isSpent, !use.hasOpenLease { return true }
-    if sinceLastClaim >= Self.longestIntervalMilliseconds, added > cost { return true }
-    let isPausing = use.hasOpenLease && sinceLastClaim < Self.busyIntervalMilliseconds
+    if sinceLastCollection >= Self.longestIntervalMilliseconds, added > cost { return true }
+    let isPausing = use.hasOpenLease && sinceLastCollection < Self.busyIntervalMilliseconds
     return !isPausing && added / Self.worthwhileMultiple >= cost
   }
 
-  /// The payouts that are due. Anybody can claim for a payout address, so a trifle is sent only after an own claim.
+  /// The payouts that are due. Anybody can claim for a payout address, so a trifle is sent only after one of our claims.
   func payouts(_ snapshot: ChainSnapshot) -> [WalletAction] {
     snapshot.unsettledMicros.sorted { $0.key < $1.key }.compactMap { payout, micros in
       let isWorthwhile = micros / Self.worthwhileMultiple >= typicalCostMicros

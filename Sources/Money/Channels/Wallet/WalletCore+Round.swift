@@ -13,7 +13,7 @@ public protocol WalletHost {
 /// One round of a wallet: read the chain, tell the ledger, and send at most one transaction. The node and the simulator
 /// both run it.
 extension WalletCore {
-  private static let claimsPerBatch = 10
+  private static let collectionsPerBatch = 10
 
   /// Runs a round. It may be cut short at any point.
   public mutating func runRound(on chain: some Chain, host: some WalletHost, now: Timestamp) {
@@ -57,7 +57,7 @@ extension WalletCore {
 
     // One bad claim would revert the whole batch.
     var batch: [Redemption] = []
-    for claim in claims where batch.count < Self.claimsPerBatch {
+    for claim in claims where batch.count < Self.collectionsPerBatch {
       if try simulate(call(for: claim, snapshot), on: chain, now: now) != nil { batch += claim.redemptions }
     }
     for action in (batch.isEmpty ? [] : [.claim(batch)]) + others {

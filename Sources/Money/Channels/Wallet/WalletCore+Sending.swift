@@ -139,11 +139,11 @@ extension WalletCore {
     guard !memory.transactions.contains(where: { $0.hash == transaction.hash }) else { return transaction }
 
     if case .deposit(let channel, _) = action { memory.watchOutgoing(channel, isOpenedHere: true, now: now) }
-    var claims: [ChannelID: ChannelClaim] = [:]
+    var claims: [ChannelID: VoucherCollection] = [:]
     for claim in action.redemptions {
       let channel = claim.voucher.channel
       memory.unsettled.insert(channel.terms.payout)
-      claims[channel.id] = ChannelClaim(
+      claims[channel.id] = VoucherCollection(
         transaction: transaction.hash, addedMicros: claim.addedMicros, totalMicros: claim.totalMicros, time: now)
     }
     let expectedFee = min(fees.maximum, snapshot.baseFee + fees.priority)

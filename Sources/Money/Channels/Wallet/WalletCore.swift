@@ -223,14 +223,14 @@ public struct WalletCore: Sendable {
   ///
   /// - Parameter isFresh: whether the chain has just been read. What the wallet only remembers may be from a backup.
   public func report(isFresh: Bool) -> WalletReport {
-    var claims: [ChannelID: [ChannelClaim]] = [:]
+    var claims: [ChannelID: [VoucherCollection]] = [:]
     for record in memory.transactions where record.state == .confirmed {
       for (id, claim) in record.claims { claims[id, default: []].append(claim) }
     }
     let channels = memory.channels.compactMap { record in
       record.status.map { status in
         var status = status
-        status.claims = claims[status.id] ?? []
+        status.collections = claims[status.id] ?? []
         return (channel: record.channel, status: status)
       }
     }

@@ -56,7 +56,7 @@ public struct WalletDemand: Sendable {
   public init(node: NodeID) { self.node = node }
 
   /// Adds hours that the node is about to buy.
-  public mutating func add(_ purchase: Purchase) {
+  public mutating func add(_ purchase: DepositedHours) {
     if !rentals.contains(where: { $0.provider == purchase.provider }) {
       rentals.append(ProviderDues(provider: purchase.provider, keys: [purchase.provider]))
       rentals.sort { $0.provider < $1.provider }
@@ -75,7 +75,7 @@ public struct WalletDemand: Sendable {
 }
 
 /// Hours that a node is about to buy from a provider that takes deposits.
-public struct Purchase: Hashable, Sendable {
+public struct DepositedHours: Hashable, Sendable {
   /// The provider's present key.
   public let provider: NodeID
   /// The terms in its profile.

@@ -127,5 +127,5 @@ public struct TransactionRecord: Equatable, Codable, Sendable {
   /// The channel into which it deposits.
   let funded: ChannelID?
   /// What it claims of each channel.
-  let claims: [ChannelID: ChannelClaim]
+  let claims: [ChannelID: VoucherCollection]
 }

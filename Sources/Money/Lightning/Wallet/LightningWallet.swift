@@ -47,11 +47,11 @@ public struct LightningWallet: Hashable, Sendable {
 
 /// Why a Lightning payment between two nodes is not being made.
 public enum LightningProblem: Error, Hashable, Sendable {
-  /// The own wallet is not answering.
+  /// Our wallet is not answering.
   case notAnswering
   /// The node has no recent rate of its own.
   case noRate
-  /// The own connection is only for receiving.
+  /// Our connection is only for receiving.
   case cannotPay
   /// The node was restored, and has not read the wallet's history or the account yet.
   case reconciling

@@ -10,7 +10,7 @@ extension AccountCore {
     let status = creditStatus(of: node)
     var document = AccountDocument(
       node: node.hex, currency: currency, agreed: BalanceDocument(journal.agreed),
-      claimed: BalanceDocument(journal.claimed), limitMicros: status.limitMicros, sells: status.sells,
+      claimed: BalanceDocument(journal.unconfirmed), limitMicros: status.limitMicros, sells: status.sells,
       buys: status.buys, leasesKept: journal.conduct.kept, leasesBroken: journal.conduct.broken,
       leasesAccused: journal.conduct.accused)
     document.bookedMicros = journal.bookedMicros

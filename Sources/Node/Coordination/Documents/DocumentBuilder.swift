@@ -6,7 +6,7 @@ import NodeCrypto
 package struct DocumentBuilder {
   package let core: NodeCore
   package let now: Timestamp
-  /// The tag of an own order.
+  /// The tag of one of our orders.
   package let tag: (OrderID) -> String?
   let profiles = DecodedProfiles()
 

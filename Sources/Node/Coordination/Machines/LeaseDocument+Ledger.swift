@@ -57,7 +57,7 @@ extension LeaseDocument {
     }
     isEarlyEndAssumed = lease.isEarlyEndAssumed ? true : nil
     extendedBy = ledger.leases.successor(of: lease.sale)?.sale.trade.hex
-    reading = ReadingDocument(lease, claimedMicros: ledger.claim(for: lease), isOver: isOver)
+    reading = ReadingDocument(lease, claimedMicros: ledger.unconfirmedMicros(of: lease), isOver: isOver)
     setup = lease.record.setup.map { LeaseSetupDocument($0.setup) }
     if ledger.leases.keepsFiles(of: lease, now: now) {
       if lease.areFilesGone { areFilesGone = true } else { fetchEndMs = lease.fetchEnd.milliseconds }
@@ -78,10 +78,11 @@ extension LeaseDocument.Ending {
   package init?(_ lease: LeaseView) {
     let record = lease.record
     guard let time = lease.endTime,
-      let signed = record.agreedEnd ?? record.claim(of: lease.own) ?? record.claim(of: lease.own.other)
+      let signed = record.agreedEnd ?? record.endStatement(of: lease.own) ?? record.endStatement(of: lease.own.other)
     else { return nil }
     // An end is agreed when one party takes the blame and the other countersigns.
-    let author: Leases.Party = signed.isAgreed ? signed.end.fault : signed.isSigned(by: .provider) ? .provider : .renter
+    let author: ProviderTerms.Party =
+      signed.isAgreed ? signed.end.fault : signed.isSigned(by: .provider) ? .provider : .renter
     let reason: Reason =
       switch signed.end.reason {
       case .renterAbsent: .renterAbsent
@@ -97,7 +98,7 @@ extension LeaseDocument.Ending {
 }
 
 extension LeaseDocument.Ending.Party {
-  fileprivate init(_ party: Leases.Party) { self = party == .provider ? .provider : .renter }
+  fileprivate init(_ party: ProviderTerms.Party) { self = party == .provider ? .provider : .renter }
 }
 
 extension LeaseState {

@@ -52,7 +52,7 @@ package struct Funding: Sendable {
 
 /// Time that the node is about to buy, with the method that pays for it.
 package enum PlannedPurchase: Hashable, Sendable {
-  case deposit(Purchase)
+  case deposit(DepositedHours)
   case lightning(provider: NodeID, [UnbilledTime])
 
   package var provider: NodeID {
@@ -73,7 +73,9 @@ extension UnbilledTime {
 
 extension [PlannedPurchase] {
   /// Those that need a deposit.
-  package var deposits: [Purchase] { compactMap { if case .deposit(let purchase) = $0 { purchase } else { nil } } }
+  package var deposits: [DepositedHours] {
+    compactMap { if case .deposit(let purchase) = $0 { purchase } else { nil } }
+  }
 
   /// Those that are paid by Lightning.
   package var prepayments: WantedTime {

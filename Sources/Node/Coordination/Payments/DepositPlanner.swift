@@ -22,12 +22,12 @@ package struct DepositPlanner: AutomaticPayment {
   }
 
   package func fundings(for wanted: WantedTime, in situation: PaymentSituation) -> [NodeID: Funding] {
-    let purchases = wanted.sorted { $0.key < $1.key }.compactMap { provider, time -> Purchase? in
+    let purchases = wanted.sorted { $0.key < $1.key }.compactMap { provider, time -> DepositedHours? in
       let terms = situation.market.profile(of: provider)?.profile.terms?.deposits
       guard let terms, terms.asset == wallet.asset, !situation.accounts.lightningStatus.isPaying(provider) else {
         return nil
       }
-      return Purchase(
+      return DepositedHours(
         provider: provider, terms: terms, micros: time.sum(\.micros),
         requiresCover: situation.admission(by: provider) == .coveredOnly,
         providerPaysGas: situation.accounts.paysGas(provider))
@@ -68,7 +68,7 @@ package struct DepositPlanner: AutomaticPayment {
 
 extension LedgerCore {
   /// The providers that have not acknowledged enough for some purchases, or have not got the latest voucher.
-  func providersLackingDeposits(for purchases: [Purchase], now: Timestamp) -> Set<NodeID> {
+  func providersLackingDeposits(for purchases: [DepositedHours], now: Timestamp) -> Set<NodeID> {
     guard !purchases.isEmpty else { return [] }
     var demand = walletDemand(now: now)
     for purchase in purchases { demand.add(purchase) }

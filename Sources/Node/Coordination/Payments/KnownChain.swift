@@ -51,7 +51,7 @@ extension KnownChain {
 }
 
 extension TransactionDocument {
-  package init(_ claim: ChannelClaim, chainID: Int64) {
+  package init(_ claim: VoucherCollection, chainID: Int64) {
     self.init(
       claim.transaction, kind: .claim, state: .confirmed, time: claim.time, micros: claim.addedMicros, chainID: chainID)
   }

@@ -19,7 +19,7 @@ package struct MonthlySpending: Sendable {
       $0.id != replaced && market.ownOffers.canStillSell($0.id, now: now)
     }
     openBidMicros = open.sum { $0.order.body.maximumCostMicros(in: market.genesis) }
-    let trades = market.ledger.latest(since: times.lowerBound) { trade in
+    let trades = market.tradeTable.latest(since: times.lowerBound) { trade in
       market.isOwn(trade.terms.buyer) && [.proposed, .held, .settled].contains(trade.state)
     }
     recentPurchases = trades.map(\.terms)

@@ -70,7 +70,7 @@ package struct PaymentPlanner {
 }
 
 extension NodeCore {
-  /// The own bids that wait in the book, the oldest first.
+  /// Our bids that wait in the book, the oldest first.
   package func restingBids(now: Timestamp) -> [(bid: Bid, isApart: Bool)] {
     book.orders(ownedBy: own).compactMap { state in
       let order = state.order

@@ -4,8 +4,8 @@ import Leases
 extension LedgerCore {
   /// The reading that a renter can sign by hand; nil if there is none, or if part of it is settled or waived.
   package func signableReading(of lease: LeaseView) -> Reading? {
-    guard let reading = lease.record.claimedReading?.reading else { return nil }
+    guard let reading = lease.record.unconfirmedReading?.reading else { return nil }
     let unsigned = lease.sale.micros(for: reading) - lease.sale.micros(for: lease.record.agreedReading?.reading)
-    return claim(for: lease) == unsigned ? reading : nil
+    return unconfirmedMicros(of: lease) == unsigned ? reading : nil
   }
 }

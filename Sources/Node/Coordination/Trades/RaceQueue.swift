@@ -39,7 +39,7 @@ package struct RaceQueue {
   }
 
   package init(for gpuClasses: Set<String>, in core: NodeCore, now: Timestamp) {
-    let recent = core.ledger.latest(Self.mostAttempts, since: now - Self.memoryMilliseconds + 1) { trade in
+    let recent = core.tradeTable.latest(Self.mostAttempts, since: now - Self.memoryMilliseconds + 1) { trade in
       gpuClasses.contains(trade.terms.gpuClass)
     }
     self.init(recent.compactMap(Attempt.init))

@@ -45,7 +45,7 @@ package struct SettlingTrades {
 
   package var isEmpty: Bool { candidates.isEmpty }
 
-  /// Notes the providers' profiles for the proposals in an own entry.
+  /// Notes the providers' profiles for the proposals in one of our entries.
   package mutating func noteProposals(in operations: [Operation], board: BulletinBoard) {
     for operation in operations {
       switch operation {
@@ -87,7 +87,7 @@ package struct SettlingTrades {
     var found: [NewTrade] = []
     var waiting: [TradeID] = []
     for id in candidates {
-      guard let trade = core.ledger[id], trade.isSettled(withOneOf: keys) else { continue }
+      guard let trade = core.tradeTable[id], trade.isSettled(withOneOf: keys) else { continue }
       if !core.isPublished(trade) {
         waiting.append(id)
       } else if let own = core.ownTrade(trade) {
@@ -127,7 +127,7 @@ extension NodeCore {
 
   fileprivate var settledOwnTrades: [Trade] {
     let keys = ownKeys
-    return ledger.latest { $0.isSettled(withOneOf: keys) }
+    return tradeTable.latest { $0.isSettled(withOneOf: keys) }
   }
 
   /// All settled trades of this node's keys.

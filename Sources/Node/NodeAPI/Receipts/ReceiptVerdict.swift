@@ -19,7 +19,7 @@ public struct ReceiptVerdict: Codable, Hashable, Sendable {
   /// What is proven, when the document is the proof of a broken lease.
   public var brokenLease: BrokenLeaseDocument.Decoded?
   /// Its sums, when the document is an invoice instead of a receipt.
-  public var invoice: InvoiceSumDocument?
+  public var invoice: StatementSumDocument?
   /// What it shows, when the document is an evidence file.
   public var evidence: EvidenceSummary?
   /// The report, when the document is one of a power event.

@@ -36,7 +36,7 @@ public struct CommandCompletion: Sendable {
     for lease in leases { note(lease) }
   }
 
-  /// Adds an own order while it is open, and removes it afterwards.
+  /// Adds one of our orders while it is open, and removes it afterwards.
   public mutating func note(_ order: OrderDocument) {
     let id = String(order.id.prefix(Self.orderDigits))
     guard [.open, .suspended].contains(order.state) else { return ownOrders.removeAll { $0 == id } }

@@ -25,7 +25,7 @@ extension DocumentText {
     return attributes.map(words) ?? []
   }
 
-  /// What became of an own order so far; empty where that is all or nothing.
+  /// What became of one of our orders so far; empty where that is all or nothing.
   private func progress(_ order: OrderDocument) -> String {
     var parts: [String] = []
     if let traded = order.gpusTraded, traded > 0, order.state != .filled {

@@ -164,7 +164,7 @@ final class JobAudit {
       // A new key no longer shows the lease, so the job misses what was signed after it had left.
       if deal.isSignedByHand, deal.soldAt < renter.rotationTime { return true }
       let journal = accounts.journal(of: deal.provider.key)
-      let isDisputed = journal.charges[deal.trade].map { journal.claim(for: $0) > 0 } ?? false
+      let isDisputed = journal.charges[deal.trade].map { journal.unconfirmedMicros(of: $0) > 0 } ?? false
       return reported > billed && (isDisputed || unbilled.contains(deal.trade.hex) || deal.soldAt < renter.rotationTime)
     }
     world.require(

@@ -67,7 +67,7 @@ struct LightningAudit {
     for (renter, provider) in world.honestAccounts {
       for (payer, payee) in [(renter, provider), (provider, renter)] { checkCredits(from: payer, to: payee, papers) }
       guard provider.lightning?.canPay == true, !provider.cheatedRenters.contains(where: renter.has) else { continue }
-      let unsigned = renter.node?.accounts.journal(of: provider.key).claimed.bought ?? 0
+      let unsigned = renter.node?.accounts.journal(of: provider.key).unconfirmed.bought ?? 0
       let earned = papers.debits(of: renter, with: provider) + unsigned
       let paid = paidMicros(from: renter, to: provider)
       world.require(

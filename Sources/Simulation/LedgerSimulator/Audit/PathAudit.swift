@@ -26,7 +26,7 @@ struct PathAudit {
 
   /// Checks an end that the provider has just made.
   func check(_ lease: LeaseView) {
-    guard world.paths != nil, let end = lease.record.claim(of: .provider)?.end else { return }
+    guard world.paths != nil, let end = lease.record.endStatement(of: .provider)?.end else { return }
     if end.isPathFailure { world.count(.pathFailure) }
     let isUnsigned = end.reason == .unpaid && lease.record.reading?.pause?.reason == .unsigned
     let blamesSilence = end.reason == .renterAbsent || (isUnsigned && end.note.contains("not signed"))

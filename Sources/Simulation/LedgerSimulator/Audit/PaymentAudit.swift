@@ -22,9 +22,10 @@ struct PaymentAudit {
       world.require(
         shown == [expected, expected], .balance, "\(names) show \(shown.map(money)), not \(money(expected))")
       world.require(
-        bought.claimed.net == -sold.claimed.net, .unsigned, "\(names): \(bought.claimed) and \(sold.claimed)")
-      let claims = sold.charges.values.filter(sold.isSold).sum(sold.claim(for:))
-      world.require(sold.claimed.sold == claims, .unsigned, "\(names): the claims add up to \(money(claims))")
+        bought.unconfirmed.net == -sold.unconfirmed.net, .unsigned,
+        "\(names): \(bought.unconfirmed) and \(sold.unconfirmed)")
+      let claims = sold.charges.values.filter(sold.isSold).sum(sold.unconfirmedMicros(of:))
+      world.require(sold.unconfirmed.sold == claims, .unsigned, "\(names): the claims add up to \(money(claims))")
 
       // One of the two may have just begun a routine comparison.
       let isShared = own.isShared(with: provider.key) || theirs.isShared(with: owner.key)
@@ -57,7 +58,7 @@ struct PaymentAudit {
     guard let own = renter.node?.accounts, let theirs = provider.node?.accounts else { return nil }
     let isQuiet = [(renter, own, provider), (provider, theirs, renter)].allSatisfy { owner, accounts, other in
       let isPaying =
-        !accounts.lightningStatus.pendingInvoices.isEmpty || accounts.journal(of: other.key).claimed.paid > 0
+        !accounts.lightningStatus.pendingInvoices.isEmpty || accounts.journal(of: other.key).unconfirmed.paid > 0
       let isInformed = owner.isUndisturbed(since: world.time - .slot) && owner.serverFault == nil
       return isInformed && !isPaying && accounts.isShared(with: other.key)
     }

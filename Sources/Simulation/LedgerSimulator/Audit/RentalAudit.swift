@@ -71,7 +71,7 @@ struct RentalAudit {
   private func history(of deal: Deal, record: (TradeID) -> LeaseRecord?) -> [Deal] {
     var history = [deal]
     while let latest = history.last, let former = record(latest.trade)?.setup?.setup.continues.flatMap(world.deal),
-      former.sale.canGoOn(in: latest.sale)
+      former.sale.canContinue(in: latest.sale)
     {
       history.append(former)
     }

@@ -145,7 +145,7 @@ struct RevenueAudit {
       return provider.node?.accounts.journal(of: borrower.key).agreed.net ?? 0 > 0
     }
     let isOwnerAsked = accounts.claims[recorded.id].flatMap { accounts.payableMicros(for: $0, now: world.time) } != nil
-    return isOwnerAsked && accounts.journal(of: provider.key).claimed.bought > 0
+    return isOwnerAsked && accounts.journal(of: provider.key).unconfirmed.bought > 0
   }
 
   /// A price, a loan or a repayment takes effect or comes back, and the provider keeps none of it.

@@ -110,7 +110,7 @@ struct SupplyAudit {
   /// The provider's trades that are not decided.
   private var proposals: [Terms] {
     let trades = world.witness.ask { market in
-      market.ledger.latest(.max, before: nil) { $0.state == .proposed && $0.terms.provider == provider.key }
+      market.tradeTable.latest(.max, before: nil) { $0.state == .proposed && $0.terms.provider == provider.key }
     }
     return trades.map(\.terms)
   }

@@ -92,7 +92,7 @@ struct ClaimMoves {
         let micros = accounts.payableMicros(for: file, now: world.time),
         let provider = world.owner(of: file.claim.provider)
       else { return }
-      let hasOtherPayment = accounts.journal(of: provider.key).claimed.paid > 0
+      let hasOtherPayment = accounts.journal(of: provider.key).unconfirmed.paid > 0
       let delay = world.draw(10_000...6 * .minute)
       guard let payment = owner.pay(provider, micros, arrivingAfter: delay), !hasOtherPayment else { return }
       world.after(delay + .minute) { PaymentAudit(world: world).check(payment, settles: action, of: id, at: provider) }

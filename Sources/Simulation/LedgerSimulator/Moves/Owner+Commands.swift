@@ -99,7 +99,7 @@ extension Owner {
   func debt(to other: Owner) -> Int64 {
     guard let accounts = node?.accounts, accounts.doubt(about: other.key) == nil else { return 0 }
     let journal = accounts.journal(of: other.key)
-    return max(0, -journal.agreed.net - journal.claimed.paid)
+    return max(0, -journal.agreed.net - journal.unconfirmed.paid)
   }
 
   /// Pays by hand. The payee confirms when the money has arrived.

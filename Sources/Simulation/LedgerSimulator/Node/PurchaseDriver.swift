@@ -233,8 +233,8 @@ final class PurchaseDriver {
       guard let placed = document({ $0.ownOrder(bid) }) else {
         return reply(to: request.number, .failure(CallFailure(.refused(status: 404), "the order is not known")))
       }
-      let trades = node.market.ask { $0.ledger.trades(of: bid) }
-      let rejections = node.market.ask { core in trades.map { core.ledger[$0]?.rejection?.reason } }
+      let trades = node.market.ask { $0.tradeTable.trades(of: bid) }
+      let rejections = node.market.ask { core in trades.map { core.tradeTable[$0]?.rejection?.reason } }
       var status = BidStatus(placed, leases: trades.compactMap { lease($0.hex) }, rejections: rejections)
       let provider = status.provider.flatMap { NodeID(hex: $0) }
       status.note(provider.map(node.accounts.document(of:)))

@@ -186,7 +186,7 @@ final class SupplyDriver {
 extension NodeCore {
   func spotIndex(now: Timestamp) -> Price? {
     SpotIndex.point(
-      of: World.gpuClassName, at: SpotIndex.moment(atOrBefore: now), tape: ledger.tape
+      of: World.gpuClassName, at: SpotIndex.moment(atOrBefore: now), tape: tradeTable.tape
     ).price
   }
 }

@@ -79,7 +79,7 @@ extension World {
     }
   }
 
-  /// Checks a sent message, which may publish an own entry.
+  /// Checks a sent message, which may publish one of our entries.
   private mutating func sent(_ message: [UInt8], by node: Int) {
     let own = nodes[node].disk[node].suffix(2) + nodes[node].underway
     guard let number = context.registry.pushed(by: message, among: Array(own)) else { return }

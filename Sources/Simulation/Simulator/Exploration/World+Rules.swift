@@ -71,13 +71,13 @@ extension World {
     var feeds = nodes.indices.map { Array(published[$0].prefix(Int(core.feeds.head(of: context.ids[$0]).sequence))) }
     feeds[node] = nodes[node].ownFeed(node)
     let view = Account(context: context, feeds: feeds)
-    guard core.ledger.count == view.deals.count else {
-      fail(.wrongState, "\(node) knows \(core.ledger.count) trades of \(view.deals.count)")
+    guard core.tradeTable.count == view.deals.count else {
+      fail(.wrongState, "\(node) knows \(core.tradeTable.count) trades of \(view.deals.count)")
       return
     }
     for trade in view.trades {
       guard let deal = view.deals[trade] else { continue }
-      let (said, expected) = (core.ledger[trade]?.state, view.state(of: deal))
+      let (said, expected) = (core.tradeTable[trade]?.state, view.state(of: deal))
       if said != expected {
         fail(.wrongState, "\(node) says \(said.map { "\($0)" } ?? "nothing") of \(trade.short()), not \(expected)")
       }
@@ -155,7 +155,7 @@ extension World {
 
   private mutating func checkEnd(of node: Int, _ core: NodeCore) {
     if core.undecidedCount > 0 || core.openPurchase != nil { fail(.unresolved, "\(node) still waits") }
-    for trade in core.ledger.sorted where trade.state == .settled {
+    for trade in core.tradeTable.sorted where trade.state == .settled {
       guard !context.verified.contains(trade.id) else { continue }
       guard let receipt = trade.receipt, (try? receipt.verify(network: context.genesis.networkID)) != nil else {
         fail(.noReceipt, "\(node) has no receipt of \(trade.id.short()), or one that does not verify")

@@ -58,7 +58,7 @@ public final class BroadcastProbe: Observer {
     if node.isHonest { messages.count(message) }
   }
 
-  /// Notes an own entry, or a delivery.
+  /// Notes one of our entries, or a delivery.
   public func persists(_ entry: SignedEntry, number: Int32, at node: VirtualNode) {
     guard node.isHonest else { return }
     lastDelivery = network.clock

@@ -147,7 +147,7 @@ final class CrookedBuyer {
     guard !attempt.isClosed, var draft else { return }
     let held = zip(attempt.trades, attempt.legs).compactMap {
       id, terms -> (terms: Terms, accepted: Signed<Acceptance>)? in
-      guard let leg = core.ledger[id], leg.state == .held, let held = leg.acceptance else { return nil }
+      guard let leg = core.tradeTable[id], leg.state == .held, let held = leg.acceptance else { return nil }
       return (terms, held)
     }
     guard held.count == attempt.legs.count else { return }

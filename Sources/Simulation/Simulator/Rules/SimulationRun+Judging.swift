@@ -149,10 +149,10 @@ extension SimulationRun {
   }
 
   private func judgeTrades(_ node: VirtualNode, _ first: VirtualNode, _ market: MarketModel) {
-    guard let ledger = node.process?.core.ledger, let other = first.process?.core.ledger else { return }
+    guard let tradeTable = node.process?.core.tradeTable, let other = first.process?.core.tradeTable else { return }
     // Nodes that have pruned feeds may have forgotten completed trades of others.
     let hasPruned = running.contains { ($0.process?.core.feeds.prunedCount ?? 0) > 0 }
-    if !hasPruned, !ledger.agrees(with: other) {
+    if !hasPruned, !tradeTable.agrees(with: other) {
       inspector.report(.digestsDiffer, "trades of nodes \(first.index) and \(node.index)")
     }
     if node.process?.core.records != first.process?.core.records {
@@ -162,22 +162,22 @@ extension SimulationRun {
     where network.nodes.contains(where: { $0.names.contains(author) && $0.isHonest }) {
       inspector.report(.honestAccused, "node \(node.index) calls a checkpoint of \(author.short(6)) false")
     }
-    for trade in market.settled.sorted() where ledger[trade]?.state != .settled {
+    for trade in market.settled.sorted() where tradeTable[trade]?.state != .settled {
       guard !hasPruned || node.names.contains(where: { market.isParty($0, of: trade) }) else { continue }
-      let state = ledger[trade].map { "\($0.state)" } ?? "unknown"
+      let state = tradeTable[trade].map { "\($0.state)" } ?? "unknown"
       inspector.report(.receiptLost, "trade \(trade.short(6)) is \(state) at node \(node.index)")
     }
-    for trade in ledger.sorted where trade.state == .settled {
+    for trade in tradeTable.sorted where trade.state == .settled {
       do { try trade.receipt.map(network.pool.verify) } catch {
         inspector.report(.badReceipt, "trade \(trade.id.short(6)): \(error)")
       }
     }
-    for trade in ledger.sorted where trade.state == .rejected && trade.isProposed {
+    for trade in tradeTable.sorted where trade.state == .rejected && trade.isProposed {
       guard running.contains(where: { $0.names.contains(trade.terms.taker) }) else { continue }
       inspector.report(.reservedForever, "trade \(trade.id.short(6)) was rejected and is not released")
     }
     if !hasPruned {
-      for purchase in inspector.market.torn(isSettled: { ledger[$0]?.state == .settled }) {
+      for purchase in inspector.market.torn(isSettled: { tradeTable[$0]?.state == .settled }) {
         inspector.report(.brokenPurchase, "\(purchase.short(6)) has settled in part at node \(node.index)")
       }
     }

@@ -9,7 +9,7 @@ extension SimulationRun {
   /// The legs that a maker still holds although their purchase is over.
   func legsToFree(at node: VirtualNode) -> [Trade] {
     guard let core = node.process?.core else { return [] }
-    return core.ledger.sorted.filter { leg in
+    return core.tradeTable.sorted.filter { leg in
       guard let purchase = leg.terms.leg, node.names.contains(leg.terms.maker), leg.isAccepted, leg.freedBy == nil,
         leg.state != .settled, leg.terms.start > network.time, let feed = core.feeds.feed(of: leg.terms.taker),
         feed.frozenFrom == nil
@@ -32,7 +32,7 @@ extension SimulationRun {
     judgeHolds(node)
     let proven = Set(core.fraudProofs.map(\.author))
     var settled: [PurchaseID: [Trade]] = [:]
-    for leg in core.ledger.sorted {
+    for leg in core.tradeTable.sorted {
       guard let purchase = leg.terms.leg else { continue }
       if leg.state == .settled { settled[purchase.purchase, default: []].append(leg) }
     }
@@ -40,7 +40,7 @@ extension SimulationRun {
     for (purchase, legs) in settled.sorted(by: { $0.key < $1.key }) {
       guard let all = legs[0].confirmation?.statement.legs.count, legs.count < all else { continue }
       // After a fork the list of legs may be missing; then only the legs copied by makers are known.
-      let known = core.ledger.legs(of: purchase).compactMap { core.ledger[$0] } + legs
+      let known = core.tradeTable.legs(of: purchase).compactMap { core.tradeTable[$0] } + legs
       let parties = known.flatMap { [$0.terms.maker, $0.terms.taker] }
       guard proven.isDisjoint(with: parties) else { continue }
       inspector.report(
@@ -65,7 +65,7 @@ extension SimulationRun {
   func judgeHours(_ node: VirtualNode) {
     guard let core = node.process?.core else { return }
     var hours: [OrderID: Timestamp] = [:]
-    for trade in core.ledger.sorted where trade.state == .settled && node.names.contains(trade.terms.buyer) {
+    for trade in core.tradeTable.sorted where trade.state == .settled && node.names.contains(trade.terms.buyer) {
       guard let body = core.ownOrderState(trade.terms.bid, now: node.time)?.order.body, !Self.mayLieApart(body) else {
         continue
       }

@@ -70,7 +70,9 @@ extension SimulationRun {
     }
     func hasBought(_ buyer: VirtualNode) -> Bool {
       buyer.ask { core in
-        core.ledger.sorted.contains { $0.state == .settled && $0.terms.buyer == core.own && $0.terms.price == price }
+        core.tradeTable.sorted.contains {
+          $0.state == .settled && $0.terms.buyer == core.own && $0.terms.price == price
+        }
       }
     }
     network.run(for: Self.tradingMilliseconds) { nodes.allSatisfy(hasBought) }

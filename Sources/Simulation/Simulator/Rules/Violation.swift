@@ -2,7 +2,7 @@
 public struct Violation: Sendable, Equatable, CustomStringConvertible {
   /// The rules. Shrinking a run keeps the rule that is broken.
   public enum Rule: String, Sendable, CaseIterable {
-    /// A message contains an own entry that is not durable.
+    /// A message contains one of our entries that is not durable.
     case sentBeforeDurable = "an entry left before it was durable"
     /// An honest node published two entries with the same sequence.
     case honestFork = "an honest node signed two entries at one place"

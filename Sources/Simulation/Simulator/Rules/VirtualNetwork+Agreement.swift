@@ -72,13 +72,13 @@ extension VirtualNetwork {
     guard let first = cores.first else { return [] }
     var problems: [String] = []
     let hasPruned = cores.contains { $0.feeds.prunedCount > 0 }
-    for core in cores.dropFirst() where !hasPruned && !core.ledger.agrees(with: first.ledger) {
+    for core in cores.dropFirst() where !hasPruned && !core.tradeTable.agrees(with: first.tradeTable) {
       problems.append("trades differ between \(first.own.short(4)) and \(core.own.short(4))")
     }
     for trade in allSettled {
       do { try trade.receipt.map(pool.verify) } catch { problems.append("receipt: \(error)") }
       for core in cores where core.own == trade.terms.provider || core.own == trade.terms.buyer {
-        guard core.ledger[trade.id]?.receipt != trade.receipt else { continue }
+        guard core.tradeTable[trade.id]?.receipt != trade.receipt else { continue }
         problems.append("trade \(trade.id.short()) has another receipt at \(core.own.short(4)), or none")
       }
     }
@@ -89,7 +89,7 @@ extension VirtualNetwork {
   private var allSettled: [Trade] {
     var trades: [TradeID: Trade] = [:]
     for node in running {
-      for trade in node.process?.core.ledger.sorted ?? [] where trade.state == .settled { trades[trade.id] = trade }
+      for trade in node.process?.core.tradeTable.sorted ?? [] where trade.state == .settled { trades[trade.id] = trade }
     }
     return trades.keys.sorted().compactMap { trades[$0] }
   }
@@ -127,9 +127,9 @@ extension VirtualNetwork {
   }
 }
 
-extension TradeLedger {
+extension TradeTable {
   /// Whether another node knows the same of each trade.
-  func agrees(with other: TradeLedger) -> Bool {
+  func agrees(with other: TradeTable) -> Bool {
     sorted.elementsEqual(other.sorted) { one, other in
       (one.id, one.state, one.isProposed, one.isAcknowledged, one.isReleased)
         == (other.id, other.state, other.isProposed, other.isAcknowledged, other.isReleased)

@@ -3,7 +3,7 @@ import Market
 import NodeCrypto
 import Settlement
 
-/// Works out the parts of an own checkpoint.
+/// Works out the parts of one of our checkpoints.
 struct CheckpointDraft {
   let identity: Identity
   let codec: OperationCodec
@@ -36,7 +36,7 @@ struct CheckpointDraft {
     return codec.parts(of: items(of: state).subtracting(begun.items), first: begun.first, totals: nil)
   }
 
-  /// Whether the parts can be read back as entries. A checkpoint that no node takes would end the own feed, and this
+  /// Whether the parts can be read back as entries. A checkpoint that no node takes would end our feed, and this
   /// node could not restore it either; then there is none.
   private func areReadable(_ parts: [CheckpointPart]) -> Bool {
     var head = feeds.head(of: own)
@@ -50,7 +50,7 @@ struct CheckpointDraft {
     return true
   }
 
-  /// The items that restate the own feed at `time`.
+  /// The items that restate our feed at `time`.
   private func items(of state: AuthorState) -> CheckpointItems {
     var items = CheckpointItems()
     for (id, live) in state.orders.live.byPosition {
@@ -66,7 +66,7 @@ struct CheckpointDraft {
       CheckpointItems.Complaint(node: $0.key, expiries: $0.value.expiries, lapses: $0.value.lapses)
     }
     for id in withoutReceipt.sorted() {
-      guard let trade = exchange.ledger[id], trade.terms.end > time, let held = trade.acceptance,
+      guard let trade = exchange.tradeTable[id], trade.terms.end > time, let held = trade.acceptance,
         held.statement.sequence <= feeds.head(of: own).sequence
       else { continue }
       items.accepts.append((trade.signedTerms, held))
@@ -81,9 +81,9 @@ struct CheckpointDraft {
     items.holds = state.holds.keys.sorted().compactMap { id in state.holds[id].map { ($0.signed, $0.decision) } }
   }
 
-  /// A confirmed own purchase, as the own feed has it.
+  /// A confirmed own purchase, as our feed has it.
   private func confirmed(_ purchase: PurchaseID) -> CheckpointItems.Purchase? {
-    let trades = exchange.ledger.legs(of: purchase).compactMap { exchange.ledger[$0] }
+    let trades = exchange.tradeTable.legs(of: purchase).compactMap { exchange.tradeTable[$0] }
     guard let confirmation = trades.first?.confirmation else { return nil }
     let (legs, acceptances) = (trades.map(\.signedTerms), trades.compactMap(\.acceptance))
     guard legs.count == confirmation.statement.legs.count, acceptances.count == legs.count,

@@ -5,14 +5,14 @@ import NodeCrypto
 /// Own checkpoints that are to be written, and others' feeds that may be pruned.
 struct CheckpointWork: Sendable {
   private(set) var clock: CheckpointClock
-  /// The parts of an own checkpoint that are still to be written, the next one first; nil before they are worked out.
+  /// The parts of one of our checkpoints that are still to be written, the next one first; nil before they are worked out.
   private var parts: [CheckpointPart]?
   /// Feeds that have completed a checkpoint.
   private var prunable: [NodeID] = []
 
   init(genesis: Genesis) { clock = CheckpointClock(genesis: genesis) }
 
-  /// Counts an own entry, also one that an earlier process has written.
+  /// Counts one of our entries, also one that an earlier process has written.
   mutating func note(_ entry: SignedEntry, role: EntryRole) { clock.note(entry, role: role) }
 
   /// Counts a plain entry that this process has written.
@@ -54,7 +54,7 @@ extension Feed {
   }
 }
 
-/// Says when an own checkpoint is due.
+/// Says when one of our checkpoints is due.
 ///
 /// Others keep a feed from its last but one checkpoint on, and newcomers fetch it from the last. So frequent checkpoints
 /// keep a live feed short, and closing ones reduce a feed that has nothing open to its totals.
@@ -91,7 +91,7 @@ package struct CheckpointClock: Sendable {
   /// The clock of a feed without entries.
   package init(genesis: Genesis) { self.genesis = genesis }
 
-  /// Counts an own entry.
+  /// Counts one of our entries.
   package mutating func note(_ entry: SignedEntry, role: EntryRole) {
     switch role {
     case .plain, .last:

@@ -67,7 +67,7 @@ extension Exchange {
 
   /// Whether the maker's feed has another answer than the accept that its checkpoint restates.
   private func contradicts(_ decision: Signed<Acceptance>) -> Bool {
-    guard let trade = ledger[decision.statement.trade] else { return false }
+    guard let trade = tradeTable[decision.statement.trade] else { return false }
     return trade.acceptance.map { $0.bytes != decision.bytes } ?? (trade.rejection != nil)
   }
 
@@ -79,8 +79,9 @@ extension Exchange {
     for id in stated.ids.sorted() {
       guard let live = stated[id], !live.hasUnknownTerms else { continue }
       let isBid = live.side == .bid
-      let accepts = ledger.trades(of: id).compactMap { id -> (sequence: UInt64, terms: Terms, slots: SlotRange)? in
-        guard let trade = ledger[id], trade.terms.maker == author, trade.terms.leg == nil, live.isSide(of: trade.terms),
+      let accepts = tradeTable.trades(of: id).compactMap { id -> (sequence: UInt64, terms: Terms, slots: SlotRange)? in
+        guard let trade = tradeTable[id], trade.terms.maker == author, trade.terms.leg == nil,
+          live.isSide(of: trade.terms),
           trade.isAccepted, let sequence = trade.acceptedAt, sequence < whole.first,
           let slots = genesis.slots(of: trade.terms)
         else { return nil }
@@ -179,15 +180,15 @@ extension Exchange {
       count(new.complaints[node], insteadOf: old.complaints[node], of: node, by: author, into: &changes)
     }
     for signed in whole.items.proposals where !signed.statement.isCutout {
-      note(ledger.propose(signed), into: &changes)
+      note(tradeTable.propose(signed), into: &changes)
     }
     for (signed, decision) in whole.items.accepts {
-      note(ledger.accept(signed, decision), into: &changes)
+      note(tradeTable.accept(signed, decision), into: &changes)
     }
     restatePurchases(whole.items, of: author, before: old, at: sequence, into: &changes)
     // These proposals ended in entries that are missing here. Nobody needs to know how.
     for id in old.proposals.keys.sorted() where new.proposals[id] == nil {
-      if ledger.forget(undecided: id) { changes.append(.trade(id)) }
+      if tradeTable.forget(undecided: id) { changes.append(.trade(id)) }
     }
   }
 }

@@ -5,10 +5,10 @@ import Settlement
 
 /// Writing own checkpoints, and pruning the feeds of others that have written theirs.
 extension NodeCore {
-  /// Whether an own checkpoint has begun and is not complete: nothing else may be written then.
+  /// Whether one of our checkpoints has begun and is not complete: nothing else may be written then.
   var isWritingCheckpoint: Bool { gossip.feeds.feed(of: own)?.unfinishedCheckpoint != nil }
 
-  /// Whether it is time for an own checkpoint.
+  /// Whether it is time for one of our checkpoints.
   var isCheckpointDue: Bool {
     let restatesAccepts = !trader.maker.received.withoutReceipt.isEmpty
     return state == .running && checkpoints.clock.isDue(restatesAccepts: restatesAccepts)
@@ -29,7 +29,7 @@ extension NodeCore {
   /// Whether a stopping node still has to close its feed, and can.
   var isClosing: Bool { state == .stopping && closingTime != nil && nextWrite != nil }
 
-  /// Writes the next part of an own checkpoint when one is under way or due; false when there is nothing to write.
+  /// Writes the next part of one of our checkpoints when one is under way or due; false when there is nothing to write.
   mutating func writeCheckpoint(now: Timestamp, into effects: inout [NodeEffect]) -> Bool {
     let head = gossip.feeds.head(of: own)
     let isUnderWay = isWritingCheckpoint

@@ -9,14 +9,14 @@ import Settlement
 /// A pure function of the set of entries; nothing here decides anything for this node. Operations of one feed are
 /// applied in its order; those of different feeds commute, so feeds may arrive in any order. An order and what is taken
 /// of it follow from its owner's feed (``AuthorState``), a record is a sum over feeds, a trade's state a union of facts
-/// (``TradeLedger``), and time a maximum.
+/// (``TradeTable``), and time a maximum.
 struct Exchange: Sendable {
   let genesis: Genesis
   /// This node. Its own orders are kept after they have left the book.
   let own: NodeID
   var book: OrderBook
   var lapsed = LapsedOrders()
-  var ledger = TradeLedger()
+  var tradeTable = TradeTable()
   /// When to see whether a trade can be forgotten.
   var tradeReviews = Heap<Ending<TradeID>>()
   /// The authors whose feeds are in memory but have left the live market. Their complaints do not count.

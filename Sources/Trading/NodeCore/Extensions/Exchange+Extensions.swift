@@ -61,7 +61,7 @@ extension NodeCore {
   /// Whether a later version may have orders in its book that this one lacks.
   public var hasLaterAuthors: Bool { !exchange.laterAuthors.isEmpty }
 
-  /// Whether this version can continue the own feed. It would restate a later version's orders wrongly.
+  /// Whether this version can continue our feed. It would restate a later version's orders wrongly.
   var understandsOwnFeed: Bool { exchange.understandsAll(of: own) }
 }
 

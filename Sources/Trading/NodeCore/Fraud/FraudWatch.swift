@@ -110,7 +110,7 @@ struct FraudWatch: Sendable {
         .init(kind: .phantomAccept, statement: statement), of: maker, at: acceptance.sequence,
         isStranger: feeds.feed(of: maker) == nil)
     case .held(let previous):
-      if exchange.ledger[acceptance.trade]?.acceptedAt == acceptance.sequence,
+      if exchange.tradeTable[acceptance.trade]?.acceptedAt == acceptance.sequence,
         previous.map({ $0 == acceptance.previous }) ?? true
       {
         return

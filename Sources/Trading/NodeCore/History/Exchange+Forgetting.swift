@@ -18,7 +18,7 @@ extension Exchange {
       ownOrderPlaces = SortedIndex()
       ownCutouts = Cutouts()
     }
-    let trades = ledger.retract(by: author)
+    let trades = tradeTable.retract(by: author)
     if !trades.isEmpty { log?.lose() }
     return trades
   }

@@ -81,7 +81,7 @@ public struct KeptReceipt: Sendable {
   public let bytes: [UInt8]
   /// When it may be deleted; nil for never.
   public let expiry: Timestamp?
-  /// Whether it is of an own trade that no held entry states, so that it has to be restored after a restart.
+  /// Whether it is of one of our trades that no held entry states, so that it has to be restored after a restart.
   public let isRecovered: Bool
 
   /// A receipt to keep.

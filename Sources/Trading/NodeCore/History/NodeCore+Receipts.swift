@@ -45,9 +45,9 @@ extension NodeCore {
     effects += afterwards
   }
 
-  /// Takes an own trade of which no held entry tells.
+  /// Takes one of our trades of which no held entry tells.
   private mutating func adopt(_ trade: Trade, into effects: inout [NodeEffect]) {
-    guard exchange.ledger[trade.id]?.state != .settled, let price = trade.settlement, let receipt = trade.receipt
+    guard exchange.tradeTable[trade.id]?.state != .settled, let price = trade.settlement, let receipt = trade.receipt
     else { return }
     var changes: [Change] = []
     trader.adopt(trade, as: own, into: &changes)

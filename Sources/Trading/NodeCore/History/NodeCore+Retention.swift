@@ -36,7 +36,7 @@ extension NodeCore {
       reviewTrade(trade, now: now, into: &effects)
     }
     let tapeStart = now - Retention.tapeMilliseconds
-    if tapeStart - exchange.ledger.tape.start > Retention.hour / 2 {
+    if tapeStart - exchange.tradeTable.tape.start > Retention.hour / 2 {
       trader.forgetPrices(before: tapeStart)
     }
   }
@@ -78,7 +78,7 @@ extension NodeCore {
   }
 
   private mutating func reviewTrade(_ id: TradeID, now: Timestamp, into effects: inout [NodeEffect]) {
-    guard let trade = exchange.ledger[id] else { return trader.forgetTrade(id) }
+    guard let trade = exchange.tradeTable[id] else { return trader.forgetTrade(id) }
     guard exchange.counterparty(in: trade) == nil else { return }
     let end = Retention.end(of: trade, in: exchange)
     guard end + Retention.endedTradeMilliseconds <= now else {

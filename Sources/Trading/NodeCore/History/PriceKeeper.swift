@@ -21,9 +21,9 @@ struct PriceKeeper: Sendable {
   mutating func storeChanges(
     in exchange: inout Exchange, gossip: some KeyStanding, now: Timestamp, into effects: inout [NodeEffect]
   ) {
-    for change in exchange.ledger.takePriceChanges() {
+    for change in exchange.tradeTable.takePriceChanges() {
       if let removed = change.removed { effects.append(.changeHistory(.dropTrade(removed))) }
-      guard let trade = exchange.ledger[change.trade] else { continue }
+      guard let trade = exchange.tradeTable[change.trade] else { continue }
       store(trade, isNew: !change.wasOnTape, in: &exchange, gossip: gossip, now: now, into: &effects)
     }
   }
@@ -36,8 +36,10 @@ struct PriceKeeper: Sendable {
     guard let price = trade.settlement else { return }
     // What the feeds say of a trade counts more, and only they show whether a fraud's trade is disputed.
     let isJudged = exchange.frozen.contains(price.provider) || exchange.frozen.contains(price.buyer)
-    guard exchange.ledger[trade.id]?.settlement == nil, !isJudged, !exchange.ledger.tape.contains(price) else { return }
-    exchange.ledger.tape.replace(nil, by: price)
+    guard exchange.tradeTable[trade.id]?.settlement == nil, !isJudged, !exchange.tradeTable.tape.contains(price) else {
+      return
+    }
+    exchange.tradeTable.tape.replace(nil, by: price)
     store(trade, isNew: true, in: &exchange, gossip: gossip, now: now, into: &effects)
   }
 
@@ -51,7 +53,9 @@ struct PriceKeeper: Sendable {
     }
     guard isNew else { return }
     let isEstablished = gossip.isEstablished(price.provider) || gossip.isEstablished(price.buyer)
-    guard isEstablished || newKeyTrades.spend(1, now: now) else { return exchange.ledger.tape.replace(price, by: nil) }
+    guard isEstablished || newKeyTrades.spend(1, now: now) else {
+      return exchange.tradeTable.tape.replace(price, by: nil)
+    }
     // A lease can be pledged until it ends, and the lender then needs its receipt.
     let end =
       isEstablished ? min(trade.terms.end, price.time + exchange.genesis.limits.horizonMilliseconds) : price.time

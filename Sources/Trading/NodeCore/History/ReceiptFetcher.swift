@@ -89,7 +89,7 @@ struct ReceiptFetcher: Sendable {
     ownSources.append(peer)
   }
 
-  /// When own trades may have settled of which no held entry tells: before the own feed's copy begins, and while a maker
+  /// When own trades may have settled of which no held entry tells: before our feed's copy begins, and while a maker
   /// whose feed has been pruned since owed an answer.
   private func missingOwnReceipts(in exchange: Exchange, feeds: Feeds) -> ClosedRange<Timestamp>? {
     let proposals = exchange.authors[exchange.own]?.state.proposals.values.map(\.signed.statement) ?? []

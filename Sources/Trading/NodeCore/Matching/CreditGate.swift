@@ -33,28 +33,28 @@ struct CreditGate: Sendable {
 
   /// Replaces the limits, less the sales that this node has committed to and that the ledger does not know yet.
   ///
-  /// - Parameter unpublished: the own trades that have settled in an entry that is not on disk yet.
+  /// - Parameter unpublished: our trades that have settled in an entry that is not on disk yet.
   mutating func replaceLimits(with new: CreditLimits, in exchange: Exchange, unpublished: [Trade]) {
     limits = new
     guard let state = exchange.authors[exchange.own]?.state else { return }
     let committed = Set(state.proposals.keys).union(state.holds.keys)
-    let undecided = committed.compactMap { exchange.ledger[$0] }.filter { $0.state != .settled }
+    let undecided = committed.compactMap { exchange.tradeTable[$0] }.filter { $0.state != .settled }
     for sale in (undecided + unpublished).map(\.terms) where sale.provider == exchange.own {
       limits.adjust(for: sale.buyer, byMicros: -sale.total.micros)
     }
   }
 
-  /// Deducts a sale that an own operation commits to, or returns one that it gives up.
+  /// Deducts a sale that one of our operations commits to, or returns one that it gives up.
   ///
   /// - Returns: whether a buyer may buy more now.
-  mutating func note(_ operation: Operation, of own: NodeID, in ledger: TradeLedger) -> Bool {
+  mutating func note(_ operation: Operation, of own: NodeID, in tradeTable: TradeTable) -> Bool {
     switch operation {
     case .propose(let signed), .accept(let signed, _):
       let terms = signed.statement
       if terms.provider == own, !terms.isCutout { limits.adjust(for: terms.buyer, byMicros: -terms.total.micros) }
       return false
     case .release(let id, _), .free(let id, _):
-      guard let terms = ledger[id]?.terms, terms.provider == own else { return false }
+      guard let terms = tradeTable[id]?.terms, terms.provider == own else { return false }
       return limits.adjust(for: terms.buyer, byMicros: terms.total.micros)
     default: return false
     }

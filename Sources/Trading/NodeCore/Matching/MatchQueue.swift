@@ -8,13 +8,13 @@ import NodeCrypto
 /// of own orders may be waiting for the counter-order, and the first of them fill its window again. So they enter the
 /// queue one at a time, and only while the window has room.
 struct MatchQueue {
-  /// The own orders that could take from a counter-order, the earliest first.
+  /// Our orders that could take from a counter-order, the earliest first.
   struct WaitingLine {
     let counter: OrderID
     var orders: ArraySlice<OrderID>
   }
 
-  /// An own order's turn.
+  /// One of our orders's turn.
   struct Turn: Comparable {
     let order: OrderID
     let priority: OrderPriority

@@ -33,7 +33,7 @@ struct OrderSearch {
       triedOrders: tried, records: exchange.records, predecessors: exchange.predecessors)
   }
 
-  /// What matching an own order depends on.
+  /// What matching one of our orders depends on.
   ///
   /// - Parameter joined: an offer that it may take from although proposals to that offer are open.
   func context(for id: OrderID, joining joined: OrderID? = nil, at time: Timestamp, in exchange: Exchange)
@@ -50,7 +50,7 @@ struct OrderSearch {
     if isOffer { context.allowances = credit.buyerAllowances(slotSeconds: exchange.genesis.slotMilliseconds / 1000) }
     if let joined {
       // The offer's calendar shows a trade only once its owner has accepted it.
-      let proposed = sent.proposals(to: joined).sorted().compactMap { exchange.ledger[$0]?.terms }
+      let proposed = sent.proposals(to: joined).sorted().compactMap { exchange.tradeTable[$0]?.terms }
       context.pending = proposed.compactMap(exchange.genesis.sold)
     }
     context.hours = pieces.pieceHours(of: id, in: exchange)
@@ -91,7 +91,7 @@ struct OrderSearch {
 
   // MARK: Matches
 
-  /// The next single trade of an own order.
+  /// The next single trade of one of our orders.
   func nextMatch(for id: OrderID, joining joined: OrderID?, at time: Timestamp, in exchange: inout Exchange) -> Match? {
     let context = preferredContext(for: id, joining: joined, at: time, in: &exchange)
     guard let placement = matching.placements[id] else { return exchange.match(id, context: context) }

@@ -4,7 +4,7 @@ import OrderBook
 
 /// Which own orders are to be matched next, and which have to wait.
 struct OwnMatching: Sendable {
-  /// An own order and a counter-order with which a trade failed.
+  /// One of our orders and a counter-order with which a trade failed.
   struct Pair: Hashable, Comparable, Sendable {
     let own: OrderID
     let counter: OrderID
@@ -40,7 +40,7 @@ struct OwnMatching: Sendable {
   var placements: [OrderID: OrderPlacement] = [:]
   /// When each pair may be tried again.
   private(set) var failures: [Pair: Timestamp] = [:]
-  /// The own public record when it last changed.
+  /// Our public record when it last changed.
   private var ownRecord: PublicRecord
 
   init(ownRecord: PublicRecord = PublicRecord()) { self.ownRecord = ownRecord }
@@ -54,14 +54,14 @@ struct OwnMatching: Sendable {
     return wholeBids.isEmpty ? failure : min(nextWholeMatch, failure ?? .maximum)
   }
 
-  /// Notes an own order that is in the book now, or has other terms there.
+  /// Notes one of our orders that is in the book now, or has other terms there.
   mutating func note(_ order: Order) {
     if order.body.timeInForce.isImmediate { immediate.insert(order.id) }
     if order.body.demandsRecord { recordBids.insert(order.id) } else { recordBids.remove(order.id) }
     if order.body.isWhole { wholeBids.insert(order.id) } else { wholeBids.remove(order.id) }
   }
 
-  /// Notes that an own order is not in the book any more.
+  /// Notes that one of our orders is not in the book any more.
   mutating func left(_ id: OrderID) {
     matched(id)
     immediate.remove(id)
@@ -72,7 +72,7 @@ struct OwnMatching: Sendable {
     placements[id] = nil
   }
 
-  /// Notes that an own order is to be matched, unless it has had its only match.
+  /// Notes that one of our orders is to be matched, unless it has had its only match.
   mutating func match(_ id: OrderID) {
     if !immediate.contains(id) || unmatched.contains(id) { due.insert(id) }
   }
@@ -96,7 +96,7 @@ struct OwnMatching: Sendable {
     }
   }
 
-  /// Matches the own all-or-none bids at an interval. Several offers may fill one now that could not before, because time
+  /// Matches our all-or-none bids at an interval. Several offers may fill one now that could not before, because time
   /// has passed or others have taken, cancelled or amended orders.
   mutating func retryWholeBids(every milliseconds: Int64, now: Timestamp) {
     guard !wholeBids.isEmpty, nextWholeMatch <= now else { return }
@@ -104,7 +104,7 @@ struct OwnMatching: Sendable {
     for id in wholeBids { match(id) }
   }
 
-  /// Notes that an own order has been matched as far as it can be now.
+  /// Notes that one of our orders has been matched as far as it can be now.
   mutating func matched(_ id: OrderID) {
     due.remove(id)
     waiting.remove(id)
@@ -112,10 +112,10 @@ struct OwnMatching: Sendable {
     unmatched.remove(id)
   }
 
-  /// Notes that an own order cannot be matched now. An immediate one keeps its turn.
+  /// Notes that one of our orders cannot be matched now. An immediate one keeps its turn.
   mutating func postpone(_ id: OrderID) { due.remove(id) }
 
-  /// Notes that an own order cannot be matched before some calls are answered.
+  /// Notes that one of our orders cannot be matched before some calls are answered.
   mutating func awaitCalls(_ id: OrderID) {
     postpone(id)
     awaitingCalls.insert(id)
@@ -126,7 +126,7 @@ struct OwnMatching: Sendable {
     for id in exchange(&awaitingCalls, with: []) { match(id) }
   }
 
-  /// Notes that the own orders which cross a counter-order are to be matched, until one of them takes from it.
+  /// Notes that our orders which cross a counter-order are to be matched, until one of them takes from it.
   mutating func reopen(_ counter: OrderID) { reopened.insert(counter) }
 
   /// Notes that no more own orders are to be matched because of a reopened counter-order.
@@ -134,13 +134,13 @@ struct OwnMatching: Sendable {
 
   // MARK: Purchases
 
-  /// Notes that an own bid has bought something, or has another window.
+  /// Notes that one of our bids has bought something, or has another window.
   mutating func noteBought(_ id: OrderID) { bought.insert(id) }
 
-  /// Notes that the window of an own bid was looked at.
+  /// Notes that the window of one of our bids was looked at.
   mutating func narrowed(_ id: OrderID) { bought.remove(id) }
 
-  /// Notes that an own bid has to wait until the open purchase is decided.
+  /// Notes that one of our bids has to wait until the open purchase is decided.
   mutating func wait(_ id: OrderID) {
     due.remove(id)
     waiting.insert(id)

@@ -95,7 +95,7 @@ extension NodeCore {
 
   private func mustBeStoredAtOnce(_ change: Change) -> Bool {
     switch change {
-    case .trade(let id): ledger[id].map { isOwn($0.terms.provider) || isOwn($0.terms.buyer) } ?? false
+    case .trade(let id): tradeTable[id].map { isOwn($0.terms.provider) || isOwn($0.terms.buyer) } ?? false
     case .handedOver, .checkpoint, .falseCheckpoint, .overfilled, .understated: true
     case .placed, .amended, .notPlaced, .cancelled, .freed, .narrowed, .record: false
     }

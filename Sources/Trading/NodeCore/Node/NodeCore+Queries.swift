@@ -57,36 +57,36 @@ extension NodeCore {
   public var book: OrderBook { exchange.book }
 
   /// The trades.
-  public var ledger: TradeLedger { exchange.ledger }
+  public var tradeTable: TradeTable { exchange.tradeTable }
 
-  /// The own open purchase: its id, its bid, the number of its legs and of those that are accepted, and the last moment
+  /// Our open purchase: its id, its bid, the number of its legs and of those that are accepted, and the last moment
   /// in which it can be confirmed.
   public var openPurchase: (id: PurchaseID, bid: OrderID, legs: Int, accepted: Int, confirmBy: Timestamp)? {
     exchange.authors[own]?.state.purchase.map { purchase in
       (
         purchase.id, purchase.bid, purchase.legs.count,
-        purchase.trades.count { exchange.ledger[$0]?.state == .held }, purchase.confirmBy
+        purchase.trades.count { exchange.tradeTable[$0]?.state == .held }, purchase.confirmBy
       )
     }
   }
 
   /// How many trades of an order are proposed and not decided.
   public func undecidedCount(of order: OrderID) -> Int {
-    exchange.ledger.trades(of: order).count { id in
-      let state = exchange.ledger[id]?.state
+    exchange.tradeTable.trades(of: order).count { id in
+      let state = exchange.tradeTable[id]?.state
       return state == .proposed || state == .held
     }
   }
 
   /// Whether each trade of an order is decided, and may be shown as that.
   public func hasOutcome(_ order: OrderID) -> Bool {
-    undecidedCount(of: order) == 0 && ledger.trades(of: order).compactMap { ledger[$0] }.allSatisfy(isPublished)
+    undecidedCount(of: order) == 0 && tradeTable.trades(of: order).compactMap { tradeTable[$0] }.allSatisfy(isPublished)
   }
 
-  /// Whether an own bid waits until the open purchase is decided.
+  /// Whether one of our bids waits until the open purchase is decided.
   public func isWaitingForPurchase(_ id: OrderID) -> Bool { trader.matching.waiting.contains(id) }
 
-  /// Whether all signatures of a trade may be shown. An own one may not before its entry is on disk, since a crash
+  /// Whether all signatures of a trade may be shown. One of ours may not before its entry is on disk, since a crash
   /// could still undo it.
   public func isPublished(_ trade: Trade) -> Bool {
     guard let acceptance = trade.acceptance?.statement else { return true }
@@ -122,15 +122,15 @@ extension NodeCore {
   /// Settled trades that market data has to leave out, with their times: disputed ones, and those that are not on disk
   /// yet.
   ///
-  /// - Complexity: O(1), unless a feed is frozen or an own entry is under way: then O(n log n) in the trades of the
+  /// - Complexity: O(1), unless a feed is frozen or one of our entries is under way: then O(n log n) in the trades of the
   ///   classes and the span.
   public func withheldTrades(
     of gpuClasses: [String], from start: Timestamp, until end: Timestamp
   ) -> [TradeID: Timestamp] {
     guard outbox.inFlight != nil || gossip.feeds.frozenCount > 0 else { return [:] }
-    let trades = gpuClasses.flatMap { exchange.ledger.tape.trades(of: $0, from: start, until: end) }
+    let trades = gpuClasses.flatMap { exchange.tradeTable.tape.trades(of: $0, from: start, until: end) }
     return trades.reduce(into: [:]) { withheld, settled in
-      guard let trade = exchange.ledger[settled.id], !isPublished(trade) || isDisputed(trade) else { return }
+      guard let trade = exchange.tradeTable[settled.id], !isPublished(trade) || isDisputed(trade) else { return }
       withheld[settled.id] = settled.time
     }
   }
@@ -165,9 +165,9 @@ extension NodeCore {
       + (outbox.inFlight?.counterparties.isEmpty == false ? 1 : 0)
   }
 
-  /// The trades of an own order that wait for the answer of another node, by their deadlines.
+  /// The trades of one of our orders that wait for the answer of another node, by their deadlines.
   public func unanswered(of order: OrderID) -> [Trade] {
-    exchange.ledger.trades(of: order).compactMap { exchange.ledger[$0] }
+    exchange.tradeTable.trades(of: order).compactMap { exchange.tradeTable[$0] }
       .filter { $0.state == .proposed && $0.terms.taker == own && $0.terms.takerOrder == order }
       .sorted { ($0.terms.deadline, $0.id) < ($1.terms.deadline, $1.id) }
   }
@@ -196,7 +196,7 @@ extension NodeCore {
       bid, isApart: isApart, skipping: skipped, in: exchange, feeds: gossip.feeds, now: now)
   }
 
-  /// The price at which an own order would trade now; nil unless its price is the only obstacle.
+  /// The price at which one of our orders would trade now; nil unless its price is the only obstacle.
   public func matchingPrice(for id: OrderID, now: Timestamp) -> Price? {
     trader.search(among: gossip.peers).matchingPrice(for: id, in: exchange, feeds: gossip.feeds, now: now)
   }
@@ -214,7 +214,7 @@ extension NodeCore {
       of: hours, gpuClass: gpuClass, provider: provider, ownOffers: ownOffers, parties: parties, now: now)
   }
 
-  /// The trades that an own offer would make if it were placed now.
+  /// The trades that one of our offers would make if it were placed now.
   public func sales(ifPlacing offer: Offer, now: Timestamp) -> [Match] {
     let hours = StepCalendar([OfferBlock(gpus: Int64(offer.gpus), slots: offer.window)])
     return appraiser.bids(taking: hours, of: offer, by: own, ignoring: ownersNotTaken(now: now), now: now)

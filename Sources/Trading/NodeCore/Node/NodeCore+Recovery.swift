@@ -1,9 +1,9 @@
 import Gossip
 import Market
 
-/// After a start: finding out where the own feed ends, before anything is written to it.
+/// After a start: finding out where our feed ends, before anything is written to it.
 extension NodeCore {
-  /// Begins to trade: the end of the own feed is known.
+  /// Begins to trade: the end of our feed is known.
   mutating func recovered() {
     writeGuard.found()
     gossip.withholdsOwnFeed = false
@@ -14,7 +14,7 @@ extension NodeCore {
   /// Whether this node knows where its own feed ends, and so writes to it.
   public var isFeedEndKnown: Bool { writeGuard.isEndKnown }
 
-  /// From when on the end of the own feed is known, if the peers tell nothing new; nil while only a peer can tell.
+  /// From when on the end of our feed is known, if the peers tell nothing new; nil while only a peer can tell.
   var feedEndKnownAt: Timestamp? { writeGuard.end(answers) }
 
   private var answers: WriteGuard.Answers {
@@ -43,7 +43,7 @@ extension NodeCore {
     return .feedEnd(last: gossip.feeds.head(of: own).sequence)
   }
 
-  /// An entry of the own feed has come from a peer, and is applied.
+  /// An entry of our feed has come from a peer, and is applied.
   mutating func receivedOwn(_ entry: SignedEntry, into effects: inout [NodeEffect]) {
     // By the peers' clocks, if this one is behind.
     writeGuard.received(entry.sequence, dated: entry.time - max(0, writeGuard.clockDifference ?? 0))
@@ -71,7 +71,7 @@ extension NodeCore {
   }
 }
 
-/// Why the owner's word on the own feed's end changes nothing.
+/// Why the owner's word on our feed's end changes nothing.
 public enum TrustRefusal: Error, Equatable, CustomStringConvertible {
   /// The node does not wait for the end of its feed.
   case notWaiting(NodeState)

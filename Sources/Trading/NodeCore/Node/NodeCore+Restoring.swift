@@ -60,7 +60,7 @@ extension NodeCore {
   /// Restores the periods whose trades may be missing.
   public mutating func restore(unknownPeriods: [Range<Timestamp>]) { receipts.restore(unknownPeriods: unknownPeriods) }
 
-  /// Takes what the store has noted: the own bids whose pieces may lie apart. Others' pieces belong together.
+  /// Takes what the store has noted: our bids whose pieces may lie apart. Others' pieces belong together.
   public mutating func restore(apart bids: some Sequence<OrderID>) { trader.restore(apart: Set(bids)) }
 
   /// Notes that a key is not established yet. The keys come in the order in which they arrived.

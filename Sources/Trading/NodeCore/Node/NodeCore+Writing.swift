@@ -2,7 +2,7 @@ import Gossip
 import Market
 import OrderBook
 
-/// Writing the own feed. Every decision of this node is taken while the entry that contains it is being built.
+/// Writing our feed. Every decision of this node is taken while the entry that contains it is being built.
 extension NodeCore {
   /// Builds and signs the next own entry and hands it to the disk, if there is something to say and no other entry is
   /// under way.
@@ -79,7 +79,7 @@ extension NodeCore {
 
   // MARK: The disk
 
-  /// Publishes the own entry at `sequence`, which is on disk now, and answers its commands.
+  /// Publishes our entry at `sequence`, which is on disk now, and answers its commands.
   mutating func durable(_ sequence: UInt64, now: Timestamp, into effects: inout [NodeEffect]) {
     guard let written = outbox.inFlight, written.entry.sequence == sequence else { return }
     outbox.inFlight = nil

@@ -7,7 +7,7 @@ import Profiles
 ///
 /// Events go in with the time, effects come out, and the same events give the same effects. The core routes them to parts
 /// that own their state. ``GossipCore`` replicates the feeds, ``Trader`` works out what they add up to and what
-/// to write, and the core keeps the own feed. Four rules make crashes harmless:
+/// to write, and the core keeps our feed. Four rules make crashes harmless:
 ///
 /// 1. A decision is taken while an entry is being built, and the entry is on disk before its first byte leaves.
 /// 2. One own entry is under way at a time. Whatever comes up meanwhile goes into the next one together (group commit).
@@ -50,7 +50,7 @@ public struct NodeCore: Sendable {
 
   // What this node writes and says.
 
-  /// Whether the end of the own feed is known. Before that nothing is written.
+  /// Whether the end of our feed is known. Before that nothing is written.
   var writeGuard: WriteGuard
   /// What waits for the next own entry, and the one on its way to the disk.
   var outbox = Outbox()
@@ -58,7 +58,7 @@ public struct NodeCore: Sendable {
   private(set) var leaseParties: [NodeID] = []
   /// The nodes that are dialled for their profiles.
   var linkedForProfiles: [NodeID] = []
-  /// What the own profile should say, and when it is signed.
+  /// What our profile should say, and when it is signed.
   var profileSchedule = ProfileSchedule()
   var pulse = Pulse()
   /// The last summary that this node has sent.
@@ -145,7 +145,7 @@ public struct NodeCore: Sendable {
       leaseParties = nodes
       keepDirectLinks(now: now)
     case .creditLimits(let limits):
-      let beingWritten = Set(outbox.inFlight?.trades ?? []).compactMap { exchange.ledger[$0] }
+      let beingWritten = Set(outbox.inFlight?.trades ?? []).compactMap { exchange.tradeTable[$0] }
       trader.apply(limits, unpublished: beingWritten.filter { $0.state == .settled && !isPublished($0) })
     case .sellOnly(let renters):
       trader.sellOnly(to: renters)
@@ -225,7 +225,7 @@ public struct NodeCore: Sendable {
     if isOwnFeedClosed { closed(into: &effects) }
     if let obstacle = obstacle(now: now) { outbox.refuseWaiting(.waiting(obstacle), into: &effects) }
     trader.expire(feeds: gossip.feeds, now: now)
-    for liar in trader.takeLiars(feeds: gossip.feeds, now: now) {
+    for liar in trader.takeDishonestMakers(feeds: gossip.feeds, now: now) {
       gossip.noteContradiction(by: liar)
     }
     writeEntry(now: now, into: &effects)

@@ -22,7 +22,7 @@ public enum NodeEffect: Sendable {
   /// The pieces of this own bid may lie apart, or no longer may: to be stored in the same transaction as the next own entry,
   /// and given to ``NodeCore/restore(apart:)`` after a restart.
   case lieApart(OrderID, Bool)
-  /// Store an entry, whose operations are given. An own one comes back as ``NodeEvent/durable(sequence:)`` when it is
+  /// Store an entry, whose operations are given. One of ours comes back as ``NodeEvent/durable(sequence:)`` when it is
   /// on disk. Entries and changes of history are held for up to ``holdMilliseconds``, so that many share a sync. Any
   /// other effect that writes or reads the store ends the hold.
   case persist(SignedEntry, [Operation])
@@ -51,7 +51,7 @@ public enum NodeEffect: Sendable {
   case keepBulletin(Bulletin)
   /// Delete a stored bulletin.
   case dropBulletin(Bulletin)
-  /// Tell the owner that the own profile is invalid and was not published.
+  /// Tell the owner that our profile is invalid and was not published.
   case profileRefused(reason: String)
   /// Ask these nodes, or their relays, whether they are online; comes back as ``NodeEvent/rollCalled(_:)``.
   case callRoll([NodeID])
@@ -63,6 +63,6 @@ public enum NodeEffect: Sendable {
   case disconnect(connection: UInt64, cause: DisconnectCause)
   /// Answer a command: its order, or why it is refused.
   case reply(CommandID, Result<OrderID, CommandRefusal>)
-  /// Answer a handover: the sequence of the own feed's last entry, which is on disk, or why it is refused.
+  /// Answer a handover: the sequence of our feed's last entry, which is on disk, or why it is refused.
   case rotated(CommandID, Result<UInt64, CommandRefusal>)
 }

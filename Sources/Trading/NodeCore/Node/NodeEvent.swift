@@ -5,13 +5,13 @@ import Settlement
 
 /// What the node is doing.
 public enum NodeState: String, Sendable {
-  /// Asking the peers where the own feed ends. Nothing is written before that is known.
+  /// Asking the peers where our feed ends. Nothing is written before that is known.
   case recovering
   /// Trading.
   case running
   /// Finishing what is open. Nothing new is begun.
   case stopping
-  /// The own feed was handed over to another key, and has ended.
+  /// Our feed was handed over to another key, and has ended.
   case rotated
   /// There is a proof of fraud against this node. Nothing is written any more.
   case frozen
@@ -45,7 +45,7 @@ public enum NodeEvent: Sendable {
   case proofVerified(FraudProof, from: NodeID, verdict: ProofVerdict)
   /// A proof of fraud was collected from the store and has been checked.
   case proofFound(FraudProof)
-  /// The own entry with this sequence is on disk.
+  /// Our entry with this sequence is on disk.
   case durable(sequence: UInt64)
   /// The store cannot write, and keeps trying.
   case storeFailed(String)
@@ -55,13 +55,13 @@ public enum NodeEvent: Sendable {
   case storeBusy
   /// A command.
   case command(CommandID, OrderCommand)
-  /// End the own feed and hand its record over to a new key.
+  /// End our feed and hand its record over to a new key.
   case rotate(CommandID, Signed<Handover>)
   /// Leases are open with these nodes: stay connected with them.
   case leasesOpen(with: [NodeID])
   /// The node has as many renters as it can connect: sell only to these. Nil lifts that.
   case sellOnly(to: Set<NodeID>?)
-  /// Stop or resume trading. The own orders stay in the book meanwhile.
+  /// Stop or resume trading. Our orders stay in the book meanwhile.
   case paused(Bool)
   /// Cancel these own orders before any further proposal is answered. Unlike a command, this waits however long the node
   /// cannot write.
@@ -80,7 +80,7 @@ public enum NodeEvent: Sendable {
   case tell(NodeID, CounterpartyMessage)
   /// A bulletin that came over a connection has been checked.
   case bulletinVerified(Result<Bulletin, BulletinFault>, connection: UInt64)
-  /// Change a part of what the own profile says.
+  /// Change a part of what our profile says.
   case changeProfile(@Sendable (inout Profile) -> Void)
   /// Ask for a node's profile, and dial the node if the peers lack it.
   case fetchProfile(NodeID)
@@ -105,7 +105,7 @@ public enum NodeEvent: Sendable {
   case fetchPrices
   /// Finish what is open and begin nothing new.
   case stop
-  /// The owner says that nothing follows this sequence in the own feed, so the node need not hear that from a peer.
+  /// The owner says that nothing follows this sequence in our feed, so the node need not hear that from a peer.
   /// See ``NodeCore/refusal(ofTrustingStoreEndingAt:)``.
   case trustStore(endingAt: UInt64)
 

@@ -4,7 +4,7 @@ import Settlement
 
 /// What waits for the next own entry, and the entry that is on its way to the disk.
 struct Outbox: Sendable {
-  /// An own entry on its way to the disk.
+  /// One of our entries on its way to the disk.
   struct InFlight: Sendable {
     var entry: SignedEntry
     /// The nodes that it concerns, which get it first.
@@ -19,7 +19,7 @@ struct Outbox: Sendable {
 
   /// Commands for the next entry, first come first.
   var commands: [(id: CommandID, command: OrderCommand)] = []
-  /// A new key to which the own feed is to be handed over with the next entry.
+  /// A new key to which our feed is to be handed over with the next entry.
   var rotation: (id: CommandID, signed: Signed<Handover>)?
   /// The entry on its way to the disk: one at a time.
   var inFlight: InFlight?

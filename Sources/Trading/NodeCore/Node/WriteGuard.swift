@@ -2,7 +2,7 @@ import Market
 
 /// What is known of a node's store when it starts, from its machine alone.
 public enum StoreOrigin: Hashable, Sendable {
-  /// It ends where the own feed ends: the machine remembers that, or the identity has just been made.
+  /// It ends where our feed ends: the machine remembers that, or the identity has just been made.
   case latest
   /// It is the file to which the node wrote last, but the whole disk may have been put back to an earlier state.
   case original
@@ -40,7 +40,7 @@ struct WriteGuard: Hashable, Sendable {
   /// The longest time that a copy listens for a node that writes with the same key.
   static let longestQuietMilliseconds: Int64 = 30_000
 
-  /// What the peers tell of the own feed.
+  /// What the peers tell of our feed.
   struct Answers {
     /// Whether there are peers, and each has told what it holds.
     var isComplete: Bool
@@ -111,7 +111,7 @@ struct WriteGuard: Hashable, Sendable {
     isEndKnown = false
   }
 
-  /// Notes an entry of the own feed that came from a peer. One that is younger than this process was written by another
+  /// Notes an entry of our feed that came from a peer. One that is younger than this process was written by another
   /// node, or by this one before its machine was put back to an earlier state.
   mutating func received(_ sequence: UInt64, dated time: Timestamp) {
     if time > startedAt + skewMilliseconds {

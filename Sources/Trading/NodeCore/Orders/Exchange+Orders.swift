@@ -103,7 +103,7 @@ extension Exchange {
     }
   }
 
-  /// The first match of an own order if it had the terms and the priority of `order`. Leaves the book as it was.
+  /// The first match of one of our orders if it had the terms and the priority of `order`. Leaves the book as it was.
   mutating func match(asIf order: Order, context: MatchContext) -> Match? {
     guard let held = book.order(order.id), book.time < order.body.expiry else {
       return book.match(order, context: context)

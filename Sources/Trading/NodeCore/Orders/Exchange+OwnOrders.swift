@@ -16,9 +16,9 @@ extension Exchange {
     return hasUndecidedTrade(own.order.id) ? .reserved : .filled
   }
 
-  /// What settled trades have taken of an own order. O(its trades).
+  /// What settled trades have taken of one of our orders. O(its trades).
   func traded(of order: Order) -> TradedPart {
-    let trades = ledger.trades(of: order.id).compactMap { ledger[$0] }.filter { trade in
+    let trades = tradeTable.trades(of: order.id).compactMap { tradeTable[$0] }.filter { trade in
       guard trade.state == .settled else { return false }
       return order.side == .offer
         ? trade.terms.offer == order.id && trade.terms.provider == order.owner
@@ -30,7 +30,7 @@ extension Exchange {
       })
   }
 
-  /// Why an own order cannot be cancelled, or amended to `body`: trades stand against it. Nil when none do.
+  /// Why one of our orders cannot be cancelled, or amended to `body`: trades stand against it. Nil when none do.
   func refusal(ofTraded id: OrderID, amendedTo body: OrderBody? = nil) -> CommandRefusal? {
     guard let order = ownOrders[id]?.order else { return nil }
     let traded = self.traded(of: order)
@@ -54,13 +54,13 @@ extension Exchange {
     book.orders(ownedBy: own).filter { $0.side == .bid && !$0.isOpen && !hasUndecidedTrade($0.id) }.map(\.id)
   }
 
-  /// Whether the book has an own order besides ``boughtBids``.
+  /// Whether the book has one of our orders besides ``boughtBids``.
   var hasLiveOwnOrder: Bool { book.orders(ownedBy: own).count > boughtBids.count }
 
-  /// Whether part of an own order is still reserved for a trade.
+  /// Whether part of one of our orders is still reserved for a trade.
   func hasUndecidedTrade(_ id: OrderID) -> Bool {
-    ledger.trades(of: id).contains { trade in
-      guard let trade = ledger[trade], trade.terms.takerOrder == id, trade.terms.taker == own else {
+    tradeTable.trades(of: id).contains { trade in
+      guard let trade = tradeTable[trade], trade.terms.takerOrder == id, trade.terms.taker == own else {
         return false
       }
       return trade.state == .proposed || trade.state == .rejected || trade.state == .held
@@ -72,7 +72,7 @@ extension Exchange {
     book.order(id).map { $0.body.expiry > time } ?? false
   }
 
-  /// The GPUs in the own open offers of a tier, including those that are sold.
+  /// The GPUs in our open offers of a tier, including those that are sold.
   func offeredGPUs(of tier: Tier) -> Int64 {
     book.orders(ownedBy: own).reduce(0) { total, held in
       guard case .offer(let offer) = held.order.body, held.isOpen, offer.tier == tier else { return total }
@@ -80,16 +80,16 @@ extension Exchange {
     }
   }
 
-  /// Whether an own order is in the book, with something left or reserved.
+  /// Whether one of our orders is in the book, with something left or reserved.
   func canStillSell(_ id: OrderID, now: Timestamp) -> Bool {
     guard book.order(id) != nil else { return false }
     let state = ownOrders[id].map { self.state(of: $0, now: now) }
     return state == .open || state == .reserved
   }
 
-  /// The trades that have taken hours of an own offer, or still may.
+  /// The trades that have taken hours of one of our offers, or still may.
   func committedSales(of offer: OrderID) -> [Trade] {
-    ledger.trades(of: offer).compactMap { ledger[$0] }.filter(isCommittedSale)
+    tradeTable.trades(of: offer).compactMap { tradeTable[$0] }.filter(isCommittedSale)
   }
 
   func isCommittedSale(_ trade: Trade) -> Bool {

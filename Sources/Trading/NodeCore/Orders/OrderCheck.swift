@@ -5,7 +5,7 @@ import NodeCrypto
 struct OrderCheck {
   private let offers: OwnOffers
   private let pieces: PieceRules
-  /// Where the command would stand in the own feed.
+  /// Where the command would stand in our feed.
   private let position: OperationPosition
 
   init(_ offers: OwnOffers, _ pieces: PieceRules, at position: OperationPosition) {

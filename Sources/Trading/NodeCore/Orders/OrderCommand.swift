@@ -11,9 +11,9 @@ public enum OrderCommand: Sendable {
   /// Place an offer for hours that a lease already holds, which sells only `noticeMilliseconds` or more ahead. The owner's
   /// policy does not apply to it.
   case resell(Offer, noticeMilliseconds: Int64)
-  /// Take an own order out of the book.
+  /// Take one of our orders out of the book.
   case cancel(OrderID)
-  /// Give an own order other terms. Whether its pieces may lie apart stays as it is where that is nil.
+  /// Give one of our orders other terms. Whether its pieces may lie apart stays as it is where that is nil.
   case amend(OrderID, OrderBody, isApart: Bool? = nil)
 }
 
@@ -39,7 +39,7 @@ public enum CommandRefusal: Error, Equatable, CustomStringConvertible {
   case badHandover(successor: NodeID)
   /// The handover names another entry than the next one, or a checkpoint is under way.
   case staleHandover(sequence: UInt64)
-  /// Something that has to be decided before the own feed can end is still open.
+  /// Something that has to be decided before our feed can end is still open.
   case stillOpen(String)
   /// The order is filled; trades are not cancelled or amended.
   case alreadyTraded(OrderID, Side, trades: [TradeID])

@@ -3,7 +3,7 @@ import NodeCrypto
 import OrderBook
 import Settlement
 
-/// What became of an own order.
+/// What became of one of our orders.
 public enum OwnOrderState: String, Sendable {
   /// In the book, with something left.
   case open
@@ -27,7 +27,7 @@ struct OwnOrder: Sendable {
   var isCancelled = false
 }
 
-/// An own order's place in lists.
+/// One of our orders's place in lists.
 struct OrderPlace: Comparable, Sendable {
   let placed: OrderPriority
   let order: OrderID
@@ -55,7 +55,7 @@ extension Exchange {
       keep(OwnOrder(order: Order(id: id, priority: position.priority, body: body), placed: position.priority))
     case .cancel(let id): if hasEffect { ownOrders[id]?.isCancelled = true }
     case .amend(let id, let body):
-      // The priority follows from the own feed alone, as in a checkpoint. The order may have left the book by now.
+      // The priority follows from our feed alone, as in a checkpoint. The order may have left the book by now.
       guard hasEffect, let held = ownOrders[id]?.order else { return }
       let priority = body.isReduction(of: held.body) ? held.priority : position.priority
       log?.note(order: id)
@@ -71,7 +71,7 @@ extension Exchange {
     }
   }
 
-  /// Adds the orders that an own checkpoint restates. The entries that placed them are missing if the own feed came
+  /// Adds the orders that one of our checkpoints restates. The entries that placed them are missing if our feed came
   /// back from peers who had pruned it.
   private mutating func adoptOwnOrders(of part: CheckpointPart) {
     for item in part.items.orders {
@@ -105,7 +105,7 @@ extension NodeCore {
     latestOwnOrders { _ in true }.compactMap { ownOrderState($0.id, now: now) }
   }
 
-  /// The own orders whose ids are in a range, in no order. O(own orders), but it compares only the ids.
+  /// Our orders whose ids are in a range, in no order. O(own orders), but it compares only the ids.
   public func ownOrders(in range: ClosedRange<OrderID>) -> [OrderID] { exchange.ownOrders.keys.filter(range.contains) }
 
   /// An order with what became of it; nil if this node did not place it.
@@ -113,7 +113,7 @@ extension NodeCore {
     exchange.ownOrders[id].map { ($0.order, state(of: $0, now: now)) }
   }
 
-  /// What settled trades have taken of an own order. O(its trades).
+  /// What settled trades have taken of one of our orders. O(its trades).
   public func traded(of order: Order) -> TradedPart { exchange.traded(of: order) }
 
   private func state(of own: OwnOrder, now: Timestamp) -> OwnOrderState {

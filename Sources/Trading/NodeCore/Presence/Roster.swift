@@ -97,7 +97,7 @@ struct Roster: Sendable {
     silent.rejected(maker, at: time, span: firstAvoidance)
   }
 
-  /// Notes that a maker let an own proposal pass.
+  /// Notes that a maker let one of our proposals pass.
   mutating func noteSilence(of maker: NodeID, at time: Timestamp) {
     silent.wasSilent(maker, at: time, span: firstAvoidance)
   }

@@ -4,7 +4,7 @@ import NodeCrypto
 import Profiles
 import Settlement
 
-/// Profiles and proofs of broken leases: publishing the own ones, and reading those of others.
+/// Profiles and proofs of broken leases: publishing our ones, and reading those of others.
 extension NodeCore {
   /// The bulletins that this node keeps.
   public var board: BulletinBoard { gossip.board }
@@ -40,7 +40,7 @@ extension NodeCore {
     return obsolete
   }
 
-  /// When the own profile is to be signed next; nil while the node has no feed or may not sign.
+  /// When our profile is to be signed next; nil while the node has no feed or may not sign.
   var nextProfile: Timestamp? {
     guard let due = profileSchedule.nextDue, state == .running, writeGuard.clockDifference == nil else { return nil }
     return gossip.publishedOwnSequence > 0 && restState == .awake ? due : nil

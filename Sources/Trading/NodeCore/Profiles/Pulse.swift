@@ -37,7 +37,7 @@ struct Pulse: Sendable {
     return .goodbye(at: nextTime(now: now))
   }
 
-  /// - Parameter sequence: where the own feed ends.
+  /// - Parameter sequence: where our feed ends.
   mutating func makeHeartbeat(sequence: UInt64, now: Timestamp) -> Heartbeat {
     isThoughtGone = false
     lastAlive = now

@@ -35,9 +35,9 @@ extension Exchange {
 
   /// Notes a purchase in the ledger, with the terms of its legs.
   private mutating func note(_ purchase: AuthorState.Purchase, into changes: inout [Change]) {
-    ledger.note(purchase.id, legs: purchase.trades)
+    tradeTable.note(purchase.id, legs: purchase.trades)
     for leg in purchase.legs {
-      note(ledger.propose(leg), into: &changes)
+      note(tradeTable.propose(leg), into: &changes)
     }
   }
 
@@ -65,12 +65,12 @@ extension Exchange {
   /// Notes a confirmed purchase in the ledger. The confirm contains the makers' acceptances too.
   private mutating func noteConfirmed(
     _ legs: [Signed<Terms>], _ confirmation: Signed<Confirmation>, _ acceptances: [Signed<Acceptance>],
-    from source: TradeLedger.ConfirmationSource, into changes: inout [Change]
+    from source: TradeTable.ConfirmationSource, into changes: inout [Change]
   ) {
     for (leg, accepted) in zip(legs, acceptances) {
-      note(ledger.accept(leg, accepted, from: .taker), into: &changes)
+      note(tradeTable.accept(leg, accepted, from: .taker), into: &changes)
       note(
-        ledger.confirm(accepted.statement.trade, confirmation, accepted: accepted, from: source),
+        tradeTable.confirm(accepted.statement.trade, confirmation, accepted: accepted, from: source),
         into: &changes)
     }
   }
@@ -94,7 +94,7 @@ extension Exchange {
       for leg in purchase.legs { isBack = adjust(purchase.bid, of: author, by: -1, leg.statement) }
       if isBack { changes.append(.freed(purchase.bid)) }
     }
-    for trade in purchase.trades { note(ledger.void(trade, at: sequence), into: &changes) }
+    for trade in purchase.trades { note(tradeTable.void(trade, at: sequence), into: &changes) }
   }
 
   mutating func settle(
@@ -109,7 +109,7 @@ extension Exchange {
     }
     count(position.author, into: &changes)
     note(
-      ledger.confirm(id, confirmation, accepted: hold.decision, from: .maker),
+      tradeTable.confirm(id, confirmation, accepted: hold.decision, from: .maker),
       into: &changes)
   }
 
@@ -122,7 +122,7 @@ extension Exchange {
     if hold.isTaken, adjust(terms.makerOrder, of: position.author, by: -1, terms) {
       changes.append(.freed(terms.makerOrder))
     }
-    note(ledger.free(id, by: (reference.sequence, reference.entry)), into: &changes)
+    note(tradeTable.free(id, by: (reference.sequence, reference.entry)), into: &changes)
   }
 
   // MARK: Holding
@@ -130,7 +130,7 @@ extension Exchange {
   /// Besides a first purchase, one in so many GPUs of an offer may be held.
   static let holdShare: Int32 = 2
 
-  /// How many GPUs of an own offer may be held for another purchase: all for the first one, half of them for several
+  /// How many GPUs of one of our offers may be held for another purchase: all for the first one, half of them for several
   /// together, whatever their slots. A buyer that never confirms keeps a hold until its feed goes on, and must not
   /// block every offer with that.
   func holdRoom(of order: OrderID, ownedBy owner: NodeID) -> Int32 {
@@ -156,12 +156,12 @@ extension Exchange {
       }
     }
     for (signed, decision) in items.holds {
-      note(ledger.accept(signed, decision), into: &changes)
+      note(tradeTable.accept(signed, decision), into: &changes)
     }
     let stated = Set(items.purchases.compactMap(\.id))
     let before = old.confirmed.keys.sorted() + [old.purchase?.id].compactMap { $0 }
     for id in before where !stated.contains(id) {
-      for trade in ledger.legs(of: id) { note(ledger.void(trade, at: sequence), into: &changes) }
+      for trade in tradeTable.legs(of: id) { note(tradeTable.void(trade, at: sequence), into: &changes) }
     }
   }
 }

@@ -68,10 +68,10 @@ struct FreeChecks: Sendable {
   /// ended. If it had not, the maker has lied, and its orders are not taken any more.
   ///
   /// To be called only when all entries are applied, because a feed's head can be ahead of that.
-  mutating func takeLiars(in ledger: TradeLedger, feeds: Feeds, now: Timestamp) -> [NodeID] {
+  mutating func takeDishonestMakers(in tradeTable: TradeTable, feeds: Feeds, now: Timestamp) -> [NodeID] {
     var liars: [NodeID] = []
     for id in takeDue(now: now) {
-      guard let leg = ledger[id], let named = leg.freedBy else {
+      guard let leg = tradeTable[id], let named = leg.freedBy else {
         remove(id)
         continue
       }

@@ -3,7 +3,7 @@ import Market
 import NodeCrypto
 import Settlement
 
-/// Deciding about an own purchase from several providers.
+/// Deciding about one of our purchases from several providers.
 extension AuthorState.Purchase {
   /// What the taker of an open purchase does about it.
   enum Step {
@@ -16,12 +16,12 @@ extension AuthorState.Purchase {
   }
 
   /// What is to be done about it, according to the feeds.
-  func step(in ledger: TradeLedger, feeds: Feeds, isStopping: Bool) -> Step {
+  func step(in tradeTable: TradeTable, feeds: Feeds, isStopping: Bool) -> Step {
     var silent: [Int] = []
     var isDoomed = isStopping
     var isAccepted = true
     for (index, id) in trades.enumerated() {
-      let state = ledger[id]?.state
+      let state = tradeTable[id]?.state
       if state == .held { continue }
       isAccepted = false
       if state != .proposed {
@@ -37,13 +37,13 @@ extension AuthorState.Purchase {
   }
 
   /// Confirms it in the entry that is being built; nil if an acceptance is missing.
-  func confirmation(in ledger: TradeLedger, _ builder: EntryBuilder, by identity: Identity, network: NetworkID)
+  func confirmation(in tradeTable: TradeTable, _ builder: EntryBuilder, by identity: Identity, network: NetworkID)
     -> Operation?
   {
     var accepted: [Signed<Acceptance>] = []
     var confirmed: [Confirmation.Leg] = []
     for (index, trade) in trades.enumerated() {
-      guard let held = ledger[trade]?.acceptance else { return nil }
+      guard let held = tradeTable[trade]?.acceptance else { return nil }
       accepted.append(held)
       confirmed.append(Confirmation.Leg(terms: legs[index].statement.legDigest, acceptance: Blake2b.hash(held.bytes)))
     }

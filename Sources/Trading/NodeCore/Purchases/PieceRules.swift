@@ -23,7 +23,7 @@ struct PieceRules: Sendable {
     exchange.ownOrders[id]?.order.body.isSplit == true ? apartBids.contains(id) : nil
   }
 
-  /// Notes whether the pieces of an own bid may lie apart, for the entry that is being built.
+  /// Notes whether the pieces of one of our bids may lie apart, for the entry that is being built.
   mutating func note(_ id: OrderID, isApart: Bool, into effects: inout [NodeEffect]) {
     guard apartBids.contains(id) != isApart else { return }
     if isApart { apartBids.insert(id) } else { apartBids.remove(id) }
@@ -37,19 +37,20 @@ struct PieceRules: Sendable {
     return hours.map(PieceHours.only) ?? .together
   }
 
-  /// The hours in which an own bid has bought a piece, the earliest if there are several.
+  /// The hours in which one of our bids has bought a piece, the earliest if there are several.
   private func boughtHours(of id: OrderID, in exchange: Exchange) -> SlotRange? {
     hours(of: id, in: exchange) { $0.state == .settled }
   }
 
-  /// The hours that this node has proposed for a piece of an own bid, while that is undecided.
+  /// The hours that this node has proposed for a piece of one of our bids, while that is undecided.
   private func proposedHours(of id: OrderID, in exchange: Exchange) -> SlotRange? {
     hours(of: id, in: exchange) { $0.terms.taker == exchange.own && ($0.state == .proposed || $0.state == .held) }
   }
 
   private func hours(of id: OrderID, in exchange: Exchange, where counts: (Trade) -> Bool) -> SlotRange? {
-    exchange.ledger.trades(of: id).compactMap { trade in
-      guard let trade = exchange.ledger[trade], trade.terms.bid == id, trade.terms.buyer == exchange.own, counts(trade)
+    exchange.tradeTable.trades(of: id).compactMap { trade in
+      guard let trade = exchange.tradeTable[trade], trade.terms.bid == id, trade.terms.buyer == exchange.own,
+        counts(trade)
       else {
         return nil
       }
@@ -57,7 +58,7 @@ struct PieceRules: Sendable {
     }.min { ($0.start, $0.end) < ($1.start, $1.end) }
   }
 
-  /// Whether a proposal is to an own bid whose other pieces are delivered at another time.
+  /// Whether a proposal is to one of our bids whose other pieces are delivered at another time.
   func isForOtherHours(_ terms: Terms, in exchange: Exchange) -> Bool {
     guard terms.buyer == exchange.own, case .only(let hours) = pieceHours(of: terms.bid, in: exchange) else {
       return false
@@ -65,7 +66,7 @@ struct PieceRules: Sendable {
     return exchange.genesis.slots(of: terms) != hours
   }
 
-  /// Whether an amend would move an own bid away from the hours in which it has bought a piece.
+  /// Whether an amend would move one of our bids away from the hours in which it has bought a piece.
   func leavesBoughtHours(_ id: OrderID, _ body: OrderBody, isApart: Bool?, in exchange: Exchange) -> Bool {
     guard case .bid(let bid) = body, body.isSplit, !(isApart ?? apartBids.contains(id)),
       let hours = boughtHours(of: id, in: exchange)
@@ -73,12 +74,12 @@ struct PieceRules: Sendable {
     return !bid.window.contains(hours) || bid.durationSlots != hours.count
   }
 
-  /// Whether the window of an own order may have to be narrowed: it is a bid that still wants something.
+  /// Whether the window of one of our orders may have to be narrowed: it is a bid that still wants something.
   func mayNeedNarrowing(_ id: OrderID, in exchange: Exchange) -> Bool {
     mayLieApart(id, in: exchange) == false && exchange.book.state(of: id)?.isOpen == true
   }
 
-  /// What narrows the window of an own bid to the hours in which it has bought a piece, if anything. A bid for hours that
+  /// What narrows the window of one of our bids to the hours in which it has bought a piece, if anything. A bid for hours that
   /// have begun is cancelled: nothing can be had for them any more.
   func narrowing(of id: OrderID, at time: Timestamp, in exchange: Exchange) -> Operation? {
     guard mayNeedNarrowing(id, in: exchange), exchange.isLive(id, of: exchange.own), exchange.isOpen(id, at: time),

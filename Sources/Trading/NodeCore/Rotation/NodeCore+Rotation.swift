@@ -3,9 +3,9 @@ import Market
 import NodeCrypto
 import Settlement
 
-/// Handing the own feed over to another key.
+/// Handing our feed over to another key.
 extension NodeCore {
-  /// Whether the own feed has ended, so that nothing can be written any more.
+  /// Whether our feed has ended, so that nothing can be written any more.
   var isOwnFeedClosed: Bool { gossip.feeds.feed(of: own)?.isClosed == true }
 
   /// What a new key has to sign to take over now. It names the next own entry.
@@ -23,7 +23,7 @@ extension NodeCore {
   /// The keys from which `key` took over, the newest first.
   public func predecessors(of key: NodeID) -> [NodeID] { Array(exchange.predecessors.names(of: key).dropFirst()) }
 
-  /// The own key and those from which it took over, the newest first.
+  /// Our key and those from which it took over, the newest first.
   public var ownKeys: [NodeID] { exchange.predecessors.names(of: own) }
 
   /// Whether `key` is this node's own, or one from which it took over.
@@ -52,7 +52,7 @@ extension NodeCore {
     return open.isEmpty ? nil : .stillOpen(open)
   }
 
-  /// What has to be decided before the own feed can end, in words.
+  /// What has to be decided before our feed can end, in words.
   private var openBeforeRotation: String {
     guard let state = exchange.authors[own]?.state else { return "" }
     let kinds: [(count: Int, noun: String, party: String)] = [
@@ -65,7 +65,7 @@ extension NodeCore {
     return open.map { "\($0.count) \($0.noun)\($0.count == 1 ? "" : "s") \($0.party)" }.joined(separator: ", ")
   }
 
-  /// Writes the last entry of the own feed, if a handover waits and is still valid. Returns whether it did.
+  /// Writes the last entry of our feed, if a handover waits and is still valid. Returns whether it did.
   mutating func writeRotation(now: Timestamp, into effects: inout [NodeEffect]) -> Bool {
     guard let (id, signed) = outbox.rotation else { return false }
     outbox.rotation = nil
@@ -79,7 +79,7 @@ extension NodeCore {
     return true
   }
 
-  /// Refuses what waits, because the own feed has ended. The entry under way is still written.
+  /// Refuses what waits, because our feed has ended. The entry under way is still written.
   mutating func closed(into effects: inout [NodeEffect]) {
     guard state == .recovering || state == .running else { return }
     state = .rotated

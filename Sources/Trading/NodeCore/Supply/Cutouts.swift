@@ -39,7 +39,7 @@ extension GenesisLimits {
 }
 
 extension Exchange {
-  /// The own cutouts that no longer matter, ascending. Every checkpoint would have to restate them.
+  /// Our cutouts that no longer matter, ascending. Every checkpoint would have to restate them.
   func spentCutouts(at time: Timestamp) -> [TradeID] {
     let spent = authors[own]?.state.proposals.compactMap { id, proposal -> TradeID? in
       let terms = proposal.signed.statement

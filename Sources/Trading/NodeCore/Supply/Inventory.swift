@@ -13,8 +13,8 @@ struct Inventory: Sendable {
   /// The cancelled orders that stand for suspended hours.
   private(set) var suspendedOrders: Set<OrderID> = []
 
-  /// - Parameter knowsOwnOrders: whether the own feed is back. Until then, an offer that looks unknown may be open.
-  /// - Returns: whether the own offers are to be matched again.
+  /// - Parameter knowsOwnOrders: whether our feed is back. Until then, an offer that looks unknown may be open.
+  /// - Returns: whether our offers are to be matched again.
   mutating func apply(_ event: SupplyEvent, in exchange: inout Exchange, knowsOwnOrders: Bool, now: Timestamp) -> Bool {
     let genesis = exchange.genesis
     switch event {

@@ -43,10 +43,10 @@ public struct OfferResumption {
     }
   }
 
-  /// What the leases of an own offer have released of its present window.
+  /// What the leases of one of our offers have released of its present window.
   private func releasedHours(of id: OrderID) -> [OfferBlock] {
     guard case .offer(let offer)? = exchange.ownOrders[id]?.order.body else { return [] }
-    let trades = exchange.ledger.trades(of: id).filter { !machine.relisted.contains($0) }
+    let trades = exchange.tradeTable.trades(of: id).filter { !machine.relisted.contains($0) }
     return trades.flatMap(machine.released).filter { $0.gpuClass == offer.gpuClass }.compactMap { part in
       part.slots.common(with: offer.window).map { OfferBlock(gpus: part.gpus, slots: $0) }
     }
@@ -190,7 +190,7 @@ public struct OfferResumption {
     return unsold
   }
 
-  /// What an own offer has left, or had left when it was cancelled.
+  /// What one of our offers has left, or had left when it was cancelled.
   private func unsoldGPUs(of id: OrderID) -> StepCalendar {
     guard let offer = ownOffer(id) else { return StepCalendar() }
     let sales = exchange.committedSales(of: id).compactMap { genesis.sold(by: $0.terms)?.block }

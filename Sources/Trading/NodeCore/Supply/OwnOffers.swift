@@ -18,7 +18,7 @@ public struct OwnOffers {
   var genesis: Genesis { exchange.genesis }
   var machine: MachineCapacity { inventory.machine }
 
-  /// Whether an own offer sells hours for somebody else.
+  /// Whether one of our offers sells hours for somebody else.
   public func isResale(_ offer: OrderID) -> Bool { machine.resales.contains(offer) }
 
   /// Whether a sale of a resale offer now would leave the renter its notice.
@@ -77,7 +77,7 @@ public struct OwnOffers {
     return PolicyViolation(rule: OfferPolicy.Rule.worker, reason: "the offer needs \(needed), but \(available)")
   }
 
-  /// Whether its machine allows an own order to trade now. A bid always may.
+  /// Whether its machine allows one of our orders to trade now. A bid always may.
   func machineAllowsTrading(_ id: OrderID, at time: Timestamp) -> Bool {
     guard case .offer(let offer)? = exchange.ownOrders[id]?.order.body else { return true }
     let name = machine.machine(selling: id)
@@ -92,7 +92,7 @@ public struct OwnOffers {
     return !isOutdated(offer, on: name, at: time) && shortage(for: offer, replacing: id, on: name, at: time) == nil
   }
 
-  /// The own open offers that cannot be delivered as they are, each with the GPUs that it can still promise.
+  /// Our open offers that cannot be delivered as they are, each with the GPUs that it can still promise.
   ///
   /// - Parameter yielding: the offers that lose GPUs before all others. Apart from that, the latest lose first.
   public func overpromised(now: Timestamp, yielding: Set<OrderID> = []) -> [(offer: Order, gpus: Int32)] {
@@ -176,10 +176,10 @@ public struct OwnOffers {
       from: genesis.slot(startingFrom: time))
   }
 
-  /// Whether an own order is in the book, with something left or reserved.
+  /// Whether one of our orders is in the book, with something left or reserved.
   public func canStillSell(_ id: OrderID, now: Timestamp) -> Bool { exchange.canStillSell(id, now: now) }
 
-  /// The trades that have taken hours of an own offer, or still may.
+  /// The trades that have taken hours of one of our offers, or still may.
   public func committedSales(of offer: OrderID) -> [Trade] { exchange.committedSales(of: offer) }
 }
 

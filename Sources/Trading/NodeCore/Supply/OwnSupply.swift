@@ -68,7 +68,7 @@ extension OwnOffers {
   func lapsedReservations(now: Timestamp) -> [TradeID] {
     guard machine.isKnown else { return [] }
     return machine.unbooked.keys.sorted().filter { id in
-      guard let trade = exchange.ledger[id], exchange.awaitsBuyer(trade), !isResale(trade.terms.offer) else {
+      guard let trade = exchange.tradeTable[id], exchange.awaitsBuyer(trade), !isResale(trade.terms.offer) else {
         return false
       }
       return trade.terms.hasReservationLapsed(at: now)

@@ -42,7 +42,7 @@ public struct ProviderTiers {
     // A lease outlives its offer and keeps its notice. The offers stand in for trades that this node has missed.
     let start = genesis.start(of: match.slots.start)
     let gpuClass = genesis.gpuClass(at: match.gpuClass).id
-    let trades = exchange.ledger.trades(with: provider).filter { $0.state != .rejected && $0.state != .released }
+    let trades = exchange.tradeTable.trades(with: provider).filter { $0.state != .rejected && $0.state != .released }
     let sold = trades.lazy.map(\.terms).filter { terms in
       terms.provider == provider && terms.gpuClass == gpuClass && terms.start <= start && start < terms.end
     }

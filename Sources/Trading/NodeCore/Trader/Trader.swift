@@ -38,9 +38,9 @@ struct Trader: Sendable {
   private(set) var credit: CreditGate = CreditGate()
   private(set) var inventory: Inventory = Inventory()
   private(set) var isPaused: Bool = false
-  /// The own orders that the next entry cancels first.
+  /// Our orders that the next entry cancels first.
   private var withdrawals: Set<OrderID> = []
-  /// The other parties of the own trades that have changed since ``takeCounterparties()``.
+  /// The other parties of our trades that have changed since ``takeCounterparties()``.
   private var counterparties: [NodeID] = []
 
   /// - Parameter bookSeed: the key of the book's hash table.
@@ -89,8 +89,8 @@ struct Trader: Sendable {
           matching.note(order)
           noteBought(order.id)
           // Its proposals are waited for until its expiry.
-          let trades = exchange.ledger.trades(of: order.id).sorted()
-          for id in trades where exchange.ledger[id]?.terms.takerOrder == order.id { review(id, feeds: feeds) }
+          let trades = exchange.tradeTable.trades(of: order.id).sorted()
+          for id in trades where exchange.tradeTable[id]?.terms.takerOrder == order.id { review(id, feeds: feeds) }
         }
         rematch(around: order.id, owner: order.owner)
       case .freed(let id), .narrowed(let id):
@@ -102,7 +102,7 @@ struct Trader: Sendable {
       case .record(let node): matching.match(aroundRecordOf: node, in: exchange)
       case .handedOver(let successor):
         // After a restore, a former key's trades can arrive before the handover that makes them this node's.
-        if exchange.isOwn(successor) { for trade in exchange.ledger.sorted { noteCounterparty(of: trade) } }
+        if exchange.isOwn(successor) { for trade in exchange.tradeTable.sorted { noteCounterparty(of: trade) } }
         for order in exchange.book.orders(ownedBy: successor) { rematch(around: order.id, owner: successor) }
       case .checkpoint(let author): afterEntry(of: author, feeds: feeds)
       case .falseCheckpoint, .overfilled, .understated: break
@@ -112,7 +112,7 @@ struct Trader: Sendable {
 
   /// Works out what this node has to do about a trade.
   mutating func review(_ id: TradeID, feeds: Feeds) {
-    guard let trade = exchange.ledger[id] else {
+    guard let trade = exchange.tradeTable[id] else {
       maker.forget(id)
       return inventory.forget(id)
     }
@@ -137,9 +137,9 @@ struct Trader: Sendable {
 
   /// Reviews everything that waits for `author`, whose feed has grown.
   mutating func afterEntry(of author: NodeID, feeds: Feeds) {
-    taker.review(proposalsTo: author, in: exchange.ledger, feeds: feeds, &matching)
+    taker.review(proposalsTo: author, in: exchange.tradeTable, feeds: feeds, &matching)
     if let holds = exchange.authors[own]?.state.holdsByTaker[author] {
-      maker.review(holds: holds, in: exchange.ledger, feeds: feeds)
+      maker.review(holds: holds, in: exchange.tradeTable, feeds: feeds)
     }
     frees.grew(author)
     noteSignOfLife(of: author, in: feeds)
@@ -157,7 +157,7 @@ struct Trader: Sendable {
     for silent in taker.takeOverdueMakers(now: now) { roster.noteSilence(of: silent, at: now) }
     if roster.expire(now: now) { matchAgain() }
     maker.expire(ownHead: feeds.head(of: own).time)
-    for counter in taker.expire(in: exchange.ledger, now: now) { rematch(crossing: counter) }
+    for counter in taker.expire(in: exchange.tradeTable, now: now) { rematch(crossing: counter) }
   }
 
   /// Replaces the credit limits, and matches again the orders that they affect.
@@ -226,8 +226,8 @@ struct Trader: Sendable {
   }
 
   /// The makers that have freed a leg without a right to.
-  mutating func takeLiars(feeds: Feeds, now: Timestamp) -> [NodeID] {
-    frees.takeLiars(in: exchange.ledger, feeds: feeds, now: now)
+  mutating func takeDishonestMakers(feeds: Feeds, now: Timestamp) -> [NodeID] {
+    frees.takeDishonestMakers(in: exchange.tradeTable, feeds: feeds, now: now)
   }
 
   // MARK: Matching again
@@ -259,7 +259,7 @@ struct Trader: Sendable {
     roster.forgetFeeds()
     let held = exchange.book.orders(ownedBy: own).map(\.order)
     for order in held { matching.note(order) }
-    for trade in exchange.ledger.sorted { review(trade.id, feeds: feeds) }
+    for trade in exchange.tradeTable.sorted { review(trade.id, feeds: feeds) }
     for order in held {
       matching.match(order.id)
       matching.review(immediate: order.id, in: exchange)
@@ -327,11 +327,11 @@ extension Trader {
 
   /// Takes a trade that only a receipt proves, as one of its parties.
   mutating func adopt(_ trade: Trade, as party: NodeID, into changes: inout [Change]) {
-    exchange.note(exchange.ledger.adopt(trade, as: party), into: &changes)
+    exchange.note(exchange.tradeTable.adopt(trade, as: party), into: &changes)
   }
 
   /// The same from the store, which is no change of the market.
-  mutating func restore(_ trade: Trade, as party: NodeID) { _ = exchange.ledger.adopt(trade, as: party) }
+  mutating func restore(_ trade: Trade, as party: NodeID) { _ = exchange.tradeTable.adopt(trade, as: party) }
 
   mutating func restore(apart bids: Set<OrderID>) { pieces = PieceRules(apart: bids) }
 
@@ -339,7 +339,7 @@ extension Trader {
 
   mutating func restore(_ prices: [SettledTrade], since start: Timestamp) {
     forgetPrices(before: start)
-    for price in prices { exchange.ledger.tape.replace(nil, by: price) }
+    for price in prices { exchange.tradeTable.tape.replace(nil, by: price) }
   }
 
   mutating func takePrice(
@@ -355,9 +355,9 @@ extension Trader {
     keeper.storeChanges(in: &exchange, gossip: gossip, now: now, into: &effects)
   }
 
-  mutating func forgetPrices(before start: Timestamp) { exchange.ledger.tape.forget(before: start) }
+  mutating func forgetPrices(before start: Timestamp) { exchange.tradeTable.tape.forget(before: start) }
 
-  mutating func drop(_ price: SettledTrade) { exchange.ledger.tape.replace(price, by: nil) }
+  mutating func drop(_ price: SettledTrade) { exchange.tradeTable.tape.replace(price, by: nil) }
 
   mutating func takeTradeToReview(now: Timestamp) -> TradeID? {
     guard let next = exchange.tradeReviews.min, next.until <= now else { return nil }
@@ -368,7 +368,7 @@ extension Trader {
     exchange.scheduleReview(of: id, knownSince: time)
   }
 
-  mutating func forgetTrade(_ id: TradeID) { exchange.ledger.forget(id) }
+  mutating func forgetTrade(_ id: TradeID) { exchange.tradeTable.forget(id) }
 
   // MARK: Questions that update caches
 
@@ -437,7 +437,7 @@ extension Trader {
     return isOverdue
   }
 
-  /// Ends the own open purchase if its last moment has passed. Then the entry has to be written even if it is empty.
+  /// Ends our open purchase if its last moment has passed. Then the entry has to be written even if it is empty.
   private mutating func enterPastPurchase(_ builder: EntryBuilder, _ node: NodeFacts) -> Bool {
     guard let end = purchaseEnd, end <= builder.time else { return false }
     enter(builder, feeds: node.feeds)
@@ -459,7 +459,7 @@ extension Trader {
     exchange.apply(operation, at: builder.position, into: &changes)
     builder.append(operation, codec.encode(operation))
     builder.note(changes)
-    if credit.note(operation, of: own, in: exchange.ledger) { matchOffersAgain() }
+    if credit.note(operation, of: own, in: exchange.tradeTable) { matchOffersAgain() }
     consider(changes, feeds: node.feeds)
   }
 
@@ -474,7 +474,7 @@ extension Trader {
 /// Checking and carrying out commands.
 extension Trader {
   mutating func refusal(of command: OrderCommand, at time: Timestamp, _ node: NodeFacts) -> CommandRefusal? {
-    // While the own feed is being recovered, commands wait. That takes a moment, rarely some seconds.
+    // While our feed is being recovered, commands wait. That takes a moment, rarely some seconds.
     guard node.state == .running || node.state == .recovering else { return .notWriting(node.state) }
     if let storeTrouble = node.storeTrouble { return .storeFailing(storeTrouble) }
     if isPaused, case .place(let body, _, _) = command, body.timeInForce.isImmediate { return .paused }
@@ -556,7 +556,7 @@ extension Trader {
     }
   }
 
-  /// Cancels the own bids that are bought if an order needs the room that they take.
+  /// Cancels our bids that are bought if an order needs the room that they take.
   ///
   /// - Returns: whether the entry still has room for the order.
   private mutating func makeRoom(for command: OrderCommand, _ builder: inout EntryBuilder, _ node: NodeFacts) -> Bool {
@@ -585,9 +585,9 @@ extension Trader {
     maker.hasNothingToWrite && taker.hasNothingToWrite && matching.spent.isEmpty && withdrawals.isEmpty
   }
 
-  /// What is to be done about the own open purchase; nil if there is none.
+  /// What is to be done about our open purchase; nil if there is none.
   private func purchaseStep(feeds: Feeds, isStopping: Bool) -> AuthorState.Purchase.Step? {
-    exchange.authors[own]?.state.purchase?.step(in: exchange.ledger, feeds: feeds, isStopping: isStopping)
+    exchange.authors[own]?.state.purchase?.step(in: exchange.tradeTable, feeds: feeds, isStopping: isStopping)
   }
 
   /// From when on any own entry ends the open purchase without effect; nil if there is none.
@@ -595,9 +595,9 @@ extension Trader {
 
   /// Writes everything that can be decided about trades.
   mutating func decideAll(_ builder: inout EntryBuilder, _ node: NodeFacts) {
-    while builder.hasRoom, let receipt = taker.nextReceipt(in: exchange.ledger) { write(receipt, &builder, node) }
+    while builder.hasRoom, let receipt = taker.nextReceipt(in: exchange.tradeTable) { write(receipt, &builder, node) }
     while builder.hasRoom,
-      let release = taker.nextRelease(at: builder.time, in: exchange.ledger, feeds: node.feeds, &matching, &roster)
+      let release = taker.nextRelease(at: builder.time, in: exchange.tradeTable, feeds: node.feeds, &matching, &roster)
     {
       write(release, &builder, node)
     }
@@ -607,7 +607,7 @@ extension Trader {
     {
       write(conclusion, &builder, node)
     }
-    while builder.hasRoom, let trade = maker.nextProposal(at: builder.time, in: exchange.ledger) {
+    while builder.hasRoom, let trade = maker.nextProposal(at: builder.time, in: exchange.tradeTable) {
       write(Decision(operation: answer(to: trade, builder, node), counterparties: [trade.terms.taker]), &builder, node)
     }
   }
@@ -621,16 +621,16 @@ extension Trader {
     return judge.answer(to: trade, builder, by: identity)
   }
 
-  /// Confirms or withdraws the own open purchase when it is time.
+  /// Confirms or withdraws our open purchase when it is time.
   private mutating func decidePurchase(_ builder: inout EntryBuilder, _ node: NodeFacts) {
     guard let purchase = exchange.authors[own]?.state.purchase else { return }
     let operation: Operation?
     switch purchaseStep(feeds: node.feeds, isStopping: node.state == .stopping) {
     case .withdraw(let silent)? where builder.hasRoom:
       operation = taker.withdrawal(
-        of: purchase, silent: silent, at: builder.time, in: exchange.ledger, &matching, &roster)
+        of: purchase, silent: silent, at: builder.time, in: exchange.tradeTable, &matching, &roster)
     case .confirm? where builder.hasRoom(for: purchase.legs.count * OperationCodec.legBytes):
-      operation = purchase.confirmation(in: exchange.ledger, builder, by: identity, network: genesis.networkID)
+      operation = purchase.confirmation(in: exchange.tradeTable, builder, by: identity, network: genesis.networkID)
     case .withdraw?, .confirm?, .wait?, nil: return
     }
     if let operation { write(operation, &builder, node) }
@@ -666,7 +666,7 @@ extension Trader {
       credit: credit, peers: peers)
   }
 
-  /// Matches the own orders that are due or wait for a reopened counter-order, the earliest first, and proposes trades.
+  /// Matches our orders that are due or wait for a reopened counter-order, the earliest first, and proposes trades.
   mutating func matchAll(_ builder: inout EntryBuilder, _ node: NodeFacts, now: Timestamp) {
     guard !matching.due.isEmpty || !matching.reopened.isEmpty else { return }
     roster.refreshStaleOwners(in: node.feeds, now: now)
@@ -700,7 +700,7 @@ extension Trader {
     queue.insert(MatchQueue.Turn(order: next, priority: priority(of: next), line: line))
   }
 
-  /// Whether a counter-order has open proposals, and an own order may add one. Only a bid in one piece may.
+  /// Whether a counter-order has open proposals, and one of our orders may add one. Only a bid in one piece may.
   private func canJoinProposals(_ id: OrderID, to counter: OrderID) -> Bool {
     guard taker.sent.windows.orders.contains(counter), taker.sent.windows.hasRoom(for: counter),
       let body = exchange.ownOrders[id]?.order.body
@@ -713,7 +713,7 @@ extension Trader {
       ?? OrderPriority(time: .maximum, owner: own, sequence: .max, index: .max)
   }
 
-  /// Proposes trades for an own order until it has no more matches or the entry is full.
+  /// Proposes trades for one of our orders until it has no more matches or the entry is full.
   private mutating func match(_ id: OrderID, joining joined: OrderID?, _ builder: inout EntryBuilder, _ node: NodeFacts)
   {
     guard node.hasWholeBook || matching.placements[id]?.allowsPartialMarket == true else {
@@ -778,7 +778,7 @@ extension Trader {
     return !expired.isEmpty
   }
 
-  /// Postpones an own order until the makers of its matches have answered a call; false if they have.
+  /// Postpones one of our orders until the makers of its matches have answered a call; false if they have.
   private mutating func awaitMakers(
     of matches: some Sequence<Match>, for id: OrderID, _ node: NodeFacts, now: Timestamp
   ) -> Bool {

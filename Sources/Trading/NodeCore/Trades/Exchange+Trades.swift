@@ -6,7 +6,7 @@ import Settlement
 /// Trades between two nodes: what each party's feed does to its own order, its own record and the trade.
 ///
 /// Only an order's owner takes from it, and records count what single feeds say. The state of a trade is joined from
-/// both feeds in the ``TradeLedger``.
+/// both feeds in the ``TradeTable``.
 extension Exchange {
   mutating func propose(_ signed: Signed<Terms>, at position: OperationPosition, into changes: inout [Change]) {
     let id: TradeID = Blake2b.hash(signed.bytes)
@@ -18,7 +18,7 @@ extension Exchange {
       }
       count(position.author, into: &changes)
     }
-    if !signed.statement.isCutout { note(ledger.propose(signed), into: &changes) }
+    if !signed.statement.isCutout { note(tradeTable.propose(signed), into: &changes) }
   }
 
   mutating func accept(
@@ -38,7 +38,7 @@ extension Exchange {
       }
       count(position.author, into: &changes)
     }
-    note(ledger.accept(signed, decision, from: .maker), into: &changes)
+    note(tradeTable.accept(signed, decision, from: .maker), into: &changes)
   }
 
   mutating func reject(
@@ -49,8 +49,8 @@ extension Exchange {
       authors.change(position.author) { $0.counts.rejects[reason] += 1 }
       count(position.author, into: &changes)
     }
-    if ledger[id] == nil { scheduleReview(of: id, knownSince: position.time) }
-    note(ledger.reject(id, by: position.author, at: position.sequence, reason: reason), into: &changes)
+    if tradeTable[id] == nil { scheduleReview(of: id, knownSince: position.time) }
+    note(tradeTable.reject(id, by: position.author, at: position.sequence, reason: reason), into: &changes)
   }
 
   mutating func receipt(_ decision: Signed<Acceptance>, at position: OperationPosition, into changes: inout [Change]) {
@@ -64,8 +64,8 @@ extension Exchange {
       }
       count(position.author, into: &changes)
     }
-    guard ledger[trade]?.terms.maker == decision.signer else { return }
-    note(ledger.receipt(decision, by: position.author), into: &changes)
+    guard tradeTable[trade]?.terms.maker == decision.signer else { return }
+    note(tradeTable.receipt(decision, by: position.author), into: &changes)
   }
 
   mutating func release(_ id: TradeID, isClosure: Bool, at position: OperationPosition, into changes: inout [Change]) {
@@ -78,7 +78,7 @@ extension Exchange {
       count(position.author, into: &changes)
       if isClosure { complain(of: terms.maker, expiries: 1, by: position.author, into: &changes) }
     }
-    note(ledger.release(id, by: position.author), into: &changes)
+    note(tradeTable.release(id, by: position.author), into: &changes)
   }
 
   /// How long an answer is remembered, so that a second one has no effect: until all proposals that were known then are
@@ -87,7 +87,7 @@ extension Exchange {
 
   mutating func note(_ change: TradeChange?, into changes: inout [Change]) {
     guard let change, change.isNews else { return }
-    if change.isFirst, let trade = ledger[change.trade] { scheduleReview(of: trade.id, knownSince: trade.agreedAt) }
+    if change.isFirst, let trade = tradeTable[change.trade] { scheduleReview(of: trade.id, knownSince: trade.agreedAt) }
     changes.append(.trade(change.trade))
     log?.note(trade: change.trade)
   }

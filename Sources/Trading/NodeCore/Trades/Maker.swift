@@ -22,7 +22,7 @@ struct Maker: Sendable {
     received.forget(id)
   }
 
-  /// Closes the proposals whose deadlines the own feed has passed.
+  /// Closes the proposals whose deadlines our feed has passed.
   mutating func expire(ownHead: Timestamp) { received.close(passedAt: ownHead) }
 
   // MARK: Reviewing
@@ -51,9 +51,9 @@ struct Maker: Sendable {
   }
 
   /// Reviews the legs that this node holds for a taker whose feed has grown.
-  mutating func review(holds: Set<TradeID>, in ledger: TradeLedger, feeds: Feeds) {
+  mutating func review(holds: Set<TradeID>, in tradeTable: TradeTable, feeds: Feeds) {
     for id in holds.sorted() {
-      if let leg = ledger[id], feeds.isDecided(leg) { conclude.append(id) }
+      if let leg = tradeTable[id], feeds.isDecided(leg) { conclude.append(id) }
     }
   }
 
@@ -62,7 +62,8 @@ struct Maker: Sendable {
   /// Settles or frees the next hold for a purchase that is decided.
   mutating func nextConclusion(in exchange: Exchange, feeds: Feeds) -> Decision? {
     while let id = conclude.popFirst() {
-      guard exchange.authors[exchange.own]?.state.holds[id] != nil, let leg = exchange.ledger[id], feeds.isDecided(leg)
+      guard exchange.authors[exchange.own]?.state.holds[id] != nil, let leg = exchange.tradeTable[id],
+        feeds.isDecided(leg)
       else { continue }
       if leg.state == .settled, let confirmation = leg.confirmation {
         return Decision(operation: .settle(id, confirmation), counterparties: [leg.terms.taker])
@@ -73,10 +74,10 @@ struct Maker: Sendable {
   }
 
   /// The next proposal to answer in an entry of this time.
-  mutating func nextProposal(at time: Timestamp, in ledger: TradeLedger) -> Trade? {
+  mutating func nextProposal(at time: Timestamp, in tradeTable: TradeTable) -> Trade? {
     while let id = received.toDecide.popFirst() {
-      // After the deadline there is no answer: the own feed's next entry is the closure.
-      if let trade = ledger[id], trade.state == .proposed, time <= trade.terms.deadline { return trade }
+      // After the deadline there is no answer: our feed's next entry is the closure.
+      if let trade = tradeTable[id], trade.state == .proposed, time <= trade.terms.deadline { return trade }
     }
     return nil
   }

@@ -20,7 +20,7 @@ struct ProposalJudge {
       // Its pieces belong together: in other hours nothing is wanted.
       return .reject(trade.id, .noCapacity, gpusLeft: 0)
     case .accept where !isWanted(terms, at: builder.time):
-      // Every release knows this reason, and it counts as nobody's failure.
+      // Every version knows this reason, and it counts as nobody's failure.
       return .reject(trade.id, .noHold, gpusLeft: 0)
     case .accept:
       let acceptance = Acceptance(

@@ -47,7 +47,7 @@ struct ReceivedProposals: Sendable {
     if count == 1 { hasOtherTakers = true }
   }
 
-  /// Closes the proposals whose deadlines are before `head`, the time of the own feed's last entry.
+  /// Closes the proposals whose deadlines are before `head`, the time of our feed's last entry.
   mutating func close(passedAt head: Timestamp) {
     while let next = openUntil.min, next.until < head {
       if unfinished[next.name]?.deadline == next.until { close(next.name) }

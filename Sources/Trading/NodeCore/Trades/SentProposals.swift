@@ -6,7 +6,7 @@ struct SentProposals: Sendable {
   /// A proposal without an answer.
   private struct Wait {
     let maker: NodeID
-    /// When the own order expires. After that nothing else waits for the answer. The reservation stays, since only a
+    /// When our order expires. After that nothing else waits for the answer. The reservation stays, since only a
     /// reject or a closure allows a release.
     var expiry: Timestamp
     /// When the maker will count as silent; nil after it has answered or was counted.
@@ -82,7 +82,7 @@ struct SentProposals: Sendable {
   /// The undecided proposals of orders that have expired at `now`, ascending.
   func expiring(now: Timestamp) -> [TradeID] { waits.filter { $0.value.expiry <= now }.keys.sorted() }
 
-  /// Stops waiting: the own order has expired.
+  /// Stops waiting: our order has expired.
   mutating func expire(_ id: TradeID, maker: NodeID, makerOrder: OrderID) {
     end(id, maker: maker, makerOrder: makerOrder, wasAccepted: false)
     expired[maker, default: []].insert(id)

@@ -9,7 +9,7 @@ import Settlement
 struct Taker: Sendable {
   private let limits: GenesisLimits
   private(set) var sent: SentProposals = SentProposals()
-  /// Own proposals that were accepted, and of which the own feed needs a receipt.
+  /// Own proposals that were accepted, and of which our feed needs a receipt.
   private(set) var receipts: TradeQueue = TradeQueue()
   /// Own proposals that failed, and of which the reservation is to be released.
   private(set) var release: TradeQueue = TradeQueue()
@@ -32,7 +32,7 @@ struct Taker: Sendable {
 
   // MARK: Reviewing
 
-  /// Works out what the present state of an own proposal calls for.
+  /// Works out what the present state of one of our proposals calls for.
   mutating func review(
     _ trade: Trade, in exchange: Exchange, feeds: Feeds, _ matching: inout OwnMatching, _ roster: inout Roster
   ) {
@@ -63,9 +63,11 @@ struct Taker: Sendable {
   }
 
   /// Gives up the proposals that the feed of `maker`, which has grown, no longer answers.
-  mutating func review(proposalsTo maker: NodeID, in ledger: TradeLedger, feeds: Feeds, _ matching: inout OwnMatching) {
+  mutating func review(
+    proposalsTo maker: NodeID, in tradeTable: TradeTable, feeds: Feeds, _ matching: inout OwnMatching
+  ) {
     for id in sent.unanswered(by: maker) {
-      guard let trade = ledger[id], trade.terms.leg == nil, trade.state == .proposed, feeds.hasClosed(trade.terms)
+      guard let trade = tradeTable[id], trade.terms.leg == nil, trade.state == .proposed, feeds.hasClosed(trade.terms)
       else { continue }
       release.append(id)
       end(trade, &matching)
@@ -76,9 +78,9 @@ struct Taker: Sendable {
   mutating func takeOverdueMakers(now: Timestamp) -> [NodeID] { sent.takeOverdueMakers(now: now) }
 
   /// Stops waiting for the answers to own orders that have expired. Returns the counter-orders that are free again.
-  mutating func expire(in ledger: TradeLedger, now: Timestamp) -> [OrderID] {
+  mutating func expire(in tradeTable: TradeTable, now: Timestamp) -> [OrderID] {
     sent.expiring(now: now).compactMap { id in
-      guard let terms = ledger[id]?.terms else { return nil }
+      guard let terms = tradeTable[id]?.terms else { return nil }
       sent.expire(id, maker: terms.maker, makerOrder: terms.makerOrder)
       return terms.makerOrder
     }
@@ -112,9 +114,9 @@ struct Taker: Sendable {
   // MARK: Writing
 
   /// The next receipt to write.
-  mutating func nextReceipt(in ledger: TradeLedger) -> Decision? {
+  mutating func nextReceipt(in tradeTable: TradeTable) -> Decision? {
     while let id = receipts.popFirst() {
-      guard let trade = ledger[id], let held = trade.acceptance, !trade.isAcknowledged else { continue }
+      guard let trade = tradeTable[id], let held = trade.acceptance, !trade.isAcknowledged else { continue }
       return Decision(operation: .receipt(held), counterparties: [trade.terms.maker])
     }
     return nil
@@ -122,10 +124,10 @@ struct Taker: Sendable {
 
   /// The next release to write.
   mutating func nextRelease(
-    at time: Timestamp, in ledger: TradeLedger, feeds: Feeds, _ matching: inout OwnMatching, _ roster: inout Roster
+    at time: Timestamp, in tradeTable: TradeTable, feeds: Feeds, _ matching: inout OwnMatching, _ roster: inout Roster
   ) -> Decision? {
     while let id = release.popFirst() {
-      guard let trade = ledger[id], trade.state == .proposed || trade.state == .rejected else { continue }
+      guard let trade = tradeTable[id], trade.state == .proposed || trade.state == .rejected else { continue }
       noteFailure(of: trade.terms, at: time, &matching)
       // Only then is it certain that the maker did not answer.
       let isClosure = trade.rejection == nil && feeds.isHeldWithoutGap(trade.terms)
@@ -137,11 +139,11 @@ struct Taker: Sendable {
 
   /// Withdraws a purchase.
   func withdrawal(
-    of purchase: AuthorState.Purchase, silent: [Int], at time: Timestamp, in ledger: TradeLedger,
+    of purchase: AuthorState.Purchase, silent: [Int], at time: Timestamp, in tradeTable: TradeTable,
     _ matching: inout OwnMatching, _ roster: inout Roster
   ) -> Operation {
     for id in purchase.trades {
-      if let leg = ledger[id], !leg.isAccepted { noteFailure(of: leg.terms, at: time, &matching) }
+      if let leg = tradeTable[id], !leg.isAccepted { noteFailure(of: leg.terms, at: time, &matching) }
     }
     for index in silent { roster.noteSilence(of: purchase.legs[index].statement.maker, at: time) }
     return .withdraw(purchase.id, silent: silent)

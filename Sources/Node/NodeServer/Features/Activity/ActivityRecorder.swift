@@ -7,7 +7,7 @@ import NodeCrypto
 import Settlement
 import Store
 
-/// Writes the log of activity. An own command shares the commit of its entry. A crash can lose the row of a fill or an
+/// Writes the log of activity. One of our commands shares the commit of its entry. A crash can lose the row of a fill or an
 /// expiry, so those have unique names, and are looked for again at each start.
 @WriterActor
 final class ActivityRecorder {
@@ -15,7 +15,7 @@ final class ActivityRecorder {
   private static let expiryLagMilliseconds: Int64 = 60_000
 
   private let node: NodeRuntime
-  /// The own orders that may still expire.
+  /// Our orders that may still expire.
   private var expiries: [OrderID: Timestamp] = [:]
   /// How many rows it has written since the start.
   private(set) var rowCount: Int = 0
@@ -36,11 +36,11 @@ final class ActivityRecorder {
     switch update {
     case .beginning:
       let core = node.core
-      let trades = core.ownKeys.flatMap { core.ledger.trades(with: $0) }.filter {
+      let trades = core.ownKeys.flatMap { core.tradeTable.trades(with: $0) }.filter {
         $0.state == .settled && core.isPublished($0)
       }
       record(trades.map(fill).sorted { $0.time < $1.time })
-    case .settled(let trades): record(trades.compactMap { node.core.ledger[$0.sale.trade] }.map(fill))
+    case .settled(let trades): record(trades.compactMap { node.core.tradeTable[$0.sale.trade] }.map(fill))
     // Entries that peers return after a restore are history, and may be in the log already.
     case .wrote(let entry, let operations) where node.core.state != .recovering:
       log(operations.enumerated().compactMap { command($1, at: UInt32($0), in: entry) })
@@ -73,7 +73,7 @@ final class ActivityRecorder {
       // A restart announces lasting problems again, which is news once a day.
       let day = notice.state == .event ? "" : UTCText.format(now).prefix(10)
       row.uniqueName = "\(notice.kind.rawValue) \(notice.state) \(notice.key.subject) \(notice.revision) \(day)"
-      row.order = notice.lease.flatMap { node.core.ledger[$0] }.map { ownOrder(in: $0.terms) }
+      row.order = notice.lease.flatMap { node.core.tradeTable[$0] }.map { ownOrder(in: $0.terms) }
       row.trade = notice.lease
       row.counterparty = notice.counterparty
       row.amountMicros = notice.amountMicros

@@ -68,7 +68,7 @@ package struct OfflineReceipts {
       StoredRow.Kind(rawValue: row.kind).map { StoredRow($0, key: row.key, bytes: row.bytes) }
     }
     try store.close()
-    let own = core.ledger.sorted.filter {
+    let own = core.tradeTable.sorted.filter {
       $0.state == .settled && (names.contains($0.terms.provider) || names.contains($0.terms.buyer))
     }
     let inOrder = own.sorted { left, right in

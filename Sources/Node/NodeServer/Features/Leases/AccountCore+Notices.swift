@@ -28,7 +28,7 @@ extension AccountCore {
   func waitingPaymentNotices(datedUntil latest: Timestamp?, now: Timestamp) -> [Notice] {
     counterparties.flatMap { payer -> [Notice] in
       let journal = journal(of: payer)
-      guard journal.claimed.received > 0 else { return [] }
+      guard journal.unconfirmed.received > 0 else { return [] }
       let waiting = journal.payments.values.filter { $0.state == .claimed }.map(\.payment).filter { payment in
         journal.isIncoming(payment) && payment.kind != .correction && !ownKeys.contains(payment.author)
           && payment.time <= latest ?? .maximum && !lightningStatus.isArriving(payment, now: now)

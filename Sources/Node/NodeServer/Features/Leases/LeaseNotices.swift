@@ -117,7 +117,9 @@ final class LeaseNotices: NoticeSource {
     sold.pause = lease.record.reading?.pause
     let extended = lease.record.setup?.setup.continues.flatMap(core.lease)
     sold.extendsUnfundedLease = extended?.record.reading?.pause?.reason == .credit
-    if sold.isOver, lease.record.claimedReading != nil { sold.unsignedMicros = ledger.core.claim(for: lease) }
+    if sold.isOver, lease.record.unconfirmedReading != nil {
+      sold.unsignedMicros = ledger.core.unconfirmedMicros(of: lease)
+    }
     return sold
   }
 }

@@ -125,12 +125,12 @@ extension LeaseRuntime: LeaseDesk {
   }
 
   func sign(_ trade: TradeID, upTo micros: Int64) async throws(LeaseRefusal) -> LeaseDocument {
-    guard let lease = core.lease(trade), let claim = lease.record.claimedReading else {
+    guard let lease = core.lease(trade), let claim = lease.record.unconfirmedReading else {
       let advice = sales[trade].map(ledger.core.isByHand) == true ? "; to confirm its hours, use `confirm`" : ""
       throw .notNow("lease \(trade.short()) has no meter reading waiting for your signature\(advice)")
     }
     guard lease.own == .renter else { throw .rentersOnly(trade) }
-    let claimed = ledger.core.claim(for: lease)
+    let claimed = ledger.core.unconfirmedMicros(of: lease)
     guard ledger.core.signableReading(of: lease) != nil else {
       throw .notNow(
         "the charge for lease \(trade.short()) is already settled or waived, at least in part; use `correct` to "

@@ -109,7 +109,7 @@ extension AccountCore {
     }
     let journal = journal(of: payee)
     // What a renter has paid for hours that are still to be billed is no debt to it.
-    let neededAdvance = min(journal.paidAhead.theirs, journal.booked.sold + journal.claimed.sold)
+    let neededAdvance = min(journal.paidAhead.theirs, journal.booked.sold + journal.unconfirmed.sold)
     let debt = min(
       suggestedPaymentMicros(to: payee, now: now), neededAdvance > 0 ? -journal.agreed.net - neededAdvance : .max)
     let owed = max(debt, withCover ? document(of: payee).coverDueMicros : 0)
@@ -123,7 +123,7 @@ extension AccountCore {
         throw Problem.notNow(
           "Nothing is owed", "\(payee.short()) has paid ahead for its bookings; specify an amount to refund")
       }
-      let waiting = journal.claimed.paid > 0 ? " apart from payments that it has not confirmed yet" : ""
+      let waiting = journal.unconfirmed.paid > 0 ? " apart from payments that it has not confirmed yet" : ""
       throw Problem.notNow(
         "Nothing is owed", "you owe \(payee.short()) nothing now\(waiting); specify an amount to pay in advance")
     }

@@ -98,7 +98,7 @@ extension AccountCore {
     }
     agreed.unpaidMicros = unpaid
     claimed.state = .claimed
-    claimed.amountMicros = sign * journal.claim(for: charge)
+    claimed.amountMicros = sign * journal.unconfirmedMicros(of: charge)
     claimed.text = charge.isByHand ? charge.text : "the renter has not signed this part"
     if charge.isByHand, charge.agreedMicros == 0, claimed.amountMicros != 0 { return [claimed] }
     return claimed.amountMicros == 0 ? [agreed] : [agreed, claimed]
@@ -123,7 +123,7 @@ extension AccountCore {
         id: payment.id.hex, kind: .voucher, state: .agreed,
         timeMs: payment.voucher.statement.time.milliseconds,
         amountMicros: ledger.isIncoming ? -payment.micros : payment.micros, text: payment.text)
-      let claims = (ledger.status?.claims ?? []).filter {
+      let claims = (ledger.status?.collections ?? []).filter {
         $0.totalMicros > before && $0.totalMicros - $0.addedMicros < total
       }
       line.claims = claims.isEmpty ? nil : claims.map { TransactionDocument($0, chainID: chainID) }

@@ -69,15 +69,15 @@ struct AccountRoutes: Sendable {
       throw Problem.badRequest("month is \"\(text.excerpt)\"; allowed: \(Month.allowed)")
     }
     let name = request.query("format") ?? "json"
-    guard let format = InvoiceFormat(rawValue: name) else {
+    guard let format = StatementFormat(rawValue: name) else {
       throw Problem.badRequest(
-        "format is \"\(name.excerpt)\"; allowed: \(InvoiceFormat.allCases.map(\.rawValue).joined(separator: ", "))")
+        "format is \"\(name.excerpt)\"; allowed: \(StatementFormat.allCases.map(\.rawValue).joined(separator: ", "))")
     }
     let includesFees = try request.words("include", among: ["fees"]) != nil
     var other: NodeID?
     if let digits = request.query("node") { other = try await ledger.counterparty(digits) }
     let accounts = await ledger.snapshot
-    let statement = try InvoiceDocument(
+    let statement = try StatementDocument(
       month, with: other, includingFees: includesFees, of: accounts, by: ledger.identity,
       network: ledger.node.genesis.networkID)
     var response = format == .json ? try Response.json(statement) : try file(of: statement, as: format)
@@ -87,7 +87,7 @@ struct AccountRoutes: Sendable {
 
   private static let accountsInDoubt = HTTPField.Name("P2PNode-Accounts-In-Doubt")!
 
-  private func file(of statement: InvoiceDocument, as format: InvoiceFormat) throws -> Response {
+  private func file(of statement: StatementDocument, as format: StatementFormat) throws -> Response {
     let ending = format == .html ? "html" : "csv"
     return .download(
       try format.text(statement), named: "invoice-\(statement.month).\(ending)", mediaType: "text/\(ending)")

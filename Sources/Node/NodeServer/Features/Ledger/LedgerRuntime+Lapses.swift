@@ -22,7 +22,9 @@ extension LedgerRuntime {
   func markingLapses(in orders: [OrderDocument]) async -> [OrderDocument] {
     let bids = orders.filter { $0.side == .bid && $0.gpusTraded ?? 0 > 0 }.compactMap { OrderID(hex: $0.id) }
     guard !bids.isEmpty else { return orders }
-    let trades = await node.read { core, _ in bids.flatMap(core.ledger.trades(of:)).compactMap { core.ledger[$0] } }
+    let trades = await node.read { core, _ in
+      bids.flatMap(core.tradeTable.trades(of:)).compactMap { core.tradeTable[$0] }
+    }
     let lapsed = trades.filter { hasLapsed($0.id, between: $0.terms.provider, and: $0.terms.buyer) }
     let gpus = Dictionary(lapsed.map { ($0.terms.bid.hex, Int64($0.terms.gpus)) }, uniquingKeysWith: +)
     return orders.map { order in

@@ -87,7 +87,7 @@ extension LedgerRuntime {
       return (trades.map { .waive($0, renter: renter) }, trades)
     }
     return try await whenStored("the waiver") { accounts in
-      let isOpen = accounts.journal(of: renter).openClaims.contains { trades.contains($0.sale.trade) }
+      let isOpen = accounts.journal(of: renter).unconfirmedCharges.contains { trades.contains($0.sale.trade) }
       return isOpen ? nil : accounts.history(of: renter, now: clock.now)
     }
   }
@@ -103,7 +103,7 @@ extension LedgerRuntime {
     return try await whenStored("the confirmation") { accounts in
       let journal = accounts.journal(of: provider)
       guard let charge = journal.charges[trade],
-        journal.claim(for: charge) == 0 || journal.payments.count > paymentCount
+        journal.unconfirmedMicros(of: charge) == 0 || journal.payments.count > paymentCount
       else { return nil }
       return accounts.history(of: accounts.presentKey(of: provider), now: clock.now).lines.first { $0.id == trade.hex }
     }

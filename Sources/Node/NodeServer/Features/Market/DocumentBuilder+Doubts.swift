@@ -36,7 +36,7 @@ extension DocumentBuilder {
     return doubts
   }
 
-  /// The doubts about changing an own order to `body`: about its price, if that changes.
+  /// The doubts about changing one of our orders to `body`: about its price, if that changes.
   func doubts(about body: OrderBody, amending old: OrderBody) -> [String] {
     body.price == old.price ? [] : doubtsAboutPrice(of: body)
   }
@@ -70,7 +70,7 @@ extension DocumentBuilder {
         core.staleness(of: $0, now: now) == nil
       }?.micros
     }
-    let last = core.ledger.tape.last(
+    let last = core.tradeTable.tape.last(
       of: genesis.gpuClass(at: gpuClass).id, since: now - Self.tradeMemoryMilliseconds)
     return OrderDoubts.ClassPrices(ask: best(.offer), bid: best(.bid), lastTrade: last?.price.micros)
   }

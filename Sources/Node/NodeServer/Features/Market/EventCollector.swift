@@ -74,7 +74,7 @@ final class EventCollector: EventSource {
       }
     }
     if topics.contains(.trades) {
-      let undecided = core.ledger.latest(since: now) { $0.state == .proposed }
+      let undecided = core.tradeTable.latest(since: now) { $0.state == .proposed }
       proposed = Dictionary(uniqueKeysWithValues: undecided.map { ($0.id, $0.terms.deadline) })
     }
     if topics.contains(.peers) { peers = peerStates }
@@ -92,7 +92,7 @@ final class EventCollector: EventSource {
     var own = log.orders
     var seen = Set(own)
     for id in log.trades {
-      guard let trade = core.ledger[id] else { continue }
+      guard let trade = core.tradeTable[id] else { continue }
       if followed.contains(.trades) { tell(trade, builder, into: &news) }
       for order in [trade.terms.offer, trade.terms.bid] where seen.insert(order).inserted { own.append(order) }
     }
@@ -107,7 +107,7 @@ final class EventCollector: EventSource {
     for id in overdue {
       proposed[id] = nil
       // A builder that lived on would share the book, which the digest below would then copy.
-      if let trade = core.ledger[id] { tell(trade, node.documentBuilder, into: &news) }
+      if let trade = core.tradeTable[id] { tell(trade, node.documentBuilder, into: &news) }
     }
     if followed.contains(.peers), case let states = peerStates, states != peers {
       peers = states

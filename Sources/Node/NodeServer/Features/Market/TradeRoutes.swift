@@ -41,7 +41,7 @@ struct TradeRoutes: Sendable {
     if let id = TradeID(hex: query.text) {
       found = try await node.trade(id).map { [$0] } ?? []
     } else {
-      found = await node.read { core, _ in core.ledger.trades(in: query.range()) }
+      found = await node.read { core, _ in core.tradeTable.trades(in: query.range()) }
     }
     try query.only(
       among: found.map(\.id),
@@ -52,7 +52,7 @@ struct TradeRoutes: Sendable {
 }
 
 extension NodeCore {
-  /// A receipt leaves the node only when the own entry with it is on disk.
+  /// A receipt leaves the node only when our entry with it is on disk.
   fileprivate func hasPublishedReceipt(_ trade: Trade) -> Bool { trade.state == .settled && isPublished(trade) }
 }
 
@@ -84,11 +84,11 @@ private struct TradePage: Sendable {
 
   /// The page's trades, in the order of their deadlines.
   func trades(in core: NodeCore, where isIncluded: (Trade) -> Bool = { _ in true }) throws -> [Trade] {
-    let cursor = before.flatMap { core.ledger[$0] }
+    let cursor = before.flatMap { core.tradeTable[$0] }
     if let before, cursor == nil {
       throw Problem.notFound("trade \(before.hex) was not found; `trades` lists the known trades")
     }
-    return core.ledger.latest(limit, before: cursor, of: order) { trade in
+    return core.tradeTable.latest(limit, before: cursor, of: order) { trade in
       if let period {
         guard trade.state == .settled, let final = trade.finalTime, period.contains(final.milliseconds) else {
           return false

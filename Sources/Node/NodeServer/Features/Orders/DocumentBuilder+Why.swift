@@ -13,7 +13,7 @@ extension DocumentBuilder {
 
   /// The explanation of an order in the book.
   ///
-  /// - Parameter explanation: what matching says of it; nil of an own order of which everything is reserved, so that it is
+  /// - Parameter explanation: what matching says of it; nil of one of our orders of which everything is reserved, so that it is
   ///   not matched now.
   /// - Returns: nil for an order that is neither open nor reserved.
   func why(_ id: OrderID, explanation: MatchExplanation?) -> WhyDocument? {
@@ -52,7 +52,7 @@ extension DocumentBuilder {
     return document
   }
 
-  /// The nodes for which an own order waits: those that do not answer its proposals, and, when nothing else matches, the
+  /// The nodes for which one of our orders waits: those that do not answer its proposals, and, when nothing else matches, the
   /// silent owners of orders that would.
   private func awaitedOwners(_ id: OrderID, _ explanation: MatchExplanation?) -> [AwaitedOwnerDocument] {
     var trades: [NodeID: Int] = [:]

@@ -271,7 +271,7 @@ struct OrderFeature: NodeFeature {
     return OrderCheckDocument(doubts: ownDoubts, warnings: warnings)
   }
 
-  /// `POST /v1/orders/{id}/check`: the same for a change to an own order.
+  /// `POST /v1/orders/{id}/check`: the same for a change to one of our orders.
   private func check(_ id: OrderID, by request: AmendRequest) async throws -> OrderCheckDocument {
     var (before, body, warnings) = try await amended(id, by: request)
     if case let micros = body.totalMicros(in: node.genesis),
@@ -339,7 +339,7 @@ struct OrderFeature: NodeFeature {
     return command
   }
 
-  /// An own order as it is, what a change makes of it, and what looks like a mistake in the change.
+  /// One of our orders as it is, what a change makes of it, and what looks like a mistake in the change.
   private func amended(_ id: OrderID, by request: AmendRequest) async throws -> (
     before: Order, body: OrderBody, warnings: [String]
   ) {
@@ -389,7 +389,7 @@ struct OrderFeature: NodeFeature {
     }
   }
 
-  /// Amends an own order; the answer says whether it kept its priority.
+  /// Amends one of our orders; the answer says whether it kept its priority.
   private func amend(_ id: OrderID, by request: AmendRequest) async throws -> OrderDocument {
     let (before, body, warnings) = try await amended(id, by: request)
     let ticket = Hex.encode(Sodium.randomBytes(count: 16))
@@ -419,7 +419,7 @@ struct OrderFeature: NodeFeature {
     let text = try request.parameter("id").lowercased()
     if let id = OrderID(hex: text) { return id }
     let query = try IdentifierQuery("order", text)
-    // An own order comes first, so that no stranger's can make its name ambiguous.
+    // One of our orders comes first, so that no stranger's can make its name ambiguous.
     let known = await node.read { core, _ in
       let own = core.ownOrders(in: query.range())
       return own.isEmpty ? core.restingOrders(expiringAfter: .zero) : own

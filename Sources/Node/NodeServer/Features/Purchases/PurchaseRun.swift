@@ -43,7 +43,7 @@ struct PurchaseRun: Sendable {
     let terms = order.terms
     let isNewFirmLease = order.request.extends == nil && terms.interruptionNoticeMs == nil && terms.parts == nil
     let isSold = await node.read { core, now in
-      let sales = core.ledger.tape.trades(of: terms.gpuClass, from: now - Self.raceMilliseconds, until: .maximum)
+      let sales = core.tradeTable.tape.trades(of: terms.gpuClass, from: now - Self.raceMilliseconds, until: .maximum)
       return sales.contains { $0.buyer != core.own && $0.provider.hex == terms.provider }
     }
     if isNewFirmLease, isSold { return .soldToRival }
@@ -96,7 +96,7 @@ struct PurchaseRun: Sendable {
     guard document.gpusTraded == 0 else { return BidStatus(document, leases: await leases(boughtWith: bid)) }
 
     let rejections = await node.read { core, _ in
-      core.ledger.trades(of: bid).map { core.ledger[$0]?.rejection?.reason }
+      core.tradeTable.trades(of: bid).map { core.tradeTable[$0]?.rejection?.reason }
     }
     var status = BidStatus(document, leases: [], rejections: rejections)
     let provider = status.provider.flatMap { NodeID(hex: $0) }
@@ -106,7 +106,7 @@ struct PurchaseRun: Sendable {
   }
 
   private func leases(boughtWith bid: OrderID) async -> [LeaseDocument] {
-    let trades = await node.read { core, _ in core.ledger.trades(of: bid).map(\.hex) }
+    let trades = await node.read { core, _ in core.tradeTable.trades(of: bid).map(\.hex) }
     var found: [LeaseDocument] = []
     // The ledger learns of a trade a moment after the book.
     await planner.leases.ledger.changes.waitUntil(atMost: .seconds(1)) {

@@ -25,7 +25,7 @@ extension NodeCore {
   fileprivate func currentKey(of first: NodeID) -> NodeID { succession(from: first).last ?? first }
 
   fileprivate func listing(of acceptance: Acceptance, _ terms: Terms, now: Timestamp) -> TradeFacts.Listing {
-    if let known = ledger[acceptance.trade] { return known.state == .settled ? .settled : .missing }
+    if let known = tradeTable[acceptance.trade] { return known.state == .settled ? .settled : .missing }
     // The acceptance is in the maker's feed, after the entry that the terms name.
     let isPruned = feeds.feed(of: terms.maker).map { $0.base > terms.makerSequence } ?? false
     let mayHaveLeftMemory = acceptance.time + Retention.endedTradeMilliseconds <= now

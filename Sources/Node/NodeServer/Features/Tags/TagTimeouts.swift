@@ -125,7 +125,7 @@ extension TagTimeouts: NodeFeature {
 }
 
 extension NodeCore {
-  /// Whether an own order is open, or its hours may come back as another offer.
+  /// Whether one of our orders is open, or its hours may come back as another offer.
   func mayTrade(_ order: OrderID, now: Timestamp) -> Bool {
     ownOffers.canStillSell(order, now: now) || resumption.suspendedOfferIndex(of: order) != nil
   }

@@ -16,7 +16,7 @@ struct OrderStanding: Sendable {
   init?(_ id: OrderID, replacements: [OrderID], in core: NodeCore, now: Timestamp) {
     guard let body = core.ownOrderState(id, now: now)?.order.body else { return nil }
     let orders = [id] + replacements
-    let trades = orders.flatMap { core.ledger.trades(of: $0) }.compactMap { core.ledger[$0] }.filter {
+    let trades = orders.flatMap { core.tradeTable.trades(of: $0) }.compactMap { core.tradeTable[$0] }.filter {
       core.isOwn(body.side == .bid ? $0.terms.buyer : $0.terms.provider)
     }
     let undecided = trades.filter { $0.state == .proposed || $0.state == .held }.map(\.terms)

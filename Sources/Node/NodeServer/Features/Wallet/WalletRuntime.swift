@@ -51,7 +51,7 @@ actor WalletRuntime {
   let logger: Logger
   let backupFile: StateFile<BackupDocument>
   /// What the node is about to buy.
-  private let purchases = Mutex<[Purchase]>([])
+  private let purchases = Mutex<[DepositedHours]>([])
   /// The key of the node's present wallet, then those of replaced identities.
   private let keys: [WalletKey]
   private let files: WalletFiles

@@ -4,8 +4,8 @@ import NodeCrypto
 import Settlement
 import Synchronization
 
-/// Times the steps of this node's trades: from the own proposal to the maker's answer, from another node's proposal to
-/// the own answer, and from the maker's acceptance to the own receipt.
+/// Times the steps of this node's trades: from our proposal to the maker's answer, from another node's proposal to
+/// our answer, and from the maker's acceptance to our receipt.
 ///
 /// The memory is bounded: when too many steps are under way, they are forgotten and not timed.
 final class SettlementWatch: Sendable {
@@ -27,7 +27,7 @@ final class SettlementWatch: Sendable {
     self.timers = timers
   }
 
-  /// Notes the operations of an own entry that was signed at `now`, in nanoseconds of ``MonotonicTime``.
+  /// Notes the operations of one of our entries that was signed at `now`, in nanoseconds of ``MonotonicTime``.
   func wrote(_ operations: [Operation], now: Int64) {
     for operation in operations {
       switch operation {

@@ -36,7 +36,8 @@ struct StatusSource: EventSource {
         orders: core.book.openCount(.offer) + core.book.openCount(.bid), feeds: core.feeds.count,
         entries: core.feeds.entryCount, prunedEntries: core.feeds.prunedCount,
         ownSequence: core.feeds.head(of: own).sequence, peers: core.peers.count,
-        trades: core.ledger.settledCount, ownTrades: core.ownKeys.reduce(0) { $0 + core.ledger.settledCount(of: $1) },
+        trades: core.tradeTable.settledCount,
+        ownTrades: core.ownKeys.reduce(0) { $0 + core.tradeTable.settledCount(of: $1) },
         undecided: core.undecidedCount,
         frozenFeeds: core.feeds.frozenCount)
       let predecessors = core.ownKeys.dropFirst().map(\.hex)

@@ -11,7 +11,7 @@ import Synchronization
 final class StoreWriter: Sendable {
   /// A report about the store.
   enum Outcome: Sendable {
-    /// The own entry with this sequence is on disk.
+    /// Our entry with this sequence is on disk.
     case durable(UInt64)
     /// The store does not take entries; the writer keeps trying.
     case failed(String)

@@ -96,7 +96,7 @@ final class VerificationPool: Sendable {
   /// Entries that wait.
   var waitingCount: Int { state.withLock { $0.waiting.count } }
 
-  /// Remembers the signatures in an own entry, which come back in the counterparty's answer.
+  /// Remembers the signatures in one of our entries, which come back in the counterparty's answer.
   func trust(_ entry: SignedEntry, operations: [Operation]) {
     let checks = OperationCodec.signatureChecks(of: entry, operations: operations)
     for check in checks where check.domain != .entry && check.node == entry.author { known.insert(check) }

@@ -2,7 +2,7 @@ import Gossip
 import NodeCrypto
 import Store
 
-/// What is stored of orders beside an own entry, in its transaction.
+/// What is stored of orders beside one of our entries, in its transaction.
 struct OrderNotes {
   /// The idempotency keys under which clients have placed them.
   var keys: [StoredKey] = []
@@ -35,7 +35,7 @@ struct EntryBatch {
   /// Notes that the next own entry places or amends a bid whose pieces may lie apart, or no longer may.
   mutating func note(_ bid: StoredPieces) { pieces.append(bid) }
 
-  /// Adds an entry; an own one gets what was noted before.
+  /// Adds an entry; one of ours gets what was noted before.
   mutating func append(_ entry: SignedEntry, isOwn: Bool) {
     entries.append(entry)
     if isOwn { history += exchange(&labels, with: []) }

@@ -80,7 +80,7 @@ final class MachineMemory: Sendable {
     }
   }
 
-  /// Notes that the own entry at `sequence` is on disk. Nothing happens before ``begin(path:sequence:)``.
+  /// Notes that our entry at `sequence` is on disk. Nothing happens before ``begin(path:sequence:)``.
   func wrote(_ sequence: UInt64) {
     note.withLock { note in
       guard let last = note?.sequence, sequence > last else { return }

@@ -4,7 +4,7 @@ import NodeCore
 
 /// Counts and times what passes the writer.
 extension NodeRuntime {
-  /// Counts an entry that goes to the disk, and the operations of an own one. The operations of others' entries were
+  /// Counts an entry that goes to the disk, and the operations of one of ours. The operations of others' entries were
   /// counted when they were verified.
   func note(_ entry: SignedEntry, _ operations: [Operation]) {
     let isOwn = entry.author == own
@@ -18,7 +18,7 @@ extension NodeRuntime {
     watch.wrote(operations, now: now)
   }
 
-  /// Records how long an own entry took from its signature to the disk.
+  /// Records how long one of our entries took from its signature to the disk.
   func timeOwnEntry(_ sequence: UInt64) {
     guard let signed = signedEntry, signed.sequence == sequence else { return }
     instruments.ownEntry.recordNanoseconds(MonotonicTime.nanoseconds - signed.nanoseconds)

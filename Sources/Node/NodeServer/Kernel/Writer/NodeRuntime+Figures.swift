@@ -53,7 +53,7 @@ struct CoreFigures: Sendable {
     frozenCount = core.feeds.frozenCount
     ownSequence = core.feeds.head(of: core.own).sequence
     latestTime = core.feeds.latestTime
-    settledCount = core.ledger.settledCount
+    settledCount = core.tradeTable.settledCount
     undecidedCount = core.undecidedCount
     openOffers = core.book.openCount(.offer)
     openBids = core.book.openCount(.bid)

@@ -23,7 +23,7 @@ extension NodeRuntime {
     -> PriceHistory
   {
     let (live, withheld) = await read { core, _ in
-      (core.ledger.tape, core.withheldTrades(of: classes, from: start, until: end))
+      (core.tradeTable.tape, core.withheldTrades(of: classes, from: start, until: end))
     }
     guard start < live.start else { return PriceHistory(tape: live, withheld: withheld, isLive: true) }
     await waitForStore()
@@ -62,14 +62,14 @@ extension NodeRuntime {
 
   /// A trade that is in memory, or whose receipt is kept.
   nonisolated func trade(_ id: TradeID) async throws -> Trade? {
-    if let trade = await read({ core, _ in core.ledger[id] }) { return trade }
+    if let trade = await read({ core, _ in core.tradeTable[id] }) { return trade }
     return try store.receipt(of: id).flatMap { Trade(verifying: $0, network: genesis.networkID) }
   }
 
   /// Keeps the receipts of other people's trades for ever, as far as this node has them.
   func pinReceipts(of trades: [TradeID]) {
     let rows = trades.map { id -> StoredHistory in
-      guard let price = core.ledger[id]?.settlement, let receipt = core.ledger[id]?.receipt else {
+      guard let price = core.tradeTable[id]?.settlement, let receipt = core.tradeTable[id]?.receipt else {
         return .pinReceipt(id)
       }
       return .receipt(price, bytes: receipt.encoded(), expiry: nil, isRecovered: false)

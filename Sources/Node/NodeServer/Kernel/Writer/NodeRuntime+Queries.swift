@@ -25,7 +25,7 @@ extension NodeRuntime {
     post(.timer)
   }
 
-  /// Hands the own feed over to a new key; returns when its last entry is on disk, or when the handover is refused.
+  /// Hands our feed over to a new key; returns when its last entry is on disk, or when the handover is refused.
   nonisolated func rotate(_ signed: Signed<Handover>) async -> Result<UInt64, CommandRefusal> {
     await timed("rotate") { await commands.answerToRotation { post(.rotate($0, signed)) } }
   }

@@ -71,7 +71,7 @@ final class NodeRuntime {
   /// Credits that are kept back because the store is behind.
   private(set) var parked: [Credit] = []
   private var settling = SettlingTrades()
-  /// The own entry on its way to the disk, and when it was signed.
+  /// Our entry on its way to the disk, and when it was signed.
   var signedEntry: (sequence: UInt64, nanoseconds: Int64)?
 
   /// Nil until the node has begun.
@@ -315,7 +315,7 @@ final class NodeRuntime {
     keepEntries()
   }
 
-  /// Adds to the log of activity. What an observer adds for an own entry shares the commit of that entry.
+  /// Adds to the log of activity. What an observer adds for one of our entries shares the commit of that entry.
   func log(_ activity: [StoredActivity]) {
     toWrite.append(activity.map(StoredHistory.activity))
     if !activity.isEmpty { toWrite.isDue = true }

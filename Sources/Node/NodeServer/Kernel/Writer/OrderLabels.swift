@@ -3,7 +3,7 @@ import NodeCrypto
 import Store
 import Synchronization
 
-/// The labels of the own orders. Each is stored in the commit of the entry that places its order.
+/// The labels of our orders. Each is stored in the commit of the entry that places its order.
 final class OrderLabels: Sendable {
   private struct State {
     var labels: [OrderID: OrderLabel] = [:]

@@ -13,7 +13,7 @@ enum Fact: Hashable, CaseIterable {
   var isTaker: Bool { [.propose, .release, .receipt].contains(self) }
 }
 
-extension TradeLedger {
+extension TradeTable {
   static let terms = makeTerms()
   static let id: TradeID = Blake2b.hash(terms.encoded())
   static let signedTerms = terms.signed(by: buyer, network: networkID)
@@ -39,12 +39,12 @@ extension TradeLedger {
 
   /// Everything that is known of the trade.
   static func outcome(_ facts: [Fact]) -> String {
-    var ledger = TradeLedger()
-    for fact in facts { ledger.note(fact) }
-    guard let trade = ledger[id] else { return "unknown" }
+    var tradeTable = TradeTable()
+    for fact in facts { tradeTable.note(fact) }
+    guard let trade = tradeTable[id] else { return "unknown" }
     return "\(trade.state) \(trade.isProposed) \(trade.isAcknowledged) \(trade.isReleased) "
       + "\(String(describing: trade.rejection)) \(trade.receipt.map(\.acceptanceBytes) ?? []) "
-      + "\(ledger.settledCount)"
+      + "\(tradeTable.settledCount)"
   }
 }
 
@@ -83,7 +83,7 @@ struct TradeLedgerTests {
       ]
     for taker in takers {
       for maker in makers {
-        let outcomes = Set(merges(taker, maker).map(TradeLedger.outcome))
+        let outcomes = Set(merges(taker, maker).map(TradeTable.outcome))
         #expect(outcomes.count == 1, "\(taker) with \(maker): \(outcomes)")
       }
     }
@@ -93,9 +93,9 @@ struct TradeLedgerTests {
   func idempotence() {
     for facts in feeds([.propose, .accept, .receipt, .reject, .release]) {
       let twice = facts.flatMap { [$0, $0] }
-      #expect(TradeLedger.outcome(twice) == TradeLedger.outcome(facts), "\(facts)")
+      #expect(TradeTable.outcome(twice) == TradeTable.outcome(facts), "\(facts)")
       guard facts.first == .propose else { continue }
-      #expect(TradeLedger.outcome(facts + facts) == TradeLedger.outcome(facts), "\(facts)")
+      #expect(TradeTable.outcome(facts + facts) == TradeTable.outcome(facts), "\(facts)")
     }
   }
 
@@ -110,66 +110,66 @@ struct TradeLedgerTests {
       ([.propose, .foreignRelease], .proposed),
     ] as [([Fact], TradeState)])
   func states(facts: [Fact], state: TradeState) {
-    var ledger = TradeLedger()
-    for fact in facts { ledger.note(fact) }
-    #expect(ledger[TradeLedger.id]?.state == state)
-    #expect((ledger[TradeLedger.id]?.receipt != nil) == (state == .settled))
-    #expect(ledger.settledCount == (state == .settled ? 1 : 0))
-    #expect(ledger.tape.count == ledger.settledCount)
+    var tradeTable = TradeTable()
+    for fact in facts { tradeTable.note(fact) }
+    #expect(tradeTable[TradeTable.id]?.state == state)
+    #expect((tradeTable[TradeTable.id]?.receipt != nil) == (state == .settled))
+    #expect(tradeTable.settledCount == (state == .settled ? 1 : 0))
+    #expect(tradeTable.tape.count == tradeTable.settledCount)
   }
 
   @Test("the tape has a settled trade at the time of the acceptance that counts, in whatever order both come")
   func tape() {
     for facts in [[Fact.accept, .laterAccept], [.laterAccept, .accept]] {
-      var ledger = TradeLedger()
-      for fact in facts { ledger.note(fact) }
-      let taped = ledger.tape.trades(of: TradeLedger.terms.gpuClass, from: .zero, until: .maximum)
-      #expect(taped.map(\.id) == [TradeLedger.id])
+      var tradeTable = TradeTable()
+      for fact in facts { tradeTable.note(fact) }
+      let taped = tradeTable.tape.trades(of: TradeTable.terms.gpuClass, from: .zero, until: .maximum)
+      #expect(taped.map(\.id) == [TradeTable.id])
       #expect(taped.map(\.gpuSeconds) == [240])
-      #expect(taped.map(\.time) == [ledger[TradeLedger.id]?.acceptance?.statement.time])
+      #expect(taped.map(\.time) == [tradeTable[TradeTable.id]?.acceptance?.statement.time])
     }
-    var ledger = TradeLedger()
-    for fact in [Fact.accept, .earlyReject] { ledger.note(fact) }
-    #expect(ledger.tape.count == 0)
+    var tradeTable = TradeTable()
+    for fact in [Fact.accept, .earlyReject] { tradeTable.note(fact) }
+    #expect(tradeTable.tape.count == 0)
   }
 
   @Test("a release or a receipt before its author's proposal, and a receipt of a late acceptance, have no effect")
   func outOfPlace() {
-    var ledger = TradeLedger()
-    let release = ledger.note(.release)
-    let receipt = ledger.note(.receipt)
+    var tradeTable = TradeTable()
+    let release = tradeTable.note(.release)
+    let receipt = tradeTable.note(.receipt)
     #expect(release == nil && receipt == nil)
-    ledger.note(.propose)
-    let terms = TradeLedger.terms
+    tradeTable.note(.propose)
+    let terms = TradeTable.terms
     let late = makeAcceptance(of: terms, time: terms.deadline + 1)
-    let change = ledger.receipt(late.signed(by: provider, network: networkID), by: terms.taker)
+    let change = tradeTable.receipt(late.signed(by: provider, network: networkID), by: terms.taker)
     #expect(change == nil)
-    #expect(ledger[TradeLedger.id]?.state == .proposed)
+    #expect(tradeTable[TradeTable.id]?.state == .proposed)
   }
 
   @Test("a proposal that becomes known after its accept is reported")
   func news() {
-    var ledger = TradeLedger()
-    let accept = ledger.note(.accept)
+    var tradeTable = TradeTable()
+    let accept = tradeTable.note(.accept)
     #expect(accept?.isNews == true)
-    let propose = ledger.note(.propose)
+    let propose = tradeTable.note(.propose)
     #expect(propose?.isNews == true)
-    let again = ledger.note(.propose)
+    let again = tradeTable.note(.propose)
     #expect(again?.isNews == false)
-    let receipt = ledger.note(.receipt)
+    let receipt = tradeTable.note(.receipt)
     #expect(receipt?.isNews == true)
   }
 
   @Test("trades are found by either order, and listed by id")
   func lists() {
-    var ledger = TradeLedger()
+    var tradeTable = TradeTable()
     for number in 1...5 as ClosedRange<UInt64> {
       let terms = makeTerms { $0.makerSequence = number }
-      _ = ledger.propose(terms.signed(by: buyer, network: networkID))
+      _ = tradeTable.propose(terms.signed(by: buyer, network: networkID))
     }
-    #expect(ledger.count == 5)
-    #expect(ledger.trades(of: TradeLedger.terms.offer).count == 5)
-    #expect(Set(ledger.trades(of: TradeLedger.terms.bid)) == Set(ledger.sorted.map(\.id)))
-    #expect(ledger.sorted.map(\.id) == ledger.sorted.map(\.id).sorted())
+    #expect(tradeTable.count == 5)
+    #expect(tradeTable.trades(of: TradeTable.terms.offer).count == 5)
+    #expect(Set(tradeTable.trades(of: TradeTable.terms.bid)) == Set(tradeTable.sorted.map(\.id)))
+    #expect(tradeTable.sorted.map(\.id) == tradeTable.sorted.map(\.id).sorted())
   }
 }

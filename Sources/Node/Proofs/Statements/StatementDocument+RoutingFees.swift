@@ -5,10 +5,10 @@ import NodeAPI
 import Payments
 
 /// The lines of a statement for routing fees. They have no proof, because only the issuer's wallet knows of them.
-extension InvoiceLineDocument {
+extension StatementLineDocument {
   /// The line that follows this payment's. A fee is both bought and paid, so it leaves the balance as it is.
-  func routingFeeLine(micros: Int64) -> InvoiceLineDocument {
-    InvoiceLineDocument(
+  func routingFeeLine(micros: Int64) -> StatementLineDocument {
+    StatementLineDocument(
       id: id, kind: RoutingFee.lineKind, timeMs: timeMs, counterparty: counterparty, text: RoutingFee.wording,
       gpuSeconds: 0, grossMicros: -micros, taxMicros: 0, paidMicros: -micros, proof: "")
   }
@@ -22,7 +22,7 @@ extension InvoiceLineDocument {
   }
 }
 
-extension InvoiceDocument {
+extension StatementDocument {
   /// Checks that the fee at `index` belongs to the line before it, and that this is the issuer's Lightning payment.
   func verifyRoutingFee(at index: Int) throws {
     let micros = Int64(clamping: lines[index].paidMicros.magnitude)

@@ -1,5 +1,5 @@
 /// What all leases of a worker have in common.
-struct Surroundings: Sendable {
+struct WorkerContext: Sendable {
   let settings: WorkerSettings
   let images: ImageStore
   let tools: ContainerTools

@@ -3,7 +3,7 @@ import Market
 
 /// The files that a statement of account can be. Each has the whole document in it. `verify` takes that out, writes the file again and
 /// compares the two, so the layouts are part of the format.
-public enum InvoiceFormat: String, CaseIterable, Sendable {
+public enum StatementFormat: String, CaseIterable, Sendable {
   case csv
   /// With semicolons and decimal commas, for a spreadsheet with German settings.
   case germanCSV = "csv-de"
@@ -15,7 +15,7 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
   private static let doubt: String = "After a restore this account may be incomplete."
 
   /// The file, without a line break at its end.
-  public func text(_ invoice: InvoiceDocument) throws -> String {
+  public func text(_ invoice: StatementDocument) throws -> String {
     if self == .json { return try NodeJSON.text(invoice, layout: .pretty) }
     var head = invoice
     head.lines = []
@@ -26,7 +26,7 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
   }
 
   /// The invoice in a file, and whether the file shows just what that says; nil when the file is something else.
-  public static func read(_ file: [UInt8]) throws -> (invoice: InvoiceDocument, isUnchanged: Bool)? {
+  public static func read(_ file: [UInt8]) throws -> (invoice: StatementDocument, isUnchanged: Bool)? {
     let bytes = PlainText.utf8(file)
     if bytes.first == UInt8(ascii: "{") {
       struct Head: Decodable { let format: String }
@@ -41,18 +41,18 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
     }
     .compactMap { Data(base64Encoded: Data($0.dropFirst(mark.count))) }
     guard let head = parts.first else { return nil }
-    var invoice: InvoiceDocument = try NodeJSON.decode(from: head)
+    var invoice: StatementDocument = try NodeJSON.decode(from: head)
     invoice.lines = try parts.dropFirst().map { try NodeJSON.decode(from: $0) }
     return (invoice, try allCases.contains { Array(try $0.text(invoice).utf8).split(separator: 0x0A) == lines })
   }
 
   /// There is no row of sums, which a spreadsheet would add to the others. The first row names the issuer.
-  private func table(_ invoice: InvoiceDocument, _ parts: [String]) -> String {
+  private func table(_ invoice: StatementDocument, _ parts: [String]) -> String {
     func amount(_ micros: some SignedInteger) -> String {
       IssuedText.amount(micros: micros).replacing(".", with: self == .csv ? "." : ",")
     }
     func field(_ text: String) -> String { IssuedText.csvField(text, separators: ",;") }
-    func names(_ party: InvoicePartyDocument?) -> [String] {
+    func names(_ party: StatementPartyDocument?) -> [String] {
       [party?.keys.first, party?.name, party?.address, party?.taxId].map { field($0 ?? "") }
     }
     var rows = [
@@ -78,9 +78,9 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
     [Int128(gross) - Int128(tax), Int128(tax), Int128(gross), Int128(paid)]
   }
 
-  private static func page(_ invoice: InvoiceDocument, _ parts: [String]) -> String {
+  private static func page(_ invoice: StatementDocument, _ parts: [String]) -> String {
     func escaped(_ text: String) -> String { IssuedText.html(text.unicodeScalars, escaping: "<>&") }
-    func block(_ party: InvoicePartyDocument) -> String {
+    func block(_ party: StatementPartyDocument) -> String {
       let tax =
         party.taxBasisPoints > 0
         ? "Prices include \(IssuedText.amount(micros: Int128(party.taxBasisPoints) * 10_000)) % tax" : ""
@@ -121,7 +121,7 @@ public enum InvoiceFormat: String, CaseIterable, Sendable {
   }
 }
 
-extension InvoiceDocument {
+extension StatementDocument {
   /// The other party that has or had a key.
-  public func party(_ key: String) -> InvoicePartyDocument? { parties.first { $0.keys.contains(key) } }
+  public func party(_ key: String) -> StatementPartyDocument? { parties.first { $0.keys.contains(key) } }
 }

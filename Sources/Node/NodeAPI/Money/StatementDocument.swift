@@ -1,5 +1,5 @@
 /// What both sides have signed in a month, with the proofs, as returned by `GET /v1/invoices/{month}`.
-public struct InvoiceDocument: Codable, Hashable, Sendable, SignedJSON {
+public struct StatementDocument: Codable, Hashable, Sendable, SignedJSON {
   /// `p2pnode-invoice-v5`, or an earlier version in a file that an earlier release has written.
   public var format: String
   /// The network's id.
@@ -9,11 +9,11 @@ public struct InvoiceDocument: Codable, Hashable, Sendable, SignedJSON {
   /// The currency's code.
   public var currency: String
   /// The node that issued the statement.
-  public var issuer: InvoicePartyDocument
+  public var issuer: StatementPartyDocument
   /// The other nodes.
-  public var parties: [InvoicePartyDocument]
+  public var parties: [StatementPartyDocument]
   /// The lines, oldest first.
-  public var lines: [InvoiceLineDocument]
+  public var lines: [StatementLineDocument]
   /// The sum of the lines' amounts with tax.
   public var grossMicros: Int64
   /// The sum of their tax.
@@ -27,8 +27,8 @@ public struct InvoiceDocument: Codable, Hashable, Sendable, SignedJSON {
 
   /// One with the fields that are always there.
   public init(
-    format: String, network: String, month: String, currency: String, issuer: InvoicePartyDocument,
-    parties: [InvoicePartyDocument], lines: [InvoiceLineDocument], grossMicros: Int64, taxMicros: Int64,
+    format: String, network: String, month: String, currency: String, issuer: StatementPartyDocument,
+    parties: [StatementPartyDocument], lines: [StatementLineDocument], grossMicros: Int64, taxMicros: Int64,
     paidMicros: Int64
   ) {
     self.format = format
@@ -45,7 +45,7 @@ public struct InvoiceDocument: Codable, Hashable, Sendable, SignedJSON {
 }
 
 /// A node's owner, as it describes itself.
-public struct InvoicePartyDocument: Codable, Hashable, Sendable {
+public struct StatementPartyDocument: Codable, Hashable, Sendable {
   /// The node's key, then its former keys.
   public var keys: [String]
   /// Its name; may be empty.
@@ -68,7 +68,7 @@ public struct InvoicePartyDocument: Codable, Hashable, Sendable {
 }
 
 /// A lease or a payment. What the issuer has sold or received is positive.
-public struct InvoiceLineDocument: Codable, Hashable, Sendable {
+public struct StatementLineDocument: Codable, Hashable, Sendable {
   /// The lease's id, or the payment's.
   public var id: String
   /// `lease`, `payment`, `refund`, `correction`, `claim`, `set_off`, `voucher` or `routing_fee`.
@@ -114,7 +114,7 @@ public struct InvoiceLineDocument: Codable, Hashable, Sendable {
 }
 
 /// The summary that `verify` returns for a valid invoice.
-public struct InvoiceSumDocument: Codable, Hashable, Sendable {
+public struct StatementSumDocument: Codable, Hashable, Sendable {
   /// The key that has signed it.
   public var issuer: String
   /// Its month.
@@ -143,5 +143,5 @@ extension API {
   /// A month's statement, with all nodes or one `node`, in any `format`. `include=fees` adds routing fees.
   public static let statement = APIRoute<NoBody, RawContent>(.get, "invoices/:month")
   /// The statement as JSON.
-  public static let statementDocument = statement.answering(InvoiceDocument.self)
+  public static let statementDocument = statement.answering(StatementDocument.self)
 }

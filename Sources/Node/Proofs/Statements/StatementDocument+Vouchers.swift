@@ -9,13 +9,13 @@ import Records
 import Settlement
 
 /// The lines of a statement for what channels have paid.
-extension InvoiceDocument {
+extension StatementDocument {
   /// The line for a channel's month. Its proof is the month's highest voucher and the highest one before.
-  func line(_ payment: ChannelPayment) throws -> InvoiceLineDocument {
+  func line(_ payment: ChannelPayment) throws -> StatementLineDocument {
     let voucher = payment.voucher.statement
     let side = try side(seller: voucher.provider, buyer: payment.voucher.signer, currency: currency)
     let proof = AccountMessage(vouchers: [payment.voucher] + (payment.previous.map { [$0] } ?? []))
-    return InvoiceLineDocument(
+    return StatementLineDocument(
       id: payment.id.hex, kind: ChannelPayment.kind, timeMs: voucher.time.milliseconds, counterparty: side.other,
       text: payment.text, gpuSeconds: 0, grossMicros: 0, taxMicros: 0,
       paidMicros: side.sign * min(payment.micros, payment.provenMicros),
@@ -23,7 +23,7 @@ extension InvoiceDocument {
   }
 
   /// The payment that a line's proof shows. The line may state less, since a withdrawal can leave a voucher uncovered.
-  func payment(of shown: InvoiceLineDocument, proof: Data, network: NetworkID) throws -> ChannelPayment {
+  func payment(of shown: StatementLineDocument, proof: Data, network: NetworkID) throws -> ChannelPayment {
     let vouchers = try AccountMessage(decoding: Array(proof)).vouchers.sorted { $0.statement.time < $1.statement.time }
     guard let latest = vouchers.last, vouchers.count <= 2,
       vouchers.allSatisfy({ $0.statement.channel == latest.statement.channel })

@@ -21,7 +21,7 @@ struct InvoiceError: Error, CustomStringConvertible {
 }
 
 /// Writing a statement of account, and checking one by writing its lines again from their proofs.
-extension InvoiceDocument {
+extension StatementDocument {
   /// The statement for a month, with all nodes or with one.
   package init(
     _ month: Month, with node: NodeID?, includingFees: Bool = false, of core: AccountCore, by identity: Identity,
@@ -29,7 +29,7 @@ extension InvoiceDocument {
   ) throws {
     self.init(
       format: StatementVersion.current.rawValue, network: network.hex, month: "\(month)", currency: core.currency,
-      issuer: InvoicePartyDocument(core.policy.business, keys: core.ownKeys), parties: [], lines: [],
+      issuer: StatementPartyDocument(core.policy.business, keys: core.ownKeys), parties: [], lines: [],
       grossMicros: 0, taxMicros: 0, paidMicros: 0)
     let doubtful = (node.map { [$0] } ?? core.counterparties).filter { core.doubt(about: $0) != nil }
     accountsInDoubt = doubtful.isEmpty ? nil : doubtful.map(\.hex)
@@ -53,7 +53,7 @@ extension InvoiceDocument {
           + vouchers.flatMap { [$0.voucher.signer, $0.voucher.statement.provider] })
       guard !keys.isEmpty else { continue }
       parties.append(
-        InvoicePartyDocument(
+        StatementPartyDocument(
           core.business(of: other),
           keys: [other] + keys.subtracting(core.ownKeys + [other]).sorted()))
       let rates = SalesTaxRates(AccountSide.allCases.flatMap { core.sales(with: other, by: $0) })
@@ -78,7 +78,7 @@ extension InvoiceDocument {
   }
 
   /// Checks all signatures, and that each line and each sum follows from what is signed.
-  func verify() throws -> InvoiceSumDocument {
+  func verify() throws -> StatementSumDocument {
     guard isCurrent || format == earlierVersion?.rawValue, let network = NetworkID(hex: network),
       let times = Month(month)?.times,
       let author = issuer.keys.first.flatMap({ NodeID(hex: $0) }),
@@ -108,21 +108,21 @@ extension InvoiceDocument {
     guard let signature = signature.flatMap({ Signature(hex: $0) }),
       try VerifyingKey(author).isValid(signature, over: signedBytes(), domain: .invoice, network: network)
     else { throw InvoiceError("the issuer's signature does not match these names and lines") }
-    return InvoiceSumDocument(
+    return StatementSumDocument(
       issuer: author.hex, month: month, lines: lines.count, currency: currency, grossMicros: grossMicros,
       paidMicros: paidMicros)
   }
 
   /// The second line of a posting, which is checked together with the first.
-  private func setOff(after index: Int) -> InvoiceLineDocument? {
+  private func setOff(after index: Int) -> StatementLineDocument? {
     guard lines.indices.dropLast().contains(index), lines[index].kind == ClaimPosting.lineKind else { return nil }
     let next = lines[index + 1]
     return next.kind == ClaimPosting.setOffKind ? next : nil
   }
 
   /// The line that a proof gives, and the key under which it counts once.
-  private func proven(_ shown: InvoiceLineDocument, setOff: InvoiceLineDocument?, network: NetworkID) throws -> (
-    InvoiceLineDocument, String
+  private func proven(_ shown: StatementLineDocument, setOff: StatementLineDocument?, network: NetworkID) throws -> (
+    StatementLineDocument, String
   ) {
     guard let proof = Data(base64Encoded: shown.proof) else { throw InvoiceError("the proof is not valid Base64") }
     let rate = shown.taxBasisPoints
@@ -172,11 +172,12 @@ extension InvoiceDocument {
 
   // MARK: Lines
 
-  private func line(_ charge: Charge, _ receipt: ReceiptDocument, taxBasisPoints: Int64?) throws -> InvoiceLineDocument
+  private func line(_ charge: Charge, _ receipt: ReceiptDocument, taxBasisPoints: Int64?) throws
+    -> StatementLineDocument
   {
     let (trade, terms) = (charge.sale.trade, charge.sale.terms)
     let side = try side(seller: terms.provider, buyer: terms.buyer, currency: terms.currency)
-    var line = InvoiceLineDocument(
+    var line = StatementLineDocument(
       id: trade.hex, kind: "lease", timeMs: charge.time.milliseconds, counterparty: side.other, text: charge.text,
       gpuSeconds: charge.reading?.gpuSeconds ?? 0,
       grossMicros: side.sign * charge.agreedMicros, taxMicros: 0,
@@ -187,11 +188,11 @@ extension InvoiceDocument {
     return line
   }
 
-  private func line(_ signed: SignedPayment, taxBasisPoints: Int64?) throws -> InvoiceLineDocument {
+  private func line(_ signed: SignedPayment, taxBasisPoints: Int64?) throws -> StatementLineDocument {
     let payment = signed.payment
     let side = try side(seller: payment.payee, buyer: payment.payer, currency: payment.currency)
     let (waived, paid) = payment.kind == .correction ? (payment.micros, 0) : (0, payment.micros)
-    var line = InvoiceLineDocument(
+    var line = StatementLineDocument(
       id: payment.id.hex, kind: payment.lineKind, timeMs: payment.time.milliseconds, counterparty: side.other,
       text: isCurrent ? payment.text : payment.textInEarlierStatements, gpuSeconds: 0,
       grossMicros: -side.sign * waived, taxMicros: 0,
@@ -201,7 +202,7 @@ extension InvoiceDocument {
   }
 
   func side(seller: NodeID, buyer: NodeID, currency: String) throws -> (
-    sign: Int64, other: String, seller: InvoicePartyDocument
+    sign: Int64, other: String, seller: StatementPartyDocument
   ) {
     guard currency == self.currency else {
       throw InvoiceError("it is in \(currency), but the invoice is in \(self.currency)")
@@ -214,7 +215,7 @@ extension InvoiceDocument {
   }
 }
 
-extension InvoicePartyDocument {
+extension StatementPartyDocument {
   fileprivate init(_ business: Business, keys: [NodeID]) {
     self.init(
       keys: keys.map(\.hex), name: business.name, address: business.address, taxId: business.taxID,
@@ -222,7 +223,7 @@ extension InvoicePartyDocument {
   }
 }
 
-extension InvoiceLineDocument {
+extension StatementLineDocument {
   /// Sets the tax at the line's own rate, or else at the usual one.
   ///
   /// The line states its own only where that makes a difference.

@@ -24,7 +24,7 @@ public struct PriceChange: Sendable {
 
 /// The trades that have not been forgotten, as a pure function of the feeds. Every change is idempotent, and changes from
 /// different feeds commute.
-public struct TradeLedger: Sendable {
+public struct TradeTable: Sendable {
   /// A trade's place in lists. Deadlines never change.
   private struct Place: Comparable {
     let deadline: Timestamp
