@@ -154,7 +154,7 @@ let machines = group(
     .target(name: "GPUChecks", dependencies: ["Market"]),
     .target(name: "WorkerProtocol", dependencies: ["Market"]),
     .target(name: "WorkerCore", dependencies: ["WorkerProtocol"]),
-    .target(name: "Purchasing", dependencies: ["Market", "NodeAPI", "Settlement", "WorkerProtocol"]),
+    .target(name: "Purchasing", dependencies: ["Market", "NodeAPI", "NodeCrypto", "Settlement", "WorkerProtocol"]),
     .target(name: "Running", dependencies: []),
     .target(
       name: "Jobs", dependencies: ["Market", "NodeAPI", "NodeCrypto", "Purchasing", "Running", "WorkerProtocol"]),
@@ -188,8 +188,8 @@ let node = group(
       name: "Coordination",
       dependencies: [
         "Accounts", "Channels", "Claims", "EVM", "Gossip", "Leases", "Lightning", "LightningPayments", "Market",
-        "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Payments", "Profiles", "ProviderTerms", "Settlement",
-        "WorkerProtocol",
+        "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Payments", "Profiles", "ProviderTerms", "Purchasing",
+        "Settlement", "WorkerProtocol",
       ]),
     .target(name: "NodeClient", dependencies: ["NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "WorkerProtocol"]),
     .target(name: "NodeConsole", dependencies: ["Market", "NodeAPI", "NodeClient", "WorkerProtocol"]),

@@ -103,34 +103,58 @@ final class PurchaseDriver {
 
   /// Leaves out the hours after the end of the run.
   func plans(for request: PurchaseRequest) -> PurchasePlans {
-    var answer = PurchasePlans()
-    let plans = request.extends == nil ? newMachinePlans(for: request) : extensionPlans(for: request)
-    answer.plans = plans.filter { $0.obstacle == nil && $0.quote.endMs + 2 * .slot <= world.horizon.milliseconds }
-    return answer
+    var answer = request.extends == nil ? search(for: request) : extensionPlans(for: request)
+    answer.plans.removeAll { $0.quote.endMs + 2 * .slot > world.horizon.milliseconds }
+    return answer.shortlisted
   }
 
-  private func newMachinePlans(for request: PurchaseRequest) -> [PurchasePlan] {
+  /// Executes the effects of a ``SearchCore``. No time passes, so an answer that is not there at once comes too late.
+  private func search(for request: PurchaseRequest) -> PurchasePlans {
     if request.workspace != nil, let status = owner.disk.runners.workspace.latestStatus, status.state != .stopped,
       leaseWithMachine(of: status.lease)?.isOver == false
     {
-      return []
+      return PurchasePlans()
     }
-    let offers = document {
-      $0.openOrders(world.gpuClass, .offer, limit: 100, stale: []).compactMap($0.openOrder)
-        + $0.chainOffers(for: request)
+    let saleLeadMs = node.ledger.leases.rules.saleLeadMilliseconds
+    var core = SearchCore(for: request, within: SearchBounds(for: request, in: world.genesis, saleLeadMs: saleLeadMs))
+    var event = SearchCore.Event.requested
+    while true {
+      switch core.handle(event, document { $0.searchFacts(for: request) }) {
+      case .readOffers(let limit, let skipped):
+        event = document { market in
+          let ids = market.bestOffers(for: request, limitPerClass: limit, without: skipped)
+          return .offers(market.searchedOffers(ids.compactMap(market.openOrder), for: request, without: skipped))
+        }
+      case .fetchProfiles(let providers):
+        for provider in providers { node.market.post(.fetchProfile(provider)) }
+        event = .profilesFetched
+      case .callRoll(let providers, _):
+        node.market.post(.callRoll(providers))
+        event = .rollCalled
+      case .quote(let candidates): event = .quoted(candidates.compactMap { quote($0, for: request) })
+      case .done(let plans): return plans
+      }
     }
-    let withinMs: Int64 = request.startsNow == true ? .slot + .minute : .max
-    let candidates = request.candidates(among: offers, leases: [], withinMs: withinMs, slotMs: .slot, now: nowMs)
-    let quoted = candidates.compactMap { candidate in
-      plan(candidate.question, for: request).flatMap { candidate.quoted($0, now: nowMs) }
-    }
-    return request.plans(of: quoted)
   }
 
-  private func extensionPlans(for request: PurchaseRequest) -> [PurchasePlan] {
-    guard let lease = request.extends.flatMap(lease), !lease.isOver, lease.extendedBy == nil else { return [] }
+  private func quote(_ candidate: Candidate, for request: PurchaseRequest) -> Candidate? {
+    guard var plan = plan(candidate.question, for: request) else { return nil }
+    if let (question, span) = candidate.resizing(plan, for: request, slotMs: .slot) {
+      plan = self.plan(question, for: request) ?? plan
+      plan.explain(span)
+    }
+    return candidate.quoted(plan, now: nowMs)
+  }
+
+  private func extensionPlans(for request: PurchaseRequest) -> PurchasePlans {
+    var answer = PurchasePlans()
+    guard let lease = request.extends.flatMap(lease), lease.obstacleToExtending == nil else { return answer }
     let question = request.question(after: lease, slotMs: .slot)
-    return plan(question, for: request, isUnattended: lease.setup?.unattended == true).map { [$0] } ?? []
+    guard var plan = plan(question, for: request, isUnattended: lease.setup?.unattended == true) else { return answer }
+    // The simulation's prices have nothing to do with those of real GPUs.
+    plan.comparePrice(with: lease, for: request, defaultLimitMicros: .max)
+    answer.plans = [plan]
+    return answer
   }
 
   private func plan(_ question: QuoteRequest, for request: PurchaseRequest, isUnattended: Bool = false) -> PurchasePlan?

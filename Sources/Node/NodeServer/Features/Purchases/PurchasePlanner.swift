@@ -11,6 +11,9 @@ import WorkerProtocol
 
 /// Gathers the offers and quotes from which the plans for a purchase are made.
 struct PurchasePlanner: Sendable {
+  /// Gets the number of providers that have been checked.
+  typealias Progress = @Sendable (Int) -> Void
+
   let quotes: QuoteRoutes
   let leases: LeaseRuntime
   let spending: SpendingLimit
@@ -20,7 +23,7 @@ struct PurchasePlanner: Sendable {
   private var nowMs: Int64 { node.clock.now.milliseconds }
 
   /// - Parameter request: it has passed its check.
-  func plans(for asked: PurchaseRequest, progress: @escaping OfferSearch.Progress = { _ in }) async throws
+  func plans(for asked: PurchaseRequest, progress: @escaping Progress = { _ in }) async throws
     -> PurchasePlans
   {
     let planned = try await unusedWorkspace(of: asked)
@@ -50,11 +53,8 @@ struct PurchasePlanner: Sendable {
       request.machines?[index].defaultLimitMicros = defaultLimits(of: machine.gpuClasses)
       request.machines?[index].dataBytes = (machine.dataBytes ?? 0) + (workspace?.bytes ?? 0)
     }
-    var search = OfferSearch(for: request, planner: self, progress: progress)
-    var answer = isExtension ? try await extensionPlans(for: request) : await search.run()
-    answer.skipped = answer.plans.filter { $0.obstacle != nil }
-    answer.plans = Array(answer.plans.filter { $0.obstacle == nil }.prefix(OfferSearch.finalists))
-    answer.reason = answer.plans.isEmpty ? answer.skipped.first?.obstacle ?? answer.reason : nil
+    let found = isExtension ? try await extensionPlans(for: request) : await search(for: request, progress: progress)
+    var answer = found.shortlisted
     for index in answer.plans.indices {
       answer.plans[index].warnings += warnings
       answer.plans[index].notes += notes
@@ -137,14 +137,37 @@ struct PurchasePlanner: Sendable {
 
   // MARK: New machines
 
-  /// How soon a machine that is free now can start: in the first slot that leaves both nodes time for the sale.
-  @LedgerActor var nextStartWithinMs: Int64 {
-    let rules = leases.core.rules
-    return rules.slotMilliseconds + 2 * rules.saleLeadMilliseconds
+  /// Executes the effects of a ``SearchCore``.
+  private func search(for request: PurchaseRequest, progress: Progress) async -> PurchasePlans {
+    let saleLeadMs = await LedgerActor.run { leases.core.rules.saleLeadMilliseconds }
+    var bounds = SearchBounds(for: request, in: genesis, saleLeadMs: saleLeadMs)
+    bounds.spendableMicros = await spending.leftMicros() ?? .max
+    let needsHistory = request.machines?.contains { $0.image != nil || $0.interruptible == true } == true
+    if needsHistory { bounds.ownLeases = await leases.leases(matching: "") }
+    var core = SearchCore(for: request, within: bounds)
+    var event = SearchCore.Event.requested
+    while true {
+      switch core.handle(event, await node.document { $0.searchFacts(for: request) }) {
+      case .readOffers(let limit, let skipped):
+        let ids = await node.document { $0.bestOffers(for: request, limitPerClass: limit, without: skipped) }
+        let offers = await BookRoutes(node: node).openOrders(ids)
+        event = .offers(await node.document { $0.searchedOffers(offers, for: request, without: skipped) })
+      case .fetchProfiles(let providers):
+        await node.fetchProfiles(of: providers)
+        await node.waitForProfiles(of: providers)
+        event = .profilesFetched
+      case .callRoll(let providers, let count):
+        progress(core.checkedCount)
+        await node.callRoll(providers, awaiting: count)
+        event = .rollCalled
+      case .quote(let candidates): event = .quoted(await quote(candidates, for: request))
+      case .done(let plans): return plans
+      }
+    }
   }
 
   /// Quotes the candidates side by side, and keeps their order.
-  func quote(_ candidates: [Candidate], for request: PurchaseRequest) async -> [Candidate] {
+  private func quote(_ candidates: [Candidate], for request: PurchaseRequest) async -> [Candidate] {
     let answers = candidates.map { candidate in Task { await quote(candidate, for: request) } }
     var quoted: [Candidate] = []
     for answer in answers {
@@ -163,9 +186,8 @@ struct PurchasePlanner: Sendable {
     if request.machineCount > 1 { piece.priceMicros = candidate.offer.priceMicros }
     let isUnattended = request.allowsUnattended
     var plan = await plan(piece, choice: candidate.choice, for: request, isUnattended: isUnattended)
-    let freeMs = candidate.freeMs(from: piece.startMs)
-    if let span = request.span(like: plan, freeMs: freeMs, slotMs: genesis.slotMilliseconds) {
-      if let resized = await quote(candidate, from: piece.startMs, lasting: span.milliseconds) {
+    if let (question, span) = candidate.resizing(plan, for: request, slotMs: genesis.slotMilliseconds) {
+      if let resized = try? await quotes.quote(question).soonest.pieces.first {
         plan = await self.plan(resized, choice: candidate.choice, for: request, isUnattended: isUnattended)
       }
       plan.explain(span)
@@ -180,16 +202,6 @@ struct PurchasePlanner: Sendable {
       plan.obstacle = "Provider \(IdentifierPrefix.short(piece.provider)) does not answer."
     }
     return candidate.quoted(plan, now: nowMs)
-  }
-
-  private func quote(_ candidate: Candidate, from startMs: Int64, lasting durationMs: Int64) async -> QuoteDocument
-    .Piece?
-  {
-    var question = candidate.question
-    question.startMs = startMs
-    question.withinMs = durationMs + genesis.slotMilliseconds
-    question.durationMs = durationMs
-    return try? await quotes.quote(question).soonest.pieces.first
   }
 
   /// Buying those hours would only pay the provider's fee.
@@ -214,15 +226,8 @@ struct PurchasePlanner: Sendable {
       throw Problem.badRequest("extends is \"\(id.excerpt)\"; allowed: the id of a lease that this node rents")
     }
     var answer = PurchasePlans()
-    let hasEnded = lease.isOver || lease.isEnding == true
-    guard !hasEnded, lease.extendedBy == nil else {
-      answer.reason = "lease \(lease.name) \(hasEnded ? "has ended" : "has an extension already")"
-      return answer
-    }
-    guard lease.interruptionMs == nil else {
-      answer.reason = "the provider is interrupting lease \(lease.name)"
-      return answer
-    }
+    answer.reason = lease.obstacleToExtending
+    guard answer.reason == nil else { return answer }
     let question = request.question(after: lease, slotMs: genesis.slotMilliseconds)
     guard var piece = try await quotes.quote(question).cheapest.pieces.first else {
       answer.reason = "its provider offers no lease of that size and length right after lease \(lease.name) ends"
@@ -231,16 +236,8 @@ struct PurchasePlanner: Sendable {
     // The quote is for the provider's cheapest machine, and a group may have more expensive ones.
     if request.machineCount > 1 { piece.priceMicros = max(piece.priceMicros, await highestPrice(inGroupOf: lease)) }
     var plan = await plan(piece, choice: 0, for: request, isUnattended: lease.setup?.unattended == true)
-    let price = "\(Decimal.format(micros: piece.priceMicros)) \(genesis.currency) per GPU-hour"
-    if piece.priceMicros > lease.priceMicros {
-      plan.warnings.append("The price has risen from \(Decimal.format(micros: lease.priceMicros)) to \(price).")
-    }
-    let defaultMicros = max(lease.priceMicros, defaultLimits(of: [lease.gpuClass])[lease.gpuClass] ?? 0)
-    if piece.priceMicros > request.priceMicros ?? defaultMicros {
-      let remedy = " To pay that much, add: at \(Decimal.format(micros: piece.priceMicros))"
-      plan.obstacle =
-        "The price is now \(price), which is more than your limit." + (request.priceMicros == nil ? remedy : "")
-    }
+    plan.comparePrice(
+      with: lease, for: request, defaultLimitMicros: defaultLimits(of: [lease.gpuClass])[lease.gpuClass])
     answer.plans = [plan]
     return answer
   }

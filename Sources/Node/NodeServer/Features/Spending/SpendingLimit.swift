@@ -53,12 +53,18 @@ final class SpendingLimit: NodeFeature {
   func obstacle(toSpending micros: Int64, besides othersMicros: Int64 = 0, replacing replaced: OrderID? = nil) async
     -> String?
   {
-    guard let limitMicros else { return nil }
-    let leftMicros = max(0, limitMicros - othersMicros - (await spentMicros(without: replaced)))
-    guard micros > leftMicros else { return nil }
+    guard let limitMicros, let leftMicros = await leftMicros(besides: othersMicros, replacing: replaced),
+      micros > leftMicros
+    else { return nil }
     return
       "This can cost \(money(micros)), and only \(money(leftMicros)) of this month's \(money(limitMicros)) is left. "
       + "To spend more, raise \(SpendingSettings.maxPerMonth.name)."
+  }
+
+  /// What is left of this month's limit; nil without one.
+  func leftMicros(besides othersMicros: Int64 = 0, replacing replaced: OrderID? = nil) async -> Int64? {
+    guard let limitMicros else { return nil }
+    return max(0, limitMicros - othersMicros - (await spentMicros(without: replaced)))
   }
 
   private func spentMicros(without replaced: OrderID? = nil) async -> Int64 {
