@@ -57,7 +57,7 @@ let systemLibraries = group(
     .target(name: "CHTTP"),
     .target(name: "CAES", linkerSettings: [unportable("crypto")]),
     .target(name: "CPortMapping", linkerSettings: [unportable("miniupnpc"), unportable("natpmp")]),
-    .target(name: "Files", dependencies: []),
+    .target(name: "Files", dependencies: ["Market"]),
     .target(name: "Programs", dependencies: ["CLinux"]),
     .target(name: "YAMLErrors", dependencies: ["Yams"]),
   ])
@@ -153,9 +153,9 @@ let machines = group(
       dependencies: ["Market", "NodeCrypto", "ProviderTerms", "Records", "Settlement", "Wire", "WorkerProtocol"]),
     .target(name: "GPUChecks", dependencies: ["Market"]),
     .target(name: "WorkerProtocol", dependencies: ["Market"]),
-    .target(name: "WorkerCore", dependencies: ["WorkerProtocol"]),
+    .target(name: "WorkerCore", dependencies: ["Market", "WorkerProtocol"]),
     .target(name: "Purchasing", dependencies: ["Market", "NodeAPI", "NodeCrypto", "Settlement", "WorkerProtocol"]),
-    .target(name: "Running", dependencies: []),
+    .target(name: "Running", dependencies: ["Market"]),
     .target(
       name: "Jobs", dependencies: ["Market", "NodeAPI", "NodeCrypto", "Purchasing", "Running", "WorkerProtocol"]),
     .target(name: "Serving", dependencies: ["Jobs", "Market", "NodeAPI", "Purchasing", "Running"]),
@@ -165,9 +165,9 @@ let machines = group(
       resources: ["comfyui", "cuda", "jupyter", "llamafactory", "ollama", "pytorch", "vllm"].map {
         .embedInCode("Templates/\($0).yaml")
       }),
-    .target(name: "Keeping", dependencies: ["NodeAPI", "Running", "WorkerProtocol"]),
-    .target(name: "ServiceProxy", dependencies: ["CLinux", "NIOCore", "NIOHTTP1", "NIOPosix", "Serving"]),
-    .target(name: "Workspaces", dependencies: ["Files", "Keeping", "Programs"]),
+    .target(name: "Keeping", dependencies: ["Market", "NodeAPI", "Running", "WorkerProtocol"]),
+    .target(name: "ServiceProxy", dependencies: ["CLinux", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "Serving"]),
+    .target(name: "Workspaces", dependencies: ["Files", "Keeping", "Market", "Programs"]),
     .target(name: "Hardware", dependencies: ["CNVML", "COpenCL", "Programs"]),
     .target(
       name: "Worker",
@@ -276,7 +276,7 @@ let simulation = group(
         "Settlement", "Simulator", "Standing", "Supplying", "WalletKeys", "Wire", "WorkerCore", "WorkerProtocol",
       ]),
     .executableTarget(
-      name: "Simulate", dependencies: ["ArgumentParser", "Gossip", "LedgerSimulator", "Simulator"]),
+      name: "Simulate", dependencies: ["ArgumentParser", "Gossip", "LedgerSimulator", "Market", "Simulator"]),
   ])
 
 /// Programs that start real nodes.
@@ -439,7 +439,7 @@ let tests: [Target] = [
     dependencies: [
       "ArgumentParser", "Market", "MarketFiles", "NodeAPI", "NodeClient", "NodeProcesses", "Testnet", "WorkerProtocol",
     ]),
-  .testTarget(name: "TortureTests", dependencies: ["ArgumentParser", "NodeAPI", "NodeProcesses", "Torture"]),
+  .testTarget(name: "TortureTests", dependencies: ["ArgumentParser", "Market", "NodeAPI", "NodeProcesses", "Torture"]),
   .testTarget(
     name: "BenchmarksTests", dependencies: ["Benchmarks", "Market", "MarketFiles", "NodeCrypto", "NodeProcesses"]),
   .testTarget(

@@ -8,7 +8,7 @@ import NodeCrypto
 /// day of the week, at any price, from one offer or from several. Lengths and starts are drawn in slots, not in hours.
 struct RectangleMarket {
   /// Milliseconds in a slot.
-  static let slotMilliseconds: Int64 = 900_000
+  static let slotMilliseconds: TimeSpan = 900_000
   /// Slots in an hour.
   static let hour: Int64 = 4
   /// Slots in a day.
@@ -90,7 +90,7 @@ struct RectangleMarket {
   }
 
   /// When `slot` begins.
-  static func time(of slot: Slot) -> Timestamp { Timestamp(milliseconds: slot.index * slotMilliseconds) }
+  static func time(of slot: Slot) -> Timestamp { .zero + slotMilliseconds * slot.index }
 
   /// The price of a level, from 0 for the cheapest.
   static func price(level: Int64) -> Price { Price(micros: 1_000_000 + 10_000 * level) }

@@ -1,10 +1,11 @@
+import Market
 import NodeAPI
 
 /// Orders for thousands of trades between two nodes, at a price at which all of them fit into a stranger's credit.
 enum CheapOrders {
   /// One millionth for each GPU-second, so that each reading changes a balance.
   private static let priceMicros: Int64 = 3600
-  private static let hour: Int64 = 3_600_000
+  private static let hour: TimeSpan = 3_600_000
 
   /// 64 GPUs for 480 hours.
   static var offer: OrderRequest {

@@ -34,7 +34,7 @@ final class Laboratory {
     self.binary = binary
     self.tell = tell
     generator = SplitMix64(seed: seed)
-    start = Timestamp(milliseconds: Int64(Date().timeIntervalSince1970 * 1000) - 600_000)
+    start = Timestamp(Date()) - 600_000
     // Short: a socket's path has at most 107 bytes.
     directory = NSTemporaryDirectory() + "bench-\(getpid())-\(UInt32.random(in: 0...UInt32.max))"
     try FileManager.default.createDirectory(

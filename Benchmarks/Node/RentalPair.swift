@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import NodeAPI
 
 /// A provider with a ``StandInWorker``, and its only renter.
@@ -9,13 +10,13 @@ final class RentalPair {
     let renterMilliseconds: Double
   }
 
-  private static let hour: Int64 = 3_600_000
+  private static let hour: TimeSpan = 3_600_000
 
   let worker: StandInWorker
   let provider: Subject
   let renter: Subject
   /// The hours of all leases that do not run begin here.
-  private let tomorrowMs = Int64(Date().timeIntervalSince1970 * 1000) + 24 * RentalPair.hour
+  private let tomorrowMs = Timestamp(Date()) + 24 * RentalPair.hour
   private var soldCount = 0
   private var runningLeases: [String] = []
 

@@ -54,7 +54,7 @@ struct SignedFeeds: Sendable {
         payload += codec.encode(.place(.offer(offer)))
       }
       let entry = SignedEntry(
-        after: head, time: start + Int64(number), payload: payload, identity: identity, network: genesis.networkID)
+        after: head, time: start + TimeSpan(number), payload: payload, identity: identity, network: genesis.networkID)
       head = entry.head
       entries.append(entry)
     }

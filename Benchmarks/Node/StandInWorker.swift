@@ -1,5 +1,6 @@
 import Foundation
 import GPUChecks
+import Market
 import NIOCore
 import NIOPosix
 import NodeAPI
@@ -29,11 +30,11 @@ final class StandInWorker: Sendable {
 /// The GPUs and the leases that run on them.
 private final class Machine {
   let gpus: [LeasedGPUDocument]
-  private(set) var leases: [String: (gpus: [LeasedGPUDocument], sinceMs: Int64)] = [:]
+  private(set) var leases: [String: (gpus: [LeasedGPUDocument], sinceMs: Timestamp)] = [:]
 
   init(gpus: [LeasedGPUDocument]) { self.gpus = gpus }
 
-  private var nowMs: Int64 { Int64(Date().timeIntervalSince1970 * 1000) }
+  private var nowMs: Timestamp { Timestamp(Date()) }
 
   var meters: WorkerMessage {
     let meters = leases.mapValues { lease in

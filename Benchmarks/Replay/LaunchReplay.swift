@@ -24,7 +24,7 @@ struct LaunchReplay {
   }
 
   /// The mean price of a GPU-hour, and the mean minutes until a job starts.
-  private func replay(_ choose: ([Placement.Machine], Int64) -> Int?) -> (price: Double, delay: Double) {
+  private func replay(_ choose: ([Placement.Machine], TimeSpan) -> Int?) -> (price: Double, delay: Double) {
     let slot = ReplayWeek.slotMilliseconds
     let offers = week.offers.map(\.body)
     var calendars = offers.map { CapacityCalendar(gpus: $0.gpus, window: $0.window) }

@@ -19,7 +19,7 @@ struct ReplayWeek {
   }
 
   /// The length of a slot: a quarter of an hour, as a real market has it.
-  static let slotMilliseconds: Int64 = 900_000
+  static let slotMilliseconds: TimeSpan = 900_000
   /// How much longer than its run a bid's window is: a day.
   static let slackSlots: Int64 = 96
   /// The beginning of the replay.
@@ -47,7 +47,7 @@ struct ReplayWeek {
     let sale = SlotRange(start: slots.start, end: slots.end + Self.tailSlots)
     offers = data.offers.enumerated().map { index, machine in
       let priority = OrderPriority(
-        time: Timestamp(milliseconds: Self.time(of: slots.start).milliseconds - 1000 + Int64(index)),
+        time: Self.time(of: slots.start) - 1000 + TimeSpan(index),
         owner: .random(using: &generator), sequence: 1, index: 0)
       var attributes = Attributes()
       attributes.region = machine.region
@@ -70,7 +70,7 @@ struct ReplayWeek {
       for _ in 0..<load {
         guard let supply = mix.draw(gpus: job.gpus, using: &generator) else { continue }
         let time = Self.time(of: slots.start) + 1000 * (job.submitSeconds - beginning)
-        let start = Slot((time.milliseconds + Self.slotMilliseconds - 1) / Self.slotMilliseconds)
+        let start = Slot((time + Self.slotMilliseconds - 1) / Self.slotMilliseconds)
         let duration = min(runSlots, longest)
         let window = SlotRange(start: start, end: start + duration + Self.slackSlots)
         let bid = Market.Bid(
@@ -91,7 +91,7 @@ struct ReplayWeek {
   }
 
   /// When `slot` begins.
-  static func time(of slot: Slot) -> Timestamp { Timestamp(milliseconds: slot.index * slotMilliseconds) }
+  static func time(of slot: Slot) -> Timestamp { .zero + slotMilliseconds * slot.index }
 
   private static func gpuClass(_ name: String, of genesis: Genesis) -> GPUClassIndex {
     guard let gpuClass = genesis.gpuClass(named: name) else { preconditionFailure("the class \(name) was not refused") }

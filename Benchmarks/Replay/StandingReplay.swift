@@ -27,7 +27,7 @@ struct StandingReplay {
   private static let laterPrice = "0.20"
   /// Dollars for a euro in that week.
   private static let rate: Int64 = 1_130_000
-  private static let day: Int64 = 86_400_000
+  private static let day: TimeSpan = 86_400_000
 
   let week: ReplayWeek
   let genesis: Genesis

@@ -41,7 +41,7 @@ struct TierReplay {
   }
 
   private static let slotMs = ReplayWeek.slotMilliseconds
-  private static let noticeMs: Int64 = 120_000
+  private static let noticeMs: TimeSpan = 120_000
 
   private let tiers: [Tier]
   private var machines: [Machine]
@@ -65,7 +65,7 @@ struct TierReplay {
     ]
   }
 
-  private static func hours(_ milliseconds: Int64) -> Double { Double(milliseconds) / 3_600_000 }
+  private static func hours(_ milliseconds: TimeSpan) -> Double { Double(milliseconds) / 3_600_000 }
 
   private init(_ week: ReplayWeek, selling tiers: [Tier]) {
     self.tiers = tiers
@@ -146,7 +146,7 @@ struct TierReplay {
     place(rest)
   }
 
-  private mutating func charge(_ lease: Lease, on index: Int, billedMs: Int64, doneSlots: Int64) {
+  private mutating func charge(_ lease: Lease, on index: Int, billedMs: TimeSpan, doneSlots: Int64) {
     let renters: WritableKeyPath<Self, Bill> = lease.work.isFlexible ? \.flexibleRenters : \.firmRenters
     let dollars = Double(machines[index].priceMicros(lease.tier)) / 1e6 * Self.hours(lease.gpus * billedMs)
     self[keyPath: renters].dollars += dollars

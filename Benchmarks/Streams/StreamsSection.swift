@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import NodeAPI
 import NodeProcesses
 import WorkerProtocol
@@ -119,7 +120,7 @@ struct StreamsSection: Section {
 
   static func order(_ side: OrderDocument.Side, hours: Int64) -> OrderRequest {
     var order = OrderRequest(side: side, gpuClasses: [Laboratory.classes[0]], gpus: 1, priceMicros: 2_000_000)
-    order.durationMs = hours * 3_600_000
+    order.durationMs = .hour * hours
     return order
   }
 

@@ -147,7 +147,7 @@ public struct GossipCore: Sendable {
 
   /// How far the peers' clocks are ahead of this node's, in milliseconds, negative when they are behind; nil while that
   /// is no more than the market bears, or not known.
-  public func clockDifference(now: Timestamp) -> Int64? { clocks.difference(now: now) }
+  public func clockDifference(now: Timestamp) -> TimeSpan? { clocks.difference(now: now) }
 
   /// Until when this node waits for an entry that shows whether its clock is ahead; zero when it need not.
   public var clockDoubtedUntil: Timestamp { clocks.doubtedUntil ?? .zero }

@@ -1,13 +1,10 @@
+import Market
+
 /// Bounds on memory and messages, which nobody needs to tune. Like the other parameters they do not decide whether an
 /// entry is valid.
 extension GossipParameters {
   /// The longest message that a connection carries, in bytes.
   public static let maximumMessageBytes = 65_519
-
-  /// `first` doubled `times` times, but at most `longest`, in milliseconds.
-  static func span(_ first: Int64, doubled times: Int, atMost longest: Int64) -> Int64 {
-    times < first.leadingZeroBitCount - 1 ? min(first << Int64(times), longest) : longest
-  }
 
   /// Asking for entries, and being asked.
   enum Fetching {
@@ -26,7 +23,7 @@ extension GossipParameters {
     /// The entries that one request asks for; other peers are asked for further ones.
     static let maximumEntries: UInt64 = 16_384
     /// An answer that brings nothing for this long is given up.
-    static let answerMilliseconds: Int64 = 10_000
+    static let answerMilliseconds: TimeSpan = 10_000
     /// Requests that one peer answers at a time.
     static let requestsPerPeer = 1
     /// A peer that leaves this many requests in a row unanswered is disconnected.
@@ -85,11 +82,11 @@ extension GossipParameters {
     /// The heads that are hashed for all peers that have dialled in.
     static let headRate = TokenRate(perThousandSeconds: 500_000_000, burst: 5_000_000)
     /// How long comparisons with a peer pause for each feed that it names and this node does not want.
-    static let pauseMillisecondsPerFeed: Int64 = 50
+    static let pauseMillisecondsPerFeed: TimeSpan = 50
     /// How many such feeds cause no pause.
     static let freeUnwantedFeeds: Int64 = 1000
     /// The longest pause.
-    static let longestPauseMilliseconds: Int64 = 4 * 3_600_000
+    static let longestPauseMilliseconds: TimeSpan = 4 * 3_600_000
   }
 
   /// Knowing where nodes are.

@@ -1,3 +1,5 @@
+import Market
+
 /// The rate of a token bucket.
 public struct TokenRate: Hashable, Sendable {
   /// Tokens that are added in a thousand seconds; also the millionths of a token that are added in a millisecond.
@@ -23,11 +25,11 @@ public struct GossipParameters: Sendable {
   /// Keeping connections alive.
   public struct Keepalive: Sendable {
     /// Between two pings to a peer.
-    public var pingMilliseconds: Int64 = 5000
+    public var pingMilliseconds: TimeSpan = 5000
     /// The same while the peer sends other messages, if that is longer.
-    public var busyPingMilliseconds: Int64 = 0
+    public var busyPingMilliseconds: TimeSpan = 0
     /// A connection is ended after this much silence: time for one lost answer and the next one.
-    public var silenceMilliseconds: Int64 = 8000
+    public var silenceMilliseconds: TimeSpan = 8000
   }
 
   /// The overlay's views.
@@ -40,7 +42,7 @@ public struct GossipParameters: Sendable {
     /// Random links above the target that are kept; of further ones a node closes those that it opened.
     public var randomSurplus = 1
     /// Between two such closings.
-    public var sheddingMilliseconds: Int64 = 5000
+    public var sheddingMilliseconds: TimeSpan = 5000
     /// Near links below which a node dials. [XB] biased part of the active view, the other half of the 8.
     public var nearTarget = 4
     /// With this many links of the overlay, a request that is not urgent is refused or replaces a silent link. The
@@ -53,13 +55,13 @@ public struct GossipParameters: Sendable {
     /// Whether every request below that limit is granted. Members behind routers may have nowhere else to go.
     public var isServer = false
     /// Between two such evictions.
-    public var evictionMilliseconds: Int64 = 1000
+    public var evictionMilliseconds: TimeSpan = 1000
     /// Between two checks for silent links, at least.
-    public var silenceCheckMilliseconds: Int64 = 1000
+    public var silenceCheckMilliseconds: TimeSpan = 1000
     /// Addresses to dial next. [HV] passive view.
     public var passiveCount = 48
     /// A connection that has not become a link after so long is ended.
-    public var unlinkedMilliseconds: Int64 = 10_000
+    public var unlinkedMilliseconds: TimeSpan = 10_000
     /// All connections. ``reservedConnections`` keeps some for those that this node opens.
     public var maximumConnections = 128
     /// How many of those inbound connections leave free.
@@ -73,13 +75,13 @@ public struct GossipParameters: Sendable {
     /// The step at which a newcomer enters the passive view. [HV] PRWL.
     public var passiveSteps = 3
     /// Between two shuffles. [HV] gives no time.
-    public var shuffleMilliseconds: Int64 = 30_000
+    public var shuffleMilliseconds: TimeSpan = 30_000
     /// Between two of the first shuffles after a node's start.
-    public var eagerShuffleMilliseconds: Int64 = 3000
+    public var eagerShuffleMilliseconds: TimeSpan = 3000
     /// How many shuffles come at that pace.
     public var eagerShuffles = 10
     /// Between two requests to be announced to others.
-    public var joinMilliseconds: Int64 = 3000
+    public var joinMilliseconds: TimeSpan = 3000
     /// The neighbours from which a newcomer's walks start, at most.
     public var joinWalks = 36
     /// Steps of a shuffle.
@@ -95,7 +97,7 @@ public struct GossipParameters: Sendable {
     /// Walks whose way back is remembered.
     public var maximumReturns = 1024
     /// How long the way back of a walk is remembered.
-    public var returnMilliseconds: Int64 = 10_000
+    public var returnMilliseconds: TimeSpan = 10_000
     /// Addresses that are sent along when a link is granted or given up.
     public var acceptedAddresses = 16
     /// The most addresses in one message.
@@ -107,25 +109,25 @@ public struct GossipParameters: Sendable {
     /// A candidate is clearly nearer when its round trip is at most this percentage of the worst near link's.
     public var swapPercent: Int64 = 80
     /// It also has to be shorter by at least this, so that jitter within one data centre exchanges nothing.
-    public var swapMilliseconds: Int64 = 5
+    public var swapMilliseconds: TimeSpan = 5
     /// The age from which on a near link may be exchanged.
-    public var minimumAgeMilliseconds: Int64 = 3000
+    public var minimumAgeMilliseconds: TimeSpan = 3000
     /// After this many refusals of near links in a row a node takes a random one instead: the nodes nearby have enough.
     public var maximumRefusals = 3
     /// Between two probes while near links are missing.
-    public var urgentProbeMilliseconds: Int64 = 200
+    public var urgentProbeMilliseconds: TimeSpan = 200
     /// Between two probes while they find nearer nodes.
-    public var probeMilliseconds: Int64 = 500
+    public var probeMilliseconds: TimeSpan = 500
     /// The longest time between two probes: each one that finds nothing nearer doubles it up to this. The probes are
     /// [BC]'s feelers, too.
-    public var slowestProbeMilliseconds: Int64 = 120_000
+    public var slowestProbeMilliseconds: TimeSpan = 120_000
     /// Candidates that are measured at full speed before probing slows down: the four nearest of forty are within a tenth
     /// of the nearest.
     public var firstProbes = 40
     /// Measured nodes that are remembered.
     public var maximumMeasured = 256
     /// After this time a node may be measured again.
-    public var measuredMilliseconds: Int64 = 600_000
+    public var measuredMilliseconds: TimeSpan = 600_000
     /// One in this many probes makes a random link of the node that it finds, in exchange for the oldest one that this
     /// node opened: parts of a network that were separated find each other again.
     public var probesPerRotation = 5
@@ -136,15 +138,15 @@ public struct GossipParameters: Sendable {
     /// Dials that may be under way at once.
     public var maximumDials = 16
     /// A dial that takes longer does not hold back further ones.
-    public var slowDialMilliseconds: Int64 = 1000
+    public var slowDialMilliseconds: TimeSpan = 1000
     /// The pause after a failure; each further one doubles it.
-    public var firstBackoffMilliseconds: Int64 = 1000
+    public var firstBackoffMilliseconds: TimeSpan = 1000
     /// The longest pause.
-    public var lastBackoffMilliseconds: Int64 = 60_000
+    public var lastBackoffMilliseconds: TimeSpan = 60_000
     /// The longest pause of a node without neighbours, for bootstrap addresses and lost neighbours.
-    public var isolatedBackoffMilliseconds: Int64 = 5000
+    public var isolatedBackoffMilliseconds: TimeSpan = 5000
     /// How long a node that refused a link is not asked again.
-    public var refusedMilliseconds: Int64 = 30_000
+    public var refusedMilliseconds: TimeSpan = 30_000
     /// Kept addresses that a restarted node dials first. [BC] anchors, of which it has two.
     public var anchorCount = 4
     /// Neighbours whose connection broke that are dialled until they come back.
@@ -173,7 +175,7 @@ public struct GossipParameters: Sendable {
     public var smallCount = 16
     /// How long an untested advertised head is handed on to nodes without links: long enough for a network whose nodes all start
     /// together.
-    public var claimMilliseconds: Int64 = 30_000
+    public var claimMilliseconds: TimeSpan = 30_000
     /// Addresses that are kept over a restart.
     public var keptCount = 64
   }
@@ -185,25 +187,25 @@ public struct GossipParameters: Sendable {
     /// Direct connections that others may open to this node.
     public var maximumInbound = 32
     /// Between two searches for the address of the same node.
-    public var searchMilliseconds: Int64 = 4000
+    public var searchMilliseconds: TimeSpan = 4000
     /// The same while the node is connected through a relay.
-    public var relayedSearchMilliseconds: Int64 = 120_000
+    public var relayedSearchMilliseconds: TimeSpan = 120_000
     /// How long such a connection stays when it is no longer wanted: the next trade may be with the same node.
-    public var lingerMilliseconds: Int64 = 30_000
+    public var lingerMilliseconds: TimeSpan = 30_000
   }
 
   /// Judging peers.
   public struct Judging: Sendable {
     /// How long the first ban lasts; each further one twice as long.
-    public var firstBanMilliseconds: Int64 = 60_000
+    public var firstBanMilliseconds: TimeSpan = 60_000
     /// The longest ban.
-    public var longestBanMilliseconds: Int64 = 3_600_000
+    public var longestBanMilliseconds: TimeSpan = 3_600_000
     /// How long a node that breaks its promises gets no link the first time; each further pause is twice as long.
-    public var firstPauseMilliseconds: Int64 = 300_000
+    public var firstPauseMilliseconds: TimeSpan = 300_000
     /// The longest pause.
-    public var longestPauseMilliseconds: Int64 = 3_600_000
+    public var longestPauseMilliseconds: TimeSpan = 3_600_000
     /// After this time without an offence a node counts as new.
-    public var forgivenMilliseconds: Int64 = 86_400_000
+    public var forgivenMilliseconds: TimeSpan = 86_400_000
     /// Nodes whose offences are remembered.
     public var maximumBans = 4096
     /// A connection ends with this many broken promises that have not decayed.
@@ -211,7 +213,7 @@ public struct GossipParameters: Sendable {
     /// How many broken promises a failed audit counts as: late entries are common, missing ones are not.
     public var failedAuditWeight: Int64 = 8
     /// In this time one broken promise decays.
-    public var promiseDecayMilliseconds: Int64 = 5000
+    public var promiseDecayMilliseconds: TimeSpan = 5000
     /// Entries that are verified for one peer.
     public var verifications = TokenRate(perThousandSeconds: 200_000, burst: 1000)
     /// Addresses that are taken from one peer: 0.1 a second, and two full lists at first. [BC]
@@ -251,25 +253,25 @@ public struct GossipParameters: Sendable {
   /// Whom an eviction spares.
   public var eviction = Eviction()
   /// How often heads are compared with a random neighbour.
-  public var antiEntropyMilliseconds: Int64 = 30_000
+  public var antiEntropyMilliseconds: TimeSpan = 30_000
   /// How long a starting node waits for entries of its own feed that peers advertise to hold: many times what one answer
   /// may take.
-  public var ownFeedTimeoutMilliseconds: Int64 = 300_000
+  public var ownFeedTimeoutMilliseconds: TimeSpan = 300_000
   /// After this time an unfinished comparison of heads is given up for the next one. It is also the least time between
   /// two comparisons of one peer that are answered.
-  public var comparisonMilliseconds: Int64 = 5000
+  public var comparisonMilliseconds: TimeSpan = 5000
   /// How many messages of one comparison are answered: the depth of the tree and some to spare.
   public var comparisonRounds = 16
   /// The longest part of a comparison that goes into one message, in bytes.
   public var comparisonBytes = 48_000
   /// How long to wait for an entry that a later one has overtaken before it is asked for.
-  public var overtakingMilliseconds: Int64 = 300
+  public var overtakingMilliseconds: TimeSpan = 300
   /// What all keys that are not established may use together.
   public var newKeyAllowanceBytes = NewKeys.defaultAllowanceBytes
   /// The broadcast of entries.
   public var broadcast = BroadcastParameters()
   /// How long the names of routine heartbeats are collected before they are announced.
-  public var heartbeatBatchMilliseconds: Int64 = 10_000
+  public var heartbeatBatchMilliseconds: TimeSpan = 10_000
   /// The longest `agent` text that a peer may send.
   public var maximumAgentBytes = 64
 
@@ -287,7 +289,7 @@ public struct GossipParameters: Sendable {
   }
 
   /// The values for a market with this tick. Entries are few, so pings and single names would be a third of the traffic.
-  func paced(byTick tick: Int64) -> GossipParameters {
+  func paced(byTick tick: TimeSpan) -> GossipParameters {
     var parameters = self
     parameters.keepalive.busyPingMilliseconds = min(tick, antiEntropyMilliseconds)
     parameters.heartbeatBatchMilliseconds = min(tick / 3, heartbeatBatchMilliseconds)

@@ -31,7 +31,7 @@ public enum DisconnectCause: Sendable, Equatable, CustomStringConvertible {
   /// The node has as many peers as it takes.
   case full(maximum: Int)
   /// The peer did not answer for too long.
-  case silent(milliseconds: Int64)
+  case silent(milliseconds: TimeSpan)
   /// The peer announced what it did not deliver, too often.
   case unreliable
   /// The peer neither sends nor announces entries while others do.
@@ -64,7 +64,7 @@ public enum DisconnectCause: Sendable, Equatable, CustomStringConvertible {
     case .duplicate: "another connection to the same node stays"
     case .banned: "misbehaved shortly before"
     case .full(let maximum): "more peers than \(maximum)"
-    case .silent(let span): "silent for \(DurationText.format(milliseconds: span))"
+    case .silent(let span): "silent for \(DurationText.format(span))"
     case .unreliable: "announces what it does not deliver"
     case .idle: "passes nothing on"
     case .refused: "no place for another link"
@@ -147,7 +147,7 @@ public struct Peer: Sendable {
   /// The kind of link; nil while the connection is not a link.
   public internal(set) var link: LinkKind?
   /// The last measured round trip in milliseconds.
-  public internal(set) var roundTripMilliseconds: Int64?
+  public internal(set) var roundTripMilliseconds: TimeSpan?
   /// How many pings it has answered.
   public internal(set) var pongCount = 0
 

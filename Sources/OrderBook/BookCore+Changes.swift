@@ -102,7 +102,7 @@ extension BookCore {
   mutating func advance(to time: Timestamp) -> [Int32] {
     self.time = time
     var slots: [Int32] = []
-    let limit = max(0, min(time, OrderRecord.maximumTime).milliseconds)
+    let limit = max(0, min(time, OrderRecord.maximumTime))
     wheel.advance(to: UInt64(limit), records: records, expired: &slots)
     for slot in slots { records[slot].flags.remove(.waiting) }
     for slot in outOfRange where expiry(slot) <= time { slots.append(slot) }

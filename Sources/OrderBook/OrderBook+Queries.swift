@@ -169,7 +169,7 @@ struct PriceLevels {
 extension BookCore {
   /// Whether a resting order expires after `time`.
   func expires(_ slot: Int32, after time: Timestamp) -> Bool {
-    records[slot].expiry > UInt64(clamping: time.milliseconds)
+    records[slot].expiry > UInt64(clamping: time)
   }
 
   /// The GPUs of an offer that are free in the slot from `slot` on that has most of them; none when its window is over.

@@ -10,14 +10,14 @@ struct Demand: Sendable {
   private struct Claim {
     let gpuClass: String
     let gpus: Int64
-    let endMs: Int64
+    let endMs: Timestamp
   }
 
   /// The trace's pauses and durations are kept within these.
-  private static let pausesMs: ClosedRange<Int64> = 10_000...25_000
-  private static let durationsMs: ClosedRange<Int64> = 240_000...900_000
+  private static let pausesMs: ClosedRange<TimeSpan> = 10_000...25_000
+  private static let durationsMs: ClosedRange<TimeSpan> = 240_000...900_000
   /// How long a bid stays in the book.
-  private static let restingMs: Int64 = 300_000
+  private static let restingMs: TimeSpan = 300_000
   /// One bid in so many pays the asking price.
   private static let bidsPerPurchase: Int = 5
   /// The first bids come at once, and every second one of them buys, so that the market does not start empty.
@@ -43,22 +43,25 @@ struct Demand: Sendable {
   /// The next job's bid, or nil if the machines have no room for it, and the pause until the job after it.
   ///
   /// - Parameter machines: those that are on sale now.
-  mutating func next(among machines: [MachineOffer], nowMs: Int64) -> (bid: OrderRequest?, pauseMs: Int64) {
+  mutating func next(among machines: [MachineOffer], nowMs: Timestamp) -> (bid: OrderRequest?, pauseMs: TimeSpan) {
     let job = jobs[position]
     position = (position + 1) % jobs.count
     count += 1
     let isOpening = count <= Self.openingBids
-    let pauseMs = ((jobs[position].submitSeconds - job.submitSeconds) * 1000).clamped(to: Self.pausesMs)
+    let pauseMs = (TimeSpan.second * (jobs[position].submitSeconds - job.submitSeconds)).clamped(to: Self.pausesMs)
     let buys = count.isMultiple(of: isOpening ? 2 : Self.bidsPerPurchase)
     return (bid(for: job, buying: buys, among: machines, nowMs: nowMs), isOpening ? 0 : pauseMs)
   }
 
-  private mutating func bid(for job: Job, buying: Bool, among machines: [MachineOffer], nowMs: Int64) -> OrderRequest? {
+  private mutating func bid(for job: Job, buying: Bool, among machines: [MachineOffer], nowMs: Timestamp)
+    -> OrderRequest?
+  {
     claims.removeAll { $0.endMs <= nowMs }
     let mix = ClassMix(offers: machines, genesis: genesis)
     guard let supply = mix.draw(gpus: job.gpus, using: &generator) else { return nil }
     let slotMs = genesis.slotMilliseconds
-    let durationMs = max(slotMs, (job.durationSeconds * 1000).clamped(to: Self.durationsMs) / slotMs * slotMs)
+    let durationMs = max(
+      slotMs, (TimeSpan.second * job.durationSeconds).clamped(to: Self.durationsMs) / slotMs * slotMs)
     let withinMs = durationMs + Self.restingMs
     var priceMicros = supply.asks.upperBound
     if buying {
@@ -77,8 +80,8 @@ struct Demand: Sendable {
   }
 }
 
-extension Int64 {
-  fileprivate func clamped(to range: ClosedRange<Int64>) -> Int64 {
+extension TimeSpan {
+  fileprivate func clamped(to range: ClosedRange<TimeSpan>) -> TimeSpan {
     Swift.min(Swift.max(self, range.lowerBound), range.upperBound)
   }
 }

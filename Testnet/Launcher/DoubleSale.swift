@@ -13,7 +13,7 @@ import Store
 /// `p2pnode` never does that. So the provider's node is killed, and this program continues its feed with its key.
 struct DoubleSale: Sendable {
   /// More than half of the offer's hour, so that the two leases have to overlap.
-  private static let leaseMs: Int64 = 40 * 60_000
+  private static let leaseMs: TimeSpan = 40 * 60_000
   private static let timeout: Duration = .seconds(30)
 
   let fleet: Fleet

@@ -15,7 +15,7 @@ struct ForwardMarket: Sendable {
   private static let bidPercentages: ClosedRange<Int64> = 65...80
   /// Keeps the prices short enough to read.
   private static let priceStepMicros: Int64 = 1000
-  private static let bidMilliseconds: Int64 = 8 * 3_600_000
+  private static let bidMilliseconds: TimeSpan = 8 * 3_600_000
 
   let genesis: Genesis
   /// Now, in the calendar of the providers' nodes.
@@ -47,8 +47,8 @@ struct ForwardMarket: Sendable {
       lowestPrices.sorted { $0.key < $1.key }.map { gpuClass, lowest in
         let priceMicros = price(generator.uniform(in: Self.bidPercentages), percentOf: lowest)
         var bid = OrderRequest(side: .bid, gpuClasses: [gpuClass], gpus: 1, priceMicros: priceMicros)
-        bid.startMs = Int64(dayStart.timeIntervalSince1970) * 1000
-        bid.endMs = Int64(dayEnd.timeIntervalSince1970) * 1000
+        bid.startMs = Timestamp(dayStart)
+        bid.endMs = Timestamp(dayEnd)
         bid.durationMs = Self.bidMilliseconds
         return bid
       }

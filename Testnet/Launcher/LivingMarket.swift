@@ -45,7 +45,7 @@ struct LivingMarket: Sendable {
     var demand = demand
     for turn in 0... {
       let onSale = zip(fleet.providers, machines).filter { $0.0.isSelling }.map(\.1)
-      let (bid, pauseMs) = demand.next(among: onSale, nowMs: Timestamp.present.milliseconds)
+      let (bid, pauseMs) = demand.next(among: onSale, nowMs: Timestamp.present)
       if let bid { _ = try? await bidders[turn % bidders.count].client.place(bid) }
       try await Task.sleep(for: .milliseconds(pauseMs))
     }

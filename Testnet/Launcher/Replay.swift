@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import NodeAPI
 import NodeClient
 import Synchronization
@@ -55,7 +56,7 @@ final class Replay: Sendable {
     let start = ContinuousClock.now
     try await deal(plan.bids, to: bidders) { node, bid in
       try await Task.sleep(until: start + .milliseconds(bid.offsetMilliseconds))
-      let now = Int64(Date().timeIntervalSince1970 * 1000)
+      let now = Timestamp(Date())
       try await Self.insist(on: "bid of \(bid.gpus) \(bid.gpuClass)", at: node) { () async throws(NodeClientError) in
         _ = try await node.client.place(bid.request(now: now))
       }

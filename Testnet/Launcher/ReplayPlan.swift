@@ -14,7 +14,7 @@ struct ReplayPlan: Sendable {
       var offer = StandingOfferDocument(
         gpus: "\(machine.gpus) \(machine.gpuClass)", price: Decimal.format(micros: machine.priceMicros))
       (offer.ahead, offer.region) = (
-        DurationText.format(milliseconds: ReplayPlan.offerWindowMilliseconds), machine.region
+        DurationText.format(ReplayPlan.offerWindowMilliseconds), machine.region
       )
       return offer
     }
@@ -23,20 +23,20 @@ struct ReplayPlan: Sendable {
   /// A bid to place during the replay.
   struct PlannedBid: Hashable, Sendable {
     /// Milliseconds from the start of the replay.
-    let offsetMilliseconds: Int64
+    let offsetMilliseconds: TimeSpan
     /// The class's id.
     let gpuClass: String
     /// GPUs, wanted in one piece.
     let gpus: Int64
     /// The length of the run, in whole slots.
-    let durationMilliseconds: Int64
+    let durationMilliseconds: TimeSpan
     /// The limit in micro-units per GPU-hour, rounded down to a price that the network allows.
     let priceMicros: Int64
     /// How long after the bid is placed its run may start, in milliseconds.
-    let leadMilliseconds: Int64
+    let leadMilliseconds: TimeSpan
 
     /// The request for the node's API at the time `now`, in milliseconds since 1970.
-    func request(now: Int64) -> OrderRequest {
+    func request(now: Timestamp) -> OrderRequest {
       var request = OrderRequest(side: .bid, gpuClasses: [gpuClass], gpus: gpus, priceMicros: priceMicros)
       request.startMs = leadMilliseconds > 0 ? now + leadMilliseconds : nil
       request.durationMs = durationMilliseconds
@@ -48,16 +48,16 @@ struct ReplayPlan: Sendable {
   /// The length of a slot on a real market in seconds. One slot of the testnet stands for it.
   static let realSlotSeconds: Int64 = 900
   /// The length of each offer's window: 12 h.
-  static let offerWindowMilliseconds: Int64 = 12 * 3_600_000
+  static let offerWindowMilliseconds: TimeSpan = 12 * 3_600_000
   /// The longest run that a bid asks for: 6 h.
-  static let longestRunMilliseconds: Int64 = 6 * 3_600_000
+  static let longestRunMilliseconds: TimeSpan = 6 * 3_600_000
   /// By how much a bid's window is longer than its run: 4 h.
-  static let slackMilliseconds: Int64 = 4 * 3_600_000
+  static let slackMilliseconds: TimeSpan = 4 * 3_600_000
   /// Where providers deliver, from when on the first job is wanted: in 1 h. Until then their workers serve whoever buys at
   /// the console.
-  static let firstLeadMilliseconds: Int64 = 3_600_000
+  static let firstLeadMilliseconds: TimeSpan = 3_600_000
   /// Over how long the jobs' starts are spread then: 4 h. Containers start one by one instead of hundreds at once.
-  static let leadSpanMilliseconds: Int64 = 4 * 3_600_000
+  static let leadSpanMilliseconds: TimeSpan = 4 * 3_600_000
 
   /// The offers, in the data's order.
   let offers: [PlannedOffer]

@@ -31,7 +31,7 @@ package final class PlayedMember: TransportDelegate {
     var connection: Connection?
   }
 
-  private static let offerMilliseconds: Int64 = 2 * 86_400_000
+  private static let offerMilliseconds: TimeSpan = 2 * 86_400_000
   private static let bulletinsPerRequest: Int = 24
 
   private let identity: Identity = .generate()

@@ -3,5 +3,5 @@ import Market
 
 extension Timestamp {
   /// What this machine's clock shows.
-  package static var present: Timestamp { Timestamp(milliseconds: Int64(Date().timeIntervalSince1970 * 1000)) }
+  package static var present: Timestamp { Timestamp(Date()) }
 }

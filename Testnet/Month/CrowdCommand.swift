@@ -38,7 +38,7 @@ extension Town {
   ///
   /// - Parameter hasManual: whether some of it is online. A typed bid would buy from those.
   func withCrowd<Value>(hasManual: Bool = true, _ body: () async throws -> Value) async throws -> Value {
-    let path = "\(server.home)/crowd-\(clock.now.milliseconds)"
+    let path = "\(server.home)/crowd-\(clock.now)"
     let words = try await [MonthCommand.executable.path, "crowd", "\(server.data)/network.json", server.id]
     let crowd = try server.start(words + (hasManual ? ["--manual"] : []), writingTo: path)
     defer { crowd.closeInput() }

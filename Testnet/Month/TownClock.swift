@@ -5,9 +5,9 @@ import Synchronization
 
 /// The time on all computers, which the library `faults` moves ahead. It begins on the first day of the next month.
 final class TownClock: Sendable {
-  static let minute: Int64 = 60_000
-  static let hour: Int64 = 60 * minute
-  static let day: Int64 = 24 * hour
+  static let minute: TimeSpan = 60_000
+  static let hour: TimeSpan = 60 * minute
+  static let day: TimeSpan = 24 * hour
   /// The place of `skipped_ms` in the library's `control`.
   private static let skippedOffset: UInt64 = 56
 
@@ -32,13 +32,13 @@ final class TownClock: Sendable {
     ]
   }
 
-  var now: Timestamp { .present + skipped.load(ordering: .relaxed) }
+  var now: Timestamp { .present + TimeSpan(skipped.load(ordering: .relaxed)) }
   var day: Int { Int((now - start) / Self.day) + 1 }
 
   func morning(of day: Int) -> Timestamp { start + Int64(day - 1) * Self.day }
 
   func skip(to time: Timestamp) throws {
-    let total = skipped.add(max(0, time - now), ordering: .relaxed).newValue
+    let total = skipped.add(max(0, (time - now).milliseconds), ordering: .relaxed).newValue
     let file = try FileHandle(forUpdating: control)
     try file.seek(toOffset: Self.skippedOffset)
     try file.write(contentsOf: withUnsafeBytes(of: total) { Data($0) })

@@ -8,12 +8,12 @@ import Synchronization
 final class OrderFlow: Sendable {
   /// The class that is traded.
   static let gpuClass = "h100-sxm-80g"
-  private static let hourMilliseconds: Int64 = 3_600_000
-  private static let runMilliseconds: Int64 = 600_000
+  private static let hourMilliseconds: TimeSpan = 3_600_000
+  private static let runMilliseconds: TimeSpan = 600_000
   /// How long an order stays in the book when nobody takes it.
-  private static let restMilliseconds: Int64 = 20_000
+  private static let restMilliseconds: TimeSpan = 20_000
   /// The pause between two orders on a node.
-  private static let pauseMilliseconds: ClosedRange<Int64> = 40...200
+  private static let pauseMilliseconds: ClosedRange<TimeSpan> = 40...200
 
   /// The most orders on each node in one cycle, more than a cycle needs on an idle machine. On a busy one the limit
   /// keeps the market from growing while a node starts, which would make each following start slower.
@@ -38,7 +38,7 @@ final class OrderFlow: Sendable {
           if self.takeOne(of: member), let placed = try? await member.client.place(order) {
             self.counts.withLock { _ = $0.answered[member.number, default: []].insert(placed.id) }
           }
-          let pause = Int64.random(in: Self.pauseMilliseconds, using: &generator)
+          let pause = TimeSpan.random(in: Self.pauseMilliseconds, using: &generator)
           try? await Task.sleep(for: .milliseconds(pause))
         }
       }
@@ -72,7 +72,7 @@ final class OrderFlow: Sendable {
   static func order(sells: Bool, using generator: inout SplitMix64) -> OrderRequest {
     let isOffer = sells != (Int.random(in: 0..<5, using: &generator) == 0)
     let cents = Int64.random(in: 100...200, using: &generator)
-    let now = Int64(Date().timeIntervalSince1970 * 1000)
+    let now = Timestamp(Date())
     var request = OrderRequest(
       side: isOffer ? .offer : .bid, gpuClasses: [gpuClass], gpus: Int64.random(in: 1...4, using: &generator),
       priceMicros: (isOffer ? cents : cents + 40) * 10_000)

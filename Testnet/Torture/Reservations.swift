@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// Checks that all quantity of a node's orders is either sold or free when nothing is undecided.
@@ -5,7 +6,7 @@ enum Reservations {
   /// The node's own orders for which that is not true, in sentences.
   ///
   /// - Parameter slotMilliseconds: the length of a slot.
-  static func find(orders: [OrderDocument], trades: [TradeDocument], slotMilliseconds: Int64) -> [String] {
+  static func find(orders: [OrderDocument], trades: [TradeDocument], slotMilliseconds: TimeSpan) -> [String] {
     var found = trades.filter { $0.state == .proposed || $0.state == .held }.map { trade in
       "the trade \(trade.id.prefix(8)) is \(trade.state)"
     }
@@ -33,10 +34,14 @@ enum Reservations {
     return found
   }
 
-  private static func slots(_ runs: [(start: Int64, end: Int64, gpus: Int64)], of length: Int64) -> [Int64: Int64] {
+  private static func slots(_ runs: [(start: Timestamp, end: Timestamp, gpus: Int64)], of length: TimeSpan) -> [Int64:
+    Int64]
+  {
     var used: [Int64: Int64] = [:]
     for run in runs {
-      for slot in stride(from: run.start, to: run.end, by: Int64.Stride(length)) { used[slot, default: 0] += run.gpus }
+      for slot in stride(from: run.start.milliseconds, to: run.end.milliseconds, by: Int64.Stride(length)) {
+        used[slot, default: 0] += run.gpus
+      }
     }
     return used
   }

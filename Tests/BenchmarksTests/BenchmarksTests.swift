@@ -228,12 +228,12 @@ private func report(_ arguments: String...) async throws -> Report {
   func walk() throws {
     var generator = SplitMix64(seed: 1)
     let first = RectangleMarket.firstSlot
-    func order(_ body: OrderBody, _ time: Int64) -> Order {
+    func order(_ body: OrderBody, _ time: Timestamp) -> Order {
       let priority = OrderPriority(
-        time: Timestamp(milliseconds: time), owner: .random(using: &generator), sequence: 1, index: 0)
+        time: time, owner: .random(using: &generator), sequence: 1, index: 0)
       return Order(id: .random(using: &generator), priority: priority, body: body)
     }
-    func offer(_ gpus: Int32, level: Int64, _ time: Int64) -> Order {
+    func offer(_ gpus: Int32, level: Int64, _ time: Timestamp) -> Order {
       let window = SlotRange(start: first, end: first + 10)
       let price = RectangleMarket.price(level: level)
       return order(

@@ -120,7 +120,7 @@ extension OperationText {
         ], probed: AttributeSet(rawValue: try reader.number("probed"))),
       expiry: Timestamp(milliseconds: try reader.number("expiry")), timeInForce: try timeInForce(reader),
       isPostOnly: reader.text("postOnly") == "1")
-    offer.attributes.notice = InterruptionNotice(milliseconds: try reader.number("notice"))
+    offer.attributes.notice = InterruptionNotice(milliseconds: TimeSpan(try reader.number("notice") as Int64))
     return offer
   }
 
@@ -136,7 +136,7 @@ extension OperationText {
     demands.excludedProviders = try reader.identifiers("excluded")
     demands.minimumSettledTrades = try reader.number("settled")
     if !reader.text("failure").isEmpty { demands.maximumFailurePercent = try reader.number("failure") }
-    demands.minimumNotice = InterruptionNotice(milliseconds: try reader.number("notice"))
+    demands.minimumNotice = InterruptionNotice(milliseconds: TimeSpan(try reader.number("notice") as Int64))
     var classes: [GPUClassIndex] = []
     for position in reader.list("classes") { classes.append(GPUClassIndex(try reader.integer("classes", position))) }
     return Bid(
@@ -156,7 +156,7 @@ extension OperationText {
 
   private static func names<Tag>(_ ids: [Identifier<Tag>]) -> String { ids.map(name).joined(separator: ",") }
 
-  private static func text(_ notice: InterruptionNotice?) -> String { notice.map { "\($0.milliseconds)" } ?? "" }
+  private static func text(_ notice: InterruptionNotice?) -> String { notice.map { "\($0.duration)" } ?? "" }
 
   private static func number(_ value: UInt32) -> String { value == 0 ? "" : "\(value)" }
 

@@ -248,7 +248,7 @@ extension ReferenceBook {
       if record.failed * 100 > Int(percent) * (record.failed + record.settled) { return .record }
     }
     if (machine.notice == nil) != (demands.minimumNotice == nil) { return .interruptible }
-    if machine.notice?.milliseconds ?? 0 < demands.minimumNotice?.milliseconds ?? 0 { return .interruptible }
+    if machine.notice?.duration ?? 0 < demands.minimumNotice?.duration ?? 0 { return .interruptible }
     return nil
   }
 }

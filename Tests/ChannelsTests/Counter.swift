@@ -11,7 +11,7 @@ import WalletKeys
 @testable import Channels
 
 let dollar: Int64 = 1_000_000
-let hour: Int64 = 3_600_000
+let hour: TimeSpan = 3_600_000
 let network = NetworkID(word0: 1, word1: 2, word2: 3, word3: 4)
 
 /// A renter's wallet and a provider's on the local chain, with the vouchers that their ledgers would exchange.
@@ -60,7 +60,7 @@ final class Counter {
   let chain: LocalChain
   let renter: Side
   let provider: Side
-  private var skipped: Int64 = 0
+  private var skipped: TimeSpan = 0
 
   init(isPublic: Bool = false, renterHasGas: Bool = true) async throws {
     let log = FileManager.default.temporaryDirectory.path + "/p2pnode-chain-\(UUID().uuidString)"
@@ -75,10 +75,10 @@ final class Counter {
     try chain.fund(provider.address, micros: 0)
   }
 
-  var now: Timestamp { Timestamp(milliseconds: Int64(Date().timeIntervalSince1970 * 1000) + skipped) }
+  var now: Timestamp { (Timestamp(Date()) + skipped) }
 
   /// Moves the clocks of the chain and the wallets forward.
-  func skip(_ milliseconds: Int64) throws {
+  func skip(_ milliseconds: TimeSpan) throws {
     skipped += milliseconds
     try chain.call("test_increaseTime", milliseconds / 1000)
   }

@@ -1,5 +1,6 @@
 import ChainClient
 import EVM
+import Market
 import NodeProcesses
 import ProviderTerms
 import Testing
@@ -195,7 +196,7 @@ struct LocalChainTests {
     let closed = try #require(RPCEndpoint("http://127.0.0.1:\(try LoopbackPort.findFree().port)"))
     counter.renter.server = FailoverChain(
       endpoint: closed, fallbacks: [try #require(RPCEndpoint(counter.chain.url))], asset: counter.renter.core.asset,
-      finality: Finality(milliseconds: 300_000))
+      finality: Finality(duration: 300_000))
     try counter.want(2 * dollar)
     counter.run(counter.renter)
     #expect(counter.renter.core.snapshot?.tokenMicros == 0)

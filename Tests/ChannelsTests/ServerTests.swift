@@ -1,3 +1,4 @@
+import Market
 import Testing
 
 @testable import ChainClient
@@ -44,12 +45,12 @@ struct ServerTests {
     #expect(ChainError.refused("method not allowed").ofSimulation == .unreachable("method not allowed"))
   }
 
-  @Test("a final block is ten to fifteen seconds old at any pace of the chain", arguments: [200, 2000] as [Int64])
-  func finality(blockMilliseconds: Int64) {
-    var finder = FinalBlockFinder(Finality(milliseconds: 10_000))
-    func time(_ block: Int64) -> Int64 { block * blockMilliseconds / 1000 * 1000 }
+  @Test("a final block is ten to fifteen seconds old at any pace of the chain", arguments: [200, 2000] as [TimeSpan])
+  func finality(blockMilliseconds: TimeSpan) {
+    var finder = FinalBlockFinder(Finality(duration: 10_000))
+    func time(_ block: Int64) -> TimeSpan { .second * (blockMilliseconds * block).seconds }
     for round in 0..<20 {
-      let head = 1_000_000 + Int64(round) * 30_123 / blockMilliseconds
+      let head = 1_000_000 + Int64(round) * 30_123 / blockMilliseconds.milliseconds
       var attempts = 0
       var number: Int64
       repeat {

@@ -167,7 +167,7 @@ struct WalletTests {
     core.memory.channels[0].state?.withdrawal = ChannelState.Withdrawal(micros: 9 * dollar, time: now)
     demand.channels[channel.id]?.advanceMicros = 2 * dollar
     demand.channels[channel.id]?.hasOpenLease = true
-    func totals(at time: Timestamp, sinceLastCollection: Int64) -> [Int64] {
+    func totals(at time: Timestamp, sinceLastCollection: TimeSpan) -> [Int64] {
       core.memory.channels[0].claimedAt = time - sinceLastCollection
       return core.redemptions(demand, chainTime: time, now: time).map(\.totalMicros)
     }
@@ -243,7 +243,7 @@ struct WalletTests {
   }
 
   @Test("a withdrawal does not wait for ever for a transaction that was dropped", arguments: [0, hour])
-  func droppedTransaction(age: Int64) throws {
+  func droppedTransaction(age: TimeSpan) throws {
     var core = try wallet(tokens: 0, gas: 0)
     core.withdraw(to: terms().payout, now: now)
     core.memory.add(

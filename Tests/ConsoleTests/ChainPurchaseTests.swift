@@ -1,10 +1,11 @@
+import Market
 import NodeAPI
 import Purchasing
 import Testing
 
 @Suite("Buying a chain")
 struct ChainPurchaseTests {
-  private static let hour: Int64 = 3_600_000
+  private static let hour: TimeSpan = 3_600_000
 
   private enum Answer { case accepts, declines, isSilent }
 
@@ -18,7 +19,7 @@ struct ChainPurchaseTests {
     let pieces = (1...3).map { (part: Int64) in
       QuoteDocument.Piece(
         offer: "\(part)", provider: "aa", providerRecord: RecordDocument(), gpuClass: "h100", gpus: 1,
-        startMs: part * Self.hour, endMs: (part + 1) * Self.hour, priceMicros: part, totalMicros: part)
+        startMs: .zero + part * Self.hour, endMs: .zero + (part + 1) * Self.hour, priceMicros: part, totalMicros: part)
     }
     let request = PurchaseRequest(machines: [MachineRequest(gpuClasses: ["h100"], gpus: 1)], durationMs: 3 * Self.hour)
     return PurchaseOrder(request: request, terms: PurchaseTerms(QuoteDocument.Piece(joining: pieces)!, choice: 0))
@@ -27,8 +28,8 @@ struct ChainPurchaseTests {
   private func status(_ answer: Answer, part: Int) -> BidStatus {
     var bid = OrderDocument(
       id: "", side: .bid, state: .cancelled, owner: "", own: true, stale: false, gpuClasses: ["h100"], gpus: 1,
-      gpusLeft: 0, startMs: 0, endMs: 4 * Self.hour, durationMs: Self.hour, priceMicros: 1, minimumGpus: 1,
-      minimumMs: nil, attributes: nil, requirements: nil, placedMs: 0, expiryMs: Self.hour, calendar: nil)
+      gpusLeft: 0, startMs: 0, endMs: .zero + 4 * Self.hour, durationMs: Self.hour, priceMicros: 1, minimumGpus: 1,
+      minimumMs: nil, attributes: nil, requirements: nil, placedMs: 0, expiryMs: .zero + Self.hour, calendar: nil)
     bid.undecided = answer == .isSilent ? 1 : 0
     bid.gpusTraded = 0
     let lease = FakeNode.lease(.scheduled) {
@@ -39,7 +40,7 @@ struct ChainPurchaseTests {
   }
 
   /// - Parameter placed: how many parts an earlier request has bid for.
-  private func buy(_ answers: [Answer], placed: Int = 0, now: Int64 = 0, isWithdrawn: Bool = false) -> Run {
+  private func buy(_ answers: [Answer], placed: Int = 0, now: Timestamp = 0, isWithdrawn: Bool = false) -> Run {
     var core = PurchaseCore(order, isWithdrawn: isWithdrawn, slotMs: 60_000, proposalMs: 10_000)
     var run = Run()
     var event = PurchaseCore.Event.requested

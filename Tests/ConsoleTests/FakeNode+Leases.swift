@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import NodeClient
 import WorkerProtocol
@@ -50,14 +51,14 @@ extension FakeNode {
     try answer("load \(id)") { _ in [GPULoadDocument(id: "GPU-1", loadPercent: 87)] }
   }
 
-  static func rental(of lease: LeaseDocument) -> RentalDocument { RentalDocument(of: lease, nowMs: noon.milliseconds) }
+  static func rental(of lease: LeaseDocument) -> RentalDocument { RentalDocument(of: lease, nowMs: noon) }
 
   /// A lease of an hour from noon on.
   static func lease(_ state: LeaseDocument.State, change: (inout LeaseDocument) -> Void = { _ in }) -> LeaseDocument {
     var lease = LeaseDocument(
       id: String(repeating: "ab", count: 32), host: "lease-abab", role: .renter,
       counterparty: String(repeating: "aa", count: 32), state: state, gpuClass: "h100-sxm-80g", gpus: 4,
-      startMs: noon.milliseconds, endMs: noon.milliseconds + 3_600_000, priceMicros: 2_100_000,
+      startMs: noon, endMs: noon + 3_600_000, priceMicros: 2_100_000,
       totalMicros: 8_400_000, currency: "USD")
     change(&lease)
     return lease

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import NodeClient
 import Purchasing
@@ -33,7 +34,8 @@ extension FakeNode {
     case API.preview: return PreviewDocument(startMs: 0, endMs: 0, durationMs: 0, totalMicros: 0)
     case API.news, API.names: return [String]()
     case API.quote: return try await quote(body())
-    case API.depth: return try await depth(gpuClass: gpuClass, spanMs: number("span_ms"), gpus: number("gpus"))
+    case API.depth:
+      return try await depth(gpuClass: gpuClass, spanMs: number("span_ms").map { TimeSpan($0) }, gpus: number("gpus"))
     case API.orders:
       let isOpen = request.query["state"].map { $0 == "open" }
       return try answer("orders \(scope)") { node in

@@ -85,7 +85,7 @@ final class FakeNode: NodeAPIClient {
   func quote(_ bid: QuoteRequest) async throws(NodeClientError) -> QuoteDocument {
     try answer("quote") { state in
       state.quotes.append(bid)
-      let start = noon.milliseconds
+      let start = noon
       return QuoteDocument(
         gpuClasses: bid.gpuClasses, gpus: bid.gpus, durationMs: bid.durationMs ?? 0, startMs: start,
         endMs: start + (bid.withinMs ?? 0), priceMicros: bid.priceMicros, minimumGpus: bid.gpus, requirements: nil,
@@ -93,7 +93,7 @@ final class FakeNode: NodeAPIClient {
     }
   }
 
-  func depth(gpuClass: String, spanMs: Int64?, gpus: Int64?) async throws(NodeClientError) -> DepthDocument {
+  func depth(gpuClass: String, spanMs: TimeSpan?, gpus: Int64?) async throws(NodeClientError) -> DepthDocument {
     try answer("depth \(gpuClass) \(spanMs ?? 0) \(gpus ?? 0)") { _ in
       DepthDocument(gpuClass: gpuClass, rowMs: 3_600_000, gpus: gpus ?? 8, hours: [])
     }
@@ -151,7 +151,7 @@ final class FakeNode: NodeAPIClient {
 
   private static func document(_ order: OrderRequest, number: Int) -> OrderDocument {
     let id = "3f2a" + String(repeating: "\(number)", count: 60)
-    let start = order.startMs ?? noon.milliseconds
+    let start = order.startMs ?? noon
     return OrderDocument(
       id: id, side: order.side, state: .open, owner: status.node, own: true, stale: false,
       gpuClasses: order.gpuClasses, gpus: order.gpus, gpusLeft: order.gpus, startMs: start,

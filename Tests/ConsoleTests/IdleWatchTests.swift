@@ -1,3 +1,4 @@
+import Market
 import Purchasing
 import Testing
 import WorkerProtocol
@@ -5,7 +6,7 @@ import WorkerProtocol
 @Suite("A forgotten machine")
 struct IdleWatchTests {
   private var watch = IdleWatch(limitMs: 1_800_000, now: 0)
-  private var now: Int64 = 0
+  private var now: Timestamp = 0
   private var activity = ContainerActivity()
 
   /// Every 15 seconds a waiting server takes a little processor time, and an open tunnel sends a keepalive.
@@ -68,7 +69,9 @@ struct IdleWatchTests {
   func withoutActivity() {
     func isDue(after evidence: IdleWatch.Evidence) -> Bool {
       var watch = watch
-      for step in 1...200 { watch.observe(evidence, loadPercents: [0], now: Int64(step) * IdleWatch.intervalMs) }
+      for step in 1...200 {
+        watch.observe(evidence, loadPercents: [0], now: .zero + Int64(step) * IdleWatch.intervalMs)
+      }
       return watch.isDue
     }
     #expect(

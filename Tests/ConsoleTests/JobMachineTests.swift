@@ -1,5 +1,6 @@
 import Foundation
 import Jobs
+import Market
 import NodeAPI
 import NodeFiles
 import Purchasing
@@ -12,7 +13,7 @@ import Testing
 
 @Suite("Which machines a job takes")
 struct JobMachineTests {
-  private let hour: Int64 = 3_600_000
+  private let hour: TimeSpan = 3_600_000
 
   private func task(_ resources: String, _ options: String...) throws -> JobTask {
     var file = TaskFile(classes: FakeNode.network.gpuClasses)
@@ -28,8 +29,8 @@ struct JobMachineTests {
   {
     var offer = OrderDocument(
       id: owner, side: .offer, state: .open, owner: owner, own: false, stale: false, gpuClasses: ["h100-sxm-80g"],
-      gpus: 8, gpusLeft: 8, startMs: 0, endMs: 12 * hour, durationMs: nil, priceMicros: price, minimumGpus: 1,
-      minimumMs: nil, attributes: nil, requirements: nil, placedMs: 0, expiryMs: 12 * hour, calendar: nil)
+      gpus: 8, gpusLeft: 8, startMs: 0, endMs: .zero + 12 * hour, durationMs: nil, priceMicros: price, minimumGpus: 1,
+      minimumMs: nil, attributes: nil, requirements: nil, placedMs: 0, expiryMs: .zero + 12 * hour, calendar: nil)
     if let disk {
       offer.machine = MachineDocument(gpus: 1)
       offer.machine?.millicores = 4000
@@ -85,7 +86,7 @@ struct JobMachineTests {
   @Test("a provider that has failed comes after the free machines, but before a booking")
   func failedProvider() throws {
     let failed = offer("failed", at: 100, disk: nil) { $0.ownerFailure = .neverReady }
-    let busy = offer("busy", at: 200, disk: nil) { $0.startMs = 5 * hour }
+    let busy = offer("busy", at: 200, disk: nil) { $0.startMs = .zero + 5 * hour }
     #expect(try owners(task(""), [failed, busy, offer("free", at: 300, disk: nil)]) == ["free", "failed", "busy"])
   }
 

@@ -1,4 +1,5 @@
 import Jobs
+import Market
 import NodeAPI
 import Testing
 
@@ -9,7 +10,7 @@ struct JobQueueTests {
     task.resources[0].gpuClasses = ["h100-sxm-80g"]
     task.resources[0].gpus = gpus
     task.resources[0].dataBytes = id
-    var job = Job(id: "\(id)", task: task, createdMs: id, results: "")
+    var job = Job(id: "\(id)", task: task, createdMs: Timestamp(milliseconds: id), results: "")
     job.isQueued = true
     job.sweep = sweep
     job.maximumRunning = limit

@@ -1,11 +1,12 @@
 import Jobs
+import Market
 import NodeAPI
 import Purchasing
 import Testing
 
 extension JobTests {
-  private static let minute: Int64 = 60_000
-  private var start: Int64 { FakeNode.lease(.ready).startMs }
+  private static let minute: TimeSpan = 60_000
+  private var start: Timestamp { FakeNode.lease(.ready).startMs }
 
   /// A job that has started on an hour of four GPUs at 8.40 in all.
   private func running(id: String = "a", plannedHours: Int64 = 8, earlyEnd: EarlyEndDocument = .window) -> Job {
@@ -37,7 +38,7 @@ extension JobTests {
   func cover() {
     var job = running()
     var piece = QuoteDocument.Piece(
-      offer: "", provider: "", providerRecord: RecordDocument(), gpuClass: "", gpus: 4, startMs: 0, endMs: hour,
+      offer: "", provider: "", providerRecord: RecordDocument(), gpuClass: "", gpus: 4, startMs: 0, endMs: .zero + hour,
       priceMicros: 2_000_000, totalMicros: 0)
     func plan() -> PurchasePlan {
       PurchasePlan(piece, choice: 0, for: job.machineRequest, isUnattended: false, currency: "USD")
@@ -64,7 +65,7 @@ extension JobTests {
 
   @Test("a machine that is paid for is kept, and one that is billed by use for less than a slot")
   func keeping() {
-    func kept(_ earlyEnd: EarlyEndDocument, _ state: Job.State) -> Int64? {
+    func kept(_ earlyEnd: EarlyEndDocument, _ state: Job.State) -> TimeSpan? {
       running(earlyEnd: earlyEnd).keepingEndMs(after: state, now: start, slotMs: 4 * Self.minute).map { $0 - start }
     }
     #expect([Job.State.failed, .succeeded, .stopped].map { kept(.window, $0) } == [hour, hour, nil])
@@ -150,7 +151,7 @@ extension JobTests {
 
   @Test("a job waits for the files of a task that may have finished, however recently it has seen it")
   func waitingForFiles() {
-    func waitMs(_ reason: LeaseDocument.Ending.Reason, fault: LeaseDocument.Ending.Party) -> Int64 {
+    func waitMs(_ reason: LeaseDocument.Ending.Reason, fault: LeaseDocument.Ending.Party) -> TimeSpan {
       let lease = FakeNode.lease(.ended) {
         $0.setup = .init()
         $0.setup?.unattended = true
@@ -158,7 +159,7 @@ extension JobTests {
         $0.terms?.unattendedKeepMs = hour
         $0.ending = .init(timeMs: 0, by: .provider, fault: fault, reason: reason)
       }
-      return lease.waitForFiles(lastAnswerMs: 0, timeoutMs: 2 * Self.minute, now: 0).untilMs
+      return lease.waitForFiles(lastAnswerMs: 0, timeoutMs: 2 * Self.minute, now: 0).untilMs.sinceEpoch
     }
     #expect(waitMs(.givenUp, fault: .renter) == hour)
     #expect(waitMs(.unpaid, fault: .renter) == 2 * Self.minute)

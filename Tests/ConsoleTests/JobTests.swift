@@ -1,11 +1,12 @@
 import Jobs
+import Market
 import NodeAPI
 import Purchasing
 import Testing
 
 @Suite("What a job buys")
 struct JobTests {
-  let hour: Int64 = 3_600_000
+  let hour: TimeSpan = 3_600_000
 
   @Test("a slightly cheaper machine loses by waiting, distance, its record, a missing image or too little time")
   func wholeCost() {

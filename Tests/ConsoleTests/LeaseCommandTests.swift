@@ -23,7 +23,7 @@ struct LeaseCommandTests {
 
   @Test("the list leaves out what is over, and shows what has failed until its window is over")
   func list() async {
-    let past = FakeNode.lease(.ended) { ($0.host, $0.endMs) = ("lease-9999", noon.milliseconds) }
+    let past = FakeNode.lease(.ended) { ($0.host, $0.endMs) = ("lease-9999", noon) }
     give(past, FakeNode.lease(.failed))
     let short = await interpreter().run(line: "leases").output
     #expect(short.contains("abab") && !short.contains("9999"))
@@ -154,7 +154,7 @@ struct LeaseCommandTests {
 
   @Test("rent waits for a lease that begins much later, and ssh does not")
   func waitingForStart() async throws {
-    let booked = FakeNode.lease(.scheduled) { $0.startMs = SystemClock.now.milliseconds + 3_600_000 }
+    let booked = FakeNode.lease(.scheduled) { $0.startMs = SystemClock.now + 3_600_000 }
     give(booked, booked, booked, FakeNode.lease(.ready))
     var told: [String] = []
     let lease = try await LeaseEntry.wait(for: "abab", node, waitsForStart: true) { told.append($0) }

@@ -110,7 +110,7 @@ struct LiveConsoleTests {
         id: id,
         news: .owner(
           OwnerEventDocument(
-            owner: "3f2a", silent: isSilent, lastEntryMs: noon.milliseconds, orders: 1, gpuClasses: ["h100-sxm-80g"])))
+            owner: "3f2a", silent: isSilent, lastEntryMs: noon, orders: 1, gpuClasses: ["h100-sxm-80g"])))
     }
     let feed = try await notices([
       event("1", isSilent: true), event("2", isSilent: true), event("3", isSilent: false), event("4", isSilent: false),
@@ -149,8 +149,8 @@ extension FakeNode {
       id: String(repeating: digits, count: 32), state: state, role: role, offer: String(repeating: "0f", count: 32),
       bid: String(repeating: "0b", count: 32), provider: String(repeating: "aa", count: 32),
       buyer: String(repeating: "bb", count: 32), taker: "buyer", gpuClass: "h100-sxm-80g", gpus: 4,
-      startMs: noon.milliseconds, endMs: noon.milliseconds + 3_600_000, priceMicros: 2_100_000,
-      totalMicros: 8_400_000, currency: "USD", deadlineMs: noon.milliseconds,
-      settledMs: state == .settled ? noon.milliseconds : nil)
+      startMs: noon, endMs: noon + 3_600_000, priceMicros: 2_100_000,
+      totalMicros: 8_400_000, currency: "USD", deadlineMs: noon,
+      settledMs: state == .settled ? noon : nil)
   }
 }

@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import Programs
 import Testing
 import Workspaces
@@ -83,8 +84,8 @@ struct MirrorTests {
     let found = try await shell("ls saved/files; cat second/hub/model saved/history/*-whole/hub/model")
     #expect(found == "notes\nweights\nweights\n")
     let whole = Generation(replacedMs: 0, isPinned: false, isPermanent: true)
-    let later = (1...9).map { Generation(replacedMs: $0 * 86_400_000, isPinned: true) }
-    #expect(!Generation.expired(among: [whole] + later, nowMs: 400 * 86_400_000).contains(whole))
+    let later = (1...9).map { Generation(replacedMs: .zero + .day * $0, isPinned: true) }
+    #expect(!Generation.expired(among: [whole] + later, nowMs: .zero + .day * 400).contains(whole))
   }
 
   @Test("a kept disk loses what was deleted elsewhere, and keeps what was never saved")
@@ -212,9 +213,9 @@ struct MirrorTests {
 
   @Test("the history has the last three hours, and each starting point of the last week")
   func history() {
-    let hour: Int64 = 3_600_000
-    let now = 1000 * hour
-    let saves = (0..<8).map { Generation(replacedMs: now - 1 - $0 * hour / 2, isPinned: false) }
+    let hour: TimeSpan = 3_600_000
+    let now = Timestamp.zero + hour * 1000
+    let saves = (0..<8).map { Generation(replacedMs: now - (hour / 2 * $0 + 1), isPinned: false) }
     let starts = [1, 2, 3, 4, 200].map { Generation(replacedMs: now - $0 * hour, isPinned: true) }
     let expired = Set(Generation.expired(among: saves + starts, nowMs: now))
     #expect(expired == [saves[1], saves[3], saves[5], saves[6], saves[7], starts[4]])

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Purchasing
 import Testing
@@ -10,16 +11,16 @@ struct PurchaseCoreTests {
     case acceptsAfterPause
   }
 
-  private static let hour: Int64 = 3_600_000
+  private static let hour: TimeSpan = 3_600_000
   private let request = PurchaseRequest(machines: [MachineRequest(gpuClasses: ["h100"], gpus: 1)], durationMs: hour)
 
-  private var noticeMs: Int64?
+  private var noticeMs: TimeSpan?
   private var hasOtherProviders = false
 
   private var plan: PurchasePlan {
     let piece = QuoteDocument.Piece(
       offer: "", provider: "aa", providerRecord: RecordDocument(), gpuClass: "h100", gpus: 1, startMs: 0,
-      endMs: Self.hour, priceMicros: 1, totalMicros: 1)
+      endMs: .zero + Self.hour, priceMicros: 1, totalMicros: 1)
     var plan = PurchasePlan(piece, choice: 0, for: request, isUnattended: false, currency: "USD")
     plan.terms.interruptionNoticeMs = noticeMs
     return plan
@@ -28,8 +29,9 @@ struct PurchaseCoreTests {
   private func status(after answer: Answer) -> BidStatus {
     var bid = OrderDocument(
       id: "", side: .bid, state: .cancelled, owner: "", own: true, stale: false, gpuClasses: ["h100"], gpus: 1,
-      gpusLeft: 0, startMs: 0, endMs: Self.hour, durationMs: Self.hour, priceMicros: 1, minimumGpus: 1, minimumMs: nil,
-      attributes: nil, requirements: nil, placedMs: 0, expiryMs: Self.hour, calendar: nil)
+      gpusLeft: 0, startMs: 0, endMs: .zero + Self.hour, durationMs: Self.hour, priceMicros: 1, minimumGpus: 1,
+      minimumMs: nil,
+      attributes: nil, requirements: nil, placedMs: 0, expiryMs: .zero + Self.hour, calendar: nil)
     bid.undecided = 0
     bid.gpusTraded = 0
     if answer == .accepts { return BidStatus(bid, leases: [FakeNode.lease(.ready) { _ in }]) }
@@ -39,11 +41,11 @@ struct PurchaseCoreTests {
   }
 
   /// Buys from an offer that is in the book from `offeredMs` on.
-  private func buy(offeredMs: Int64 = 0, earlierBids: [Answer] = [], answers: [Answer]) throws -> PurchaseOutcome {
+  private func buy(offeredMs: Timestamp = 0, earlierBids: [Answer] = [], answers: [Answer]) throws -> PurchaseOutcome {
     var core = PurchaseCore(
       PurchaseOrder(request: request, terms: plan.terms), isWithdrawn: false, slotMs: 60_000, proposalMs: 10_000)
     var event = PurchaseCore.Event.requested
-    var now: Int64 = 0
+    var now: Timestamp = 0
     while true {
       switch core.handle(event, now: now) {
       case .findBid(let attempt):

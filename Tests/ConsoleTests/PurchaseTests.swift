@@ -1,4 +1,5 @@
 import Jobs
+import Market
 import NodeAPI
 import Purchasing
 import Testing
@@ -8,7 +9,7 @@ import Testing
 
 @Suite("What a renter is told, and agrees to")
 struct PurchaseTests {
-  private let hour: Int64 = 3_600_000
+  private let hour: TimeSpan = 3_600_000
 
   /// Four hours at 2.00, from a provider that gives 5.00 of credit, bills by use and runs leases unattended.
   private func plan(environment: [String: String]? = nil, _ change: (inout QuoteDocument.Piece) -> Void = { _ in })
@@ -16,7 +17,7 @@ struct PurchaseTests {
   {
     var piece = QuoteDocument.Piece(
       offer: "", provider: "aa", providerRecord: RecordDocument(), gpuClass: "h100-sxm-80g", gpus: 1, startMs: 0,
-      endMs: 4 * hour, priceMicros: 2_000_000, totalMicros: 8_000_000)
+      endMs: .zero + 4 * hour, priceMicros: 2_000_000, totalMicros: 8_000_000)
     piece.terms = ProviderTermsDocument(
       requiresCover: false, creditMicros: 5_000_000, earlyEnd: .timeUsed, payments: [])
     piece.terms?.unattendedKeepMs = hour
@@ -30,7 +31,7 @@ struct PurchaseTests {
   @Test("a replica keeps away from the others, then stays near, and otherwise takes the best plan")
   func replicaPlacement() {
     let plans = ["silent", "taken", "far", "cheap", "nearest"].map { name in plan { $0.provider = name } }
-    let roundTrips: [String: Int64] = ["taken": 5, "far": 120, "cheap": 40, "nearest": 5]
+    let roundTrips: [String: TimeSpan] = ["taken": 5, "far": 120, "cheap": 40, "nearest": 5]
     var role = ReplicaRole(service: "chat", version: 1, port: 80)
     func ranking() -> [String] { role.ranking(plans, roundTrips: roundTrips, taken: ["taken"]).map(\.terms.provider) }
     #expect(ranking() == ["cheap", "nearest", "far", "taken"])
@@ -40,7 +41,7 @@ struct PurchaseTests {
 
   @Test("a plan that starts later states its commitment")
   func commitment() {
-    func booked(hoursAhead: Int64, noticeMs: Int64? = nil) -> PurchasePlan {
+    func booked(hoursAhead: Int64, noticeMs: TimeSpan? = nil) -> PurchasePlan {
       plan {
         $0.interruptible = noticeMs.map { InterruptibleDocument(noticeMs: $0) }
         $0.noteCommitment(freeMs: 600_000, nowMs: $0.startMs - hoursAhead * hour - 600_000)

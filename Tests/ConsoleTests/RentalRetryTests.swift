@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Purchasing
 import Testing
@@ -34,9 +35,9 @@ struct RentalRetryTests {
       lease.devices = []
     }
     var unpaid = preparing
-    unpaid.coverDeadlineMs = .max
+    unpaid.coverDeadlineMs = .never
     var watch = DeliveryWatch(startMs: 60_000, waitMs: 30_000)
-    let steps: [(LeaseDocument, Int64)] = [
+    let steps: [(LeaseDocument, Timestamp)] = [
       (preparing, 209_000), (unpaid, 500_000), (preparing, 619_000), (preparing, 620_000),
     ]
     let verdicts = steps.map { watch.hasFailed($0, now: $1) }

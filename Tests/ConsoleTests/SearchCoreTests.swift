@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import NodeCrypto
 import Purchasing
@@ -5,7 +6,7 @@ import Testing
 
 @Suite("The search for a machine")
 struct SearchCoreTests {
-  private static let hour: Int64 = 3_600_000
+  private static let hour: TimeSpan = 3_600_000
   private let request = PurchaseRequest(machines: [MachineRequest(gpuClasses: ["h100"], gpus: 1)], durationMs: hour)
 
   /// Provider n sells one GPU at n micro-units, so they rank by their numbers.
@@ -28,8 +29,8 @@ struct SearchCoreTests {
     let owner = Self.node(number).hex
     return OrderDocument(
       id: owner, side: .offer, state: .open, owner: owner, own: false, stale: false, gpuClasses: ["h100"], gpus: 1,
-      gpusLeft: 1, startMs: 0, endMs: 12 * Self.hour, durationMs: nil, priceMicros: Int64(1_000_000 + number),
-      minimumGpus: 1, minimumMs: nil, attributes: nil, requirements: nil, placedMs: 0, expiryMs: 12 * Self.hour,
+      gpusLeft: 1, startMs: 0, endMs: .zero + 12 * Self.hour, durationMs: nil, priceMicros: Int64(1_000_000 + number),
+      minimumGpus: 1, minimumMs: nil, attributes: nil, requirements: nil, placedMs: 0, expiryMs: .zero + 12 * Self.hour,
       calendar: nil)
   }
 
@@ -39,7 +40,7 @@ struct SearchCoreTests {
     let offer = candidate.offer
     let piece = QuoteDocument.Piece(
       offer: offer.id, provider: offer.owner, providerRecord: RecordDocument(), gpuClass: "h100", gpus: 1, startMs: 0,
-      endMs: Self.hour, priceMicros: offer.priceMicros, totalMicros: offer.priceMicros)
+      endMs: .zero + Self.hour, priceMicros: offer.priceMicros, totalMicros: offer.priceMicros)
     var plan = PurchasePlan(piece, choice: 0, for: request, isUnattended: false, currency: "USD")
     plan.obstacle = refusing.union(absent).contains(number(of: candidate)) ? "It refuses." : nil
     return candidate.quoted(plan, now: 0)

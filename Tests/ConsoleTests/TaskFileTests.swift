@@ -99,7 +99,7 @@ struct TaskFileTests {
         && task.mounts == [.init(source: "/usr", target: "./data")])
     let one = task.resources[1]
     #expect(one.image == "ubuntu:22.04" && one.ports == [80, 90, 91])
-    #expect([one.diskBytes, one.hourlyMicros, one.idleMs] == [1_000_000_000_000, 2_500_000, 600_000])
+    #expect([one.diskBytes, one.hourlyMicros, one.idleMs.milliseconds] == [1_000_000_000_000, 2_500_000, 600_000])
   }
 
   @Test(

@@ -21,14 +21,14 @@ struct TeamFolderTests {
     }
     var isFull: Bool { team.room(limitBytes: 1_000_000).freeBytes < 0 }
 
-    try team.discardResults(fromBeforeMs: .max)
+    try team.discardResults(fromBeforeMs: .never)
     #expect(isFull)
     try folder.markDone()
-    try team.discardResults(fromBeforeMs: .max)
+    try team.discardResults(fromBeforeMs: .never)
     for file in try ResultFolder(of: job).files() { DownloadLog(of: folder).note(file) }
     try team.discardResults(fromBeforeMs: 1000)
     #expect(try ResultFolder(of: job).files().map(\.name) == ["model"])
-    try team.discardResults(fromBeforeMs: .max)
+    try team.discardResults(fromBeforeMs: .never)
     #expect(try ResultFolder(of: job).files() == [])
     #expect(!isFull)
   }

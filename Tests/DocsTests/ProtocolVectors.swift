@@ -209,7 +209,7 @@ struct ProtocolVectors {
 
   private static func reducedOffer(_ genesis: Genesis) -> OrderBody { offer(6, until: 1_860_000, genesis) }
 
-  private static func offer(_ gpus: Int32, until end: Int64, _ genesis: Genesis) -> OrderBody {
+  private static func offer(_ gpus: Int32, until end: TimeSpan, _ genesis: Genesis) -> OrderBody {
     let window = SlotRange(
       start: genesis.slot(containing: start + 60_000), end: genesis.slot(containing: start + end))
     return .offer(

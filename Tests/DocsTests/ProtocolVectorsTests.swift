@@ -92,14 +92,14 @@ struct ProtocolVectorsTests {
   func limits() throws {
     let limits = try Genesis(file: Array(try Data(contentsOf: Repository.url("Testnet/network-v3.json")))).limits
     let rows: [String: Int64] = [
-      "skew_ms": limits.skewMilliseconds, "tick_ms": limits.tickMilliseconds,
-      "proposal_ms": limits.proposalMilliseconds, "retry_ms": limits.retryMilliseconds,
+      "skew_ms": limits.skewMilliseconds.milliseconds, "tick_ms": limits.tickMilliseconds.milliseconds,
+      "proposal_ms": limits.proposalMilliseconds.milliseconds, "retry_ms": limits.retryMilliseconds.milliseconds,
       "operations_per_entry": Int64(limits.operationsPerEntry), "entry_bytes": Int64(limits.entryBytes),
       "entries_per_second": limits.entriesPerSecond, "entry_burst": limits.entryBurst,
       "open_orders_per_author": Int64(limits.openOrdersPerAuthor), "gpus_per_order": Int64(limits.gpusPerOrder),
       "lot_gpus": Int64(limits.lotGPUs), "price_micros": limits.priceMicros,
       "newcomer_gpus": limits.newcomerGPUs, "price_tick_micros": limits.priceTickMicros,
-      "horizon_ms": limits.horizonMilliseconds,
+      "horizon_ms": limits.horizonMilliseconds.milliseconds,
     ]
     let lines = try Repository.text("docs/internals/protocol/NETWORK.md").split(separator: "\n")
     for (name, value) in rows.sorted(by: { $0.key < $1.key }) {

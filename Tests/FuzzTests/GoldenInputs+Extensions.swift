@@ -30,7 +30,8 @@ extension GoldenInputs {
     var head = Head.origin(of: network)
     return zip([offers, operations, checkpoint], [0, 1000, 100_000]).map { payload, delay in
       let entry = SignedEntry(
-        after: head, time: FuzzMarket.start + Int64(delay), payload: payload.encoded(), identity: FuzzMarket.provider,
+        after: head, time: FuzzMarket.start + TimeSpan(delay), payload: payload.encoded(),
+        identity: FuzzMarket.provider,
         network: network)
       head = entry.head
       return entry

@@ -25,7 +25,7 @@ struct AddressBookTests {
     for failure in 0..<30 {
       book.failed(address, isOwn: false, now: at(0), using: &generator)
       let pause = try #require(book[address]).nextDial - at(0)
-      let longest: Int64 = min(1000 << Int64(min(failure, 6)), 60_000)
+      let longest = TimeSpan(min(1000 << min(failure, 6), 60_000))
       #expect((longest / 2...longest).contains(pause), "failure \(failure): \(pause) ms")
     }
     #expect(book[address] != nil, "an address that was reached is not forgotten")
@@ -73,7 +73,7 @@ struct AddressBookTests {
   mutating func oneGroup() {
     for number in 0..<5000 {
       let address = PeerAddress(host: "198.51.\(number / 200).\(number % 200)", port: 4000)
-      book.reached(address, node: node(UInt64(number)), now: at(Int64(number)))
+      book.reached(address, node: node(UInt64(number)), now: at(TimeSpan(number)))
     }
     #expect(book.latest(.max).count <= Int(parameters.book.triedBucketsPerGroup) * parameters.book.bucketCount)
     #expect(book.tests.count == parameters.book.maximumTests)
@@ -84,7 +84,7 @@ struct AddressBookTests {
     var number = 0
     while book.tests.isEmpty {
       let address = PeerAddress(host: "198.51.\(number / 200).\(number % 200)", port: 4000)
-      book.reached(address, node: node(UInt64(number)), now: at(Int64(number)))
+      book.reached(address, node: node(UInt64(number)), now: at(TimeSpan(number)))
       number += 1
     }
     let test = try #require(book.tests.first)
@@ -110,7 +110,7 @@ struct AddressBookTests {
     let given = book.sample(10, forNewcomer: true, now: at(1), using: &generator) { _ in true }
     #expect(Set(given.map(\.node)) == [node(2), node(3)])
     for number in 10..<30 { book.learn(address(number), source: source, now: at(0)) }
-    for (isNewcomer, time) in [(true, parameters.book.claimMilliseconds), (false, 1)] as [(Bool, Int64)] {
+    for (isNewcomer, time) in [(true, parameters.book.claimMilliseconds), (false, 1)] as [(Bool, TimeSpan)] {
       let later = book.sample(10, forNewcomer: isNewcomer, now: at(time), using: &generator) { _ in true }
       #expect(later.map(\.node) == [node(3)], "an untested claim is given only to newcomers, and only for a short time")
     }
@@ -133,7 +133,7 @@ struct AddressBookTests {
 
   @Test("the addresses that were reached last come first")
   mutating func latest() {
-    for number in 1...9 { book.reached(address(number), node: node(UInt64(number)), now: at(Int64(number))) }
+    for number in 1...9 { book.reached(address(number), node: node(UInt64(number)), now: at(TimeSpan(number))) }
     #expect(book.latest(3).map(\.node) == [node(9), node(8), node(7)])
   }
 

@@ -19,7 +19,7 @@ struct AntiEntropyTests {
     if sequence > held[node(author)] ?? 0 { antiEntropy.noteBehind(node(author), peer: node(peer)) }
   }
 
-  private mutating func plan(at time: Int64 = 0, limit: UInt64 = .max) -> [AntiEntropy.Request] {
+  private mutating func plan(at time: TimeSpan = 0, limit: UInt64 = .max) -> [AntiEntropy.Request] {
     let held = held
     return antiEntropy.plan(now: at(time), horizon: { held[$0] ?? 0 }, limit: { _ in limit })
   }
@@ -29,12 +29,12 @@ struct AntiEntropyTests {
     _ = antiEntropy.finished(request.id, from: request.peer) { held[$0] ?? 0 }
   }
 
-  private mutating func expire(at time: Int64) -> [NodeID] {
+  private mutating func expire(at time: TimeSpan) -> [NodeID] {
     let held = held
     return antiEntropy.expire(now: at(time)) { held[$0] ?? 0 }
   }
 
-  private mutating func progress(_ request: AntiEntropy.Request, at time: Int64) {
+  private mutating func progress(_ request: AntiEntropy.Request, at time: TimeSpan) {
     let held = held
     antiEntropy.progress(request.id, now: at(time)) { held[$0] ?? 0 }
   }
@@ -61,7 +61,7 @@ struct AntiEntropyTests {
       antiEntropy.noteHead(of: node(1), author: node(author), sequence: 2, isHeld: false)
       antiEntropy.noteOvertaken(node(author), until: at(1300))
     }
-    let due = 1300 as Int64
+    let due = 1300 as TimeSpan
     #expect(antiEntropy.nextDeadline == at(due))
     #expect(plan(at: due - 1).isEmpty)
     held[node(51)] = 2

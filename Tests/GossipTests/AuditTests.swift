@@ -18,7 +18,7 @@ struct AuditTests {
 
   /// Neighbour 1 brings the next entry; neighbour 2 announces it as well if `isAnnounced`.
   @discardableResult
-  private mutating func relay(at time: Int64 = 1000, isAnnounced: Bool = false) -> SignedEntry {
+  private mutating func relay(at time: TimeSpan = 1000, isAnnounced: Bool = false) -> SignedEntry {
     let entry = entries.removeFirst()
     broadcast.arrived(entry, from: 1, isPush: true, isOwn: false, now: at(time))
     if isAnnounced { announce(entry, by: 2, at: time) }
@@ -26,12 +26,12 @@ struct AuditTests {
     return entry
   }
 
-  private mutating func announce(_ entry: SignedEntry, by connection: UInt64, at time: Int64 = 1000) {
+  private mutating func announce(_ entry: SignedEntry, by connection: UInt64, at time: TimeSpan = 1000) {
     broadcast.announced([Broadcast.name(of: entry.id)], by: connection, now: at(time))
   }
 
   /// The neighbours that are asked for entries at a moment, and those that have failed an audit.
-  private mutating func timer(_ time: Int64) -> (asked: [UInt64], failed: [UInt64]) {
+  private mutating func timer(_ time: TimeSpan) -> (asked: [UInt64], failed: [UInt64]) {
     let (messages, broken) = broadcast.timer(now: at(time))
     return (
       messages.filter { !$0.grafts.isEmpty }.map(\.connection),
@@ -79,7 +79,7 @@ struct AuditTests {
   @Test("an audit without an answer in time has failed, and the next announcement is audited again")
   mutating func failing() {
     relay(isAnnounced: true)
-    let due = 1000 + parameters.reportMilliseconds + parameters.promiseMilliseconds
+    let due: TimeSpan = 1000 + parameters.reportMilliseconds + parameters.promiseMilliseconds
     _ = timer(1000 + parameters.reportMilliseconds)
     relay(at: 2000, isAnnounced: true)
     #expect(timer(due - 1).failed.isEmpty, "one at a time")

@@ -8,7 +8,7 @@ struct BootstrapTests {
   private let server = PeerAddress(host: "gpu.example.org", port: 47100)
 
   /// Fails every dial for a span of time, and returns when the dials were made.
-  private func failDials(_ driver: inout MembershipDriver, for span: Int64) -> [Timestamp] {
+  private func failDials(_ driver: inout MembershipDriver, for span: TimeSpan) -> [Timestamp] {
     var times: [Timestamp] = []
     let end = driver.now + span
     while driver.membership.nextPlan <= end {

@@ -17,7 +17,7 @@ struct BroadcastTests {
   private func entries(_ count: Int) -> [SignedEntry] { chain(author, .init(repeating: 1000, count: count)) }
 
   /// Relays an entry that came over `connection`; returns the connections to which it is pushed.
-  private mutating func relay(_ entry: SignedEntry, from connection: UInt64, at time: Int64 = 1000) -> [UInt64] {
+  private mutating func relay(_ entry: SignedEntry, from connection: UInt64, at time: TimeSpan = 1000) -> [UInt64] {
     broadcast.arrived(entry, from: connection, isPush: true, isOwn: false, now: at(1000))
     return broadcast.spread(entry, now: at(time)) { _ in false }
   }

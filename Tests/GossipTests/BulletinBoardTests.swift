@@ -10,7 +10,7 @@ struct BulletinBoardTests {
 
   func node(_ number: Int) -> NodeID { Blake2b.hash(Array("node \(number)".utf8)) }
 
-  func profile(of number: Int = 0, at milliseconds: Int64, text: String = "") -> Bulletin {
+  func profile(of number: Int = 0, at milliseconds: TimeSpan, text: String = "") -> Bulletin {
     let bytes = Array("\(number) \(milliseconds) \(text)".utf8)
     return Bulletin(subject: node(number), slot: .profile, time: start + milliseconds, bytes: bytes)
   }
@@ -18,7 +18,7 @@ struct BulletinBoardTests {
   func brokenLease(_ number: Int) -> Bulletin {
     let bytes = Array("lease \(number)".utf8)
     return Bulletin(
-      subject: node(0), slot: .brokenLease(Blake2b.hash(bytes)), time: start + Int64(number), bytes: bytes)
+      subject: node(0), slot: .brokenLease(Blake2b.hash(bytes)), time: start + TimeSpan(number), bytes: bytes)
   }
 
   @Test("boards that saw the same bulletins in any order keep the same ones", arguments: 0..<10 as Range<UInt64>)
@@ -38,7 +38,7 @@ struct BulletinBoardTests {
   @Test("an author gets 16 changes at once, and then one every 500 seconds")
   func rate() {
     var board = BulletinBoard(limits: .test())
-    let admitted = (0..<100).count { board.admit(profile(at: $0), isExempt: false, now: start) != .overLimit }
+    let admitted = (0..<100).count { board.admit(profile(at: TimeSpan($0)), isExempt: false, now: start) != .overLimit }
     #expect(admitted == 16)
     #expect(board.admit(profile(at: 200), isExempt: false, now: start + 499_000) == .overLimit)
     #expect(board.admit(profile(at: 200), isExempt: false, now: start + 500_000) == .kept(displacing: profile(at: 15)))

@@ -7,7 +7,7 @@ import Testing
 @Suite("eviction")
 struct EvictionPolicyTests {
   private func candidate(
-    _ number: UInt64, group: UInt16 = 0, roundTrip: Int64? = nil, useful: Int64? = nil, since: Int64 = 0
+    _ number: UInt64, group: UInt16 = 0, roundTrip: TimeSpan? = nil, useful: TimeSpan? = nil, since: TimeSpan = 0
   ) -> EvictionPolicy.Candidate {
     EvictionPolicy.Candidate(
       node: node(number), group: .ipv4(group), roundTripMilliseconds: roundTrip, lastUseful: useful.map { at($0) },
@@ -22,13 +22,13 @@ struct EvictionPolicyTests {
   @Test("with few candidates nobody is evicted")
   func few() {
     #expect(victim([]) == nil)
-    #expect(victim((0..<9).map { candidate($0, since: Int64($0)) }) == nil)
+    #expect(victim((0..<9).map { candidate($0, since: TimeSpan($0)) }) == nil)
   }
 
   @Test("the youngest of the largest group is evicted, whatever the order of the candidates")
   func largestGroup() {
     // Many of one group that differ only in their age.
-    let crowd = (0..<40 as Range<UInt64>).map { candidate($0, group: 1, roundTrip: 100, since: Int64($0)) }
+    let crowd = (0..<40 as Range<UInt64>).map { candidate($0, group: 1, roundTrip: 100, since: TimeSpan($0)) }
     let others = (100..<106 as Range<UInt64>).map { candidate($0, group: UInt16($0), roundTrip: 100, since: 1000) }
     var generator = SplitMix64(seed: 1)
     for _ in 0..<10 { #expect(victim((crowd + others).shuffled(using: &generator)) == node(39)) }
@@ -39,7 +39,7 @@ struct EvictionPolicyTests {
     let near = (0..<8 as Range<UInt64>).map { candidate($0, roundTrip: 5, since: 9000) }
     let useful = (10..<14 as Range<UInt64>).map { candidate($0, roundTrip: 500, useful: 8000, since: 9000) }
     let old = (20..<30 as Range<UInt64>).map { candidate($0, roundTrip: 500, since: 10) }
-    let young = (40..<50 as Range<UInt64>).map { candidate($0, roundTrip: 500, since: 9000 + Int64($0)) }
+    let young = (40..<50 as Range<UInt64>).map { candidate($0, roundTrip: 500, since: 9000 + TimeSpan($0)) }
     var rest = near + useful + old + young
     for expected in (41...49).reversed() as [UInt64] {
       guard let next = victim(rest) else { break }
@@ -54,11 +54,11 @@ struct EvictionPolicyTests {
     var generator = SplitMix64(seed: UInt64(seed))
     var links = (0..<16 as Range<UInt64>).map { number in
       candidate(
-        number, group: UInt16(number), roundTrip: Int64.random(in: 40...200, using: &generator),
-        useful: Int64.random(in: 0...1000, using: &generator), since: Int64(number))
+        number, group: UInt16(number), roundTrip: TimeSpan.random(in: 40...200, using: &generator),
+        useful: TimeSpan.random(in: 0...1000, using: &generator), since: TimeSpan(number))
     }
     for number in 1000..<1100 as Range<UInt64> {
-      links.append(candidate(number, group: 999, roundTrip: 1, useful: 5000, since: Int64(number)))
+      links.append(candidate(number, group: 999, roundTrip: 1, useful: 5000, since: TimeSpan(number)))
       if links.count > 24, let next = victim(links) { links.removeAll { $0.node == next } }
     }
     let honest = links.count { $0.group != .ipv4(999) }

@@ -91,7 +91,7 @@ struct FeedsTests {
     let limits = GenesisLimits.test(perSecond: perSecond, burst: 2)
     var budget = EntryBudget(limits: limits)
     #expect(budget.nextEntry(limits: limits) == .zero)
-    for time in [1000, 1000] as [Int64] { budget = try #require(budget.spending(at: at(time), limits: limits)) }
+    for time in [1000, 1000] as [TimeSpan] { budget = try #require(budget.spending(at: at(time), limits: limits)) }
     for _ in 0..<20 {
       let next = budget.nextEntry(limits: limits)
       #expect(budget.spending(at: next - 1, limits: limits) == nil)

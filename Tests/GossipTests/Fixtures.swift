@@ -1,3 +1,4 @@
+import Market
 import NodeCrypto
 import Testing
 import Wire
@@ -6,7 +7,7 @@ import Wire
 @testable import Market
 
 /// The moment `milliseconds` after the epoch.
-func at(_ milliseconds: Int64) -> Timestamp { Timestamp(milliseconds: milliseconds) }
+func at(_ milliseconds: TimeSpan) -> Timestamp { .zero + milliseconds }
 
 let networkID = NetworkID(word0: 1, word1: 2, word2: 3, word3: 4)
 
@@ -20,7 +21,7 @@ func identity(_ number: UInt8) -> Identity {
 
 extension GenesisLimits {
   /// Limits of a market; tests of feeds set few of them.
-  static func test(skew: Int64 = 1000, entryBytes: Int = 60_000, perSecond: Int64 = 10, burst: Int64 = 5) -> Self {
+  static func test(skew: TimeSpan = 1000, entryBytes: Int = 60_000, perSecond: Int64 = 10, burst: Int64 = 5) -> Self {
     GenesisLimits(
       skewMilliseconds: skew, tickMilliseconds: 5000, proposalMilliseconds: 6000, retryMilliseconds: 5000,
       operationsPerEntry: 256, entryBytes: entryBytes, entriesPerSecond: perSecond, entryBurst: burst,
@@ -30,7 +31,7 @@ extension GenesisLimits {
 }
 
 /// The first entries of a feed, each at its own time; branches differ by `payload`.
-func chain(_ author: Identity, _ times: [Int64], after head: Head? = nil, payload: [UInt8] = []) -> [SignedEntry] {
+func chain(_ author: Identity, _ times: [TimeSpan], after head: Head? = nil, payload: [UInt8] = []) -> [SignedEntry] {
   var head = head ?? .origin(of: networkID)
   return times.map { time in
     let entry = SignedEntry(after: head, time: at(time), payload: payload, identity: author, network: networkID)

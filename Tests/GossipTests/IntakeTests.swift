@@ -54,7 +54,7 @@ struct IntakeTests {
   @Test(
     "the bytes that wait are bounded; other feeds displace entries of the largest one, which cannot displace its own")
   mutating func bounds() {
-    let large = chain(identity(2), [Int64](repeating: 1, count: 40), payload: [UInt8](repeating: 7, count: 2 << 20))
+    let large = chain(identity(2), [TimeSpan](repeating: 1, count: 40), payload: [UInt8](repeating: 7, count: 2 << 20))
     let kept = large.filter { intake.wait($0, from: []) }
     #expect(kept.map(\.sequence) == Array(1...31))
     let other = chain(identity(3), [1], payload: [UInt8](repeating: 7, count: 2 << 20))[0]
@@ -68,8 +68,8 @@ struct IntakeTests {
   @Test("a large entry displaces as many entries as it needs, of the feed with the most bytes")
   mutating func manySmall() {
     let limit = GossipParameters.Arrivals.maximumWaitingBytes
-    let large = chain(identity(2), [Int64](repeating: 1, count: 33), payload: [UInt8](repeating: 7, count: 2 << 20))
-    let medium = chain(identity(3), [Int64](repeating: 1, count: 80), payload: [UInt8](repeating: 7, count: 900_000))
+    let large = chain(identity(2), [TimeSpan](repeating: 1, count: 33), payload: [UInt8](repeating: 7, count: 2 << 20))
+    let medium = chain(identity(3), [TimeSpan](repeating: 1, count: 80), payload: [UInt8](repeating: 7, count: 900_000))
     for entry in medium { _ = intake.wait(entry, from: []) }
     for entry in large { _ = intake.wait(entry, from: []) }
     #expect(intake.waitingBytes <= limit)

@@ -102,7 +102,7 @@ extension MembershipNetwork {
       for index in arrivals.removeValue(forKey: time) ?? [] where reached[index] == nil {
         reached[index] = time
         for link in links[index] ?? [] where reached[link.node] == nil {
-          arrivals[time + latency(index, link.node), default: []].append(link.node)
+          arrivals[time + latency(index, link.node).milliseconds, default: []].append(link.node)
         }
       }
     }

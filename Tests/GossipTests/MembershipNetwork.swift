@@ -33,7 +33,7 @@ final class MembershipNetwork {
   struct Connection {
     /// The node that opened it, and the other one.
     let ends: [Int]
-    let latency: Int64
+    let latency: TimeSpan
     var isOpen = [false, false]
   }
 
@@ -47,7 +47,7 @@ final class MembershipNetwork {
     case call(() -> Void)
   }
 
-  var latencies: ClosedRange<Int64> = 20...100
+  var latencies: ClosedRange<TimeSpan> = 20...100
   let parameters: GossipParameters
   private let seed: UInt64
   private(set) var now = at(1_000_000)
@@ -56,7 +56,7 @@ final class MembershipNetwork {
   private var indexByAddress: [PeerAddress: Int] = [:]
   private var connections: [Connection] = []
   /// By millisecond, each in the order in which they were added.
-  private var events: [Int64: [Event]] = [:]
+  private var events: [Timestamp: [Event]] = [:]
   private var actions: [MembershipAction] = []
   /// Connections that were opened, and dials that failed.
   private(set) var opened = 0
@@ -124,9 +124,9 @@ final class MembershipNetwork {
 
   // MARK: Connections
 
-  func latency(_ one: Int, _ other: Int) -> Int64 {
+  func latency(_ one: Int, _ other: Int) -> TimeSpan {
     var chance = SplitMix64(seed: seed ^ (UInt64(min(one, other)) << 32 | UInt64(max(one, other))))
-    return Int64.random(in: latencies, using: &chance)
+    return TimeSpan.random(in: latencies, using: &chance)
   }
 
   private func dial(_ address: PeerAddress, from caller: Int) {
@@ -135,7 +135,7 @@ final class MembershipNetwork {
       return
     }
     let isThere = members[callee].isAlive && reaches(caller, callee)
-    let span = isThere ? 4 * latency(caller, callee) : 5000
+    let span: TimeSpan = isThere ? 4 * latency(caller, callee) : 5000
     insert(.dialled(address, from: caller), at: now + span)
   }
 
@@ -224,22 +224,22 @@ final class MembershipNetwork {
 
   // MARK: Time
 
-  private func insert(_ event: Event, at time: Timestamp) { events[time.milliseconds, default: []].append(event) }
+  private func insert(_ event: Event, at time: Timestamp) { events[time, default: []].append(event) }
 
-  func schedule(after span: Int64, _ action: @escaping () -> Void) { insert(.call(action), at: now + span) }
+  func schedule(after span: TimeSpan, _ action: @escaping () -> Void) { insert(.call(action), at: now + span) }
 
   /// Runs for some milliseconds of virtual time; connections to dead nodes are dropped after the keepalive's silence.
-  func run(for span: Int64) {
+  func run(for span: TimeSpan) {
     let end = now + span
     while true {
-      while let due = events.removeValue(forKey: now.milliseconds) { due.forEach(perform) }
+      while let due = events.removeValue(forKey: now) { due.forEach(perform) }
       guard now < end else { return }
       now = now + 1
     }
   }
 
   /// Runs until `condition` holds, which is checked every `step` milliseconds; nil when it does not hold in time.
-  func run(atMost span: Int64, step: Int64 = 250, until condition: () -> Bool) -> Int64? {
+  func run(atMost span: TimeSpan, step: TimeSpan = 250, until condition: () -> Bool) -> TimeSpan? {
     let start = now
     while now - start < span {
       if condition() { return now - start }

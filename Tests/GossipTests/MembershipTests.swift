@@ -33,13 +33,13 @@ struct MembershipDriver {
   }
 
   /// A peer connects and asks for a link.
-  mutating func link(_ number: UInt64, _ kind: LinkKind = .random, isUrgent: Bool = false, roundTrip: Int64 = 0) {
+  mutating func link(_ number: UInt64, _ kind: LinkKind = .random, isUrgent: Bool = false, roundTrip: TimeSpan = 0) {
     connect(number)
     receive(.neighbour(kind, isUrgent: isUrgent, roundTripMilliseconds: roundTrip), from: number)
   }
 
   /// This node opens a connection that becomes a link.
-  mutating func open(_ number: UInt64, _ kind: LinkKind = .random, roundTrip: Int64? = nil) {
+  mutating func open(_ number: UInt64, _ kind: LinkKind = .random, roundTrip: TimeSpan? = nil) {
     connect(number, .outbound)
     if let roundTrip { membership.contacts[node(number)]?.roundTripMilliseconds = roundTrip }
     membership.request(kind, of: node(number), now: now, into: &actions)
@@ -139,10 +139,10 @@ struct MembershipTests {
   @Test("a clearly nearer candidate replaces the worst near link, one that is hardly nearer does not")
   mutating func swapping() {
     for number in 2..<6 as Range<UInt64> { driver.open(number) }
-    for number in 6..<10 as Range<UInt64> { driver.open(number, .near, roundTrip: Int64(number) * 20) }
+    for number in 6..<10 as Range<UInt64> { driver.open(number, .near, roundTrip: TimeSpan(number) * 20) }
     driver.now = driver.now + 10_000
     for (number, roundTrip, isNearer) in [(20, 160, false), (21, 144, true), (22, 158, false)]
-      as [(UInt64, Int64, Bool)]
+      as [(UInt64, TimeSpan, Bool)]
     {
       driver.membership.dials[MembershipDriver.address(number)] = Membership.Dial(purpose: .probe, since: driver.now)
       driver.connect(number, .outbound)

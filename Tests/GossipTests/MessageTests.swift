@@ -138,7 +138,7 @@ struct MessageTests {
 
   @Test("missing entries are fetched once, after a while, however many entries come after them")
   mutating func gap() throws {
-    let entries = chain(author, [Int64](repeating: 1_000_000, count: 5))
+    let entries = chain(author, [TimeSpan](repeating: 1_000_000, count: 5))
     for entry in entries.dropFirst(2) { driver.push([entry], on: 5) }
     #expect(driver.take().fetches.isEmpty, "the missing entry may only have been overtaken")
     driver.now = driver.now + GossipParameters.standard.overtakingMilliseconds

@@ -8,7 +8,7 @@ import Testing
 @Suite("overlay")
 struct OverlayTests {
   /// A network whose nodes start together and know only the first one.
-  private func network(_ count: Int, seed: UInt64 = 1, settling span: Int64) -> MembershipNetwork {
+  private func network(_ count: Int, seed: UInt64 = 1, settling span: TimeSpan) -> MembershipNetwork {
     let network = MembershipNetwork(seed: seed)
     for _ in 0..<count { network.add() }
     network.run(for: span)

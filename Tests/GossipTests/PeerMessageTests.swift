@@ -11,7 +11,7 @@ struct PeerMessageTests {
     var driver = Driver(own: node(1))
     driver.greet(5, node(2), .outbound)
     _ = driver.take()
-    let entries = chain(identity(9), [Int64](repeating: 1_000_000, count: 5))
+    let entries = chain(identity(9), [TimeSpan](repeating: 1_000_000, count: 5))
     var push = WirePush()
     push.entries = entries.map(\.wire)
     var bad = WireSignedEntry()

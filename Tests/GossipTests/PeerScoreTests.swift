@@ -52,7 +52,7 @@ struct PeerScoreTests {
       score.disconnected(node(number), now: at(0))
     }
     #expect(score.accountCount <= judging.maximumLedger)
-    for number in 0..<UInt64(3 * judging.maximumBans) { score.ban(node(number), now: at(Int64(number))) }
+    for number in 0..<UInt64(3 * judging.maximumBans) { score.ban(node(number), now: at(TimeSpan(number))) }
     #expect(score.banCount <= judging.maximumBans)
     #expect(score.isBanned(node(UInt64(3 * judging.maximumBans - 1)), now: at(12_000)))
   }
@@ -76,7 +76,7 @@ struct PeerScoreTests {
     for offence in 0..<10 {
       score.ban(node(1), now: now)
       let until = try #require(score.bannedUntil(node(1)))
-      #expect(until - now == min(60_000 << Int64(offence), 3_600_000))
+      #expect(until - now == TimeSpan(min(60_000 << Int64(offence), 3_600_000)))
       #expect(score.isBanned(node(1), now: until - 1) && !score.isBanned(node(1), now: until))
       now = until
     }

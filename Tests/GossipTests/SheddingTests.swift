@@ -19,7 +19,7 @@ struct SheddingTests {
   }
 
   /// Lets time pass while the peers send pings.
-  private mutating func pass(_ milliseconds: Int64) {
+  private mutating func pass(_ milliseconds: TimeSpan) {
     driver.now = driver.now + milliseconds
     for connection in driver.core.peers.connections { driver.receive(.ping(WirePing()), on: connection) }
     driver.core.timer(now: driver.now, into: &driver.effects)

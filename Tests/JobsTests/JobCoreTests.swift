@@ -1,4 +1,5 @@
 import Jobs
+import Market
 import NodeAPI
 import Testing
 
@@ -235,7 +236,7 @@ struct JobCoreTests {
     rig.leases[0].state = .ended
     rig.leases[0].ending = .init(timeMs: rig.time, by: .renter, fault: .renter, reason: .givenUp)
     rig.phases[0] = .early
-    rig.run(seconds: (rig.leases[1].startMs - rig.time) / 1000 - 1)
+    rig.run(seconds: (rig.leases[1].startMs - rig.time).seconds - 1)
     #expect(rig.stored.state == .stopped && rig.leases[1].isOver)
   }
 

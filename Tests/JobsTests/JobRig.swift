@@ -4,7 +4,7 @@ import NodeAPI
 
 /// A job's core with a folder, a node and machines that a test controls, in virtual time.
 struct JobRig {
-  static let minute: Int64 = 60_000
+  static let minute: TimeSpan = 60_000
 
   var inbox = JobInbox(consentMs: 0)
   var prices: [String: Int64] = ["aaaa": 1_000_000, "bbbb": 1_100_000]
@@ -15,12 +15,12 @@ struct JobRig {
   /// By rank, once the task has been started on the present machines.
   var phases: [Int: TaskPhase] = [:]
   var account: AccountDocument?
-  var restoredMs: Int64?
+  var restoredMs: Timestamp?
   var isNodeOff = false
   var isDiskFull = false
   var isServing = false
   var isTokenRevoked = false
-  var time: Int64 = 0
+  var time: Timestamp = 0
   private(set) var stored: Job
   private(set) var log: [String] = []
   private(set) var nodeCalls = 0
@@ -64,7 +64,7 @@ struct JobRig {
     var events = [first]
     while !events.isEmpty {
       var effects: [JobEffect] = []
-      core.handle(events.removeFirst(), now: .init(milliseconds: time), into: &effects)
+      core.handle(events.removeFirst(), now: .init(time), into: &effects)
       events += effects.compactMap { perform($0) }
     }
   }

@@ -17,7 +17,7 @@ struct KeeperCoreTests {
     var keeper = running()
     keeper.run(seconds: 116 * 60)
     #expect(keeper.transfers == [.restore] + Array(repeating: .save, count: 23))
-    #expect(keeper.nodeCalls <= keeper.time / 10_000 + 1)
+    #expect(keeper.nodeCalls <= keeper.time.seconds / 10 + 1)
     keeper.run(seconds: 5 * 60)
     #expect(keeper.transfers.count == 26 && keeper.stored.state == .stopped && keeper.stored.problem == nil)
   }
@@ -185,7 +185,7 @@ struct KeeperCoreTests {
     status.state = .restoring
     var core = KeeperCore(status)
     var effects: [KeeperEffect] = []
-    core.handle(.lease(keeper.lease), now: .init(milliseconds: keeper.time), into: &effects)
+    core.handle(.lease(keeper.lease), now: .init(keeper.time), into: &effects)
     #expect(!effects.isEmpty && core.status.isAwaitingFiles)
   }
 

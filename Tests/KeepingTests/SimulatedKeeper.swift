@@ -1,13 +1,14 @@
 import Keeping
+import Market
 import NodeAPI
 
 /// A keeper's core with a folder, a lease and a machine, in virtual time. Files are counted as versions of one checkpoint.
 struct SimulatedKeeper {
-  static let minute: Int64 = 60_000
+  static let minute: TimeSpan = 60_000
 
   var lease = LeaseDocument(
     id: "first", host: "lease-1", role: .renter, counterparty: "provider", state: .ready, gpuClass: "h100", gpus: 1,
-    startMs: 0, endMs: 120 * minute, priceMicros: 1, totalMicros: 2, currency: "USD")
+    startMs: 0, endMs: .zero + 120 * minute, priceMicros: 1, totalMicros: 2, currency: "USD")
   var latestRental = "first"
   var requests: Set<KeeperRequest> = []
   var savedEpoch = 1000
@@ -17,10 +18,10 @@ struct SimulatedKeeper {
   var isDiskFull = false
   /// Whether the machine has an earlier rental's disk, whose last save has failed.
   var hasUnsavedDisk = false
-  var restoreMs: Int64 = 0
+  var restoreMs: TimeSpan = 0
   /// After so many more effects, the keeper is killed and another starts.
   var effectsUntilCrash: Int?
-  private(set) var time: Int64 = 0
+  private(set) var time: Timestamp = 0
   private(set) var stored = WorkspaceStatus(rental: "first")
   private(set) var transfers: [WorkspaceTransfer] = []
   private(set) var nodeCalls = 0
@@ -29,7 +30,7 @@ struct SimulatedKeeper {
   /// Whether the start command runs, and writes a newer checkpoint at each tick.
   var isTraining = false
 
-  var trouble: String? { stored.trouble(now: .init(milliseconds: time)) }
+  var trouble: String? { stored.trouble(now: .init(time)) }
 
   mutating func run(seconds: Int64) {
     for _ in 0..<2 * seconds {
@@ -65,7 +66,7 @@ struct SimulatedKeeper {
     var events: [KeeperEvent] = [.tick]
     while !events.isEmpty {
       var effects: [KeeperEffect] = []
-      core.handle(events.removeFirst(), now: .init(milliseconds: time), into: &effects)
+      core.handle(events.removeFirst(), now: .init(time), into: &effects)
       for effect in effects {
         if let result = perform(effect) { events.append(result) }
         effectsUntilCrash = effectsUntilCrash.map { $0 - 1 }

@@ -88,7 +88,7 @@ private struct Moment: Hashable {
     return next
   }
 
-  mutating func pass(_ milliseconds: Int64) {
+  mutating func pass(_ milliseconds: TimeSpan) {
     now = now + milliseconds
     if isRunning { post(.metered(sale.trade, Usage(since: start, until: now)), to: 0) }
     for side in 0...1 { post(.timer, to: side) }

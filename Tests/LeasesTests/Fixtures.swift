@@ -12,14 +12,14 @@ let renter = Identity(seed: [UInt8](repeating: 2, count: 32))
 
 /// The start of the first lease.
 let start = Timestamp(milliseconds: 1_800_000_000_000)
-let second: Int64 = 1000
+let second: TimeSpan = 1000
 let minute = 60 * second
 let day = 24 * 60 * minute
 let dollar: Int64 = 1_000_000
 
 /// A sale of GPUs with 80,000 MiB; the number makes the trade differ from others.
 func makeSale(
-  gpus: Int32 = 2, from: Int64 = 0, minutes: Int64 = 60, number: UInt64 = 0
+  gpus: Int32 = 2, from: TimeSpan = 0, minutes: Int64 = 60, number: UInt64 = 0
 ) -> Sale {
   let price = Price(micros: 2_000_000)
   return Sale(

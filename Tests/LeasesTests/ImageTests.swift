@@ -26,7 +26,7 @@ struct ProviderImageTests {
     .received(LeaseMessage(trade: sale.trade, record: record), from: renter.nodeID)
   }
 
-  private func desk(at time: Int64 = 0) -> Desk {
+  private func desk(at time: TimeSpan = 0) -> Desk {
     var desk = Desk(.provider, at: start + time)
     _ = desk.post(.workerConnected(running: [:]))
     return desk

@@ -11,7 +11,7 @@ struct Pair {
   let sale: Sale
   var desks = [Desk(.provider), Desk(.renter)]
   var (isConnected, isProviderUp, machineAnswers) = (true, true, true)
-  var (since, step, rentersLag) = (start, 10 * second, Int64(0))
+  var (since, step, rentersLag) = (start, 10 * second, TimeSpan(0))
   var isRenterUp = true
   /// Whether streams get through, besides messages.
   var hasPath = true

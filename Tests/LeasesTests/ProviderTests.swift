@@ -10,7 +10,7 @@ struct ProviderTests {
   private let sale = makeSale()
 
   /// A provider whose worker runs nothing.
-  private func desk(at time: Int64) -> Desk {
+  private func desk(at time: TimeSpan) -> Desk {
     var desk = Desk(.provider, at: start + time)
     _ = desk.post(.workerConnected(running: [:]))
     return desk

@@ -9,8 +9,8 @@ import Testing
 struct ReadingTests {
   @Test(
     "a lease that is delivered in full costs its receipt's total, in whatever pieces",
-    arguments: [1777, 59_999, 421_003] as [Int64], [1, 2_345_677] as [Int64])
-  func full(step: Int64, price: Int64) throws {
+    arguments: [1777, 59_999, 421_003] as [TimeSpan], [1, 2_345_677] as [Int64])
+  func full(step: TimeSpan, price: Int64) throws {
     var pair = try Pair(minutes: 17, price: price)
     pair.step = step
     pair.run(to: 18)

@@ -61,7 +61,7 @@ struct RecordTests {
     let claim = sale.end(by: .provider)
     let other = sale.end(by: .renter, .notAsSold, fault: .provider)
     let signed = sale.countersigned()
-    let rows: [(LeaseRecord, Int64, LeaseState)] = [
+    let rows: [(LeaseRecord, TimeSpan, LeaseState)] = [
       (LeaseRecord(), -1, .scheduled),
       (LeaseRecord(), 0, .preparing),
       (LeaseRecord(sale.ready()), -1, .preparing),

@@ -42,7 +42,7 @@ struct UnattendedTests {
   @Test("ending it frees only what the provider can no longer bill", arguments: [EarlyEndTerm.timeUsed, .wholeWindow])
   func costCeiling(term: EarlyEndTerm) throws {
     var pair = try unattended(minutes: 60, earlyEnd: term)
-    func ceiling(after milliseconds: Int64) -> Int64? {
+    func ceiling(after milliseconds: TimeSpan) -> Int64? {
       pair.desks[1].core.lease(pair.sale.trade)?.costCeilingMicros(now: pair.now + milliseconds)
     }
     pair.isConnected = false

@@ -62,17 +62,17 @@ final class World {
   }
 
   /// A number below `bound`.
-  func draw(_ bound: Int64) -> Int64 { Int64(chance.next() % UInt64(bound)) }
+  func draw(_ bound: TimeSpan) -> TimeSpan { TimeSpan(chance.next() % UInt64(bound)) }
 
   /// Whether something goes wrong that does so in one of `bound` cases.
-  private func fails(_ bound: Int64) -> Bool { now < peace && draw(bound) == 0 }
+  private func fails(_ bound: TimeSpan) -> Bool { now < peace && draw(bound) == 0 }
 
-  func after(_ milliseconds: Int64, _ act: @escaping (World) -> Void) {
+  func after(_ milliseconds: TimeSpan, _ act: @escaping (World) -> Void) {
     events.append(Event(time: now + milliseconds, act: act))
   }
 
   /// The same, unless the node crashes before.
-  private func after(_ milliseconds: Int64, on side: Int, _ act: @escaping (World) -> Void) {
+  private func after(_ milliseconds: TimeSpan, on side: Int, _ act: @escaping (World) -> Void) {
     let life = sides[side].life
     after(milliseconds) { if $0.sides[side].life == life, $0.sides[side].isUp { act($0) } }
   }
@@ -191,7 +191,7 @@ final class World {
   }
 
   /// The node loses what is not on its disk; with a restored backup also what is newer than that.
-  func crash(_ side: Int, for milliseconds: Int64, restoring: Bool) {
+  func crash(_ side: Int, for milliseconds: TimeSpan, restoring: Bool) {
     guard sides[side].isUp else { return }
     sides[side].isUp = false
     sides[side].life += 1

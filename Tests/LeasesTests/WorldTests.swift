@@ -62,14 +62,14 @@ struct WorldTests {
     let seeds = TestLength.isFull ? 200 : 50
     for seed in 0..<UInt64(seeds) {
       let world = world(seed: seed, peace: start + 65 * minute)
-      for _ in 0..<world.draw(8) {
+      for _ in 0..<Int(world.draw(8)) {
         let (side, longest) = (Int(world.draw(2)), world.draw(8) == 0 ? 90 * minute : 10 * minute)
         let (length, restoring) = (world.draw(longest), world.draw(3) == 0)
         let time = world.draw(75 * minute)
         world.after(world.draw(time + 1)) { $0.sides[side].backup = $0.sides[side].disk }
         world.after(time) { $0.crash(side, for: length, restoring: restoring) }
       }
-      for _ in 0..<world.draw(4) {
+      for _ in 0..<Int(world.draw(4)) {
         let time = world.draw(70 * minute)
         world.after(time) { $0.disconnect() }
         world.after(time + world.draw(15 * minute)) { $0.connect() }

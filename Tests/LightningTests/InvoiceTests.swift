@@ -35,7 +35,7 @@ struct InvoiceTests {
       #expect(invoice.millisatoshis == example.millisatoshis)
       #expect(invoice.description == example.description)
       #expect(invoice.hash.hex == "0001020304050607080900010203040506070809000102030405060708090102")
-      #expect(invoice.creationTime.milliseconds == 1_496_314_658_000)
+      #expect(invoice.creationTime == 1_496_314_658_000)
       #expect(invoice.expiry - invoice.creationTime == example.expirySeconds * 1000)
     }
   }

@@ -30,6 +30,6 @@ func drawMarket(
     return trade(
       number, provider, buyer, price: Int64.random(in: 1_000_000...3_000_000, using: &generator),
       gpuSeconds: Int64.random(in: size, using: &generator),
-      at: noon + Int64.random(in: 0..<86_400_000, using: &generator))
+      at: noon + TimeSpan.random(in: 0...86_399_999, using: &generator))
   }
 }

@@ -15,14 +15,14 @@ struct TradeTapeTests {
       if let gone = all.indices.randomElement(using: &generator), Int.random(in: 0..<4, using: &generator) == 0 {
         tape.replace(all.remove(at: gone), by: nil)
       } else if let new = trade(
-        number, 1, 2, price: 1, gpuSeconds: 1, at: noon + Int64.random(in: -200_000..<200_000, using: &generator),
+        number, 1, 2, price: 1, gpuSeconds: 1, at: noon + TimeSpan.random(in: -200_000...199_999, using: &generator),
         gpuClass: Bool.random(using: &generator) ? "a" : "b")
       {
         tape.replace(nil, by: new)
         all.append(new)
       }
-      let start = noon + Int64.random(in: -200_000..<200_000, using: &generator)
-      let end = start + Int64.random(in: 0..<200_000, using: &generator)
+      let start = noon + TimeSpan.random(in: -200_000...199_999, using: &generator)
+      let end = start + TimeSpan.random(in: 0...199_999, using: &generator)
       #expect(
         tape.trades(of: "a", from: start, until: end)
           == all.filter { $0.gpuClass == "a" && start <= $0.time && $0.time < end }
@@ -107,8 +107,8 @@ struct CandleTests {
       trade(number, 1, 2, price: price.1, gpuSeconds: 10, at: Timestamp(milliseconds: price.0 * 1000))
     }
     let candles = Candle.candles(of: trades, intervalMilliseconds: 60_000)
-    #expect(candles.map(\.start.milliseconds) == [0, 60_000, 180_000])
-    #expect(candles.map(\.end.milliseconds) == [60_000, 120_000, 240_000])
+    #expect(candles.map(\.start) == [0, 60_000, 180_000])
+    #expect(candles.map(\.end) == [60_000, 120_000, 240_000])
     #expect(candles.map(\.open.micros) == [5, 7, 1])
     #expect(candles.map(\.high.micros) == [9, 7, 1])
     #expect(candles.map(\.low.micros) == [2, 7, 1])
@@ -119,8 +119,8 @@ struct CandleTests {
 
   @Test("intervals are counted from the epoch, before it too")
   func epoch() {
-    #expect(Timestamp(milliseconds: 119_999).start(ofInterval: 60_000).milliseconds == 60_000)
-    #expect(Timestamp(milliseconds: -1).start(ofInterval: 60_000).milliseconds == -60_000)
-    #expect(Timestamp(milliseconds: -60_000).start(ofInterval: 60_000).milliseconds == -60_000)
+    #expect(Timestamp(milliseconds: 119_999).roundedDown(to: 60_000) == 60_000)
+    #expect(Timestamp(milliseconds: -1).roundedDown(to: 60_000) == -60_000)
+    #expect(Timestamp(milliseconds: -60_000).roundedDown(to: 60_000) == -60_000)
   }
 }

@@ -6,7 +6,7 @@ import Testing
 struct CalendarTests {
   @Test("dates agree with the C library from 1970 to 9999")
   func dates() {
-    let mismatches = stride(from: 0, through: Timestamp.maximum.milliseconds / 1000, by: 37 * 86_400 + 1).filter {
+    let mismatches = stride(from: 0, through: Timestamp.maximum.seconds, by: 37 * 86_400 + 1).filter {
       var seconds = time_t($0)
       var parts = tm()
       gmtime_r(&seconds, &parts)

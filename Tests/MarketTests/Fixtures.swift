@@ -1,7 +1,7 @@
 import Market
 
 /// The moment `milliseconds` after the epoch.
-func at(_ milliseconds: Int64) -> Timestamp { Timestamp(milliseconds: milliseconds) }
+func at(_ milliseconds: TimeSpan) -> Timestamp { .zero + milliseconds }
 
 /// The slots from `start` up to `end`.
 func slots(_ start: Int64, _ end: Int64) -> SlotRange { SlotRange(start: Slot(start), end: Slot(end)) }

@@ -123,8 +123,8 @@ struct OrderRulesTests {
         refused(bid: { $0.requirements.regions = wrong })
           == "regions is unsorted or repeated; allowed: each region once, sorted")
     }
-    let many = (0..<33).map { number in
-      String(decoding: [0x45, 0x55, 0x2D, 0x41 + UInt8(number / 26), 0x41 + UInt8(number % 26)], as: UTF8.self)
+    let many = (0..<33).map { (number: UInt8) in
+      String(decoding: [0x45, 0x55, 0x2D, 0x41 + number / 26, 0x41 + number % 26], as: UTF8.self)
     }
     #expect(refused(bid: { $0.requirements.regions = many }) == "regions is 33; allowed: at most 32")
     #expect(refused(bid: { $0.requirements.regions = Array(many.dropLast()) }) == nil)

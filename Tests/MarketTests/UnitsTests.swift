@@ -36,8 +36,8 @@ struct UnitsTests {
 
   @Test("a moment on the wire is at most the year 9999's end")
   func wireTimes() {
-    #expect(Timestamp(wire: UInt64(Timestamp.maximum.milliseconds)) == .maximum)
-    #expect(Timestamp(wire: UInt64(Timestamp.maximum.milliseconds) + 1) == nil)
+    #expect(Timestamp(wire: UInt64(Timestamp.maximum)) == .maximum)
+    #expect(Timestamp(wire: UInt64(Timestamp.maximum) + 1) == nil)
     #expect(Timestamp(wire: .max) == nil)
     #expect(at(5).wire == 5)
   }

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Testing
 
@@ -33,9 +34,9 @@ struct AmendGrammarTests {
         $0.priceMicros = 2_300_000
         $0.durationMs = 6 * hour
         $0.withinMs = side == .bid ? 6 * hour : nil
-        $0.startMs = noon.milliseconds + 2 * hour
+        $0.startMs = noon + 2 * hour
       }
-      try expect("expires in 6h", of: side) { $0.expiryMs = noon.milliseconds + 6 * hour }
+      try expect("expires in 6h", of: side) { $0.expiryMs = noon + 6 * hour }
       try expect("gtc", of: side) { $0.timeInForce = "gtc" }
       try expect("post-only", of: side) { $0.postOnly = true }
       try expect("without post-only", of: side) { $0.postOnly = false }
@@ -48,7 +49,7 @@ struct AmendGrammarTests {
   @Test("clauses that only an offer has")
   func offer() throws {
     try expect("until 18:00 lease at least 1h", of: .offer) {
-      $0.endMs = noon.milliseconds + 6 * hour
+      $0.endMs = noon + 6 * hour
       $0.minimumMs = hour
     }
     try expect("in EU-FR driver 550.54 vram 80gib watts 600", of: .offer) {
@@ -65,7 +66,7 @@ struct AmendGrammarTests {
   func bid() throws {
     try expect("within 24h", of: .bid) { $0.withinMs = 24 * hour }
     try expect("by 18:00 split", of: .bid) {
-      $0.endMs = noon.milliseconds + 6 * hour
+      $0.endMs = noon + 6 * hour
       $0.split = true
       $0.apart = false
     }

@@ -23,7 +23,7 @@ struct AmendResolverTests {
   @Test("what is not stated stays")
   func rest() throws {
     let old = try resolvedBid {
-      $0.expiryMs = noon.milliseconds + hour
+      $0.expiryMs = noon + hour
       $0.postOnly = true
       var requirements = RequirementsDocument()
       requirements.regions = ["EU"]
@@ -47,7 +47,7 @@ struct AmendResolverTests {
     let bid = try resolvedBid()
     let fewer = try amended(bid) { $0.gpus = 2 }
     #expect(fewer.gpus == 2 && fewer.minimumGPUs == 2 && isReduction(fewer, of: bid))
-    let earlier = try amended(bid) { $0.expiryMs = noon.milliseconds + hour }
+    let earlier = try amended(bid) { $0.expiryMs = noon + hour }
     #expect(earlier.expiry == noon + hour && isReduction(earlier, of: bid))
     let narrower = try amended(bid) { $0.withinMs = 12 * hour }
     #expect(narrower.expiry == noon + 9 * hour && isReduction(narrower, of: bid))
@@ -74,17 +74,17 @@ struct AmendResolverTests {
   @Test("the window changes where it is stated")
   func window() throws {
     let offer = try resolvedOffer()
-    let later = try amended(offer) { $0.startMs = noon.milliseconds + hour }
+    let later = try amended(offer) { $0.startMs = noon + hour }
     #expect(later.window.end == offer.window.end && later.window.count == 11 * 360)
-    let longer = try amended(offer) { $0.endMs = noon.milliseconds + 24 * hour }
+    let longer = try amended(offer) { $0.endMs = noon + 24 * hour }
     #expect(longer.window.count == 24 * 360 && longer.expiry == noon + 24 * hour)
-    let gtt = try resolvedOffer { $0.expiryMs = noon.milliseconds + hour }
-    #expect(try amended(gtt) { $0.endMs = noon.milliseconds + 24 * hour }.expiry == noon + hour)
+    let gtt = try resolvedOffer { $0.expiryMs = noon + hour }
+    #expect(try amended(gtt) { $0.endMs = noon + 24 * hour }.expiry == noon + hour)
     #expect(try amended(gtt) { $0.timeInForce = "gtc" }.expiry == noon + 12 * hour)
     let bid = try resolvedBid()
-    #expect(try amended(bid) { $0.endMs = noon.milliseconds + 6 * hour }.window.count == 6 * 360)
+    #expect(try amended(bid) { $0.endMs = noon + 6 * hour }.window.count == 6 * 360)
     #expect(
-      refusal { try amended(offer) { $0.endMs = noon.milliseconds } }
+      refusal { try amended(offer) { $0.endMs = noon } }
         == "end is at the start; allowed: at least 10s after it")
   }
 

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import NodeConsole
 import Testing
@@ -98,8 +99,8 @@ struct CommandGrammarTests {
       (hour / 2, 60_000, 30), (hour, 300_000, 12), (6 * hour, 900_000, 24), (24 * hour, hour, 24),
       (7 * 24 * hour, 4 * hour, 42),
       (24 * hour + 1, hour, 25), (24 * 365 * hour, 31 * 24 * hour, 12), (1, 60_000, 1),
-    ] as [(Int64, Int64, Int)])
-  func rows(span: Int64, interval: Int64, count: Int) {
+    ] as [(TimeSpan, TimeSpan, Int)])
+  func rows(span: TimeSpan, interval: TimeSpan, count: Int) {
     #expect(range(span).intervalMs == interval)
     #expect(range(span).count == count)
   }
@@ -122,7 +123,7 @@ struct CommandGrammarTests {
 }
 
 /// The intervals of a span that fit a screen.
-private func range(_ spanMs: Int64, _ intervalMs: Int64? = nil) -> IntervalRange {
+private func range(_ spanMs: TimeSpan, _ intervalMs: TimeSpan? = nil) -> IntervalRange {
   guard let range = IntervalRange(spanMs: spanMs, intervalMs: intervalMs) else { preconditionFailure("too many rows") }
   return range
 }

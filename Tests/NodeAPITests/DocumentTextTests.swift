@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Testing
 
@@ -125,7 +126,7 @@ struct DocumentTextTests {
   @Test("a record is shown in full, with ratios where they are defined, and with a newcomer's limit")
   func record() {
     var record = RecordDocument(settled: 12, failed: 3)
-    record.sinceMs = noon.milliseconds
+    record.sinceMs = noon
     record.failurePercent = 20
     record.brokenLeases = 1
     record.brokenPercent = 9
@@ -180,7 +181,7 @@ struct DocumentTextTests {
       order: orderDocument(side: .bid) { $0.state = .reserved }, counterOrders: 2, conditions: [], matching: 0,
       bestCounterPriceMicros: nil, undecided: 3)
     document.purchase = PurchaseDocument(
-      id: String(repeating: "cd", count: 32), legs: 3, accepted: 2, confirmMs: noon.milliseconds)
+      id: String(repeating: "cd", count: 32), legs: 3, accepted: 2, confirmMs: noon)
     #expect(
       text().why(document).hasSuffix(
         "\nPurchase cdcdcdcdcd over 3 offers is open: 2 of 3 accepted. All must accept by Mon 12:00:00, "
@@ -202,8 +203,8 @@ struct DocumentTextTests {
     var trade = TradeDocument(
       id: String(repeating: "ab", count: 32), state: .held, role: .buyer, offer: "", bid: "",
       provider: String(repeating: "1", count: 64), buyer: String(repeating: "2", count: 64), taker: "buyer",
-      gpuClass: "h100-sxm-80g", gpus: 4, startMs: noon.milliseconds, endMs: noon.milliseconds + 3 * hour,
-      priceMicros: 2_100_000, totalMicros: 25_200_000, currency: "USD", deadlineMs: noon.milliseconds, settledMs: nil)
+      gpuClass: "h100-sxm-80g", gpus: 4, startMs: noon, endMs: noon + 3 * hour,
+      priceMicros: 2_100_000, totalMicros: 25_200_000, currency: "USD", deadlineMs: noon, settledMs: nil)
     trade.purchase = String(repeating: "cd", count: 32)
     trade.heldBecause = TradeDocument.purchaseUndecided
     let lines = text().trades([trade], scope: .mine).split(separator: "\n")
@@ -220,8 +221,8 @@ struct DocumentTextTests {
     var trade = TradeDocument(
       id: String(repeating: "ab", count: 32), state: .settled, role: .buyer, offer: "", bid: "",
       provider: String(repeating: "1", count: 64), buyer: String(repeating: "2", count: 64), taker: "buyer",
-      gpuClass: "h100-sxm-80g", gpus: 4, startMs: noon.milliseconds, endMs: noon.milliseconds + 3 * hour,
-      priceMicros: 2_100_000, totalMicros: 25_200_000, currency: "USD", deadlineMs: noon.milliseconds, settledMs: nil)
+      gpuClass: "h100-sxm-80g", gpus: 4, startMs: noon, endMs: noon + 3 * hour,
+      priceMicros: 2_100_000, totalMicros: 25_200_000, currency: "USD", deadlineMs: noon, settledMs: nil)
     let lines = text().trades([trade], scope: .mine).split(separator: "\n")
     #expect(lines.count == 3)
     #expect(lines[0].hasPrefix("TRADE       TIME   STATE    YOU     GPUS  CLASS         PRICE  TOTAL  FROM  "))

@@ -6,7 +6,7 @@ import NodeConsole
 
 /// Mon 2026-11-23 12:00:00 UTC.
 let noon = Timestamp(milliseconds: 1_795_435_200_000)
-let hour: Int64 = 3_600_000
+let hour: TimeSpan = 3_600_000
 let utc = LocalCalendar(timeZone: .gmt)
 
 let network = NetworkDocument(
@@ -51,10 +51,10 @@ func orderDocument(side: OrderDocument.Side = .offer, change: (inout OrderDocume
   var order = OrderDocument(
     id: "3f2a9c81ab" + String(repeating: "0", count: 54), side: side, state: .open,
     owner: "aabbccddee" + String(repeating: "1", count: 54), own: false, stale: false, gpuClasses: ["h100-sxm-80g"],
-    gpus: 8, gpusLeft: 8, startMs: noon.milliseconds, endMs: noon.milliseconds + 12 * hour,
+    gpus: 8, gpusLeft: 8, startMs: noon, endMs: noon + 12 * hour,
     durationMs: side == .bid ? 3 * hour : nil, priceMicros: 2_100_000, minimumGpus: 1,
-    minimumMs: side == .bid ? nil : 10_000, attributes: nil, requirements: nil, placedMs: noon.milliseconds,
-    expiryMs: noon.milliseconds + 12 * hour, calendar: nil)
+    minimumMs: side == .bid ? nil : 10_000, attributes: nil, requirements: nil, placedMs: noon,
+    expiryMs: noon + 12 * hour, calendar: nil)
   change(&order)
   return order
 }

@@ -25,6 +25,6 @@ struct IssuedTextTests {
   @Test("moments are in UTC, rounded down to the minute and limited to the years 1970 to 9999")
   func moments() {
     let expected = ["1970-01-01 00:00 UTC", "2001-09-09 01:46 UTC", "9999-12-31 23:59 UTC"]
-    #expect([-1, 1_000_000_000_000, .max].map(EvidenceFormat.moment) == expected)
+    #expect([-1, 1_000_000_000_000, .never].map(EvidenceFormat.moment) == expected)
   }
 }

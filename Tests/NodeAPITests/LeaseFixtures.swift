@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// A public key that was made for these tests; its other half is lost.
@@ -8,7 +9,7 @@ func lease(_ state: LeaseDocument.State = .ready, change: (inout LeaseDocument) 
   var lease = LeaseDocument(
     id: "52c1" + String(repeating: "0", count: 60), host: "lease-52c1", role: .renter,
     counterparty: "7f3a" + String(repeating: "1", count: 60), state: state, gpuClass: "rtx4090-24g", gpus: 1,
-    startMs: noon.milliseconds, endMs: noon.milliseconds + 3 * hour, priceMicros: 500_000, totalMicros: 1_500_000,
+    startMs: noon, endMs: noon + 3 * hour, priceMicros: 500_000, totalMicros: 1_500_000,
     currency: "USD")
   change(&lease)
   return lease

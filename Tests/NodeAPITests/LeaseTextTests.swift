@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import NodeConsole
 import Testing
@@ -12,8 +13,8 @@ struct LeaseTextTests {
         lease(.preparing) { ($0.gpuClass, $0.gpus) = ("rtxpro6000s-96g", 4096) },
         lease(.failed) {
           ($0.host, $0.role, $0.reason, $0.isAgreed) = ("lease-7b", .provider, "GPU 1 is gone", false)
-          $0.startMs -= 40 * 24 * hour
-          $0.endMs -= 40 * 24 * hour
+          $0.startMs = $0.startMs - 40 * 24 * hour
+          $0.endMs = $0.endMs - 40 * 24 * hour
         },
       ], isAll: false)
     let lines = table.split(separator: "\n")
@@ -41,7 +42,7 @@ struct LeaseTextTests {
     let states: [(String, LeaseDocument.State)] = [("a", .ended), ("b", .ready), ("c", .scheduled), ("d", .scheduled)]
     let leases = states.enumerated().map {
       index, row in
-      lease(row.1) { ($0.host, $0.startMs) = ("lease-" + row.0, $0.startMs + Int64(index)) }
+      lease(row.1) { ($0.host, $0.startMs) = ("lease-" + row.0, $0.startMs + TimeSpan(index)) }
     }
     #expect(
       String(text().rentals(of: leases, isAll: true).split(separator: "\n").dropFirst().compactMap(\.first)) == "bdca")
@@ -127,15 +128,15 @@ struct LeaseTextTests {
 }
 
 private func rental(_ lease: LeaseDocument) -> RentalDocument {
-  RentalDocument(of: lease, nowMs: text().time.now.milliseconds)
+  RentalDocument(of: lease, nowMs: text().time.now)
 }
 
 extension DocumentText {
   func rental(of lease: LeaseDocument, login: String) -> String {
-    rental(RentalDocument(of: lease, nowMs: time.now.milliseconds), login: login)
+    rental(RentalDocument(of: lease, nowMs: time.now), login: login)
   }
 
   fileprivate func rentals(of leases: [LeaseDocument], isAll: Bool) -> String {
-    rentals(leases.map { RentalDocument(of: $0, nowMs: time.now.milliseconds) }, isAll: isAll)
+    rentals(leases.map { RentalDocument(of: $0, nowMs: time.now) }, isAll: isAll)
   }
 }

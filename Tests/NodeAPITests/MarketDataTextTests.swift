@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import NodeConsole
 import Testing
@@ -9,7 +10,7 @@ struct MarketDataTextTests {
   private func index(_ gpuClass: String, _ valueMicros: Int64?, receipts: Int) -> IndexDocument {
     IndexDocument(
       gpuClass: gpuClass, valueMicros: valueMicros, windowMs: 24 * hour, gpuSeconds: Int64(receipts) * 3600,
-      receipts: receipts, identities: 2 * receipts, timeMs: noon.milliseconds)
+      receipts: receipts, identities: 2 * receipts, timeMs: noon)
   }
 
   @Test("the index shows what was traded, and why a value is missing")
@@ -34,7 +35,7 @@ struct MarketDataTextTests {
   func candles() throws {
     let range = try #require(IntervalRange(spanMs: 24 * hour, intervalMs: nil))
     let candle = CandleDocument(
-      startMs: noon.milliseconds, endMs: noon.milliseconds + hour, openMicros: 2_000_000, highMicros: 2_500_000,
+      startMs: noon, endMs: noon + hour, openMicros: 2_000_000, highMicros: 2_500_000,
       lowMicros: 1_900_000, closeMicros: 2_100_000, gpuSeconds: 5400, trades: 3)
     #expect(
       text.candles([candle], gpuClass: "h100-sxm-80g", range: range) == """
@@ -54,8 +55,8 @@ struct MarketDataTextTests {
       offer: String(repeating: "0f", count: 32),
       bid: String(repeating: "0b", count: 32), provider: String(repeating: "aa", count: 32),
       buyer: String(repeating: "bb", count: 32), taker: "buyer", gpuClass: "h100-sxm-80g", gpus: 4,
-      startMs: noon.milliseconds, endMs: noon.milliseconds + hour, priceMicros: 2_100_000, totalMicros: 8_400_000,
-      currency: "USD", deadlineMs: noon.milliseconds, settledMs: noon.milliseconds)
+      startMs: noon, endMs: noon + hour, priceMicros: 2_100_000, totalMicros: 8_400_000,
+      currency: "USD", deadlineMs: noon, settledMs: noon)
     #expect(
       text.fill(trade)
         == "bought 4 x h100-sxm-80g at 2.10, Mon 12:00:00 to Mon 13:00:00, for 8.40 USD, from aaaaaaaaaa, "

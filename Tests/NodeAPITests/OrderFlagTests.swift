@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import NodeConsole
 import Testing
@@ -27,7 +28,7 @@ struct OrderFlagTests {
       try expect(name.uppercased()) { $0.timeInForce = name }
       #expect(try order("\(Self.offer) \(name)").timeInForce == name)
     }
-    try expect("expires in 6h") { $0.expiryMs = noon.milliseconds + 6 * hour }
+    try expect("expires in 6h") { $0.expiryMs = noon + 6 * hour }
   }
 
   @Test("flags are words of their own, on either side")

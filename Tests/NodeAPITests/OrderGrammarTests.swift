@@ -37,8 +37,8 @@ struct OrderGrammarTests {
   func offerWindow() throws {
     let expected = offer {
       $0.durationMs = nil
-      $0.startMs = noon.milliseconds + 2 * hour
-      $0.endMs = noon.milliseconds + 18 * hour
+      $0.startMs = noon + 2 * hour
+      $0.endMs = noon + 18 * hour
     }
     #expect(try order("offer 8 h100-sxm-80g at 2.10 from +2h until +18h") == expected)
     #expect(try order("offer 8 h100-sxm-80g at 2.10 until 06:00 from 14:00") == expected)
@@ -50,7 +50,7 @@ struct OrderGrammarTests {
   func endAlone() throws {
     let expected = offer {
       $0.durationMs = nil
-      $0.endMs = noon.milliseconds + hour
+      $0.endMs = noon + hour
     }
     #expect(try order("offer 8 h100-sxm-80g at 2.10 until 13:00") == expected)
   }
@@ -60,7 +60,7 @@ struct OrderGrammarTests {
     let expected = offer {
       $0.minimumGpus = 2
       $0.minimumMs = hour
-      $0.expiryMs = noon.milliseconds + 6 * hour
+      $0.expiryMs = noon + 6 * hour
       var attributes = AttributesDocument()
       attributes.region = "EU-FR"
       attributes.interconnect = "nvlink"
@@ -86,8 +86,8 @@ struct OrderGrammarTests {
     #expect(try order("bid 4 h100-sxm-80g at 2.40 for 3h") == bid())
     #expect(try order("bid 4 h100-sxm-80g at 2.40 for 3h within 24h") == bid { $0.withinMs = 24 * hour })
     let expected = bid {
-      $0.startMs = noon.milliseconds + 10 * hour
-      $0.endMs = noon.milliseconds + 20 * hour
+      $0.startMs = noon + 10 * hour
+      $0.endMs = noon + 20 * hour
     }
     #expect(try order("bid 4 h100-sxm-80g at 2.40 for 3h from 22:00 by 08:00") == expected)
     #expect(try order("bid 4 h100-sxm-80g at 2.40 for 3h from now by +1d").startMs == nil)

@@ -25,9 +25,9 @@ struct OrderResolverTests {
     #expect(fok.timeInForce == .fillOrKill && fok.minimumGPUs == 4)
     let gtt = try resolvedBid {
       $0.timeInForce = "gtt"
-      $0.expiryMs = noon.milliseconds + hour
+      $0.expiryMs = noon + hour
     }
-    #expect(try gtt == resolvedBid { $0.expiryMs = noon.milliseconds + hour })
+    #expect(try gtt == resolvedBid { $0.expiryMs = noon + hour })
     #expect(gtt.timeInForce == .goodTillCancelled && gtt.expiry == noon + hour)
     #expect(try resolvedOffer { $0.postOnly = true }.isPostOnly)
   }
@@ -51,7 +51,7 @@ struct OrderResolverTests {
     #expect(genesis.start(of: fok.window.start) > noon + genesis.limits.proposalMilliseconds)
     let stated = try resolvedOffer {
       $0.allOrNone = true
-      $0.startMs = noon.milliseconds + hour
+      $0.startMs = noon + hour
     }
     #expect(genesis.start(of: stated.window.start) == noon + hour)
   }

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Testing
 
@@ -7,7 +8,7 @@ struct OrderTextTests {
   func timeInForce() {
     let gtt = orderDocument {
       $0.timeInForce = "gtt"
-      $0.expiryMs = noon.milliseconds + 6 * hour
+      $0.expiryMs = noon + 6 * hour
     }
     #expect(text().order(gtt).contains("(12h), open until Mon 18:00:00; worth"))
     for state in [OrderDocument.State.open, .reserved, .filled, .cancelled] {

@@ -7,7 +7,7 @@ import Testing
 struct OwnerTextTests {
   private func event(_ owner: String = "3f2a", isSilent: Bool, orders: Int = 2) -> OwnerEventDocument {
     OwnerEventDocument(
-      owner: owner, silent: isSilent, lastEntryMs: noon.milliseconds, orders: orders, gpuClasses: ["h100-sxm-80g"])
+      owner: owner, silent: isSilent, lastEntryMs: noon, orders: orders, gpuClasses: ["h100-sxm-80g"])
   }
 
   @Test("that an owner is silent or back is told in one line")
@@ -26,7 +26,7 @@ struct OwnerTextTests {
   func notices() {
     var notices = OwnerNotices()
     let names = (0..<9).map { "owner \($0)" }
-    func told(_ isSilent: Bool, after milliseconds: Int64) -> Int {
+    func told(_ isSilent: Bool, after milliseconds: TimeSpan) -> Int {
       names.count { notices.isNews(event($0, isSilent: isSilent), now: noon + milliseconds) }
     }
     #expect(told(true, after: 0) == OwnerNotices.maximumPerMinute)
@@ -45,12 +45,12 @@ struct OwnerTextTests {
       document.waitsForOwners = owners
       return text().why(document).split(separator: "\n").dropFirst().map { $0 }
     }
-    func owner(_ because: String, retry: Int64? = nil, trades: Int = 0) -> AwaitedOwnerDocument {
+    func owner(_ because: String, retry: Timestamp? = nil, trades: Int = 0) -> AwaitedOwnerDocument {
       AwaitedOwnerDocument(
-        owner: "3f2a", because: because, lastEntryMs: noon.milliseconds, retryMs: retry, trades: trades)
+        owner: "3f2a", because: because, lastEntryMs: noon, retryMs: retry, trades: trades)
     }
     #expect(
-      lines(.open, owner("silent"), owner("no_answer", retry: noon.milliseconds + hour)).prefix(2) == [
+      lines(.open, owner("silent"), owner("no_answer", retry: noon + hour)).prefix(2) == [
         "Waiting for 3f2a, silent since Mon 12:00:00: its matching offer is skipped until it is back.",
         "Waiting for 3f2a, which did not answer this node: its matching offer is skipped until Mon 13:00:00.",
       ])

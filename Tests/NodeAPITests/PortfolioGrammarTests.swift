@@ -18,8 +18,8 @@ struct PortfolioGrammarTests {
     expected.askMicros = 2_600_000
     #expect(try request("resell 52c1 at 2.60") == expected)
     expected.gpus = 4
-    expected.startMs = noon.milliseconds + hour
-    expected.endMs = noon.milliseconds + 3 * hour
+    expected.startMs = noon + hour
+    expected.endMs = noon + 3 * hour
     #expect(try request("resell 52c1 for 2h 4 gpus from +1h at 2.60") == expected)
     #expect(try parse("resell lease-52c1 off") == .portfolio(.stopReselling(lease: "52c1")))
   }
@@ -29,7 +29,7 @@ struct PortfolioGrammarTests {
     var expected = ClaimRequest(.share)
     expected.basisPoints = 3000
     expected.node = "9c1e"
-    expected.endMs = noon.milliseconds + 365 * 24 * hour
+    expected.endMs = noon + 365 * 24 * hour
     expected.capMicros = 5_000_000_000
     expected.priceMicros = 4_000_000_000
     #expect(try request("share 30% of all with 9c1e for 12 months up to 5000 at 4000") == expected)

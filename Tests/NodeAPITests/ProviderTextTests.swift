@@ -53,7 +53,7 @@ struct ProviderTextTests {
 
   @Test("a quote shows the figures of the whole lease, and keeps its price in a narrow terminal", arguments: [60, 80])
   func quote(width: Int) {
-    let start = noon.milliseconds + 100 * hour
+    let start = noon + 100 * hour
     var piece = QuoteDocument.Piece(
       offer: String(repeating: "1", count: 64), provider: String(repeating: "2", count: 64),
       providerRecord: RecordDocument(), gpuClass: "h100-sxm-80g", gpus: 4, startMs: start, endMs: start + hour,
@@ -82,7 +82,7 @@ struct ProviderTextTests {
   func profile() {
     var profile = ProfileDocument(node: String(repeating: "9", count: 64), own: false)
     #expect(narrow.profile(profile).contains("are unknown"))
-    profile.signedMs = noon.milliseconds
+    profile.signedMs = noon
     profile.machines = [.init(gpuClass: "h100-sxm-80g", machine: machine)]
     #expect(cells(ofRowWith: "128 GB", in: narrow.profile(profile)).prefix(3) == ["h100-sxm-80g", "8", "128 GB"])
   }

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Testing
 
@@ -5,7 +6,7 @@ import Testing
 struct QuoteTests {
   /// A piece of 3 hours.
   private func piece(_ gpus: Int64, price: Int64, startsIn hours: Int64) -> QuoteDocument.Piece {
-    let start = noon.milliseconds + hours * hour
+    let start = noon + hours * hour
     return QuoteDocument.Piece(
       offer: "3f2a9c81ab" + String(repeating: "0", count: 54),
       provider: "aabbccddee" + String(repeating: "1", count: 54),
@@ -17,8 +18,8 @@ struct QuoteTests {
     cheapest: [QuoteDocument.Piece], soonest: [QuoteDocument.Piece], price: Int64? = nil
   ) -> QuoteDocument {
     QuoteDocument(
-      gpuClasses: ["h100-sxm-80g"], gpus: 4, durationMs: 3 * hour, startMs: noon.milliseconds,
-      endMs: noon.milliseconds + 24 * hour, priceMicros: price, minimumGpus: 4, requirements: nil, currency: "USD",
+      gpuClasses: ["h100-sxm-80g"], gpus: 4, durationMs: 3 * hour, startMs: noon,
+      endMs: noon + 24 * hour, priceMicros: price, minimumGpus: 4, requirements: nil, currency: "USD",
       cheapest: .init(pieces: cheapest), soonest: .init(pieces: soonest))
   }
 
@@ -28,7 +29,7 @@ struct QuoteTests {
       piece(3, price: 2_000_000, startsIn: 2), piece(1, price: 2_100_000, startsIn: 1),
     ])
     #expect(plan.gpus == 4 && plan.totalMicros == 24_300_000)
-    #expect(plan.startMs == noon.milliseconds + hour && plan.endMs == noon.milliseconds + 5 * hour)
+    #expect(plan.startMs == noon + hour && plan.endMs == noon + 5 * hour)
     let none = QuoteDocument.Plan(pieces: [])
     #expect(none.gpus == 0 && none.totalMicros == 0 && none.startMs == nil && none.endMs == nil)
   }
@@ -82,17 +83,17 @@ struct QuoteTests {
 
   @Test("an hour prices a size from the cheapest level up")
   func hourCost() {
-    let end = noon.milliseconds + hour
+    let end: Timestamp = noon + hour
     let hour = DepthDocument.Hour(
-      startMs: noon.milliseconds, endMs: end, offers: [level(2_000_000, 6), level(3_000_000, 4, orders: 2)],
+      startMs: noon, endMs: end, offers: [level(2_000_000, 6), level(3_000_000, 4, orders: 2)],
       bids: [level(1_500_000, 2), level(1_000_000, 5)], size: 8)
     #expect(hour.gpusOffered == 10 && hour.bestOfferMicros == 2_000_000 && hour.costMicros == 18_000_000)
     #expect(hour.gpusWanted == 7 && hour.bestBidMicros == 1_500_000)
     let tooFew = DepthDocument.Hour(
-      startMs: noon.milliseconds, endMs: end, offers: [level(2_000_000, 7)], bids: [], size: 8)
+      startMs: noon, endMs: end, offers: [level(2_000_000, 7)], bids: [], size: 8)
     #expect(tooFew.costMicros == nil && tooFew.bestBidMicros == nil)
     let halfHour = DepthDocument.Hour(
-      startMs: noon.milliseconds, endMs: end - 1_800_000, offers: [level(2_000_000, 8)], bids: [], size: 8)
+      startMs: noon, endMs: end - 1_800_000, offers: [level(2_000_000, 8)], bids: [], size: 8)
     #expect(halfHour.costMicros == 8_000_000)
   }
 
@@ -100,7 +101,7 @@ struct QuoteTests {
   func manyLevels() {
     let levels = (1...20).map { level(Int64($0) * 1_000_000, 1) }
     let shown = DepthDocument.Hour(
-      startMs: 0, endMs: hour, offers: levels, bids: levels.reversed(), size: 20)
+      startMs: 0, endMs: .zero + hour, offers: levels, bids: levels.reversed(), size: 20)
     #expect(shown.offers.count == DepthDocument.maximumLevels && shown.gpusOffered == 20)
     #expect(shown.bids.first?.priceMicros == 20_000_000 && shown.costMicros == 210_000_000)
   }
@@ -108,13 +109,13 @@ struct QuoteTests {
   @Test("a cost that overflows is left out")
   func overflow() {
     let shown = DepthDocument.Hour(
-      startMs: 0, endMs: hour, offers: [level(.max, 1), level(.max, 1)], bids: [], size: 2)
+      startMs: 0, endMs: .zero + hour, offers: [level(.max, 1), level(.max, 1)], bids: [], size: 2)
     #expect(shown.costMicros == nil)
   }
 
   @Test("a depth is a row for each hour")
   func depth() {
-    let start = noon.milliseconds
+    let start = noon
     let depth = DepthDocument(
       gpuClass: "h100-sxm-80g", rowMs: hour, gpus: 8,
       hours: [

@@ -11,8 +11,8 @@ struct TimeTests {
     arguments: [
       ("90s", 90_000), ("30m", 1_800_000), ("3h", 10_800_000), ("2d", 172_800_000), ("1h30m", 5_400_000),
       ("1d2h3m4s", 93_784_000), ("90m", 5_400_000), ("1w2d", 777_600_000), ("106751991167d", 9_223_372_036_828_800_000),
-    ] as [(String, Int64)])
-  func durations(text: String, milliseconds: Int64) {
+    ] as [(String, TimeSpan)])
+  func durations(text: String, milliseconds: TimeSpan) {
     #expect(DurationText.parse(text) == milliseconds)
   }
 
@@ -28,23 +28,23 @@ struct TimeTests {
 
   @Test("a formatted duration reads back")
   func roundTrip() {
-    var milliseconds: Int64 = 1000
+    var milliseconds: TimeSpan = 1000
     while milliseconds < 400 * 86_400_000 {
-      #expect(DurationText.parse(DurationText.format(milliseconds: milliseconds)) == milliseconds)
+      #expect(DurationText.parse(DurationText.format(milliseconds)) == milliseconds)
       milliseconds = (milliseconds / 1000 * 7 / 5 + 1) * 1000
     }
   }
 
   @Test("a brief duration has its two largest units")
   func brief() {
-    #expect(DurationText.brief(milliseconds: 93_784_000) == "1d2h")
-    #expect(DurationText.brief(milliseconds: 7_384_000) == "2h3m")
-    #expect(DurationText.brief(milliseconds: 184_000) == "3m4s")
-    #expect(DurationText.brief(milliseconds: 340) == "340ms")
+    #expect(DurationText.brief(93_784_000) == "1d2h")
+    #expect(DurationText.brief(7_384_000) == "2h3m")
+    #expect(DurationText.brief(184_000) == "3m4s")
+    #expect(DurationText.brief(340) == "340ms")
   }
 
-  private func resolve(_ text: String, now: Timestamp = noon, in zone: TimeZone = .gmt) -> Int64? {
-    try? TimeExpression(text)?.resolve(as: .start, now: now, calendar: LocalCalendar(timeZone: zone)).milliseconds
+  private func resolve(_ text: String, now: Timestamp = noon, in zone: TimeZone = .gmt) -> Timestamp? {
+    try? TimeExpression(text)?.resolve(as: .start, now: now, calendar: LocalCalendar(timeZone: zone))
   }
 
   @Test(
@@ -58,9 +58,9 @@ struct TimeTests {
       ("2026-11-24T14:00", 26 * hour), ("2026-11-24T14:00+01:00", 25 * hour),
       ("2026-11-24T14:00-05:30", 31 * hour + hour / 2),
       ("2026-11-23T11:00Z", -hour),
-    ] as [(String, Int64)])
-  func times(text: String, fromNoon: Int64) {
-    #expect(resolve(text) == noon.milliseconds + fromNoon)
+    ] as [(String, TimeSpan)])
+  func times(text: String, fromNoon: TimeSpan) {
+    #expect(resolve(text) == noon + fromNoon)
   }
 
   @Test(
@@ -76,11 +76,11 @@ struct TimeTests {
   @Test("a clock time is in the local zone; on a day that skips it, it becomes the next time that exists")
   func daylightSaving() throws {
     let berlin = try #require(TimeZone(identifier: "Europe/Berlin"))
-    #expect(resolve("14:00", in: berlin) == noon.milliseconds + hour)
+    #expect(resolve("14:00", in: berlin) == noon + hour)
     // 2027-03-28 01:30 in Berlin; at 02:00 the clocks go on to 03:00.
     let before = Timestamp(milliseconds: 1_806_193_800_000)
-    #expect(resolve("02:30", now: before, in: berlin) == before.milliseconds + hour / 2)
-    #expect(resolve("03:00", now: before, in: berlin) == before.milliseconds + hour / 2)
+    #expect(resolve("02:30", now: before, in: berlin) == before + hour / 2)
+    #expect(resolve("03:00", now: before, in: berlin) == before + hour / 2)
     #expect(resolve("2027-03-28T02:30", now: before, in: berlin) == nil)
   }
 
@@ -106,9 +106,9 @@ struct TimeTests {
     let zone = try #require(TimeZone(identifier: name))
     let calendar = LocalCalendar(timeZone: zone)
     var chance = SplitMix64(seed: 120)
-    func draw(minutes: Int64) -> Int64 { Int64.random(in: -minutes...minutes, using: &chance) * 60_000 }
+    func draw(minutes: Int64) -> TimeSpan { .minute * Int64.random(in: -minutes...minutes, using: &chance) }
     for round in 0..<400 {
-      let some = Date(timeIntervalSince1970: Double((noon + draw(minutes: 2_000_000)).milliseconds / 1000))
+      let some = Date(timeIntervalSince1970: Double((noon + draw(minutes: 2_000_000)).seconds))
       let change = round.isMultiple(of: 2) ? zone.nextDaylightSavingTimeTransition(after: some) ?? some : some
       let moment = Timestamp(milliseconds: Int64(change.timeIntervalSince1970) * 1000) + draw(minutes: 90)
       let now = moment + draw(minutes: [200, 10_000, 600_000][round % 3])

@@ -65,7 +65,7 @@ struct TradeExportTests {
   @Test("a leg belongs to the moment of its purchase's confirmation, and its row has purchase and confirmation")
   func legs() throws {
     let receipts = [try leg(accepted: noon - 1000, confirmed: noon + 2000), try receipt(noon + 1000)]
-    #expect(export(receipts, from: noon).trades.map(\.finalMs) == [noon.milliseconds + 1000, noon.milliseconds + 2000])
+    #expect(export(receipts, from: noon).trades.map(\.finalMs) == [noon + 1000, noon + 2000])
     #expect(export(receipts, to: noon + 2000).trades.map(\.purchase) == [nil])
     let lines = export(receipts).csv().split(separator: "\n")
       .map { $0.split(separator: ",", omittingEmptySubsequences: false).map(String.init) }
@@ -107,7 +107,7 @@ struct TradeExportTests {
     let receipts = try [noon + 2, noon + 1, noon, noon - 1].map(receipt)
     #expect(
       export(receipts, from: noon, to: noon + 2).trades.map(\.acceptedMs)
-        == [noon.milliseconds, noon.milliseconds + 1])
+        == [noon, noon + 1])
     #expect(export(receipts).trades.count == 4)
   }
 
@@ -162,7 +162,7 @@ struct TradeExportTests {
     var export = export([try receipt(noon), try receipt(noon + 1)], of: Self.buyer.nodeID)
     let charge = ChargeDocument(
       trade: export.trades[0].trade, rental: "52c1", chargedMicros: 1_400_000, deliveredGpuSeconds: 2400,
-      endedMs: (noon + 600_000).milliseconds)
+      endedMs: (noon + 600_000))
     export.add([charge])
     export.trades[0].token = "vision"
     export.trades[0].tokenCostMicros = 1_400_000

@@ -33,10 +33,10 @@ struct TypedOrderTests {
     ])
   func exact(hours: String) throws {
     let bid = try order("bid 8 any at 2 \(hours)")
-    let start = noon.milliseconds + 12 * hour
+    let start = noon + 12 * hour
     #expect(bid.startMs == start)
     let fourDays = 96 * hour
-    let windowMs: Int64? = bid.withinMs ?? bid.endMs.map { $0 - start }
+    let windowMs: TimeSpan? = bid.withinMs ?? bid.endMs.map { $0 - start }
     #expect(windowMs == fourDays)
     #expect([nil, fourDays].contains(bid.durationMs))
   }
@@ -44,7 +44,7 @@ struct TypedOrderTests {
   @Test("only within and by let the start move")
   func flexible() throws {
     #expect(try order("bid 1 any at 2 for 2h from tue within 1d").withinMs == 24 * hour)
-    #expect(try order("bid 1 any at 2 for 2h from tue by wed").endMs == noon.milliseconds + 36 * hour)
+    #expect(try order("bid 1 any at 2 for 2h from tue by wed").endMs == noon + 36 * hour)
   }
 
   @Test(

@@ -9,7 +9,7 @@ import Testing
 /// The exchange from end to end. `docs/internals/ARCHITECTURE.md` follows this trade through the source.
 @Suite("An example")
 struct ExampleTests {
-  private static let minute: Int64 = 60_000
+  private static let minute: TimeSpan = 60_000
 
   @Test("two nodes trade, and anybody can verify their receipt")
   func trade() throws {

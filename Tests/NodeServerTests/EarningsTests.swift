@@ -15,7 +15,7 @@ import Testing
 struct EarningsTests {
   @Test("a lease over the turn of the year earns in January, and is idle time in neither month")
   func months() throws {
-    let (hour, turn) = (Int64(3_600_000), try #require(Month("2026-12")).times.upperBound)
+    let (hour, turn) = (TimeSpan(3_600_000), try #require(Month("2026-12")).times.upperBound)
     let (key, network) = (Identity.generate(), NetworkID(word0: 1, word1: 2, word2: 3, word3: 4))
     let sale = Sale(
       Terms(
@@ -38,8 +38,8 @@ struct EarningsTests {
     let receipt = Receipt(termsBytes: [], takerSignature: signature, acceptanceBytes: [], makerSignature: signature)
     var log = ServiceLog([])
     // The last report comes after a day without the worker.
-    for time in Array(stride(from: -5 * hour, through: 5 * hour, by: 30_000)) + [30 * hour] {
-      _ = log.note(["h100": ["G"]], machine: "rack", nowMs: (turn + time).milliseconds)
+    for time in (-600...600).map({ TimeSpan($0 * 30_000) }) + [hour * 30] {
+      _ = log.note(["h100": ["G"]], machine: "rack", nowMs: (turn + time))
     }
     let rows = log.earnings([SalesEntry(.lease(Charge(sale, receipt: receipt, record: record)), taxBasisPoints: 2000)])
     #expect(rows.map { "\($0.month) \($0.machine)" } == ["2027-01 rack", "2026-12 rack"])

@@ -7,7 +7,7 @@ import Testing
 
 @Suite("Taking GPUs back")
 struct GPUScheduleTests {
-  private func firm(_ start: Int64, _ end: Int64, on ids: String...) -> GPUSchedule.Booking {
+  private func firm(_ start: TimeSpan, _ end: TimeSpan, on ids: String...) -> GPUSchedule.Booking {
     GPUSchedule.Booking(
       trade: Blake2b.hash([UInt8(start), UInt8(end)]), gpuClass: "h100", gpus: 1,
       times: (Timestamp.zero + start)..<(Timestamp.zero + end), isFirm: true, ids: ids)

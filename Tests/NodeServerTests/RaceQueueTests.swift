@@ -10,7 +10,7 @@ struct RaceQueueTests {
 
   private func places(_ attempts: (buyer: Int, outcome: RaceQueue.Outcome)...) -> [Int] {
     let timed = attempts.enumerated().map { time, attempt in
-      RaceQueue.Attempt(buyer: buyers[attempt.buyer], deadline: .zero + Int64(time), outcome: attempt.outcome)
+      RaceQueue.Attempt(buyer: buyers[attempt.buyer], deadline: .zero + TimeSpan(time), outcome: attempt.outcome)
     }
     return buyers.map(RaceQueue(timed.reversed()).rivals)
   }

@@ -6,7 +6,7 @@ import Testing
   private let grid = CurveGrid(from: Slot(3), until: Slot(60), stepSlots: 4, alignedTo: Slot(1))
 
   private func curve(
-    _ book: OrderBook, _ side: Side = .offer, gpus: Int64 = 1, after time: Int64 = 0, without owners: [UInt64] = []
+    _ book: OrderBook, _ side: Side = .offer, gpus: Int64 = 1, after time: TimeSpan = 0, without owners: [UInt64] = []
   ) -> [CurvePoint] {
     book.curve(
       gpuClass: classA, side: side, on: grid, pricing: gpus, expiringAfter: at(time), without: Set(owners.map(node)))

@@ -54,8 +54,9 @@ struct FeedOrderTests {
       let feed = (0..<400 as Range<UInt64>).map { index in
         time += Int64(draw.below(2 * meanPause))
         return Order.offer(
-          owner * 1000 + index, owner: (owner * 7919) % 50, time: time, price: 1_000_000 + Int64(draw.below(3)),
-          expiry: 1 << 40)
+          owner * 1000 + index, owner: (owner * 7919) % 50, time: TimeSpan(time),
+          price: 1_000_000 + Int64(draw.below(3)),
+          expiry: TimeSpan(1 << 40))
       }
       for (index, order) in feed.enumerated() {
         book.insert(order)

@@ -1,4 +1,5 @@
 import BookChecking
+import Market
 import Testing
 
 @testable import OrderBook
@@ -13,7 +14,7 @@ struct LadderTests {
     let count = 20_000
     for number in 1...count {
       let time = isInOrderOfTime ? number : draw.below(count)
-      book.insert(.offer(UInt64(number), time: Int64(time), price: Int64(1 + draw.below(prices))))
+      book.insert(.offer(UInt64(number), time: TimeSpan(time), price: Int64(1 + draw.below(prices))))
     }
     let leaves = book.read { core in core.ladders.joined().reduce(0) { $0 + Int(core.blocks[$1].count) } }
     return Double(count) / Double(leaves * Int(Blocks.capacity))

@@ -215,15 +215,15 @@ struct MatchingTests {
     for round in 0..<3 as Range<UInt64> {
       // Later ones and then earlier ones, of both sides and of other prices.
       let time = Int64(round == 1 ? 100 : 500)
-      book.insert(.offer(1, time: time, price: price))
-      book.insert(.offer(2, time: time + 1, price: 3))
+      book.insert(.offer(1, time: TimeSpan(time), price: price))
+      book.insert(.offer(2, time: TimeSpan(time + 1), price: 3))
       book.cancel(orderID(2))
       book.cancel(orderID(1))
       #expect(book.numbers(.offer).isEmpty && book.openCount(.offer) == 0)
       book.insert(.bid(3, time: 1000, price: .max, force: .immediateOrCancel))
       #expect(book.matching(3) == nil && book.explain(orderID(3), context: anything)?.counterOrders == 0)
       book.cancel(orderID(3))
-      book.insert(.bid(4, time: time, price: price))
+      book.insert(.bid(4, time: TimeSpan(time), price: price))
       book.cancel(orderID(4))
       book.insert(.offer(5, time: 1000, price: .min, force: .immediateOrCancel))
       #expect(book.matching(5) == nil)

@@ -9,10 +9,10 @@ struct OutlandishOrderTests {
     window: SlotRange = slots(0, 10), minimumSlots: Int64 = 1, time: Int64 = 10, expiry: Int64 = 1_000_000,
     sequence: UInt64 = 1, index: UInt32 = 0
   ) -> Order {
-    let priority = OrderPriority(time: at(time), owner: node(5), sequence: sequence, index: index)
+    let priority = OrderPriority(time: at(TimeSpan(time)), owner: node(5), sequence: sequence, index: index)
     return Order(
       id: orderID(1), priority: priority,
-      body: Order.offer(1, time: 0, window: window, minimumSlots: minimumSlots, expiry: expiry).body)
+      body: Order.offer(1, time: 0, window: window, minimumSlots: minimumSlots, expiry: TimeSpan(expiry)).body)
   }
 
   private static let outlandish: [Order] = [
@@ -55,9 +55,10 @@ struct OutlandishOrderTests {
     var book = OrderBook(order)
     #expect(book.state(of: order.id)?.isOpen == true && book.numbers(.offer) == [1])
     let start = order.body.window.start.index
+    let lastTime = TimeSpan(1 << 48 - 1)
     book.insert(
-      .bid(2, time: 1 << 48 - 1, duration: 1 << 31 - 1, window: slots(0, 1 << 31 - 1), expiry: 1 << 48 - 1))
-    book.insert(.bid(3, time: 1 << 48 - 1, window: slots(start, start + 9)))
+      .bid(2, time: lastTime, duration: 1 << 31 - 1, window: slots(0, 1 << 31 - 1), expiry: lastTime))
+    book.insert(.bid(3, time: lastTime, window: slots(start, start + 9)))
     let isWhole = order.body.window.count == 1 << 31 - 1
     #expect((book.matching(2) != nil) == isWhole)
     if case .offer(let offer) = order.body, offer.minimumSlots == 1 {

@@ -5,7 +5,7 @@ import Testing
 
 @Suite("searches of purchases")
 struct PurchaseSearchTests {
-  private func whole(_ gpus: Int32, time: Int64) -> Order {
+  private func whole(_ gpus: Int32, time: TimeSpan) -> Order {
     let order = Order.bid(1, time: time, gpus: gpus, minimumGPUs: 1)
     guard case .bid(var bid) = order.body else { return order }
     bid.isWhole = true

@@ -18,7 +18,7 @@ func slots(_ start: Int64, _ end: Int64) -> SlotRange {
 }
 
 /// The moment `milliseconds` after the epoch.
-func at(_ milliseconds: Int64) -> Timestamp { Timestamp(milliseconds: milliseconds) }
+func at(_ milliseconds: TimeSpan) -> Timestamp { .zero + milliseconds }
 
 let classA = GPUClassIndex(0)
 let classB = GPUClassIndex(1)
@@ -36,16 +36,16 @@ func demanding(_ change: (inout Requirements.Demands) -> Void) -> Requirements {
 
 extension Order {
   /// The order `number`, placed at `time` by `owner`, by default an owner of its own.
-  static func make(_ number: UInt64, owner: UInt64? = nil, time: Int64, _ body: OrderBody) -> Order {
+  static func make(_ number: UInt64, owner: UInt64? = nil, time: TimeSpan, _ body: OrderBody) -> Order {
     let priority = OrderPriority(time: at(time), owner: node(owner ?? 1000 + number), sequence: number, index: 0)
     return Order(id: orderID(number), priority: priority, body: body)
   }
 
   /// An offer of 8 GPUs in slots 0 to 9 at 2.000000 unless told otherwise.
   static func offer(
-    _ number: UInt64, owner: UInt64? = nil, time: Int64, gpuClass: GPUClassIndex = classA, gpus: Int32 = 8,
+    _ number: UInt64, owner: UInt64? = nil, time: TimeSpan, gpuClass: GPUClassIndex = classA, gpus: Int32 = 8,
     window: SlotRange = slots(0, 10), price: Int64 = 2_000_000, minimumGPUs: Int32 = 1, minimumSlots: Int64 = 1,
-    attributes: Attributes = Attributes(), expiry: Int64 = 1_000_000, force: TimeInForce = .goodTillCancelled,
+    attributes: Attributes = Attributes(), expiry: TimeSpan = 1_000_000, force: TimeInForce = .goodTillCancelled,
     isPostOnly: Bool = false
   ) -> Order {
     make(
@@ -59,9 +59,9 @@ extension Order {
 
   /// A bid for 2 GPUs during 4 slots in slots 0 to 9 at 2.000000, in one piece, unless told otherwise.
   static func bid(
-    _ number: UInt64, owner: UInt64? = nil, time: Int64, gpuClasses: [GPUClassIndex] = [classA], gpus: Int32 = 2,
+    _ number: UInt64, owner: UInt64? = nil, time: TimeSpan, gpuClasses: [GPUClassIndex] = [classA], gpus: Int32 = 2,
     duration: Int64 = 4, window: SlotRange = slots(0, 10), price: Int64 = 2_000_000, minimumGPUs: Int32? = nil,
-    requirements: Requirements = Requirements(), expiry: Int64 = 1_000_000, force: TimeInForce = .goodTillCancelled,
+    requirements: Requirements = Requirements(), expiry: TimeSpan = 1_000_000, force: TimeInForce = .goodTillCancelled,
     isPostOnly: Bool = false
   ) -> Order {
     make(

@@ -247,7 +247,7 @@ struct StorageTests {
         let expiry = min(time + 1 + generator.next() % span, 1 << 48 - 1)
         let offer = Offer(
           gpuClass: GPUClassIndex(0), gpus: 1, window: slots(0, 1), price: Price(micros: 1),
-          expiry: at(Int64(expiry)))
+          expiry: at(TimeSpan(expiry)))
         let slot = records.append(.of(Order.make(1, time: 0, .offer(offer)), owner: 0))
         wheel.addSlot()
         wheel.insert(slot, expiry: expiry)

@@ -155,7 +155,7 @@ private struct Financing {
 
   /// The loan is in a statement that a stranger can verify, and the share in the earnings of both sides.
   func expectRecords(of pledge: ClaimDocument, sharedMicros: Int64) async throws {
-    let statement = try await lender.client.call(API.statementDocument, Month(of: .zero + pledge.createdMs).description)
+    let statement = try await lender.client.call(API.statementDocument, Month(of: pledge.createdMs).description)
     #expect(statement.lines.contains { $0.kind == "claim" && $0.grossMicros == -Self.loanMicros })
     #expect(try await NodeBinary.run(["verify", "-"], input: NodeJSON.text(statement)).isSuccess)
     for (node, expected) in [(lender, sharedMicros), (rental.provider, -sharedMicros)] {

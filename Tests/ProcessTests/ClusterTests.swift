@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import NodeAPI
 import NodeProcesses
 import Testing
@@ -193,7 +194,8 @@ extension ContainerTests {
         #expect(lease.reason?.hasPrefix("the provider could not deliver") == true, "\(lease)")
         guard lease.devices.first?.id.hasPrefix("gpu2") == true else { continue }
         let billedSeconds = try await rental.provider.client.call(API.lease, leaseID).reading?.gpuSeconds ?? 0
-        #expect(billedSeconds <= lease.gpus * (cutMs - lease.startMs) / 1000, "a dead machine is not billed")
+        #expect(
+          billedSeconds <= lease.gpus * (cutMs - lease.startMs).milliseconds / 1000, "a dead machine is not billed")
       }
 
       try await cluster.order("boot 2")

@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import NodeAPI
 import NodeClient
 import Testing
@@ -9,13 +10,13 @@ extension NodeProcessTests {
     .enabled(if: TerminalSession.obstacle == nil, Comment(rawValue: TerminalSession.obstacle ?? "")),
     .timeLimit(.minutes(5)))
   struct DeskTests {
-    private static let hour: Int64 = 3_600_000
+    private static let hour: TimeSpan = 3_600_000
     private static let day = 24 * hour
 
     private let seller: TestNode
     private let buyer: TestNode
     /// Midnight in UTC, two days from now.
-    private let start = (Int64(Date().timeIntervalSince1970) * 1000 / day + 2) * day
+    private let start = Timestamp.present.roundedDown(to: day) + day * 2
 
     init() throws {
       let shared = try #require(SharedMarket.current)
@@ -49,7 +50,7 @@ extension NodeProcessTests {
     }
 
     private var date: String {
-      Date(timeIntervalSince1970: Double(start / 1000)).formatted(.iso8601.year().month().day())
+      Date(start).formatted(.iso8601.year().month().day())
     }
 
     @Test("orders arrive and the window changes, while the typed line and the scrollback stay", arguments: [80, 132])

@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import NodeAPI
 import NodeProcesses
 import TestLength

@@ -6,16 +6,16 @@ import Testing
 
 @Suite("Trading next week's hours without a worker", .timeLimit(.minutes(10)))
 struct ForwardMarketTests {
-  private static let dayMs: Int64 = 86_400_000
+  private static let dayMs: TimeSpan = 86_400_000
   private static let fourDaysSeconds: Int64 = 4 * 86_400
   /// The start of next week's Monday. The epoch was a Thursday.
-  private let mondayMs = ((Int64(Date().timeIntervalSince1970) / 86_400 + 3) / 7 * 7 + 4) * dayMs
+  private let mondayMs = Timestamp.zero + ((Int64(Date().timeIntervalSince1970) / 86_400 + 3) / 7 * 7 + 4) * dayMs
 
   /// Some days of that week, counted from Monday as 0.
   private func days(_ range: Range<Int64>) -> String {
     let (start, end) = (mondayMs + range.lowerBound * Self.dayMs, mondayMs + range.upperBound * Self.dayMs)
     return
-      "from \(UTCText.format(Timestamp(milliseconds: start))) until \(UTCText.format(Timestamp(milliseconds: end)))"
+      "from \(UTCText.format(start)) until \(UTCText.format(end))"
   }
 
   private func start(_ nodes: [TestNode]) async throws {
@@ -25,7 +25,7 @@ struct ForwardMarketTests {
 
   private func node(_ name: String, in market: TestMarket) throws -> TestNode {
     let node = try market.node(name)
-    let months = Set((Int64(0)..<7).map { "\(Month(of: Timestamp(milliseconds: mondayMs + $0 * Self.dayMs)))" })
+    let months = Set((Int64(0)..<7).map { "\(Month(of: mondayMs + Self.dayMs * $0))" })
     let rates = months.sorted().map { "\($0) 0.92 EUR from ECB" }
     try node.configure(
       """

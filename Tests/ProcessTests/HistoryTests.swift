@@ -21,12 +21,12 @@ extension MeasuredNodeTests {
       let store = try EntryStore(
         path: node.file("store.sqlite"), network: genesis.networkID, node: identity.nodeID)
       let author = Identity.generate()
-      let begin = Int64(Date().timeIntervalSince1970 * 1000) - 2 * Self.entries - 60_000
+      let begin = Timestamp(Date()) - 2 * Self.entries - 60_000
       var head = Head.origin(of: genesis.networkID)
       var entries: [StoredEntry] = []
       for number in 0..<Self.entries {
         let entry = SignedEntry(
-          after: head, time: Timestamp(milliseconds: begin + 2 * number), payload: [], identity: author,
+          after: head, time: begin + 2 * number, payload: [], identity: author,
           network: genesis.networkID)
         head = entry.head
         entries.append(

@@ -48,7 +48,7 @@ private struct SellerAndCustomer {
     self.customer = customer
     self.sellerID = sellerID
     self.customerID = customerID
-    month = "\(Month(of: Timestamp(milliseconds: debt.timeMs)))"
+    month = "\(Month(of: debt.timeMs))"
   }
 
   func issue() async throws -> InvoicingResultDocument {
@@ -83,7 +83,7 @@ private struct SellerAndCustomer {
 
   /// The seller's evidence states this revenue, none of it paid, and verifies in every form.
   func expectEvidence(revenueMicros: Int64) async throws {
-    let allTime = ["start_ms": "0", "end_ms": "\(Timestamp.maximum.milliseconds)"]
+    let allTime = ["start_ms": "0", "end_ms": "\(Timestamp.maximum)"]
     var evidence = try await seller.client.call(API.evidenceDocument, query: allTime)
     #expect(evidence.summary?.stated.revenueMicros == revenueMicros && evidence.summary?.stated.paidMicros == 0)
     for format in EvidenceFormat.allCases {

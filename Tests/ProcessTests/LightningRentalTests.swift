@@ -111,7 +111,7 @@ extension ContainerTests {
       let history = try await rental.provider.client.call(API.account, rental.renter.id())
       let line = try #require(history.lines.first { $0.kind == .payment })
       #expect(line.text.contains("sat by Lightning") && line.text.hasSuffix(" invoices"))
-      let month = Month(of: .zero + line.timeMs).description
+      let month = Month(of: line.timeMs).description
       let statement = try await rental.provider.client.call(API.statementDocument, month)
       #expect(try await NodeBinary.run(["verify", "-"], input: NodeJSON.text(statement)).isSuccess)
 

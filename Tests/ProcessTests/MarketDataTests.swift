@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import NodeAPI
 import NodeClient
 import Testing
@@ -45,7 +46,7 @@ extension NodeProcessTests.TradeMade {
       #expect(known.valueMicros == nil)
       #expect(known.identities == 2)
       #expect(known.gpuSeconds == 4 * 3 * 3600)
-      #expect(known.timeMs % 60_000 == 0)
+      #expect(known.timeMs.sinceEpoch % 60_000 == 0)
       let classes = try await renter.client.call(API.network).gpuClasses.map(\.id)
       #expect(try await renter.client.call(API.currentIndex).map(\.gpuClass) == classes)
       let range = try #require(IntervalRange(spanMs: 300_000, intervalMs: 60_000))

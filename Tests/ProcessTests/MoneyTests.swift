@@ -35,7 +35,7 @@ extension TestNode {
     let page = try String(contentsOfFile: TestPython.root + "/docs/internals/protocol/RECEIPTS.md", encoding: .utf8)
     let program = page.components(separatedBy: "```python\n")[2].components(separatedBy: "```")[0]
     var sum: Int64 = 0
-    for month in Set([lease.startMs, lease.endMs - 1].map { Month(of: .zero + $0) }) {
+    for month in Set([lease.startMs, lease.endMs - 1].map { Month(of: $0) }) {
       let file = try await command("invoice", "--month", "\(month)", "--format", "json").output
       #expect(try await command("verify", "-", input: file).isSuccess)
       await #expect(throws: (any Error).self) {
@@ -155,7 +155,7 @@ extension ContainerTests {
             var record = LeaseRecord()
             record.insert(
               SignedReading(
-                Reading(trade: trade, number: 1000 + seconds, time: .zero + lease.endMs, gpuSeconds: seconds), by: key,
+                Reading(trade: trade, number: 1000 + seconds, time: lease.endMs, gpuSeconds: seconds), by: key,
                 as: .provider,
                 network: network))
             return .lease(Data(LeaseMessage(trade: trade, record: record).encoded()))
@@ -216,7 +216,7 @@ extension NodeProcessTests {
 
         let line = try #require(try await payer.client.call(API.account, payee.id()).lines.first)
         #expect(line.text.hasSuffix("10.00 USD by bank"))
-        let month = "\(Month(of: Timestamp(milliseconds: line.timeMs)))"
+        let month = "\(Month(of: line.timeMs))"
         let statement = try await payer.client.call(API.statementDocument, month)
         #expect(statement.lines.map(\.text) == [line.text] && statement.format == StatementVersion.current.rawValue)
         #expect(try statement.verify().lines == 1)

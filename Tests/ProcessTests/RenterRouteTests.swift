@@ -1,5 +1,6 @@
 import Foundation
 import Jobs
+import Market
 import NodeAPI
 import NodeClient
 import Testing
@@ -9,7 +10,7 @@ extension NodeProcessTests {
   @Suite("Jobs, templates and the ssh command over the API", .timeLimit(.minutes(5)))
   struct RenterRouteTests {
     /// Writes the folder of a job that has ended.
-    private func addJob(_ id: String, createdMs: Int64, log: String, to node: TestNode) throws {
+    private func addJob(_ id: String, createdMs: Timestamp, log: String, to node: TestNode) throws {
       var task = JobTask()
       task.run = "python train.py"
       var job = Job(id: id, task: task, createdMs: createdMs, results: node.file("results"))

@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import NodeAPI
 import NodeClient
 import NodeProcesses
@@ -54,7 +55,7 @@ struct StandingOfferTests {
       try await node.kill()
       try await node.start()
       #expect(try await !node.command("offer", "1 h100-sxm-80g at 5 for 3h").isSuccess)
-      #expect(try await node.offers(150, 500).allSatisfy { $0.startMs >= event.untilMs ?? .max })
+      #expect(try await node.offers(150, 500).allSatisfy { $0.startMs >= event.untilMs ?? .never })
       #expect(try await node.command("standing", "remove", "1").isSuccess)
       try await node.offers(500)
       #expect(try file().contains("echo 1.5"))

@@ -9,10 +9,10 @@ extension NodeProcessTests {
   @Suite("Programs that trade", .timeLimit(.minutes(10)))
   struct TradingProgramTests {
     private static let gpuClass = "h100-sxm-80g"
-    private static let hour: Int64 = 3_600_000
+    private static let hour: TimeSpan = 3_600_000
     private static let day = 24 * hour
     /// The hours that the example quotes.
-    private let start = (Timestamp.present.milliseconds / day + 2) * day
+    private let start = Timestamp.present.roundedDown(to: day) + day * 2
 
     private func order(
       _ side: OrderDocument.Side, gpus: Int64 = 1, at cents: Int64, hours: Int64 = 1, tag: String? = nil
@@ -103,8 +103,8 @@ extension NodeProcessTests {
       }
     }
 
-    @Test("random orders and amendments never take a token beyond its limits", arguments: [nil, 1500] as [Int64?])
-    func limits(periodMs: Int64?) async throws {
+    @Test("random orders and amendments never take a token beyond its limits", arguments: [nil, 1500] as [TimeSpan?])
+    func limits(periodMs: TimeSpan?) async throws {
       try await TestMarket.with { market in
         let pair = try await SharedMarket(on: market)
         let selling = TokenSellingDocument(lowestPriceMicros: 150_000, gpuSeconds: 12 * 3600)

@@ -73,7 +73,7 @@ extension ContainerTests {
       #expect(try await rental.provider.command("wallet").output.contains(hash))
 
       var statement = try await rental.provider.client.call(
-        API.statementDocument, Month(of: .zero + lines[0].timeMs).description)
+        API.statementDocument, Month(of: lines[0].timeMs).description)
       let index = try #require(statement.lines.firstIndex { $0.kind == "voucher" })
       #expect(statement.lines[index].paidMicros == -lines[0].amountMicros)
       #expect(try await NodeBinary.run(["verify", "-"], input: NodeJSON.text(statement)).isSuccess)

@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import NodeAPI
 import Testing
 
@@ -24,7 +25,7 @@ extension NodeProcessTests {
             environment: ["TZ": zone])
           let start = try NodeJSON.decode(QuoteDocument.self, from: quoted.output.utf8).startMs
           let shown = try await FinishedCommand.run(
-            "/bin/date", ["-d", "@\(start / 1000)", "+%H:%M"], environment: ["TZ": zone])
+            "/bin/date", ["-d", "@\(start.seconds)", "+%H:%M"], environment: ["TZ": zone])
           #expect(shown.output == "12:00\n", "TZ=\(zone)")
         }
       }

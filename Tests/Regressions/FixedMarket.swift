@@ -75,7 +75,8 @@ struct FixedMarket {
       var payload: [UInt8] = []
       for _ in 0..<operations { payload += codec.encode(.place(offer(&generator))) }
       let entry = SignedEntry(
-        after: head, time: Self.start + Int64(number), payload: payload, identity: author, network: genesis.networkID)
+        after: head, time: Self.start + TimeSpan(number), payload: payload, identity: author, network: genesis.networkID
+      )
       head = entry.head
       entries.append(entry)
     }
@@ -187,7 +188,7 @@ struct FixedMarket {
     let owner = Self.identity(UInt8(seed)).nodeID
     return (0..<count).map { number in
       let priority = OrderPriority(
-        time: Self.start + Int64(number), owner: owner, sequence: UInt64(number + 1), index: 0)
+        time: Self.start + TimeSpan(number), owner: owner, sequence: UInt64(number + 1), index: 0)
       return Order(id: Blake2b.hash(Array("\(seed) \(number)".utf8)), priority: priority, body: body(&generator))
     }
   }

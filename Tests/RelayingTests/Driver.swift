@@ -14,7 +14,7 @@ func relay(_ number: Int) -> NodeAddress { NodeAddress(node: node(number), addre
 
 /// The middle of January 2027.
 let start = Timestamp(milliseconds: 1_800_000_000_000)
-let hour: Int64 = 3_600_000
+let hour: TimeSpan = 3_600_000
 let day = 24 * hour
 
 /// The core passes receipts on without reading them.
@@ -46,7 +46,7 @@ struct Driver {
   }
 
   @discardableResult
-  mutating func wait(_ milliseconds: Int64) -> [RelayAction] {
+  mutating func wait(_ milliseconds: TimeSpan) -> [RelayAction] {
     now = now + milliseconds
     return handle(.timer)
   }
@@ -85,7 +85,7 @@ struct Driver {
     return handle(.requested(request, sender))
   }
 
-  func trade(_ one: Int, _ other: Int, endsIn span: Int64 = hour, _ listing: TradeFacts.Listing = .settled)
+  func trade(_ one: Int, _ other: Int, endsIn span: TimeSpan = hour, _ listing: TradeFacts.Listing = .settled)
     -> TradeFacts
   {
     TradeFacts(parties: [node(one), node(other)], end: now + span, listing: listing)
@@ -117,7 +117,7 @@ struct Driver {
     return ticket
   }
 
-  mutating func charge(_ byteCount: Int, to circuit: RequestID) -> Int64? {
+  mutating func charge(_ byteCount: Int, to circuit: RequestID) -> TimeSpan? {
     core.charge(byteCount, to: circuit, now: now)
   }
 }

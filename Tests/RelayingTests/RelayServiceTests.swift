@@ -32,8 +32,8 @@ struct RelayServiceTests {
       (20 * day, TradeFacts.Listing.settled, nil, nil), (-hour, .settled, nil, nil), (hour, .forgotten, nil, nil),
       (hour, .missing, .tradeNotLive, nil), (-3 * hour, .settled, .tradeNotLive, nil),
       (-60 * day, .missing, .tradeNotLive, nil), (-400 * day, .settled, .noTrade, .noTrade),
-    ] as [(Int64, TradeFacts.Listing, RelayRefusal?, RelayRefusal?)])
-  func admission(endsIn: Int64, listing: TradeFacts.Listing, stream: RelayRefusal?, link: RelayRefusal?) {
+    ] as [(TimeSpan, TradeFacts.Listing, RelayRefusal?, RelayRefusal?)])
+  func admission(endsIn: TimeSpan, listing: TradeFacts.Listing, stream: RelayRefusal?, link: RelayRefusal?) {
     var driver = relay()
     let facts = driver.trade(1, 2, endsIn: endsIn, listing)
     #expect(driver.call(2, from: 1, for: .stream, facts).refusal == stream)
@@ -45,8 +45,8 @@ struct RelayServiceTests {
     arguments: [
       (-3 * day, TradeFacts.Listing.forgotten, nil), (-7 * day, .forgotten, .tradeNotLive),
       (-hour, .missing, .tradeNotLive),
-    ] as [(Int64, TradeFacts.Listing, RelayRefusal?)])
-  func keptFiles(endsIn: Int64, listing: TradeFacts.Listing, refusal: RelayRefusal?) {
+    ] as [(TimeSpan, TradeFacts.Listing, RelayRefusal?)])
+  func keptFiles(endsIn: TimeSpan, listing: TradeFacts.Listing, refusal: RelayRefusal?) {
     var driver = relay()
     let facts = driver.trade(1, 2, endsIn: endsIn, listing)
     #expect(driver.call(2, from: 1, for: .lastSave, facts).refusal == refusal)

@@ -1,4 +1,5 @@
 import Jobs
+import Market
 import NodeAPI
 import Serving
 import Testing
@@ -27,7 +28,7 @@ struct ModelTests {
     var progress: DownloadProgress?
     let freeKiB: [Int64] = [900_000, 800_000, 799_000, 900_000, 800_000, 700_000]
     let times = freeKiB.enumerated().map { time, free in
-      progress = DownloadProgress(freeKiB: free, now: Int64(time), after: progress)
+      progress = DownloadProgress(freeKiB: free, now: Timestamp(milliseconds: Int64(time)), after: progress)
       return progress?.timeMs
     }
     #expect(times == [0, 1, 1, 1, 1, 5])

@@ -1,11 +1,12 @@
 import Jobs
+import Market
 import NodeAPI
 import Serving
 import Testing
 
 @Suite("What replicas cost")
 struct ReplicaMoneyTests {
-  private static let hourMs: Int64 = 3_600_000
+  private static let hourMs: TimeSpan = 3_600_000
   private static let hourlyMicros: Int64 = 1_000_000
 
   private func replica(at provider: String, hours: Int64 = 1, walletMicros: Int64? = nil) -> Job {
@@ -14,7 +15,7 @@ struct ReplicaMoneyTests {
     machine.leases = (0..<hours).map { hour in
       var lease = LeaseDocument(
         id: "\(hour)", host: "lease", role: .renter, counterparty: provider, state: .ready, gpuClass: "h100", gpus: 1,
-        startMs: hour * Self.hourMs, endMs: (hour + 1) * Self.hourMs, priceMicros: Self.hourlyMicros,
+        startMs: .zero + hour * Self.hourMs, endMs: .zero + (hour + 1) * Self.hourMs, priceMicros: Self.hourlyMicros,
         totalMicros: Self.hourlyMicros, currency: "USD")
       lease.costMicros = 0
       return lease
@@ -41,7 +42,7 @@ struct ReplicaMoneyTests {
       var job = replica(at: "a")
       job.replica = ReplicaRole(service: "chat", version: 1, port: 80)
       job.state = .paused
-      job.leaveMachine(because: "its lease is over", blaming: blame, now: Self.hourMs)
+      job.leaveMachine(because: "its lease is over", blaming: blame, now: .zero + Self.hourMs)
       #expect(job.state == expected)
     }
   }

@@ -13,7 +13,7 @@ private struct ServiceStage {
   var canListen = true
   /// After so many more effects, the runner is killed and another starts.
   var effectsUntilCrash: Int?
-  private(set) var time: Int64 = 0
+  private(set) var time: Timestamp = 0
   private(set) var stored = ServiceState()
   private(set) var launched: [Job] = []
   private(set) var routes: [ReplicaRoute] = []
@@ -49,12 +49,12 @@ private struct ServiceStage {
     var events: [ServiceEvent] = [.tick]
     while !events.isEmpty {
       var effects: [ServiceEffect] = []
-      core.handle(events.removeFirst(), now: .init(milliseconds: time), into: &effects)
+      core.handle(events.removeFirst(), now: .init(time), into: &effects)
       for effect in effects {
         if let result = perform(effect) { events.append(result) }
         effectsUntilCrash = effectsUntilCrash.map { $0 - 1 }
         guard effectsUntilCrash == 0 else { continue }
-        core = ServiceCore(service, state: stored, now: .init(milliseconds: time))
+        core = ServiceCore(service, state: stored, now: .init(time))
         return
       }
     }
@@ -167,13 +167,13 @@ struct ServiceCoreTests {
   func outdated() {
     var stage = running()
     stage.run(seconds: 120)
-    #expect(stage.stored.isCurrent(runnerStart: .zero, now: .init(milliseconds: stage.time)))
+    #expect(stage.stored.isCurrent(runnerStart: .zero, now: .init(stage.time)))
     #expect(
       !stage.stored.isCurrent(
-        runnerStart: .init(milliseconds: stage.time + 1), now: .init(milliseconds: stage.time + 1)))
+        runnerStart: .init(stage.time + 1), now: .init(stage.time + 1)))
     stage.isDiskFull = true
     stage.run(seconds: 46)
-    #expect(!stage.stored.isCurrent(runnerStart: .zero, now: .init(milliseconds: stage.time)))
+    #expect(!stage.stored.isCurrent(runnerStart: .zero, now: .init(stage.time)))
   }
 
   @Test("a service that cannot listen buys nothing, says why, and gives up after ten minutes")

@@ -1,4 +1,5 @@
 import Jobs
+import Market
 import Serving
 
 /// A fleet with jobs and a budget that follow the rules of the real ones, in virtual time.
@@ -7,26 +8,26 @@ struct SimulatedService {
 
   struct Machine {
     let version: Int
-    let startMs: Int64
-    var endMs: Int64
+    let startMs: Timestamp
+    var endMs: Timestamp
     var canExtend = true
     var isPaused = false
     var isDismissed = false
-    var frozenMs: Int64?
+    var frozenMs: Timestamp?
     var openRequests = 0
   }
 
-  static let minute: Int64 = 60_000
+  static let minute: TimeSpan = 60_000
   static let day = 1440 * minute
-  static let tickMs: Int64 = 5000
+  static let tickMs: TimeSpan = 5000
   private static let stepMs = 30 * minute
   private static let hourlyMicros: Int64 = 2_000_000
   private static let stepMicros = hourlyMicros / 2
   private static let loadingMs = 2 * minute
 
   private(set) var fleet = Fleet()
-  private(set) var time: Int64 = 0
-  private(set) var purchases: [Int64] = []
+  private(set) var time: Timestamp = 0
+  private(set) var purchases: [Timestamp] = []
   private(set) var launchCount = 0
   var machines: [String: Machine] = [:]
   var rate = 0.0
@@ -85,7 +86,7 @@ struct SimulatedService {
     time += Self.tickMs
     var observations: [String: Replica.Observation] = [:]
     for replica in fleet.replicas { observations[replica.job] = observe(replica) }
-    var situation = Fleet.Situation(leftMicros: leftMicros, timeMs: .init(milliseconds: time))
+    var situation = Fleet.Situation(leftMicros: leftMicros, timeMs: .init(time))
     situation.observations = observations
     situation.rate = rate
     situation.isInUse = rate > 0

@@ -1,3 +1,4 @@
+import Market
 import ServiceProxy
 import Testing
 
@@ -25,7 +26,8 @@ struct SleepTests {
     service.rate = 0
     service.run(minutes: 3)
     #expect(service.ready.count == 1 && service.launchCount == 2)
-    #expect(service.fleet.dormancy?.lastWakeUpMs == 2 * SimulatedService.minute + SimulatedService.tickMs)
+    let expected: TimeSpan = SimulatedService.minute * 2 + SimulatedService.tickMs
+    #expect(service.fleet.dormancy?.lastWakeUpMs == expected)
     service.run(minutes: 16)
     #expect(service.machines.isEmpty)
   }

@@ -7,7 +7,7 @@ let provider = Identity(seed: [UInt8](repeating: 1, count: 32))
 let buyer = Identity(seed: [UInt8](repeating: 2, count: 32))
 
 /// The moment `milliseconds` after the epoch.
-func at(_ milliseconds: Int64) -> Timestamp { Timestamp(milliseconds: milliseconds) }
+func at(_ milliseconds: TimeSpan) -> Timestamp { .zero + milliseconds }
 
 /// Terms of 4 GPUs for a minute at 2 dollars, with the buyer as taker, and then changed.
 func makeTerms(_ change: (inout Terms) -> Void = { _ in }) -> Terms {

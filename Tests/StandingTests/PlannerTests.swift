@@ -112,7 +112,7 @@ struct PlannerTests {
     seller.situation.shedUntil = seller.time + .hour
     #expect(seller.book() == ["6 at 0.25 1-23"])
     #expect(
-      [0, 1, 6, 22, 23].map { seller.situation.idleGPUs(at: seller.time + $0 * Int64.hour)[Seller.h100] } == [
+      [0, 1, 6, 22, 23].map { seller.situation.idleGPUs(at: seller.time + $0 * TimeSpan.hour)[Seller.h100] } == [
         0, 6, 0, 6, 0,
       ])
     #expect(

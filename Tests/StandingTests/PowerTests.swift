@@ -12,12 +12,12 @@ struct PowerTests {
   func tariff() throws {
     var tariff = try #require(Tariff("0.30"))
     tariff.curve = PriceCurve(steps: [
-      .init(times: Seller.monday..<Seller.monday + Int64.hour, micros: 120_500),
-      .init(times: Seller.monday + Int64.hour..<Seller.monday + 2 * Int64.hour, micros: -2000),
+      .init(times: Seller.monday..<Seller.monday + TimeSpan.hour, micros: 120_500),
+      .init(times: Seller.monday + TimeSpan.hour..<Seller.monday + 2 * TimeSpan.hour, micros: -2000),
     ])
     tariff.curveFactor = 2_000_000
     tariff.surchargeMicros = 1000
-    let prices = [0, 119, 120].map { tariff.price(at: Seller.monday + $0 * Int64.minute, calendar: .utc) }
+    let prices = [0, 119, 120].map { tariff.price(at: Seller.monday + $0 * TimeSpan.minute, calendar: .utc) }
     #expect(prices == [242_000, -3000, 300_000])
   }
 

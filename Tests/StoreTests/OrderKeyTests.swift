@@ -1,11 +1,12 @@
 import GRDB
+import Market
 import NodeCrypto
 import Store
 import Testing
 
 @Suite("keys of orders")
 struct OrderKeyTests {
-  private func key(_ number: UInt64, time: Int64 = 0) -> StoredKey {
+  private func key(_ number: UInt64, time: Timestamp = 0) -> StoredKey {
     StoredKey(
       key: Digest(word0: number, word1: 0, word2: 0, word3: 0),
       request: Digest(word0: number, word1: 1, word2: 0, word3: 0),
@@ -53,11 +54,11 @@ struct OrderKeyTests {
       let first = try EntryStore(in: directory)
       for number: UInt64 in 1...3 { try first.setRequest(begun, under: key(number).key, time: 0) }
       try first.setRequest(answered, under: key(2).key, time: 1)
-      try first.setRequest(nil, under: key(3).key, time: EntryStore.keyMilliseconds)
+      try first.setRequest(nil, under: key(3).key, time: .zero + EntryStore.keyMilliseconds)
       try first.close()
       let store = try EntryStore(in: directory)
       #expect(try (1...3).map { try store.request(under: key($0).key) } == [begun, answered, nil])
-      try store.setRequest(nil, under: key(3).key, time: EntryStore.keyMilliseconds + 1)
+      try store.setRequest(nil, under: key(3).key, time: .zero + EntryStore.keyMilliseconds + 1)
       #expect(try (1...2).map { try store.request(under: key($0).key) } == [nil, answered])
     }
   }

@@ -50,6 +50,7 @@ enum StyleRules {
   /// The files of pure targets that touch the operating system.
   static let impureFiles: Set<String> = [
     "Sources/Crypto/IdentityFile+Disk.swift", "Sources/Crypto/ProcessHardening.swift",
+    "Sources/Trading/Market/Timestamp+Date.swift",
   ]
 
   /// Imports of `path` that the manifest does not allow.

@@ -52,9 +52,9 @@ import Testing
   func demand(seed: UInt64) throws {
     let machines = Listings.machines(forProviders: 5, among: data.offers)
     var demand = Demand(jobs: Array(data.jobs.suffix(200)), genesis: genesis, seed: seed)
-    var nowMs: Int64 = 0
-    var purchases: [(bid: OrderRequest, endMs: Int64)] = []
-    var lastRestingMs: Int64 = 0
+    var nowMs: Timestamp = 0
+    var purchases: [(bid: OrderRequest, endMs: Timestamp)] = []
+    var lastRestingMs: Timestamp = 0
     for _ in 0..<600 {
       let (bid, pauseMs) = demand.next(among: machines, nowMs: nowMs)
       defer { nowMs += pauseMs }

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Testing
 
@@ -5,7 +6,7 @@ import Testing
 
 @Suite("what a torture calls wrong")
 struct JudgementTests {
-  private static let slot: Int64 = 10_000
+  private static let slot: TimeSpan = 10_000
 
   private func order(
     _ id: String, side: OrderDocument.Side, state: OrderDocument.State = .open, gpus: Int64 = 8, left: Int64 = 8

@@ -11,7 +11,7 @@ struct ClusterCoreTests {
   private static let (a, b) = (MachineName("a"), MachineName("b"))
 
   private var core = ClusterCore(settings)
-  private var now: Int64 = 1_000_000
+  private var now: Timestamp = 1_000_000
 
   init() {
     for name in [Self.a, Self.b] {

@@ -1,3 +1,4 @@
+import Market
 import Testing
 import WorkerProtocol
 
@@ -19,11 +20,11 @@ struct LeaseMetersTests {
     let samples = ["GPU": GPUSample(source: "nvml", loadPercent: 80, watts: 300, usedMiB: 7)]
     let starting = entry("a", .starting(notBefore: nil))
     for (now, entry) in [(0, starting), (1000, entry("a")), (11_000, starting), (100_700, entry("b", after: "a"))] {
-      _ = meters.advance([entry], samples: samples, now: Int64(now))
+      _ = meters.advance([entry], samples: samples, now: Timestamp(milliseconds: Int64(now)))
     }
     let meter = try #require(meters.meters["a"])
     #expect(
-      [meter.sinceMs, meter.untilMs, meter.millijoules, meter.loadSum / meter.samples] == [
+      [meter.sinceMs.milliseconds, meter.untilMs.milliseconds, meter.millijoules, meter.loadSum / meter.samples] == [
         1000, 100_000, 3_000_000, 80,
       ])
     #expect(meters.meters["b"]?.sinceMs == 100_000)

@@ -1,3 +1,4 @@
+import Market
 import Testing
 import WorkerProtocol
 
@@ -19,7 +20,7 @@ struct MachineHealthTests {
     var machine = TestMachine()
     _ = machine.observe()
     #expect(machine.status?.condition == .testing)
-    for wait in [MachineHealth.firstRetry, MachineHealth.firstRetry * 2] {
+    for wait in [MachineHealth.retries.first, MachineHealth.retries.first * 2] {
       #expect(machine.check == .trial(gpus: Self.all))
       try machine.finishCheck([Self.failure])
       #expect(machine.status?.condition == Self.broken)
@@ -38,7 +39,7 @@ struct MachineHealthTests {
     #expect(machine.check == .trial(gpus: Self.all) && machine.status?.condition == .ready)
     try machine.finishCheck([.sparedGPUs])
     #expect(machine.check == nil)
-    _ = machine(.timer, after: MachineHealth.longestRetry)
+    _ = machine(.timer, after: MachineHealth.retries.longest)
     #expect(machine.check == .trial(gpus: Self.all))
     try machine.finishCheck()
     #expect(machine.check == nil)
@@ -121,7 +122,7 @@ struct MachineHealthTests {
     _ = machine.observe()
     try machine.finishCheck([Self.failure])
     _ = machine.observe(TestMachine.gpus.map { ObservedGPU(document: $0, use: "a game") })
-    _ = machine(.timer, after: MachineHealth.longestRetry)
+    _ = machine(.timer, after: MachineHealth.retries.longest)
     #expect(machine.check == .trial(gpus: []))
     try machine.finishCheck()
     #expect(machine.status?.condition == Self.broken)
@@ -162,7 +163,7 @@ struct MachineHealthTests {
     let drained = OwnerWishes(drainReason: "fans")
     #expect(machine(.owner(drained)) == [.announce(.draining, to: "aaaaaaaa")])
     #expect(machine.status?.condition == .drained(reason: "fans"))
-    #expect(machine(.owner(resumes ? OwnerWishes() : drained), after: DrainNotice.milliseconds - 1).isEmpty)
+    #expect(machine(.owner(resumes ? OwnerWishes() : drained), after: DrainNotice.duration - 1).isEmpty)
     #expect(machine(.timer).isEmpty)
     #expect(machine(.timer, after: 1) == [.wipe("aaaaaaaa")])
   }

@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import Testing
 import WorkerProtocol
 

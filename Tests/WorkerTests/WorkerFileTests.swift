@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import Market
 import Programs
 import Synchronization
 import Testing

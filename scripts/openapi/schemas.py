@@ -15,6 +15,8 @@ PRIMITIVES: dict[str, Schema] = {
     "Bool": {"type": "boolean"},
     "Double": {"type": "number"},
     "String": {"type": "string"},
+    "TimeSpan": INTEGER,
+    "Timestamp": INTEGER,
     **{f"{sign}Int{bits}": INTEGER for sign in ("", "U") for bits in ("", "16", "32", "64")},
 }
 

@@ -8,7 +8,7 @@ import PlayedMembers
 /// `p2pnode rent --yes` for one GPU and one hour.
 struct RentRun: Sendable {
   /// A lease that starts later than this is a booking.
-  private static let latestStartMs: Int64 = 3 * Milliseconds.minute
+  private static let latestStartMs: TimeSpan = 3 * Milliseconds.minute
 
   private let words: [String]
   private let client: NodeClient
@@ -35,7 +35,7 @@ struct RentRun: Sendable {
     return try await client.wait(on: [.leases]) { () -> Bool? in
       let lease = try await client.call(API.lease, name)
       if lease.state == .ready { return true }
-      return abs(lease.startMs - Timestamp.present.milliseconds) > Self.latestStartMs ? false : nil
+      return abs(lease.startMs - Timestamp.present) > Self.latestStartMs ? false : nil
     }
   }
 }

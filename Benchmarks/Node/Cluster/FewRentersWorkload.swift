@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// A large cluster that a few whole nodes rent, so that an earlier version can be measured in the same way.

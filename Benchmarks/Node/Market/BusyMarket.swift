@@ -35,7 +35,7 @@ struct BusyMarket {
   let genesis: Genesis
   private(set) var providers: [PlayedFeed]
   private var renters: [PlayedFeed]
-  private let meanGapMilliseconds: Int64
+  private let meanGapMilliseconds: TimeSpan
   private var due = Heap<Due>()
   private var firstOffers: [News] = []
   private var generator: SplitMix64
@@ -48,7 +48,7 @@ struct BusyMarket {
     renters = (0..<max(1, scale.leases)).map { _ in PlayedFeed(genesis: genesis, using: &generator) }
     meanGapMilliseconds = Milliseconds.day / Int64(max(1, scale.trades))
     for number in providers.indices {
-      let phase = Int64.random(in: 1..<Milliseconds.day, using: &generator)
+      let phase = TimeSpan.random(in: 1...Milliseconds.day - 1, using: &generator)
       due.insert(Due(time: start + phase, step: .renew(provider: number)))
     }
     self.generator = generator
@@ -62,7 +62,7 @@ struct BusyMarket {
   /// Has the providers send heartbeats from `time` on. Until then, nobody listens.
   mutating func startHeartbeats(at time: Timestamp) {
     for number in providers.indices {
-      let phase = Int64.random(in: 0..<genesis.liveness.intervalMilliseconds, using: &generator)
+      let phase = TimeSpan.random(in: 0...genesis.liveness.intervalMilliseconds - 1, using: &generator)
       due.insert(Due(time: time + phase, step: .beat(provider: number)))
     }
   }
@@ -96,7 +96,7 @@ struct BusyMarket {
   }
 
   private mutating func trade(at time: Timestamp) -> [News] {
-    due.insert(Due(time: time + Int64.random(in: 1..<2 * meanGapMilliseconds, using: &generator), step: .trade))
+    due.insert(Due(time: time + TimeSpan.random(in: 1...meanGapMilliseconds * 2 - 1, using: &generator), step: .trade))
     let provider = Int.random(in: providers.indices, using: &generator)
     let renter = Int.random(in: renters.indices, using: &generator)
     guard let listing = providers[provider].listing else { preconditionFailure("a provider has no offer") }

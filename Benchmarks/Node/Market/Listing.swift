@@ -7,7 +7,7 @@ struct Listing: Sendable {
   /// The class of all offers. One class is the hardest case for a plan.
   static let gpuClass = Laboratory.gpuClass
   /// How long a member takes to answer another.
-  static let answerMilliseconds: Int64 = 100
+  static let answerMilliseconds: TimeSpan = 100
 
   let seller: Identity
   let offer: OrderID

@@ -45,7 +45,7 @@ struct MarketHistory: Sendable {
       PlayedFeed(genesis: genesis, using: &generator)
     }
     var seller = PlayedFeed(genesis: genesis, using: &generator)
-    var time = now - Int64.random(in: Self.ages, using: &generator)
+    var time = now - TimeSpan.random(in: Self.ages, using: &generator)
     let offer = Listing.offer(
       gpus: Self.offeredGPUs, price: Self.price, from: time, days: Self.offerDays, genesis: genesis)
     seller.place(offer, at: time)

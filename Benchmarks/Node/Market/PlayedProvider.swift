@@ -44,8 +44,8 @@ struct PlayedProvider: Sendable {
   /// What a node holds of the feed at `now`: everything from the last but one checkpoint on.
   func excerpt(at now: Timestamp, leases: Int, using generator: inout SplitMix64) throws -> Excerpt {
     let cycle = Double(FeedRhythm.entriesPerCheckpoint) * Double(FeedRhythm.entryIntervalMilliseconds)
-    let start = now - Int64(cycle * (1 + phase))
-    let times = (0..<leases).map { _ in now - Int64.random(in: Self.leaseAges, using: &generator) }.sorted()
+    let start = now - TimeSpan(Int64(cycle * (1 + phase)))
+    let times = (0..<leases).map { _ in now - TimeSpan.random(in: Self.leaseAges, using: &generator) }.sorted()
     var renters: [[SignedEntry]] = []
     func rent(from listing: Listing, at time: Timestamp, using generator: inout SplitMix64) -> PlayedSale {
       var renter = PlayedFeed(genesis: genesis, using: &generator)

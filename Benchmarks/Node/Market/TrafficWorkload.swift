@@ -12,10 +12,10 @@ import Wire
 final class TrafficWorkload: Observer {
   /// What a frame adds to a message.
   private static let frameBytes = 18
-  private static let formingMilliseconds: Int64 = 30_000
-  private static let stepMilliseconds: Int64 = 100
+  private static let formingMilliseconds: TimeSpan = 30_000
+  private static let stepMilliseconds: TimeSpan = 100
   /// The default of `rest_after`.
-  private static let awakeMilliseconds: Int64 = 5 * Milliseconds.minute
+  private static let awakeMilliseconds: TimeSpan = 5 * Milliseconds.minute
   private static let wakesPerDay: Double = 2.0 / 7
 
   private let scale: MarketScale
@@ -168,7 +168,7 @@ final class TrafficWorkload: Observer {
     return feeds.sorted { $0.key < $1.key }.flatMap(\.value.kept)
   }
 
-  private func play(for span: Int64) {
+  private func play(for span: TimeSpan) {
     let end = network.time + span
     while network.time < end {
       for news in market.advance(to: network.time) { gateway?.publish(news) }

@@ -18,7 +18,7 @@ struct SpeedStandIn {
 
   /// Time and memory are both divided by this. That favours a cheat, since the allowances stay the same.
   private static let scale: Int64 = 5
-  private static let phaseMs: Int64 = SpeedWork.phaseMilliseconds / scale
+  private static let phaseMs: TimeSpan = SpeedWork.phaseMilliseconds / scale
 
   private let habit: Habit
   private let promised: MachineSpeed
@@ -53,7 +53,7 @@ struct SpeedStandIn {
       while let request = attempt.request {
         let start = Stopwatch.now()
         let answer = try answer(request)
-        attempt.receive(.answer(answer), afterMs: Int64((Stopwatch.now() - start) / 1_000_000), stalledMs: 0)
+        attempt.receive(.answer(answer), afterMs: TimeSpan((Stopwatch.now() - start) / 1_000_000), stalledMs: 0)
       }
       attempts.append(attempt)
     }

@@ -1,15 +1,16 @@
 import Foundation
+import Market
 import NodeAPI
 import NodeClient
 
 /// A provider with a ``StandInWorker`` and its main renter, which have traded for twelve months.
 final class BusyYear {
   private static let months: Int = 12
-  private static let hourMs: Int64 = 3_600_000
-  private static let dayMs: Int64 = 24 * hourMs
-  private static let monthMs: Int64 = 30 * dayMs
+  private static let hourMs: TimeSpan = 3_600_000
+  private static let dayMs: TimeSpan = 24 * hourMs
+  private static let monthMs: TimeSpan = 30 * dayMs
   /// A booking that is ended leaves a charge only if it was held for a while.
-  private static let heldMs: Int64 = hourMs
+  private static let heldMs: TimeSpan = hourMs
   private static let simultaneousRequests: Int = 32
   private static let simultaneousCustomers: Int = 10
   /// So many open orders share an hour.
@@ -25,7 +26,7 @@ final class BusyYear {
   private let laboratory: Laboratory
   private var address: String = ""
   /// By how much the nodes' clocks are ahead.
-  private var clockOffsetMs: Int64 = 0
+  private var clockOffsetMs: TimeSpan = 0
 
   init(_ size: YearSize, in laboratory: Laboratory) async throws {
     self.laboratory = laboratory
@@ -100,8 +101,8 @@ final class BusyYear {
 
   private func order(_ order: OrderRequest, inDays days: Int64, hours: Int64 = 0) -> OrderRequest {
     var order = order
-    let startMs = Int64(Date().timeIntervalSince1970 * 1000) + clockOffsetMs + days * Self.dayMs + hours * Self.hourMs
-    order.startMs = startMs - startMs % Self.hourMs
+    let startMs = Timestamp(Date()) + clockOffsetMs + days * Self.dayMs + hours * Self.hourMs
+    order.startMs = startMs.roundedDown(to: Self.hourMs)
     order.endMs = order.withinMs.map { startMs + $0 }
     order.withinMs = nil
     return order

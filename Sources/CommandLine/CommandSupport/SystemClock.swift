@@ -3,5 +3,5 @@ import Running
 
 /// The clock of the computer on which a command runs.
 package enum SystemClock {
-  package static var now: Timestamp { Timestamp(milliseconds: ComputerTime.now.assumedNodeMs) }
+  package static var now: Timestamp { ComputerTime.now.assumedNodeMs }
 }

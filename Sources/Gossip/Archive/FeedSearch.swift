@@ -34,7 +34,7 @@ struct FeedSearch: Sendable {
 
   /// The peers of whose feeds more has been found. The caller tells them where their feeds end.
   mutating func takeFound(
-    peers: PeerTable, feeds: Feeds, antiEntropy: AntiEntropy, timeoutMilliseconds: Int64, now: Timestamp
+    peers: PeerTable, feeds: Feeds, antiEntropy: AntiEntropy, timeoutMilliseconds: TimeSpan, now: Timestamp
   ) -> [Peer] {
     var found: [Peer] = []
     for connection in toldHeads.keys.sorted() {

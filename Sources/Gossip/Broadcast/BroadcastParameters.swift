@@ -1,22 +1,24 @@
+import Market
+
 /// The numbers that steer the broadcast of entries: part of ``GossipParameters``.
 public struct BroadcastParameters: Hashable, Sendable {
   /// How long announcements are collected before they leave in one message.
-  public var flushMilliseconds: Int64 = 10
+  public var flushMilliseconds: TimeSpan = 10
   /// How long reports of duplicates wait for a message to leave with.
-  public var reportMilliseconds: Int64 = 250
+  public var reportMilliseconds: TimeSpan = 250
   /// How long an announced entry is waited for before it is asked for: the eager push is usually on its way.
-  public var firstGraftMilliseconds: Int64 = 30
+  public var firstGraftMilliseconds: TimeSpan = 30
   /// How long one peer is given before the next that announced the entry is asked.
-  public var nextGraftMilliseconds: Int64 = 200
+  public var nextGraftMilliseconds: TimeSpan = 200
   /// After how long an entry that was asked for and did not come is a broken promise.
-  public var promiseMilliseconds: Int64 = 3000
+  public var promiseMilliseconds: TimeSpan = 3000
   /// A neighbour is audited when others have brought this many entries since it last brought one.
   public var auditEntries = 256
   /// A neighbour is silent when others have brought this many entries since it last pushed or announced any, and at
   /// least ``silentMilliseconds`` have passed.
   public var silentEntries = 128
   /// See ``silentEntries``.
-  public var silentMilliseconds: Int64 = 10_000
+  public var silentMilliseconds: TimeSpan = 10_000
   /// Sends over which a cell is judged. Entries are few, so with more a new link would carry duplicates for much of its life.
   public var window: UInt16 = 4
   /// A cell turns lazy when at least this percentage of its sends were duplicates.

@@ -82,7 +82,7 @@ extension GossipParameters {
   /// The limits on bulletins.
   public enum Bulletins {
     /// A profile or an unknown bulletin that its author has not renewed for this long is dropped, in milliseconds.
-    public static let profileLifetimeMilliseconds: Int64 = 30 * 86_400_000
+    public static let profileLifetimeMilliseconds: TimeSpan = 30 * 86_400_000
     /// The proofs of broken leases that are kept for one provider.
     public static let maximumBrokenLeases = 64
     /// The bulletins of unknown kinds that are kept of one author.
@@ -106,15 +106,15 @@ extension GossipParameters {
     /// The further peers that are remembered as holders of a requested bulletin.
     static let maximumHolders = 16
     /// How long new names are collected before they are announced, in milliseconds.
-    static let announceMilliseconds: Int64 = 100
+    static let announceMilliseconds: TimeSpan = 100
     /// How long an answer may take before other holders are asked, in milliseconds.
-    static let answerMilliseconds: Int64 = 5000
+    static let answerMilliseconds: TimeSpan = 5000
     /// How often the bulletins are compared with those of each neighbour, in milliseconds.
-    public static let compareMilliseconds: Int64 = 60_000
+    public static let compareMilliseconds: TimeSpan = 60_000
     /// How long a node keeps looking for a profile that its owner has asked for, in milliseconds.
-    static let searchMilliseconds: Int64 = 30_000
+    static let searchMilliseconds: TimeSpan = 30_000
     /// How long comparisons with a peer pause for each bulletin about a node whose feed is not held, in milliseconds.
-    static let pauseMillisecondsPerUnwanted: Int64 = 1000
+    static let pauseMillisecondsPerUnwanted: TimeSpan = 1000
     /// The profiles that are looked for at a time.
     static let maximumSearches = 16
   }

@@ -26,7 +26,7 @@ public struct BulletinBoard: Sendable {
   private var profileRates: [NodeID: TokenBucket] = [:]
   private var heartbeatRates: [NodeID: TokenBucket] = [:]
   private let heartbeatRate: TokenRate
-  private let heartbeatLifetimeMilliseconds: Int64
+  private let heartbeatLifetimeMilliseconds: TimeSpan
   private let maximumBytes: Int
 
   init(limits: GenesisLimits, maximumBytes: Int = GossipParameters.Bulletins.maximumBoardBytes) {

@@ -48,7 +48,7 @@ struct BulletinExchange: Sendable {
   private let limits: GenesisLimits
   private let liveness: Liveness
   /// How long the announcement of a routine heartbeat may wait.
-  private let batchMilliseconds: Int64
+  private let batchMilliseconds: TimeSpan
   private(set) var board: BulletinBoard
   private(set) var parked = ParkedBulletins()
   /// By connection, for the peers that have announced the feature.
@@ -61,7 +61,7 @@ struct BulletinExchange: Sendable {
   private var nextAnnouncement: Timestamp?
   private var nextComparison: Timestamp
 
-  init(limits: GenesisLimits, batchMilliseconds: Int64, now: Timestamp) {
+  init(limits: GenesisLimits, batchMilliseconds: TimeSpan, now: Timestamp) {
     self.limits = limits
     self.batchMilliseconds = batchMilliseconds
     liveness = Liveness(limits: limits)

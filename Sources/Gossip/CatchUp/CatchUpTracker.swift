@@ -61,10 +61,10 @@ struct CatchUpTracker: Sendable {
     var hasFeeds: Bool { isCompared && targets.isEmpty }
   }
 
-  static let checkMilliseconds: Int64 = 10_000
-  static let longestWaitMilliseconds: Int64 = 120_000
+  static let checkMilliseconds: TimeSpan = 10_000
+  static let longestWaitMilliseconds: TimeSpan = 120_000
   /// How long dials are waited for when only one peer has answered.
-  private static let secondOpinionMilliseconds: Int64 = 1000
+  private static let secondOpinionMilliseconds: TimeSpan = 1000
   /// A peer that brings fewer entries between two checks is not waited for, if another round is complete.
   private static let slowestEntries = 100
   /// A round ends after this many checks in which no peer has brought anything.
@@ -72,7 +72,7 @@ struct CatchUpTracker: Sendable {
   /// A round with losses is repeated once, and then as long as each repetition times out or brings this many feeds.
   private static let worthwhileFeeds = 1000
   /// With a gap this long, most heads differ, and asking for all of them is cheaper than comparing.
-  private static let farBehindMilliseconds: Int64 = 3_600_000
+  private static let farBehindMilliseconds: TimeSpan = 3_600_000
   /// A node that lacks more feeds than this tells its peers not to measure themselves by it.
   private static let partialFeeds = 16
 
@@ -113,7 +113,7 @@ struct CatchUpTracker: Sendable {
   }
 
   /// - Parameter gap: the milliseconds since the latest entry that this node holds.
-  mutating func add(_ connection: UInt64, isDialled: Bool, gap: Int64) {
+  mutating func add(_ connection: UInt64, isDialled: Bool, gap: TimeSpan) {
     isFarBehind = isFarBehind ?? (gap > Self.farBehindMilliseconds)
     rounds[connection] = Round(isDialled: isDialled)
   }

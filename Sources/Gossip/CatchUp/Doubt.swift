@@ -6,7 +6,7 @@ import Market
 /// The doubt ends when the node has fetched what a peer without doubts holds.
 struct Doubt: Sendable {
   /// If all nodes have crashed, none is without doubts. By this time every peer has dialled again, twice.
-  private static let longestMilliseconds: Int64 = 120_000
+  private static let longestMilliseconds: TimeSpan = 120_000
 
   /// Nil until a peer has answered.
   private(set) var deadline: Timestamp?

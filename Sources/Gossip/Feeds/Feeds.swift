@@ -39,7 +39,7 @@ public enum EntryRefusal: Error, Equatable, Sendable, CustomStringConvertible {
     switch self {
     case .origin(let previous, let expected): "a first entry's previous is \(previous); allowed: \(expected)"
     case .timeGoesBack(let time, let previous):
-      "entry time \(time.milliseconds) is before the previous entry's; allowed: \(previous.milliseconds) or later"
+      "entry time \(time) is before the previous entry's; allowed: \(previous) or later"
     case .rate(let perSecond, let burst):
       "more entries than the network allows an author: \(perSecond) a second, \(burst) at once"
     case .closed(let sequence):
@@ -71,7 +71,7 @@ struct EntryBudget: Equatable, Sendable {
   /// What is left before an entry at `now`, in thousandths of an entry.
   func left(at now: Timestamp, limits: GenesisLimits) -> Int64 {
     let capacity = limits.entryBurst * 1000
-    let elapsed = min(max(0, now - time), capacity / limits.entriesPerSecond + 1)
+    let elapsed = min(max(0, now - time), TimeSpan(capacity / limits.entriesPerSecond + 1)).milliseconds
     return min(capacity, milliTokens + elapsed * limits.entriesPerSecond)
   }
 
@@ -86,7 +86,7 @@ struct EntryBudget: Equatable, Sendable {
   /// The first moment at which there is budget for an entry.
   func nextEntry(limits: GenesisLimits) -> Timestamp {
     let missing = 1000 - milliTokens
-    return missing > 0 ? time + (missing + limits.entriesPerSecond - 1) / limits.entriesPerSecond : .zero
+    return missing > 0 ? time + TimeSpan((missing + limits.entriesPerSecond - 1) / limits.entriesPerSecond) : .zero
   }
 }
 

@@ -181,7 +181,7 @@ public enum EntryError: Error, Equatable, CustomStringConvertible {
     case .malformed(let error): "an entry: \(error)"
     case .signatureLength(let count): "a signature of \(count) bytes; allowed: 64"
     case .field(let name, let length): "an entry's \(name) of \(length) bytes; allowed: 32"
-    case .time(let value): "an entry's time \(value); allowed: at most \(Timestamp.maximum.milliseconds)"
+    case .time(let value): "an entry's time \(value); allowed: at most \(Timestamp.maximum)"
     case .sequence(let value):
       "an entry's sequence \(value); allowed: 1 to \(SignedEntry.maximumSequence)"
     }

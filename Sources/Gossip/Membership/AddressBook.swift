@@ -198,7 +198,8 @@ struct AddressBook: Sendable {
   ///
   /// - Parameter isOwn: the address turned out to be this node's.
   mutating func failed(
-    _ address: PeerAddress, isOwn: Bool, longestPause: Int64? = nil, now: Timestamp, using generator: inout SplitMix64
+    _ address: PeerAddress, isOwn: Bool, longestPause: TimeSpan? = nil, now: Timestamp,
+    using generator: inout SplitMix64
   ) {
     if isOwn {
       if own.count >= GossipParameters.Addresses.maximumOwn { own.removeFirst() }
@@ -209,9 +210,9 @@ struct AddressBook: Sendable {
     }
     guard var record = records[address] else { return }
     record.failures += 1
-    let span = GossipParameters.span(
-      dialling.firstBackoffMilliseconds, doubled: record.failures - 1,
-      atMost: longestPause ?? dialling.lastBackoffMilliseconds)
+    let span = Backoff(
+      first: dialling.firstBackoffMilliseconds, longest: longestPause ?? dialling.lastBackoffMilliseconds
+    ).pause(doubled: record.failures - 1)
     record.nextDial = now + Membership.jittered(span, using: &generator)
     records[address] = record
     if let test = tests.first(where: { $0.incumbent == address }) {

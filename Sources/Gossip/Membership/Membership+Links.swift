@@ -106,7 +106,7 @@ extension Membership {
 
   /// A peer asks for a link.
   mutating func receivedRequest(
-    _ kind: LinkKind, isUrgent: Bool, roundTripMilliseconds: Int64, from node: NodeID, now: Timestamp,
+    _ kind: LinkKind, isUrgent: Bool, roundTripMilliseconds: TimeSpan, from node: NodeID, now: Timestamp,
     into actions: inout [MembershipAction]
   ) {
     guard let contact = contacts[node] else { return }
@@ -149,7 +149,7 @@ extension Membership {
 
   /// Whether a link of this kind can be granted; ends another one for it if necessary.
   private mutating func makeRoom(
-    for kind: LinkKind, isUrgent: Bool, roundTrip: Int64?, now: Timestamp, into actions: inout [MembershipAction]
+    for kind: LinkKind, isUrgent: Bool, roundTrip: TimeSpan?, now: Timestamp, into actions: inout [MembershipAction]
   ) -> Bool {
     if hasRoomForMember { return true }
     if kind == .direct {
@@ -303,7 +303,7 @@ extension Membership {
     }
   }
 
-  func isClearlyNearer(_ roundTrip: Int64, than contact: Contact) -> Bool {
+  func isClearlyNearer(_ roundTrip: TimeSpan, than contact: Contact) -> Bool {
     guard let other = contact.roundTripMilliseconds else { return false }
     return other - roundTrip >= parameters.nearness.swapMilliseconds
       && roundTrip * 100 <= other * parameters.nearness.swapPercent

@@ -55,7 +55,7 @@ struct Membership: Sendable {
   var nextShuffle: Timestamp
   var shuffleCount = 0
   var nextProbe: Timestamp
-  var probeSpan: Int64
+  var probeSpan: TimeSpan
   var probeCount = 0
   /// Near links that were refused since the last that was granted.
   var nearRefusals = 0
@@ -81,7 +81,7 @@ struct Membership: Sendable {
     book = AddressBook(parameters, key: key)
     score = PeerScore(parameters.judging)
     let shuffle = parameters.walks.eagerShuffleMilliseconds
-    nextShuffle = now + Int64.random(in: 0...shuffle, using: &generator)
+    nextShuffle = now + TimeSpan.random(in: 0...shuffle, using: &generator)
     nextProbe = now
     probeSpan = parameters.nearness.probeMilliseconds
     self.generator = generator
@@ -289,7 +289,8 @@ struct Membership: Sendable {
   }
 
   /// A round trip to a connected node was measured.
-  mutating func measured(_ node: NodeID, milliseconds: Int64, now: Timestamp, into actions: inout [MembershipAction]) {
+  mutating func measured(_ node: NodeID, milliseconds: TimeSpan, now: Timestamp, into actions: inout [MembershipAction])
+  {
     guard let contact = contacts[node] else { return }
     let shortest = min(contact.roundTripMilliseconds ?? .max, milliseconds)
     contacts[node]?.roundTripMilliseconds = shortest
@@ -327,12 +328,12 @@ struct Membership: Sendable {
     }
   }
 
-  mutating func jittered(_ span: Int64) -> Int64 { Self.jittered(span, using: &generator) }
+  mutating func jittered(_ span: TimeSpan) -> TimeSpan { Self.jittered(span, using: &generator) }
 
   /// A random time between half and all of `span`, so that nodes that lost their connections together do not all dial
   /// at once.
-  static func jittered(_ span: Int64, using generator: inout SplitMix64) -> Int64 {
-    span / 2 + Int64.random(in: 0...(span / 2), using: &generator)
+  static func jittered(_ span: TimeSpan, using generator: inout SplitMix64) -> TimeSpan {
+    span / 2 + TimeSpan.random(in: 0...(span / 2), using: &generator)
   }
 }
 

@@ -1,3 +1,4 @@
+import Market
 import NodeCrypto
 import Wire
 
@@ -63,7 +64,7 @@ extension MembershipMessage {
     switch wire {
     case .neighbour(let message):
       guard let kind = LinkKind(rawValue: message.kind.rawValue) else { throw .linkKind(message.kind.rawValue) }
-      self = .neighbour(kind, isUrgent: message.urgent, roundTripMilliseconds: Int64(message.roundTripMs))
+      self = .neighbour(kind, isUrgent: message.urgent, roundTripMilliseconds: TimeSpan(message.roundTripMs))
     case .neighbourAnswer(let message):
       self = .neighbourAnswer(
         isAccepted: message.accepted, addresses: try NodeAddress.list(message.addresses, walks: walks))

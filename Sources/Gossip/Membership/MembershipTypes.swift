@@ -36,7 +36,7 @@ public struct NodeAddress: Hashable, Sendable {
 /// The messages of the membership. Every list is bounded by ``GossipParameters/Walks/maximumAddresses``.
 enum MembershipMessage: Hashable, Sendable {
   /// Asks for a link over this connection.
-  case neighbour(LinkKind, isUrgent: Bool, roundTripMilliseconds: Int64)
+  case neighbour(LinkKind, isUrgent: Bool, roundTripMilliseconds: TimeSpan)
   /// Answers it; with addresses of others.
   case neighbourAnswer(isAccepted: Bool, addresses: [NodeAddress])
   /// Asks to be announced to others as a newcomer.
@@ -124,7 +124,7 @@ struct Contact: Sendable {
   var unlinkedSince: Timestamp
   var linkedAt = Timestamp.zero
   /// The shortest round trip that was measured: queues only lengthen it.
-  var roundTripMilliseconds: Int64?
+  var roundTripMilliseconds: TimeSpan?
   /// When it last brought something new.
   var lastUseful: Timestamp?
   /// Whether this node asked for the link.

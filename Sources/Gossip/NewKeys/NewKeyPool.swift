@@ -192,9 +192,9 @@ extension GossipParameters {
     /// The allowance, unless the owner sets another. It holds 2,000 providers and their renters about twice.
     public static let defaultAllowanceBytes = 256 << 20
     /// How long a key has to stay in the live market to be established.
-    public static let probationMilliseconds: Int64 = 7 * 86_400_000
+    public static let probationMilliseconds: TimeSpan = 7 * 86_400_000
     /// How long what has been given up keeps counting, at most.
-    static let periodMilliseconds: Int64 = 3_600_000
+    static let periodMilliseconds: TimeSpan = 3_600_000
     /// What a key counts for by itself: its state, its place in comparisons, and the peers' claims to it.
     static let bytesPerKey = 8 << 10
     /// What an entry takes on disk besides its bytes.

@@ -7,7 +7,7 @@ enum EvictionPolicy {
   struct Candidate: Sendable {
     var node: NodeID
     var group: NetworkGroup
-    var roundTripMilliseconds: Int64?
+    var roundTripMilliseconds: TimeSpan?
     /// When it last brought an entry that was new.
     var lastUseful: Timestamp?
     var since: Timestamp

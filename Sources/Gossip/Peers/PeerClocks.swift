@@ -9,27 +9,27 @@ struct PeerClocks: Hashable, Sendable {
   /// How many peers are remembered, those heard last.
   static let maximumPeers = 16
   /// How long what a peer has told counts. By then this clock may have been set right, with no entry since that shows it.
-  static let memoryMilliseconds: Int64 = 60_000
+  static let memoryMilliseconds: TimeSpan = 60_000
   /// How long the first peer's first summary is waited for, in milliseconds. It mostly comes with the hello.
-  private static let summaryMilliseconds: Int64 = 1000
+  private static let summaryMilliseconds: TimeSpan = 1000
   /// How long an entry may have been on its way, in milliseconds.
-  private static let journeyMilliseconds: Int64 = 1000
+  private static let journeyMilliseconds: TimeSpan = 1000
   /// The longest wait for an entry that shows whether this clock is ahead, in milliseconds.
-  private static let longestDoubtMilliseconds: Int64 = 10_000
+  private static let longestDoubtMilliseconds: TimeSpan = 10_000
 
   private struct Reading: Hashable, Sendable {
     var node: NodeID
     var heardAt: Timestamp
     /// How far the time of the latest entry that the peer takes is ahead of this clock, if it is.
-    var ahead: Int64?
+    var ahead: TimeSpan?
     /// How far the peer's own latest entry was ahead of this clock when it came, in milliseconds.
-    var last: Int64?
+    var last: TimeSpan?
     var lastAt = Timestamp.zero
     /// The same of an entry at least half a tick earlier.
-    var previous: Int64?
+    var previous: TimeSpan?
 
     /// Nil while nothing is known, or a single entry, which may have been late, says that the peer's clock is behind.
-    func difference(beyond limit: Int64, now: Timestamp) -> Int64? {
+    func difference(beyond limit: TimeSpan, now: Timestamp) -> TimeSpan? {
       let last = Self.isRecent(lastAt, now: now) ? last : nil
       if let ahead, ahead > limit, Self.isRecent(heardAt, now: now) { return max(ahead, last ?? ahead) }
       guard let last else { return nil }
@@ -39,14 +39,14 @@ struct PeerClocks: Hashable, Sendable {
     }
 
     private static func isRecent(_ time: Timestamp, now: Timestamp) -> Bool {
-      (now - time).magnitude <= UInt64(memoryMilliseconds)
+      abs(now - time) <= memoryMilliseconds
     }
   }
 
-  private let skewMilliseconds: Int64
-  private let tickMilliseconds: Int64
+  private let skewMilliseconds: TimeSpan
+  private let tickMilliseconds: TimeSpan
   /// How far two clocks may be apart before it counts, in milliseconds.
-  private let limit: Int64
+  private let limit: TimeSpan
   /// The one heard last is the last.
   private var readings: [Reading] = []
   private var hasAgreed = false
@@ -63,9 +63,9 @@ struct PeerClocks: Hashable, Sendable {
 
   /// How far the peers' clocks are ahead of this one, in milliseconds, negative when they are behind; nil while that is
   /// no more than the market bears, or not known.
-  func difference(now: Timestamp) -> Int64? {
+  func difference(now: Timestamp) -> TimeSpan? {
     let median = median(withOwn: hasAgreed, now: now)
-    return median.magnitude > UInt64(limit) ? median : nil
+    return abs(median) > limit ? median : nil
   }
 
   /// Notes the time of the latest entry of a peer's own, which it has brought itself.
@@ -95,11 +95,11 @@ struct PeerClocks: Hashable, Sendable {
     doubtedUntil = nil
     // Whoever has an order writes once a tick. What others wrote before that may tell of this clock as it was before it was
     // set right.
-    for index in readings.indices where (now - readings[index].lastAt).magnitude > UInt64(3 * tickMilliseconds) {
+    for index in readings.indices where abs(now - readings[index].lastAt) > 3 * tickMilliseconds {
       (readings[index].last, readings[index].previous) = (nil, nil)
     }
     if !hasAgreed, readings.last?.difference(beyond: limit, now: now) != nil {
-      hasAgreed = median(withOwn: false, now: now).magnitude <= UInt64(limit)
+      hasAgreed = abs(median(withOwn: false, now: now)) <= limit
     }
   }
 
@@ -135,9 +135,9 @@ struct PeerClocks: Hashable, Sendable {
   }
 
   /// The median; of two in the middle the one that is nearer to this clock.
-  private func median(withOwn: Bool, now: Timestamp) -> Int64 {
+  private func median(withOwn: Bool, now: Timestamp) -> TimeSpan {
     let sorted = (readings.compactMap { $0.difference(beyond: limit, now: now) } + (withOwn ? [0] : [])).sorted()
     guard !sorted.isEmpty else { return 0 }
-    return sorted[(sorted.count - 1) / 2...sorted.count / 2].min { $0.magnitude < $1.magnitude } ?? 0
+    return sorted[(sorted.count - 1) / 2...sorted.count / 2].min { abs($0) < abs($1) } ?? 0
   }
 }

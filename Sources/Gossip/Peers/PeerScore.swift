@@ -24,7 +24,7 @@ struct PeerScore: Sendable {
   private struct Account: Sendable {
     var budget: PeerBudget
     /// Broken promises, in units of the time in which they decay.
-    var promiseMilliseconds: Int64 = 0
+    var promiseMilliseconds: TimeSpan = 0
     var promisesAt: Timestamp
     var isConnected = false
   }
@@ -96,7 +96,7 @@ struct PeerScore: Sendable {
     return total >= judging.promiseLimit * judging.promiseDecayMilliseconds
   }
 
-  private func promises(of peer: NodeID, now: Timestamp) -> Int64 {
+  private func promises(of peer: NodeID, now: Timestamp) -> TimeSpan {
     guard let account = accounts[peer] else { return 0 }
     return max(0, account.promiseMilliseconds - max(0, now - account.promisesAt))
   }
@@ -124,12 +124,12 @@ private struct Exclusions: Sendable {
     var offences: Int
   }
 
-  let first: Int64
-  let longest: Int64
+  let first: TimeSpan
+  let longest: TimeSpan
   let judging: GossipParameters.Judging
   private var exclusions: [NodeID: Exclusion] = [:]
 
-  init(first: Int64, longest: Int64, judging: GossipParameters.Judging) {
+  init(first: TimeSpan, longest: TimeSpan, judging: GossipParameters.Judging) {
     self.first = first
     self.longest = longest
     self.judging = judging
@@ -142,7 +142,7 @@ private struct Exclusions: Sendable {
     if let earlier = exclusions[node], now - earlier.until < judging.forgivenMilliseconds {
       offences = earlier.offences + 1
     }
-    let span = GossipParameters.span(first, doubled: offences - 1, atMost: longest)
+    let span = Backoff(first: first, longest: longest).pause(doubled: offences - 1)
     if exclusions[node] == nil, exclusions.count >= judging.maximumBans { forgetOne() }
     exclusions[node] = Exclusion(until: now + span, offences: offences)
   }

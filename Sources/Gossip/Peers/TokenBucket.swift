@@ -38,7 +38,7 @@ package struct TokenBucket: Sendable {
   private mutating func refill(now: Timestamp) {
     let capacity = rate.burst * 1_000_000
     guard now > time else { return }
-    let (gain, overflow) = (now - time).multipliedReportingOverflow(by: rate.perThousandSeconds)
+    let (gain, overflow) = (now - time).milliseconds.multipliedReportingOverflow(by: rate.perThousandSeconds)
     microTokens = overflow || gain >= capacity - microTokens ? capacity : microTokens + gain
     time = now
   }

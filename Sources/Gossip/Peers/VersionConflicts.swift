@@ -16,7 +16,7 @@ public struct VersionConflict: Hashable, Sendable {
 public struct VersionConflicts: Sendable {
   private static let maximumCount: Int = 64
   /// Longer than the longest pause between two attempts to connect.
-  private static let memoryMilliseconds: Int64 = 2 * 3_600_000
+  private static let memoryMilliseconds: TimeSpan = 2 * 3_600_000
 
   private var byNode: [NodeID: VersionConflict] = [:]
 

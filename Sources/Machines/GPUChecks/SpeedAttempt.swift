@@ -22,15 +22,15 @@ public struct SpeedAttempt: Sendable {
   private enum Step {
     case prepare, ping, disk, over
     case run(SpeedWork.Phase)
-    case pingAgain(lateMs: Int64)
+    case pingAgain(lateMs: TimeSpan)
   }
 
   /// A provider can delay its pings, so no more of a round trip than this counts towards a pass.
-  private static let longestAllowanceMs: Int64 = 350
+  private static let longestAllowanceMs: TimeSpan = 350
   /// What any two computers may add to a time.
-  private static let slackMs: Int64 = 30
+  private static let slackMs: TimeSpan = 30
   /// How long the disk works at the promised speed. A longer round trip would hide that, so the disk is left out then.
-  private static let diskMs: Int64 = 250
+  private static let diskMs: TimeSpan = 250
   /// Skipping a tenth of a phase misses none of so many samples once in 850 tries.
   private static let samples: Int = 64
 
@@ -46,13 +46,13 @@ public struct SpeedAttempt: Sendable {
   /// The right answers.
   private(set) var secrets: [SpeedWork.Phase: [[UInt64]]] = [:]
   private var step: Step = .prepare
-  private var roundTripMs: Int64 = 0
+  private var roundTripMs: TimeSpan = 0
 
   /// Draws the samples and computes their results.
   ///
   /// - Parameter generator: the provider learns some of its numbers, and must not be able to predict the others.
   public init(
-    promised: MachineSpeed, gpus: Int, onlyIfIdle: Bool = false, phaseMs: Int64 = SpeedWork.phaseMilliseconds,
+    promised: MachineSpeed, gpus: Int, onlyIfIdle: Bool = false, phaseMs: TimeSpan = SpeedWork.phaseMilliseconds,
     using generator: inout some RandomNumberGenerator
   ) {
     precondition(promised.isProvable)
@@ -107,13 +107,13 @@ public struct SpeedAttempt: Sendable {
   }
 
   /// Each of them is written and read.
-  private var diskMegabytes: Int64 { min(max(1, promised[.disk] * Self.diskMs / 2000), 256) }
-  private var allowanceMs: Int64 { min(roundTripMs, Self.longestAllowanceMs) + Self.slackMs }
+  private var diskMegabytes: Int64 { min(max(1, promised[.disk] * Self.diskMs.milliseconds / 2000), 256) }
+  private var allowanceMs: TimeSpan { min(roundTripMs, Self.longestAllowanceMs) + Self.slackMs }
 
   /// Takes the outcome of the request.
   ///
   /// - Parameter stalledMs: the part of the time for which the renter's own computer was too busy to listen.
-  public mutating func receive(_ reply: Reply, afterMs elapsedMs: Int64, stalledMs: Int64) {
+  public mutating func receive(_ reply: Reply, afterMs elapsedMs: TimeSpan, stalledMs: TimeSpan) {
     switch (exchange(&step, with: .over), reply) {
     case (.prepare, .answer(.done)): step = .ping
     case (.prepare, .answer(.busy)) where onlyIfIdle: isBusy = true
@@ -139,16 +139,18 @@ public struct SpeedAttempt: Sendable {
     }
   }
 
-  private func dueMs(of phase: SpeedWork.Phase) -> Int64 { work.amount(of: phase) / promised[phase.figure] / 1000 }
+  private func dueMs(of phase: SpeedWork.Phase) -> TimeSpan {
+    TimeSpan(work.amount(of: phase) / promised[phase.figure] / 1000)
+  }
 
   /// The allowance lifts a figure up to the promise and no further, so that slow pings cannot inflate evidence.
-  private func rate(of figure: MachineSpeed.Figure, amount: Int64, elapsedMs: Int64) -> Int64 {
-    let proven = amount / 1000 / elapsedMs
-    let granted = amount / 1000 / max(1, elapsedMs - allowanceMs)
+  private func rate(of figure: MachineSpeed.Figure, amount: Int64, elapsedMs: TimeSpan) -> Int64 {
+    let proven = amount / 1000 / elapsedMs.milliseconds
+    let granted = amount / 1000 / max(1, elapsedMs - allowanceMs).milliseconds
     return max(proven, min(granted, promised[figure]))
   }
 
-  private mutating func time(_ phase: SpeedWork.Phase, elapsedMs: Int64, stalledMs: Int64) {
+  private mutating func time(_ phase: SpeedWork.Phase, elapsedMs: TimeSpan, stalledMs: TimeSpan) {
     report.found[phase.figure] = rate(of: phase.figure, amount: work.amount(of: phase), elapsedMs: elapsedMs)
     let lateMs = elapsedMs - dueMs(of: phase)
     if lateMs > allowanceMs {
@@ -163,7 +165,7 @@ public struct SpeedAttempt: Sendable {
   }
 
   /// A lost packet costs about one more round trip.
-  private mutating func judge(lateMs: Int64) {
+  private mutating func judge(lateMs: TimeSpan) {
     if lateMs > 2 * roundTripMs + Self.slackMs { report.verdict = .missed }
   }
 

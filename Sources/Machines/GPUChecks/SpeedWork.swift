@@ -15,7 +15,7 @@ public struct SpeedWork: Codable, Hashable, Sendable {
   }
 
   /// How long each phase takes at the promised speed.
-  public static let phaseMilliseconds: Int64 = 1000
+  public static let phaseMilliseconds: TimeSpan = 1000
   /// OpenCL need not allow a buffer of more than a quarter of the memory.
   public static let banks: Int = 4
   /// The size of a cell.
@@ -36,13 +36,13 @@ public struct SpeedWork: Codable, Hashable, Sendable {
   public let walks: UInt64
 
   /// The work for a provable speed.
-  public init(for speed: MachineSpeed, milliseconds: Int64 = phaseMilliseconds) {
+  public init(for speed: MachineSpeed, milliseconds: TimeSpan = phaseMilliseconds) {
     func wholeGroups(_ count: Int64) -> Int64 { max(1, count / Self.groupSize) * Self.groupSize }
     let banks = Int64(Self.banks)
     bankCells = UInt32(wholeGroups(speed[.memory] * 1_000_000 / Self.cellBytes / banks))
-    let operations = speed[.compute] * 1000 * milliseconds
+    let operations = speed[.compute] * 1000 * milliseconds.milliseconds
     rounds = UInt32(operations / Self.operationsPerRound / (Int64(bankCells) * banks))
-    let readBytes = speed[.bandwidth] * 1000 * milliseconds
+    let readBytes = speed[.bandwidth] * 1000 * milliseconds.milliseconds
     walks = UInt64(wholeGroups(readBytes / Self.cellBytes / Int64(Self.readsPerWalk)))
   }
 

@@ -9,7 +9,7 @@ extension Job {
   /// How often a provider may interrupt a job before the work there has made up for the move.
   private static let mostEarlyInterruptions: Int = 3
   /// A machine can be slow only because its other leases are busy, so its provider is tried again after this long.
-  private static let slowPauseMs: Int64 = 300_000
+  private static let slowPauseMs: TimeSpan = 300_000
   private static let mostPardons: Int = 3
 
   /// The providers that have failed it, or keep interrupting it.
@@ -27,7 +27,7 @@ extension Job {
   }
 
   /// The next provider that gets another try after a missed speed test; nil if none will.
-  var nextPardon: (index: Int, provider: String, timeMs: Int64)? {
+  var nextPardon: (index: Int, provider: String, timeMs: Timestamp)? {
     guard machines.count(where: { $0.isPardoned == true }) < Self.mostPardons else { return nil }
     for (index, machine) in machines.enumerated() where machine.isPardoned != true {
       let slow = machine.members.flatMap(\.leases).first { $0.speed?.verdict == .missed }
@@ -37,7 +37,7 @@ extension Job {
   }
 
   /// Stops avoiding a provider that was only too slow, once its pause is over.
-  mutating func pardonSlowProvider(now: Int64) {
+  mutating func pardonSlowProvider(now: Timestamp) {
     guard let next = nextPardon, now >= next.timeMs else { return }
     machines[next.index].isPardoned = true
   }

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Purchasing
 
@@ -7,30 +8,30 @@ import Purchasing
 /// even if it is not used, a long job first runs for a trial period on a single step, so that a typo costs no more.
 extension Job {
   /// For how long a task has to run before a long planned time is bought and authorized.
-  package static let trialMs: Int64 = 60_000
+  package static let trialMs: TimeSpan = 60_000
   /// How long a purchase normally takes at most.
-  private static let purchaseMs: Int64 = 30_000
+  private static let purchaseMs: TimeSpan = 30_000
   /// The time that is left between SIGKILL and the end of a lease, for clocks that differ.
-  private static let marginMs: Int64 = 2000
+  private static let marginMs: TimeSpan = 2000
   /// The earliest warning about the budget, before the task is stopped.
-  private static let budgetNoticeMs: Int64 = 1_800_000
+  private static let budgetNoticeMs: TimeSpan = 1_800_000
 
   /// As much of a span as the budget still buys, in whole slots.
-  package func affordableMs(of spanMs: Int64, hourlyMicros: Int64, slotMs: Int64) -> Int64 {
+  package func affordableMs(of spanMs: TimeSpan, hourlyMicros: Int64, slotMs: TimeSpan) -> TimeSpan {
     min(spanMs, Billing.milliseconds(boughtWith: budgetMicros - spentMicros, at: hourlyMicros) / slotMs * slotMs)
   }
 
   // MARK: The planned time
 
   /// How much time a new machine should have in advance, in whole steps.
-  package func plannedMs(on plan: PurchasePlan) -> Int64 {
+  package func plannedMs(on plan: PurchasePlan) -> TimeSpan {
     let isHoldingFree = plan.terms.earlyEnd == .used && !plan.quote.isPaidByDeposit
     return plannedMs(stepMs: plan.terms.durationMs, preparationMs: plan.preparationMs, isHoldingFree: isHoldingFree)
   }
 
   /// - Parameter isHoldingFree: whether unused time is neither billed nor prepaid. Only then does a task of unknown length
   ///   hold all of the time that its plan assumes.
-  package func plannedMs(stepMs: Int64, preparationMs: Int64, isHoldingFree: Bool = false) -> Int64 {
+  package func plannedMs(stepMs: TimeSpan, preparationMs: TimeSpan, isHoldingFree: Bool = false) -> TimeSpan {
     let wantedMs = task.isLengthAssumed == true && isHoldingFree ? task.workMs : task.unattendedMs
     guard let unattendedMs = wantedMs, unattendedMs - workDoneMs > stepMs else { return stepMs }
     return (preparationMs + unattendedMs - workDoneMs).roundedUp(to: stepMs)
@@ -45,13 +46,13 @@ extension Job {
   }
 
   /// Whether so much planned time waits for the trial period. A task without `run` is over before it needs its time.
-  package func needsTrial(plannedMs: Int64) -> Bool {
+  package func needsTrial(plannedMs: TimeSpan) -> Bool {
     let onlyPrepares = task.run.isEmpty && task.resources.allSatisfy { $0.idleMs > 0 }
     return plannedMs > max(Placement.usualStepMs, task.stepMs) && !onlyPrepares && task.isLengthAssumed != true
   }
 
   /// Whether the present machine should be bought ahead and authorized by now.
-  package func isReadyToRunUnattended(now: Int64) -> Bool {
+  package func isReadyToRunUnattended(now: Timestamp) -> Bool {
     guard let machine = machines.last, let plannedMs = machine.plannedMs else { return unattendedUntilMs != nil }
     guard unattendedUntilMs == nil, needsTrial(plannedMs: plannedMs) else { return true }
     return machine.startedMs.map { now - $0 >= Self.trialMs } ?? false
@@ -60,14 +61,14 @@ extension Job {
   /// As many whole steps of a span as the budget and the renter's cover allow.
   ///
   /// - Parameter step: the plan for one step, which has the price and the cover.
-  package func coveredMs(of spanMs: Int64, like step: PurchasePlan, stepMs: Int64) -> Int64 {
+  package func coveredMs(of spanMs: TimeSpan, like step: PurchasePlan, stepMs: TimeSpan) -> TimeSpan {
     let availableMicros = min(step.coverMicros, budgetMicros - spentMicros)
     let longest = Billing.milliseconds(boughtWith: availableMicros, at: step.hourlyMicros)
     return min(spanMs, longest) / stepMs * stepMs
   }
 
   /// How much of its planned time the job holds on a new machine, as far as that is free and covered.
-  package func coveredPlannedMs(on step: PurchasePlan) -> Int64 {
+  package func coveredPlannedMs(on step: PurchasePlan) -> TimeSpan {
     coveredMs(of: min(plannedMs(on: step), step.freeMs), like: step, stepMs: step.terms.durationMs)
   }
 
@@ -81,36 +82,36 @@ extension Job {
   /// Until when the present machine runs if the renter pays nothing more.
   ///
   /// - Parameter account: the one with its provider.
-  package func coveredEndMs(by account: AccountDocument) -> Int64 {
+  package func coveredEndMs(by account: AccountDocument) -> Timestamp {
     guard let machine = machines.last else { return 0 }
     return machine.endMs - Billing.milliseconds(boughtWith: account.lackingCoverMicros, at: machine.hourlyMicros)
   }
 
   /// The spans to ask a provider for, the longest first, in case it is not free for all of the first.
-  package static func spans(upTo longestMs: Int64, stepMs: Int64) -> [Int64] {
+  package static func spans(upTo longestMs: TimeSpan, stepMs: TimeSpan) -> [TimeSpan] {
     let steps = sequence(first: longestMs / stepMs) { $0 > 1 ? $0 / 2 : nil }
-    return steps.filter { $0 > 0 }.map { $0 * stepMs }
+    return steps.filter { $0 > 0 }.map { stepMs * $0 }
   }
 
   // MARK: Extending
 
   /// Whether the present machine needs its next step now.
-  package func isNextStepDue(now: Int64) -> Bool {
+  package func isNextStepDue(now: Timestamp) -> Bool {
     guard let machine = machines.last else { return false }
     return (machine.endMs - leadMs(on: machine)..<machine.endMs).contains(now)
   }
 
   /// Whether that step would have been bought by now if it were for sale.
-  package func isNextStepOverdue(now: Int64) -> Bool {
+  package func isNextStepOverdue(now: Timestamp) -> Bool {
     guard let machine = machines.last else { return false }
     let leadMs = leadMs(on: machine)
     return now >= machine.endMs - leadMs + min(Self.purchaseMs, leadMs / 6)
   }
 
-  private func leadMs(on machine: Machine) -> Int64 { min(lifeCycle.longestLeadMs, machine.stepMs / 2) }
+  private func leadMs(on machine: Machine) -> TimeSpan { min(lifeCycle.longestLeadMs, machine.stepMs / 2) }
 
   /// The planned time that the present machine lacks, in whole steps.
-  package func missingMs(now: Int64) -> Int64 {
+  package func missingMs(now: Timestamp) -> TimeSpan {
     guard let machine = machines.last, machine.hasRun, now < machine.endMs, isReadyToRunUnattended(now: now) else {
       return 0
     }
@@ -142,7 +143,7 @@ extension Job {
   }
 
   /// The request for another span on the machine of a plan.
-  package func request(like plan: PurchasePlan, for spanMs: Int64) -> PurchaseRequest {
+  package func request(like plan: PurchasePlan, for spanMs: TimeSpan) -> PurchaseRequest {
     var request = machineRequest
     request.durationMs = spanMs
     request.provider = plan.terms.provider
@@ -153,7 +154,7 @@ extension Job {
   }
 
   /// The request for the time right after what the present machine has.
-  package func extending(by spanMs: Int64) -> PurchaseRequest? {
+  package func extending(by spanMs: TimeSpan) -> PurchaseRequest? {
     guard let last = machines.last?.leases.last else { return nil }
     var request = PurchaseRequest(extending: last.id, durationMs: spanMs)
     request.count = Int64(task.machineCount)
@@ -169,7 +170,7 @@ extension Job {
   }
 
   /// The purchase of as much of a plan as the budget allows; nil when the job may not pay its price.
-  package func order(for plan: PurchasePlan, on machine: Machine, slotMs: Int64) -> PurchaseOrder? {
+  package func order(for plan: PurchasePlan, on machine: Machine, slotMs: TimeSpan) -> PurchaseOrder? {
     var terms = plan.terms
     let hourlyMicros = terms.priceMicros * terms.gpus
     terms.durationMs = affordableMs(of: terms.durationMs, hourlyMicros: plan.hourlyMicros, slotMs: slotMs)
@@ -183,13 +184,13 @@ extension Job {
   // MARK: The end
 
   /// The shortest lease in which a task could do anything before it has to stop.
-  package var shortestUsefulMs: Int64 { 2 * (task.graceMs + Self.marginMs) }
+  package var shortestUsefulMs: TimeSpan { 2 * (task.graceMs + Self.marginMs) }
 
   /// When the task gets SIGTERM if its container ends at a moment.
-  package func signalMs(forEndAt endMs: Int64) -> Int64 { endMs - fitToNotice(task.graceMs) - Self.marginMs }
+  package func signalMs(forEndAt endMs: Timestamp) -> Timestamp { endMs - fitToNotice(task.graceMs) - Self.marginMs }
 
   /// Shortens a span before the machine's end, so that a replica serves for most of an interruption's notice.
-  package func fitToNotice(_ spanMs: Int64) -> Int64 {
+  package func fitToNotice(_ spanMs: TimeSpan) -> TimeSpan {
     guard let machine = machines.last, machine.interruptionMs != nil,
       let noticeMs = machine.leases.last?.interruptionNoticeMs
     else { return spanMs }
@@ -197,7 +198,7 @@ extension Job {
   }
 
   /// When the budget makes the task stop, once that is near enough for a warning.
-  package func budgetWarningMs(now: Int64, slotMs: Int64) -> Int64? {
+  package func budgetWarningMs(now: Timestamp, slotMs: TimeSpan) -> Timestamp? {
     guard let machine = machines.last, machine.hasRun else { return nil }
     let horizonMs = min(Self.budgetNoticeMs, task.workMs / 2)
     let moreMs = affordableMs(of: 2 * Self.budgetNoticeMs, hourlyMicros: machine.hourlyMicros, slotMs: slotMs)

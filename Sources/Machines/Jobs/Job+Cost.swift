@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Purchasing
 
@@ -61,7 +62,7 @@ extension Job.Machine {
     let from = isInherited ? max(lease.startMs, sinceMs) : lease.startMs
     let until = isRestFree ? stopMs : lease.endMs
     guard from > lease.startMs || until < lease.endMs else { return lease.totalMicros }
-    return Billing.micros(hourly: lease.priceMicros * lease.gpus, for: max(0, until - from).roundedUp(to: 1000))
+    return Billing.micros(hourly: lease.priceMicros * lease.gpus, for: (max(from, until) - from).roundedUp(to: 1000))
   }
 }
 

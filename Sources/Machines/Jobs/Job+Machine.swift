@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 extension Job {
@@ -12,7 +13,7 @@ extension Job {
     package init() {}
 
     /// The lease that has the machine at a moment. An extension that an interruption has cancelled never gets it.
-    package func lease(at now: Int64) -> LeaseDocument? {
+    package func lease(at now: Timestamp) -> LeaseDocument? {
       let held = leases.filter { $0.state != .failed || $0.ending?.reason != .interrupted }
       return held.first { now < $0.endMs } ?? held.last ?? leases.first
     }
@@ -21,7 +22,7 @@ extension Job {
   /// A machine that the job has or had, or a group of machines that it has bought and leaves together.
   package struct Machine: Codable, Hashable, Sendable {
     package let resources: JobTask.Resources
-    package let stepMs: Int64
+    package let stepMs: TimeSpan
     /// The leases, the log and the start of rank 0, where the files of earlier versions have them.
     package var leases: [LeaseDocument] = []
     private var logBytes = 0
@@ -38,27 +39,27 @@ extension Job {
     package var wasSuspended: Bool?
     package var hasRun = false
     /// When the task first started on it.
-    package var startedMs: Int64?
+    package var startedMs: Timestamp?
     /// Kept only for a replica, whose service may be waiting for its model.
     package var download: DownloadProgress?
     /// How much time the job should hold on it in advance; nil if the job needs its node.
-    package var plannedMs: Int64?
+    package var plannedMs: TimeSpan?
     /// Until when the task is known to run on it without the node.
-    var unattendedUntilMs: Int64?
+    var unattendedUntilMs: Timestamp?
     /// Whether the provider's profile stated a disk that is large enough. The ready check holds it to that.
     package var hasStatedDisk: Bool?
     /// When the job learned that the provider is draining it.
-    package var drainNoticeMs: Int64?
+    package var drainNoticeMs: Timestamp?
     /// When it stops because its provider has interrupted it.
-    package private(set) var interruptionMs: Int64?
+    package private(set) var interruptionMs: Timestamp?
     /// For how long its start may have to wait until another renter's interruptible lease has left.
-    var waitMs: Int64?
+    var waitMs: TimeSpan?
     /// What the renter's wallet could still pay for it at the last purchase; nil if no wallet pays.
     package var walletMicros: Int64?
     /// What the leases have cost that it no longer lists.
     var formerLeasesMicros: Int64?
     /// When it was left.
-    package var leftMs: Int64?
+    package var leftMs: Timestamp?
     /// What was wrong with it. The time after it was left is not owed then.
     package var problem: String?
     /// Whether its provider gets another try, although the machine has missed its speed test.
@@ -68,11 +69,11 @@ extension Job {
     /// Whether the task has left its disk full.
     package var isDiskFull: Bool?
     /// Until when it is kept after the job, for a shell or the next launch; nil if it is not kept.
-    package var keptUntilMs: Int64?
+    package var keptUntilMs: Timestamp?
     /// Whether its leases were ended, or have passed to another job.
     package var isReleased = false
 
-    package init(resources: JobTask.Resources, stepMs: Int64) {
+    package init(resources: JobTask.Resources, stepMs: TimeSpan) {
       self.resources = resources
       self.stepMs = stepMs
     }
@@ -101,13 +102,13 @@ extension Job {
     package var hasTask: Bool { hasStarted ?? hasRun }
 
     /// The end of what is bought.
-    package var endMs: Int64 { leases.last?.endMs ?? 0 }
+    package var endMs: Timestamp { leases.last?.endMs ?? 0 }
 
     /// When it stops, unless more time is bought.
-    package var stopMs: Int64 { min(endMs, interruptionMs ?? .max) }
+    package var stopMs: Timestamp { min(endMs, interruptionMs ?? .never) }
 
     /// Since when the job has it.
-    package var sinceMs: Int64 { max(leases.first?.startMs ?? 0, inheritance?.sinceMs ?? 0) }
+    package var sinceMs: Timestamp { max(leases.first?.startMs ?? 0, inheritance?.sinceMs ?? 0) }
 
     /// Whether ending it early saves the rest.
     package var isBilledByUse: Bool { leases.first?.isBilledByUse == true }
@@ -119,7 +120,7 @@ extension Job {
     package var hourlyMicros: Int64 { members.compactMap(\.leases.last).map { $0.priceMicros * $0.gpus }.reduce(0, +) }
 
     /// For how long the job had it; 0 until it is left.
-    var usedMs: Int64 { max(0, min(leftMs ?? 0, stopMs) - sinceMs) }
+    var usedMs: TimeSpan { max(0, min(leftMs ?? 0, stopMs) - sinceMs) }
 
     /// Adds the leases of one step, one for each machine.
     ///

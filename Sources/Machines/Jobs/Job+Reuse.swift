@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Purchasing
 
@@ -11,7 +12,7 @@ extension Job {
     let image: String?
     let mark: String?
     let group: String?
-    package let sinceMs: Int64
+    package let sinceMs: Timestamp
     /// How many of each member's leases the earlier job had bought.
     let leaseCount: Int
     /// What earlier jobs have paid for each of those leases, by its id; nil if the ledger has not stated it.
@@ -27,18 +28,19 @@ extension Job {
   }
 
   /// The longest that a machine which is billed by use waits for a corrected task.
-  private static let longestRetryMs: Int64 = 300_000
+  private static let longestRetryMs: TimeSpan = 300_000
   /// The time that a new job needs to take over a machine and buy its next step, beyond the grace period.
-  private static let handoverMs: Int64 = 15_000
+  private static let handoverMs: TimeSpan = 15_000
 
   /// Until when the last machine is kept, now that the task is over; nil if it is given back at once.
   ///
   /// - Parameter isAwaited: whether a queued job could use it.
-  package func keepingEndMs(after state: State, isAwaited: Bool = false, now: Int64, slotMs: Int64) -> Int64? {
+  package func keepingEndMs(after state: State, isAwaited: Bool = false, now: Timestamp, slotMs: TimeSpan) -> Timestamp?
+  {
     guard lifeCycle.changesMachines, let machine = machines.last, now < machine.endMs, machine.interruptionMs == nil
     else { return nil }
     let remainingMs = machine.endMs - now
-    let keptMs: Int64
+    let keptMs: TimeSpan
     if state == .stopped {
       // Stopping a job in order to correct it must not throw away hours that were bought ahead.
       let isWorthKeeping = sweep != nil || remainingMs > 2 * machine.stepMs
@@ -61,7 +63,7 @@ extension Job {
   }
 
   /// Of the machines that earlier jobs keep, the one that its plan has named, or else the one with the most time left.
-  package func bestInheritedMachine(from earlier: [Job], now: Int64) -> Machine? {
+  package func bestInheritedMachine(from earlier: [Job], now: Timestamp) -> Machine? {
     let machines = earlier.compactMap { inheritedMachine(from: $0, now: now) }
     let affordable = machines.filter { expectedMicros(onInherited: $0) <= budgetMicros }
     return affordable.first { $0.inheritance?.job == predecessor } ?? affordable.max { $0.endMs < $1.endMs }
@@ -81,7 +83,7 @@ extension Job {
   }
 
   /// The machine that an earlier job keeps, as this job would have it; nil if there is none that suits the task.
-  package func inheritedMachine(from earlier: Job, now: Int64) -> Machine? {
+  package func inheritedMachine(from earlier: Job, now: Timestamp) -> Machine? {
     guard let kept = earlier.machines.last, !kept.isReleased, !earlier.isBuying, now < kept.keptUntilMs ?? 0,
       kept.endMs - now > task.graceMs + Self.handoverMs, let resources = resources(onMachineOf: earlier)
     else { return nil }

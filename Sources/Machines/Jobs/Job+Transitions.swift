@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// How a job gets a machine, leaves it and gives it back.
@@ -11,7 +12,7 @@ extension Job {
   }
 
   /// The plans to try for a new machine, in order. The provider that the renter was shown comes first.
-  package func candidates(among plans: [PurchasePlan], in queue: JobQueue, now: Int64) -> [PurchasePlan] {
+  package func candidates(among plans: [PurchasePlan], in queue: JobQueue, now: Timestamp) -> [PurchasePlan] {
     let allowed = affordablePlans(among: plans).filter { !queue.wouldDisplaceJob($0.terms, now: now) }
     let shown = allowed.filter { bids == 0 && $0.terms.provider == firstProvider }
     return shown + allowed
@@ -28,7 +29,7 @@ extension Job {
   }
 
   /// The purchase that starts a new machine; nil if the budget buys too little time on it.
-  package func firstOrder(for plan: PurchasePlan, on machine: Machine, slotMs: Int64) -> PurchaseOrder? {
+  package func firstOrder(for plan: PurchasePlan, on machine: Machine, slotMs: TimeSpan) -> PurchaseOrder? {
     order(for: plan, on: machine, slotMs: slotMs).flatMap { $0.terms.durationMs >= shortestUsefulMs ? $0 : nil }
   }
 
@@ -79,7 +80,7 @@ extension Job {
   }
 
   /// Gives up the last machine in order to look for another.
-  package mutating func leaveMachine(because reason: String, blaming blame: MachineOutcome.Blame, now: Int64) {
+  package mutating func leaveMachine(because reason: String, blaming blame: MachineOutcome.Blame, now: Timestamp) {
     let last = machines.count - 1
     machines[last].leftMs = now
     if blame == .provider { machines[last].problem = reason }
@@ -89,7 +90,7 @@ extension Job {
   }
 
   /// The last machine's leases that have to be ended. Extensions come first, so that none takes over the container.
-  package func leasesToEnd(now: Int64) -> [LeaseDocument] {
+  package func leasesToEnd(now: Timestamp) -> [LeaseDocument] {
     let leases = machines.last?.members.flatMap { $0.leases.reversed() } ?? []
     return leases.filter { now < $0.endMs && !$0.isOver }
   }

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Purchasing
 
@@ -14,7 +15,7 @@ package struct Job: Codable, Hashable, Sendable {
 
   package let id: String
   package var task: JobTask
-  package let createdMs: Int64
+  package let createdMs: Timestamp
   /// The folder for the outputs.
   package let results: String
   package var budgetMicros = Int64.max
@@ -38,7 +39,7 @@ package struct Job: Codable, Hashable, Sendable {
   /// Whether its results began as a copy of an earlier job's.
   package var isResumed: Bool?
   /// Until when the renter has asked it to run unattended, after the launch.
-  package var unattendedUntilMs: Int64?
+  package var unattendedUntilMs: Timestamp?
   /// What it is to a service; nil for a job of its own.
   package var replica: ReplicaRole?
 
@@ -61,7 +62,7 @@ package struct Job: Codable, Hashable, Sendable {
   /// How many purchases it has begun.
   package var bids = 0
 
-  package init(id: String, task: JobTask, createdMs: Int64, results: String) {
+  package init(id: String, task: JobTask, createdMs: Timestamp, results: String) {
     self.id = id
     self.task = task
     self.createdMs = createdMs
@@ -81,8 +82,8 @@ package struct Job: Codable, Hashable, Sendable {
   package var provider: String? { machines.last?.leases.first?.counterparty }
 
   /// For how long the task has run on the machines that it has left.
-  var workDoneMs: Int64 { machines.filter(\.hasRun).map(\.usedMs).reduce(0, +) }
+  var workDoneMs: TimeSpan { machines.filter(\.hasRun).map(\.usedMs).reduce(0, +) }
 
   /// The expected work that is left. A task that takes longer continues step by step.
-  package var workLeftMs: Int64 { max(task.workMs - workDoneMs, min(task.workMs, task.stepMs)) }
+  package var workLeftMs: TimeSpan { max(task.workMs - workDoneMs, min(task.workMs, task.stepMs)) }
 }

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// Decides which of a renter's queued jobs may get a machine.
@@ -56,7 +57,7 @@ package struct JobQueue: Sendable {
   }
 
   /// Whether a purchase could take the hours with which a running job is about to continue.
-  package func wouldDisplaceJob(_ terms: PurchaseTerms, now: Int64) -> Bool {
+  package func wouldDisplaceJob(_ terms: PurchaseTerms, now: Timestamp) -> Bool {
     active.compactMap(\.machines.last).contains { machine in
       guard machine.leftMs == nil, let last = machine.leases.last else { return false }
       let isSameKind = last.counterparty == terms.provider && last.gpuClass == terms.gpuClass

@@ -31,7 +31,7 @@ package struct JobTask: Codable, Hashable, Sendable {
     /// What has to fit on the disk: the files and buckets that are sent.
     package var dataBytes: Int64?
     /// How long the machine is kept after the task, as far as it is paid for.
-    package var idleMs: Int64 = 0
+    package var idleMs: TimeSpan = 0
     /// A higher rank is taken only when no machine of a lower one is for sale.
     package var rank = 0
     /// True if interruptible hours will do too; nil otherwise.
@@ -86,7 +86,7 @@ package struct JobTask: Codable, Hashable, Sendable {
   /// The name of the working directory, in `/workspace` and in the home of the machine's user.
   package static let workdir = "sky_workdir"
 
-  private static let usualGraceMs: Int64 = 60_000
+  private static let usualGraceMs: TimeSpan = 60_000
 
   package var name = ""
   package var resources = [Resources()]
@@ -104,16 +104,16 @@ package struct JobTask: Codable, Hashable, Sendable {
   /// The region in or near which the machine should be.
   package var near: String?
   /// How long the work is expected to take.
-  package var workMs: Int64 = 3_600_000
+  package var workMs: TimeSpan = 3_600_000
   package var stepMs = Placement.usualStepMs
   /// After how long a machine that does not answer is given up.
-  package var patienceMs: Int64 = 120_000
+  package var patienceMs: TimeSpan = 120_000
   /// How much work is bought ahead, so that it continues while the renter's node is off. Nil if the job needs its node.
-  package var unattendedMs: Int64?
+  package var unattendedMs: TimeSpan?
   /// True if the renter has said nothing about its length; nil otherwise.
   package var isLengthAssumed: Bool?
   /// The time between SIGTERM and SIGKILL; nil for the default.
-  package var statedGraceMs: Int64?
+  package var statedGraceMs: TimeSpan?
   /// The version of Python that it gets; nil for the image's own.
   package var python: String?
   /// True if its machines may be bought while the node is catching up with the market; nil otherwise.
@@ -129,13 +129,15 @@ package struct JobTask: Codable, Hashable, Sendable {
   package var machineCount: Int { nodes ?? 1 }
 
   /// The longest grace period. It has to begin after the next step is due.
-  package var longestGraceMs: Int64 { min(stepMs, workMs) / 6 }
+  package var longestGraceMs: TimeSpan { min(stepMs, workMs) / 6 }
 
   /// The time between SIGTERM and SIGKILL.
-  package var graceMs: Int64 { statedGraceMs ?? min(Self.usualGraceMs, longestGraceMs) / 1000 * 1000 }
+  package var graceMs: TimeSpan { statedGraceMs ?? min(Self.usualGraceMs, longestGraceMs) / 1000 * 1000 }
 
   /// The same at an interruption. The rest of the notice is for passing it on, and for recording the task's end.
-  package func graceMs(inNotice noticeMs: Int64) -> Int64 { min(statedGraceMs ?? .max, noticeMs * 5 / 6 / 1000 * 1000) }
+  package func graceMs(inNotice noticeMs: TimeSpan) -> TimeSpan {
+    min(statedGraceMs ?? .max, noticeMs * 5 / 6 / 1000 * 1000)
+  }
 
   /// The local folder that becomes the working directory.
   package var workdirSource: String? { mounts.first { $0.target == Self.workdir }?.source }

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// How a job's time on one machine has ended.
@@ -49,15 +50,17 @@ package enum MachineOutcome: Equatable, Sendable {
 
 extension LeaseDocument {
   /// How long a machine that has failed gets to open the files of its lease, in milliseconds.
-  private static let briefWaitMs: Int64 = 10_000
+  private static let briefWaitMs: TimeSpan = 10_000
   /// How long a job waits for a provider that does not answer, before it runs its task again.
-  private static let longestWaitMs: Int64 = 86_400_000
+  private static let longestWaitMs: TimeSpan = 86_400_000
 
   /// Until when a job waits for the files of a lease that is over, which tell how its task has ended.
   ///
   /// - Parameter lastAnswerMs: when the machine last said that the task runs; nil if the runner has started since.
   /// - Returns: also whether the task may have finished unseen, so that running it again could repeat all of it.
-  package func waitForFiles(lastAnswerMs: Int64?, timeoutMs: Int64, now: Int64) -> (untilMs: Int64, isUnseen: Bool) {
+  package func waitForFiles(lastAnswerMs: Timestamp?, timeoutMs: TimeSpan, now: Timestamp) -> (
+    untilMs: Timestamp, isUnseen: Bool
+  ) {
     guard ending?.fault != .provider || ending?.reason == .interrupted else { return (now + Self.briefWaitMs, false) }
     let stopMs = ending?.timeMs ?? endMs
     let wasAway = lastAnswerMs.map { stopMs - $0 > 2 * timeoutMs } ?? true

@@ -1,11 +1,12 @@
+import Market
 import NodeAPI
 
 /// What a job has to know as a replica of a service. Such a job keeps to one machine, since its service replaces it.
 package struct ReplicaRole: Codable, Hashable, Sendable {
   /// How long a replica may take to finish its requests.
-  package static let longestDrainMs: Int64 = 600_000
+  package static let longestDrainMs: TimeSpan = 600_000
   /// Round trips that differ by less count as equally short, and leave the choice to price and reliability.
-  private static let nearnessMs: Int64 = 50
+  private static let nearnessMs: TimeSpan = 50
 
   package let service: String
   package let version: Int
@@ -13,7 +14,7 @@ package struct ReplicaRole: Codable, Hashable, Sendable {
   package let port: Int
   /// The region that the offer must state.
   package var region: String?
-  package var maximumRoundTripMs: Int64?
+  package var maximumRoundTripMs: TimeSpan?
   /// `true` if its service ends it when there are no requests, and wants its disk for the next one.
   package var sleeps: Bool?
 
@@ -28,7 +29,7 @@ package struct ReplicaRole: Codable, Hashable, Sendable {
   /// - Parameters:
   ///   - roundTrips: in milliseconds, by provider. Those that have not answered are left out.
   ///   - taken: the provider of each other replica.
-  package func ranking(_ plans: [PurchasePlan], roundTrips: [String: Int64], taken: [String]) -> [PurchasePlan] {
+  package func ranking(_ plans: [PurchasePlan], roundTrips: [String: TimeSpan], taken: [String]) -> [PurchasePlan] {
     let shortestMs = roundTrips.values.min() ?? 0
     let ranked = plans.enumerated().compactMap { rank, plan -> (key: (Int, Int, Int64, Int), plan: PurchasePlan)? in
       let provider = plan.terms.provider

@@ -60,7 +60,7 @@ extension TaskScript {
       return 1
     }
     grace() {
-      if [ -e \(NoticeFile.interrupted.path) ]; then echo \(noticeGraceMs / 1000); else echo \(task.graceMs / 1000); fi
+      if [ -e \(NoticeFile.interrupted.path) ]; then echo \(noticeGraceMs.seconds); else echo \(task.graceMs.seconds); fi
     }
     watch_deadline() {
       deadline= cause=0
@@ -92,7 +92,7 @@ extension TaskScript {
     """
   }
 
-  private var noticeGraceMs: Int64 { noticeMs.map(task.graceMs(inNotice:)) ?? task.graceMs }
+  private var noticeGraceMs: TimeSpan { noticeMs.map(task.graceMs(inNotice:)) ?? task.graceMs }
 
   /// A task that cleans up its home directory would lock the renter out of its outputs.
   private var keyRestoration: String {

@@ -35,15 +35,15 @@ package struct TaskScript {
   let group: GroupScript?
   let stopsAtNotice: Bool
   /// The notice of an interruptible lease.
-  package var noticeMs: Int64?
-  private let idleMs: Int64
+  package var noticeMs: TimeSpan?
+  private let idleMs: TimeSpan
   private let variables: [[String]]
 
   /// - Parameters:
   ///   - idleMs: for how long the machine is to stay after the task.
   ///   - variables: each a name and a value.
   package init(
-    _ task: JobTask, places: TaskPlaces, group: MachineGroup? = nil, idleMs: Int64 = 0, stopsAtNotice: Bool = true,
+    _ task: JobTask, places: TaskPlaces, group: MachineGroup? = nil, idleMs: TimeSpan = 0, stopsAtNotice: Bool = true,
     variables: [[String]]
   ) {
     self.group = group.map { GroupScript(group: $0, places: places) }
@@ -76,7 +76,7 @@ package struct TaskScript {
   /// A provider that bills by use ends an unattended lease when it finds the marker. A task that was interrupted may be
   /// started again, so it leaves none.
   private var main: String {
-    let idleSeconds = min(idleMs / 1000, Int64(Int32.max))
+    let idleSeconds = min(idleMs.seconds, Int64(Int32.max))
     let markDone = "sleep \(idleSeconds); touch \(places.doneMarker.shellWord)"
     return """
       printf '%s\\n' \(essentialPaths.map(\.shellWord).joined(separator: " ")) > \(places.keepList.shellWord)

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Running
 
@@ -16,25 +17,25 @@ import Running
 /// | any | the lease is over, or the workspace has a newer rental | stopping |
 /// | stopping | the files are saved, can no longer be, or were never restored | stopped |
 package struct KeeperCore: RunnerCore {
-  package static let tickMs: Int64 = 500
-  private static let savePauseMs: Int64 = 300_000
-  private static let retryPauseMs: Int64 = 10_000
+  package static let tickMs: TimeSpan = 500
+  private static let savePauseMs: TimeSpan = 300_000
+  private static let retryPauseMs: TimeSpan = 10_000
   /// How often that pause doubles while saves fail.
   private static let mostDoublings: Int = 4
   /// So often a save that the renter may be waiting for is tried before the pause grows.
   private static let promptLastSaves: Int = 30
   /// How often the node is asked while there is nothing to do.
-  private static let quietPauseMs: Int64 = 10_000
+  private static let quietPauseMs: TimeSpan = 10_000
   /// After so many pauses without a save, saving has fallen behind.
   private static let overduePauses: Int64 = 4
   /// How long before the end of a lease the files are saved once more, in case they cannot be fetched afterwards.
-  private static let lastSaveLeadMs: Int64 = 120_000
+  private static let lastSaveLeadMs: TimeSpan = 120_000
   /// The same for what the owner writes after the notice of an interruption, whose cause may need the disk.
-  private static let noticeSaveLeadMs: Int64 = 25_000
+  private static let noticeSaveLeadMs: TimeSpan = 25_000
   /// A keeper that is running begins its restore within this time after the lease is ready.
-  private static let promptRestoreMs: Int64 = 30_000
+  private static let promptRestoreMs: TimeSpan = 30_000
   /// How long a newer rental waits for the former machine. A node that has just started has yet to reach its provider.
-  private static let formerMachineTimeoutMs: Int64 = 30_000
+  private static let formerMachineTimeoutMs: TimeSpan = 30_000
 
   package private(set) var status: WorkspaceStatus
   /// Nil if it is damaged, or the last attempt to store it has failed.
@@ -45,7 +46,7 @@ package struct KeeperCore: RunnerCore {
   private var lookPause = Pause()
   private var transferPause = Pause()
   /// When the latest of those saves was due.
-  private var lastSaveDueMs: Int64?
+  private var lastSaveDueMs: Timestamp?
   private var hasRefilled = false
   private var isNodeStopped = false
 
@@ -195,7 +196,8 @@ package struct KeeperCore: RunnerCore {
   }
 
   private mutating func conclude(
-    _ transfer: WorkspaceTransfer, with lease: LeaseDocument, _ outcome: WorkspaceTransfer.Outcome, durationMs: Int64,
+    _ transfer: WorkspaceTransfer, with lease: LeaseDocument, _ outcome: WorkspaceTransfer.Outcome,
+    durationMs: TimeSpan,
     now: ComputerTime, into effects: inout [KeeperEffect]
   ) {
     switch (transfer, outcome) {
@@ -241,12 +243,12 @@ package struct KeeperCore: RunnerCore {
   }
 
   /// A keeper whose status was damaged repeats the restore, which leaves the work on the machine as it is: unsaved.
-  private func mayHaveRun(_ lease: LeaseDocument, before timeMs: Int64) -> Bool {
+  private func mayHaveRun(_ lease: LeaseDocument, before timeMs: Timestamp) -> Bool {
     let isExtension = lease.id != status.rental
     return isExtension || lease.readyMs.map { timeMs - $0 > Self.promptRestoreMs } == true
   }
 
-  private mutating func noteSuccess(savingMs: Int64, now: ComputerTime) {
+  private mutating func noteSuccess(savingMs: TimeSpan, now: ComputerTime) {
     // Saves take at most a fifth of the time. A slow restore says nothing about them.
     let pauseMs = max(Self.savePauseMs, 4 * savingMs)
     transferPause = Pause(from: now, for: pauseMs)
@@ -265,11 +267,11 @@ package struct KeeperCore: RunnerCore {
   }
 
   /// Time in which a save runs does not count as idle, so one failure after another would keep a forgotten machine.
-  private mutating func backOff(savingMs: Int64, now: ComputerTime) {
+  private mutating func backOff(savingMs: TimeSpan, now: ComputerTime) {
     let promptTries = status.state == .saving ? 1 : Self.promptLastSaves
     guard let failures = status.failures, failures >= promptTries else { return }
     let doublings = min(failures - promptTries, Self.mostDoublings)
-    transferPause = Pause(from: now, for: max(Self.retryPauseMs << doublings, 4 * savingMs))
+    transferPause = Pause(from: now, for: max(Self.retryPauseMs * (1 << doublings), 4 * savingMs))
   }
 
   // MARK: The folder

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Running
 
@@ -53,7 +54,7 @@ package enum KeeperEvent: RunnerEvent {
   case nodeStopped
   /// The duration leaves out the time for which the computer slept. Only a save that has run through has omissions.
   case transferred(
-    WorkspaceTransfer, LeaseDocument, WorkspaceTransfer.Outcome, durationMs: Int64, omissions: SaveOmissions? = nil)
+    WorkspaceTransfer, LeaseDocument, WorkspaceTransfer.Outcome, durationMs: TimeSpan, omissions: SaveOmissions? = nil)
   case endRefused(String)
   case failed(KeeperEffect, reason: String)
 }

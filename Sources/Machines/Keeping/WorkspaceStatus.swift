@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Running
 import WorkerProtocol
@@ -44,9 +45,9 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
   /// What did not fit into it, for people.
   package var remainder: String?
   /// Until when the provider keeps the files; nil before the end.
-  package var fetchEndMs: Int64?
+  package var fetchEndMs: Timestamp?
   /// The latest loss of the machine's files that the keeper has seen.
-  private var filesLostMs: Int64?
+  private var filesLostMs: Timestamp?
   /// `true` from a loss of the machine's files until they are known to be back.
   var isEmptied: Bool?
 

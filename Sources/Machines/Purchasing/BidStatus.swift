@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Settlement
 
@@ -16,13 +17,13 @@ package struct BidStatus: Sendable {
     self.rejections = rejections
   }
 
-  var placedMs: Int64 { bid.placedMs }
+  var placedMs: Timestamp { bid.placedMs }
   package var provider: String? { bid.requirements?.providers?.first }
 
   /// Adds what this node's account with the provider says about a refusal.
   package mutating func note(_ account: AccountDocument?) { isBarred = account?.buys == false }
 
-  package func outcome(machineCount: Int, now: Int64) -> PurchaseOutcome {
+  package func outcome(machineCount: Int, now: Timestamp) -> PurchaseOutcome {
     // A provider that has died with the proposal may have accepted it. That matters until the lease would be over.
     let mayGetMore = bid.state == .open || bid.undecided != 0 || bid.gpusTraded != 0
     if leases.count < machineCount, mayGetMore, now < bid.endMs { return PurchaseOutcome(.waiting) }

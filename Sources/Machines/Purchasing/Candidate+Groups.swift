@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// Machines that can be in one group.
@@ -5,7 +6,7 @@ private struct Kind: Hashable {
   let provider: String
   let gpuClass: String
   let choice: Int
-  let noticeMs: Int64?
+  let noticeMs: TimeSpan?
 }
 
 extension [Candidate] {
@@ -13,7 +14,7 @@ extension [Candidate] {
   ///
   /// Each offer of a cluster is one machine. A group is represented by its most expensive offer, so that a bid at that price
   /// reaches all of them.
-  func groups(of count: Int, now: Int64) -> [Candidate] {
+  func groups(of count: Int, now: Timestamp) -> [Candidate] {
     guard count > 1 else { return self }
     let kinds = Dictionary(grouping: self) {
       Kind(provider: $0.offer.owner, gpuClass: $0.offer.gpuClasses[0], choice: $0.choice, noticeMs: $0.offer.noticeMs)
@@ -21,9 +22,9 @@ extension [Candidate] {
     return kinds.values.compactMap { $0.soonestGroup(of: count, now: now) }.sorted { $0.offer.id < $1.offer.id }
   }
 
-  private func soonestGroup(of count: Int, now: Int64) -> Candidate? {
+  private func soonestGroup(of count: Int, now: Timestamp) -> Candidate? {
     for waitMs in Set(map(\.machine.waitMs)).sorted() {
-      func freeMs(_ one: Candidate) -> Int64 { one.machine.waitMs + one.machine.freeMs - waitMs }
+      func freeMs(_ one: Candidate) -> TimeSpan { one.machine.waitMs + one.machine.freeMs - waitMs }
       let free = filter { $0.machine.waitMs <= waitMs && freeMs($0) >= $0.machine.stepMs }
       let cheapest = free.sorted { $0.offer.priceMicros < $1.offer.priceMicros }.prefix(count)
       guard cheapest.count == count, var group = cheapest.last else { continue }

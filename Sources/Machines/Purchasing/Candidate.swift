@@ -4,14 +4,14 @@ import NodeAPI
 /// An offer that could satisfy a purchase.
 package struct Candidate: Sendable {
   /// How far ahead a purchase looks for a start.
-  static let longestWaitMs: Int64 = 86_400_000
+  static let longestWaitMs: TimeSpan = 86_400_000
 
   package let offer: OrderDocument
   /// The kind of machine that it is for, and the index of that kind in the request.
   let kind: MachineRequest
   package let choice: Int
   /// When all machines of a group are free; nil for a single machine. The offer is the group's most expensive one.
-  var groupStartMs: Int64?
+  var groupStartMs: Timestamp?
   var machine: Placement.Machine
   /// What the lease would get, as far as the provider states it.
   private var figures: MachineDocument
@@ -24,7 +24,8 @@ package struct Candidate: Sendable {
   ///
   /// - Parameter leases: this node's, which tell who has fetched the image before, and who has interrupted.
   init?(
-    _ offer: OrderDocument, choice: Int, of request: PurchaseRequest, leases: [LeaseDocument], slotMs: Int64, now: Int64
+    _ offer: OrderDocument, choice: Int, of request: PurchaseRequest, leases: [LeaseDocument], slotMs: TimeSpan,
+    now: Timestamp
   ) {
     guard let kind = request.machines?[choice], kind.hasGPUs(offer), request.accepts(sourceOf: offer),
       request.accepts(priceOf: offer, for: kind),
@@ -64,10 +65,12 @@ package struct Candidate: Sendable {
   }
 
   /// How often a provider has interrupted this node's own leases.
-  private static func interruptionsPerHour(of provider: String, among leases: [LeaseDocument], now: Int64) -> Double {
+  private static func interruptionsPerHour(of provider: String, among leases: [LeaseDocument], now: Timestamp) -> Double
+  {
     let rented = leases.filter { $0.counterparty == provider && $0.role == .renter && $0.interruptionNoticeMs != nil }
     let used = rented.filter { $0.readyMs != nil }
-    let usedMs = used.map { max(0, min(now, $0.ending?.timeMs ?? $0.endMs) - $0.startMs) }.reduce(0, +)
+    let spans: [TimeSpan] = used.map { min(now, $0.ending?.timeMs ?? $0.endMs) - $0.startMs }
+    let usedMs = spans.filter { $0 > 0 }.reduce(TimeSpan.zero, +)
     return Placement.interruptionsPerHour(count: Int64(Set(used.compactMap(\.interruptionMs)).count), inMs: usedMs)
   }
 
@@ -106,12 +109,12 @@ package struct Candidate: Sendable {
   }
 
   /// For how long it is free from a moment on.
-  package func freeMs(from startMs: Int64) -> Int64 {
+  package func freeMs(from startMs: Timestamp) -> TimeSpan {
     offer.freePeriods(gpus: kind.gpus, from: startMs).first?.lengthMs ?? 0
   }
 
   /// The same with its plan; nil if the provider's profile has arrived and rules it out.
-  package func quoted(_ plan: PurchasePlan, now: Int64) -> Candidate? {
+  package func quoted(_ plan: PurchasePlan, now: Timestamp) -> Candidate? {
     let quote = plan.quote
     var next = self
     next.plan = plan
@@ -150,12 +153,12 @@ package struct Candidate: Sendable {
 }
 
 extension OrderDocument {
-  var noticeMs: Int64? { attributes?.interruptionNoticeMs }
+  var noticeMs: TimeSpan? { attributes?.interruptionNoticeMs }
   var tier: Tier { noticeMs == nil ? .firm : .interruptible }
 
   /// The periods in which an offer has enough free GPUs, the earliest first.
-  func freePeriods(gpus wanted: Int64, from earliestMs: Int64) -> [(startMs: Int64, lengthMs: Int64)] {
-    var periods: [(startMs: Int64, lengthMs: Int64)] = []
+  func freePeriods(gpus wanted: Int64, from earliestMs: Timestamp) -> [(startMs: Timestamp, lengthMs: TimeSpan)] {
+    var periods: [(startMs: Timestamp, lengthMs: TimeSpan)] = []
     var start = max(startMs, earliestMs)
     for run in calendar ?? [] where gpus - run.usedGpus < wanted {
       periods.append((start, run.startMs - start))

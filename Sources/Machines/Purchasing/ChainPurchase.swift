@@ -7,21 +7,21 @@ import NodeAPI
 /// Each part's bid has a key of its own, so a repeated request finds the earlier ones and continues from there.
 struct ChainPurchase: Sendable {
   /// How long the later parts may take. It is well within the time for which the first is free to cancel.
-  private static let patienceMs: Int64 = 300_000
-  private static let pauseMs: Int64 = 100
+  private static let patienceMs: TimeSpan = 300_000
+  private static let pauseMs: TimeSpan = 100
   private static let mostPauses: Int = 30
 
   private let order: PurchaseOrder
   private let parts: [QuoteDocument.Part]
   private let isWithdrawn: Bool
   /// How far ahead a lease has to start for a bid that is placed now.
-  private let leadMs: Int64
+  private let leadMs: TimeSpan
   private var bought: [LeaseDocument] = []
-  private var deadlineMs: Int64 = .max
+  private var deadlineMs: Timestamp = .never
   private var pauseCount: Int = 0
 
   /// Nil unless the order is for a chain.
-  init?(_ order: PurchaseOrder, isWithdrawn: Bool, leadMs: Int64) {
+  init?(_ order: PurchaseOrder, isWithdrawn: Bool, leadMs: TimeSpan) {
     guard let parts = order.terms.parts, !parts.isEmpty else { return nil }
     self.order = order
     self.parts = parts
@@ -31,7 +31,7 @@ struct ChainPurchase: Sendable {
 
   private var providerName: String { "provider \(IdentifierPrefix.short(order.terms.provider))" }
 
-  mutating func handle(_ event: PurchaseCore.Event, now: Int64) -> PurchaseCore.Effect {
+  mutating func handle(_ event: PurchaseCore.Event, now: Timestamp) -> PurchaseCore.Effect {
     switch event {
     case .requested, .paused, .soldToRival, .plans:
       return .findBid(attempt: bought.count)
@@ -48,7 +48,7 @@ struct ChainPurchase: Sendable {
     }
   }
 
-  private func bid(for part: QuoteDocument.Part, now: Int64) -> OrderRequest {
+  private func bid(for part: QuoteDocument.Part, now: Timestamp) -> OrderRequest {
     let terms = order.terms
     var bid = OrderRequest(side: .bid, gpuClasses: [terms.gpuClass], gpus: terms.gpus, priceMicros: part.priceMicros)
     bid.timeInForce = "fok"
@@ -66,7 +66,7 @@ struct ChainPurchase: Sendable {
     return bid
   }
 
-  private mutating func follow(_ status: BidStatus, now: Int64) -> PurchaseCore.Effect {
+  private mutating func follow(_ status: BidStatus, now: Timestamp) -> PurchaseCore.Effect {
     if bought.isEmpty { deadlineMs = status.placedMs + Self.patienceMs }
     let outcome = status.outcome(machineCount: 1, now: now)
     guard outcome.state != .waiting else { return wait("\(providerName) has not answered yet", now: now) }
@@ -89,7 +89,7 @@ struct ChainPurchase: Sendable {
     return .reply(done)
   }
 
-  private func wait(_ reason: String, now: Int64) -> PurchaseCore.Effect {
+  private func wait(_ reason: String, now: Timestamp) -> PurchaseCore.Effect {
     let isOverdue = !bought.isEmpty && (now >= deadlineMs || isWithdrawn)
     return isOverdue ? fail(reason) : .reply(PurchaseOutcome(.waiting, reason: reason))
   }

@@ -4,7 +4,7 @@ import NodeAPI
 /// The only place that explains what ending costs. The amounts are the ledger's.
 extension EndingPlan {
   /// - Parameter extensions: those that are not over.
-  package init(for lease: LeaseDocument, extensions: [LeaseDocument], nowMs: Int64) {
+  package init(for lease: LeaseDocument, extensions: [LeaseDocument], nowMs: Timestamp) {
     guard lease.role == .renter else {
       self.init(costMicros: 0, reason: .sold)
       notes = ["The renter pays only for the time used."]
@@ -36,9 +36,9 @@ extension EndingPlan {
     let owed = ([lease] + extensions).filter { $0.owesRest == true && $0.problem == nil }
     let resalableIDs = owed.filter(\.allowsResale).map(\.id)
     resalable = resalableIDs.isEmpty ? nil : resalableIDs
-    let forfeitedMs = owed.map { ($0.committedUntilMs ?? $0.endMs) - max($0.startMs, nowMs) }.reduce(0, +)
+    let forfeitedMs: TimeSpan = owed.reduce(0) { $0 + (($1.committedUntilMs ?? $1.endMs) - max($1.startMs, nowMs)) }
     if forfeitedMs > 0 {
-      warnings.append("Ending it forfeits \(DurationText.brief(milliseconds: forfeitedMs)) that you pay for.")
+      warnings.append("Ending it forfeits \(DurationText.brief(forfeitedMs)) that you pay for.")
     }
   }
 

@@ -1,3 +1,4 @@
+import Market
 import WorkerProtocol
 
 /// Decides when a rented machine has been forgotten. Time that it has not seen counts as busy.
@@ -11,21 +12,21 @@ package struct IdleWatch: Sendable {
   }
 
   /// How often a renter's node looks.
-  package static let intervalMs: Int64 = 15_000
-  private static let longestWarningMs: Int64 = 300_000
+  package static let intervalMs: TimeSpan = 15_000
+  private static let longestWarningMs: TimeSpan = 300_000
   /// The rates per second up to which a counter shows no work. Servers that wait, and ssh's keepalives, stay below them.
   private static let quietRates: [(counter: KeyPath<ContainerActivity, Int64> & Sendable, perSecond: Int64)] = [
-    (\.processorMs, 50), (\.diskBytes, 20_000), (\.networkBytes, 1000), (\.sshBytes, 64),
+    (\.processorMs.milliseconds, 50), (\.diskBytes, 20_000), (\.networkBytes, 1000), (\.sshBytes, 64),
   ]
 
-  package let limitMs: Int64
-  private let longestGapMs: Int64
-  private var busyMs: Int64
-  private var observedMs: Int64
+  package let limitMs: TimeSpan
+  private let longestGapMs: TimeSpan
+  private var busyMs: Timestamp
+  private var observedMs: Timestamp
   private var lastActivity: ContainerActivity?
 
   /// - Parameter intervalMs: the usual time between two observations.
-  package init(limitMs: Int64, intervalMs: Int64 = Self.intervalMs, now: Int64) {
+  package init(limitMs: TimeSpan, intervalMs: TimeSpan = Self.intervalMs, now: Timestamp) {
     self.limitMs = limitMs
     longestGapMs = 4 * intervalMs
     busyMs = now
@@ -36,7 +37,7 @@ package struct IdleWatch: Sendable {
   ///   - loadPercents: one for each GPU; nil where it is not measured, and none if the machine has not answered.
   ///   - wasSaving: whether a workspace has been saved since the last observation. That looks like work and hides real
   ///     work, so such time counts neither way.
-  package mutating func observe(_ evidence: Evidence, loadPercents: [Int64?], wasSaving: Bool = false, now: Int64) {
+  package mutating func observe(_ evidence: Evidence, loadPercents: [Int64?], wasSaving: Bool = false, now: Timestamp) {
     let elapsedMs = now - exchange(&observedMs, with: now)
     let hasGap = !(0...longestGapMs).contains(elapsedMs)
     let areGPUsIdle = !loadPercents.isEmpty && loadPercents.allSatisfy { $0 == 0 }
@@ -61,19 +62,19 @@ package struct IdleWatch: Sendable {
   package var isDue: Bool { observedMs >= busyMs + limitMs }
 
   /// When the lease ends, once that is near enough for a warning.
-  package var warnedEndMs: Int64? {
+  package var warnedEndMs: Timestamp? {
     let endMs = busyMs + limitMs
     return endMs - observedMs <= min(Self.longestWarningMs, limitMs / 2 + Self.intervalMs / 2) ? endMs : nil
   }
 
   /// A counter that falls shows that the container has restarted.
-  private static func isQuiet(from earlier: ContainerActivity?, to activity: ContainerActivity?, elapsedMs: Int64)
+  private static func isQuiet(from earlier: ContainerActivity?, to activity: ContainerActivity?, elapsedMs: TimeSpan)
     -> Bool
   {
     guard let earlier, let activity, activity.logins == 0 else { return false }
     return quietRates.allSatisfy { counter, perSecond in
       let change = Int128(activity[keyPath: counter]) - Int128(earlier[keyPath: counter])
-      return (0...Int128(perSecond * elapsedMs / 1000)).contains(change)
+      return (0...Int128(perSecond * elapsedMs.milliseconds / 1000)).contains(change)
     }
   }
 }

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// Which machine gets a piece of work done for the least, when time and risk count as well as the price.
@@ -23,11 +24,11 @@ package struct Placement {
   package struct Machine: Hashable, Sendable {
     /// The price of all its GPUs for an hour.
     package var hourlyMicros: Int64
-    package var waitMs: Int64
+    package var waitMs: TimeSpan
     /// For how long it is free from its start on.
-    package var freeMs: Int64
+    package var freeMs: TimeSpan
     /// How much is bought at a time.
-    package var stepMs: Int64
+    package var stepMs: TimeSpan
     package var distance = Distance.near
     package var hasImage = true
     /// Whether it has a kept disk with the workspace's downloads, and whether that also has the latest files.
@@ -42,7 +43,7 @@ package struct Placement {
     /// Zero for firm hours.
     package var interruptionsPerHour = 0.0
 
-    package init(hourlyMicros: Int64, waitMs: Int64, freeMs: Int64, stepMs: Int64) {
+    package init(hourlyMicros: Int64, waitMs: TimeSpan, freeMs: TimeSpan, stepMs: TimeSpan) {
       self.hourlyMicros = hourlyMicros
       self.waitMs = waitMs
       self.freeMs = freeMs
@@ -51,7 +52,7 @@ package struct Placement {
   }
 
   /// How much is bought at a time, unless the renter says otherwise.
-  package static let usualStepMs: Int64 = 1_800_000
+  package static let usualStepMs: TimeSpan = 1_800_000
   /// The size of a usual image with CUDA.
   private static let imageBytes: Int64 = 7_500_000_000
   private static let usualDownloadMbps: Int64 = 200
@@ -60,15 +61,15 @@ package struct Placement {
   /// Plans change, so hours that cannot be given back have to be a quarter cheaper.
   private static let wholeWindowFactor: Double = 4.0 / 3.0
   /// The work that a change of machines loses.
-  package static let lostMs: Int64 = 600_000
+  package static let lostMs: TimeSpan = 600_000
 
-  private let workMs: Int64
+  private let workMs: TimeSpan
   private let dataBytes: Int64
   private let resumption: Resumption
   private let buysWholeSteps: Bool
 
   /// - Parameter buysWholeSteps: false for a rental, which loses the time of its preparation but buys no second step.
-  package init(workMs: Int64, dataBytes: Int64, resumption: Resumption = Resumption(), buysWholeSteps: Bool = true) {
+  package init(workMs: TimeSpan, dataBytes: Int64, resumption: Resumption = Resumption(), buysWholeSteps: Bool = true) {
     self.workMs = workMs
     self.dataBytes = dataBytes
     self.resumption = resumption
@@ -76,7 +77,7 @@ package struct Placement {
   }
 
   /// The rate to expect after so many interruptions in so much rented time. Without a history it is two a day.
-  package static func interruptionsPerHour(count: Int64, inMs rentedMs: Int64) -> Double {
+  package static func interruptionsPerHour(count: Int64, inMs rentedMs: TimeSpan) -> Double {
     Double(count + 1) / (Double(rentedMs) / 3_600_000 + 12)
   }
 
@@ -87,7 +88,7 @@ package struct Placement {
   package func downloadBytes(on machine: Machine) -> Int64 { machine.hasDownloads ? 0 : resumption.downloadBytes }
 
   /// The time for fetching the image and the downloads and for sending the data, in whole minutes.
-  package func preparationMs(on machine: Machine) -> Int64 {
+  package func preparationMs(on machine: Machine) -> TimeSpan {
     let megabits = min(max(1, machine.downloadMbps ?? Self.usualDownloadMbps), Self.highestDownloadMbps)
     let fetchedBytes = (machine.hasImage ? 0 : Self.imageBytes) + downloadBytes(on: machine)
     let sentPerMs = resumption.bytesPerSecond.map { max(1, $0 / 1000) } ?? machine.distance.bytesPerMillisecond
@@ -95,7 +96,7 @@ package struct Placement {
   }
 
   /// The time that is paid for.
-  package func boughtMs(on machine: Machine) -> Int64 {
+  package func boughtMs(on machine: Machine) -> TimeSpan {
     let neededMs = preparationMs(on: machine) + workMs
     return buysWholeSteps ? neededMs.roundedUp(to: machine.stepMs) : max(neededMs, machine.stepMs)
   }
@@ -117,9 +118,4 @@ package struct Placement {
     }
     return costs.indices.sorted { costs[$0] < costs[$1] }
   }
-}
-
-extension Int64 {
-  /// The next multiple of `step`.
-  package func roundedUp(to step: Int64) -> Int64 { (self + step - 1) / step * step }
 }

@@ -27,7 +27,7 @@ package struct PurchaseCore: Sendable {
     /// Follows the bid that the attempt has placed, if there is one.
     case findBid(attempt: Int)
     case plan(PurchaseRequest)
-    case pause(milliseconds: Int64)
+    case pause(milliseconds: TimeSpan)
     /// Stores what a new machine is to run, and then places the bid and follows it.
     case placeBid(OrderRequest, PurchaseTerms, attempt: Int)
     /// Ends the parts of a chain that has failed.
@@ -37,11 +37,11 @@ package struct PurchaseCore: Sendable {
 
   private static let mostRefusals = 3
   private static let mostPauses = 4
-  private static let pauseMs: Int64 = 1000
+  private static let pauseMs: TimeSpan = 1000
 
   private let order: PurchaseOrder
   private let isWithdrawn: Bool
-  private let slotMs: Int64
+  private let slotMs: TimeSpan
   private var chain: ChainPurchase?
   /// The plan of the last bid.
   private var plan: PurchasePlan?
@@ -57,14 +57,14 @@ package struct PurchaseCore: Sendable {
   private var requests: ArraySlice<PurchaseRequest> = []
   private var shortage: String?
 
-  package init(_ order: PurchaseOrder, isWithdrawn: Bool, slotMs: Int64, proposalMs: Int64) {
+  package init(_ order: PurchaseOrder, isWithdrawn: Bool, slotMs: TimeSpan, proposalMs: TimeSpan) {
     self.order = order
     self.isWithdrawn = isWithdrawn
     self.slotMs = slotMs
     chain = ChainPurchase(order, isWithdrawn: isWithdrawn, leadMs: proposalMs + slotMs)
   }
 
-  package mutating func handle(_ event: Event, now: Int64) -> Effect {
+  package mutating func handle(_ event: Event, now: Timestamp) -> Effect {
     if let effect = chain?.handle(event, now: now) { return effect }
     switch event {
     case .requested:
@@ -120,7 +120,7 @@ package struct PurchaseCore: Sendable {
     return .pause(milliseconds: Self.pauseMs)
   }
 
-  private mutating func follow(_ status: BidStatus, now: Int64) -> Effect {
+  private mutating func follow(_ status: BidStatus, now: Timestamp) -> Effect {
     let provider = status.provider ?? order.terms.provider
     let name = "provider \(IdentifierPrefix.short(provider))"
     var outcome = status.outcome(machineCount: Int(order.request.machineCount), now: now)

@@ -55,7 +55,7 @@ extension PurchasePlan {
     let fetched = downloadBytes.flatMap { $0 < Self.notableBytes ? nil : "your tools download \(byteCount($0)) again" }
     let steps = [needsImage ? "it fetches the image" : nil, sent, fetched].compactMap(\.self)
     let disk = hasKeptDisk == true ? "The provider should still have your disk." : nil
-    let wait = preparationMs == 0 ? "under a minute" : "about \(DurationText.brief(milliseconds: preparationMs))"
+    let wait = preparationMs == 0 ? "under a minute" : "about \(DurationText.brief(preparationMs))"
     let work = steps.isEmpty ? nil : "It takes \(wait) to be usable: \(steps.joined(separator: ", and "))."
     let sentences = [disk, work].compactMap(\.self)
     return sentences.isEmpty ? nil : sentences.joined(separator: " ")
@@ -69,8 +69,8 @@ extension PurchasePlan {
     quote.account?.credit?.admission ?? (quote.terms?.requiresCover == true ? .covered : .credit)
   }
 
-  private func idleNote(limitMs: Int64) -> String {
-    let limit = DurationText.format(milliseconds: limitMs)
+  private func idleNote(limitMs: TimeSpan) -> String {
+    let limit = DurationText.format(limitMs)
     let saving = terms.earlyEnd == .used && limitMs < terms.durationMs ? "" : " That saves nothing on these hours."
     guard quote.terms?.reportsActivity == true else {
       return
@@ -92,7 +92,7 @@ extension PurchasePlan {
     let mayReturn = request.extends != nil && quote.path?.kind == .unreachable
     if needsShell, !mayReturn, let obstacle = quote.path?.obstacle(toSending: dataBytes) { return obstacle }
     if let waitMs = quote.waitMs, waitMs >= terms.durationMs, request.extends == nil {
-      let wait = DurationText.format(milliseconds: waitMs)
+      let wait = DurationText.format(waitMs)
       return "Provider \(providerName) may need \(wait) to free its GPUs, so rent them for longer than that."
     }
     guard !request.needsBillingByUse || terms.earlyEnd == .used else {
@@ -114,7 +114,7 @@ extension PurchasePlan {
     guard terms.lockedMicros > 0 else { return "Your deposit with the provider already covers it." }
     let locked = "\(Decimal.format(micros: terms.lockedMicros)) \(currency)"
     let gas = deposit.gasClause(currency: currency)
-    let notice = DurationText.format(milliseconds: deposit.noticeMs)
+    let notice = DurationText.format(deposit.noticeMs)
     return "Your wallet locks up to \(locked) with the provider\(gas). What is not billed comes back, with at most "
       + "\(notice) of notice." + deposit.gasCaveat
   }
@@ -131,7 +131,7 @@ extension PurchasePlan {
     let isWhole = terms.unattendedMs >= terms.durationMs
     let shownMs = terms.unattendedMs < 60_000 ? terms.unattendedMs : terms.unattendedMs / 60_000 * 60_000
     let whole = quote.interruptible == nil ? "to its end" : "until it ends or is interrupted,"
-    let span = isWhole ? whole : "for up to \(DurationText.format(milliseconds: shownMs))"
+    let span = isWhole ? whole : "for up to \(DurationText.format(shownMs))"
     let advance = " Your wallet prepays what your credit does not cover, and a dishonest provider can keep that."
     return "Once it is ready, the lease runs \(span) even while your computer sleeps, and you pay for that time."
       + (quote.isPaidByDeposit ? advance : "")

@@ -17,15 +17,15 @@ extension PurchasePlans {
 
 extension Candidate {
   /// The quote for as long as a budget lasts on this machine; nil if the request has no budget.
-  package func resizing(_ plan: PurchasePlan, for request: PurchaseRequest, slotMs: Int64)
+  package func resizing(_ plan: PurchasePlan, for request: PurchaseRequest, slotMs: TimeSpan)
     -> (question: QuoteRequest, span: BudgetSpan)?
   {
     let startMs = plan.quote.startMs
     guard let span = request.span(like: plan, freeMs: freeMs(from: startMs), slotMs: slotMs) else { return nil }
     var resized = question
     resized.startMs = startMs
-    resized.withinMs = span.milliseconds + slotMs
-    resized.durationMs = span.milliseconds
+    resized.withinMs = span.duration + slotMs
+    resized.durationMs = span.duration
     return (resized, span)
   }
 }

@@ -5,7 +5,7 @@ import NodeAPI
 /// step by step would lose the machine to a sleeping laptop, or to a rival's booking.
 extension PurchaseRequest {
   /// Machines are compared for this much time.
-  private static let rankedMs: Int64 = 3_600_000
+  private static let rankedMs: TimeSpan = 3_600_000
 
   /// Whether its end is open, so that booked hours must not cost anything by themselves.
   var needsBillingByUse: Bool { atMostMicros != nil || billedByUse == true }
@@ -30,19 +30,19 @@ extension PurchaseRequest {
   /// - Parameters:
   ///   - step: the plan for the time by which it was ranked.
   ///   - freeMs: for how long the machine is free from that plan's start.
-  package func span(like step: PurchasePlan, freeMs: Int64, slotMs: Int64) -> BudgetSpan? {
+  package func span(like step: PurchasePlan, freeMs: TimeSpan, slotMs: TimeSpan) -> BudgetSpan? {
     guard let atMostMicros else { return nil }
-    func boughtMs(with micros: Int64) -> Int64 { Billing.milliseconds(boughtWith: micros, at: step.hourlyMicros) }
+    func boughtMs(with micros: Int64) -> TimeSpan { Billing.milliseconds(boughtWith: micros, at: step.hourlyMicros) }
     let spans = [
-      BudgetSpan(milliseconds: durationMs.roundedUp(to: slotMs), limit: .duration),
-      BudgetSpan(milliseconds: boughtMs(with: atMostMicros), limit: .budget),
+      BudgetSpan(duration: durationMs.roundedUp(to: slotMs), limit: .duration),
+      BudgetSpan(duration: boughtMs(with: atMostMicros), limit: .budget),
       // The start may move while the renter confirms.
-      BudgetSpan(milliseconds: max(step.terms.durationMs, freeMs - 2 * slotMs), limit: .freeHours),
+      BudgetSpan(duration: max(step.terms.durationMs, freeMs - 2 * slotMs), limit: .freeHours),
       // With even less cover, the plan has the usual warning.
-      BudgetSpan(milliseconds: max(step.terms.durationMs, boughtMs(with: step.payableMicros)), limit: .cover),
+      BudgetSpan(duration: max(step.terms.durationMs, boughtMs(with: step.payableMicros)), limit: .cover),
     ]
-    let shortest = spans.dropFirst().reduce(spans[0]) { $1.milliseconds < $0.milliseconds ? $1 : $0 }
-    return BudgetSpan(milliseconds: shortest.milliseconds / slotMs * slotMs, limit: shortest.limit)
+    let shortest = spans.dropFirst().reduce(spans[0]) { $1.duration < $0.duration ? $1 : $0 }
+    return BudgetSpan(duration: shortest.duration / slotMs * slotMs, limit: shortest.limit)
   }
 }
 
@@ -52,7 +52,7 @@ package struct BudgetSpan: Hashable, Sendable {
     case duration, budget, freeHours, cover
   }
 
-  package let milliseconds: Int64
+  package let duration: TimeSpan
   package let limit: Limit
 }
 
@@ -62,7 +62,7 @@ extension PurchasePlan {
     let provider = IdentifierPrefix.short(terms.provider)
     terms.isOpenEnded = true
     guard terms.earlyEnd == .used else { return }
-    guard terms.durationMs == span.milliseconds else {
+    guard terms.durationMs == span.duration else {
       obstacle = "Provider \(provider) sells no lease that is short enough for your limit."
       return
     }
@@ -73,7 +73,7 @@ extension PurchasePlan {
       case .freeHours: "the provider's free hours end then"
       case .cover: "your credit and payments at this provider cover no more"
       }
-    let length = DurationText.format(milliseconds: terms.durationMs)
+    let length = DurationText.format(terms.durationMs)
     notes.insert("It runs until you end it, but for at most \(length), because \(cause).", at: 0)
   }
 }

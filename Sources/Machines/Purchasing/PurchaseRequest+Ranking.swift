@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// Which offers a purchase considers, and in which order.
@@ -14,7 +15,7 @@ extension PurchaseRequest {
   ///   - leases: this node's, which tell who has fetched the image before, and who has interrupted.
   ///   - withinMs: how soon a machine has to be free.
   package func candidates(
-    among offers: [OrderDocument], leases: [LeaseDocument], withinMs: Int64 = .max, slotMs: Int64, now: Int64
+    among offers: [OrderDocument], leases: [LeaseDocument], withinMs: TimeSpan = .max, slotMs: TimeSpan, now: Timestamp
   ) -> [Candidate] {
     let single = offers.flatMap { offer in
       (machines ?? []).indices.compactMap {
@@ -29,7 +30,9 @@ extension PurchaseRequest {
   }
 
   /// The hourly price of the cheapest machine that the request would consider without its price limits.
-  package func lowestHourlyMicros(among offers: [OrderDocument], withinMs: Int64, slotMs: Int64, now: Int64) -> Int64? {
+  package func lowestHourlyMicros(among offers: [OrderDocument], withinMs: TimeSpan, slotMs: TimeSpan, now: Timestamp)
+    -> Int64?
+  {
     var unlimited = self
     unlimited.priceMicros = .max
     for index in (machines ?? []).indices { unlimited.machines?[index].hourlyMicros = nil }
@@ -43,7 +46,7 @@ extension PurchaseRequest {
   }
 
   /// The question for the time right after a lease.
-  package func question(after lease: LeaseDocument, slotMs: Int64) -> QuoteRequest {
+  package func question(after lease: LeaseDocument, slotMs: TimeSpan) -> QuoteRequest {
     var question = QuoteRequest(gpuClasses: [lease.gpuClass], gpus: lease.gpus)
     question.durationMs = durationMs.roundedUp(to: slotMs)
     question.withinMs = question.durationMs

@@ -11,7 +11,7 @@ package struct PurchaseRequestError: Error, CustomStringConvertible {
 
 extension PurchaseRequest {
   private static let mostKindsOfMachine = 256
-  private static let longestWorkMs: Int64 = 3650 * 86_400_000
+  private static let longestWorkMs: TimeSpan = 3650 * 86_400_000
   private static let mostMicros: Int64 = 1 << 50
   private static let mostDataBytes: Int64 = 1 << 50
 
@@ -19,7 +19,7 @@ extension PurchaseRequest {
 
   /// Refuses what no offer could satisfy, and figures that are too large to calculate with.
   package func check(in genesis: Genesis) throws(PurchaseRequestError) {
-    func require(_ name: String, _ value: Int64?, in allowed: ClosedRange<Int64>) throws(PurchaseRequestError) {
+    func require<Value>(_ name: String, _ value: Value?, in allowed: ClosedRange<Value>) throws(PurchaseRequestError) {
       guard let value, !allowed.contains(value) else { return }
       throw PurchaseRequestError("\(name) is \(value); allowed: \(allowed.lowerBound) to \(allowed.upperBound)")
     }

@@ -4,7 +4,7 @@ import NodeAPI
 /// Why no offer suits a request.
 extension PurchaseRequest {
   /// The first requirement that none of the offers meets.
-  package func shortage(among offers: [OrderDocument], slotMs: Int64, currency: String, now: Int64) -> String {
+  package func shortage(among offers: [OrderDocument], slotMs: TimeSpan, currency: String, now: Timestamp) -> String {
     let others = offers.filter { !$0.own && !$0.stale && accepts(sourceOf: $0) }
     let kinds = (machines ?? []).map { kind in (kind: kind, offers: others.filter(kind.hasGPUs)) }
     let withGPUs = kinds.filter { !$0.offers.isEmpty }
@@ -32,18 +32,18 @@ extension PurchaseRequest {
     }
 
     let periods = affordable.flatMap { $0.offer.freePeriods(gpus: $0.kind.gpus, from: now.roundedUp(to: slotMs)) }
-    let span = DurationText.format(milliseconds: durationMs)
+    let span = DurationText.format(durationMs)
     guard let soonestMs = periods.filter({ $0.lengthMs >= durationMs }).map(\.startMs).min() else {
-      let longest = DurationText.format(milliseconds: periods.map(\.lengthMs).max() ?? 0)
+      let longest = DurationText.format(periods.map(\.lengthMs).max() ?? 0)
       return "no such machine is free for \(span) without a break; the longest is free for \(longest)"
     }
     guard soonestMs - now <= Candidate.longestWaitMs else {
-      let wait = DurationText.brief(milliseconds: soonestMs - now)
+      let wait = DurationText.brief(soonestMs - now)
       return "no such machine is free for \(span) within the next day; the first one is free in \(wait)"
     }
     guard startsNow != true || soonestMs - now <= 2 * slotMs else {
       return
-        "no such machine is free now; the first one is free in \(DurationText.brief(milliseconds: soonestMs - now))"
+        "no such machine is free now; the first one is free in \(DurationText.brief(soonestMs - now))"
     }
     guard machineCount == 1 else {
       return "no provider has \(machineCount) such machines that are free at the same time and networked together"

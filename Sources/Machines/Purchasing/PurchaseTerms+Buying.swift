@@ -1,15 +1,16 @@
+import Market
 import NodeAPI
 
 /// How confirmed terms limit a purchase.
 extension PurchaseTerms {
   /// How much later than planned a new machine may start, since a purchase takes a moment. A group takes a second round
   /// of messages.
-  private static func slipMs(count: Int64, slotMs: Int64) -> Int64 {
-    max(min(count, 2) * slotMs, Int64(60_000).roundedUp(to: slotMs))
+  private static func slipMs(count: Int64, slotMs: TimeSpan) -> TimeSpan {
+    max(min(count, 2) * slotMs, TimeSpan.minute.roundedUp(to: slotMs))
   }
 
   /// Whether a renter who has confirmed these terms gets at least as much from a newer plan, for no more.
-  package func allows(_ other: PurchaseTerms, now: Int64, slotMs: Int64) -> Bool {
+  package func allows(_ other: PurchaseTerms, now: Timestamp, slotMs: TimeSpan) -> Bool {
     let slipMs = Self.slipMs(count: 2, slotMs: slotMs)
     // The confirmed deposit may have been made already, so another provider gets none.
     let lockableMicros = other.provider == provider ? lockedMicros : 0
@@ -26,7 +27,7 @@ extension PurchaseTerms {
   }
 
   /// The bid that buys everything on these terms, or nothing.
-  package func bid(for request: PurchaseRequest, slotMs: Int64) -> OrderRequest {
+  package func bid(for request: PurchaseRequest, slotMs: TimeSpan) -> OrderRequest {
     let count = request.machineCount
     var bid = OrderRequest(side: .bid, gpuClasses: [gpuClass], gpus: gpus, priceMicros: priceMicros)
     bid.durationMs = durationMs
@@ -43,7 +44,7 @@ extension PurchaseTerms {
 }
 
 extension RequirementsDocument {
-  init(provider: String, region: String? = nil, noticeMs: Int64?) {
+  init(provider: String, region: String? = nil, noticeMs: TimeSpan?) {
     self.init()
     providers = [provider]
     regions = region.map { [$0] }

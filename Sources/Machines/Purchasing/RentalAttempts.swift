@@ -1,12 +1,13 @@
+import Market
 import NodeAPI
 
 /// What a renter does after a purchase has failed. It keeps trying for as long as there is supply.
 package struct RentalAttempts: Sendable {
   /// So often a provider's plan may fail, other than by a lost race.
   private static let mostFailures: Int = 3
-  private static let longestPauseMs: Int64 = 10_000
+  private static let longestPauseMs: TimeSpan = 10_000
   /// The time for a provider whose node has just started to reach its worker.
-  private static let startingMs: ClosedRange<Int64> = 5000...8000
+  private static let startingMs: ClosedRange<TimeSpan> = 5000...8000
 
   /// What to plan next.
   package private(set) var request: PurchaseRequest
@@ -18,9 +19,11 @@ package struct RentalAttempts: Sendable {
   /// - Parameter elapsedMs: how long the attempt has taken.
   /// - Returns: the range from which to draw a pause in milliseconds, so that the losers of a race do not all meet again
   ///   at the next machine.
-  package mutating func noteFailure(_ outcome: PurchaseOutcome, at provider: String, elapsedMs: Int64) -> ClosedRange<
-    Int64
-  > {
+  package mutating func noteFailure(_ outcome: PurchaseOutcome, at provider: String, elapsedMs: TimeSpan)
+    -> ClosedRange<
+      TimeSpan
+    >
+  {
     if outcome.lostRace == true {
       lostRaces += 1
       return 0...min(Self.longestPauseMs, 2 * lostRaces * elapsedMs)

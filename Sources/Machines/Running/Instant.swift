@@ -1,31 +1,26 @@
-/// A reading of one clock, which cannot be compared with a reading of another. Durations are milliseconds.
-///
-/// The node's time has no such type: it stays `Int64`, as in the API's documents.
+import Market
+
+/// A reading of one clock, which cannot be compared with a reading of another, nor with the node's `Timestamp`.
 package struct Instant<Clock>: Comparable, Hashable, Sendable {
-  package static var zero: Self { Self(milliseconds: 0) }
-  package static var never: Self { Self(milliseconds: .max) }
+  package static var zero: Self { Self(.zero) }
+  package static var never: Self { Self(.never) }
 
-  private let milliseconds: Int64
+  private let reading: Timestamp
 
-  package init(milliseconds: Int64) { self.milliseconds = milliseconds }
+  package init(_ reading: Timestamp) { self.reading = reading }
 
-  package static func < (left: Self, right: Self) -> Bool { left.milliseconds < right.milliseconds }
+  package static func < (left: Self, right: Self) -> Bool { left.reading < right.reading }
 
-  package static func + (time: Self, spanMs: Int64) -> Self { Self(milliseconds: time.milliseconds + spanMs) }
+  package static func + (time: Self, span: TimeSpan) -> Self { Self(time.reading + span) }
 
-  package static func - (end: Self, start: Self) -> Int64 { end.milliseconds - start.milliseconds }
+  package static func - (end: Self, start: Self) -> TimeSpan { end.reading - start.reading }
 }
 
 /// Stored files hold a plain number.
 extension Instant: Codable {
-  package init(from decoder: any Decoder) throws {
-    milliseconds = try decoder.singleValueContainer().decode(Int64.self)
-  }
+  package init(from decoder: any Decoder) throws { reading = try Timestamp(from: decoder) }
 
-  package func encode(to encoder: any Encoder) throws {
-    var container = encoder.singleValueContainer()
-    try container.encode(milliseconds)
-  }
+  package func encode(to encoder: any Encoder) throws { try reading.encode(to: encoder) }
 }
 
 /// The computer's wall clock, which jumps when it is set.
@@ -35,5 +30,5 @@ package typealias ComputerTime = Instant<ComputerClock>
 
 extension Instant where Clock == ComputerClock {
   /// The node's time if both clocks agree. They differ after a jump that the node's peers have not confirmed.
-  package var assumedNodeMs: Int64 { milliseconds }
+  package var assumedNodeMs: Timestamp { reading }
 }

@@ -1,3 +1,5 @@
+import Market
+
 /// The pure core of a process that looks after a job, a service or a workspace.
 ///
 /// Its driver carries out effects in order, and returns their results before any other event. An effect that fails
@@ -6,7 +8,7 @@ package protocol RunnerCore: Sendable {
   associatedtype Event: RunnerEvent
 
   /// The time between two ticks.
-  static var tickMs: Int64 { get }
+  static var tickMs: TimeSpan { get }
 
   var isFinished: Bool { get }
 

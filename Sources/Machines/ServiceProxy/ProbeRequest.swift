@@ -1,3 +1,4 @@
+import Market
 import NIOCore
 import NIOHTTP1
 import Serving
@@ -9,7 +10,7 @@ final class ProbeRequest: AnswerReader {
     /// The server has answered with another status.
     case failed(status: UInt)
     case disconnected
-    case timedOut(milliseconds: Int64)
+    case timedOut(milliseconds: TimeSpan)
     /// It has timed out while the server was working on requests, on a machine that is alive.
     case busy
 
@@ -25,7 +26,7 @@ final class ProbeRequest: AnswerReader {
       case .passed, .busy: nil
       case .failed(let status): "the probe got status \(status)"
       case .disconnected: Traffic.Share.noConnection
-      case .timedOut(let milliseconds): "the probe got no answer within \(milliseconds / 1000) s"
+      case .timedOut(let milliseconds): "the probe got no answer within \(milliseconds.seconds) s"
       }
     }
   }
@@ -46,8 +47,8 @@ final class ProbeRequest: AnswerReader {
     self.report = report
   }
 
-  func send(to upstream: Upstream, timeoutMs: Int64) {
-    timeout = upstream.loop.assumeIsolated().scheduleTask(in: .milliseconds(timeoutMs)) {
+  func send(to upstream: Upstream, timeoutMs: TimeSpan) {
+    timeout = upstream.loop.assumeIsolated().scheduleTask(in: .milliseconds(Int64(timeoutMs))) {
       self.finish(withoutAnswer: .timedOut(milliseconds: timeoutMs))
     }
     let attempt = Attempt(request, at: upstream, for: self)

@@ -1,3 +1,4 @@
+import Market
 import NIOCore
 import Serving
 
@@ -28,7 +29,7 @@ final class Upstream {
   var isAvailable: Bool { counts.passesProbe && !route.isDraining }
   var isFailing: Bool { streak.isFailing }
   var isResting: Bool { streak.isResting(now: nowMs) }
-  private var nowMs: Int64 { Int64(loop.now.uptimeNanoseconds / 1_000_000) }
+  private var nowMs: Timestamp { Timestamp(milliseconds: Int64(loop.now.uptimeNanoseconds / 1_000_000)) }
 
   var share: Traffic.Share {
     var share = counts
@@ -50,8 +51,8 @@ final class Upstream {
   func noteActivity() { lastHeard = loop.now }
 
   func note(latency: TimeAmount) {
-    let milliseconds = latency.nanoseconds / 1_000_000
-    counts.latencyMs = counts.latencyMs.map { (7 * $0 + milliseconds) / 8 } ?? milliseconds
+    let measured = TimeSpan(Duration(latency))
+    counts.latencyMs = counts.latencyMs.map { ($0 * 7 + measured) / 8 } ?? measured
   }
 
   func noteSuccess() { streak.noteSuccess() }
@@ -127,6 +128,6 @@ final class Upstream {
       pool.resumeWaiting()
     }
     // A server that has stopped listening may still be sending its answers.
-    if loop.now >= lastHeard + .milliseconds(route.probe.timeoutMs) { abortRequests() }
+    if loop.now >= lastHeard + .milliseconds(route.probe.timeoutMs.milliseconds) { abortRequests() }
   }
 }

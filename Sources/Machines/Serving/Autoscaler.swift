@@ -1,23 +1,24 @@
+import Market
 import Running
 
 /// How many replicas a service should have.
 package struct ScalingPolicy: Codable, Hashable, Sendable {
   package static let replicaCounts = 1...64
-  package static let usualSleepAfterMs: Int64 = 900_000
+  package static let usualSleepAfterMs: TimeSpan = 900_000
 
   /// While the service is awake.
   package var minimum = 1
   package var maximum = 1
   /// After how long without requests it has no replicas at all; nil if it never sleeps.
-  package var sleepAfterMs: Int64?
+  package var sleepAfterMs: TimeSpan?
   /// How many replicas of an interruptible task get firm hours; nil for none.
   package var firmCount: Int?
   /// The requests per second that one replica should get; nil if the count is fixed.
   package var targetRate: Double?
   /// How long the load has to stay high before replicas are added.
-  package var upscaleDelayMs: Int64 = 300_000
+  package var upscaleDelayMs: TimeSpan = 300_000
   /// How long it has to stay low before they are removed.
-  package var downscaleDelayMs: Int64 = 1_200_000
+  package var downscaleDelayMs: TimeSpan = 1_200_000
 
   package init() {}
 

@@ -1,4 +1,5 @@
 import Jobs
+import Market
 import Purchasing
 
 /// How long the owner can pay a service's providers, with credit and with a wallet.
@@ -24,7 +25,7 @@ package struct CreditOutlook: Sendable {
     return runningOut.keys.sorted()
   }
 
-  private static func time(boughtWith micros: Int64, on machines: [Job.Machine]) -> Int64 {
+  private static func time(boughtWith micros: Int64, on machines: [Job.Machine]) -> TimeSpan {
     Billing.milliseconds(boughtWith: micros, at: machines.map(\.hourlyMicros).reduce(0, +))
   }
 }

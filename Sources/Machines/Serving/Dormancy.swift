@@ -1,10 +1,11 @@
+import Market
 import Running
 
 /// Decides when a service without a minimum of replicas gives its machines back, and when it needs one again.
 package struct Dormancy: Codable, Hashable, Sendable {
   package private(set) var isAsleep: Bool = false
   /// How long the latest wake-up took, from the request until a replica was ready.
-  package private(set) var lastWakeUpMs: Int64?
+  package private(set) var lastWakeUpMs: TimeSpan?
   /// Nil while it is in use, or may not sleep.
   private var quietSinceMs: ComputerTime?
   private var wakingSinceMs: ComputerTime?
@@ -17,7 +18,7 @@ package struct Dormancy: Codable, Hashable, Sendable {
   mutating func wakeForUpdate() { isAsleep = false }
 
   /// - Parameter isNeeded: whether it has requests, or a version that no replica has proven.
-  mutating func follow(isNeeded: Bool, replicas: [Replica], after quietMs: Int64, now: ComputerTime) {
+  mutating func follow(isNeeded: Bool, replicas: [Replica], after quietMs: TimeSpan, now: ComputerTime) {
     if isAsleep, isNeeded {
       isAsleep = false
       wakingSinceMs = now

@@ -1,4 +1,5 @@
 import Jobs
+import Market
 import Purchasing
 import Running
 
@@ -33,18 +34,17 @@ package struct Fleet: Codable, Hashable, Sendable {
   }
 
   /// After so long without an answer, a replica is replaced.
-  private static let replacementMs: Int64 = 20_000
+  private static let replacementMs: TimeSpan = 20_000
   /// It is stopped later than its job gives up a silent machine, because the job also reports the provider.
-  private static let abandonmentMs: Int64 = 90_000
+  private static let abandonmentMs: TimeSpan = 90_000
   /// How long a wake-up waits for the last lease to end. After that, a new disk is the quicker way.
-  private static let diskWaitMs: Int64 = 20_000
-  private static let stableMs: Int64 = 600_000
+  private static let diskWaitMs: TimeSpan = 20_000
+  private static let stableMs: TimeSpan = 600_000
   /// So many machines may fail before a version has ever been ready.
   private static let mostFalseStarts = 3
-  private static let firstPauseMs: Int64 = 10_000
-  private static let longestPauseMs: Int64 = 3_600_000
+  private static let launchBackoff = Backoff(first: .second * 10, longest: .hour)
   /// A failed purchase costs nothing, so it is repeated sooner.
-  private static let marketPauseMs: Int64 = 60_000
+  private static let marketPauseMs: TimeSpan = 60_000
 
   /// The oldest first.
   package private(set) var replicas: [Replica] = []
@@ -193,8 +193,7 @@ package struct Fleet: Codable, Hashable, Sendable {
       nextLaunchMs = max(nextLaunchMs, now + Self.marketPauseMs)
       return
     }
-    let pauseMs = Self.firstPauseMs << min(failureCount, 20)
-    nextLaunchMs = now + (failureCount == 0 ? 0 : min(pauseMs, Self.longestPauseMs))
+    nextLaunchMs = now + (failureCount == 0 ? 0 : Self.launchBackoff.pause(doubled: failureCount))
     failureCount += 1
     let isHopeless = ending == .task || failureCount >= Self.mostFalseStarts
     guard isHopeless, provenVersion != replica.version else { return }

@@ -1,4 +1,5 @@
 import Jobs
+import Market
 import Running
 
 /// One job that runs a service's server.
@@ -19,9 +20,9 @@ package struct Replica: Codable, Hashable, Sendable {
   package struct Observation: Sendable {
     package var hasMachine = false
     /// When its task started.
-    package var startedMs: Int64?
+    package var startedMs: Timestamp?
     /// When a download on its machine last made progress.
-    package var downloadMs: Int64?
+    package var downloadMs: Timestamp?
     /// Whether its lease is paused, which only a payment would help.
     package var isPaused = false
     /// Whether its next step should have been bought by now, or its provider has announced an interruption.
@@ -29,7 +30,7 @@ package struct Replica: Codable, Hashable, Sendable {
     /// Whether the owner has stopped its job, or the provider is draining its machine.
     package var isDismissed = false
     /// When it has to stop taking requests, unless more time is bought.
-    package var drainMs = Int64.max
+    package var drainMs = Timestamp.never
     package var hourlyMicros: Int64 = 0
     package var ending: Ending?
     package var passesProbe = false
@@ -76,7 +77,7 @@ package struct Replica: Codable, Hashable, Sendable {
 }
 
 extension Replica.Observation {
-  private static let longestDrainLeadMs: Int64 = 60_000
+  private static let longestDrainLeadMs: TimeSpan = 60_000
 
   /// What a job's folder says about its replica.
   init(of replica: Replica, _ record: ServiceObservation.JobRecord, now: ComputerTime) {

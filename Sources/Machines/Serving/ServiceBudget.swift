@@ -1,15 +1,16 @@
+import Market
 import Purchasing
 
 /// The most that a service may spend in any span of one length.
 package struct ServiceBudget: Codable, Hashable, Sendable {
   /// How long before the money runs out the owner is warned.
-  static let noticeMs: Int64 = 2 * 3_600_000
-  private static let yearMs: Int64 = 365 * 86_400_000
+  static let noticeMs: TimeSpan = 2 * 3_600_000
+  private static let yearMs: TimeSpan = 365 * 86_400_000
 
   package let micros: Int64
-  package let periodMs: Int64
+  package let periodMs: TimeSpan
 
-  package init(micros: Int64, periodMs: Int64) {
+  package init(micros: Int64, periodMs: TimeSpan) {
     self.micros = micros
     self.periodMs = periodMs
   }

@@ -1,4 +1,5 @@
 import Jobs
+import Market
 import Running
 
 /// Decides what a service's runner does: when it listens, launches and stops jobs, and gives up.
@@ -6,12 +7,12 @@ import Running
 /// A replica is on disk before its job is launched, so the core can start again from any state that it has stored.
 /// Stopping needs neither the disk nor the node.
 package struct ServiceCore: RunnerCore {
-  package static let tickMs: Int64 = 500
+  package static let tickMs: TimeSpan = 500
   /// How often the counters are sampled and the funds are read, and over how many of those spans the load is measured.
-  private static let sampleMs: Int64 = 5000
+  private static let sampleMs: TimeSpan = 5000
   private static let sampleCount = 12
   /// After a reboot, the address may not be available at once.
-  private static let listeningTimeoutMs: Int64 = 600_000
+  private static let listeningTimeoutMs: TimeSpan = 600_000
 
   package private(set) var state: ServiceState
   package private(set) var isFinished = false

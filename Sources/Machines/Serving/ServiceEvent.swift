@@ -1,4 +1,5 @@
 import Jobs
+import Market
 import Running
 
 /// What a service's folder, its jobs' folders and its proxy say at one moment.
@@ -35,7 +36,7 @@ package enum ServiceEvent: RunnerEvent {
   case observed(ServiceObservation)
   case listening
   /// By provider, in milliseconds.
-  case roundTrips([String: Int64])
+  case roundTrips([String: TimeSpan])
   /// The state is on disk.
   case stored(ServiceState)
   case closed
@@ -51,7 +52,7 @@ package enum ServiceEffect: Equatable, RunnerEffect {
   case route([ReplicaRoute], ProxyOptions, WakingTerms?)
   case measureRoundTrips(providers: [String])
   case store(ServiceState)
-  case launch(job: String, Service.Version, of: Service, createdMs: Int64)
+  case launch(job: String, Service.Version, of: Service, createdMs: Timestamp)
   case stopJob(String)
   /// Marks the service as stopped. From then on, none of its jobs buys anything.
   case requestStop

@@ -1,16 +1,17 @@
+import Market
 import Running
 
 /// What has become of a service. Its runner stores this, and commands and the node read it.
 package struct ServiceState: Codable, Hashable, Sendable {
   /// How often it is stored even if nothing has changed.
-  static let refreshMs: Int64 = 10_000
+  static let refreshMs: TimeSpan = 10_000
   /// This leaves time for one request to the node to time out.
-  private static let longestAgeMs: Int64 = 45_000
+  private static let longestAgeMs: TimeSpan = 45_000
 
   package var fleet = Fleet()
   package var traffic = Traffic()
   /// By provider, in milliseconds.
-  package var roundTrips: [String: Int64] = [:]
+  package var roundTrips: [String: TimeSpan] = [:]
   /// What the owner should act on while the service runs.
   package var warnings: [String] = []
   /// Why it has ended, unless its owner has stopped it.

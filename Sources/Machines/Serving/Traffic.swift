@@ -1,3 +1,5 @@
+import Market
+
 /// What a service's proxy has seen since it started.
 package struct Traffic: Codable, Hashable, Sendable {
   /// What it knows of one replica.
@@ -10,7 +12,7 @@ package struct Traffic: Codable, Hashable, Sendable {
     package var openRequests = 0
     package var requests = 0
     /// A moving average of the time until its answers begin; nil before the first.
-    package var latencyMs: Int64?
+    package var latencyMs: TimeSpan?
     /// The requests that have failed here, even if they were repeated elsewhere; nil for none.
     package var errors: Int?
     /// Why the last of those has failed.

@@ -117,13 +117,14 @@ extension TaskFile {
     warnings.append("This market has no \(names), so the task gets a GPU with at least as much memory.")
   }
 
-  private mutating func idle(_ node: Node) throws -> Int64 {
+  private mutating func idle(_ node: Node) throws -> TimeSpan {
     guard node.mapping == nil else {
       for (key, _) in try pairs(node, "autostop") where key != "idle_minutes" { ignored.insert("autostop.\(key)") }
       return try idle(node["idle_minutes"] ?? "true")
     }
     return try value(node, "autostop", allowed: "true, false, minutes, or a span such as 2h") {
-      ["true": 300_000, "false": Int64.max, "0": 0][$0.lowercased()] ?? DurationText.parse($0)
+      ["true": TimeSpan.minute * 5, "false": TimeSpan.max, "0": TimeSpan.zero][$0.lowercased()] ?? DurationText.parse(
+        $0)
         ?? DurationText.parse($0 + "m")
     }
   }

@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import Serving
 import Yams
 
@@ -97,10 +98,10 @@ extension TaskFile {
     }
   }
 
-  private func milliseconds(_ name: String, in fields: [String: Node]) throws -> Int64? {
+  private func milliseconds(_ name: String, in fields: [String: Node]) throws -> TimeSpan? {
     try fields[name].map { node in
       try value(node, name, allowed: "1 to 86400") { text in
-        Double(text).flatMap { (1...86_400).contains($0) ? Int64($0 * 1000) : nil }
+        Double(text).flatMap { (1...86_400).contains($0) ? TimeSpan(Int64($0 * 1000)) : nil }
       }
     }
   }

@@ -1,3 +1,4 @@
+import Market
 import WorkerProtocol
 
 /// A lease that holds GPUs of the machine. The worker keeps this record on disk from before the lease's container exists
@@ -12,9 +13,9 @@ package struct HeldLease: Codable, Hashable, Sendable {
   /// The lease that takes over the container when this one is over.
   package var next: WorkerLease?
   /// For a lease that is over: until when its `/workspace` can be fetched.
-  package var fetchEndMs: Int64?
+  package var fetchEndMs: Timestamp?
   /// When it started again without its files; nil if it never has.
-  package var filesLostMs: Int64?
+  package var filesLostMs: Timestamp?
 
   /// The size that its disk was promised when it was made. The disk never grows.
   package var promisedDiskBytes: Int64?

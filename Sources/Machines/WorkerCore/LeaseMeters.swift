@@ -1,3 +1,4 @@
+import Market
 import WorkerProtocol
 
 /// What a driver says of a GPU at a moment.
@@ -23,13 +24,13 @@ package struct GPUSample: Codable, Hashable, Sendable {
 /// The meters of all leases, as a value. They outlive their leases, since the node may be away at the end.
 package struct LeaseMeters: Codable, Equatable, Sendable {
   /// How long a meter is kept after its lease, in milliseconds: as long as the node keeps the lease.
-  private static let memory: Int64 = 7 * 86_400_000
+  private static let memory: TimeSpan = 7 * 86_400_000
   /// A sample says nothing of a longer time than this.
-  private static let longestSample: Int64 = 60_000
+  private static let longestSample: TimeSpan = 60_000
 
   package private(set) var meters: [String: LeaseMeter] = [:]
   /// The leases whose meters run, with their ends.
-  private var running: [String: Int64] = [:]
+  private var running: [String: Timestamp] = [:]
 
   package init() {}
 
@@ -40,7 +41,7 @@ package struct LeaseMeters: Codable, Equatable, Sendable {
   ///
   /// - Parameter leases: all leases that are there for their renters from now on.
   /// - Returns: the meters that have changed, and whether one has started or stopped.
-  package mutating func advance(_ leases: [WorkerCore.Entry], samples: [String: GPUSample], now: Int64) -> (
+  package mutating func advance(_ leases: [WorkerCore.Entry], samples: [String: GPUSample], now: Timestamp) -> (
     changed: [String: LeaseMeter], hasSwitched: Bool
   ) {
     let before = running
@@ -56,7 +57,7 @@ package struct LeaseMeters: Codable, Equatable, Sendable {
       }
       for sample in entry.held.gpus.compactMap({ samples[$0.id] }) {
         meter.source = sample.source
-        meter.millijoules += (sample.watts ?? 0) * max(0, min(now - meter.untilMs, Self.longestSample))
+        meter.millijoules += (sample.watts ?? 0) * max(0, min(now - meter.untilMs, Self.longestSample)).milliseconds
         meter.loadSum += sample.loadPercent ?? 0
         meter.samples += 1
         meter.memoryMib = max(meter.memoryMib, sample.usedMiB ?? 0)

@@ -1,3 +1,4 @@
+import Market
 import WorkerProtocol
 
 /// Why a worker does not take a lease.
@@ -27,7 +28,7 @@ extension WorkerLease {
   package static let mostGPUs: Int64 = 1024
 
   /// Checks what the worker does not know by itself. The id becomes a part of paths and of a container's name.
-  package func check(now: Int64) throws(LeaseProblem) {
+  package func check(now: Timestamp) throws(LeaseProblem) {
     let digits = lease.utf8
     guard (8...64).contains(digits.count),
       digits.allSatisfy({ (0x30...0x39).contains($0) || (0x61...0x66).contains($0) })

@@ -1,3 +1,4 @@
+import Market
 import WorkerProtocol
 
 /// How thoroughly the machine is checked.
@@ -41,12 +42,11 @@ package struct MachineCheckResult: Equatable, Sendable {
 /// | ready | a new lease fails to start | testing |
 package struct MachineHealth: Sendable {
   /// How often the prerequisites of a working machine are checked, in milliseconds.
-  static let prerequisitesInterval: Int64 = 30_000
+  static let prerequisitesInterval: TimeSpan = 30_000
   /// How often a working machine runs a trial although nothing has changed.
-  package static let trialInterval: Int64 = 6 * 3_600_000
+  package static let trialInterval: TimeSpan = 6 * 3_600_000
   /// How long a broken machine waits for its next trial. The wait doubles with each failure.
-  static let firstRetry: Int64 = 5000
-  static let longestRetry: Int64 = 60_000
+  static let retries: Backoff = Backoff(first: 5000, longest: .minute)
 
   package private(set) var condition = MachineStatus.Condition.testing
   package private(set) var warnings: [String] = []
@@ -54,21 +54,21 @@ package struct MachineHealth: Sendable {
   private var running: CheckScope?
   /// Whether something happened that the check under way may have missed.
   private var isStale = false
-  private var nextPrerequisites: Int64 = 0
-  private var nextTrial: Int64 = 0
-  private var retry = Self.firstRetry
+  private var nextPrerequisites: Timestamp = 0
+  private var nextTrial: Timestamp = 0
+  private var retry = Self.retries.first
   private var fingerprint: String?
   /// The GPUs that a trial has passed on.
   private var proven: Set<String> = []
   /// Until when the others wait for their trial. The program that one was spared for has been noticed by then.
-  private var unprovenWaitUntil: Int64 = 0
+  private var unprovenWaitUntil: Timestamp = 0
   /// Whether the failure was seen with GPUs in the container, so that a trial without any cannot clear it.
   private var failedWithGPUs = false
 
   /// The check to start now, if one is due.
   ///
   /// - Parameter available: the GPUs that a trial can use.
-  mutating func dueCheck(available: [String], now: Int64) -> CheckScope? {
+  mutating func dueCheck(available: [String], now: Timestamp) -> CheckScope? {
     guard running == nil else { return nil }
     let hasUnprovenGPU = condition == .ready && !proven.isSuperset(of: available) && now >= unprovenWaitUntil
     if now >= nextTrial || hasUnprovenGPU {
@@ -104,7 +104,7 @@ package struct MachineHealth: Sendable {
   /// Takes the result of the check under way.
   ///
   /// - Returns: whether it was a trial that reflects everything known.
-  package mutating func finish(_ result: MachineCheckResult, now: Int64) -> Bool {
+  package mutating func finish(_ result: MachineCheckResult, now: Timestamp) -> Bool {
     let isTrial = running != .prerequisites
     running = nil
     nextPrerequisites = now + Self.prerequisitesInterval
@@ -115,7 +115,7 @@ package struct MachineHealth: Sendable {
       scheduleRetry(now: now)
     } else if isTrial {
       pass(on: result.hasSparedGPUs ? [] : result.triedGPUs ?? [], now: now)
-      if result.hasSparedGPUs { unprovenWaitUntil = now + Self.longestRetry }
+      if result.hasSparedGPUs { unprovenWaitUntil = now + Self.retries.longest }
     } else if result.fingerprint != fingerprint {
       requestTrial()
     }
@@ -123,21 +123,21 @@ package struct MachineHealth: Sendable {
     return isTrial && !isStale
   }
 
-  private mutating func pass(on gpus: [String], now: Int64) {
+  private mutating func pass(on gpus: [String], now: Timestamp) {
     guard !isStale else { return }
     if gpus.isEmpty, failedWithGPUs { return scheduleRetry(now: now) }
     if condition != .ready { proven = [] }
     condition = .ready
     proven.formUnion(gpus)
     failedWithGPUs = false
-    retry = Self.firstRetry
+    retry = Self.retries.first
     nextTrial = now + Self.trialInterval
   }
 
-  private mutating func scheduleRetry(now: Int64) {
+  private mutating func scheduleRetry(now: Timestamp) {
     guard !isStale else { return }
     nextTrial = now + retry
-    retry = min(retry * 2, Self.longestRetry)
+    retry = Self.retries.pause(after: retry)
   }
 
   private mutating func noteWarnings(in result: MachineCheckResult, isTrial: Bool) {

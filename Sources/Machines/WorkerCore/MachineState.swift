@@ -1,3 +1,4 @@
+import Market
 import WorkerProtocol
 
 /// What the worker knows of its machine apart from the leases: the GPUs, their health, and the owner's wishes.
@@ -11,12 +12,12 @@ package struct MachineState: Sendable {
   package var wishes = OwnerWishes()
   package var unreadable: [UnreadableLease] = []
   /// When a lease last held each GPU.
-  private var lastHeldMs: [String: Int64] = [:]
+  private var lastHeldMs: [String: Timestamp] = [:]
   /// How other programs use GPUs, by id. The text stays the same while the use lasts, so that reports do not flap.
   private var otherUses: [String: String] = [:]
 
   /// Notes the GPUs that leases hold now.
-  mutating func noteHeld(_ ids: Set<String>, now: Int64) {
+  mutating func noteHeld(_ ids: Set<String>, now: Timestamp) {
     for id in ids { lastHeldMs[id] = now }
   }
 
@@ -91,7 +92,7 @@ package struct MachineState: Sendable {
     return health.condition
   }
 
-  package func status(held: Set<String>, now: Int64) -> MachineStatus {
+  package func status(held: Set<String>, now: Timestamp) -> MachineStatus {
     var status = MachineStatus(condition)
     status.withheld = listed(held: held).compactMap { gpu in
       obstacle(to: gpu).map { WithheldGPU(id: gpu.id, reason: $0) }

@@ -1,3 +1,4 @@
+import Market
 import WorkerProtocol
 
 /// A GPU of this machine, with what the worker's decisions depend on.
@@ -28,9 +29,9 @@ package struct GPUObservation: Hashable, Sendable {
   package var gpus: [ObservedGPU]
   package var driver: String?
   /// When the worker began to ask. A lease that ended later may still show in ``ObservedGPU/use``.
-  var startedMs: Int64
+  var startedMs: Timestamp
 
-  package init(gpus: [ObservedGPU], driver: String?, startedMs: Int64) {
+  package init(gpus: [ObservedGPU], driver: String?, startedMs: Timestamp) {
     self.gpus = gpus
     self.driver = driver
     self.startedMs = startedMs

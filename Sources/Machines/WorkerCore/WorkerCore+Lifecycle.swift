@@ -1,3 +1,4 @@
+import Market
 import WorkerProtocol
 
 /// What happens to a lease after the node has asked for it: starts, restarts, and its end.
@@ -10,7 +11,7 @@ extension WorkerCore {
     return entry
   }
 
-  package mutating func started(_ held: HeldLease, now: Int64, into effects: inout [WorkerEffect]) {
+  package mutating func started(_ held: HeldLease, now: Timestamp, into effects: inout [WorkerEffect]) {
     guard var entry = entry(awaiting: held) else { return }
     if !entry.hasRun { machine.health.leaseStarted() }
     entry.phase = .running
@@ -23,7 +24,7 @@ extension WorkerCore {
   }
 
   package mutating func startFailed(
-    _ held: HeldLease, _ failure: StartFailure, now: Int64, into effects: inout [WorkerEffect]
+    _ held: HeldLease, _ failure: StartFailure, now: Timestamp, into effects: inout [WorkerEffect]
   ) {
     guard let entry = entry(awaiting: held) else { return }
     switch failure {
@@ -88,19 +89,19 @@ extension WorkerCore {
   }
 
   /// A renter can end the container from inside, and the kernel does when its memory is used up. It starts again.
-  package mutating func exited(_ id: String, now: Int64) {
+  package mutating func exited(_ id: String, now: Timestamp) {
     guard let entry = leases[id], entry.phase == .running else { return }
     let hasRunLong = now - entry.runsSince > Self.longestWait
     startLater(id, exits: hasRunLong ? 0 : entry.exits, now: now)
   }
 
-  private mutating func startLater(_ id: String, exits: Int, now: Int64) {
-    let wait = min(Self.firstWait << Int64(min(exits, 16)), Self.longestWait)
+  private mutating func startLater(_ id: String, exits: Int, now: Timestamp) {
+    let wait = Backoff(first: Self.firstWait, longest: Self.longestWait).pause(doubled: Int(exits))
     leases[id]?.exits = exits + 1
     leases[id]?.phase = .starting(notBefore: now + wait)
   }
 
-  mutating func startWaiting(now: Int64, into effects: inout [WorkerEffect]) {
+  mutating func startWaiting(now: Timestamp, into effects: inout [WorkerEffect]) {
     for entry in sortedLeases(where: \.isStarting) {
       guard case .starting(let time?) = entry.phase, time <= now else { continue }
       leases[entry.held.id]?.phase = .starting(notBefore: nil)
@@ -110,7 +111,7 @@ extension WorkerCore {
 
   // MARK: The end
 
-  mutating func stopOverdue(now: Int64, into effects: inout [WorkerEffect]) {
+  mutating func stopOverdue(now: Timestamp, into effects: inout [WorkerEffect]) {
     for entry in sortedLeases(where: { $0.phase == .closed || $0.held.lease.endMs <= now }) {
       let id = entry.held.id
       let fetchEnd = entry.held.fetchEndMs ?? 0
@@ -124,7 +125,7 @@ extension WorkerCore {
     }
   }
 
-  mutating func stopIncomplete(now: Int64, into effects: inout [WorkerEffect]) {
+  mutating func stopIncomplete(now: Timestamp, into effects: inout [WorkerEffect]) {
     for entry in sortedLeases(where: { $0.incompleteSince != nil }) {
       guard let since = entry.incompleteSince, now - since >= Self.timeout, !entry.isOver else { continue }
       let reason = "the machine has lost \(missingGPUs(of: entry).joined(separator: " and "))"
@@ -133,26 +134,27 @@ extension WorkerCore {
   }
 
   /// Ends a lease on a machine that is drained, after a notice if it runs and has asked for one.
-  mutating func drain(_ entry: Entry, as outcome: LeaseOutcome, now: Int64, into effects: inout [WorkerEffect]) {
+  mutating func drain(_ entry: Entry, as outcome: LeaseOutcome, now: Timestamp, into effects: inout [WorkerEffect]) {
     let lease = entry.held.lease
     let wantsNotice = lease.setup.environment?[DrainNotice.variable] != nil
     guard wantsNotice, entry.phase == .running, lease.isPaused != true else {
       return end(entry.held.id, as: outcome, now: now, into: &effects)
     }
     guard entry.drain == nil else { return }
-    leases[entry.held.id]?.drain = (now + DrainNotice.milliseconds, outcome)
+    leases[entry.held.id]?.drain = (now + DrainNotice.duration, outcome)
     effects.append(.announce(.draining, to: entry.held.id))
   }
 
   /// A notice holds even if the owner has resumed since, because the renter has moved on.
-  mutating func stopDrained(now: Int64, into effects: inout [WorkerEffect]) {
+  mutating func stopDrained(now: Timestamp, into effects: inout [WorkerEffect]) {
     for entry in sortedLeases(where: { $0.drain != nil && !$0.isOver }) {
       guard let drain = entry.drain, now >= drain.endMs else { continue }
       end(entry.held.id, as: drain.outcome, now: now, into: &effects)
     }
   }
 
-  package mutating func end(_ id: String, as outcome: LeaseOutcome, now: Int64, into effects: inout [WorkerEffect]) {
+  package mutating func end(_ id: String, as outcome: LeaseOutcome, now: Timestamp, into effects: inout [WorkerEffect])
+  {
     leases[id]?.phase = .wiping(outcome)
     guard var held = leases[id]?.held, let span = held.lease.fetchMs else { return effects.append(.wipe(id)) }
     // The record outlives the lease by days, and variables are often secrets. The disk's key is one of them.

@@ -1,3 +1,4 @@
+import Market
 import WorkerProtocol
 
 /// What the machine can sell, when it is checked, and what the node is told about it.
@@ -6,7 +7,7 @@ extension WorkerCore {
   package var taken: Set<String> { Set(leases.values.flatMap { $0.held.gpus.map(\.id) }) }
 
   /// The GPUs on which idle work is to run.
-  package func idleGPUs(now: Int64) -> Set<String> {
+  package func idleGPUs(now: Timestamp) -> Set<String> {
     guard machine.wishes.drainReason == nil, now < idleUntilMs else { return [] }
     return idleAllowed.intersection(machine.usable.map(\.id)).subtracting(taken)
   }
@@ -14,7 +15,7 @@ extension WorkerCore {
   /// The images that leases run or wait for.
   package var currentImages: [String] { sortedLeases.filter { !$0.isOver }.compactMap(\.held.lease.setup.image) }
 
-  mutating func observe(_ observation: GPUObservation, now: Int64) {
+  mutating func observe(_ observation: GPUObservation, now: Timestamp) {
     machine.observe(observation)
     for (id, entry) in leases {
       let isComplete = missingGPUs(of: entry).isEmpty
@@ -24,7 +25,7 @@ extension WorkerCore {
 
   func missingGPUs(of entry: Entry) -> [String] { entry.held.gpus.map(\.id).filter { !machine.has($0) } }
 
-  mutating func startDueCheck(now: Int64, into effects: inout [WorkerEffect]) {
+  mutating func startDueCheck(now: Timestamp, into effects: inout [WorkerEffect]) {
     guard machine.gpus != nil else { return }
     // A lease that is failing to start must not keep the trial from finding out why.
     let inUse = Set(leases.values.filter { !$0.isStarting || $0.hasRun }.flatMap { $0.held.gpus.map(\.id) })

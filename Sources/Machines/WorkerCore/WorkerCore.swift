@@ -1,3 +1,4 @@
+import Market
 import WorkerProtocol
 
 /// Decides which lease gets which GPUs, and what is started, stopped, wiped and checked. Events go in with the time in
@@ -18,7 +19,7 @@ import WorkerProtocol
 package struct WorkerCore: Sendable {
   package enum Phase: Equatable {
     /// Its container is being started, or waits until the given time for the next attempt.
-    case starting(notBefore: Int64?)
+    case starting(notBefore: Timestamp?)
     case running
     /// It is over. The node gets this outcome when it is wiped.
     case wiping(LeaseOutcome)
@@ -33,31 +34,31 @@ package struct WorkerCore: Sendable {
     package var hasRun = false
     /// How often its container has ended by itself in a row.
     var exits = 0
-    var runsSince: Int64 = 0
+    var runsSince: Timestamp = 0
     var failedStarts = 0
     /// Since when one of its GPUs is missing; nil while all are there.
-    var incompleteSince: Int64?
+    var incompleteSince: Timestamp?
     /// When and how it ends, once it has had its ``DrainNotice``.
-    var drain: (endMs: Int64, outcome: LeaseOutcome)?
+    var drain: (endMs: Timestamp, outcome: LeaseOutcome)?
   }
 
   /// How long a container waits before it starts again, in milliseconds. The wait doubles each time.
-  static let firstWait: Int64 = 500
-  static let longestWait: Int64 = 60_000
+  static let firstWait: TimeSpan = 500
+  static let longestWait: TimeSpan = 60_000
   /// How long a GPU may be missing before its lease fails. Reloading the driver can bring it back.
-  package static let timeout: Int64 = 300_000
+  package static let timeout: TimeSpan = 300_000
   /// How often a start is tried again. A lease that has run has more to lose, and waits some five minutes.
   static let firstTries = 2
   static let laterTries = 11
   /// How long the node's permission for idle work lasts. A node that is away cannot say that power has become expensive.
-  private static let idlePermission: Int64 = 30_000
+  private static let idlePermission: TimeSpan = 30_000
   private static let maximumPrefetchImages = 16
 
   /// By the names of their folders.
   package var leases: [String: Entry] = [:]
   package var machine = MachineState()
   private(set) var idleAllowed: Set<String> = []
-  private(set) var idleUntilMs: Int64 = 0
+  private(set) var idleUntilMs: Timestamp = 0
   package private(set) var prefetchImages: [String] = []
   /// What the machine can sell, as of the last event.
   package private(set) var status = MachineStatus(.testing)
@@ -66,7 +67,7 @@ package struct WorkerCore: Sendable {
   package init() {}
 
   /// Handles one event and appends the effects.
-  package mutating func handle(_ event: WorkerEvent, now: Int64, into effects: inout [WorkerEffect]) {
+  package mutating func handle(_ event: WorkerEvent, now: Timestamp, into effects: inout [WorkerEffect]) {
     machine.noteHeld(taken, now: now)
     switch event {
     case .kept(let leases): takeUp(leases, now: now, into: &effects)
@@ -119,7 +120,7 @@ package struct WorkerCore: Sendable {
   /// What the machine has of a lease.
   package func entry(of lease: String) -> Entry? { leases.values.first { $0.lease == lease } }
 
-  private mutating func takeUp(_ kept: [HeldLease], now: Int64, into effects: inout [WorkerEffect]) {
+  private mutating func takeUp(_ kept: [HeldLease], now: Timestamp, into effects: inout [WorkerEffect]) {
     for held in kept {
       let isOver = held.fetchEndMs != nil
       let phase: Phase = isOver ? .wiping(.stopped(reason: "it is over")) : .starting(notBefore: nil)
@@ -129,7 +130,7 @@ package struct WorkerCore: Sendable {
     stopOverdue(now: now, into: &effects)
   }
 
-  private mutating func follow(_ wishes: OwnerWishes, now: Int64, into effects: inout [WorkerEffect]) {
+  private mutating func follow(_ wishes: OwnerWishes, now: Timestamp, into effects: inout [WorkerEffect]) {
     machine.wishes = wishes
     guard let refusal = drainRefusal else { return }
     for entry in sortedLeases where !entry.isOver { drain(entry, as: refusal, now: now, into: &effects) }
@@ -141,7 +142,7 @@ package struct WorkerCore: Sendable {
 
   // MARK: Commands
 
-  private mutating func obey(_ command: WorkerCommand, now: Int64, into effects: inout [WorkerEffect]) {
+  private mutating func obey(_ command: WorkerCommand, now: Timestamp, into effects: inout [WorkerEffect]) {
     switch command {
     case .prepare(let lease):
       guard let refusal = prepare(lease, now: now, into: &effects) else { return }
@@ -164,7 +165,9 @@ package struct WorkerCore: Sendable {
   }
 
   /// - Returns: why the lease does not start; nil when it is accepted.
-  private mutating func prepare(_ lease: WorkerLease, now: Int64, into effects: inout [WorkerEffect]) -> LeaseOutcome? {
+  private mutating func prepare(_ lease: WorkerLease, now: Timestamp, into effects: inout [WorkerEffect])
+    -> LeaseOutcome?
+  {
     do throws(LeaseProblem) {
       try lease.check(now: now)
     } catch {
@@ -186,7 +189,8 @@ package struct WorkerCore: Sendable {
   }
 
   /// Starts a lease on a kept disk if there is a suitable one, and otherwise on a new one.
-  private mutating func placeNew(_ lease: WorkerLease, now: Int64, into effects: inout [WorkerEffect]) -> LeaseOutcome?
+  private mutating func placeNew(_ lease: WorkerLease, now: Timestamp, into effects: inout [WorkerEffect])
+    -> LeaseOutcome?
   {
     let kept = (lease.resumes ?? []).compactMap(entry).first {
       $0.held.fetchEndMs != nil && $0.held.hasRoom(for: lease)
@@ -197,7 +201,7 @@ package struct WorkerCore: Sendable {
 
   /// Chooses GPUs for a lease that has none, and starts it.
   private mutating func place(
-    _ lease: WorkerLease, inFolder folder: String?, now: Int64, into effects: inout [WorkerEffect]
+    _ lease: WorkerLease, inFolder folder: String?, now: Timestamp, into effects: inout [WorkerEffect]
   ) -> LeaseOutcome? {
     guard let gpus = machine.gpus else { return .busy(reason: "the worker is still looking for the machine's GPUs") }
     let suitable = gpus.filter { lease.among.contains($0.id) }
@@ -243,7 +247,7 @@ package struct WorkerCore: Sendable {
     if needsStart { effects.append(.start(held)) }
   }
 
-  private mutating func stop(_ lease: String, now: Int64, into effects: inout [WorkerEffect]) {
+  private mutating func stop(_ lease: String, now: Timestamp, into effects: inout [WorkerEffect]) {
     guard let entry = entry(of: lease) else {
       let former = leases.first { $0.value.held.next?.lease == lease }?.key
       if let former { keep(nil, after: former, into: &effects) }

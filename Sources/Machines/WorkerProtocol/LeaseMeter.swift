@@ -1,9 +1,11 @@
+import Market
+
 /// For how long a lease's machine has been there, and what its GPUs have done.
 public struct LeaseMeter: Codable, Hashable, Sendable {
   /// Since when it has been there without a break, in milliseconds since 1970.
-  public var sinceMs: Int64
+  public var sinceMs: Timestamp
   /// When it was last there.
-  public var untilMs: Int64
+  public var untilMs: Timestamp
   /// Who has measured the figures below; nil when nobody has.
   public var source: String?
   /// The energy of all its GPUs.
@@ -15,8 +17,8 @@ public struct LeaseMeter: Codable, Hashable, Sendable {
   /// The most memory that was in use on one GPU.
   public var memoryMib: Int64 = 0
   /// When the machine started again without its files; nil if it never has.
-  public var filesLostMs: Int64?
+  public var filesLostMs: Timestamp?
 
   /// A meter that starts at a moment.
-  public init(atMs now: Int64) { (sinceMs, untilMs) = (now, now) }
+  public init(atMs now: Timestamp) { (sinceMs, untilMs) = (now, now) }
 }

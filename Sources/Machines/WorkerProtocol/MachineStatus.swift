@@ -1,3 +1,5 @@
+import Market
+
 /// What a machine can sell, and why not more.
 public struct MachineStatus: Codable, Hashable, Sendable {
   /// Whether the machine as a whole can sell.
@@ -46,12 +48,12 @@ public struct WithheldGPU: Codable, Hashable, Sendable {
 /// A time in which the owner needs the machine.
 public struct MaintenanceWindow: Codable, Hashable, Sendable {
   /// Its start, in milliseconds since 1970.
-  public var startMs: Int64
+  public var startMs: Timestamp
   /// Its end, in milliseconds since 1970.
-  public var endMs: Int64
+  public var endMs: Timestamp
 
   /// A window.
-  public init(startMs: Int64, endMs: Int64) {
+  public init(startMs: Timestamp, endMs: Timestamp) {
     self.startMs = startMs
     self.endMs = endMs
   }

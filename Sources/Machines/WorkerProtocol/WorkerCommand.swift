@@ -1,3 +1,5 @@
+import Market
+
 /// What the node wants of its worker.
 public enum WorkerCommand: Hashable, Sendable {
   /// Run a lease. If it already runs with another setup, restart it with this one.
@@ -5,7 +7,7 @@ public enum WorkerCommand: Hashable, Sendable {
   /// Stop and wipe the lease with this id.
   case stop(lease: String)
   /// Warn a running lease that it is interrupted, and stop it at this time. A restored node may not know its setup.
-  case interrupt(lease: String, endMs: Int64)
+  case interrupt(lease: String, endMs: Timestamp)
   /// Allow idle work on these GPUs while no lease has them. The work ends unless the node repeats this.
   case allowIdleWork(gpus: [String])
   /// Download these images for leases that start later, in this order, and keep them. Replaces the previous list.
@@ -23,10 +25,10 @@ public struct TimedCommand: Hashable, Sendable {
   /// The command.
   public var command: WorkerCommand
   /// The node's time in milliseconds since 1970. The node compares its clock with its peers', so the worker follows it.
-  public var nowMs: Int64?
+  public var nowMs: Timestamp?
 
   /// A command that is sent at a time.
-  public init(_ command: WorkerCommand, nowMs: Int64? = nil) {
+  public init(_ command: WorkerCommand, nowMs: Timestamp? = nil) {
     self.command = command
     self.nowMs = nowMs
   }
@@ -40,13 +42,13 @@ extension TimedCommand: Codable {
   /// Tells the kind of message by the fields that it has.
   public init(from decoder: any Decoder) throws {
     let fields = try decoder.container(keyedBy: CodingKeys.self)
-    nowMs = try fields.decodeIfPresent(Int64.self, forKey: .nowMs)
+    nowMs = try fields.decodeIfPresent(Timestamp.self, forKey: .nowMs)
     if let lease = try fields.decodeIfPresent(WorkerLease.self, forKey: .prepare) {
       command = .prepare(lease)
     } else if let lease = try fields.decodeIfPresent(String.self, forKey: .stop) {
       command = .stop(lease: lease)
     } else if let lease = try fields.decodeIfPresent(String.self, forKey: .interrupt) {
-      command = .interrupt(lease: lease, endMs: try fields.decode(Int64.self, forKey: .endMs))
+      command = .interrupt(lease: lease, endMs: try fields.decode(Timestamp.self, forKey: .endMs))
     } else if let gpus = try fields.decodeIfPresent([String].self, forKey: .idle) {
       command = .allowIdleWork(gpus: gpus)
     } else if let images = try fields.decodeIfPresent([String].self, forKey: .prefetch) {
@@ -92,7 +94,7 @@ public struct WorkerLease: Codable, Hashable, Sendable {
   /// The machine of a cluster that has these GPUs.
   public var machine: String?
   /// When it ends by itself, in milliseconds since 1970.
-  public var endMs: Int64
+  public var endMs: Timestamp
   /// What the renter wants to run.
   public var setup: LeaseSetupDocument
   /// The id of the lease whose container and files this one takes over; nil for a new start.
@@ -100,7 +102,7 @@ public struct WorkerLease: Codable, Hashable, Sendable {
   /// The ended leases whose ``KeptDisk`` it may get, the best first; nil once its renter has accepted the machine.
   public var resumes: [String]?
   /// For how many milliseconds after its end the renter can fetch `/workspace`; nil when it is wiped at once.
-  public var fetchMs: Int64?
+  public var fetchMs: TimeSpan?
   /// `true` while its processes are to be frozen.
   public var isPaused: Bool?
   /// `true` once the provider has given notice. `endMs` is then no later than the end of the notice.
@@ -112,7 +114,7 @@ public struct WorkerLease: Codable, Hashable, Sendable {
 
   /// A lease on `gpus` of the GPUs with the ids `among`.
   public init(
-    lease: String, gpus: Int64, among: [String], endMs: Int64, setup: LeaseSetupDocument, after: String? = nil
+    lease: String, gpus: Int64, among: [String], endMs: Timestamp, setup: LeaseSetupDocument, after: String? = nil
   ) {
     self.lease = lease
     self.gpus = gpus
@@ -123,7 +125,7 @@ public struct WorkerLease: Codable, Hashable, Sendable {
   }
 
   /// Marks it as interrupted by a notice that ends at a time.
-  public mutating func interrupt(atMs noticeEndMs: Int64) {
+  public mutating func interrupt(atMs noticeEndMs: Timestamp) {
     isInterrupted = true
     endMs = min(endMs, noticeEndMs)
   }

@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Keeping
+import Market
 import Programs
 
 /// A folder on this computer that is restored to rented machines and saved from them, with its earlier states.
@@ -17,7 +18,7 @@ package struct Mirror: Sendable {
     fileprivate var fingerprint: String?
     /// The name of the last generation that has local edits which no machine got.
     fileprivate var editedGeneration: String?
-    package fileprivate(set) var savedMs: Int64?
+    package fileprivate(set) var savedMs: Timestamp?
     package fileprivate(set) var bytes: Int64?
     /// The markers of the latest machines that have had their last save.
     var endedMachines: [String]?
@@ -80,7 +81,7 @@ package struct Mirror: Sendable {
   package static func percent(in log: String) -> Int? { TransferLog.percent(in: log) }
 
   /// How long it may still take.
-  package static func remainingMs(in log: String) -> Int64? { TransferLog.remainingMs(in: log) }
+  package static func remainingMs(in log: String) -> TimeSpan? { TransferLog.remainingMs(in: log) }
 
   // MARK: Restoring and saving
 
@@ -135,7 +136,7 @@ package struct Mirror: Sendable {
       let received = try await fingerprint(of: incoming)
       let isUnchanged = try await fingerprint(of: files) == record.fingerprint
 
-      let nowMs = Int64(Date().timeIntervalSince1970 * 1000)
+      let nowMs = Timestamp(Date())
       let hasShrunk = isOnlyWriter && bytes < (record.bytes ?? 0) / 2
       let isRescue = isLastWriter && !requiresMarker
       let isPinned = record.isStartingPoint || hasShrunk || isRescue || !isUnchanged

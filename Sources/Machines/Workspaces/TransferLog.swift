@@ -1,4 +1,5 @@
 import Foundation
+import Market
 
 /// Reads the progress that a ``Transfer`` writes.
 enum TransferLog {
@@ -10,7 +11,7 @@ enum TransferLog {
   }
 
   /// rsync's estimate of the time left. A line that ends a file has the elapsed time in that place.
-  static func remainingMs(in log: String) -> Int64? {
+  static func remainingMs(in log: String) -> TimeSpan? {
     let estimates = tail(of: log).matches(of: #/B\/s +([0-9]{1,4}):([0-9]{2}):([0-9]{2})(?! \(xfr)/#)
     guard let (_, hours, minutes, seconds) = estimates.last?.output else { return nil }
     return [hours, minutes, seconds].reduce(0) { $0 * 60 + (Int64($1) ?? 0) } * 1000

@@ -1,21 +1,23 @@
+import Market
+
 /// When a transaction counts as final. Both conditions must hold.
 public struct Finality: Hashable, Sendable {
   /// How many blocks it needs, counting its own.
   public let blocks: Int64
   /// How much older than the latest block its own must be. Chains change their pace, so this is the better measure.
-  public let milliseconds: Int64
+  public let duration: TimeSpan
 
   /// A rule for a chain.
-  public init(blocks: Int64 = 1, milliseconds: Int64 = 0) {
+  public init(blocks: Int64 = 1, duration: TimeSpan = 0) {
     self.blocks = blocks
-    self.milliseconds = milliseconds
+    self.duration = duration
   }
 }
 
 /// Finds a recent block that is final, usually at the first attempt.
 struct FinalBlockFinder {
   /// Blocks are dated in whole seconds.
-  private static let resolutionMilliseconds: Int64 = 1000
+  private static let resolutionMilliseconds: TimeSpan = 1000
   /// Keeps a server's nonsense from causing an overflow.
   private static let greatestDepth: Int64 = 1 << 24
 
@@ -35,11 +37,11 @@ struct FinalBlockFinder {
   /// Takes the age of a candidate, and learns the chain's pace from it.
   ///
   /// - Returns: whether the candidate is final.
-  mutating func accepts(_ number: Int64, below head: Int64, ageMilliseconds age: Int64) -> Bool {
+  mutating func accepts(_ number: Int64, below head: Int64, ageMilliseconds age: TimeSpan) -> Bool {
     let tried = min(head - number, Self.greatestDepth)
-    let wanted = finality.milliseconds == 0 ? 0 : finality.milliseconds + Self.resolutionMilliseconds
+    let wanted = finality.duration == 0 ? 0 : finality.duration + Self.resolutionMilliseconds
     depth = tried * wanted / max(age, Self.resolutionMilliseconds)
-    guard age >= finality.milliseconds || number <= latestFinal || tried == Self.greatestDepth else {
+    guard age >= finality.duration || number <= latestFinal || tried == Self.greatestDepth else {
       depth = max(depth, tried + 1)
       return false
     }

@@ -9,7 +9,7 @@ final class RPCChain {
   /// More gas than a block holds.
   private static let highestGas: Int64 = 1 << 32
   /// How long the fees that change slowly are used again.
-  private static let feeLifetimeMilliseconds: Int64 = 60_000
+  private static let feeLifetimeMilliseconds: TimeSpan = 60_000
 
   private let session: RPCSession
   private let asset: Asset
@@ -236,6 +236,6 @@ private struct Transaction: Decodable {
 extension RPCQuantity {
   /// The number as seconds since 1970.
   fileprivate var time: Timestamp {
-    Timestamp(milliseconds: clamped(to: Timestamp.maximum.milliseconds / 1000) * 1000)
+    Timestamp(seconds: clamped(to: Timestamp.maximum.seconds))
   }
 }

@@ -59,7 +59,7 @@ public struct Claim: Signable {
   /// What a provider earns in a period.
   public struct Earnings: Hashable, Sendable {
     /// The longest period in milliseconds: ten years.
-    public static let longestMilliseconds: Int64 = 3653 * 86_400_000
+    public static let longestMilliseconds: TimeSpan = 3653 * 86_400_000
 
     /// The period.
     public let period: Period
@@ -82,7 +82,7 @@ public struct Claim: Signable {
     }
 
     /// How many milliseconds of a trade's window count.
-    public func overlap(with terms: Terms) -> Int64 {
+    public func overlap(with terms: Terms) -> TimeSpan {
       guard gpuClass == nil || gpuClass == terms.gpuClass else { return 0 }
       return max(0, min(terms.end, period.until) - max(terms.start, period.since))
     }
@@ -173,7 +173,7 @@ public struct Claim: Signable {
     guard let earnings else { return sale.paidMicros.scaled(by: basisPoints, over: Self.whole) }
     let terms = sale.terms
     let earned = sale.paidMicros - sale.paidMicros.scaled(by: sale.passedOnBasisPoints, over: Self.whole)
-    let inPeriod = earned.scaled(by: earnings.overlap(with: terms), over: terms.end - terms.start)
+    let inPeriod = earned.scaled(by: Int64(earnings.overlap(with: terms)), over: Int64(terms.end - terms.start))
     return inPeriod.scaled(by: basisPoints, over: Self.whole)
   }
 
@@ -190,7 +190,7 @@ public struct Claim: Signable {
       try Field.checkASCII(hours.gpuClass, "gpu_class", 1...64)
     case .earnings(let earnings):
       let length = earnings.period.until - earnings.period.since
-      _ = try Field.number(length, "the period in milliseconds", 1...Earnings.longestMilliseconds)
+      _ = try Field.number(Int64(length), "the period in milliseconds", 1...Int64(Earnings.longestMilliseconds))
       try Field.checkASCII(earnings.gpuClass ?? "", "gpu_class", 0...64)
       if let machine = earnings.machine, !machine.isValid {
         throw .field("machine", value: "a text of \(machine.description.utf8.count) bytes", allowed: "a machine's name")

@@ -27,11 +27,11 @@ public enum ClaimFinding: Hashable, Sendable {
 /// A party's check of what a provider has reported for a claim.
 public struct ClaimAudit {
   /// How long after its end a sale may go unreported. The two nodes compare their account several times a day.
-  private static let reportMilliseconds: Int64 = 86_400_000
+  private static let reportMilliseconds: TimeSpan = 86_400_000
   /// How long after its month a statement may take.
-  private static let statementMilliseconds: Int64 = 3 * 86_400_000
+  private static let statementMilliseconds: TimeSpan = 3 * 86_400_000
   /// How long a change may take to show in the provider's profile.
-  private static let publicationMilliseconds: Int64 = 3_600_000
+  private static let publicationMilliseconds: TimeSpan = 3_600_000
 
   private let file: ClaimFile
   private let keys: Set<NodeID>

@@ -59,10 +59,10 @@ extension ClaimFile {
 
 extension Timetable {
   /// The blocks in a market's slots. A slot that is only partly in a block counts as a whole.
-  public func offerBlocks(slotMilliseconds: Int64) -> [OfferBlock] {
+  public func offerBlocks(slotMilliseconds: TimeSpan) -> [OfferBlock] {
     blocks.map { block in
-      let start = Slot(block.start.milliseconds / slotMilliseconds)
-      let end = Slot((block.end.milliseconds + slotMilliseconds - 1) / slotMilliseconds)
+      let start = Slot(block.start.sinceEpoch / slotMilliseconds)
+      let end = Slot((block.end + slotMilliseconds - 1) / slotMilliseconds)
       return OfferBlock(gpus: block.gpus, slots: SlotRange(start: start, end: end))
     }
   }

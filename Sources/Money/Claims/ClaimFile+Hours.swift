@@ -103,7 +103,8 @@ extension ClaimFile {
     guard let hours = claim.hours, let status, now < cutoff(in: status) else { return nil }
     if claim.kind == .resale, status.stage == .active { return status.ask ?? hours.ask }
     guard status.stage == .foreclosed, let since = status.foreclosedAt else { return nil }
-    let steps = Self.auctionSteps.scaled(by: max(0, now - since), over: (claim.end - since) / 2)
+    let steps = Self.auctionSteps.scaled(
+      by: max(0, now - since).milliseconds, over: (claim.end - since).milliseconds / 2)
     return Price(micros: max(1, hours.ask.micros.scaled(by: 20 - min(steps, Self.auctionSteps), over: 20)))
   }
 }

@@ -6,9 +6,9 @@ import Settlement
 /// The provider's decisions about a claim: from its status, its parties' instructions and the facts to its next status.
 extension ClaimFile {
   /// How long a beneficiary has to accept, and then as long again to pay.
-  static let answerMilliseconds: Int64 = 7 * 86_400_000
+  static let answerMilliseconds: TimeSpan = 7 * 86_400_000
   /// For how long after its hours a pledge can still be repaid through the provider.
-  private static let lateRepaymentMilliseconds: Int64 = 30 * 86_400_000
+  private static let lateRepaymentMilliseconds: TimeSpan = 30 * 86_400_000
 
   /// The first status.
   ///

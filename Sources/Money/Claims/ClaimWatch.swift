@@ -3,9 +3,9 @@ import Market
 /// What a provider has lately seen of a claim. A restart forgets it.
 package struct ClaimWatch: Sendable {
   /// How long a holder's wallet has to pay for abandoned hours, and the provider's to find the holder's deposit.
-  private static let graceMilliseconds: Int64 = 20_000
+  private static let graceMilliseconds: TimeSpan = 20_000
   /// How long the offers may take to follow a new price.
-  package static let repricingMilliseconds: Int64 = 60_000
+  package static let repricingMilliseconds: TimeSpan = 60_000
 
   /// The highest ``AwaitedCharge/otherRiskMicros`` of the charge that the claim waits for.
   package var highestRiskMicros: Int64 = 0

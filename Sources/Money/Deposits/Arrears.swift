@@ -26,5 +26,5 @@ package struct Arrears: Sendable {
   }
 
   /// Whether something has been unpaid for longer than `grace` milliseconds.
-  package func isLate(grace: Int64, now: Timestamp) -> Bool { due.map { now > $0.since + grace } ?? false }
+  package func isLate(grace: TimeSpan, now: Timestamp) -> Bool { due.map { now > $0.since + grace } ?? false }
 }

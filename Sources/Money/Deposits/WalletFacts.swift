@@ -7,7 +7,7 @@ import ProviderTerms
 /// What the node's wallets have told the accounts.
 package struct WalletFacts: Sendable {
   /// How long an announced deposit is looked for on the chain.
-  private static let searchMilliseconds: Int64 = 3_600_000
+  private static let searchMilliseconds: TimeSpan = 3_600_000
   /// How many announced deposits are looked for at a time. Strangers can announce any number.
   private static let maximumAnnounced = 100
 

@@ -18,7 +18,7 @@ package struct LightningHistory: Sendable {
   /// A search ends here, since a payer can make it go back any length of time.
   private static let maximumSearched = 200
   /// A wallet may date its record a little before the invoice.
-  private static let marginMilliseconds: Int64 = 60_000
+  private static let marginMilliseconds: TimeSpan = 60_000
 
   /// The time of the latest restore after which the history has been read.
   private(set) var readAfter: Timestamp?

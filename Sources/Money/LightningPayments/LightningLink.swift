@@ -21,9 +21,9 @@ package enum LightningStep {
 /// One account's Lightning payments in progress, and what its two nodes have told each other about them.
 package struct LightningLink: Sendable {
   /// For how long a request holds unless it is repeated.
-  private static let requestMilliseconds: Int64 = 60_000
+  private static let requestMilliseconds: TimeSpan = 60_000
   /// For how long a node that has fallen silent is dialled.
-  private static let dialMilliseconds: Int64 = 600_000
+  private static let dialMilliseconds: TimeSpan = 600_000
 
   package var payer = LightningPayer()
   package var payee = LightningPayee()
@@ -105,7 +105,7 @@ package struct LightningLink: Sendable {
     saidAbilities = abilities
     if isNews || !isWaiting { repeatCount = 0 }
     guard isNews || (isWaiting && now >= nextRepeat) else { return false }
-    nextRepeat = now + backoff.milliseconds(afterAttempts: repeatCount)
+    nextRepeat = now + backoff.pause(doubled: repeatCount)
     repeatCount += 1
     return true
   }

@@ -10,9 +10,9 @@ import NodeCrypto
 package struct LightningPayee: Sendable {
   private static let maximumReplaced = 16
   /// The payer's own wallet usually tells it within a second or two.
-  private static let pendingPauseMilliseconds: Int64 = 5000
+  private static let pendingPauseMilliseconds: TimeSpan = 5000
   /// For how long a late payment can still keep a lease from being paused.
-  private static let urgentMilliseconds: Int64 = 600_000
+  private static let urgentMilliseconds: TimeSpan = 600_000
 
   /// The oldest first. At most one is not replaced.
   package private(set) var invoices: [OpenInvoice] = []

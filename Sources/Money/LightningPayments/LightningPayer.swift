@@ -8,13 +8,13 @@ import Records
 /// A paid attempt is forgotten once it is in the account. An abandoned one is kept, in case it is reported after all.
 package struct LightningPayer: Sendable {
   /// An invoice that expires sooner is replaced.
-  private static let shortestLifeMilliseconds: Int64 = 20_000
+  private static let shortestLifeMilliseconds: TimeSpan = 20_000
   private static let maximumAbandoned = 8
   /// After so many invoices in a row have failed, the payer rests between them.
   private static let eagerAttempts = 3
-  private static let restMilliseconds: Int64 = 600_000
+  private static let restMilliseconds: TimeSpan = 600_000
   /// A renter's wallet may never be able to receive, and nothing waits for a refund.
-  private static let refundRestMilliseconds: Int64 = 6 * 3_600_000
+  private static let refundRestMilliseconds: TimeSpan = 6 * 3_600_000
 
   /// What the other node is asked for.
   package private(set) var request: InvoiceRequest?

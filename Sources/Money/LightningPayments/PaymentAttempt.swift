@@ -21,10 +21,10 @@ struct PaymentAttempt: Sendable {
   }
 
   /// How long after an invoice's deadline a wallet with a slow clock may still begin to pay it.
-  private static let skewMilliseconds: Int64 = 60_000
-  private static let repeatPauseMilliseconds: Int64 = 10_000
+  private static let skewMilliseconds: TimeSpan = 60_000
+  private static let repeatPauseMilliseconds: TimeSpan = 10_000
   /// How long a wallet may look for a route.
-  private static let routingMilliseconds: Int64 = 60_000
+  private static let routingMilliseconds: TimeSpan = 60_000
 
   /// The payer stores it whenever its stage changes.
   private(set) var open: OpenInvoice

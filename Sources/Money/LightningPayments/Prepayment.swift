@@ -24,14 +24,14 @@ public struct UnbilledTime: Hashable, Sendable {
     let terms = charge.sale.terms
     let unread = max(terms.start, charge.reading?.time ?? .zero, now - 2 * rules.readingMilliseconds)
     // Time is billed in whole seconds, so a start within one would make the rest look more expensive than it is.
-    start = Timestamp(milliseconds: unread.milliseconds / 1000 * 1000)
+    start = unread.roundedDown(to: .second)
     end = terms.end
     micros = charge.sale.micros(from: start, to: end)
     isPlanned = false
   }
 
   /// What so much time costs at its price.
-  fileprivate func micros(for milliseconds: Int64) -> Int64 {
+  fileprivate func micros(for milliseconds: TimeSpan) -> Int64 {
     Int64(clamping: Int128(micros) * Int128(max(0, milliseconds)) / Int128(max(1, end - start)))
   }
 }
@@ -42,13 +42,13 @@ public struct UnbilledTime: Hashable, Sendable {
 /// minutes beyond it, and pays again when half of those are used.
 package struct Prepayment {
   /// How much time is paid ahead.
-  package let spanMilliseconds: Int64
+  package let spanMilliseconds: TimeSpan
   /// The leases that the provider lets the renter pay as it goes.
   private var running: [UnbilledTime] = []
   /// Those that start later, which it holds only if they are covered in full.
   private var bookings: [UnbilledTime] = []
 
-  package init(_ leases: [UnbilledTime], aheadMilliseconds: Int64, _ rules: LeaseRules, now: Timestamp) {
+  package init(_ leases: [UnbilledTime], aheadMilliseconds: TimeSpan, _ rules: LeaseRules, now: Timestamp) {
     spanMilliseconds = max(aheadMilliseconds, 4 * rules.readingMilliseconds)
     var ends: Set<Timestamp> = []
     for lease in leases.sorted(by: { $0.start < $1.start }) {
@@ -88,7 +88,7 @@ package struct Prepayment {
     return debtMicros >= worthwhileMicros ? debtMicros : 0
   }
 
-  private func cost(ofNext milliseconds: Int64) -> Int64 {
+  private func cost(ofNext milliseconds: TimeSpan) -> Int64 {
     guard let first = running.first else { return 0 }
     return running.sum { $0.micros(for: min($0.end, first.start + milliseconds) - $0.start) }
   }

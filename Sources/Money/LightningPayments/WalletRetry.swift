@@ -10,7 +10,7 @@ struct WalletRetry: Sendable {
     case day = 86_400_000
   }
 
-  private static let firstPauseMilliseconds: Int64 = 1000
+  private static let firstPauseMilliseconds: TimeSpan = 1000
 
   /// Nil while a call is under way.
   private var next: Timestamp?
@@ -21,7 +21,7 @@ struct WalletRetry: Sendable {
   var isUnderWay: Bool { next == nil }
 
   /// A clock that was set back must not put the call off.
-  func isDue(now: Timestamp) -> Bool { next.map { $0 <= now || $0 > now + Limit.day.rawValue } ?? false }
+  func isDue(now: Timestamp) -> Bool { next.map { $0 <= now || $0 > now + TimeSpan(Limit.day.rawValue) } ?? false }
 
   /// - Returns: whether the call is due. The caller then has to make it.
   mutating func begin(now: Timestamp) -> Bool {
@@ -32,7 +32,7 @@ struct WalletRetry: Sendable {
 
   mutating func end(now: Timestamp, longest: Limit) {
     next = now + pauseMilliseconds
-    pauseMilliseconds = min(2 * pauseMilliseconds, longest.rawValue)
+    pauseMilliseconds = Backoff(first: 0, longest: TimeSpan(longest.rawValue)).pause(after: pauseMilliseconds)
   }
 
   mutating func skipPause() { next = .zero }
@@ -40,7 +40,7 @@ struct WalletRetry: Sendable {
 
 /// Limits the calls that strangers can cause, so that they cannot flood the owner's wallet or its relay.
 package struct StrangerPace: Sendable {
-  private static let intervalMilliseconds: Int64 = 2000
+  private static let intervalMilliseconds: TimeSpan = 2000
   private static let burst: Int64 = 20
 
   private var busyUntil = Timestamp.zero

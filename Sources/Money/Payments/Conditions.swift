@@ -13,7 +13,7 @@ public struct Conditions: Signable, WireCoded {
   /// The numbers of accounts.
   public static let numbers: ClosedRange<Int64> = 1...9999
   /// The spans before a pause and before the end, in milliseconds: up to 30 days.
-  public static let spans: ClosedRange<Int64> = 1000...2_592_000_000
+  public static let spans: ClosedRange<TimeSpan> = 1000...2_592_000_000
 
   /// The node to which they apply.
   package let reader: NodeID
@@ -22,9 +22,9 @@ public struct Conditions: Signable, WireCoded {
   /// How much the reader may owe.
   public let limitMicros: Int64
   /// How long before a pause it gets notice.
-  public let pauseAfterMilliseconds: Int64
+  public let pauseAfterMilliseconds: TimeSpan
   /// How long a pause lasts before the lease is ended.
-  public let endAfterMilliseconds: Int64
+  public let endAfterMilliseconds: TimeSpan
   /// The number of the reader's account with the author; 0 without one.
   public let number: Int64
   /// How the author takes money, at most one method of each kind.
@@ -37,7 +37,8 @@ public struct Conditions: Signable, WireCoded {
   public var deposits: ChannelTerms?
 
   package init(
-    reader: NodeID, time: Timestamp, limitMicros: Int64, pauseAfterMilliseconds: Int64, endAfterMilliseconds: Int64,
+    reader: NodeID, time: Timestamp, limitMicros: Int64, pauseAfterMilliseconds: TimeSpan,
+    endAfterMilliseconds: TimeSpan,
     number: Int64, methods: [PaymentMethod], business: Business, terms: SalesTerms?, deposits: ChannelTerms? = nil
   ) {
     self.reader = reader
@@ -79,8 +80,8 @@ extension Conditions {
     reader = try Field.identifier(wire.reader, "reader")
     time = try Field.time(wire.timeMs)
     limitMicros = try Field.number(wire.limitMicros, "limit_micros", 0...Payment.amounts.upperBound)
-    pauseAfterMilliseconds = try Field.number(wire.pauseAfterMs, "pause_after_ms", Self.spans)
-    endAfterMilliseconds = try Field.number(wire.endAfterMs, "end_after_ms", Self.spans)
+    pauseAfterMilliseconds = try Field.span(wire.pauseAfterMs, "pause_after_ms", Self.spans)
+    endAfterMilliseconds = try Field.span(wire.endAfterMs, "end_after_ms", Self.spans)
     number = try Field.number(wire.number, "number", 0...Self.numbers.upperBound)
     methods = try wire.ways.map(PaymentMethod.init(wire:))
     guard Set(methods.map(\.kind)).count == methods.count else {

@@ -3,7 +3,7 @@ import Market
 /// A time at which the node's store was found to be a backup, a copy or empty.
 package struct Restore: Hashable, Sendable {
   /// For how long decisions wait for counterparties to return what they know. Their nodes call several times a day.
-  package static let comparisonMilliseconds: Int64 = 86_400_000
+  package static let comparisonMilliseconds: TimeSpan = 86_400_000
 
   /// When the node started with that store.
   package let time: Timestamp

@@ -1,4 +1,5 @@
 import Leases
+import Market
 import ProviderTerms
 import Records
 import Wire
@@ -20,11 +21,11 @@ public struct SalesTerms: Hashable, Sendable {
   /// What ending a lease early costs.
   public let earlyEnd: EarlyEndTerm
   /// How long an uncovered booking is held, in milliseconds.
-  public let coverWithinMilliseconds: Int64
+  public let coverWithinMilliseconds: TimeSpan
   /// Whether the provider has, or has had, a worker. Without one its trades have no readings, so none can be missing.
   public let isMetered: Bool
 
-  package init(admission: Admission, earlyEnd: EarlyEndTerm, coverWithinMilliseconds: Int64, isMetered: Bool) {
+  package init(admission: Admission, earlyEnd: EarlyEndTerm, coverWithinMilliseconds: TimeSpan, isMetered: Bool) {
     self.admission = admission
     self.earlyEnd = earlyEnd
     self.coverWithinMilliseconds = coverWithinMilliseconds
@@ -47,7 +48,7 @@ extension SalesTerms: WireCoded {
   public init(wire: WireSalesTerms) throws(DocumentError) {
     admission = try Field.choice(wire.admission, "admission")
     earlyEnd = try Field.choice(wire.earlyEnd, "early_end")
-    coverWithinMilliseconds = try Field.number(wire.coverWithinMs, "cover_within_ms", Conditions.spans)
+    coverWithinMilliseconds = try Field.span(wire.coverWithinMs, "cover_within_ms", Conditions.spans)
     isMetered = wire.isMetered
   }
 }

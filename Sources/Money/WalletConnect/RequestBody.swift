@@ -44,7 +44,7 @@ struct RequestBody: Encodable {
       method = .makeInvoice
       params.amount = Int64(clamping: Int128(memo.satoshis) * 1000)
       params.description = memo.text
-      params.expiry = OpenInvoice.lifetimeMilliseconds / 1000
+      params.expiry = OpenInvoice.lifetimeMilliseconds.seconds
     case .pay(let invoice, _):
       method = .payInvoice
       params.invoice = invoice.text
@@ -53,7 +53,7 @@ struct RequestBody: Encodable {
       params.paymentHash = hash.hex
     case .history(let direction, let since, let offset):
       method = .listTransactions
-      params.from = since.milliseconds / 1000
+      params.from = since.seconds
       params.limit = Self.pageLength
       params.offset = offset
       params.type = direction.rawValue

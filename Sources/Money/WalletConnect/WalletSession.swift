@@ -23,7 +23,7 @@ package struct WalletSession: Sendable {
   /// The longest message from a relay, in bytes.
   package static let maximumBytes = 1 << 18
   /// How long a request that moves no money stays valid. It allows for a wallet whose clock is ahead.
-  private static let requestMilliseconds: Int64 = 300_000
+  private static let requestMilliseconds: TimeSpan = 300_000
   private static let answersSubscription = "answers"
   private static let infoSubscription = "info"
   private static let nip44Name = "nip44_v2"
@@ -51,10 +51,10 @@ package struct WalletSession: Sendable {
   package mutating func begin(_ request: WalletRequest, nonce: [UInt8], now: Timestamp) -> (id: String, text: String) {
     // Without an expiry, a wallet that wakes from sleep would make a payment that the node has given up.
     let expiry = if case .pay(_, let deadline) = request { deadline } else { now + Self.requestMilliseconds }
-    var tags = [["p", connection.wallet.hex], ["expiration", "\(expiry.milliseconds / 1000)"]]
+    var tags = [["p", connection.wallet.hex], ["expiration", "\(expiry.seconds)"]]
     if usesNIP44 { tags.append(["encryption", Self.nip44Name]) }
     let content = encrypt(Array(json(RequestBody(request)).utf8), nonce: nonce)
-    let event = NostrEvent(.request, tags: tags, content: content, by: connection.key, seconds: now.milliseconds / 1000)
+    let event = NostrEvent(.request, tags: tags, content: content, by: connection.key, seconds: now.seconds)
     requests[event.id] = request
     return (event.id, #"["EVENT",\#(json(event))]"#)
   }

@@ -22,7 +22,7 @@ package struct BackgroundCommand: Sendable {
   }
 
   /// While it runs, when it has taken its lock.
-  var startTime: ComputerTime? { FileVersion(of: folder + "/lock").map { ComputerTime(milliseconds: $0.modifiedMs) } }
+  var startTime: ComputerTime? { FileVersion(of: folder + "/lock").map { ComputerTime($0.modifiedMs) } }
 
   /// Tells the lock that is at its path now from any that was there before; nil if there is none.
   package var lockIdentity: [UInt64]? {

@@ -21,7 +21,7 @@ package struct DataDirectory: Hashable, Sendable {
   package var configurationFile: String { file("config.yaml") }
   /// When that file was last changed; nil if there is none.
   package var configurationTime: ComputerTime? {
-    FileVersion(of: configurationFile).map { ComputerTime(milliseconds: $0.modifiedMs) }
+    FileVersion(of: configurationFile).map { ComputerTime($0.modifiedMs) }
   }
   /// The console's history.
   package var historyFile: String { file("history") }

@@ -1,4 +1,5 @@
 import Foundation
+import Market
 
 /// Tells whether a file or a folder has changed, without reading it.
 struct FileVersion: Equatable, Sendable {
@@ -13,5 +14,5 @@ struct FileVersion: Equatable, Sendable {
     modifiedNanoseconds = Int128(status.st_mtim.tv_sec) * 1_000_000_000 + Int128(status.st_mtim.tv_nsec)
   }
 
-  var modifiedMs: Int64 { Int64(clamping: modifiedNanoseconds / 1_000_000) }
+  var modifiedMs: Timestamp { Timestamp(milliseconds: Int64(clamping: modifiedNanoseconds / 1_000_000)) }
 }

@@ -36,7 +36,7 @@ package struct JobListing: Sendable {
     guard let names = try? Set(JobFolder.names(in: directory)) else { return }
     finished.formIntersection(names)
     others = names.subtracting(finished)
-    let isSettled = version.map { Int64(time(nil)) - $0.modifiedMs / 1000 > Self.settlingSeconds } ?? false
+    let isSettled = version.map { Int64(time(nil)) - $0.modifiedMs.seconds > Self.settlingSeconds } ?? false
     listedVersion = isSettled && !names.isEmpty ? version : nil
   }
 }

@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Jobs
+import Market
 import NodeAPI
 import Workspaces
 
@@ -54,7 +55,7 @@ package struct ResultFolder: Sendable {
     // The provider chooses the time.
     let modifiedMs = Int128(status.st_mtim.tv_sec) * 1000 + Int128(status.st_mtim.tv_nsec / 1_000_000)
     var document = ResultFileDocument(
-      name: name.text, bytes: Int64(status.st_size), modifiedMs: Int64(clamping: modifiedMs))
+      name: name.text, bytes: Int64(status.st_size), modifiedMs: Timestamp(milliseconds: Int64(clamping: modifiedMs)))
     document.id = name.id
     return document
   }

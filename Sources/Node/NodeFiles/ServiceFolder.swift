@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import Market
 import Serving
 
 /// What is kept of a service, in `services/NAME` of the node's directory. `serve` writes what is wanted, and the
@@ -52,7 +53,7 @@ package struct ServiceFolder: Sendable {
   package func resume() throws { if !isDone { try runner.start() } }
 
   /// When its owner last started, changed or resumed it. Only those commands write this file.
-  package var consentMs: Int64? { FileVersion(of: record.path)?.modifiedMs }
+  package var consentMs: Timestamp? { FileVersion(of: record.path)?.modifiedMs }
 
   /// Whether a state that was read from this folder still describes the service.
   package func isCurrent(_ state: ServiceState) -> Bool {

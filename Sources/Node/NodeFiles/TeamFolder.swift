@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import Market
 import Programs
 import WorkerProtocol
 
@@ -41,7 +42,7 @@ package struct TeamFolder: Sendable {
   }
 
   /// Results that nobody has downloaded are the only copy, so only the limit on disk bounds them.
-  package func discardResults(fromBeforeMs oldestMs: Int64) throws {
+  package func discardResults(fromBeforeMs oldestMs: Timestamp) throws {
     for job in try jobs() where job.isDone {
       // A launch that was interrupted may have left results without a job.
       let lastChange = FileVersion(of: job.file("log")) ?? FileVersion(of: "\(results)/\(job.id)")

@@ -41,8 +41,8 @@ extension WorkspaceFolder {
     plan.savesFirst = true
     plan.savingMs = unsavedBytes.map { $0 / ((try? mirror.record().bytesPerSecond) ?? Self.usualBytesPerSecond) * 1000 }
     let effort = plan.savingMs.map { milliseconds in
-      let micros = plan.reason == .timeUsed ? lease.priceMicros * lease.gpus * (milliseconds / 1000) / 3600 : 0
-      let time = DurationText.brief(milliseconds: max(1000, milliseconds))
+      let micros = plan.reason == .timeUsed ? lease.priceMicros * lease.gpus * milliseconds.seconds / 3600 : 0
+      let time = DurationText.brief(max(1000, milliseconds))
       return "about \(time), which costs \(CostText.format(micros: micros)) \(lease.currency) more"
     }
     plan.notes.append(

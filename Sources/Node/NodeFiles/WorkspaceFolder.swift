@@ -191,7 +191,7 @@ package struct WorkspaceFolder: Sendable {
       return "Left for the last save, which takes more: \(remainder). To save that now: p2pnode workspace \(name) save"
     }
     guard let leftMs = status.fetchEndMs.map({ $0 - ComputerTime.now.assumedNodeMs }), leftMs > 0 else { return nil }
-    let time = DurationText.brief(milliseconds: leftMs)
+    let time = DurationText.brief(leftMs)
     return "\(limitText(of: remainder)) (within \(time), unless the provider needs the space)"
   }
 

@@ -1,6 +1,7 @@
 import Foundation
 import Jobs
 import Keeping
+import Market
 import NodeAPI
 import Programs
 import Running
@@ -22,7 +23,7 @@ package struct WorkspaceMachine: Sendable {
   /// A provider has about this much room for the disks of ended leases, unless its images need it.
   private static let safelyKeptKiB: Int64 = 20_000_000
   /// A save that begins this close to the end may be the last that the provider allows.
-  private static let lastSaveLeadMs: Int64 = 150_000
+  private static let lastSaveLeadMs: TimeSpan = 150_000
 
   let folder: WorkspaceFolder
   let lease: LeaseDocument

@@ -36,7 +36,7 @@ extension BrokenLeaseDocument.Decoded {
     let end = proof.signedEnd.end
     self.init(
       trade: end.trade.hex, provider: proof.terms.provider.hex, renter: proof.terms.buyer.hex,
-      gpuClass: proof.terms.gpuClass, gpus: Int64(proof.terms.gpus), endedMs: end.time.milliseconds,
+      gpuClass: proof.terms.gpuClass, gpus: Int64(proof.terms.gpus), endedMs: end.time,
       reason: proof.reasonText)
   }
 }

@@ -55,7 +55,7 @@ extension FraudProofDocument.Decoded {
   init(_ proof: FraudProof) {
     self.init(
       author: proof.author.hex, kind: proof.kind.name, sequence: proof.sequence,
-      timeMs: proof.entries[proof.entries.count - 1].time.milliseconds, entries: proof.entries.count)
+      timeMs: proof.entries[proof.entries.count - 1].time, entries: proof.entries.count)
   }
 }
 

@@ -41,12 +41,12 @@ package struct VerifiedEvidence {
     guard [.current, document.earlierVersion].contains(EvidenceVersion(rawValue: document.format)),
       let network = NetworkID(hex: document.network),
       let provider = NodeID(hex: document.provider), Field.isLine(document.currency, atMost: 16),
-      0 <= document.startMs, document.startMs < document.endMs, document.endMs <= Timestamp.maximum.milliseconds
+      0 <= document.startMs, document.startMs < document.endMs, document.endMs <= Timestamp.maximum
     else { throw EvidenceError("the format, the market, the provider or the period is malformed") }
     self.document = document
     self.network = network
     self.provider = provider
-    period = Period(since: Timestamp(milliseconds: document.startMs), until: Timestamp(milliseconds: document.endMs))
+    period = Period(since: document.startMs, until: document.endMs)
     for (index, lease) in document.leases.enumerated() {
       do { try add(lease) } catch { throw EvidenceError("lease \(index + 1): \(error)") }
     }
@@ -116,13 +116,13 @@ package struct VerifiedEvidence {
 
   private mutating func addService() throws {
     for block in document.service {
-      let isInOrder = max(service.end, period.since).milliseconds <= block.startMs && block.startMs < block.endMs
+      let isInOrder = max(service.end, period.since) <= block.startMs && block.startMs < block.endMs
       guard isInOrder, block.endMs <= document.endMs, (1...Int64(Int32.max)).contains(block.gpus) else {
         throw EvidenceError("the periods in service overlap or lie outside the file's period")
       }
       service.append(
         GPUBlock(
-          gpus: block.gpus, start: Timestamp(milliseconds: block.startMs), end: Timestamp(milliseconds: block.endMs)))
+          gpus: block.gpus, start: block.startMs, end: block.endMs))
     }
   }
 

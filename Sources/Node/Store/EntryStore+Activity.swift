@@ -73,9 +73,9 @@ extension EntryStore {
   static func insert(_ activity: StoredActivity, into database: Database) throws {
     let terms = activity.terms
     let values: [(any DatabaseValueConvertible)?] = [
-      activity.uniqueName, activity.kind.rawValue, activity.time.milliseconds, activity.order.map { Data($0.bytes) },
+      activity.uniqueName, activity.kind.rawValue, activity.time, activity.order.map { Data($0.bytes) },
       activity.isNews, terms.map { $0.side == .bid }, terms?.gpuClass, terms?.gpus, terms?.price.micros,
-      terms?.hours.lowerBound.milliseconds, terms?.hours.upperBound.milliseconds, activity.trade.map { Data($0.bytes) },
+      terms?.hours.lowerBound, terms?.hours.upperBound, activity.trade.map { Data($0.bytes) },
       activity.counterparty.map { Data($0.bytes) }, activity.amountMicros, activity.notice?.kind,
       activity.notice?.message,
     ]

@@ -73,7 +73,7 @@ extension EntryStore {
 
   static func noteNewKey(_ author: NodeID, since: Timestamp?, in database: Database) throws {
     guard let since else { return try database.run("DELETE FROM new_key WHERE author = ?", [Data(author.bytes)]) }
-    try database.run("INSERT OR REPLACE INTO new_key VALUES (?, ?)", [Data(author.bytes), since.milliseconds])
+    try database.run("INSERT OR REPLACE INTO new_key VALUES (?, ?)", [Data(author.bytes), since])
   }
 
   private static func deleteArchived(_ author: NodeID, in database: Database) throws {

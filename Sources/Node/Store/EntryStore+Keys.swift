@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+import Market
 import NodeCrypto
 
 /// The idempotency key under which a client has placed an order. It is stored in the same transaction as the entry that
@@ -12,10 +13,10 @@ public struct StoredKey: Hashable, Sendable {
   /// The order.
   public var order: OrderID
   /// When the order was placed, in milliseconds since the Unix epoch.
-  public var time: Int64
+  public var time: Timestamp
 
   /// A key to keep.
-  public init(key: Digest, request: Digest, order: OrderID, time: Int64) {
+  public init(key: Digest, request: Digest, order: OrderID, time: Timestamp) {
     self.key = key
     self.request = request
     self.order = order
@@ -26,7 +27,7 @@ public struct StoredKey: Hashable, Sendable {
 /// Keys of orders.
 extension EntryStore {
   /// How long a key is kept at least, in milliseconds.
-  public static let keyMilliseconds: Int64 = 24 * 3_600_000
+  public static let keyMilliseconds: TimeSpan = 24 * 3_600_000
 
   /// Keeps a key, and forgets those that are past their time.
   static func insert(_ key: StoredKey, into database: Database) throws {

@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+import Market
 import NodeCrypto
 
 /// Whose an order is among the users of one node. Peers never see it.
@@ -37,19 +38,19 @@ extension EntryStore {
   }
 
   /// After how long a silence the orders with each label are cancelled.
-  public func tagTimeouts() throws(StoreError) -> [(label: OrderLabel, milliseconds: Int64)] {
+  public func tagTimeouts() throws(StoreError) -> [(label: OrderLabel, milliseconds: TimeSpan)] {
     try read("SELECT * FROM tag_timeout", []) { row in
-      (Self.label(in: row, original: nil), try Self.value("milliseconds", of: row))
+      (Self.label(in: row, original: nil), TimeSpan(try Self.value("milliseconds", of: row) as Int64))
     }
   }
 
   /// Sets a label's time limit, or with nil removes it.
-  public func setTimeout(of label: OrderLabel, to milliseconds: Int64?) throws(StoreError) {
+  public func setTimeout(of label: OrderLabel, to milliseconds: TimeSpan?) throws(StoreError) {
     try using { pool in
       try pool.write { database in
         try database.run("DELETE FROM tag_timeout WHERE token IS ? AND tag IS ?", [label.token, label.tag])
         guard let milliseconds else { return }
-        try database.run("INSERT INTO tag_timeout VALUES (?, ?, ?)", [label.token, label.tag, milliseconds])
+        try database.run("INSERT INTO tag_timeout VALUES (?, ?, ?)", [label.token, label.tag, Int64(milliseconds)])
       }
     }
   }

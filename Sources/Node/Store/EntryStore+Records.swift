@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+import Market
 
 /// Something that no feed has. It takes the place of what was kept of the same thing before.
 public enum StoredRecord: Hashable, Sendable {
@@ -37,12 +38,12 @@ public struct GPUService: Hashable, Sendable {
   /// The name of its machine.
   public let machine: String
   /// The beginning, in milliseconds since 1970.
-  public let sinceMs: Int64
+  public let sinceMs: Timestamp
   /// The end so far.
-  public var untilMs: Int64
+  public var untilMs: Timestamp
 
   /// A time of service.
-  public init(gpu: String, gpuClass: String, machine: String, sinceMs: Int64, untilMs: Int64) {
+  public init(gpu: String, gpuClass: String, machine: String, sinceMs: Timestamp, untilMs: Timestamp) {
     self.gpu = gpu
     self.gpuClass = gpuClass
     self.machine = machine

@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+import Market
 import NodeCrypto
 
 /// A request that came with an idempotency key. Orders have a ``StoredKey`` instead.
@@ -20,7 +21,7 @@ extension EntryStore {
   /// Keeps a request under its key, or frees the key with nil. Forgets the requests that are past their time.
   ///
   /// - Parameter time: the present, in milliseconds since the Unix epoch.
-  public func setRequest(_ stored: StoredRequest?, under key: Digest, time: Int64) throws(StoreError) {
+  public func setRequest(_ stored: StoredRequest?, under key: Digest, time: Timestamp) throws(StoreError) {
     try using { pool in
       try pool.write { database in
         try database.execute(

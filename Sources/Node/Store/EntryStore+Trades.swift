@@ -15,7 +15,7 @@ extension EntryStore {
     try database.run(
       "INSERT OR IGNORE INTO price VALUES (?, ?, ?, ?, ?, ?, ?)",
       [
-        trade.gpuClass, trade.time.milliseconds, trade.id.shortened, trade.provider.shortened, trade.buyer.shortened,
+        trade.gpuClass, trade.time, trade.id.shortened, trade.provider.shortened, trade.buyer.shortened,
         trade.price.micros, trade.gpuSeconds,
       ])
   }
@@ -30,15 +30,15 @@ extension EntryStore {
       WHERE excluded.expiry IS NULL AND (expiry IS NOT NULL OR excluded.is_recovered)
       """,
       [
-        Data(trade.id.bytes), trade.gpuClass, trade.time.milliseconds, Data(trade.provider.bytes),
-        Data(trade.buyer.bytes), trade.price.micros, trade.gpuSeconds, expiry?.milliseconds, isRecovered, Data(bytes),
+        Data(trade.id.bytes), trade.gpuClass, trade.time, Data(trade.provider.bytes),
+        Data(trade.buyer.bytes), trade.price.micros, trade.gpuSeconds, expiry, isRecovered, Data(bytes),
       ])
   }
 
   static func delete(_ trade: SettledTrade, from database: Database) throws {
     try database.run(
       "DELETE FROM price WHERE class = ? AND time = ? AND trade = ?",
-      [trade.gpuClass, trade.time.milliseconds, trade.id.shortened])
+      [trade.gpuClass, trade.time, trade.id.shortened])
     try database.run("DELETE FROM receipt WHERE trade = ? AND NOT is_recovered", [Data(trade.id.bytes)])
   }
 
@@ -50,7 +50,7 @@ extension EntryStore {
       try pool.write { database in
         try database.run(
           "DELETE FROM receipt WHERE rowid IN (SELECT rowid FROM receipt WHERE expiry <= ? LIMIT ?)",
-          [now.milliseconds, maximum])
+          [now, maximum])
         return database.changesCount
       }
     }
@@ -64,7 +64,7 @@ extension EntryStore {
   ) throws(StoreError) -> [SettledTrade] {
     let leftOut = Set(withheld.map(\.shortened))
     let sql = "SELECT * FROM price WHERE class = ? AND time >= ? AND time < ?"
-    return try read(sql, [gpuClass, start.milliseconds, end.milliseconds]) { row in
+    return try read(sql, [gpuClass, start, end]) { row in
       let id: Int64 = try Self.value("trade", of: row)
       guard !leftOut.contains(id) else { return nil }
       return try Self.trade(
@@ -76,7 +76,7 @@ extension EntryStore {
   /// The trades from `start` on whose receipts are kept, with their whole ids.
   public func recentTrades(since start: Timestamp) throws(StoreError) -> [SettledTrade] {
     let sql = "SELECT trade, class, time, provider, buyer, micros, gpu_seconds FROM receipt WHERE time >= ?"
-    return try read(sql, [start.milliseconds]) { row in
+    return try read(sql, [start]) { row in
       guard let id = TradeID(bytes: try Self.value("trade", of: row) as Data),
         let provider = NodeID(bytes: try Self.value("provider", of: row) as Data),
         let buyer = NodeID(bytes: try Self.value("buyer", of: row) as Data)
@@ -93,7 +93,7 @@ extension EntryStore {
   {
     let select = "SELECT time, trade, bytes FROM receipt WHERE time >= ?1 AND (time > ?1 OR trade > ?2)"
     let order = "ORDER BY time, trade LIMIT ?3"
-    let position: StatementArguments = [time.milliseconds, Data(trade.bytes), limit]
+    let position: StatementArguments = [time, Data(trade.bytes), limit]
     guard let party else { return try read("\(select) \(order)", position, Self.receipt) }
     let ofParty = "\(select) AND provider = ?4 UNION ALL \(select) AND buyer = ?4 \(order)"
     return try read(ofParty, position + [Data(party.bytes)], Self.receipt)
@@ -102,7 +102,7 @@ extension EntryStore {
   /// The encoded receipts of a class from `start` on, by time.
   public func receipts(of gpuClass: String, since start: Timestamp) throws(StoreError) -> [(Timestamp, [UInt8])] {
     let sql = "SELECT time, bytes FROM receipt WHERE time >= ? AND class = ? ORDER BY time, trade"
-    return try read(sql, [start.milliseconds, gpuClass]) { row in
+    return try read(sql, [start, gpuClass]) { row in
       (Timestamp(milliseconds: try Self.value("time", of: row)), try Self.receipt(row))
     }
   }

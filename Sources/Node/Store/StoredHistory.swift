@@ -45,7 +45,7 @@ extension EntryStore {
       try database.run("UPDATE receipt SET expiry = NULL WHERE trade = ? AND expiry IS NOT NULL", [Data(trade.bytes)])
     case .dropTrade(let trade): try delete(trade, from: database)
     case .pricesMissing(let since?):
-      try database.run("INSERT OR REPLACE INTO missing_prices VALUES (1, ?)", [since.milliseconds])
+      try database.run("INSERT OR REPLACE INTO missing_prices VALUES (1, ?)", [since])
     case .activity(let activity): try insert(activity, into: database)
     case .label(let label, let order): try insert(label, of: order, into: database)
     case .pricesMissing(nil): try database.run("DELETE FROM missing_prices", [])
@@ -53,7 +53,7 @@ extension EntryStore {
       try database.run("DELETE FROM unknown_period", [])
       for period in periods {
         try database.run(
-          "INSERT INTO unknown_period VALUES (?, ?)", [period.lowerBound.milliseconds, period.upperBound.milliseconds])
+          "INSERT INTO unknown_period VALUES (?, ?)", [period.lowerBound, period.upperBound])
       }
     }
   }

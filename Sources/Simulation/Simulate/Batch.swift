@@ -1,3 +1,4 @@
+import Market
 import Simulator
 
 /// What many runs of the market's simulation have found.
@@ -6,12 +7,12 @@ struct Batch {
   private(set) var failures: [RunResult] = []
   /// The fingerprint of each run, by seed.
   private var fingerprints: [UInt64: UInt64] = [:]
-  private var milliseconds: Int64 = 0
+  private var milliseconds: TimeSpan = 0
   private var events = 0
   private var settled = 0
   private var purchases = 0
   private var confirmed = 0
-  private var slowestHealing: Int64 = 0
+  private var slowestHealing: TimeSpan = 0
 
   private var count: Int { fingerprints.count }
 
@@ -20,7 +21,7 @@ struct Batch {
 
   mutating func add(_ result: RunResult) {
     fingerprints[result.seed] = result.trace
-    milliseconds += result.milliseconds
+    milliseconds += result.duration
     events += result.events
     settled += result.settled
     purchases += result.purchases

@@ -163,8 +163,8 @@ struct Report: ParsableCommand {
     let took = begin.duration(to: clock.now)
     let seconds = Double(took.components.seconds) + Double(took.components.attoseconds) / 1e18
     return """
-      Simulating ten nodes for \(result.milliseconds / 1000) s, with \(result.entries) entries, takes \
-      \(round(seconds)) s on one core: \(Int(Double(result.milliseconds) / 1000 / seconds)) times faster than real time.
+      Simulating ten nodes for \(result.duration.seconds) s, with \(result.entries) entries, takes \
+      \(round(seconds)) s on one core: \(Int(Double(result.duration) / 1000 / seconds)) times faster than real time.
       """
   }
 

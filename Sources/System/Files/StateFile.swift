@@ -1,4 +1,5 @@
 import Foundation
+import Market
 
 /// What loading does with a state file that is damaged, or that a later release wrote. Neither response overwrites it.
 package enum DamageResponse: Sendable {
@@ -52,7 +53,7 @@ package struct StateFile<Document: Codable>: Sendable {
       return value
     } catch {
       guard case .setAside(let warn) = onDamage else { throw error }
-      let aside = "\(path).unreadable-\(Int64(Date().timeIntervalSince1970 * 1000))"
+      let aside = "\(path).unreadable-\(Timestamp(Date()))"
       guard rename(path, aside) == 0 else { throw .unwritable(path: aside, errno: errno) }
       warn("\(error); it was moved to \(aside)")
       return nil

@@ -1,7 +1,5 @@
 /// A day in UTC, from 1970-01-01 to 9999-12-31.
 public struct CalendarDate: Hashable, Comparable, Sendable, CustomStringConvertible {
-  static let millisecondsPerDay: Int64 = 86_400_000
-
   /// Its month.
   public let month: Month
   /// The day of the month, from 1.
@@ -22,7 +20,7 @@ public struct CalendarDate: Hashable, Comparable, Sendable, CustomStringConverti
 
   /// The date a number of days later.
   public func adding(days: Int) -> CalendarDate {
-    CalendarDate(of: month.times.lowerBound + Int64(day - 1 + days) * Self.millisecondsPerDay)
+    CalendarDate(of: month.times.lowerBound + .day * Int64(day - 1 + days))
   }
 
   /// `2026-12-05`.

@@ -19,13 +19,13 @@ public struct GPUClass: Hashable, Sendable {
 /// The limits that a genesis file sets, the same for every node of the network.
 public struct GenesisLimits: Hashable, Sendable {
   /// How far an entry's time may be ahead of a node's clock before it waits, in milliseconds.
-  public let skewMilliseconds: Int64
+  public let skewMilliseconds: TimeSpan
   /// The unit of ``Liveness``, in milliseconds.
-  public let tickMilliseconds: Int64
+  public let tickMilliseconds: TimeSpan
   /// How long after its proposal a trade can still be accepted, in milliseconds.
-  public let proposalMilliseconds: Int64
+  public let proposalMilliseconds: TimeSpan
   /// How long a taker leaves a counter-order alone after a failed attempt, in milliseconds.
-  public let retryMilliseconds: Int64
+  public let retryMilliseconds: TimeSpan
   /// The most operations in one entry.
   public let operationsPerEntry: Int
   /// The longest entry in bytes.
@@ -45,7 +45,7 @@ public struct GenesisLimits: Hashable, Sendable {
   /// Every price is a multiple of this, in micro-units per GPU-hour.
   public let priceTickMicros: Int64
   /// How far past the entry's time a delivery window may reach, in milliseconds.
-  public let horizonMilliseconds: Int64
+  public let horizonMilliseconds: TimeSpan
   /// After how many entries an author restates in a checkpoint what its entries add up to.
   public var checkpointEntries: Int64 = Self.defaultCheckpointEntries
 
@@ -64,7 +64,7 @@ public struct GenesisLimits: Hashable, Sendable {
   public static let defaultCheckpointEntries: Int64 = 10_000
 
   /// Three ticks in milliseconds. A node that has been cut off for this long no longer knows the market.
-  public var staleMilliseconds: Int64 { 3 * tickMilliseconds }
+  public var staleMilliseconds: TimeSpan { 3 * tickMilliseconds }
 }
 
 /// A market as its genesis file defines it. Whether an entry is valid depends on this and the feeds alone.
@@ -83,7 +83,7 @@ public struct Genesis: Sendable {
   /// The currency's code, such as `USD`. Money is in its millionths.
   public let currency: String
   /// The length of a slot in milliseconds.
-  public let slotMilliseconds: Int64
+  public let slotMilliseconds: TimeSpan
   /// The limits.
   public let limits: GenesisLimits
   /// Addresses (`host:port`) of nodes that a newcomer dials first.
@@ -158,29 +158,29 @@ public struct Genesis: Sendable {
   public var liveness: Liveness { Liveness(limits: limits) }
 
   /// The slot in which `time` lies.
-  public func slot(containing time: Timestamp) -> Slot { Slot(time.milliseconds / slotMilliseconds) }
+  public func slot(containing time: Timestamp) -> Slot { Slot(time.sinceEpoch / slotMilliseconds) }
 
   /// The first slot that starts at or after `time`.
   public func slot(startingFrom time: Timestamp) -> Slot {
-    Slot((time.milliseconds + slotMilliseconds - 1) / slotMilliseconds)
+    Slot((time + slotMilliseconds - 1) / slotMilliseconds)
   }
 
   /// The moment at which `slot` starts.
-  public func start(of slot: Slot) -> Timestamp { Timestamp(milliseconds: slot.index * slotMilliseconds) }
+  public func start(of slot: Slot) -> Timestamp { .zero + slotMilliseconds * slot.index }
 
   /// The slot that starts exactly at `time`; nil when none does.
   public func slot(at time: Timestamp) -> Slot? {
-    time.milliseconds % slotMilliseconds == 0 ? Slot(time.milliseconds / slotMilliseconds) : nil
+    time.sinceEpoch.isMultiple(of: slotMilliseconds) ? slot(containing: time) : nil
   }
 
   /// How many slots `milliseconds` are; nil when it is no whole number.
-  public func slots(in milliseconds: Int64) -> Int64? {
+  public func slots(in milliseconds: TimeSpan) -> Int64? {
     milliseconds % slotMilliseconds == 0 ? milliseconds / slotMilliseconds : nil
   }
 
   /// What `gpus` GPUs cost for `slots` slots at `price`; nil on overflow, which the limits rule out.
   public func total(_ price: Price, gpus: Int32, slots: Int64) -> Amount? {
-    price.total(gpus: Int64(gpus), seconds: slots * (slotMilliseconds / 1000))
+    price.total(gpus: Int64(gpus), seconds: slots * (slotMilliseconds.seconds))
   }
 }
 

@@ -15,10 +15,10 @@ struct GenesisDocument: Decodable {
 
   // swift-format-ignore: AlwaysUseLowerCamelCase
   struct LimitsDocument: Decodable {
-    var skew_ms: Int64
-    var tick_ms: Int64
-    var proposal_ms: Int64
-    var retry_ms: Int64
+    var skew_ms: TimeSpan
+    var tick_ms: TimeSpan
+    var proposal_ms: TimeSpan
+    var retry_ms: TimeSpan
     var operations_per_entry: Int64
     var entry_bytes: Int64
     var entries_per_second: Int64
@@ -28,7 +28,7 @@ struct GenesisDocument: Decodable {
     var lot_gpus: Int64
     var price_micros: Int64
     var price_tick_micros: Int64
-    var horizon_ms: Int64
+    var horizon_ms: TimeSpan
     var checkpoint_entries: Int64?
     var newcomer_trades: Int64?
     var newcomer_gpus: Int64?
@@ -138,15 +138,15 @@ struct GenesisDocument: Decodable {
 }
 
 extension GenesisDocument.LimitsDocument {
-  func check(slotMilliseconds: Int64) throws(GenesisError) {
-    try GenesisDocument.check("limits.skew_ms", skew_ms, 0...600_000)
-    try GenesisDocument.check("limits.tick_ms", tick_ms, 100...3_600_000)
-    try GenesisDocument.check("limits.proposal_ms", proposal_ms, 100...3_600_000)
+  func check(slotMilliseconds: TimeSpan) throws(GenesisError) {
+    try GenesisDocument.check("limits.skew_ms", skew_ms.milliseconds, 0...600_000)
+    try GenesisDocument.check("limits.tick_ms", tick_ms.milliseconds, 100...3_600_000)
+    try GenesisDocument.check("limits.proposal_ms", proposal_ms.milliseconds, 100...3_600_000)
     // Otherwise the feed of a maker whose clock is ahead could be past a trade's deadline before the trade is proposed.
     guard proposal_ms > skew_ms else {
       throw .field("limits.proposal_ms", value: String(proposal_ms), allowed: "more than limits.skew_ms, \(skew_ms)")
     }
-    try GenesisDocument.check("limits.retry_ms", retry_ms, 0...86_400_000)
+    try GenesisDocument.check("limits.retry_ms", retry_ms.milliseconds, 0...86_400_000)
     try GenesisDocument.check("limits.operations_per_entry", operations_per_entry, 1...4096)
     // Two entries, which make an equivocation proof, must fit one transport frame together.
     try GenesisDocument.check("limits.entry_bytes", entry_bytes, 4096...32_600)
@@ -165,7 +165,7 @@ extension GenesisDocument.LimitsDocument {
     if let newcomer_gpus {
       try GenesisDocument.check("limits.newcomer_gpus", newcomer_gpus, lot_gpus...1_000_000_000_000)
     }
-    try GenesisDocument.check("limits.horizon_ms", horizon_ms, slotMilliseconds...366 * 86_400_000)
+    try GenesisDocument.check("limits.horizon_ms", horizon_ms.milliseconds, Int64(slotMilliseconds)...366 * 86_400_000)
     guard Price(micros: price_micros).total(gpus: gpus_per_order, seconds: horizon_ms / 1000 + 1) != nil else {
       throw .field(
         "limits", value: "a largest total of price_micros x gpus_per_order x horizon_ms past 2^63 micro-units",

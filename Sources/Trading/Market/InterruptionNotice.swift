@@ -12,12 +12,12 @@ public enum Tier: CaseIterable, Sendable {
 /// How long an interruptible lease continues after its renter has been told that it ends.
 public struct InterruptionNotice: Hashable, Sendable {
   /// A firm renter may have to wait for this long.
-  public static let longestMilliseconds: Int64 = 600_000
+  public static let longestMilliseconds: TimeSpan = 600_000
 
   private let seconds: UInt16
 
   /// Nil unless the span is whole seconds, from one second to ``longestMilliseconds``.
-  public init?(milliseconds: Int64) {
+  public init?(milliseconds: TimeSpan) {
     guard (1000...Self.longestMilliseconds).contains(milliseconds), milliseconds.isMultiple(of: 1000) else {
       return nil
     }
@@ -25,10 +25,10 @@ public struct InterruptionNotice: Hashable, Sendable {
   }
 
   /// Its length.
-  public var milliseconds: Int64 { Int64(seconds) * 1000 }
+  public var duration: TimeSpan { .second * Int64(seconds) }
 
   /// The shortest notice that a node gives, or accepts by default. Markets with very short slots compress time for testing.
-  public static func shortestMilliseconds(slotMilliseconds: Int64) -> Int64 { min(30_000, slotMilliseconds) }
+  public static func shortestMilliseconds(slotMilliseconds: TimeSpan) -> TimeSpan { min(30_000, slotMilliseconds) }
 }
 
 extension Offer {

@@ -6,9 +6,9 @@ public struct Liveness: Hashable, Sendable {
   private static let ticksOfGrace: Int64 = 4
 
   /// The longest time between two signs of life.
-  public let intervalMilliseconds: Int64
+  public let intervalMilliseconds: TimeSpan
   /// How old the last sign of life may be before the node's orders are not taken.
-  public let silenceMilliseconds: Int64
+  public let silenceMilliseconds: TimeSpan
 
   public init(limits: GenesisLimits) {
     intervalMilliseconds = Self.ticksPerHeartbeat * limits.tickMilliseconds

@@ -37,8 +37,8 @@ public struct Month: Hashable, Comparable, Sendable, CustomStringConvertible {
 
   /// Its moments.
   public var times: Range<Timestamp> {
-    let start = Timestamp(milliseconds: Int64(firstDaySinceEpoch) * CalendarDate.millisecondsPerDay)
-    return start..<(start + Int64(dayCount) * CalendarDate.millisecondsPerDay)
+    let start = Timestamp.zero + .day * Int64(firstDaySinceEpoch)
+    return start..<(start + .day * Int64(dayCount))
   }
 
   /// `2026-12`.
@@ -48,7 +48,7 @@ public struct Month: Hashable, Comparable, Sendable, CustomStringConvertible {
   public static func < (left: Self, right: Self) -> Bool { (left.year, left.number) < (right.year, right.number) }
 
   /// A span of time, cut where months begin.
-  public static func pieces(from start: Timestamp, to end: Timestamp) -> [(month: Month, milliseconds: Int64)] {
+  public static func pieces(from start: Timestamp, to end: Timestamp) -> [(month: Month, milliseconds: TimeSpan)] {
     guard start < end else { return [] }
     let months = sequence(first: Month(of: start)) { month in
       month.times.upperBound < min(end, .maximum) ? Month(of: month.times.upperBound) : nil
@@ -64,7 +64,7 @@ public struct Month: Hashable, Comparable, Sendable, CustomStringConvertible {
 
   static func daysSinceEpoch(at moment: Timestamp) -> Int {
     let clamped = min(max(moment, .zero), .maximum)
-    return Int(clamped.milliseconds / CalendarDate.millisecondsPerDay)
+    return Int(clamped.sinceEpoch / .day)
   }
 
   /// The days in a common year before each month, and before the next year.

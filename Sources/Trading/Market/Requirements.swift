@@ -173,7 +173,7 @@ extension Requirements.Demands {
 
   fileprivate func accepts(_ notice: InterruptionNotice?) -> Bool {
     guard let notice, let minimumNotice else { return notice == minimumNotice }
-    return notice.milliseconds >= minimumNotice.milliseconds
+    return notice.duration >= minimumNotice.duration
   }
 
   /// The attributes that are demanded.

@@ -1,37 +1,3 @@
-/// A moment in milliseconds since the Unix epoch, the only form of time on the wire.
-@frozen
-public struct Timestamp: Hashable, Comparable, Codable, Sendable {
-  /// Milliseconds since 1970-01-01T00:00:00Z, leap seconds not counted.
-  public let milliseconds: Int64
-
-  /// A moment from milliseconds since the Unix epoch.
-  @inlinable public init(milliseconds: Int64) { self.milliseconds = milliseconds }
-
-  /// A moment from a wire value; nil past the year 9999, which bounds every sum of times far from overflow.
-  public init?(wire: UInt64) {
-    guard wire <= UInt64(Self.maximum.milliseconds) else { return nil }
-    self.init(milliseconds: Int64(wire))
-  }
-
-  /// The last representable moment, 9999-12-31T23:59:59.999Z.
-  public static let maximum = Timestamp(milliseconds: 253_402_300_799_999)
-  /// The Unix epoch.
-  public static let zero = Timestamp(milliseconds: 0)
-
-  /// The value as it stands on the wire.
-  @inlinable public var wire: UInt64 { UInt64(clamping: milliseconds) }
-
-  /// By value.
-  @inlinable public static func < (left: Self, right: Self) -> Bool { left.milliseconds < right.milliseconds }
-
-  /// The moment `span` milliseconds later.
-  @inlinable public static func + (left: Self, span: Int64) -> Self { Self(milliseconds: left.milliseconds + span) }
-  /// The moment `span` milliseconds earlier.
-  @inlinable public static func - (left: Self, span: Int64) -> Self { Self(milliseconds: left.milliseconds - span) }
-  /// Milliseconds from `right` to `left`.
-  @inlinable public static func - (left: Self, right: Self) -> Int64 { left.milliseconds - right.milliseconds }
-}
-
 /// The unit of delivery time: slot `n` lasts from `n` to `n + 1` slot lengths after the Unix epoch.
 @frozen
 public struct Slot: Hashable, Comparable, Sendable {

@@ -37,27 +37,17 @@ public struct Candle: Hashable, Sendable {
   /// The candles of `trades`, which are ordered by time, oldest first; an interval without a trade has none. O(n).
   ///
   /// - Parameter intervalMilliseconds: the length of an interval, at least 1.
-  public static func candles(of trades: [SettledTrade], intervalMilliseconds: Int64) -> [Candle] {
+  public static func candles(of trades: [SettledTrade], intervalMilliseconds: TimeSpan) -> [Candle] {
     precondition(intervalMilliseconds > 0, "an interval has a length")
     var candles: [Candle] = []
     for trade in trades {
       if let last = candles.last, trade.time < last.end {
         candles[candles.count - 1].add(trade)
       } else {
-        let start = trade.time.start(ofInterval: intervalMilliseconds)
+        let start = trade.time.roundedDown(to: intervalMilliseconds)
         candles.append(Candle(start: start, end: start + intervalMilliseconds, first: trade))
       }
     }
     return candles
-  }
-}
-
-extension Timestamp {
-  /// The latest multiple of an interval's length since the Unix epoch that is not after this moment.
-  ///
-  /// - Parameter milliseconds: the interval's length, at least 1.
-  public func start(ofInterval milliseconds: Int64) -> Timestamp {
-    let remainder = self.milliseconds % milliseconds
-    return self - (remainder < 0 ? remainder + milliseconds : remainder)
   }
 }

@@ -9,7 +9,7 @@ import NodeCrypto
 /// not matter, so the same receipts give the same value everywhere.
 public enum SpotIndex {
   /// The length of the window in milliseconds: a day.
-  public static let windowMilliseconds: Int64 = 86_400_000
+  public static let windowMilliseconds: TimeSpan = 86_400_000
   /// There is a value every so many milliseconds: at whole minutes.
   public static let stepMilliseconds = TradeTape.minuteMilliseconds
   /// A node counts for at most one part in so many.
@@ -44,7 +44,7 @@ public enum SpotIndex {
   }
 
   /// The last moment, not after `now`, at which there is a value.
-  public static func moment(atOrBefore now: Timestamp) -> Timestamp { now.start(ofInterval: stepMilliseconds) }
+  public static func moment(atOrBefore now: Timestamp) -> Timestamp { now.roundedDown(to: stepMilliseconds) }
 
   /// The index at `time` of a window's trades, which are of one class.
   ///

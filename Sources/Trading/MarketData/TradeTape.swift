@@ -6,7 +6,7 @@ import NodeCrypto
 /// A copy is cheap, so that a request can work on one while the node goes on.
 public struct TradeTape: Sendable {
   /// The length of a minute in milliseconds; minutes are counted from the Unix epoch.
-  public static let minuteMilliseconds: Int64 = 60_000
+  public static let minuteMilliseconds: TimeSpan = 60_000
 
   /// One minute of one class.
   private struct Minute: Sendable {
@@ -43,7 +43,7 @@ public struct TradeTape: Sendable {
   /// The trades on the tape.
   public private(set) var count = 0
   /// Earlier trades are not on the tape.
-  public private(set) var start = Timestamp(milliseconds: -Timestamp.maximum.milliseconds)
+  public private(set) var start = Timestamp.zero - Timestamp.maximum.sinceEpoch
 
   /// An empty tape.
   public init() {}
@@ -80,7 +80,7 @@ public struct TradeTape: Sendable {
   /// Forgets the minutes that end at `time` or earlier. O(minutes).
   public mutating func forget(before time: Timestamp) {
     let first = Self.minute(of: time)
-    start = max(start, Timestamp(milliseconds: first * Self.minuteMilliseconds))
+    start = max(start, .zero + Self.minuteMilliseconds * first)
     for name in Array(classes.keys) {
       guard var minutes = classes.removeValue(forKey: name) else { continue }
       let ended = minutes.first(from: first)
@@ -129,7 +129,7 @@ public struct TradeTape: Sendable {
   }
 
   private static func minute(of time: Timestamp) -> Int64 {
-    let (quotient, remainder) = time.milliseconds.quotientAndRemainder(dividingBy: minuteMilliseconds)
+    let (quotient, remainder) = time.milliseconds.quotientAndRemainder(dividingBy: Int64(minuteMilliseconds))
     return remainder < 0 ? quotient - 1 : quotient
   }
 }

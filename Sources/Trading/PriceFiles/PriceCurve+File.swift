@@ -54,7 +54,7 @@ extension PriceCurve {
   private func document(unit: Finding) -> PriceFileDocument {
     let prices = steps.map {
       PriceFileDocument.Price(
-        startMs: $0.times.lowerBound.milliseconds, endMs: $0.times.upperBound.milliseconds, priceMicros: $0.micros)
+        startMs: $0.times.lowerBound, endMs: $0.times.upperBound, priceMicros: $0.micros)
     }
     return PriceFileDocument(
       unit: unit, count: prices.count, gaps: zip(prices, prices.dropFirst()).count { $0.endMs < $1.startMs },

@@ -91,8 +91,7 @@ package struct PriceFormat: Equatable, Sendable {
   }
 
   private static func stepSeconds(_ text: String) -> Int64? {
-    guard let milliseconds = DurationText.parse(text) else { return nil }
-    let seconds = milliseconds / 1000
+    guard let seconds = DurationText.parse(text)?.seconds else { return nil }
     return (Seconds.minute...Seconds.day).contains(seconds) ? seconds : nil
   }
 }

@@ -4,9 +4,9 @@ import Market
 /// Decides when a node signs its profile: after a change, within the rate that peers accept, and before it expires.
 public struct ProfileSchedule: Sendable {
   /// The shortest time between two profiles. Changes in between go out together.
-  public static let pauseMilliseconds: Int64 = 2000
+  public static let pauseMilliseconds: TimeSpan = 2000
   /// The time between two profiles in the long run.
-  public static let intervalMilliseconds: Int64 = 600_000
+  public static let intervalMilliseconds: TimeSpan = 600_000
   /// How many profiles may follow each other faster than that.
   public static let burst: Int64 = 8
   /// The age at which an unchanged profile is signed again.

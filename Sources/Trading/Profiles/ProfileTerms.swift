@@ -1,3 +1,4 @@
+import Market
 import ProviderTerms
 import Records
 import Wire
@@ -27,7 +28,7 @@ public struct ProfileTerms: Hashable, Sendable {
   /// The allowed credit in micro-units: what every JSON reader takes exactly.
   public static let credits: ClosedRange<Int64> = 0...(1 << 53)
   /// The longest time for which files are promised to be kept, in milliseconds. A node forgets a lease after a week.
-  public static let longestKeepMilliseconds: Int64 = 6 * 86_400_000
+  public static let longestKeepMilliseconds: TimeSpan = 6 * 86_400_000
 
   /// Whether credit and advance payments must cover the whole lease.
   public var requiresCover: Bool
@@ -46,7 +47,7 @@ public struct ProfileTerms: Hashable, Sendable {
   /// How its leases differ from containers on one machine.
   public var traits: Set<Trait> = []
   /// For how long it keeps the files of an unattended lease after its end; nil if it runs no lease unattended.
-  public var unattendedKeepMilliseconds: Int64?
+  public var unattendedKeepMilliseconds: TimeSpan?
 
   /// Terms. The credit is clamped to ``credits``.
   public init(requiresCover: Bool, creditMicros: Int64, earlyEnd: EarlyEndTerm?, paymentKinds: Set<PaymentKind>) {
@@ -64,7 +65,7 @@ public struct ProfileTerms: Hashable, Sendable {
     takesLightning = wire.paymentKinds & Self.lightningBit != 0
     traits = Set(bits: wire.traits)
     if wire.unattendedKeepMs > 0 {
-      unattendedKeepMilliseconds = min(Int64(clamping: wire.unattendedKeepMs), Self.longestKeepMilliseconds)
+      unattendedKeepMilliseconds = min(TimeSpan(clamping: wire.unattendedKeepMs), Self.longestKeepMilliseconds)
     }
     deposits = wire.hasDeposits ? try ChannelTerms(wire: wire.deposits) : nil
     resale = wire.hasResale ? try ResaleTerms(wire: wire.resale) : nil

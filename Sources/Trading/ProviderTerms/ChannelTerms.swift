@@ -1,3 +1,4 @@
+import Market
 import Records
 import Wire
 
@@ -43,7 +44,7 @@ public struct ChannelTerms: Hashable, Codable, Sendable {
   }
 
   /// The withdrawal notice in milliseconds.
-  public var noticeMilliseconds: Int64 { noticeSeconds * 1000 }
+  public var noticeMilliseconds: TimeSpan { noticeSeconds * 1000 }
 }
 
 extension ChannelTerms: WireCoded {

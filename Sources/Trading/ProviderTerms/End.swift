@@ -113,8 +113,8 @@ extension Cosigned<End> {
     }
     guard end.time < terms.end else {
       throw .field(
-        "time_ms", value: "\(end.time.milliseconds)",
-        allowed: "at most \(terms.end.milliseconds - 1), before the lease ends by itself")
+        "time_ms", value: "\(end.time)",
+        allowed: "at most \(terms.end - 1), before the lease ends by itself")
     }
     try verifySignatures(network: network, node: terms.node)
   }

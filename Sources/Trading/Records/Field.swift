@@ -3,6 +3,13 @@ import NodeCrypto
 
 /// Checks for the fields of documents. Each error names the field, its value and what is allowed.
 public enum Field {
+  /// Reads a duration in milliseconds, which has to be in a range.
+  public static func span(_ milliseconds: UInt64, _ name: String, _ allowed: ClosedRange<TimeSpan>)
+    throws(DocumentError) -> TimeSpan
+  {
+    TimeSpan(try number(milliseconds, name, allowed.lowerBound.milliseconds...allowed.upperBound.milliseconds))
+  }
+
   /// An id of 32 bytes.
   public static func identifier<Tag>(_ bytes: some Collection<UInt8>, _ name: String) throws(DocumentError)
     -> Identifier<Tag>
@@ -24,7 +31,7 @@ public enum Field {
   /// A moment in milliseconds since 1970.
   public static func time(_ value: UInt64, _ name: String = "time_ms") throws(DocumentError) -> Timestamp {
     guard let time = Timestamp(wire: value) else {
-      throw .field(name, value: "\(value)", allowed: "at most \(Timestamp.maximum.milliseconds)")
+      throw .field(name, value: "\(value)", allowed: "at most \(Timestamp.maximum)")
     }
     return time
   }

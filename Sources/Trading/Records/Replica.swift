@@ -102,7 +102,7 @@ public struct Replica<Record: Sendable>: Sendable {
     guard asks || owesAnswer else { return nil }
     owesAnswer = false
     guard asks else { return .answer }
-    questionTime = now + backoff.milliseconds(afterAttempts: questionCount)
+    questionTime = now + backoff.pause(doubled: questionCount)
     questionCount += 1
     return .question
   }
@@ -110,19 +110,3 @@ public struct Replica<Record: Sendable>: Sendable {
 
 extension Replica: Equatable where Record: Equatable {}
 extension Replica: Hashable where Record: Hashable {}
-
-/// Waits that double with each attempt, up to a limit.
-public struct Backoff: Hashable, Sendable {
-  /// The first wait, in milliseconds.
-  public var firstMilliseconds: Int64 = 5000
-  /// The longest wait, in milliseconds.
-  public var longestMilliseconds: Int64 = 300_000
-
-  /// From five seconds to five minutes.
-  public init() {}
-
-  /// The wait after so many attempts, in milliseconds.
-  public func milliseconds(afterAttempts count: Int) -> Int64 {
-    min(firstMilliseconds << Int64(min(count, 16)), longestMilliseconds)
-  }
-}

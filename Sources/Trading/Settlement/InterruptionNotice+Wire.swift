@@ -11,14 +11,14 @@ extension InterruptionNotice {
     guard let field = fields.first, field.number == Self.fieldNumber,
       let wire = try? WireInterruptible.decodeCanonical(field.value)
     else { return nil }
-    self.init(milliseconds: Int64(clamping: wire.noticeMs))
+    self.init(milliseconds: TimeSpan(clamping: wire.noticeMs))
     fields.removeFirst()
   }
 
   /// The notice as an extension field.
   public var field: ExtensionField {
     var wire = WireInterruptible()
-    wire.noticeMs = UInt64(milliseconds)
+    wire.noticeMs = UInt64(duration)
     return ExtensionField(number: Self.fieldNumber, value: wire.encoded())
   }
 }

@@ -117,7 +117,7 @@ public enum ReceiptError: Error, Equatable, CustomStringConvertible {
     case .otherTerms(let accepted, let terms):
       "the acceptance is for trade \(accepted), but the terms are for trade \(terms)"
     case .afterDeadline(let time, let deadline):
-      "accepted at \(time.milliseconds); allowed: at most the deadline \(deadline.milliseconds)"
+      "accepted at \(time); allowed: at most the deadline \(deadline)"
     case .takerSignature(let node): "the taker's signature is not valid for node \(node), these terms and this market"
     case .makerSignature(let node):
       "the maker's signature is not valid for node \(node), this acceptance and this market"
@@ -128,7 +128,7 @@ public enum ReceiptError: Error, Equatable, CustomStringConvertible {
     case .otherPurchase(let confirmed, let terms):
       "the confirmation of purchase \(confirmed) does not name this leg of purchase \(terms) with this acceptance"
     case .confirmedLate(let time, let latest):
-      "confirmed at \(time.milliseconds); allowed: at most \(latest.milliseconds)"
+      "confirmed at \(time); allowed: at most \(latest)"
     case .confirmationSignature(let node):
       "the confirmation's signature is not valid for node \(node) in this market"
     }

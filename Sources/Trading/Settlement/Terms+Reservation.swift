@@ -6,7 +6,7 @@ import Market
 /// laptop that was closed, so it offers the hours again, and ends the lease if the answer does arrive.
 extension Terms {
   /// How long an answer may take to reach the provider.
-  private static let deliveryMilliseconds: Int64 = 60_000
+  private static let deliveryMilliseconds: TimeSpan = 60_000
 
   /// Whether the provider has stopped waiting for the buyer's answer.
   public func hasReservationLapsed(at time: Timestamp) -> Bool {

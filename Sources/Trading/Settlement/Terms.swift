@@ -186,7 +186,7 @@ public struct Terms: Signable {
 
   static func time(_ value: UInt64, _ name: String) throws(TermsError) -> Timestamp {
     guard let time = Timestamp(wire: value) else {
-      throw .field(name, value: "\(value)", allowed: "at most \(Timestamp.maximum.milliseconds)")
+      throw .field(name, value: "\(value)", allowed: "at most \(Timestamp.maximum)")
     }
     return time
   }

@@ -17,7 +17,7 @@ package struct Interruptions {
   }
 
   /// How long before its GPUs are needed a lease stops, so that its container is gone by then.
-  package static let handoverMilliseconds: Int64 = 5000
+  package static let handoverMilliseconds: TimeSpan = 5000
 
   let inputs: SupplyInputs
   let standing: StandingOffers
@@ -42,7 +42,7 @@ package struct Interruptions {
     let leases = sales.compactMap { sale -> Lease? in
       guard let sold = genesis.sold(by: sale.terms), let notice = sale.terms.notice else { return nil }
       return Lease(
-        trade: sale.trade, sold: sold, horizon: context.time + notice.milliseconds + Self.handoverMilliseconds)
+        trade: sale.trade, sold: sold, horizon: context.time + notice.duration + Self.handoverMilliseconds)
     }
     let byMachine = Dictionary(grouping: leases) { context.market.machine.machine(running: $0.trade) }
     var due = byMachine.flatMap { name, leases in leases.filter { isNeededByOwner($0, on: name) }.map(\.trade) }

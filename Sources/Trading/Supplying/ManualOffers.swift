@@ -33,7 +33,7 @@ struct ManualOffers: Sendable {
   }
 
   /// How long hours that were freed for an offer of the owner's are kept for it.
-  private static let roomMilliseconds: Int64 = 5000
+  private static let roomMilliseconds: TimeSpan = 5000
 
   private var offers: [SuspendedOffer]
   private var savedOffers: [SuspendedOffer]

@@ -19,7 +19,7 @@ struct ResaleOffers: Sendable {
   }
 
   /// The shortest time between two changes of a claim's price. Each takes an entry of this node's feed.
-  private static let repricingMilliseconds: Int64 = 5000
+  private static let repricingMilliseconds: TimeSpan = 5000
   /// The most changes for one claim in one request, so that none holds up the others.
   private static let maximumChanges = 16
 

@@ -134,7 +134,7 @@ package struct StandingOffers: Sendable {
     let classes = context.market.genesis.gpuClassIndices.filter(inputs.pricing.maySell)
     let recovered = context.market.book.orders(ownedBy: context.market.own).map(\.order).filter { order in
       guard case .offer(let offer) = order.body, classes.contains(offer.gpuClass) else { return false }
-      return span.contains(order.priority.time.milliseconds) && !context.market.ownOffers.isResale(order.id)
+      return span.contains(order.priority.time) && !context.market.ownOffers.isResale(order.id)
         && !keeps(order.id)
     }
     for order in recovered { record.offers[order.id] = 0 }

@@ -34,7 +34,7 @@ package struct SupplyCore: Sendable {
 
   /// How often all offers are reviewed while the inputs stay the same. A review after each sale would let a burst of
   /// sales use up a standing offer's changes for the hour.
-  package static let planningMilliseconds: Int64 = 5000
+  package static let planningMilliseconds: TimeSpan = 5000
   /// The market waits while steps are taken.
   private static let maximumStepsAtOnce = 16
 
@@ -166,7 +166,7 @@ package struct SupplyCore: Sendable {
       for change in supply.withdrawals(before: end) {
         let unsold = change.id.map { supply.repeatsFirmOffers($0) ? 0 : supply.unsold(of: $0, in: slots) } ?? 0
         steps.append(.submit(change.command(on: name)))
-        steps.append(.core(.countWithdrawal(gpuSeconds: unsold * genesis.slotMilliseconds / 1000)))
+        steps.append(.core(.countWithdrawal(gpuSeconds: unsold * genesis.slotMilliseconds.seconds)))
       }
     }
     return steps

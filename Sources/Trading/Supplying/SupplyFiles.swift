@@ -37,13 +37,13 @@ package struct StandingRecord: Equatable, Sendable {
   /// The same for offers under way, by idempotency key. After a crash the store tells which of them were placed.
   package var placing: [Digest: Int] = [:]
   /// After a restore: the milliseconds in which offers may have been placed that are missing here.
-  package var lostSpan: Range<Int64>?
+  package var lostSpan: Range<Timestamp>?
 
   package init() {}
 
   /// Peers return the offers that were placed after a backup, but not whether a standing offer placed them.
   package mutating func noteRestore(lastEntry: Timestamp, now: Timestamp) {
-    let start = lostSpan?.lowerBound ?? lastEntry.milliseconds + 1
-    lostSpan = start..<max(start, now.milliseconds)
+    let start = lostSpan?.lowerBound ?? lastEntry + 1
+    lostSpan = start..<max(start, now)
   }
 }

@@ -13,7 +13,7 @@ struct RestStory: Story {
   }
 
   let days: [Int] = Day.allCases.map(\.rawValue)
-  private var restingSinceMs: Int64?
+  private var restingSinceMs: Timestamp?
 
   mutating func play(day: Int, in town: Town) async throws {
     let student = town.student
@@ -62,7 +62,7 @@ struct RestStory: Story {
     try await student.type("end \(name)")
   }
 
-  private static func startOfRest(of computer: Computer) async throws -> Int64 {
+  private static func startOfRest(of computer: Computer) async throws -> Timestamp {
     let rest = try await computer.ask(StatusDocument.self, "status").rest
     guard let sinceMs = rest?.sinceMs else {
       throw MonthError("the \(computer.name)'s node stays awake for: \(rest?.awakeFor?.rawValue ?? "nothing")")

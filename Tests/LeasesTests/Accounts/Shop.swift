@@ -31,7 +31,7 @@ struct Shop {
     restart()
   }
 
-  mutating func restart(after milliseconds: Int64 = 0, newKey: Identity? = nil) {
+  mutating func restart(after milliseconds: TimeSpan = 0, newKey: Identity? = nil) {
     now = now + milliseconds
     core = LedgerCore(
       identity: newKey ?? provider, formerKeys: newKey == nil ? [] : [provider.nodeID], network: networkID,
@@ -57,7 +57,8 @@ struct Shop {
   /// Sells two GPUs at 4 USD an hour together.
   @discardableResult
   mutating func sell(
-    to key: Identity = renter, from: Int64 = 0, minutes: Int64, continuing former: Sale? = nil, offer: OrderID? = nil,
+    to key: Identity = renter, from: TimeSpan = 0, minutes: Int64, continuing former: Sale? = nil,
+    offer: OrderID? = nil,
     takerSide: Side = .bid
   ) -> Sale {
     var terms = makeSale(from: from, minutes: minutes, number: UInt64(trades.count)).terms
@@ -77,7 +78,7 @@ struct Shop {
 
   mutating func receive(_ micros: Int64, from key: Identity = renter) {
     let payment = Payment(
-      .payment, payer: key.nodeID, payee: provider.nodeID, reference: "R\(now.milliseconds)", time: now, micros: micros,
+      .payment, payer: key.nodeID, payee: provider.nodeID, reference: "R\(now)", time: now, micros: micros,
       currency: "USD")
     let signed = SignedPayment.signed(payment, by: key, network: networkID).confirmed(by: provider, network: networkID)
     post(.received(.account(AccountMessage(entries: [.payment(signed)]).encoded()), from: key.nodeID))
@@ -91,7 +92,7 @@ struct Shop {
     }
   }
 
-  mutating func skip(_ milliseconds: Int64) {
+  mutating func skip(_ milliseconds: TimeSpan) {
     now = now + milliseconds
     post(.timer)
     post(.tick(connected: []))

@@ -188,7 +188,7 @@ struct ShareTests {
     let posting = ClaimPosting(
       claim: claim, party: renter.nodeID, kind: .proceeds, time: sale.charge.time, micros: dollar, sale: sale)
     file.insert(.posting(posting.signed(by: provider, network: networkID)))
-    func findings(after milliseconds: Int64, published: Int64 = 3000) -> [ClaimFinding] {
+    func findings(after milliseconds: TimeSpan, published: Int64 = 3000) -> [ClaimFinding] {
       var audit = ClaimAudit(of: file, for: [renter.nodeID], now: start + milliseconds)
       audit.publicSales = [reported, hidden]
       audit.publishedBasisPoints = published

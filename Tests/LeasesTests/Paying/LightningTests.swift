@@ -32,8 +32,8 @@ struct LightningTests {
     #expect(till.books.sides.allSatisfy { StoredLedger(Array($0.disk.values)).openInvoices.isEmpty })
   }
 
-  @Test("a top-up costs the same at any moment within a second", arguments: [0, 999] as [Int64])
-  func topUp(milliseconds: Int64) {
+  @Test("a top-up costs the same at any moment within a second", arguments: [0, 999] as [TimeSpan])
+  func topUp(milliseconds: TimeSpan) {
     let now = start + 10 * minute + milliseconds
     let rest = UnbilledTime(restOf: .lease(makeSale(), agreed: 0), LeaseRules(), now: now)
     let prepayment = Prepayment([rest], aheadMilliseconds: 15 * minute, LeaseRules(), now: now)

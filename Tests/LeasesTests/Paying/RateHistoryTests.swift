@@ -5,7 +5,7 @@ import Testing
 
 @Suite("The history of rates")
 struct RateHistoryTests {
-  private let day: Int64 = 86_400_000
+  private let day: TimeSpan = 86_400_000
   /// 2026-12-01T00:00Z.
   private let firstDay = Timestamp(milliseconds: 1_796_083_200_000)
   private let old = PaymentMethod.exampleToken(rate: 1_100_000, source: "ECB")

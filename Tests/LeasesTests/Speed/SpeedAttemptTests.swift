@@ -6,10 +6,10 @@ import Testing
 private struct VirtualMachine {
   static let promised = MachineSpeed(computeMops: 13, vramMb: 1, vramMbPerSecond: 6, diskMbPerSecond: 80)
 
-  var phaseMs: [SpeedWork.Phase: Int64] = [.fill: 800, .walk: 800]
-  var roundTripMs: Int64 = 1
-  var pingDelayMs: Int64 = 0
-  var stalledMs: Int64 = 0
+  var phaseMs: [SpeedWork.Phase: TimeSpan] = [.fill: 800, .walk: 800]
+  var roundTripMs: TimeSpan = 1
+  var pingDelayMs: TimeSpan = 0
+  var stalledMs: TimeSpan = 0
   var searchedPercent: UInt64 = 100
   var preparation = SpeedAttempt.Reply.answer(.done)
 
@@ -55,7 +55,7 @@ struct SpeedAttemptTests {
   private let slow = VirtualMachine(phaseMs: [.fill: 1600, .walk: 1600])
 
   @Test("an honest machine passes at once, whatever its disk does", arguments: [1, 300])
-  func honest(roundTripMs: Int64) throws {
+  func honest(roundTripMs: TimeSpan) throws {
     let report = try #require([VirtualMachine(roundTripMs: roundTripMs).attempt()].conclusion)
     #expect(report.verdict == .passed && report.found.vramMb == 1 && report.found.diskMbPerSecond < 20)
     #expect((report.found.diskMbPerSecond == 0) == (roundTripMs == 300), "a slow path hides the disk's time")

@@ -69,7 +69,7 @@ private struct ModelCard {
         attempt.receive(.answer(answer), afterMs: 25_000, stalledMs: 0)
       case .ping, .disk: attempt.receive(.answer(.done), afterMs: 1, stalledMs: 0)
       case .run(let phase, _):
-        let elapsedMs = Int64(seconds(of: phase, in: SpeedWork(for: promise)) * 1000)
+        let elapsedMs = TimeSpan(Int64(seconds(of: phase, in: SpeedWork(for: promise)) * 1000))
         let answer = SpeedAnswer.found(items: attempt.secrets[phase] ?? [], throttling: 0)
         attempt.receive(elapsedMs > 8000 ? .silence : .answer(answer), afterMs: min(elapsedMs, 8000), stalledMs: 0)
       }

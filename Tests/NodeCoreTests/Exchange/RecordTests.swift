@@ -63,7 +63,7 @@ struct RecordTests {
     var branches = [taker, taker]
     for index in branches.indices {
       branches[index].append([], at: epoch + 8000)
-      branches[index].append([], at: epoch + 8001 + Int64(index))
+      branches[index].append([], at: epoch + 8001 + TimeSpan(index))
     }
     let proof = try #require(FraudProof(branches[0].entries.last!, branches[1].entries.last!))
     core.handle(.proofFound(proof), now: now + 10_001, into: &effects)

@@ -87,7 +87,9 @@ private struct AgedSwarm {
 
   private mutating func fork() {
     guard let target = pick(running) else { return }
-    let branches = (0...1).flatMap { network.throwawayFeeds(floodedKeys..<floodedKeys + 1, at: network.time + $0) }
+    let branches = (0...1).flatMap {
+      network.throwawayFeeds(floodedKeys..<floodedKeys + 1, at: network.time + TimeSpan($0))
+    }
     floodedKeys += 1
     forkers.append(branches[0].identity.nodeID)
     flooder.pushSlowly(branches.flatMap(\.entries), over: flooder.connect(to: target))

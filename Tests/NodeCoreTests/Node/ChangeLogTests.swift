@@ -90,7 +90,7 @@ struct ChangeLogTests {
     var (core, entries) = try market(seed: 2005)
     core.take(.noteChanges(true))
     var branches = [HandwrittenFeed](repeating: HandwrittenFeed(identity: identity(9), genesis: core.genesis), count: 2)
-    for index in branches.indices { branches[index].append([], at: epoch + Int64(index)) }
+    for index in branches.indices { branches[index].append([], at: epoch + TimeSpan(index)) }
     core.restore(try #require(FraudProof(branches[0].entries[0], branches[1].entries[0])))
     for entry in entries { _ = core.restore(entry) }
     let log = core.takeChanges()

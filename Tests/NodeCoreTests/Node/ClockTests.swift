@@ -30,8 +30,8 @@ struct ClockTests {
 
   @Test(
     "a buyer whose clock is off proposes nothing, is told by how much, and goes on when the clock is right",
-    arguments: [-10_000, -3_600_000, 30_000, 3_600_000] as [Int64])
-  func buyer(offset: Int64) throws {
+    arguments: [-10_000, -3_600_000, 30_000, 3_600_000] as [TimeSpan])
+  func buyer(offset: TimeSpan) throws {
     nodes[2].crash(commitSurvives: true)
     nodes[2].clockOffset = offset
     nodes[2].start()
@@ -42,7 +42,7 @@ struct ClockTests {
       Issue.record("the clock is off by \(offset) ms, and the node does not say so")
       return
     }
-    #expect((ahead + offset).magnitude < 2000)
+    #expect(abs(ahead + offset) < 2000)
     guard case .waiting(.clock)? = refusal(on: nodes[2]) else {
       Issue.record("an order was not refused")
       return

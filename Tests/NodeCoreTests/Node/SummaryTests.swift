@@ -19,7 +19,7 @@ struct SummaryTests {
     let entries = 12
     for number in 0..<entries {
       let offers = (0..<256).map { Operation.place(genesis.offer(Int32($0 % 8) + 1, at: 2.00 + Double(number))) }
-      let fault = core.restore(feed.append(offers, at: epoch + Int64(number)))
+      let fault = core.restore(feed.append(offers, at: epoch + TimeSpan(number)))
       #expect(fault == nil)
     }
     let behind = core.summary()
@@ -30,7 +30,7 @@ struct SummaryTests {
     #expect(pieces > 5 && core.presentBookDigest() == core.book.digestFromScratch())
     let summary = core.summary()
     #expect(summary.orders == UInt64(256 * entries) && summary.entries == UInt64(entries))
-    #expect(summary.bookDigest == core.book.digestFromScratch() && summary.bookTime == epoch + Int64(entries - 1))
+    #expect(summary.bookDigest == core.book.digestFromScratch() && summary.bookTime == epoch + TimeSpan(entries - 1))
   }
 
   @Test("a node that can hash everything for one summary sends an up-to-date one")

@@ -184,7 +184,7 @@ struct ExtensionTests {
     proof.entries = [feed.entries[0].wire]
     later.send(encodedProof: proof.encoded(), over: link)
     let bulletins = (1...9).map { kind in
-      BulletinExtension(time: network.time - 100 + Int64(kind), kind: kind, content: [1, 2, 3])
+      BulletinExtension(time: network.time - 100 + TimeSpan(kind), kind: kind, content: [1, 2, 3])
         .signed(by: later.identity, network: genesis.networkID).bulletin
     }
     for bulletin in bulletins {
@@ -240,7 +240,7 @@ struct ExtensionTests {
     let notice = InterruptionNotice(milliseconds: 60_000)
     let offer = try network.place(genesis.offer(4, at: 1).with(offer: { $0.attributes.notice = notice }), on: node)
     network.run(for: 1000)
-    for (gpus, shortestMs) in [(1, 0), (2, 61_000), (3, 30_000)] as [(Int32, Int64)] {
+    for (gpus, shortestMs) in [(1, 0), (2, 61_000), (3, 30_000)] as [(Int32, TimeSpan)] {
       let shortest = InterruptionNotice(milliseconds: shortestMs)
       try network.place(genesis.bid(gpus, at: 3).with(bid: { $0.requirements.minimumNotice = shortest }), on: neighbour)
     }

@@ -201,7 +201,7 @@ struct OperationCodecTests {
     demands.minimumSettledTrades = .max
     demands.maximumFailurePercent = 100
     // Far in the future, where times need the most bytes.
-    let time = Timestamp(milliseconds: Timestamp.maximum.milliseconds - 40_000_000_000)
+    let time = Timestamp.maximum - 40_000_000_000
     let first = large.slot(containing: time)
     let bid = Bid(
       gpuClasses: GPUClassList((0..<large.maximumClassesPerBid).map { GPUClassIndex(UInt16(512 + $0)) }),

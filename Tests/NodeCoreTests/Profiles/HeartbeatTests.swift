@@ -22,7 +22,7 @@ struct HeartbeatTests {
     offer = try network.place(network.genesis.offer(8, at: 2, until: 86_400), on: provider)
   }
 
-  private var silence: Int64 { network.genesis.liveness.silenceMilliseconds }
+  private var silence: TimeSpan { network.genesis.liveness.silenceMilliseconds }
 
   private func isSilent(at reader: VirtualNode) -> Bool {
     reader.ask { $0.isSilent(provider.nodeID, now: reader.time) }

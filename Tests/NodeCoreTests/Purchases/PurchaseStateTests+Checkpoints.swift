@@ -100,7 +100,7 @@ extension PurchaseStateTests {
     for index in 0...1 { makers[index].append([.settle(trades[index], confirmation)], at: epoch + 3500) }
     let codec = OperationCodec(genesis: genesis)
     // The lease ends at 120 s, the skew is 2 s.
-    for (time, count) in [(3600, 1), (121_999, 1), (122_000, 0)] as [(Int64, Int)] {
+    for (time, count) in [(3600, 1), (121_999, 1), (122_000, 0)] as [(TimeSpan, Int)] {
       let entry = try #require(ownEntries(after: [taker] + makers, from: epoch + time).last)
       guard case .checkpoint(let part)? = try codec.operations(of: entry).first else {
         Issue.record("no checkpoint at \(time)")

@@ -34,13 +34,13 @@ struct PurchaseStateTests {
   var trades: [TradeID] { legs.map { Blake2b.hash($0.bytes) } }
   var purchase: PurchaseID { legs[0].statement.leg?.purchase ?? Blake2b.hash([]) }
 
-  mutating func accept(_ index: Int, at time: Int64 = 1000) throws {
+  mutating func accept(_ index: Int, at time: TimeSpan = 1000) throws {
     let operation = deals.accept(legs[index], in: makers[index], at: epoch + time)
     makers[index].append([operation], at: epoch + time)
     accepted.append(try #require(operation.acceptance))
   }
 
-  func confirm(at time: Int64) -> Operation {
+  func confirm(at time: TimeSpan) -> Operation {
     .confirm(deals.confirmation(of: legs, accepted: accepted, in: taker, at: epoch + time), accepted)
   }
 
@@ -256,11 +256,11 @@ struct PurchaseStateTests {
     var written: [SignedEntry] = []
     for step in 0..<4 {
       effects = []
-      own.handle(.timer, now: time + Int64(step), into: &effects)
+      own.handle(.timer, now: time + TimeSpan(step), into: &effects)
       guard let entry = effects.firstOwnEntry(of: own.own) else { continue }
       written.append(entry)
       if OperationCodec.isCheckpoint((try? codec.operations(of: entry)) ?? []) { break }
-      own.handle(.durable(sequence: entry.sequence), now: time + Int64(step), into: &effects)
+      own.handle(.durable(sequence: entry.sequence), now: time + TimeSpan(step), into: &effects)
     }
     return written
   }

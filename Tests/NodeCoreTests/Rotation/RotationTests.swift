@@ -65,7 +65,7 @@ struct RotationTests {
     core.handle(.rotate(5, signed), now: epoch, into: &effects)
     #expect(core.state == .rotated)
     var branches = [HandwrittenFeed](repeating: HandwrittenFeed(identity: identity(9), genesis: genesis), count: 2)
-    for index in branches.indices { branches[index].append([], at: epoch + Int64(index)) }
+    for index in branches.indices { branches[index].append([], at: epoch + TimeSpan(index)) }
     effects = []
     core.restore(try #require(FraudProof(branches[0].entries[0], branches[1].entries[0])))
     core.finishRestore(now: epoch, into: &effects)
@@ -148,7 +148,7 @@ struct RotationTests {
 
   @Test("of two keys that name the same new one the first by time counts, then the smaller, whichever feed comes first")
   mutating func rivals() {
-    for times in [(0, 1000), (1000, 0), (0, 0)] as [(Int64, Int64)] {
+    for times in [(0, 1000), (1000, 0), (0, 0)] as [(TimeSpan, TimeSpan)] {
       var (one, two) = (maker, taker)
       one.append([], at: epoch)
       two.append([], at: epoch)
@@ -167,7 +167,7 @@ struct RotationTests {
     let keys = (20..<26).map { HandwrittenFeed(identity: identity($0), genesis: genesis) }
     var feeds = keys
     for index in feeds.indices.dropLast() {
-      feeds[index].append([.reject(Blake2b.hash([UInt8(index)]), .stopping, gpusLeft: 0)], at: epoch + Int64(index))
+      feeds[index].append([.reject(Blake2b.hash([UInt8(index)]), .stopping, gpusLeft: 0)], at: epoch + TimeSpan(index))
       feeds[index].append([rotate(feeds[index], to: feeds[index + 1].identity)], at: epoch + 100)
     }
     var generator = SplitMix64(seed: 3)

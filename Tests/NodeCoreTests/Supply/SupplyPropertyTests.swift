@@ -65,7 +65,7 @@ private final class RandomSupply {
     let seconds = 10 * draw(1...8)
     let bid = genesis.bid(Int32(draw(1...3)), at: 9, for: seconds, from: start, until: start + seconds)
     _ = buyer.command(.place(bid.works(.immediateOrCancel)))
-    network.run(for: draw(0...200))
+    network.run(for: TimeSpan(draw(0...200)))
   }
 
   /// Changes something, and reconciles amid bids, crashes and failed writes.
@@ -91,7 +91,7 @@ private final class RandomSupply {
       if draw(0...9) == 0 { bid() }
       // An offer that was withdrawn while the disk was full does not survive a crash.
       if !supplier.isDiskFull, draw(0...39) == 0 {
-        network.run(for: draw(0...10))
+        network.run(for: TimeSpan(draw(0...10)))
         supplier.restart(commitSurvives: draw(0...1) == 0)
       }
     }

@@ -49,7 +49,7 @@ struct SuspensionTests {
     return try openOffers().map { ([text($1.outline)] + cutouts[$0].map(text).sorted()).joined(separator: " less ") }
   }
 
-  private func endLease(of gpus: Int32, atSecond second: Int64 = 0) throws {
+  private func endLease(of gpus: Int32, atSecond second: TimeSpan = 0) throws {
     supplier.ends[try #require(provider.settled.first { $0.terms.gpus == gpus }).id] = epoch + second * 1000
   }
 

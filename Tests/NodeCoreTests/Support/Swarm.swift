@@ -39,16 +39,16 @@ struct Swarm {
       case 55..<63: cancelOrder()
       case 63..<70:
         node.crash(commitSurvives: dice.chance(50))
-        network.schedule(after: dice.random(10...20_000)) { [node] in if node.core == nil { node.start() } }
+        network.schedule(after: dice.span(10...20_000)) { [node] in if node.core == nil { node.start() } }
       case 70..<77: network.partition(parts())
       case 77..<84: network.heal()
       case 84..<92: network.disconnect(node.index, pick().index)
       case 92..<96:
         node.isStoreFailing = true
-        network.schedule(after: dice.random(10...8000)) { [node] in node.isStoreFailing = false }
-      default: node.clockOffset = dice.random(network.conditions.clockOffset)
+        network.schedule(after: dice.span(10...8000)) { [node] in node.isStoreFailing = false }
+      default: node.clockOffset = dice.span(network.conditions.clockOffset)
       }
-      network.run(for: dice.random(0...1500))
+      network.run(for: dice.span(0...1500))
       for node in network.nodes {
         published.formUnion(node.settled.filter { $0.terms.maker != node.nodeID }.map(\.id))
       }
@@ -140,6 +140,7 @@ final class Dice {
 
   init(seed: UInt64) { generator = SplitMix64(seed: seed) }
 
+  func span(_ range: ClosedRange<TimeSpan>) -> TimeSpan { .random(in: range, using: &generator) }
   func random(_ range: ClosedRange<Int64>) -> Int64 { Int64.random(in: range, using: &generator) }
   func chance(_ percent: Int64) -> Bool { random(0...99) < percent }
 }

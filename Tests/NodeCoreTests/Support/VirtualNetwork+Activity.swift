@@ -5,7 +5,7 @@ import Simulator
 extension VirtualNetwork {
   /// Runs while a node reprices its dearest order every five seconds, so that its feed grows.
   @discardableResult
-  func run(for milliseconds: Int64, keepingBusy node: VirtualNode, until isDone: () -> Bool = { false }) -> Bool {
+  func run(for milliseconds: TimeSpan, keepingBusy node: VirtualNode, until isDone: () -> Bool = { false }) -> Bool {
     for step in 0..<milliseconds / 5000 {
       let orders = node.core.map { $0.book.orders(ownedBy: node.nodeID).map(\.order) } ?? []
       if let order = orders.max(by: { $0.body.price < $1.body.price }) {

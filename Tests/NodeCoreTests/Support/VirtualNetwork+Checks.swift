@@ -23,7 +23,7 @@ extension VirtualNetwork {
   }
 
   /// Runs until nothing is under way.
-  func runUntilQuiet(within span: Int64 = 60_000, sourceLocation: SourceLocation = #_sourceLocation) {
+  func runUntilQuiet(within span: TimeSpan = 60_000, sourceLocation: SourceLocation = #_sourceLocation) {
     // A command needs a moment to take effect.
     run(for: 100)
     let hasCome = run(for: span) { self.isQuiet }

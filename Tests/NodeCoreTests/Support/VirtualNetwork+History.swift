@@ -6,7 +6,7 @@ import Simulator
 import Testing
 import Wire
 
-let minute: Int64 = 60_000
+let minute: TimeSpan = 60_000
 let day = 24 * 60 * minute
 
 extension VirtualNetwork {
@@ -40,7 +40,7 @@ extension VirtualNetwork {
   }
 
   /// Lets a long time pass. The running nodes are off meanwhile, since their pings would take hours to simulate.
-  func skip(_ span: Int64) throws {
+  func skip(_ span: TimeSpan) throws {
     let running = nodes.filter(\.isListening)
     run(for: 1000)
     for node in running { node.crash(commitSurvives: true) }

@@ -54,7 +54,7 @@ struct TroubleTests {
     network.partition([[nodes[0]], [nodes[1], nodes[2]]], breaking: 0)
     try network.place(genesis.bid(4, at: 2.40), on: nodes[1])
     let first = try #require(nodes[1].core?.tradeTable.sorted.first)
-    network.run(for: away - (nodes[1].time - first.terms.deadline + genesis.limits.proposalMilliseconds))
+    network.run(for: TimeSpan(away) - (nodes[1].time - first.terms.deadline + genesis.limits.proposalMilliseconds))
     network.heal()
     network.run(for: 40_000)
     network.runUntilQuiet()

@@ -3,7 +3,7 @@ import Testing
 
 @testable import NodeServer
 
-private let hour: Int64 = 3_600_000
+private let hour: TimeSpan = 3_600_000
 
 @Suite("The rows of a depth")
 struct DepthRowsTests {
@@ -30,8 +30,8 @@ struct DepthRowsTests {
       (24 * hour, 3600, 24), (6 * hour, 3600, 6), (3 * hour, 1800, 6), (hour, 600, 6),
       (30 * 60_000, 300, 6),
       (6 * 60_000, 60, 6), (60_000, 10, 6), (10_000, 10, 1), (1, 10, 1),
-    ] as [(Int64, Int64, Int)])
-  func shortRows(span: Int64, seconds: Int64, count: Int) {
+    ] as [(TimeSpan, Int64, Int)])
+  func shortRows(span: TimeSpan, seconds: Int64, count: Int) {
     let rows = DepthRows(gpuClass: GPUClassIndex(0), spanMs: span, gpus: 8, genesis: genesis, now: noon)
     #expect(rows.slotsPerRow * 10 == seconds)
     #expect(rows.firstSlots == rows.slotsPerRow && rows.rows + 1 == count)

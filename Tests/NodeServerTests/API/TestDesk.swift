@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import NodeCrypto
 import Purchasing
@@ -15,7 +16,8 @@ final class TestDesk: LeaseDesk {
     LeaseDocument(
       id: digits + String(repeating: "0", count: 64 - digits.count), host: "lease-\(digits)", role: .renter,
       counterparty: String(repeating: "1", count: 64), state: state, gpuClass: "h100-sxm-80g", gpus: 1,
-      startMs: hours * 3_600_000, endMs: (hours + 1) * 3_600_000, priceMicros: 1, totalMicros: 1, currency: "USD")
+      startMs: .zero + .hour * hours, endMs: .zero + .hour * (hours + 1), priceMicros: 1, totalMicros: 1,
+      currency: "USD")
   }
 
   func leases(matching digits: String) async -> [LeaseDocument] {

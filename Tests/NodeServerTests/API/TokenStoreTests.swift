@@ -16,7 +16,8 @@ struct TokenStoreTests {
   private func file(_ name: String) -> URL { URL(fileURLWithPath: "\(directory.path)/\(name)") }
 
   private func bid(_ number: Int, micros: Int64) -> TokenOrderLog.Record {
-    let bid = TokenOrder(ticket: "ticket", timeMs: Int64(number), micros: micros, order: "order-\(number)")
+    let bid = TokenOrder(
+      ticket: "ticket", timeMs: Timestamp(milliseconds: Int64(number)), micros: micros, order: "order-\(number)")
     return TokenOrderLog.Record(token: rules.name, number: number, order: bid)
   }
 
@@ -94,7 +95,7 @@ struct TokenStoreTests {
       var order = bid(number, micros: .random(in: 0...9, using: &generator)).order
       if step.isMultiple(of: 7) { order.lastTradeMs = order.timeMs + .random(in: 0...40, using: &generator) }
       budget.set(order, number: number)
-      let sinceMs = Int64(budget.orders.count) - .random(in: 0...30, using: &generator)
+      let sinceMs = Timestamp(milliseconds: Int64(budget.orders.count) - .random(in: 0...30, using: &generator))
       let spent = budget.orders.filter { $0.lastTradeMs ?? $0.timeMs > sinceMs }.reduce(0) { $0 + $1.micros }
       #expect(
         budget.remaining(of: TokenUsage(micros: 100), sinceMs: sinceMs) == TokenUsage(micros: max(0, 100 - spent)))

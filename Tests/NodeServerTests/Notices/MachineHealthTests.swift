@@ -23,7 +23,7 @@ struct MachineHealthTests {
     machine.update(MachineReport(gpus: gpus, running: [:], status: status), now: now)
   }
 
-  private mutating func wait(_ milliseconds: Int64) {
+  private mutating func wait(_ milliseconds: TimeSpan) {
     now = now + milliseconds
     machine.health?.advance(to: now)
   }
@@ -91,7 +91,7 @@ struct MachineHealthTests {
   @Test("maintenance covers each slot that it touches; values that make no sense are left out")
   mutating func maintenanceAndDriver() {
     var status = MachineStatus(.ready)
-    status.maintenance = [(15_000, 21_000), (50_000, 40_000), (100_000, .max)].map(MaintenanceWindow.init)
+    status.maintenance = [(15_000, 21_000), (50_000, 40_000), (100_000, .never)].map(MaintenanceWindow.init)
     status.driver = "not a version"
     report(status)
     #expect(machine.availability.maintenance.map(\.start) == [Slot(1), Slot(10)])

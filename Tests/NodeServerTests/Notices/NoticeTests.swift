@@ -11,11 +11,11 @@ struct NoticeTests {
   private let down = Notice(.machineDown, "down")
   private var board: NoticeBoard
 
-  init() { board = NoticeBoard(memory: NoticeBoard.Memory(sinceMs: start.milliseconds)) }
+  init() { board = NoticeBoard(memory: NoticeBoard.Memory(sinceMs: start)) }
 
   private mutating func update(
     events: [(notice: Notice, time: Timestamp)] = [], problems: [Notice] = [], isSelling: Bool = true,
-    after elapsed: Int64 = 0
+    after elapsed: TimeSpan = 0
   ) -> [String] {
     board.update(events: events, problems: problems, isMachineSelling: isSelling, now: start + elapsed).map {
       "\($0.kind.rawValue) \($0.state)"

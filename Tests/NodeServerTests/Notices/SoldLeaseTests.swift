@@ -12,7 +12,7 @@ import WorkerProtocol
 @Suite("What the owner is told about sold leases")
 struct SoldLeaseTests {
   private static let start = Timestamp(milliseconds: 1_800_000_000_000)
-  private static let hour: Int64 = 3_600_000
+  private static let hour: TimeSpan = 3_600_000
 
   /// A lease of one hour that starts at an hour.
   private func lease(at hour: Int64 = 0, _ state: LeaseState, notice: InterruptionNotice? = nil) -> SoldLease {
@@ -91,7 +91,7 @@ struct SoldLeaseTests {
   @Test("a lease conflicts with maintenance only while the overlap is still ahead")
   func maintenance() {
     func conflicts(_ lease: SoldLease, at now: Timestamp) -> Bool {
-      let window = MaintenanceWindow(startMs: Self.start.milliseconds - 1000, endMs: Self.start.milliseconds + 1000)
+      let window = MaintenanceWindow(startMs: Self.start - 1000, endMs: Self.start + 1000)
       return lease.conflictNotice(with: [window], now: now) != nil
     }
     #expect(conflicts(lease(.scheduled), at: Self.start - Self.hour))

@@ -5,22 +5,22 @@ import Testing
 
 @Suite("the node's clock")
 struct NodeTimeTests {
-  private static let hour: Int64 = 3_600_000
+  private static let hour: TimeSpan = 3_600_000
   private var time = NodeTime(machine: Self.at(0), steadyMilliseconds: 500)
-  private var steady: Int64 = 500
+  private var steady: TimeSpan = 500
 
-  private static func at(_ milliseconds: Int64) -> Timestamp { Timestamp(milliseconds: 1_000_000_000 + milliseconds) }
+  private static func at(_ milliseconds: TimeSpan) -> Timestamp { 1_000_000_000 + milliseconds }
 
   /// The node's time after `milliseconds` more, when the machine's clock shows `machine`.
-  private mutating func pass(_ milliseconds: Int64, machine: Int64) -> Timestamp {
+  private mutating func pass(_ milliseconds: TimeSpan, machine: TimeSpan) -> Timestamp {
     steady += milliseconds
     return time.now(machine: Self.at(machine), steadyMilliseconds: steady)
   }
 
   @Test("the machine's clock is followed as long as it does not jump, however far it drifts in small steps")
   mutating func drift() {
-    var machine: Int64 = 0
-    for step in [900, 1100, 400, 1700, 0] as [Int64] {
+    var machine: TimeSpan = 0
+    for step in [900, 1100, 400, 1700, 0] as [TimeSpan] {
       machine += step
       #expect(pass(1000, machine: machine) == Self.at(machine))
       #expect(time.jumpMilliseconds == 0)
@@ -28,7 +28,7 @@ struct NodeTimeTests {
   }
 
   @Test("a jump is not followed, and is over when the clock is set back", arguments: [3_600_000, -3_600_000])
-  mutating func jump(_ jump: Int64) {
+  mutating func jump(_ jump: TimeSpan) {
     #expect(pass(1000, machine: 1000 + jump) == Self.at(1000))
     #expect(time.jumpMilliseconds == jump)
     #expect(pass(5000, machine: 6000 + jump) == Self.at(6000))
@@ -37,7 +37,7 @@ struct NodeTimeTests {
   }
 
   @Test("after a jump the entries of other nodes decide which time is right", arguments: [3_600_000, -3_600_000])
-  mutating func evidence(_ jump: Int64) {
+  mutating func evidence(_ jump: TimeSpan) {
     _ = pass(1000, machine: 1000 + jump)
     time.hear(Self.at(800), machine: Self.at(1000 + jump), steadyMilliseconds: steady)
     #expect(pass(1000, machine: 2000 + jump) == Self.at(2000), "they go by the old time")

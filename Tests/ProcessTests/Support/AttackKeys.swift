@@ -44,7 +44,7 @@ struct AttackKeys {
     (.empty, 50), (.backdated, 20), (.offer, 12), (.large, 1), (.profile, 10), (.fork, 3), (.proof, 3),
     (.largeProof, 1),
   ]
-  private static let hour: Int64 = 3_600_000
+  private static let hour: TimeSpan = 3_600_000
   private static let month = 30 * 24 * hour
 
   private let network: NetworkID

@@ -80,7 +80,7 @@ extension HandMadePeer {
     var head = Head.origin(of: network)
     for index in 0..<count {
       let entry = SignedEntry(
-        after: head, time: time + Int64(max(0, index - burst)), payload: [], identity: identity, network: network)
+        after: head, time: time + TimeSpan(max(0, index - burst)), payload: [], identity: identity, network: network)
       entries.append(entry)
       head = entry.head
     }
@@ -90,5 +90,5 @@ extension HandMadePeer {
 
 extension Timestamp {
   /// The machine's clock.
-  static var machine: Timestamp { Timestamp(milliseconds: Int64(Date().timeIntervalSince1970 * 1000)) }
+  static var machine: Timestamp { Timestamp(Date()) }
 }

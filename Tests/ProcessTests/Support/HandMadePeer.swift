@@ -56,7 +56,7 @@ final class HandMadePeer: TransportDelegate {
 
   /// A push of this peer's first two entries, both without operations. The second has an invalid signature.
   var oneGoodAndOneForgedEntry: WirePeerMessage.OneOf_Message {
-    let now = Timestamp(milliseconds: Int64(Date().timeIntervalSince1970 * 1000))
+    let now = Timestamp(Date())
     let first = SignedEntry(after: .origin(of: network), time: now, payload: [], identity: identity, network: network)
     let second = SignedEntry(after: first.head, time: now, payload: [], identity: identity, network: network)
     var push = WirePush()

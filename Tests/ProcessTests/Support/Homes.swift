@@ -52,7 +52,7 @@ struct Homes {
   /// Gives the server 1 GB a month, of which it has relayed so much.
   func limitServer(usedMegabytes: Int) throws {
     try server.configure("relay: {gb_per_month: 1}\n")
-    let month = Month(of: Timestamp(milliseconds: Int64(Date().timeIntervalSince1970 * 1000)))
+    let month = Month(of: Timestamp(Date()))
     let usage = #"{"version": 1, "month": "\#(month)", "bytes": \#(usedMegabytes * 1_000_000)}"#
     try usage.write(toFile: server.file("relayed.json"), atomically: true, encoding: .utf8)
   }

@@ -1,4 +1,5 @@
 import Foundation
+import Market
 
 /// What a release wrote and answered. The README in its folder describes it.
 struct ReleasedFixtures: Sendable {
@@ -11,7 +12,7 @@ struct ReleasedFixtures: Sendable {
   let commit: String
   /// Shortly after its nodes were stopped, when no order, lease or token had expired. In milliseconds since the Unix
   /// epoch.
-  let restartTime: Int64
+  let restartTime: Timestamp
 
   func path(_ name: String) -> String { "\(TestPython.root)/Tests/Fixtures/\(commit)/\(name)" }
 
@@ -33,7 +34,7 @@ struct ReleasedFixtures: Sendable {
 enum JSONValue: Decodable, Equatable, Sendable {
   case null
   case boolean(Bool)
-  case number(Decimal)
+  case number(Foundation.Decimal)
   case string(String)
   case array([JSONValue])
   case object([String: JSONValue])
@@ -48,7 +49,7 @@ enum JSONValue: Decodable, Equatable, Sendable {
       self = .string(string)
     } else if let boolean = try? container.decode(Bool.self) {
       self = .boolean(boolean)
-    } else if let number = try? container.decode(Decimal.self) {
+    } else if let number = try? container.decode(Foundation.Decimal.self) {
       self = .number(number)
     } else if let array = try? container.decode([JSONValue].self) {
       self = .array(array)

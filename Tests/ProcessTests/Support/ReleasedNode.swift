@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import NodeAPI
 import NodeClient
 import Testing
@@ -44,14 +45,14 @@ struct ReleasedNode {
 
   /// Starts the node with its clock at the release's ``ReleasedFixtures/restartTime``, or that many days later.
   func launch(daysLater: Int64 = 0) throws {
-    let clock = try market.clockVariables(at: release.restartTime + daysLater * 86_400_000).map { "\($0)=\($1)" }
+    let clock = try market.clockVariables(at: release.restartTime + .day * daysLater).map { "\($0)=\($1)" }
     try node.launch(listen: "0.0.0.0:0", through: { Self.offline + ["env"] + clock + $0 })
   }
 
   /// Starts nodes on the loopback with one clock, for directories that name no other host. The others dial the first.
   static func launchTogether(_ nodes: [ReleasedNode], daysLater: Int64) async throws {
     let first = try #require(nodes.first)
-    let clock = try first.market.clockVariables(at: first.release.restartTime + daysLater * 86_400_000).map {
+    let clock = try first.market.clockVariables(at: first.release.restartTime + .day * daysLater).map {
       "\($0)=\($1)"
     }
     var peers: [String] = []

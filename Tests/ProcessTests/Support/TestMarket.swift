@@ -56,8 +56,8 @@ final class TestMarket: Sendable {
   }
 
   /// Variables that set the clocks of processes to `time`, in milliseconds since the Unix epoch.
-  func clockVariables(at time: Int64) throws -> [String: String] {
-    let offset = time - Int64(Date().timeIntervalSince1970 * 1000)
+  func clockVariables(at time: Timestamp) throws -> [String: String] {
+    let offset = time - Timestamp(Date())
     // The offset is the first field of `p2pfaults_control`. Zeros turn the others off.
     let control = withUnsafeBytes(of: offset) { Array($0) } + [UInt8](repeating: 0, count: 256)
     try directory.write(control, to: "control")

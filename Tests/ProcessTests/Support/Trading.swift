@@ -1,8 +1,9 @@
+import Market
 import NodeAPI
 import Testing
 
 extension OrderRequest {
-  private static let hour: Int64 = 3_600_000
+  private static let hour: TimeSpan = 3_600_000
 
   /// An offer of H100 for the hours that begin now.
   static func offer(gpus: Int64, priceMicros: Int64, hours: Int64 = 1) -> OrderRequest {

@@ -1,4 +1,5 @@
 import Gossip
+import Market
 import NodeCrypto
 import Testing
 
@@ -10,7 +11,7 @@ struct FiguresTests {
   func percentiles() {
     var histogram = Histogram()
     #expect(histogram.percentile(perMille: 500) == nil)
-    for span in Int64(1)...100 { histogram.add(span) }
+    for span in 1...100 { histogram.add(TimeSpan(span)) }
     #expect(histogram.percentile(perMille: 500) == 50)
     #expect(histogram.percentile(perMille: 990) == 99)
     #expect(histogram.percentile(perMille: 1000) == 100)

@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import NodeAPI
 import Synchronization
 import WorkerProtocol
@@ -59,7 +60,7 @@ final class ControlConnection: Sendable {
   func post(_ command: WorkerCommand) { connection.put(TimedCommand(command)) }
 
   /// Sends a command and waits for the next report about a lease.
-  func send(_ command: WorkerCommand, at nowMs: Int64? = nil) async throws -> WorkerMessage {
+  func send(_ command: WorkerCommand, at nowMs: Timestamp? = nil) async throws -> WorkerMessage {
     connection.put(TimedCommand(command, nowMs: nowMs))
     return try await leaseReport()
   }

@@ -1,3 +1,4 @@
+import Market
 import Testing
 import WorkerProtocol
 
@@ -10,7 +11,7 @@ struct TestMachine {
   static let gpus = (1...4).map { LeasedGPUDocument(id: "GPU-\($0)", name: "H100", memoryMib: 81_920) }
 
   var core = WorkerCore()
-  var now: Int64 = 1_000_000
+  var now: Timestamp = 1_000_000
   /// What the node was last told.
   var report: MachineReport?
   /// The check that is under way.
@@ -20,7 +21,7 @@ struct TestMachine {
 
   var status: MachineStatus? { report?.status }
 
-  mutating func callAsFunction(_ event: WorkerEvent, after milliseconds: Int64 = 0) -> [WorkerEffect] {
+  mutating func callAsFunction(_ event: WorkerEvent, after milliseconds: TimeSpan = 0) -> [WorkerEffect] {
     var effects: [WorkerEffect] = []
     now += milliseconds
     core.handle(event, now: now, into: &effects)

@@ -1,5 +1,6 @@
 import Foundation
 import GPUChecks
+import Market
 import NodeAPI
 import NodeProcesses
 import Programs
@@ -226,11 +227,11 @@ final class TestWorker: Sendable {
   /// A lease that ends in an hour, to which the test has the key.
   func lease(
     _ id: String, gpus: Int64 = 1, command: String? = nil, environment: [String: String]? = nil, image: String? = nil,
-    milliseconds: Int64 = 3_600_000
+    milliseconds: TimeSpan = 3_600_000
   ) throws -> WorkerLease {
     let line = try String(contentsOfFile: key + ".pub", encoding: .utf8).trimmingCharacters(in: .newlines)
     let setup = LeaseSetupDocument(image: image, command: command, environment: environment, keys: [line])
-    let end = Int64(Date().timeIntervalSince1970 * 1000) + milliseconds
+    let end = Timestamp(Date()) + milliseconds
     return WorkerLease(lease: id, gpus: gpus, among: self.gpus.map(\.id), endMs: end, setup: setup)
   }
 

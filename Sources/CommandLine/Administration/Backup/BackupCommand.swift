@@ -34,7 +34,7 @@ package struct BackupCommand: ReportingCommand {
     // Refuses another user's directory, since SQLite creates files beside a store that it reads.
     let node = try IdentityFile.nodeID(inDirectory: directory.path)
     let archive = try destination(outside: directory)
-    let backup = BackupDocument(timeMs: SystemClock.now.milliseconds, path: archive)
+    let backup = BackupDocument(timeMs: SystemClock.now, path: archive)
     try await write(directory, to: archive, describedAs: backup)
     do { try directory.backupFile.save(backup) } catch {
       Terminal.write("warning: status will not show this backup: \(error)", to: .error)

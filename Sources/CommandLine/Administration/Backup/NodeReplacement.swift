@@ -2,6 +2,7 @@ import CommandSupport
 import Commands
 import Files
 import Foundation
+import Market
 import NodeCrypto
 import NodeFiles
 import Programs
@@ -54,7 +55,7 @@ final class NodeReplacement {
     let reused = Self.reusedNames.subtracting(arriving)
     let leaving = Self.keyFirst(try Folder.names(in: directory.path)).filter { !Self.stays($0) && !reused.contains($0) }
     let aside = DataDirectory(
-      path: directory.resolve("\(Self.asidePrefix)\(Int64(Date().timeIntervalSince1970 * 1000))"))
+      path: directory.resolve("\(Self.asidePrefix)\(Timestamp(Date()))"))
     if !leaving.isEmpty { try Folder.create(aside.path) }
     try Program.run("sync", ["--file-system", staging.path], within: .seconds(3600))
     try Self.move(leaving, from: directory, to: aside)

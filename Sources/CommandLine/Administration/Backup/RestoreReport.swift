@@ -68,8 +68,8 @@ struct RestoreReport {
         "A key holds no settings. Set your wallet, ways to pay, block list, limits and backups again.", retirement,
       ]
     }
-    let ageMs = try directory.backupFile.load()?.timeMs.map { SystemClock.now.milliseconds - $0 }
-    let age = ageMs.map { ", made \(DurationText.brief(milliseconds: max(1000, $0))) ago" } ?? ""
+    let ageMs = try directory.backupFile.load()?.timeMs.map { SystemClock.now - $0 }
+    let age = ageMs.map { ", made \(DurationText.brief(max(1000, $0))) ago" } ?? ""
     var lines = ["Prices, ways to pay and the block list are those of \(path)\(age)."]
     if try WorkspaceFolder.all(in: directory).isEmpty {
       lines.append(

@@ -59,14 +59,14 @@ struct ProviderRemoval {
   private func reasonToKeepRunning() async throws -> String? {
     let client = node.client
     let nowMs = try await client.call(API.status).timeMs
-    let time = TimeText(calendar: LocalCalendar(), now: .zero + nowMs, showsSeconds: false)
+    let time = TimeText(calendar: LocalCalendar(), now: nowMs, showsSeconds: false)
     let leases = try await client.leases()
     if let endMs = leases.filter({ !$0.isOver }).map(\.endMs).max() {
-      return "the last lease ends \(time.short(milliseconds: endMs))"
+      return "the last lease ends \(time.short(endMs))"
     }
     let sold = leases.filter { $0.role == .provider }
     if let endMs = sold.compactMap(\.fetchEndMs).max(), endMs > nowMs {
-      return "a renter can fetch files until \(time.short(milliseconds: endMs))"
+      return "a renter can fetch files until \(time.short(endMs))"
     }
     let channels = try await client.call(API.wallet).channels
     if channels.contains(where: { $0.role == .provider && $0.spentMicros > $0.claimedMicros }) {

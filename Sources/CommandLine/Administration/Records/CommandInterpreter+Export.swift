@@ -26,7 +26,7 @@ extension CommandInterpreter {
         export.add(stored.charges(now: clock()))
       } else {
         let status = try await client.call(API.status)
-        let period = ["from_ms": from, "to_ms": to].compactMapValues { $0.map { String(max(0, $0.milliseconds)) } }
+        let period = ["from_ms": from, "to_ms": to].compactMapValues { $0.map { max(.zero, $0).description } }
         export = TradeExport(
           of: status.node, predecessors: status.predecessors ?? [], network: status.network,
           receipts: try await client.receipts(.mine, filter: period), from: from, to: to)

@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import NodeAPI
 import NodeClient
 
@@ -43,9 +44,9 @@ extension NodeClient {
 
 extension StatusDocument {
   /// How long a node gets to reach the peers that it knows.
-  private static let dialingMilliseconds: Int64 = 15_000
+  private static let dialingMilliseconds: TimeSpan = 15_000
   /// How long those get to return its feed. They have none of a key that has never placed an order.
-  private static let fetchingMilliseconds: Int64 = 60_000
+  private static let fetchingMilliseconds: TimeSpan = 60_000
 
   /// After a reboot, a node needs a peer to confirm where its feed ends. A market's server may have none for hours.
   package var isWaitingForPeer: Bool {

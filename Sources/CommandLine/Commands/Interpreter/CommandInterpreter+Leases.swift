@@ -10,7 +10,7 @@ import WorkerProtocol
 /// What the node rents and lets.
 extension CommandInterpreter {
   private static let centMicros: Int64 = 10_000
-  private static let endedRentalShownMs: Int64 = 3_600_000
+  private static let endedRentalShownMs: TimeSpan = 3_600_000
 
   func perform(_ command: LeaseCommand, _ text: DocumentText) async throws -> CommandResult {
     switch command {
@@ -36,11 +36,11 @@ extension CommandInterpreter {
   /// People see one row for each rental, and programs one element for each lease.
   private func leases(isAll: Bool, _ text: DocumentText) async throws -> CommandResult {
     guard case .json = format else { return try await rentals(isAll: isAll, text) }
-    return show(try await client.leases().filter { isAll || $0.endMs > now.milliseconds }) { _ in "" }
+    return show(try await client.leases().filter { isAll || $0.endMs > now }) { _ in "" }
   }
 
   private func rentals(isAll: Bool, _ text: DocumentText) async throws -> CommandResult {
-    let now = now.milliseconds
+    let now = now
     // One that has ended early stays in sight for a while, so that its reason is seen.
     let rentals = try await client.call(API.rentals).filter { rental in
       isAll || !rental.isOver || min(rental.current.endMs, rental.endMs + Self.endedRentalShownMs) > now
@@ -84,7 +84,7 @@ extension CommandInterpreter {
 
   /// Buys the hours after a lease of its provider.
   func extend(
-    _ id: String, by milliseconds: Int64, at priceMicros: Int64?, _ text: DocumentText
+    _ id: String, by milliseconds: TimeSpan, at priceMicros: Int64?, _ text: DocumentText
   ) async throws -> CommandResult {
     let rental = try await client.rental(named: id)
     var lease = rental.current
@@ -111,7 +111,7 @@ extension CommandInterpreter {
     let outcome = try await client.buy(PurchaseOrder(request: request, terms: plan.terms))
     guard let bought = outcome.leases.first, let bid = bought.bid else { return .declined(notExtended(outcome.reason)) }
     let parts = [bought] + (outcome.laterLeases ?? [])
-    let end = text.time.short(milliseconds: parts.last?.endMs ?? bought.endMs)
+    let end = text.time.short(parts.last?.endMs ?? bought.endMs)
     let result = show(try await client.call(API.order, bid)) { _ in
       "Lease \(rental.name) now runs until \(end), for \(text.cost(parts.map(\.totalMicros).reduce(0, +))) more. "
         + "Your programs keep running, and you log in as before."

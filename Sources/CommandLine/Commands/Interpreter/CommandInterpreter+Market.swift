@@ -59,8 +59,8 @@ extension CommandInterpreter {
     -> CommandResult
   {
     let query: APIRequest.Query = [
-      "gpu_class": gpuClass, "limit": limit, "start_ms": hours?.lowerBound.milliseconds,
-      "end_ms": hours?.upperBound.milliseconds,
+      "gpu_class": gpuClass, "limit": limit, "start_ms": hours?.lowerBound,
+      "end_ms": hours?.upperBound,
     ]
     let book = try await client.call(API.classBook, query: query)
     let hiddenCount = try await hiddenOrderCount(of: gpuClass)

@@ -55,7 +55,7 @@ extension CommandInterpreter {
     let claimed = lease.reading?.claimedMicros ?? 0
     if let question, claimed > 0,
       await !question(
-        "\(text.rental(RentalDocument(of: lease, nowMs: now.milliseconds), login: login(lease)))\nAgree to pay the unconfirmed amount?"
+        "\(text.rental(RentalDocument(of: lease, nowMs: now), login: login(lease)))\nAgree to pay the unconfirmed amount?"
       )
     {
       return .declined("Nothing was signed.")

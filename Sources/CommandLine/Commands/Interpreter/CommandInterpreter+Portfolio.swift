@@ -166,7 +166,7 @@ extension CommandInterpreter {
       case .period(let start, let end): ["start_ms": start, "end_ms": end]
       }
     let evidence = try await client.call(API.evidenceDocument, query: query)
-    let name = evidence.subject.map(IdentifierPrefix.short) ?? "\(Month(of: Timestamp(milliseconds: evidence.startMs)))"
+    let name = evidence.subject.map(IdentifierPrefix.short) ?? "\(Month(of: evidence.startMs))"
     let path = file ?? "evidence-\(name).html"
     do {
       guard Self.mayHoldEvidence(path) else {

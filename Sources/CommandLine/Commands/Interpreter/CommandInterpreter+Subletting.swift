@@ -19,7 +19,7 @@ extension CommandInterpreter {
     let priceMicros = asked.askMicros ?? 0
     let namesOnlyPrice = asked.gpus == nil && asked.startMs == nil && asked.endMs == nil
     let repriced = namesOnlyPrice ? holdings.flatMap { $0.subletting?.offers ?? [] } : []
-    let offers = repriced.isEmpty ? holdings.flatMap { Self.offers(from: $0, as: asked, nowMs: now.milliseconds) } : []
+    let offers = repriced.isEmpty ? holdings.flatMap { Self.offers(from: $0, as: asked, nowMs: now) } : []
     guard !offers.isEmpty || !repriced.isEmpty else {
       let detail = "you hold none of those hours that are not resold or on sale already; see `holdings`"
       return failure(kind: "not-now", title: "Nothing can be resold", status: 409, detail: detail)
@@ -47,11 +47,12 @@ extension CommandInterpreter {
   }
 
   /// The node refuses an offer for more GPUs than are free.
-  private static func offers(from holding: HoldingDocument, as asked: ClaimRequest, nowMs: Int64) -> [OrderRequest] {
+  private static func offers(from holding: HoldingDocument, as asked: ClaimRequest, nowMs: Timestamp) -> [OrderRequest]
+  {
     let namesHours = asked.gpus != nil && (asked.startMs != nil || asked.endMs != nil)
     return (namesHours ? [holding.block] : holding.subletting?.free ?? []).compactMap { block in
       let startMs = max(block.startMs, asked.startMs ?? 0)
-      let endMs = min(block.endMs, asked.endMs ?? .max)
+      let endMs = min(block.endMs, asked.endMs ?? .never)
       guard max(startMs, nowMs) < endMs else { return nil }
       var offer = OrderRequest(
         side: .offer, gpuClasses: [holding.gpuClass], gpus: asked.gpus ?? block.gpus, priceMicros: asked.askMicros ?? 0)

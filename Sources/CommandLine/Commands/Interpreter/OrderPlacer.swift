@@ -57,7 +57,7 @@ struct OrderPlacer {
     let declined = CommandResult.declined("The order was not placed.")
     if let preview, preview.needsTicket || !chains.isEmpty || interpreter.isDryRun {
       let ticket = OrderTicket(
-        request, preview: preview, pieces: pieces, warnings: doubts, nowMs: interpreter.now.milliseconds)
+        request, preview: preview, pieces: pieces, warnings: doubts, nowMs: interpreter.now)
       guard let question = interpreter.question, !interpreter.isDryRun else {
         return interpreter.show(ticket) { text.ticket($0) + "\nThis was a dry run, and nothing was placed." }
       }

@@ -77,9 +77,9 @@ package struct TokenCommand: AsyncParsableCommand {
       ])
       for token in tokens {
         let amounts = [token.leftMicros, token.spendMicros].map { Market.Decimal.format(micros: $0) }
-        let period = token.periodMs.map { DurationText.format(milliseconds: $0) } ?? "all"
+        let period = token.periodMs.map { DurationText.format($0) } ?? "all"
         let lifetime =
-          token.expiryMs.map { $0 > time.now.milliseconds ? "until \(time.short(milliseconds: $0))" : "no" } ?? "yes"
+          token.expiryMs.map { $0 > time.now ? "until \(time.short($0))" : "no" } ?? "yes"
         let valid = token.needsRotation == true ? "after `token rotate`" : lifetime
         let classes = token.gpuClasses?.joined(separator: ",") ?? "any"
         let spent = token.monthMicros.map { CostText.format(micros: $0) } ?? ""
@@ -115,7 +115,7 @@ package struct TokenCommand: AsyncParsableCommand {
       let budget = TokenBudgetRequest(spendMicros: typed.spendMicros, periodMs: typed.periodMs)
       let token = try await data.client.call(API.setTokenBudget, name, body: budget)
       let left = Market.Decimal.format(micros: token.leftMicros)
-      let period = token.periodMs.map { "in any \(DurationText.format(milliseconds: $0))" } ?? "in total"
+      let period = token.periodMs.map { "in any \(DurationText.format($0))" } ?? "in total"
       let limit = Market.Decimal.format(micros: token.spendMicros)
       try show(token, asJSON: json, "\(token.name) may spend \(limit) \(period), and has \(left) left.")
     }

@@ -8,9 +8,9 @@ import Worker
 /// `p2pnode worker --who`: finds the leases that an abuse complaint may be about.
 struct LeaseLookup {
   /// The complainant's clock may differ from this machine's.
-  private static let marginMs: Int64 = 60_000
+  private static let marginMs: TimeSpan = 60_000
 
-  private let timeMs: Int64
+  private let timeMs: Timestamp
 
   init(_ text: String) throws {
     let expression = TimeExpression(text)
@@ -22,7 +22,7 @@ struct LeaseLookup {
         "--who", is: text,
         allowed: "now, or a date and time such as \"2027-01-05 08:00\", optionally with UTC or +01:00")
     }
-    timeMs = moment.milliseconds
+    timeMs = moment
   }
 
   func lines(from history: LeaseHistory) throws -> [String] {
@@ -50,7 +50,7 @@ struct LeaseLookup {
     ]
   }
 
-  private static func text(_ milliseconds: Int64) -> String {
-    Date(timeIntervalSince1970: Double(milliseconds / 1000)).formatted(.iso8601)
+  private static func text(_ time: Timestamp) -> String {
+    Date(time.roundedDown(to: .second)).formatted(.iso8601)
   }
 }

@@ -98,7 +98,7 @@ extension WorkerCommand {
       try confirm(outcome) { try $0.setDrainReason(reason) }
     case .resume: try confirm("The machine is in service.") { try $0.setDrainReason(nil) }
     case .maintenance(let start, let duration):
-      let nowMs = SystemClock.now.milliseconds
+      let nowMs = SystemClock.now
       let window = try MaintenanceText.window(start: start, duration: duration, in: .current, nowMs: nowMs)
       let result = "The maintenance is planned. Firm leases that are already sold are kept. To see them: p2pnode status"
       try confirm(result) { try $0.planMaintenance(window, nowMs: nowMs) }

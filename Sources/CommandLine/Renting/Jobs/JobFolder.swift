@@ -2,6 +2,7 @@ import CommandSupport
 import Files
 import Foundation
 import Jobs
+import Market
 import NodeAPI
 import NodeCrypto
 import NodeFiles
@@ -13,9 +14,9 @@ extension JobFolder {
   /// What the user has changed since the launch. Only the runner writes `job.json`, so this has a file of its own.
   struct Wishes: Codable, Sendable {
     var budgetMicros: Int64?
-    var unattendedUntilMs: Int64?
+    var unattendedUntilMs: Timestamp?
     /// When the user last let it continue after a restore.
-    var resumedMs: Int64?
+    var resumedMs: Timestamp?
   }
 
   /// How long a runner may take to stop a job, beyond the task's grace period.
@@ -71,7 +72,7 @@ extension JobFolder {
 
   /// Waits a while for a job that has been told to stop.
   func waitUntilStopped() async throws {
-    try await require("stopped", within: Self.stopSeconds + Int(job().task.graceMs / 1000)) {
+    try await require("stopped", within: Self.stopSeconds + Int(job().task.graceMs.seconds)) {
       $0.state.isOver || record.isOutdated
     }
   }

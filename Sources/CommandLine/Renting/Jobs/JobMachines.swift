@@ -2,13 +2,14 @@ import CommandSupport
 import Files
 import Foundation
 import Jobs
+import Market
 import NodeAPI
 import NodeFiles
 
 /// Does a job's ``MachineWork``, with a ``JobShell`` for each of its machines.
 actor JobMachines {
   /// For how long after its end the node certainly knows a lease, in milliseconds.
-  private static let leaseMemoryMs: Int64 = 156 * 3_600_000
+  private static let leaseMemoryMs: TimeSpan = 156 * 3_600_000
 
   private let folder: JobFolder
   /// A socket's path is limited to 107 bytes, so the job's folder is named by a descriptor of this process.
@@ -68,7 +69,7 @@ actor JobMachines {
   /// By rank.
   private func shells(of job: Job) -> [JobShell] {
     guard let machine = job.machines.last else { return [] }
-    let now = SystemClock.now.milliseconds
+    let now = SystemClock.now
     return machine.members.enumerated().map { rank, member in
       // The node follows a lease into its extensions.
       let lease = member.lease(at: now - Self.leaseMemoryMs)?.id.prefix(16) ?? ""

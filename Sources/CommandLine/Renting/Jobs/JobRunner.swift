@@ -119,7 +119,7 @@ actor JobRunner: Runner {
   private func outcome(ofFormer bid: OrderRequest, key: String) async throws -> PurchaseOutcome {
     let order = try await client.place(bid, key: key)
     let leases = try await client.leases().filter { $0.bid == order.id }
-    let now = SystemClock.now.milliseconds
+    let now = SystemClock.now
     return BidStatus(order, leases: leases).outcome(machineCount: job.task.machineCount, now: now)
   }
 }

@@ -200,7 +200,7 @@ package struct JobCommand: ReportingCommand, AccessDeclaring {
     let spanMs = try LaunchOptions.span(value, "the span") ?? 0
     let neededMs = try await data.client.call(API.status).timeMs + spanMs
     // The task gets its signal that much before the end of its time.
-    try await folder.wish { $0.unattendedUntilMs = neededMs - job.signalMs(forEndAt: 0) }
+    try await folder.wish { $0.unattendedUntilMs = neededMs - job.signalMs(forEndAt: .zero).sinceEpoch }
     try await folder.require("secured that time", within: job.isQueued == true ? 0 : 30) {
       $0.state.isOver || JobDocument($0).unattendedUntilMs ?? 0 >= neededMs
     }

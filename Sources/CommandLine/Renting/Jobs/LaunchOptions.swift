@@ -82,7 +82,7 @@ package struct LaunchOptions: ParsableArguments {
   @Option(help: ArgumentHelp("Forward this port of the machine to 127.0.0.1.", valueName: "[local:]port"))
   var serve: [String] = []
 
-  package static func span(_ text: String?, _ name: String, atLeast seconds: Int64 = 1) throws -> Int64? {
+  package static func span(_ text: String?, _ name: String, atLeast seconds: Int64 = 1) throws -> TimeSpan? {
     guard let text else { return nil }
     guard let span = DurationText.parse(text), (seconds * 1000...3650 * 86_400_000).contains(span) else {
       throw CommandFailure(name, is: text, allowed: "\(seconds)s to 3650d, such as 30m or 3h")
@@ -165,15 +165,15 @@ package struct LaunchOptions: ParsableArguments {
   }
 
   /// Without `--for`, nothing is known of the task's length, so no more than a step is bought ahead.
-  private func unattendedMs(of task: JobTask) throws -> Int64? {
+  private func unattendedMs(of task: JobTask) throws -> TimeSpan? {
     guard unattended != "0" else { return nil }
     return try Self.span(unattended, "--unattended") ?? (work == nil ? task.stepMs : task.workMs)
   }
 
-  private func graceMs(of task: JobTask) throws -> Int64? {
+  private func graceMs(of task: JobTask) throws -> TimeSpan? {
     guard let span = try Self.span(grace, "--grace") else { return nil }
     guard span <= task.longestGraceMs else {
-      let longest = DurationText.format(milliseconds: task.longestGraceMs / 1000 * 1000)
+      let longest = DurationText.format(task.longestGraceMs / 1000 * 1000)
       throw CommandFailure("--grace", is: grace ?? "", allowed: "1s to \(longest), a sixth of --step and of --for")
     }
     return span

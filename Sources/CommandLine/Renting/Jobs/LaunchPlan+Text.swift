@@ -24,9 +24,9 @@ extension LaunchPlan {
     return (lines + document.warnings).map(TerminalText.clean).joined(separator: "\n")
   }
 
-  private var words: DocumentText { DocumentText(network: network, now: .zero + job.createdMs) }
+  private var words: DocumentText { DocumentText(network: network, now: job.createdMs) }
 
-  private func span(_ milliseconds: Int64) -> String { DurationText.format(milliseconds: milliseconds) }
+  private func span(_ milliseconds: TimeSpan) -> String { DurationText.format(milliseconds) }
 
   private var purchaseRows: [Row] {
     let plan = document
@@ -39,7 +39,7 @@ extension LaunchPlan {
     let billing =
       plan.terms?.earlyEnd == .timeUsed
       ? "you pay only for the time used" : "you pay for each step of \(span(plan.stepMs)) in full"
-    let start = words.time.short(milliseconds: plan.startMs)
+    let start = words.time.short(plan.startMs)
     let queued = "when its turn comes and a machine is free; until then it costs nothing, and your node has to run"
     return [
       plan.reusedJob.map { ("reuses", "the machine of job \($0): \(what)") } ?? ("buys", what),
@@ -47,7 +47,7 @@ extension LaunchPlan {
       ("speed", plan.machine?.speedText ?? "unknown"),
       ("image", image),
       ("terms", plan.terms.map { words.terms($0) } ?? "unknown"),
-      ("starts", plan.isQueued ? queued : "by \(start), and should end \(words.time.short(milliseconds: plan.endMs))"),
+      ("starts", plan.isQueued ? queued : "by \(start), and should end \(words.time.short(plan.endMs))"),
       ("costs", "about \(words.cost(plan.expectedMicros)), at most \(words.cost(plan.budgetMicros)); \(billing)"),
       ("steps", "of \(span(plan.stepMs)) for \(words.cost(stepMicros))"),
     ] + lockRows + limitRows

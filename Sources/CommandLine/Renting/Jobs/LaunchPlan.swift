@@ -17,9 +17,9 @@ struct LaunchPlan {
     var gpuClass: String
     var gpus: Int64
     var priceMicros: Int64
-    var stepMs: Int64
-    var startMs: Int64
-    var endMs: Int64
+    var stepMs: TimeSpan
+    var startMs: Timestamp
+    var endMs: Timestamp
     /// What comes with the GPUs; nil if the provider's profile does not state it.
     var machine: MachineDocument?
     var terms: ProviderTermsDocument?
@@ -34,9 +34,9 @@ struct LaunchPlan {
     /// Whether the job has to wait for a machine or for other jobs. That costs nothing.
     var isQueued = false
     /// For how long the job runs while the renter's node is off; 0 if it needs the node.
-    var unattendedMs: Int64 = 0
+    var unattendedMs: TimeSpan = 0
     /// How long the task has to run before that holds.
-    var trialMs: Int64 = 0
+    var trialMs: TimeSpan = 0
     /// What the node signs for that time without seeing the machine.
     var entrustedMicros: Int64 = 0
     /// The most that the wallet locks for the planned time.
@@ -47,7 +47,7 @@ struct LaunchPlan {
     var budgetMicros: Int64 = 0
     /// How many machines, each with `gpus` GPUs.
     var nodes = 1
-    var graceMs: Int64 = 0
+    var graceMs: TimeSpan = 0
     var bytes: Int64 = 0
     var files = 0
     /// The files and folders that are not sent.
@@ -92,7 +92,7 @@ struct LaunchPlan {
       session.map { TeamFolder($0.token, in: directory).results }
       ?? "\(FileManager.default.currentDirectoryPath)/\(JobFolder.results)"
     job = Job(
-      id: id, task: draft.task, createdMs: SystemClock.now.milliseconds, results: "\(results)/\(id)")
+      id: id, task: draft.task, createdMs: SystemClock.now, results: "\(results)/\(id)")
     job.task.isLengthAssumed = options.work == nil && options.unattended == nil && !requester.isService ? true : nil
     let namesOutputs = !options.outputs.isEmpty || draft.task.outputs != JobTask().outputs
     job.task.fetchesNewFiles = namesOutputs || requester.isService ? nil : true
@@ -228,7 +228,7 @@ extension LaunchPlan.Document {
     guard let interruptible else {
       return job.task.acceptsInterruptions ? ["This machine is firm. No interruptible one is a better deal now."] : []
     }
-    let exitTime = DurationText.format(milliseconds: job.task.graceMs(inNotice: interruptible.noticeMs))
+    let exitTime = DurationText.format(job.task.graceMs(inNotice: interruptible.noticeMs))
     let firmMicros = interruptible.atFirmPrice(expectedMicros, insteadOf: priceMicros)
     let fallback =
       firmMicros <= job.budgetMicros ? "which may be a firm one" : "which is too small to finish on a firm one"
@@ -275,7 +275,7 @@ extension LaunchPlan.Document {
 
   /// - Parameter nextStep: the plan for the step after what the machine has; nil if that is not for sale.
   fileprivate init(
-    reusing kept: Job.Machine, of earlier: String, for job: Job, nextStep: PurchasePlan?, now: Int64
+    reusing kept: Job.Machine, of earlier: String, for job: Job, nextStep: PurchasePlan?, now: Timestamp
   ) {
     let lease = kept.leases[0]
     let paidMs = max(0, kept.endMs - kept.sinceMs)

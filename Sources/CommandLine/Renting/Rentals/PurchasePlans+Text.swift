@@ -39,10 +39,10 @@ extension PurchasePlans {
 extension PurchasePlan {
   /// Such as `from Mon 12:00 for 2h, at a total of 0.70 USD`.
   package func summary(_ words: DocumentText) -> String {
-    let span = DurationText.format(milliseconds: terms.durationMs)
-    let start = words.time.short(milliseconds: terms.startMs)
+    let span = DurationText.format(terms.durationMs)
+    let start = words.time.short(terms.startMs)
     guard terms.isOpenEnded != true else {
-      let end = words.time.short(milliseconds: terms.startMs + terms.durationMs)
+      let end = words.time.short(terms.startMs + terms.durationMs)
       return "until you end it, or \(end) at the latest, for at most \(words.cost(terms.totalMicros))"
     }
     return "from \(start) for \(span), at a total of \(words.cost(terms.totalMicros))"
@@ -53,7 +53,7 @@ extension PurchasePlan {
 
   /// Nil if nothing has to be sent or fetched, which leaves the column out unless another plan needs it.
   private var setupText: String? {
-    guard preparationMs == 0 else { return DurationText.brief(milliseconds: preparationMs) }
+    guard preparationMs == 0 else { return DurationText.brief(preparationMs) }
     return hasKeptDisk == true ? "kept" : nil
   }
 
@@ -63,7 +63,7 @@ extension PurchasePlan {
     let texts = [
       "\(terms.gpus) x \(terms.gpuClass)\(tier)", machine?.text(of: .cores).map { String($0.prefix { $0 != " " }) },
       machine?.memoryMib.map(MachineDocument.size), machine?.diskMib.map(MachineDocument.size), region,
-      words.time.short(milliseconds: terms.startMs), setupText, Decimal.format(micros: hourlyMicros),
+      words.time.short(terms.startMs), setupText, Decimal.format(micros: hourlyMicros),
       CostText.format(micros: terms.totalMicros), IdentifierPrefix.short(terms.provider, named: quote.providerName),
     ]
     return texts.map { $0 ?? "" }

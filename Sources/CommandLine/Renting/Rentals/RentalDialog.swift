@@ -24,7 +24,7 @@ struct RentalDialog {
   private let waitDeadline: ContinuousClock.Instant?
   private var attempts: RentalAttempts
 
-  init(request: PurchaseRequest, client: NodeClient, network: NetworkDocument, isConfirmed: Bool, waitMs: Int64?) {
+  init(request: PurchaseRequest, client: NodeClient, network: NetworkDocument, isConfirmed: Bool, waitMs: TimeSpan?) {
     waitDeadline = waitMs.map { .now + .milliseconds($0) }
     self.client = client
     self.network = network
@@ -32,7 +32,7 @@ struct RentalDialog {
     attempts = RentalAttempts(request)
   }
 
-  private var nowMs: Int64 { SystemClock.now.milliseconds }
+  private var nowMs: Timestamp { SystemClock.now }
   private var words: DocumentText { DocumentText(network: network, now: SystemClock.now) }
 
   /// - Parameter timeout: how long to look for a machine. A node that has just started has yet to learn the book.
@@ -72,7 +72,7 @@ struct RentalDialog {
         throw CommandFailure("no machine became free in time: \(reason)")
       }
       if !exchange(&isTold, with: true) {
-        let end = words.time.short(milliseconds: nowMs + Int64((deadline - .now) / .milliseconds(1)))
+        let end = words.time.short(nowMs + TimeSpan(deadline - .now))
         Terminal.write("Waiting for a machine until \(end), because \(reason). Ctrl-C stops waiting.", to: .error)
       }
       try await Task.sleep(for: min(Self.waitingPause, deadline - .now))
@@ -95,7 +95,7 @@ struct RentalDialog {
 
   private func details(of plan: PurchasePlan) -> String {
     guard plan.terms.isOpenEnded == true else { return plan.details }
-    return "The machine is yours until \(words.time.short(milliseconds: plan.terms.startMs + plan.terms.durationMs)).\n"
+    return "The machine is yours until \(words.time.short(plan.terms.startMs + plan.terms.durationMs)).\n"
       + plan.details
   }
 
@@ -114,9 +114,10 @@ struct RentalDialog {
       if let lease = outcome.leases.first { return RentedLease(lease: lease, plan: plan) }
       let reason = TerminalText.clean(outcome.reason ?? "the plan is out of date").trimmingCharacters(in: ["."])
       Terminal.write("Nothing was rented: \(reason). Looking again.", to: .error)
-      let elapsedMs = Int64((ContinuousClock.now - start) / .milliseconds(1))
+      let elapsedMs = TimeSpan(ContinuousClock.now - start)
       let pause = attempts.noteFailure(outcome, at: plan.terms.provider, elapsedMs: elapsedMs)
-      if isConfirmed { try await Task.sleep(for: .milliseconds(Int64.random(in: pause))) }
+      var generator = SystemRandomNumberGenerator()
+      if isConfirmed { try await Task.sleep(for: .milliseconds(TimeSpan.random(in: pause, using: &generator))) }
       found = try await otherPlans(after: "nothing was rented: \(reason)")
     }
   }

@@ -2,6 +2,7 @@ import ArgumentParser
 import CommandSupport
 import Foundation
 import Jobs
+import Market
 import NodeAPI
 import Purchasing
 import TaskFiles
@@ -9,9 +10,9 @@ import WorkerProtocol
 
 /// The options of `rent` that say what to rent.
 struct RentalOptions: ParsableArguments {
-  private static let usualIdleLimitMs: Int64 = 1_800_000
+  private static let usualIdleLimitMs: TimeSpan = 1_800_000
   /// Further ahead than any provider sells.
-  private static let longestOpenEndedMs: Int64 = 365 * 86_400_000
+  private static let longestOpenEndedMs: TimeSpan = 365 * 86_400_000
 
   @Argument(
     help: ArgumentHelp(
@@ -103,7 +104,7 @@ struct RentalOptions: ParsableArguments {
     return request
   }
 
-  private func idleLimitMs() throws -> Int64? {
+  private func idleLimitMs() throws -> TimeSpan? {
     guard stopIdle != "never" else { return nil }
     guard let stopIdle else { return atMost == nil ? nil : Self.usualIdleLimitMs }
     guard let limitMs = try? LaunchOptions.span(stopIdle, "--stop-idle"), IdleLimit.allowedMs.contains(limitMs) else {

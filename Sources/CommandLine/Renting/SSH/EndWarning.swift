@@ -7,29 +7,29 @@ import NodeConsole
 
 /// Tells the person at a shell that its lease is about to end, or to fill its disk.
 struct EndWarning {
-  private static let lastLeadMs: Int64 = 60_000
-  private static let longestPauseMs: Int64 = 30_000
+  private static let lastLeadMs: TimeSpan = 60_000
+  private static let longestPauseMs: TimeSpan = 30_000
   /// With the shortest idle limit, the node warns only half a minute ahead.
-  private static let idlePauseMs: Int64 = 10_000
+  private static let idlePauseMs: TimeSpan = 10_000
   /// An interruption can come at any moment, with half a minute of notice.
-  private static let interruptiblePauseMs: Int64 = 2000
+  private static let interruptiblePauseMs: TimeSpan = 2000
 
   /// The moments before the end at which to warn, in milliseconds.
-  private static func leads(of rental: RentalDocument) -> [Int64] {
+  private static func leads(of rental: RentalDocument) -> [TimeSpan] {
     rental.warningLeadMs > 2 * lastLeadMs ? [rental.warningLeadMs, lastLeadMs] : [rental.warningLeadMs]
   }
 
   /// Completes the words of a command to what the user has to type.
   let command: (String) -> String
   /// The moment of the last warning that was due.
-  private var warnedAtMs: Int64?
+  private var warnedAtMs: Timestamp?
   private var hasWarnedOfIdleness: Bool = false
   private var hasWarnedOfDisk: Bool = false
 
   init(command: @escaping (String) -> String) { self.command = command }
 
   /// The warning that has become due; nil if there is none.
-  mutating func take(for rental: RentalDocument, nowMs: Int64) -> String? {
+  mutating func take(for rental: RentalDocument, nowMs: Timestamp) -> String? {
     guard !rental.isOver, nowMs < rental.endMs else { return nil }
     let left = Self.span(until: rental.endMs, nowMs: nowMs)
     if rental[.interrupted] != nil {
@@ -54,30 +54,31 @@ struct EndWarning {
       + command("extend \(rental.name) by 1h")
   }
 
-  private static func span(until endMs: Int64, nowMs: Int64) -> String {
-    DurationText.brief(milliseconds: (endMs - nowMs + 999) / 1000 * 1000)
+  private static func span(until endMs: Timestamp, nowMs: Timestamp) -> String {
+    DurationText.brief((endMs - nowMs + 999) / 1000 * 1000)
   }
 
   /// Writes the warnings to the terminal, which `ssh` has put in raw mode, until the task is cancelled.
   mutating func watch(_ id: String, _ client: NodeClient) async {
-    var pauseMs: Int64
+    var pauseMs: TimeSpan
     repeat {
       pauseMs = Self.longestPauseMs
       // If the node does not answer, the connection fails too and says so.
       guard let rental = try? await client.rental(named: id) else { continue }
-      let nowMs = SystemClock.now.milliseconds
+      let nowMs = SystemClock.now
       if let warning = take(for: rental, nowMs: nowMs) {
         try? FileHandle.standardError.write(contentsOf: Data("\r\n[\(warning)]\r\n".utf8))
       }
       if rental.current.stopIdleMs != nil { pauseMs = Self.idlePauseMs }
       if rental.current.interruptionNoticeMs != nil { pauseMs = Self.interruptiblePauseMs }
-      pauseMs = Self.leads(of: rental).map { rental.endMs - $0 - nowMs }.filter { $0 > 0 }.reduce(pauseMs, min)
+      let leftMs: TimeSpan = rental.endMs - nowMs
+      pauseMs = Self.leads(of: rental).map { leftMs - $0 }.filter { $0 > 0 }.reduce(pauseMs, min)
     } while (try? await Task.sleep(for: .milliseconds(pauseMs))) != nil
   }
 
   /// Why a rental is over, and what is left of it.
   static func afterEnd(of rental: RentalDocument, _ words: DocumentText) -> String {
-    let ended = "Lease \(rental.name) ended \(words.time.short(milliseconds: rental.endMs))."
+    let ended = "Lease \(rental.name) ended \(words.time.short(rental.endMs))."
     return ([ended] + rental.conditions.map(words.wordsWithAdvice)).joined(separator: " ")
   }
 }

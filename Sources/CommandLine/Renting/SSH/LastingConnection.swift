@@ -1,6 +1,7 @@
 import CommandSupport
 import Files
 import Foundation
+import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
@@ -13,7 +14,7 @@ struct LastingConnection {
   static let requiringTunnels: String = "-oExitOnForwardFailure=yes"
   /// The status with which `ssh` reports a failure of its own.
   private static let lostStatus: Int32 = 255
-  private static let longestPause = Duration.seconds(10)
+  private static let backoff = Backoff(first: .second, longest: .second * 10)
 
   private let hosts: SSHHosts
   private let words: [String]
@@ -46,7 +47,7 @@ struct LastingConnection {
     let messages = marker + ".log"
     var lease = first
     var hasConnected = false
-    var pause = Duration.seconds(1)
+    var pause = Self.backoff.first
     while true {
       // ssh runs this once it is logged in and its tunnels listen.
       let command = ": > \(marker.shellWord)"
@@ -60,8 +61,8 @@ struct LastingConnection {
       hasConnected = hasConnected || wasOpen
       guard status == Self.lostStatus, hasConnected else { return status }
 
-      pause = wasOpen ? .seconds(1) : min(pause * 2, Self.longestPause)
-      try await Task.sleep(for: pause)
+      pause = Self.backoff.pause(after: wasOpen ? 0 : pause)
+      try await Task.sleep(for: .milliseconds(pause))
       guard let ready = try await waitUntilReady(lease, announces: wasOpen) else { return 0 }
       lease = ready
     }

@@ -1,5 +1,6 @@
 import CommandSupport
 import Foundation
+import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
@@ -7,7 +8,7 @@ import NodeConsole
 /// Whether a shell can be opened in a lease now.
 enum LeaseEntry: Equatable {
   /// The time between two lines about a download, in milliseconds.
-  private static let progressMs: Int64 = 10_000
+  private static let progressMs: TimeSpan = 10_000
 
   /// It can.
   case open
@@ -21,7 +22,7 @@ enum LeaseEntry: Equatable {
   init(_ lease: LeaseDocument, time: TimeText) {
     let name = "lease \(lease.name)"
     let reason = lease.reason.map { ": \($0)" } ?? ""
-    let start = time.short(milliseconds: lease.startMs)
+    let start = time.short(lease.startMs)
     switch lease.state {
     case _ where lease.role == .provider: self = .closed("you are the provider of \(name); only its renter can log in")
     case .ended where lease.fetchEndMs != nil: self = .open
@@ -43,7 +44,7 @@ enum LeaseEntry: Equatable {
     case _ where lease.byHand == true:
       self = .closed("the provider of \(name) sets up access manually; ask it how to log in")
     case .preparing: self = .soon("Waiting until \(name) is prepared\(reason)")
-    case _ where lease.startMs - time.now.milliseconds > LeaseDocument.earlyMs:
+    case _ where lease.startMs - time.now > LeaseDocument.earlyMs:
       self = .later(start: start)
     default: self = .soon("Waiting for \(name), which begins \(start), or earlier if its GPUs are free")
     }

@@ -42,7 +42,7 @@ extension SSHHosts {
     let rental = try await client.rental(named: lease.id)
     let words = DocumentText(network: try await client.call(API.network), now: SystemClock.now)
     let lines = [
-      "Lease \(rental.name) runs until \(words.time.short(milliseconds: rental.endMs)).",
+      "Lease \(rental.name) runs until \(words.time.short(rental.endMs)).",
       "For another shell, or to return to this one: \(directory.typed("ssh \(rental.name)"))",
       advice,
     ]

@@ -1,9 +1,10 @@
+import Market
 import NodeAPI
 import NodeClient
 
 extension NodeClient {
   /// The round trips to some providers, in milliseconds. Those that do not answer are left out.
-  func roundTrips(to providers: [String]) async throws -> [String: Int64] {
+  func roundTrips(to providers: [String]) async throws -> [String: TimeSpan] {
     var seen: Set<String> = []
     let targets = providers.filter { seen.insert($0).inserted }.prefix(PingRequest.maximumTargets)
     guard !targets.isEmpty else { return [:] }
@@ -11,7 +12,7 @@ extension NodeClient {
     return pings.reduce(into: [:]) { $0[$1.target] = $1.roundTripMs }
   }
 
-  func roundTrips(toProvidersOf plans: [PurchasePlan]) async throws -> [String: Int64] {
+  func roundTrips(toProvidersOf plans: [PurchasePlan]) async throws -> [String: TimeSpan] {
     try await roundTrips(to: plans.map(\.terms.provider))
   }
 }

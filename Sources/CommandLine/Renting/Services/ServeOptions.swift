@@ -12,8 +12,8 @@ import WorkerProtocol
 /// What can be said of a service beside its task's file, and wins over that.
 struct ServeOptions: ParsableArguments {
   /// A replica is drained before it is stopped, so its server has little left to do.
-  private static let graceMs: Int64 = 10_000
-  private static let silenceTimeoutMs: Int64 = 30_000
+  private static let graceMs: TimeSpan = 10_000
+  private static let silenceTimeoutMs: TimeSpan = 30_000
   /// In MiB. A request is kept in memory.
   private static let requestSizes: ClosedRange<UInt16> = 1...1024
 
@@ -154,7 +154,7 @@ struct ServeOptions: ParsableArguments {
     guard !task.run.isEmpty else { throw CommandFailure("the task has no `run` command that starts a server") }
     var role = ReplicaRole(service: service.name, version: (latest?.number ?? 0) + 1, port: try serverPort(of: draft))
     role.region = try region.map(Region.named)
-    role.maximumRoundTripMs = maxRoundTrip.map(Int64.init)
+    role.maximumRoundTripMs = maxRoundTrip.map { TimeSpan($0) }
 
     task.name = "service \(service.name)"
     task.terminalColumns = nil

@@ -9,7 +9,7 @@ extension ServiceDocument {
 
   private var priceText: String { "\(Decimal.format(micros: hourlyMicros)) \(currency) an hour" }
 
-  var budgetText: String { "\(money(budgetMicros)) in \(DurationText.format(milliseconds: budgetPeriodMs))" }
+  var budgetText: String { "\(money(budgetMicros)) in \(DurationText.format(budgetPeriodMs))" }
 
   /// Its address and how it is doing, in one line.
   var summary: String {
@@ -40,7 +40,7 @@ extension ServiceDocument {
     let totals = "\(traffic); \(money(spentMicros)) spent in all, at most \(budgetText)"
     let problems = replicas.compactMap { replica in replica.problem.map { "Replica \(replica.job): \($0)." } }
     let wakeUp =
-      lastWakeUpMs.map { ["The last wake-up took \(DurationText.brief(milliseconds: max(1000, $0)))."] } ?? []
+      lastWakeUpMs.map { ["The last wake-up took \(DurationText.brief(max(1000, $0)))."] } ?? []
     return ([summary] + rows + [totals] + wakeUp + (problems + warnings).map(TerminalText.clean)).joined(
       separator: "\n")
   }

@@ -9,7 +9,7 @@ extension ServicePlan {
   var text: String {
     let access = service.keyHash == nil ? "without a key" : "with a key"
     let heading = "\(isUpdate ? "updates" : "serves ")  \(service.name) at \(service.url), \(access)"
-    let period = DurationText.format(milliseconds: service.budget.periodMs)
+    let period = DurationText.format(service.budget.periodMs)
     let usual =
       sleeps
       ? "\(money(hourlyMicros)) an hour while awake, and in \(period)" : "about \(money(periodMicros)) in \(period),"
@@ -39,7 +39,7 @@ extension ServicePlan {
     let scaling = version.scaling
     let growth =
       scaling.maximum > scaling.minimum ? ", and up to \(scaling.maximum) under load if the budget allows" : ""
-    let sleep = scaling.sleepAfterMs.map { "; none after \(DurationText.format(milliseconds: $0)) without requests" }
+    let sleep = scaling.sleepAfterMs.map { "; none after \(DurationText.format($0)) without requests" }
     return "replicas \(scaling.minimum)\(growth)\(sleep ?? "")"
   }
 
@@ -91,7 +91,7 @@ extension ServicePlan {
     guard periodMicros > service.budget.micros else { return [] }
     let stepMs = version.task.stepMs
     let lastingMs = Billing.milliseconds(boughtWith: service.budget.micros, at: hourlyMicros) / stepMs * stepMs
-    let lasting = DurationText.brief(milliseconds: lastingMs) + (sleeps ? " awake" : "")
+    let lasting = DurationText.brief(lastingMs) + (sleeps ? " awake" : "")
     return ["The budget lasts about \(lasting). The replicas stop after that."]
   }
 
@@ -100,7 +100,7 @@ extension ServicePlan {
     let prepayment = plan.quote.deposit?.prepaymentNote(provider: provider, currency: service.currency)
     let sharingCount = (version.scaling.minimum + machines.count - 1) / machines.count
     let lastingMs = Billing.milliseconds(boughtWith: plan.payableMicros, at: plan.hourlyMicros * Int64(sharingCount))
-    let lasting = DurationText.brief(milliseconds: lastingMs)
+    let lasting = DurationText.brief(lastingMs)
     let sharing = sharingCount > 1 ? " for \(sharingCount) replicas" : ""
     let credit =
       "Your credit with \(provider) lasts \(lasting)\(sharing). The service pauses there after that, unless you pay."

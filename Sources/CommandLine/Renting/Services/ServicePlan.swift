@@ -28,7 +28,7 @@ struct ServicePlan {
   private(set) var keepsReplicas = false
   private(set) var addressWarning: String?
   /// The machines that replicas would get now, at most one from each provider, with round trips in milliseconds.
-  private(set) var machines: [(plan: PurchasePlan, roundTripMs: Int64)] = []
+  private(set) var machines: [(plan: PurchasePlan, roundTripMs: TimeSpan)] = []
 
   init(yaml: [UInt8]?, command: String?, _ options: ServeOptions, _ client: NodeClient, isDryRun: Bool) async throws {
     self.client = client
@@ -159,7 +159,7 @@ struct ServicePlan {
       throw CommandFailure(nearest ?? "no provider of such machines answers a ping")
     }
     machines = best.map { ($0, roundTrips[$0.terms.provider] ?? 0) }
-    version.hourlyMicros = best.map(\.hourlyMicros).reduce(0, +) / Int64(best.count)
+    version.hourlyMicros = best.reduce(0) { $0 + $1.hourlyMicros } / Int64(best.count)
     version.confirmedPriceMicros = best.map { $0.quote.atFirmPrice($0.terms.priceMicros * $0.terms.gpus) }.max()
     let firstStepsMicros = Billing.micros(hourly: hourlyMicros, for: best[0].terms.durationMs)
     guard firstStepsMicros <= service.budget.micros else {

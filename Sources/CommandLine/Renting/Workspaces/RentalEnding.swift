@@ -6,7 +6,7 @@ import NodeClient
 /// What `end` and `workspace stop` share: the choice of when to save, and the wait for the files.
 package enum RentalEnding {
   /// A save that is quicker than this is not worth a question.
-  private static let briefSaveMs: Int64 = 60_000
+  private static let briefSaveMs: TimeSpan = 60_000
 
   /// Whether to save before the end. Without a person, the plan decides.
   package static func savesFirst(under plan: EndingPlan, asking question: ((String) async -> Bool)?) async -> Bool {

@@ -23,11 +23,11 @@ package struct WorkspacesCommand: ReportingCommand {
   }
 
   static func table(_ workspaces: [WorkspaceDocument]) -> String {
-    let nowMs = SystemClock.now.milliseconds
+    let nowMs = SystemClock.now
     var table = TextTable(["WORKSPACE", "STATE", "LEASE", "SAVED", .init("SIZE", .right)])
     for workspace in workspaces {
       let lease = workspace.state == .stopped ? nil : workspace.lease.map(IdentifierPrefix.short)
-      let saved = workspace.savedMs.map { "\(DurationText.brief(milliseconds: max(1000, nowMs - $0))) ago" }
+      let saved = workspace.savedMs.map { "\(DurationText.brief(max(1000, nowMs - $0))) ago" }
       let cells = [
         workspace.name, workspace.state.rawValue, lease, saved ?? "never", workspace.bytes.map(ByteText.format),
       ]

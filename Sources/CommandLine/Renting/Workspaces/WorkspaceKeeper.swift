@@ -1,5 +1,6 @@
 import Foundation
 import Keeping
+import Market
 import NodeAPI
 import NodeClient
 import NodeFiles
@@ -91,7 +92,7 @@ actor WorkspaceKeeper: Runner {
     } catch {
       outcome = error as? TransferError == .emptied ? .unmarked : .failed(await cause(of: error, on: lease))
     }
-    let durationMs = Int64(start.duration(to: .now) / .milliseconds(1))
+    let durationMs = TimeSpan(.now - start)
     return .transferred(transfer, lease, outcome, durationMs: durationMs, omissions: omissions)
   }
 

@@ -7,7 +7,7 @@ import NodeFiles
 /// Shows what a workspace's keeper is doing while a command waits for it.
 struct WorkspaceProgress {
   static let pause: Duration = .milliseconds(200)
-  private static let longTransferMs: Int64 = 30_000
+  private static let longTransferMs: TimeSpan = 30_000
 
   private var shown: String?
   private var loggedTenth: Int?
@@ -36,7 +36,7 @@ struct WorkspaceProgress {
     let isLong = workspace.remainingMs ?? 0 >= Self.longTransferMs
     let tenth = workspace.percent.map { $0 / 10 }
     guard isTerminal || shown == nil || (isLong && exchange(&loggedTenth, with: tenth) != tenth) else { return }
-    let left = workspace.remainingMs.map { ", about \(DurationText.brief(milliseconds: max(1000, $0))) left" } ?? ""
+    let left = workspace.remainingMs.map { ", about \(DurationText.brief(max(1000, $0))) left" } ?? ""
     let percent = isTerminal || isLong ? workspace.percent.map { ": \($0) %\(left)" } ?? "" : ""
     let line = "\(workspace.state == .restoring ? "Restoring" : "Saving") workspace \(workspace.name)\(percent)"
     guard line != shown else { return }

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// The answers that the present step has got so far.
@@ -66,7 +67,7 @@ struct CallResults: Sendable {
     try account(with: lease.counterparty).map(lease.isOutOfFunds) ?? false
   }
 
-  func roundTrips(to providers: [String]) throws -> [String: Int64] {
+  func roundTrips(to providers: [String]) throws -> [String: TimeSpan] {
     guard case .roundTrips(let roundTrips) = try make(.roundTrips(providers: providers)) else { mismatch() }
     return roundTrips
   }

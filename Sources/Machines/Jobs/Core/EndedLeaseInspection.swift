@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// Finds out what became of the task in a lease that is over. It may have ended while this node was off.
@@ -11,7 +12,7 @@ struct EndedLeaseInspection: Sendable {
 
   let rank: Int
   private let lease: LeaseDocument
-  private let wait: (untilMs: Int64, isUnseen: Bool)
+  private let wait: (untilMs: Timestamp, isUnseen: Bool)
 
   init(_ lease: LeaseDocument, rank: Int, _ contact: MachineContact, _ context: JobContext) {
     self.lease = lease

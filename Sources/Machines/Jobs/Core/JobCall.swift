@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import WorkerProtocol
 
@@ -45,7 +46,7 @@ package enum JobAnswer: Sendable {
   case leases([LeaseDocument])
   case account(AccountDocument)
   /// By provider, in milliseconds.
-  case roundTrips([String: Int64])
+  case roundTrips([String: TimeSpan])
   case plans(PurchasePlans)
   case outcome(PurchaseOutcome)
 }
@@ -78,26 +79,26 @@ package struct JobInbox: Sendable {
   package var isReleaseDue = false
   package var wasMachineTakenOver = false
   package var budgetMicros: Int64?
-  package var unattendedUntilMs: Int64?
+  package var unattendedUntilMs: Timestamp?
   /// When the owner last launched, changed or resumed the job or its service.
-  package var consentMs: Int64
+  package var consentMs: Timestamp
   /// Why the owner's changes cannot be read.
   package var damage: String?
 
-  package init(consentMs: Int64) { self.consentMs = consentMs }
+  package init(consentMs: Timestamp) { self.consentMs = consentMs }
 }
 
 /// What a job needs to know of its node.
 package struct NodeStatus: Sendable {
-  let timeMs: Int64
-  let slotMs: Int64
+  let timeMs: Timestamp
+  let slotMs: TimeSpan
   let hasPeers: Bool
   /// Whether it is still finding out what it has published, and so whether it was restored.
   let isRecovering: Bool
   /// When the node was last restored from a backup or a copy.
-  let restoredMs: Int64?
+  let restoredMs: Timestamp?
 
-  package init(timeMs: Int64, slotMs: Int64, hasPeers: Bool, isRecovering: Bool, restoredMs: Int64?) {
+  package init(timeMs: Timestamp, slotMs: TimeSpan, hasPeers: Bool, isRecovering: Bool, restoredMs: Timestamp?) {
     self.timeMs = timeMs
     self.slotMs = slotMs
     self.hasPeers = hasPeers

@@ -6,8 +6,8 @@ import WorkerProtocol
 /// What the stages of a job share: the job itself, what is known of its surroundings, and what they want done.
 struct JobContext: Sendable {
   /// How often the node is asked while nothing is happening, and while the job waits for something.
-  static let quietPollMs: Int64 = 10_000
-  static let busyPollMs: Int64 = 1000
+  static let quietPollMs: TimeSpan = 10_000
+  static let busyPollMs: TimeSpan = 1000
 
   var job: Job
   /// What its file is known to contain; nil before the first write, and after one has failed.
@@ -31,9 +31,9 @@ struct JobContext: Sendable {
     self.calendar = calendar
   }
 
-  var timeMs: Int64 { clock.nodeMs }
+  var timeMs: Timestamp { clock.nodeMs }
   var activeMs: ActiveTime { clock.activeMs }
-  var slotMs: Int64 { status?.slotMs ?? 1 }
+  var slotMs: TimeSpan { status?.slotMs ?? 1 }
 
   /// The last machine. There is one wherever this is used.
   var machine: Job.Machine {
@@ -87,9 +87,9 @@ struct JobContext: Sendable {
 
   func price(hourlyMicros: Int64) -> String { "\(Decimal.format(micros: hourlyMicros)) \(job.currency) an hour" }
 
-  func time(_ milliseconds: Int64) -> String {
-    let text = TimeText(calendar: calendar, now: .zero + timeMs, showsSeconds: slotMs % 60_000 != 0)
-    return text.short(milliseconds: milliseconds)
+  func time(_ time: Timestamp) -> String {
+    let text = TimeText(calendar: calendar, now: timeMs, showsSeconds: slotMs % 60_000 != 0)
+    return text.short(time)
   }
 
   /// The names under which `ssh` reaches the machines.

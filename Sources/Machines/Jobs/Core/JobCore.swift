@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Running
 import WorkerProtocol
@@ -11,8 +12,8 @@ import WorkerProtocol
 /// The core can start again from any job that it has stored. It buys only what is on disk, whereas stopping needs no
 /// disk.
 package struct JobCore: RunnerCore {
-  package static let tickMs: Int64 = 250
-  private static let retryMs: Int64 = 1000
+  package static let tickMs: TimeSpan = 250
+  private static let retryMs: TimeSpan = 1000
   /// How much of the log is kept in memory while it cannot be written. An entry has at most a few MiB.
   private static let maximumUnwrittenEntries = 256
 

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// Everything in which a job that runs a task to its end differs from one that is a replica of a service.
@@ -5,10 +6,10 @@ protocol JobLifeCycle: Sendable {
   /// Whether the job buys another machine when it loses one, and hands its last one to the next job.
   var changesMachines: Bool { get }
   /// How long before the end of a step the next one is bought at the earliest.
-  var longestLeadMs: Int64 { get }
+  var longestLeadMs: TimeSpan { get }
   /// The pause between two looks at a running task, and how long one may take.
-  var lookPauseMs: Int64 { get }
-  var lookTimeoutMs: Int64 { get }
+  var lookPauseMs: TimeSpan { get }
+  var lookTimeoutMs: TimeSpan { get }
   var containerVariables: [String: String] { get }
   /// How commands name what the owner has started.
   var subject: String { get }
@@ -30,10 +31,10 @@ extension Job {
   /// A replica's short timeouts are for a machine that has stopped serving. A new one gets as long as with any job.
   private var isNewReplica: Bool { replica != nil && machines.last?.hasRun != true }
 
-  package var lookTimeoutMs: Int64 { isNewReplica ? TaskLifeCycle.lookTimeoutMs : lifeCycle.lookTimeoutMs }
+  package var lookTimeoutMs: TimeSpan { isNewReplica ? TaskLifeCycle.lookTimeoutMs : lifeCycle.lookTimeoutMs }
 
   /// For how long its machine may fail to answer.
-  var silenceTimeoutMs: Int64 { isNewReplica ? JobTask().patienceMs : task.patienceMs }
+  var silenceTimeoutMs: TimeSpan { isNewReplica ? JobTask().patienceMs : task.patienceMs }
 
   /// Whether the notice of an interruption stops the task at once. A replica keeps serving until it is replaced.
   package var stopsAtNotice: Bool { lifeCycle.changesMachines }
@@ -45,15 +46,15 @@ extension Job {
 }
 
 private struct TaskLifeCycle: JobLifeCycle {
-  static let lookTimeoutMs: Int64 = 60_000
+  static let lookTimeoutMs: TimeSpan = 60_000
 
   let id: String
-  let graceMs: Int64
+  let graceMs: TimeSpan
 
   var changesMachines: Bool { true }
-  var longestLeadMs: Int64 { 240_000 + graceMs }
-  var lookPauseMs: Int64 { JobCore.tickMs }
-  var lookTimeoutMs: Int64 { Self.lookTimeoutMs }
+  var longestLeadMs: TimeSpan { 240_000 + graceMs }
+  var lookPauseMs: TimeSpan { JobCore.tickMs }
+  var lookTimeoutMs: TimeSpan { Self.lookTimeoutMs }
   var containerVariables: [String: String] { [:] }
   var subject: String { "job \(id)" }
 

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Running
 
@@ -6,12 +7,12 @@ struct LeaseExtender: Sendable {
   /// When any of this changes, a purchase that has failed is worth another try.
   private struct Inputs: Equatable {
     let budgetMicros: Int64
-    let unattendedUntilMs: Int64?
-    let endMs: Int64
+    let unattendedUntilMs: Timestamp?
+    let endMs: Timestamp
   }
 
   /// The time between two attempts to buy planned hours that were not for sale or not covered.
-  private static let purchaseAheadRetryMs: Int64 = 60_000
+  private static let purchaseAheadRetryMs: TimeSpan = 60_000
 
   /// Whether the job wants to stay on the machine, and is allowed to pay for that.
   private(set) var isTrying = false
@@ -22,7 +23,7 @@ struct LeaseExtender: Sendable {
   /// Nil until the provider has failed to sell the planned time.
   private var nextPurchaseAheadMs: ActiveTime?
   /// The span last bid for in advance. If that has failed, only shorter ones are tried.
-  private var triedSpanMs = Int64.max
+  private var triedSpanMs = TimeSpan.max
   private var warnedBudgetMicros: Int64?
 
   func isBuyingAhead(_ context: JobContext) -> Bool {
@@ -73,11 +74,11 @@ struct LeaseExtender: Sendable {
     return false
   }
 
-  private func plan(_ spanMs: Int64, _ context: JobContext) throws -> PurchasePlan? {
+  private func plan(_ spanMs: TimeSpan, _ context: JobContext) throws -> PurchasePlan? {
     try context.job.extending(by: spanMs).flatMap { try context.calls.plans(for: $0).plans.first }
   }
 
-  private mutating func buy(_ spanMs: Int64, _ context: inout JobContext) throws -> Bool {
+  private mutating func buy(_ spanMs: TimeSpan, _ context: inout JobContext) throws -> Bool {
     guard let plan = try plan(spanMs, context) else { return false }
     try context.updateBillsOfReleasedMachines()
     refusedPriceMicros = context.job.acceptsPrice(of: plan, on: context.machine) ? nil : plan.hourlyMicros

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Running
 
@@ -10,9 +11,9 @@ struct LeaseWatch: Sendable {
     case stalled(DownloadDocument)
   }
 
-  private static let usualCheckMs: Int64 = 10_000
+  private static let usualCheckMs: TimeSpan = 10_000
   /// The time between two lines about a download.
-  private static let progressMs: Int64 = 30_000
+  private static let progressMs: TimeSpan = 30_000
 
   /// By rank, as last read.
   private var known: [Int: LeaseDocument] = [:]
@@ -21,7 +22,7 @@ struct LeaseWatch: Sendable {
   private var pollCount = 0
   private var wasUnattended = false
   /// When the provider has announced a pause that would kill the task.
-  private var fatalPauseMs: Int64?
+  private var fatalPauseMs: Timestamp?
   private var downloadInterval: Int64?
   private var pathProblem: String?
 
@@ -32,8 +33,8 @@ struct LeaseWatch: Sendable {
   /// In how many seconds the task gets SIGTERM.
   func signalInSeconds(_ context: JobContext) -> Int64 {
     if context.machine.interruptionMs != nil, context.job.stopsAtNotice { return 0 }
-    let endMs = min(context.machine.stopMs, fatalPauseMs ?? .max)
-    return max(0, (context.job.signalMs(forEndAt: endMs) - context.timeMs) / 1000)
+    let endMs = min(context.machine.stopMs, fatalPauseMs ?? .never)
+    return max(0, (context.job.signalMs(forEndAt: endMs) - context.timeMs).seconds)
   }
 
   /// Stops watching a machine whose task has succeeded.

@@ -105,9 +105,9 @@ struct MachineConclusion: Sendable {
     let lease = try held.flatMap { try context.calls.knownLease($0.id) }
     let folder = TaskPlaces(attempt: context.job.attempt(on: context.machine)).workdir
     let remainingMs = lease?.fetchEndMs.map { max(0, $0 - context.timeMs) }
-    let deadline = remainingMs.map { "within \(DurationText.brief(milliseconds: $0))" } ?? "within an hour"
+    let deadline = remainingMs.map { "within \(DurationText.brief($0))" } ?? "within an hour"
     let copy = "Copy them from \(folder) on \(context.hosts)"
-    let end = context.time(context.timeMs + (remainingMs ?? 3_600_000))
+    let end = context.time(context.timeMs + (remainingMs ?? .hour))
     // When the path fails, rsync sees only a closed connection.
     let cause = lease?.path?.reason ?? failure
     return Rescue(cause: cause, advice: "\(copy) \(deadline).", lastingAdvice: "\(copy) before \(end).")

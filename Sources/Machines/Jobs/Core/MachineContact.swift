@@ -1,3 +1,4 @@
+import Market
 import Running
 
 /// Keeps in touch with a job's machines: holds their connections, collects their logs, and times their silence.
@@ -10,17 +11,17 @@ struct MachineContact: Sendable {
     let isComplete: Bool
   }
 
-  private static let reconnectPauseMs: Int64 = 500
+  private static let reconnectPauseMs: TimeSpan = 500
 
   /// Since when the machines have not done what they were asked, in active time, and the last error.
   private(set) var trouble: (sinceMs: ActiveTime, reason: String)?
-  private(set) var lastAnswerMs: Int64?
+  private(set) var lastAnswerMs: Timestamp?
   /// The end of the bought time as the machines know it.
-  private(set) var knownEndMs: Int64?
+  private(set) var knownEndMs: Timestamp?
   private(set) var isDraining = false
   /// The room on the first machine's disk, once the task runs.
   private(set) var freeKiB: Int64?
-  private var lookStart: (timeMs: Int64, endMs: Int64)?
+  private var lookStart: (timeMs: Timestamp, endMs: Timestamp)?
   private var nextLookMs: ActiveTime = .zero
   private var nextConnectionMs: [Int: ActiveTime] = [:]
 
@@ -37,7 +38,7 @@ struct MachineContact: Sendable {
 
   mutating func excuseSilence() { trouble = nil }
 
-  mutating func pauseLooking(for spanMs: Int64, _ context: JobContext) { nextLookMs = context.activeMs + spanMs }
+  mutating func pauseLooking(for spanMs: TimeSpan, _ context: JobContext) { nextLookMs = context.activeMs + spanMs }
 
   /// Whether an unread look has found anything but a running task.
   func hasNews(_ context: JobContext) -> Bool {

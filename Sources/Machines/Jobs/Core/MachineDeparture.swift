@@ -16,9 +16,9 @@ struct MachineDeparture: Sendable {
   /// How often in a row a machine may fail to answer while its task is being stopped. One lost connection must not cut a
   /// checkpoint short.
   private static let terminationAttempts = 3
-  private static let terminationMarginMs: Int64 = 5000
-  private static let fetchRetryMs: Int64 = 2000
-  private static let billedFetchMs: Int64 = 30_000
+  private static let terminationMarginMs: TimeSpan = 5000
+  private static let fetchRetryMs: TimeSpan = 2000
+  private static let billedFetchMs: TimeSpan = 30_000
 
   private var stage = Stage.concluding
   private var conclusion: MachineConclusion
@@ -89,7 +89,7 @@ struct MachineDeparture: Sendable {
     case .success(let look)?:
       failedLooks = 0
       guard look.phases.contains(.running) else { return look.isComplete }
-      let grace = DurationText.format(milliseconds: context.job.task.graceMs)
+      let grace = DurationText.format(context.job.task.graceMs)
       if !exchange(&hasAnnouncedSignal, with: true) { context.log("sending SIGTERM; the task has \(grace) to exit") }
       return false
     }

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Running
 
@@ -26,7 +27,7 @@ struct MachineRelease: Sendable {
     nextPollMs = context.activeMs + JobContext.busyPollMs
   }
 
-  private mutating func isKept(until endMs: Int64, _ context: JobContext) throws -> Bool {
+  private mutating func isKept(until endMs: Timestamp, _ context: JobContext) throws -> Bool {
     guard !context.inbox.isReleaseDue, context.timeMs < endMs,
       let lease = context.machine.members[0].lease(at: context.timeMs)
     else { return false }

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Running
 
@@ -6,14 +7,14 @@ struct MachineSearch: Sendable {
   /// What tells the purchases of one search apart.
   private struct Attempt: Equatable {
     let offer: String
-    let durationMs: Int64
+    let durationMs: TimeSpan
   }
 
   /// How long a job waits while no suitable machine is on offer at all.
-  private static let longestSearchMs: Int64 = 3_600_000
+  private static let longestSearchMs: TimeSpan = 3_600_000
   /// Hours that were just given back return to the market within a minute, so the first searches are more frequent.
   private static let eagerSearches = 30
-  private static let eagerPauseMs: Int64 = 2000
+  private static let eagerPauseMs: TimeSpan = 2000
 
   /// Nil until the job's files are ready.
   private var deadlineMs: ActiveTime?

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Running
 
@@ -16,7 +17,7 @@ struct MachineUse: Sendable {
   }
 
   /// How long a provider that reports no progress may take to fetch an image.
-  private static let imageTimeoutMs: Int64 = 1_800_000
+  private static let imageTimeoutMs: TimeSpan = 1_800_000
 
   private var stage = Stage.working
   private var lifeCycle: any JobLifeCycle

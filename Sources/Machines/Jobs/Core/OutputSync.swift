@@ -3,19 +3,19 @@ import Running
 
 /// Downloads a running task's outputs, and points out files that it writes elsewhere.
 struct OutputSync: Sendable {
-  private static let shortestPauseMs: Int64 = 5000
+  private static let shortestPauseMs: TimeSpan = 5000
   /// After so many failures in a row, the user is told that the outputs do not arrive.
   private static let reportedFailures = 3
   /// Finding new files means listing the whole working directory.
-  private static let shortestNewFilesPauseMs: Int64 = 60_000
-  private static let longestStrayFilePauseMs: Int64 = 900_000
+  private static let shortestNewFilesPauseMs: TimeSpan = 60_000
+  private static let strayFileBackoff = Backoff(first: .minute * 2, longest: .minute * 15)
 
   private var nextFetchMs: ActiveTime
   private var nextNewFilesMs: ActiveTime
   private var isFetchingNewFiles: Bool = false
   private var fetchStartMs: ActiveTime = .zero
   private var failureCount = 0
-  private var strayFilePauseMs: Int64 = 120_000
+  private var strayFilePauseMs = Self.strayFileBackoff.first
   private var nextStrayFileCheckMs: ActiveTime
 
   init(_ context: JobContext) {
@@ -72,7 +72,7 @@ struct OutputSync: Sendable {
   /// A long task should not learn only at its end that its checkpoints were never downloaded.
   private mutating func checkForStrayFiles(_ context: inout JobContext) {
     guard let result = context.run(.listStrayFiles) else { return }
-    strayFilePauseMs = min(2 * strayFilePauseMs, Self.longestStrayFilePauseMs)
+    strayFilePauseMs = Self.strayFileBackoff.pause(after: strayFilePauseMs)
     nextStrayFileCheckMs = context.activeMs + strayFilePauseMs
     guard let notice = Self.strayFileNotice(result.strayFiles, context) else { return }
     nextStrayFileCheckMs = .never

@@ -59,7 +59,7 @@ struct PendingPurchase: Sendable {
       if let reason = outcome.reason, context.mayBuy, !keepsNote { context.tell("could not buy: \(reason)") }
       return
     }
-    let span = DurationText.format(milliseconds: lease.endMs - lease.startMs)
+    let span = DurationText.format(lease.endMs - lease.startMs)
     let cost = context.money(leases.map(\.totalMicros).reduce(0, +))
     let tier = context.job.task.acceptsInterruptions && lease.interruptionNoticeMs == nil ? " of firm time" : ""
     let provider = IdentifierPrefix.short(lease.counterparty)

@@ -1,28 +1,29 @@
+import Market
 import NodeAPI
 import Running
 import WorkerProtocol
 
 /// A replica has requests to finish, may run for months, and is replaced by its service instead of moving.
 struct ReplicaLifeCycle: JobLifeCycle {
-  private static let housekeepingPauseMs: Int64 = 300_000
+  private static let housekeepingPauseMs: TimeSpan = 300_000
   /// For how long after its end a lease stays in the job's file.
-  private static let listedLeaseMs: Int64 = 86_400_000
+  private static let listedLeaseMs: TimeSpan = 86_400_000
 
   private let role: ReplicaRole
-  private var drainDeadlineMs: Int64?
+  private var drainDeadlineMs: Timestamp?
   /// The end of its time about which the user has been warned.
-  private var warnedEndMs: Int64?
+  private var warnedEndMs: Timestamp?
   private var nextHousekeepingMs: ActiveTime = .zero + Self.housekeepingPauseMs
 
   init(_ role: ReplicaRole) { self.role = role }
 
   var changesMachines: Bool { false }
   /// It buys early, so that there is time to start another one if it cannot continue.
-  var longestLeadMs: Int64 { .max }
+  var longestLeadMs: TimeSpan { .max }
   /// A look waits only while the log is silent, which a server's never is.
-  var lookPauseMs: Int64 { 2000 }
+  var lookPauseMs: TimeSpan { 2000 }
   /// Its machine is given up sooner, since it costs money and another one is serving in its place.
-  var lookTimeoutMs: Int64 { 15_000 }
+  var lookTimeoutMs: TimeSpan { 15_000 }
   var containerVariables: [String: String] { [DrainNotice.variable: "1"] }
   var subject: String { "service \(role.service)" }
 
@@ -36,7 +37,7 @@ struct ReplicaLifeCycle: JobLifeCycle {
     let deadlineMs = drainDeadlineMs ?? context.timeMs + ReplicaRole.longestDrainMs
     drainDeadlineMs = deadlineMs
     // The provider is about to end the lease. Ending it first could make the renter owe the rest.
-    if let noticeMs = context.machine.drainNoticeMs, context.timeMs < noticeMs + 2 * DrainNotice.milliseconds {
+    if let noticeMs = context.machine.drainNoticeMs, context.timeMs < noticeMs + 2 * DrainNotice.duration {
       return false
     }
     return try context.timeMs >= deadlineMs || !context.calls.flag(.isServing)

@@ -1,3 +1,5 @@
+import Market
+
 /// Starts a job's task on its machines, follows it there, and starts it again if the provider has interrupted it.
 struct TaskControl: Sendable {
   private enum Stage: Equatable {
@@ -129,8 +131,8 @@ struct TaskControl: Sendable {
   {
     guard context.machine.interruptionMs == nil else { return .interrupted }
     let graceMs = context.job.task.graceMs
-    guard context.job.signalMs(forEndAt: context.machine.endMs) - context.timeMs > graceMs else { return .timeOver }
-    guard leases.signalInSeconds(context) > graceMs / 1000 else { return nil }
+    guard context.job.signalMs(forEndAt: context.machine.endMs) > context.timeMs + graceMs else { return .timeOver }
+    guard leases.signalInSeconds(context) > graceMs.seconds else { return nil }
     return restart(because: "the lease can continue", &context)
   }
 

@@ -1,14 +1,15 @@
+import Market
 import Running
 
 /// Says for how long a job no longer needs its node, once the machine has been given that deadline.
 struct UnattendedNotice: Sendable {
-  private static let longestRetryMs: Int64 = 300_000
+  private static let backoff = Backoff(first: JobContext.busyPollMs, longest: .minute * 5)
 
   /// What the owner had asked for when the rest was noted.
-  private var requestedUntilMs: Int64?
-  private var announcedEndMs: Int64?
+  private var requestedUntilMs: Timestamp?
+  private var announcedEndMs: Timestamp?
   /// A wallet's deposit arrives within moments, whereas a payment by hand may never come.
-  private var retryMs = JobContext.busyPollMs
+  private var retryMs = Self.backoff.first
   private var nextAttemptMs: ActiveTime = .zero
 
   mutating func advance(_ leases: LeaseWatch, _ contact: MachineContact, _ context: inout JobContext) throws {
@@ -23,13 +24,13 @@ struct UnattendedNotice: Sendable {
       leases.isAuthorizedToRunUnattended, job.isReadyToRunUnattended(now: context.timeMs), let provider = job.provider
     else { return }
     nextAttemptMs = context.activeMs + retryMs
-    retryMs = min(2 * retryMs, Self.longestRetryMs)
+    retryMs = Self.backoff.pause(after: retryMs)
 
     guard let account = try context.calls.account(with: provider) else { return }
     let coveredEndMs = min(machine.endMs, job.coveredEndMs(by: account))
     let untilMs = min(coveredEndMs, job.signalMs(forEndAt: machine.endMs))
     guard coveredEndMs > newsFromMs, untilMs > context.timeMs else { return }
-    retryMs = JobContext.busyPollMs
+    retryMs = Self.backoff.first
     context.machine.unattendedUntilMs = untilMs
     let isFirst = exchange(&announcedEndMs, with: coveredEndMs) == nil
     // A job that lives from step to step says so only once.

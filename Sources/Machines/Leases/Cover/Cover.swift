@@ -16,14 +16,14 @@ public struct Cover: Hashable, Sendable {
   /// How much of the lease is covered.
   public var extent: Extent
   /// For how long before the window the renter's spare funds cover early entry.
-  public var earlyEntryMilliseconds: Int64
+  public var earlyEntryMilliseconds: TimeSpan
   /// Whether the lease may only start when it is covered in full.
   public var isRequiredInFull = false
   /// Whether the provider's budget for strangers is spent, so that it holds no more hours without being paid.
   public var isRevoked = false
 
   /// Cover that is neither required in full nor revoked.
-  public init(extent: Extent, earlyEntryMilliseconds: Int64) {
+  public init(extent: Extent, earlyEntryMilliseconds: TimeSpan) {
     self.extent = extent
     self.earlyEntryMilliseconds = earlyEntryMilliseconds
   }

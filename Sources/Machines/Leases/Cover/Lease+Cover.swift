@@ -3,7 +3,7 @@ import Settlement
 
 /// What a provider does about a renter's cover: who is let in, which bookings lapse, and what a lease has cost it.
 extension Lease {
-  private static let checkMilliseconds: Int64 = 60_000
+  private static let checkMilliseconds: TimeSpan = 60_000
 
   /// When the renter's funds run out; nil when they last for the whole window, or nothing is known yet.
   var fundsEnd: Timestamp? {
@@ -112,7 +112,7 @@ extension Lease {
   /// An uncovered booking keeps others from buying its hours. That counts as if its GPUs were held for as long.
   private func waitedGPUSeconds(now: Timestamp) -> Int64 {
     guard let since = notes.uncovered?.since else { return 0 }
-    let until = min(now, notes.stop?.seen ?? now, sale.terms.start, since + sale.milliseconds)
+    let until = min(now, notes.stop?.seen ?? now, sale.terms.start, since + sale.duration)
     return sale.gpuSeconds(from: since, to: until)
   }
 
@@ -136,7 +136,7 @@ extension Lease {
   func coverWakes(_ rules: LeaseRules, now: Timestamp) -> [Timestamp?] {
     guard own == .provider, !record.hasEnd, now < sale.terms.end else { return [] }
     let isWaiting = now >= sale.terms.start ? meteredUntil == nil || !record.isAccepted : cover?.extent != .full
-    let nextInterval = now + (rules.readingMilliseconds - now.milliseconds % rules.readingMilliseconds)
+    let nextInterval = now.roundedDown(to: rules.readingMilliseconds) + rules.readingMilliseconds
     return [
       dueTime(rules), entryTime(rules), notes.uncovered?.until, fundsEnd,
       fundsEnd.map { $0 - rules.pauseAfterMilliseconds }, isWaiting ? nextInterval : nil,

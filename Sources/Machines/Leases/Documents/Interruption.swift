@@ -50,9 +50,9 @@ extension Cosigned<Interruption> {
     guard let notice = sale.terms.notice else {
       throw .field("interruption", value: "given", allowed: "none in a firm lease")
     }
-    let given = statement.period.milliseconds
-    guard given >= notice.milliseconds else {
-      throw .field("period", value: "\(given) ms", allowed: "at least \(notice.milliseconds) ms")
+    let given = statement.period.duration
+    guard given >= notice.duration else {
+      throw .field("period", value: "\(given) ms", allowed: "at least \(notice.duration) ms")
     }
     try verifySignatures(network: network, node: sale.node)
   }
@@ -71,6 +71,6 @@ extension LeaseRecord {
   /// short has billed time within it.
   public func isProperInterruption(_ end: End, of sale: Sale) -> Bool {
     guard end.reason == .interrupted, let notice = sale.terms.notice else { return false }
-    return (reading?.time ?? .zero) + notice.milliseconds <= end.time
+    return (reading?.time ?? .zero) + notice.duration <= end.time
   }
 }

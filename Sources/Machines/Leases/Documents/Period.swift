@@ -16,7 +16,7 @@ public struct Period: Hashable, Sendable {
   }
 
   /// Its length.
-  var milliseconds: Int64 { max(0, until - since) }
+  var duration: TimeSpan { max(0, until - since) }
 
   /// Empty if there is no other period.
   func intersection(_ other: Period?) -> Period {

@@ -26,7 +26,7 @@ public struct Sale: Hashable, Sendable {
   public func node(_ party: Party) -> NodeID { terms.node(party) }
 
   /// The length of the lease.
-  public var milliseconds: Int64 { terms.end - terms.start }
+  public var duration: TimeSpan { terms.end - terms.start }
 
   /// Whether its machine can continue in another lease of the same renter: as many GPUs of the same class and tier, right
   /// after it.
@@ -48,14 +48,14 @@ public struct Sale: Hashable, Sendable {
   func isEnough(memoryMiB found: UInt32) -> Bool { UInt64(found) * 10 >= UInt64(memoryMiB) * 9 }
 
   /// When the machine may be used: in the window, and before it for at most the lease's length.
-  var useTimes: Range<Timestamp> { terms.start - milliseconds..<terms.end }
+  var useTimes: Range<Timestamp> { terms.start - duration..<terms.end }
 
   /// Checks that the machine may be used at a moment.
   func checkUse(_ time: Timestamp) throws(DocumentError) {
     guard useTimes.contains(time) else {
       throw .field(
-        "time_ms", value: "\(time.milliseconds)",
-        allowed: "\(useTimes.lowerBound.milliseconds) to \(terms.end.milliseconds - 1), the lease and as long before it"
+        "time_ms", value: "\(time)",
+        allowed: "\(useTimes.lowerBound) to \(terms.end - 1), the lease and as long before it"
       )
     }
   }
@@ -76,7 +76,7 @@ extension Sale {
   /// The renter's GPUs times the seconds that begin on the clock between two moments. Pieces add up to the whole, wherever
   /// they are cut.
   public func gpuSeconds(from start: Timestamp, to end: Timestamp) -> Int64 {
-    let all = Int128(terms.gpus) * Int128(max(0, end.milliseconds / 1000 - start.milliseconds / 1000))
+    let all = Int128(terms.gpus) * Int128(max(0, end.seconds - start.seconds))
     return Int64(clamping: all) - (withheld.isEmpty ? 0 : withheld.part(from: start, to: end).gpuSeconds)
   }
 

@@ -74,7 +74,7 @@ public struct LeaseNotes: Hashable, Sendable {
   /// Of a renter: the note of an end that was stored before it was signed.
   var pendingEnd: String?
   /// Of a renter: after how long without use its node ends the lease.
-  var idleLimitMilliseconds: Int64?
+  var idleLimitMilliseconds: TimeSpan?
   /// When the other node first showed its record after a restore.
   public internal(set) var comparedAt: Timestamp?
   /// Whether a restore has lost the term of the sale, so that ``earlyEnd`` is the cheaper one.
@@ -138,6 +138,6 @@ extension LeaseNotes: WireCoded {
     comparedAt = try Field.optionalTime(wire.comparedMs, "compared_ms")
     isEarlyEndAssumed = wire.isEarlyEndAssumed
     if wire.hasPendingEnd { pendingEnd = wire.pendingEnd }
-    if wire.idleLimitMs > 0 { idleLimitMilliseconds = Int64(clamping: wire.idleLimitMs) }
+    if wire.idleLimitMs > 0 { idleLimitMilliseconds = TimeSpan(clamping: wire.idleLimitMs) }
   }
 }

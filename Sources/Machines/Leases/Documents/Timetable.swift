@@ -44,7 +44,7 @@ public struct Timetable: Hashable, Sendable {
   /// GPUs times the seconds that begin on the clock. Pieces add up to the whole, wherever they are cut.
   public var gpuSeconds: Int64 {
     let total = blocks.reduce(Int128(0)) { total, block in
-      total + Int128(block.gpus) * Int128(block.end.milliseconds / 1000 - block.start.milliseconds / 1000)
+      total + Int128(block.gpus) * Int128(block.end.seconds - block.start.seconds)
     }
     return Int64(clamping: total)
   }

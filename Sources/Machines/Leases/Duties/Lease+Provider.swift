@@ -110,7 +110,7 @@ extension Lease {
   }
 
   /// How long the provider waits unpaid, for the renter or for its image.
-  func unpaidWaitMilliseconds(_ rules: LeaseRules) -> Int64 { min(rules.unpaidWaitMilliseconds, sale.milliseconds / 2) }
+  func unpaidWaitMilliseconds(_ rules: LeaseRules) -> TimeSpan { min(rules.unpaidWaitMilliseconds, sale.duration / 2) }
 
   mutating func decideAsProvider(_ signer: LeaseSigner, _ rules: LeaseRules, now: Timestamp) {
     if let end = arrivalDeadline(rules, now: now), end <= now {

@@ -41,7 +41,7 @@ struct Lease: Hashable, Sendable {
   /// Whether it extends a lease that the renter has accepted, directly or through other extensions.
   private(set) var extendsAcceptedLease = false
   /// That of ``LeaseRules``.
-  private(set) var immediateMilliseconds: Int64 = 0
+  private(set) var immediateMilliseconds: TimeSpan = 0
   /// Whether the machine is being checked.
   var isChecking = false
   /// When the worker or the machine is tried again.
@@ -113,7 +113,7 @@ struct Lease: Hashable, Sendable {
 
   /// From when on the machine may be used.
   func opening(_ rules: LeaseRules) -> Timestamp {
-    sale.terms.start - min(rules.earlyMilliseconds, sale.milliseconds)
+    sale.terms.start - min(rules.earlyMilliseconds, sale.duration)
   }
 
   // MARK: Documents
@@ -302,7 +302,7 @@ struct Lease: Hashable, Sendable {
     // The provider lets nobody in before it has the renter's signature.
     case .ready where own == .provider || replica.isShared || told != .nothing:
       tell(.ready, .ready, into: &effects)
-      if now >= sale.terms.end - rules.noticeMilliseconds, sale.milliseconds > rules.noticeMilliseconds {
+      if now >= sale.terms.end - rules.noticeMilliseconds, sale.duration > rules.noticeMilliseconds {
         tell(.endsSoon, .endsSoon, into: &effects)
       }
     case .failed(let ending): tell(.failed(ending), .failed, into: &effects)

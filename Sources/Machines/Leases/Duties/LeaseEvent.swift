@@ -35,7 +35,7 @@ public enum LeaseEvent: Sendable {
   /// The owner of this node ends the lease; the note says why.
   case givenUp(TradeID, note: String)
   /// The owner of this node wants a rented lease and its extensions to end after so long without use.
-  case limitedIdleTime(TradeID, milliseconds: Int64?)
+  case limitedIdleTime(TradeID, milliseconds: TimeSpan?)
   /// The renter has replaced its key and sends no more messages about the lease. The account has these documents of it,
   /// and after a restore it may not be complete yet.
   case renterReplacedKey(TradeID, LeaseRecord, isComplete: Bool)

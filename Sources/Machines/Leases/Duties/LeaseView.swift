@@ -13,7 +13,7 @@ public struct LeaseView: Sendable {
   /// Until when the renter can fetch `/workspace`, once the lease has ended.
   public let fetchEnd: Timestamp
   /// For how many milliseconds after the end that is.
-  public let fetchMilliseconds: Int64
+  public let fetchMilliseconds: TimeSpan
   /// Until when its last reading is waited for.
   public let settlingEnd: Timestamp
   /// Of a renter: why its node does not sign the last reading.
@@ -66,7 +66,7 @@ public struct LeaseView: Sendable {
   /// Whether a lease that is over has time without a reading, for which a provider that was away may still send one.
   public func lacksLastReading(now: Timestamp) -> Bool {
     // A cluster meters a lease only up to its machine's last heartbeat.
-    let meterLagMilliseconds: Int64 = 15_000
+    let meterLagMilliseconds: TimeSpan = 15_000
     let last = record.reading ?? lease.zeroReading
     let isMetered = record.isAccepted && !last.isPaused
     return isMetered && now < settlingEnd && last.time + meterLagMilliseconds < lease.billingEnd
@@ -94,7 +94,7 @@ public struct LeaseView: Sendable {
   }
 
   /// Of a renter: after how long without use its node ends it.
-  public var idleLimitMilliseconds: Int64? { lease.notes.idleLimitMilliseconds }
+  public var idleLimitMilliseconds: TimeSpan? { lease.notes.idleLimitMilliseconds }
 
   /// Of a renter: whether the provider has said that it no longer has the files.
   public var areFilesGone: Bool { lease.areFilesGone }

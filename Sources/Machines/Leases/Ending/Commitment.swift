@@ -7,9 +7,9 @@ struct Commitment {
   private let record: LeaseRecord
   private let notes: LeaseNotes
   private let isUncovered: Bool
-  private let immediateMilliseconds: Int64
+  private let immediateMilliseconds: TimeSpan
   /// A renter that is there checks its machine within this time.
-  private static let checkMilliseconds: Int64 = 60_000
+  private static let checkMilliseconds: TimeSpan = 60_000
 
   init(of lease: Lease) {
     sale = lease.sale
@@ -75,6 +75,6 @@ struct Commitment {
       max(stop.seen, freeUntil) < notes.rentalStart ?? sale.terms.start
     else { return 0 }
     let soldAt = freeUntil - rules.freeHoldMilliseconds
-    return sale.gpuSeconds(from: soldAt, to: min(stop.seen, freeUntil, soldAt + sale.milliseconds))
+    return sale.gpuSeconds(from: soldAt, to: min(stop.seen, freeUntil, soldAt + sale.duration))
   }
 }

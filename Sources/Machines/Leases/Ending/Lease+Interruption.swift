@@ -9,12 +9,12 @@ import Records
 /// a lease that is interrupted at once earns nothing.
 extension Lease {
   /// Zero for a firm lease.
-  var interruptionNoticeMilliseconds: Int64 { sale.terms.notice?.milliseconds ?? 0 }
+  var interruptionNoticeMilliseconds: TimeSpan { sale.terms.notice?.duration ?? 0 }
 
   /// When the meter stops.
   var billingEnd: Timestamp {
     guard let notice = sale.terms.notice else { return stopTime }
-    let noticeTime = record.noticePeriod?.since ?? record.interruptedEnd.map { $0.time - notice.milliseconds }
+    let noticeTime = record.noticePeriod?.since ?? record.interruptedEnd.map { $0.time - notice.duration }
     return min(stopTime, noticeTime ?? .maximum)
   }
 

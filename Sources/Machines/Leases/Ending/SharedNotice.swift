@@ -9,7 +9,7 @@ struct SharedNotice {
   private(set) var trades: Set<TradeID> = []
 
   /// - Parameter chain: the present lease and its extensions, in the order in which they run.
-  init(for chain: [Lease], atLeast milliseconds: Int64, now: Timestamp) {
+  init(for chain: [Lease], atLeast milliseconds: TimeSpan, now: Timestamp) {
     period = Period(since: now, until: now + milliseconds)
     for lease in chain where trades.isEmpty || lease.sale.terms.start < period.until {
       trades.insert(lease.sale.trade)

@@ -1,3 +1,4 @@
+import Market
 import ProviderTerms
 
 /// What the provider's profile promised for a whole lease when it was sold.
@@ -8,7 +9,7 @@ public struct Promise: Hashable, Sendable {
   /// them, since a profile takes time to reach every node.
   public var superseded: [LeaseResources]
   /// For how many milliseconds after its end the files of an unattended lease are kept.
-  public var keptMilliseconds: Int64 = 0
+  public var keptMilliseconds: TimeSpan = 0
   /// Whether that also holds for a lease whose disk has a key.
   public var keepsDisks: Bool = false
   /// What ending early costs.

@@ -7,7 +7,7 @@ import Records
 /// So the renter states its absence in the check, and the provider bills the part of it in which the machine was up.
 extension Lease {
   /// While a renter's node waits to check a machine, it looks at the lease this often. A longer gap shows that it was asleep.
-  private static let attendanceMilliseconds: Int64 = 60_000
+  private static let attendanceMilliseconds: TimeSpan = 60_000
 
   // MARK: The renter
 

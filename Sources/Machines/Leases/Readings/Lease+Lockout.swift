@@ -6,13 +6,13 @@ import Market
 /// the two disagree, and the reading stays a claim.
 extension Lease {
   /// How long after a provider's outage a renter may need to reconnect, in milliseconds.
-  private static let reconnectMilliseconds: Int64 = 300_000
+  private static let reconnectMilliseconds: TimeSpan = 300_000
   /// The most time that a provider takes off a lease on the renter's word alone, in milliseconds.
-  private static let maximumGoodwillMilliseconds: Int64 = 600_000
+  private static let maximumGoodwillMilliseconds: TimeSpan = 600_000
   /// What it adds for the time until it pauses a lease whose path is blocked.
-  private static let pathGoodwillMilliseconds: Int64 = 120_000
+  private static let pathGoodwillMilliseconds: TimeSpan = 120_000
   /// An outage that lasts is written to disk in steps of this length.
-  private static let downtimeStepMilliseconds: Int64 = 30_000
+  private static let downtimeStepMilliseconds: TimeSpan = 30_000
 
   /// The GPU-seconds of the lockouts between two moments.
   func lockedOutGPUSeconds(from start: Timestamp, to end: Timestamp) -> Int64 {
@@ -123,7 +123,7 @@ extension Lease {
   /// Takes a reported lockout off the meter if this node was down at the time, or if it is short.
   mutating func consider(_ reported: Period, _ rules: LeaseRules, now: Timestamp) {
     let lockout = Period(since: max(reported.since, signedUntil), until: min(reported.until, stopTime))
-    guard own == .provider, lockout.milliseconds > 0, lockout.until <= now + rules.skewMilliseconds else { return }
+    guard own == .provider, lockout.duration > 0, lockout.until <= now + rules.skewMilliseconds else { return }
     let wasDown = notes.downtime.map {
       lockout.since >= $0.since - rules.skewMilliseconds && lockout.until <= $0.until + Self.reconnectMilliseconds
     }
@@ -131,16 +131,16 @@ extension Lease {
       let known = lockout.intersection(notes.lockouts.latest)
       let added = unpausedMilliseconds(in: lockout) - unpausedMilliseconds(in: known)
       let goodwill = meter.goodwillMilliseconds + added
-      let limit = max(2 * rules.retryMilliseconds, min(Self.maximumGoodwillMilliseconds, sale.milliseconds / 20))
+      let limit = max(2 * rules.retryMilliseconds, min(Self.maximumGoodwillMilliseconds, sale.duration / 20))
       guard goodwill <= limit + (path.hasEverFailed ? Self.pathGoodwillMilliseconds : 0) else { return }
       meter.goodwillMilliseconds = goodwill
     }
     notes.lockouts = Lockouts(accepted: lockout)
   }
 
-  private func unpausedMilliseconds(in period: Period) -> Int64 {
+  private func unpausedMilliseconds(in period: Period) -> TimeSpan {
     // A restart forgets a pause, but the last reading shows one that still lasts.
     let lasting = record.reading.flatMap { $0.isPaused ? Period(since: $0.time, until: .maximum) : nil }
-    return period.milliseconds - period.intersection(meter.pause ?? lasting).milliseconds
+    return period.duration - period.intersection(meter.pause ?? lasting).duration
   }
 }

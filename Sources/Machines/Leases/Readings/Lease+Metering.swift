@@ -9,7 +9,7 @@ extension Lease {
     /// What the worker last reported.
     var usage: Usage?
     /// The time that was taken off the meter on the renter's word alone.
-    var goodwillMilliseconds: Int64 = 0
+    var goodwillMilliseconds: TimeSpan = 0
     /// The reading at which the worker was last asked whether the renter's work is done.
     var lastAskedReading: Int64?
     /// Since when the machine has been usable without a break, as of the renter's check; nil if it was not usable.
@@ -30,7 +30,7 @@ extension Lease {
 
   /// The meter before the first reading. Money runs from the renter's check, less the time by which the renter was late.
   var zeroReading: Reading {
-    let checked = startingCheck.map { $0.time - Int64($0.lateMilliseconds) }
+    let checked = startingCheck.map { $0.time - TimeSpan($0.lateMilliseconds) }
     return Reading(trade: sale.trade, number: 0, time: max(sale.terms.start, checked ?? .zero), gpuSeconds: 0)
   }
 

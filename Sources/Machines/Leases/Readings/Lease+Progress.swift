@@ -61,9 +61,9 @@ extension Lease {
   }
 
   /// How long a download may stand still, in milliseconds. Nothing arrives while a large image is unpacked.
-  private static let longestStallMilliseconds: Int64 = 1_800_000
+  private static let longestStallMilliseconds: TimeSpan = 1_800_000
   /// How long a download may take, in milliseconds: enough for 20 GB at 8 Mbit/s.
-  private static let longestDownloadMilliseconds: Int64 = 6 * 3_600_000
+  private static let longestDownloadMilliseconds: TimeSpan = 6 * 3_600_000
 
   /// Notes what the provider's worker reports; nil when it did not answer.
   mutating func noteProgress(_ progress: ContainerProgress?, now: Timestamp) {

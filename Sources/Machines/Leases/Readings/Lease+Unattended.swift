@@ -23,7 +23,7 @@ extension Lease {
   }
 
   /// For how many milliseconds after the end the renter can fetch `/workspace`.
-  func fetchMilliseconds(_ rules: LeaseRules) -> Int64 {
+  func fetchMilliseconds(_ rules: LeaseRules) -> TimeSpan {
     let hasDiskKey = record.setup?.setup.environment.contains { $0.name == KeptDisk.variable } == true
     let isKeptLonger = record.isUnattended || (hasDiskKey && promise.keepsDisks)
     return max(rules.fetchMilliseconds, isKeptLonger ? promise.keptMilliseconds : 0)

@@ -5,7 +5,7 @@ import Wire
 /// The times in which a renter could not get in: as the renter saw them, or as the provider has accepted them.
 struct Lockouts: Hashable, Sendable {
   /// The longest time between two failed attempts that still counts as trying, in milliseconds.
-  private static let longestGapMilliseconds: Int64 = 120_000
+  private static let longestGapMilliseconds: TimeSpan = 120_000
   private static let maximumEarlier = 16
 
   /// While it lasts, it ends at the last failed attempt.
@@ -32,7 +32,7 @@ struct Lockouts: Hashable, Sendable {
     guard !isOngoing, let latest, latest.until > signedUntil else { return nil }
     // A message has one period, so it is lengthened by the earlier ones, each with a second for its rounding.
     let unsigned = Period(since: signedUntil, until: .maximum)
-    let lengths = earlier.map { $0.intersection(unsigned).milliseconds }.filter { $0 > 0 }
+    let lengths = earlier.map { $0.intersection(unsigned).duration }.filter { $0 > 0 }
     return Period(since: latest.since - lengths.reduce(0) { $0 + $1 + 1000 }, until: latest.until)
   }
 

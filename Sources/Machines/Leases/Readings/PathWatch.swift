@@ -16,9 +16,9 @@ public enum PathNews: Sendable {
 /// A renter can make calls fail on purpose. So a blocked path pauses the lease, which leaves it nothing to gain.
 struct PathWatch: Hashable {
   /// For how long calls have to fail before the lease is paused.
-  private static let timeoutMilliseconds: Int64 = 30_000
+  private static let timeoutMilliseconds: TimeSpan = 30_000
   /// A renter that has not called for so long has stopped trying.
-  private static let memoryMilliseconds: Int64 = 120_000
+  private static let memoryMilliseconds: TimeSpan = 120_000
 
   private var failedCalls: Period?
   private var lastFailure: Timestamp?
@@ -42,7 +42,7 @@ struct PathWatch: Hashable {
 
   /// Whether the renter keeps trying to get in, and cannot.
   func isBlocked(now: Timestamp) -> Bool {
-    recentCalls(now: now).map { $0.milliseconds >= Self.timeoutMilliseconds } ?? false
+    recentCalls(now: now).map { $0.duration >= Self.timeoutMilliseconds } ?? false
   }
 
   private func recentCalls(now: Timestamp) -> Period? {

@@ -75,7 +75,7 @@ extension Cosigned<Reading> {
   /// Checks that this is no more than was sold, and the signatures.
   func verify(_ sale: Sale, network: NetworkID) throws(DocumentError) {
     try sale.checkTrade(reading.trade)
-    _ = try Field.number(reading.time.wire, "time_ms", sale.terms.start.milliseconds...sale.terms.end.milliseconds)
+    _ = try Field.number(reading.time.wire, "time_ms", Int64(sale.terms.start)...Int64(sale.terms.end))
     // The two nodes can briefly disagree on which hours are withheld. That is a reason not to sign, and no forgery.
     let elapsed = sale.hours.part(to: reading.time).gpuSeconds
     _ = try Field.number(reading.gpuSeconds, "gpu_seconds", 0...elapsed)

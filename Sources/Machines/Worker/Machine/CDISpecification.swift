@@ -73,7 +73,8 @@ struct CDISpecification: Codable, Equatable {
     let mounts = edits(for: device).flatMap { $0.mounts ?? [] }.map(\.hostPath).filter { $0.hasPrefix("/") }
     let hooks = edits(for: device).flatMap { $0.hooks ?? [] }.map(\.path)
     // The engine looks at a device file only for what the description leaves out.
-    let nodes = edits(for: device).flatMap { $0.deviceNodes ?? [] }.filter { $0.major == nil || $0.type == nil }
+    let allNodes = edits(for: device).flatMap { $0.deviceNodes ?? [] }
+    let nodes = allNodes.filter { $0.major == nil || $0.type == nil }
     return mounts + hooks + nodes.map { $0.hostPath ?? $0.path }
   }
 

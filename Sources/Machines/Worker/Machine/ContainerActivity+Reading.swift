@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import Market
 import WorkerProtocol
 
 /// Reads a container's activity from inside, which works alike under every engine and in a cluster.
@@ -50,7 +51,7 @@ extension ContainerActivity {
 
     var activity = ContainerActivity()
     activity.logins = Int64(processes.count { connectionIDs.contains($0.parent) })
-    activity.processorMs = processes.map(\.ticks).reduce(0, &+) &* millisecondsPerTick
+    activity.processorMs = TimeSpan(processes.map(\.ticks).reduce(0, &+) &* millisecondsPerTick)
     activity.diskBytes = total("read_bytes", of: processes) &+ total("write_bytes", of: processes)
     // gVisor leaves those at zero, and counts only what programs write to any descriptor.
     if activity.diskBytes == 0 { activity.diskBytes = total("wchar", of: processes) }

@@ -5,7 +5,7 @@ import WorkerProtocol
 /// Maintenance windows as an owner types and reads them.
 public enum MaintenanceText {
   /// The window that begins at `start`, a date or a date and time, and lasts for `duration`. A date alone lasts that day.
-  public static func window(start: String, duration: String?, in zone: TimeZone, nowMs: Int64) throws
+  public static func window(start: String, duration: String?, in zone: TimeZone, nowMs: Timestamp) throws
     -> MaintenanceWindow
   {
     var calendar = Calendar(identifier: .gregorian)
@@ -22,7 +22,7 @@ public enum MaintenanceText {
       throw StorageError("\(start) does not exist in the time zone \(zone.identifier)")
     }
     let startMs = milliseconds(date)
-    let endMs: Int64
+    let endMs: Timestamp
     if let duration {
       guard let span = DurationText.parse(duration), span <= 366 * 86_400_000 else {
         throw StorageError("--for is \"\(duration)\"; allowed: \(DurationText.allowed), up to a year")
@@ -41,13 +41,13 @@ public enum MaintenanceText {
   public static func describe(_ window: MaintenanceWindow, in zone: TimeZone) -> String {
     var calendar = Calendar(identifier: .gregorian)
     calendar.timeZone = zone
-    func text(_ milliseconds: Int64) -> String {
-      let date = Date(timeIntervalSince1970: Double(milliseconds) / 1000)
+    func text(_ time: Timestamp) -> String {
+      let date = Date(time)
       let fields: [Calendar.Component] = [.year, .month, .day, .hour, .minute]
       return String(format: "%04d-%02d-%02d %02d:%02d", arguments: fields.map { calendar.component($0, from: date) })
     }
     return "\(text(window.startMs)) to \(text(window.endMs)) (\(zone.identifier))"
   }
 
-  private static func milliseconds(_ date: Date) -> Int64 { Int64(date.timeIntervalSince1970) * 1000 }
+  private static func milliseconds(_ date: Date) -> Timestamp { Timestamp(seconds: Int64(date.timeIntervalSince1970)) }
 }

@@ -74,7 +74,7 @@ public struct WorkerControl {
   }
 
   /// Adds a maintenance window, and forgets those that are over.
-  public func planMaintenance(_ window: MaintenanceWindow, nowMs: Int64) throws -> Delivery {
+  public func planMaintenance(_ window: MaintenanceWindow, nowMs: Timestamp) throws -> Delivery {
     let others = try files.maintenance().filter { $0.endMs > nowMs && $0 != window }
     try files.setMaintenance(others + [window])
     return try deliver()

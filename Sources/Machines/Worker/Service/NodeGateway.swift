@@ -1,4 +1,5 @@
 import Foundation
+import Market
 import Synchronization
 import WorkerProtocol
 
@@ -42,7 +43,7 @@ final class NodeGateway: Sendable {
   }
 
   /// Milliseconds since 1970.
-  var nowMs: Int64 { state.withLock { $0.clock.nowMs } }
+  var nowMs: Timestamp { state.withLock { $0.clock.nowMs } }
 
   var isConnected: Bool { state.withLock { $0.node != nil } }
 

@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import Market
 import Synchronization
 import WorkerCore
 import WorkerProtocol
@@ -126,7 +127,7 @@ public final class WorkerHost: Sendable {
     }
   }
 
-  private func addToHistory(_ effect: WorkerEffect, nowMs: Int64) throws {
+  private func addToHistory(_ effect: WorkerEffect, nowMs: Timestamp) throws {
     let history = LeaseHistory(in: settings.storage)
     switch effect {
     case .keep(let held) where held.fetchEndMs == nil: try history.noteHolding(held.lease, nowMs: nowMs)

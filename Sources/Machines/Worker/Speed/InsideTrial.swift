@@ -80,7 +80,7 @@ public struct InsideTrial {
       maximumBytes: (gpuIDs.count + 1) * CapacityCheck.productBytes)
   }
 
-  private static func milliseconds(since start: ContinuousClock.Instant) -> Int64 {
-    Int64((.now - start) / .milliseconds(1))
+  private static func milliseconds(since start: ContinuousClock.Instant) -> TimeSpan {
+    TimeSpan(.now - start)
   }
 }

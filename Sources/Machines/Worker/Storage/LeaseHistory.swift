@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import Market
 import WorkerProtocol
 
 /// Who has had this machine when. An abuse complaint can arrive long after all else of a lease is wiped.
@@ -11,26 +12,26 @@ public struct LeaseHistory: Sendable {
     /// The renter's id; nil if the node was too old to name it.
     public var renter: String?
     /// When the worker began to start it, in milliseconds since 1970.
-    public let startMs: Int64
+    public let startMs: Timestamp
     /// When its container was gone, or else when it is due to end.
-    public var endMs: Int64
+    public var endMs: Timestamp
   }
 
   /// One line of the file.
   private enum Event: Codable {
-    case holds(lease: String, renter: String?, timeMs: Int64, untilMs: Int64)
-    case left(lease: String, timeMs: Int64)
+    case holds(lease: String, renter: String?, timeMs: Timestamp, untilMs: Timestamp)
+    case left(lease: String, timeMs: Timestamp)
   }
 
   private let path: String
 
   init(in storage: String) { path = storage + "/history.jsonl" }
 
-  func noteHolding(_ lease: WorkerLease, nowMs: Int64) throws {
+  func noteHolding(_ lease: WorkerLease, nowMs: Timestamp) throws {
     try append(.holds(lease: lease.lease, renter: lease.renter, timeMs: nowMs, untilMs: lease.endMs))
   }
 
-  func noteLeaving(_ lease: String, nowMs: Int64) throws { try append(.left(lease: lease, timeMs: nowMs)) }
+  func noteLeaving(_ lease: String, nowMs: Timestamp) throws { try append(.left(lease: lease, timeMs: nowMs)) }
 
   private func append(_ event: Event) throws {
     // With the line break first, a line that a crash has cut short does not spoil the next one.

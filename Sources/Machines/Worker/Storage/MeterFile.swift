@@ -1,15 +1,16 @@
 import Files
 import Foundation
+import Market
 import WorkerCore
 
 /// The meters on disk. What a loss of power takes of them is not charged.
 struct MeterFile {
   /// How often running meters are written, in milliseconds.
-  private static let interval: Int64 = 60_000
+  private static let interval: TimeSpan = 60_000
 
   private let file: StateFile<LeaseMeters>
   private let log: @Sendable (String) -> Void
-  private var writtenMs: Int64 = 0
+  private var writtenMs: Timestamp = 0
   private var isFailing = false
   var meters: LeaseMeters
 
@@ -20,7 +21,7 @@ struct MeterFile {
   }
 
   /// Writes the meters when that is due. If that fails, they keep running in memory.
-  mutating func write(atOnce: Bool, now: Int64) {
+  mutating func write(atOnce: Bool, now: Timestamp) {
     guard atOnce || now - writtenMs >= Self.interval else { return }
     writtenMs = now
     do {

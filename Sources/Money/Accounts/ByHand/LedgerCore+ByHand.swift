@@ -9,7 +9,7 @@ import Settlement
 /// Money for trades that no worker delivers. When the hours are over, the provider bills all of them with one reading.
 /// No node can see whether they were delivered, so only the buyer's owner signs it.
 extension LedgerCore {
-  private static let comparisonRetryMilliseconds: Int64 = 60_000
+  private static let comparisonRetryMilliseconds: TimeSpan = 60_000
 
   /// Our offers that sell on the hours of a purchase.
   public func sublets(of trade: TradeID) -> Set<OrderID> { byHand.sublets[trade] }

@@ -133,11 +133,11 @@ struct Commitments: Sendable {
   func runOutTime(of funds: Int128, now: Timestamp) -> Timestamp? {
     let running = payingAsTheyGo
     func isAffordable(untilSecond second: Int64) -> Bool {
-      running.reduce(0) { $0 + $1.cost(until: Timestamp(milliseconds: second * 1000), now: now) } <= funds
+      running.reduce(0) { $0 + $1.cost(until: Timestamp(seconds: second), now: now) } <= funds
     }
     guard let last = running.map(\.booking.stopTime).max() else { return nil }
-    var low = now.milliseconds / 1000
-    var high = max(low, last.milliseconds / 1000 + 1)
+    var low = now.seconds
+    var high = max(low, last.seconds + 1)
     guard !isAffordable(untilSecond: high) else { return nil }
     while high - low > 1 {
       let middle = (low + high) / 2

@@ -1,5 +1,6 @@
 import Invoicing
 import Leases
+import Market
 import NodeCrypto
 import Payments
 import Profiles
@@ -22,7 +23,7 @@ public struct MoneyPolicy: Hashable, Sendable {
   /// What ending a lease early costs a renter.
   public var earlyEnd = EarlyEndTerm.timeUsed
   /// For how long the files of an unattended lease are kept after its end.
-  public var keepFilesMilliseconds: Int64 = 6 * 86_400_000
+  public var keepFilesMilliseconds: TimeSpan = 6 * 86_400_000
   /// How the node resells its renters' hours; nil if it does not.
   public var resale: ResaleTerms? = ResaleTerms()
   /// Whether a worker delivers what this node sells.
@@ -32,14 +33,14 @@ public struct MoneyPolicy: Hashable, Sendable {
   /// How the node takes money.
   public var methods: [PaymentMethod] = []
   /// For how long a replaced rate stays valid.
-  public var rateGraceMilliseconds: Int64 = 3 * 86_400_000
+  public var rateGraceMilliseconds: TimeSpan = 3 * 86_400_000
   /// The replaced rates that are still valid; ``RateHistory`` fills it in.
   var formerRates: Set<MethodRate> = []
   /// Who the owner is, and how it invoices.
   public var invoicing = InvoiceSettings()
 
   /// For how long after a lease its renter's debt and unbilled hours count against ``strangersMicros``.
-  public static let strangerMemoryMilliseconds: Int64 = 30 * 86_400_000
+  public static let strangerMemoryMilliseconds: TimeSpan = 30 * 86_400_000
 
   /// The usual limits.
   public init() {}

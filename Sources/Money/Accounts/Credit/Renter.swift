@@ -138,18 +138,18 @@ struct Renter: Sendable {
 
   /// How long before its window each due lease may be entered, and the value of all that time.
   private func earlyEntry(spare: Int128, _ rules: LeaseRules, now: Timestamp)
-    -> (milliseconds: [TradeID: Int64], micros: Int128)
+    -> (milliseconds: [TradeID: TimeSpan], micros: Int128)
   {
     let sales = commitments.enterable.compactMap { commitments.items[$0]?.booking.sale }
     guard !sales.isEmpty, spare > 0 else { return ([:], 0) }
     // A lease that is paid as it goes needs something left to start with.
     let budget = commitments.dueAndUncovered.isEmpty ? spare : spare / 2
-    var milliseconds: [TradeID: Int64] = [:]
+    var milliseconds: [TradeID: TimeSpan] = [:]
     var micros: Int128 = 0
     for sale in sales {
       let hourly = max(1, Int128(sale.terms.price.micros) * Int128(sale.terms.gpus))
       let seconds = budget / Int128(sales.count) * 3600 / hourly
-      let affordable = Int64(min(seconds * 1000, Int128(rules.earlyMilliseconds)))
+      let affordable = TimeSpan(min(seconds * 1000, Int128(rules.earlyMilliseconds)))
       milliseconds[sale.trade] = affordable
       micros += Int128(sale.micros(from: max(now, sale.terms.start - affordable), to: sale.terms.start))
     }

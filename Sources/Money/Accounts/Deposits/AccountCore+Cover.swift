@@ -7,7 +7,7 @@ import NodeCrypto
 /// What the chain says of the channels, and how much of their deposits counts as cover.
 extension AccountCore {
   /// The least time that a renter has to sign the voucher for a reading.
-  private static let shortestGraceMilliseconds: Int64 = 30_000
+  private static let shortestGraceMilliseconds: TimeSpan = 30_000
 
   /// Takes what a wallet has read.
   mutating func take(_ report: WalletReport, now: Timestamp, into effects: inout [AccountEffect]) {

@@ -96,7 +96,7 @@ extension LedgerCore {
 
 extension AccountCore {
   /// How long after a restore the wallet also reads the incoming channels that seem finished.
-  private static let rereadingMilliseconds: Int64 = 7 * 86_400_000
+  private static let rereadingMilliseconds: TimeSpan = 7 * 86_400_000
   /// How many creditors of claims the node stays connected with at a time.
   private static let maximumCreditors = 32
 

@@ -7,7 +7,7 @@ import Settlement
 /// Which claims corrections settle. Both nodes derive the same from the same entries.
 extension Journal {
   /// How far the clock of a correction's author may be behind the provider's, in milliseconds.
-  static let settlementSkewMilliseconds: Int64 = 60_000
+  static let settlementSkewMilliseconds: TimeSpan = 60_000
 
   /// A renter that admits a debt by a correction settles the provider's claims for leases that were over by then, the
   /// oldest first. Otherwise the same time would count twice.

@@ -36,7 +36,7 @@ public struct RecentSales: Sendable {
   /// Forgets the sales that ended more than `memory` milliseconds ago, and others that are over if there are too many.
   ///
   /// - Returns: the forgotten sales.
-  mutating func expire(memory: Int64, now: Timestamp) -> [Sale] {
+  mutating func expire(memory: TimeSpan, now: Timestamp) -> [Sale] {
     var forgotten: [Sale] = []
     while let end = ends.next, end <= (sales.count > Self.maximum ? now : now - memory) {
       forgotten += ends.takeDue(now: end).compactMap { sales.removeValue(forKey: $0) }

@@ -10,7 +10,7 @@ import Settlement
 /// A trade's profile is set once, so nothing that the provider publishes later changes what was sold.
 struct TradeProfiles: Sendable {
   /// For how long a replaced profile may still be the one by which a renter buys.
-  static let graceMilliseconds: Int64 = 3_600_000
+  static let graceMilliseconds: TimeSpan = 3_600_000
   /// More than a node can publish in that time.
   private static let maximumSuperseded = 32
 

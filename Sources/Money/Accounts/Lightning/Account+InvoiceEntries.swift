@@ -7,7 +7,7 @@ import Records
 /// Signs the entries for Lightning payments that a wallet has reported.
 extension Account {
   /// How far the date of a payment may be from that of its invoice. The date decides its month.
-  private static let dateToleranceMilliseconds: Int64 = 86_400_000
+  private static let dateToleranceMilliseconds: TimeSpan = 86_400_000
 
   /// Signs that this node has paid an invoice.
   mutating func enter(

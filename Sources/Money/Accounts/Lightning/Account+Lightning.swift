@@ -6,7 +6,7 @@ import Payments
 
 /// What an account's Lightning payments add up to, counting those that are not in its journal yet.
 extension Account {
-  private static let dayMilliseconds: Int64 = 86_400_000
+  private static let dayMilliseconds: TimeSpan = 86_400_000
 
   private var reserved: [InvoiceMemo] { lightning.payer.reserved(besides: journal.lightning) }
 

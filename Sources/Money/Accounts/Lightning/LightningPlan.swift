@@ -10,7 +10,7 @@ public struct LightningPlan: Sendable {
   /// The most that the provider holds for the purchase at any time without having earned it.
   public let trustedMicros: Int64
   /// How much time is paid ahead, in milliseconds.
-  public let aheadMilliseconds: Int64
+  public let aheadMilliseconds: TimeSpan
   /// Whether the purchase starts so late that it is paid in full.
   public let isBooking: Bool
   /// What the balance and the daily limit allow now.

@@ -8,7 +8,7 @@ import Payments
 /// What a node can tell of its Lightning payments at one moment.
 public struct LightningStatus {
   /// How long a payment or its confirmation may take before the owner is told.
-  public static let graceMilliseconds: Int64 = 300_000
+  public static let graceMilliseconds: TimeSpan = 300_000
 
   private let core: AccountCore
 

@@ -9,7 +9,7 @@ import NodeCrypto
 public struct ConfirmationTimes: Hashable, Sendable, Codable {
   private struct Entry: Hashable, Codable {
     let receivedMicros: Int64
-    let sinceMs: Int64
+    let sinceMs: Timestamp
   }
 
   /// By the payer's present key, in hexadecimal.
@@ -25,13 +25,13 @@ public struct ConfirmationTimes: Hashable, Sendable, Codable {
     for (payer, account) in core.accounts {
       let received = account.journal.receivedByHand
       guard received > 0, entries[payer.hex]?.receivedMicros != received else { continue }
-      entries[payer.hex] = Entry(receivedMicros: received, sinceMs: now.milliseconds)
+      entries[payer.hex] = Entry(receivedMicros: received, sinceMs: now)
     }
   }
 
   /// When the total of a payer's journal was first seen; nil if it has changed since the last update.
   func time(of payer: NodeID, _ journal: Journal) -> Timestamp? {
     guard let entry = entries[payer.hex], entry.receivedMicros == journal.receivedByHand else { return nil }
-    return Timestamp(milliseconds: entry.sinceMs)
+    return entry.sinceMs
   }
 }

@@ -9,9 +9,9 @@ public struct RateHistory: Hashable, Sendable, Codable {
   private struct Entry: Hashable, Codable {
     let rate: MethodRate
     let source: String
-    let setMs: Int64
+    let setMs: Timestamp
     /// Nil while the settings state it.
-    var replacedMs: Int64?
+    var replacedMs: Timestamp?
 
     func isCurrentRate(of method: PaymentMethod) -> Bool {
       replacedMs == nil && rate == MethodRate(method) && source == method.rate?.source
@@ -30,11 +30,11 @@ public struct RateHistory: Hashable, Sendable, Codable {
   public mutating func update(with stated: MoneyPolicy, now: Timestamp) -> MoneyPolicy {
     for index in entries.indices where entries[index].replacedMs == nil {
       let isStillStated = stated.methods.contains(where: entries[index].isCurrentRate(of:))
-      if !isStillStated { entries[index].replacedMs = now.milliseconds }
+      if !isStillStated { entries[index].replacedMs = now }
     }
     entries.removeAll { entry in
       guard let replacedMs = entry.replacedMs else { return false }
-      return now.milliseconds - replacedMs >= stated.rateGraceMilliseconds
+      return now - replacedMs >= stated.rateGraceMilliseconds
     }
 
     var policy = stated
@@ -42,9 +42,9 @@ public struct RateHistory: Hashable, Sendable, Codable {
     for (index, method) in stated.methods.enumerated() {
       guard let rate = method.rate, let methodRate = MethodRate(method) else { continue }
       if let entry = entries.first(where: { $0.isCurrentRate(of: method) }) {
-        policy.methods[index].rate = rate.revealingAge(setAt: Timestamp(milliseconds: entry.setMs), now: now)
+        policy.methods[index].rate = rate.revealingAge(setAt: entry.setMs, now: now)
       } else {
-        entries.append(Entry(rate: methodRate, source: rate.source, setMs: now.milliseconds))
+        entries.append(Entry(rate: methodRate, source: rate.source, setMs: now))
       }
     }
     return policy

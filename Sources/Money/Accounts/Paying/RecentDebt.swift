@@ -7,7 +7,7 @@ import Settlement
 /// A provider can return a restored node's leases and keep the payments for them. So new money pays only what has come
 /// about since the day before the restore, and an older debt is left to the owner.
 struct RecentDebt {
-  private static let marginMilliseconds: Int64 = 86_400_000
+  private static let marginMilliseconds: TimeSpan = 86_400_000
 
   let journal: Journal
   let restoreTime: Timestamp

@@ -136,8 +136,8 @@ extension LedgerCore {
     }
     // Only whole slots can be sold.
     let slot = rules.slotMilliseconds
-    let start = Timestamp(milliseconds: ((selection.start ?? .zero).milliseconds + slot - 1) / slot * slot)
-    let end = Timestamp(milliseconds: (selection.end ?? terms.end).milliseconds / slot * slot)
+    let start = (selection.start ?? .zero).roundedUp(to: slot)
+    let end = (selection.end ?? terms.end).roundedDown(to: slot)
     let span = lease.sale.hours.part(from: max(start, rules.earliestChange(after: time)), to: end)
     guard !span.isEmpty else {
       let limit = isPledge ? "after the due date" : "far enough ahead to be sold"

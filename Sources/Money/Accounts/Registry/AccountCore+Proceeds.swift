@@ -38,7 +38,7 @@ struct Distribution: Sendable {
 /// Crediting claims with what buyers have paid.
 extension AccountCore {
   /// How long after the end of a month its statement is signed.
-  static let statementDelayMilliseconds: Int64 = 3_600_000
+  static let statementDelayMilliseconds: TimeSpan = 3_600_000
 
   /// Reports sales to the claims that they belong to, and signs the statements that are due.
   ///

@@ -15,7 +15,7 @@ struct ClaimSummaries: Sendable {
 /// What a provider has promised, and whether it still knows all of that.
 extension AccountCore {
   /// For how long after a restore a provider waits for the claims in its profile. Their holders call several times a day.
-  static let claimRecoveryMilliseconds: Int64 = 7 * 86_400_000
+  static let claimRecoveryMilliseconds: TimeSpan = 7 * 86_400_000
 
   /// This node's shares that are offered or in force.
   var openShares: [ClaimFile] { claims.shares.filter { provides($0.claim) && $0.status != nil && $0.isOpen } }

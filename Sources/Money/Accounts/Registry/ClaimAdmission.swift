@@ -47,7 +47,7 @@ struct ClaimAdmission {
     }
     guard lease.coverDeadline == nil else { return "the booking is not covered, and is about to lapse" }
     let edges = hours.blocks.flatMap { [$0.start, $0.end] }
-    guard edges.allSatisfy({ $0.milliseconds % rules.slotMilliseconds == 0 }) else {
+    guard edges.allSatisfy({ $0.sinceEpoch.isMultiple(of: rules.slotMilliseconds) }) else {
       return "the hours do not begin and end with the market's slots"
     }
     guard lease.sale.hours.subtracting(accounts.committedHours(of: lease.sale)).contains(hours) else {

@@ -5,12 +5,12 @@ import NodeCrypto
 /// Decides which nodes are dialled for a comparison of their accounts.
 struct AccountCalls: Sendable {
   /// How often a quiet account is compared, so that a restored node gets it back without knowing whom to ask.
-  private static let intervalMilliseconds: Int64 = 6 * 3_600_000
+  private static let intervalMilliseconds: TimeSpan = 6 * 3_600_000
   /// How often a resting node calls about an unpaid balance. The calls move around the clock, so that they also reach a
   /// provider that is off at the same hours each day.
-  private static let restingIntervalMilliseconds: Int64 = 23 * 3_600_000
+  private static let restingIntervalMilliseconds: TimeSpan = 23 * 3_600_000
   /// How long a node is dialled for one comparison.
-  private static let callMilliseconds: Int64 = 300_000
+  private static let callMilliseconds: TimeSpan = 300_000
   /// How many nodes are dialled at a time.
   private static let maximumCalls: Int = 32
   /// After so many calls in vain, the addresses that a resting node knows may be outdated.

@@ -23,7 +23,7 @@ extension AccountCore {
   private static let baseVouchers = 32
   private static let vouchersPerCharge = 4
   /// How far back a payment may be dated and still be signed without the owner. Its date decides its month.
-  public static let paymentAgeMilliseconds: Int64 = 7 * 86_400_000
+  public static let paymentAgeMilliseconds: TimeSpan = 7 * 86_400_000
 
   mutating func receive(
     _ message: AccountMessage, from node: NodeID, now: Timestamp, into effects: inout [AccountEffect]

@@ -33,7 +33,7 @@ extension RefusedEntry {
 /// node has seen all of that group, whether or not it took them. That needs nothing from the other node's software.
 struct Comparison: Sendable {
   /// How long a difference has to last, and over how many messages. Many entries are refused only until another has arrived.
-  private static let threshold = (milliseconds: Int64(60_000), messages: 4)
+  private static let threshold = (duration: TimeSpan.minute, messages: 4)
   /// The most that is kept of a group that takes several messages.
   private static let maximumGroupBytes = 256_000
 
@@ -127,7 +127,7 @@ struct Comparison: Sendable {
     present.groups.formIntersection(differing)
     present.messages += 1
     difference = present
-    let hasLasted = present.messages >= Self.threshold.messages && now >= present.since + Self.threshold.milliseconds
+    let hasLasted = present.messages >= Self.threshold.messages && now >= present.since + Self.threshold.duration
     return hasLasted ? present.groups.min() : nil
   }
 }

@@ -89,7 +89,7 @@ public struct SalesEntry: Sendable {
     let end = min(reading.time, charge.stopTime)
     guard begin < end else { return times.contains(end) ? netMicros : 0 }
     let overlap = (begin..<end).clamped(to: times)
-    return netMicros.scaled(by: overlap.upperBound - overlap.lowerBound, over: end - begin)
+    return netMicros.scaled(by: Int64(overlap.upperBound - overlap.lowerBound), over: Int64(end - begin))
   }
 
   var billableItem: BillableItem {

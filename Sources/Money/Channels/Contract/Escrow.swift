@@ -44,7 +44,7 @@ public enum Escrow {
     key: WalletKey
   ) -> [UInt8] {
     let nonce = authorizationNonce(of: channel, serial: serial)
-    let expiry = validBefore.milliseconds / 1000
+    let expiry = validBefore
     return Token.authorize(micros, to: collector, expiry: expiry, nonce: nonce, domain: token, key: key)
   }
 
@@ -85,7 +85,7 @@ public enum Escrow {
   private static func deposit(
     _ micros: Int64, into channel: Channel, serial: Int64, validBefore: Timestamp, signature: [UInt8]
   ) -> EVMCall {
-    let expiry = validBefore.milliseconds / 1000
+    let expiry = validBefore.seconds
     let validAfter = ABIValue.number(0)
     let authorization = ABIValue.tuple([validAfter, .number(expiry), .number(serial), .bytes(signature)])
     let data = depositFunction(argument(channel), .number(micros), .address(collector), .bytes(authorization.encoded))

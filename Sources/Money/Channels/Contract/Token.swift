@@ -1,4 +1,5 @@
 import EVM
+import Market
 import NodeCrypto
 import ProviderTerms
 import WalletKeys
@@ -33,12 +34,12 @@ public enum Token {
     EVMCall(to: token, data: ABIFunction("transfer(address,uint256)")(.address(recipient), .number(micros)))
   }
 
-  /// The signature with which `recipient` can fetch an amount until `expiry`, in seconds since 1970.
+  /// The signature with which `recipient` can fetch an amount until `expiry`.
   static func authorize(
-    _ micros: Int64, to recipient: EVMAddress, expiry: Int64, nonce: Word, domain: TypedDataDomain, key: WalletKey
+    _ micros: Int64, to recipient: EVMAddress, expiry: Timestamp, nonce: Word, domain: TypedDataDomain, key: WalletKey
   ) -> [UInt8] {
     let validAfter = Word.zero
-    let members = [Word(EVMAddress(of: key)), Word(recipient), Word(micros), validAfter, Word(expiry), nonce]
+    let members = [Word(EVMAddress(of: key)), Word(recipient), Word(micros), validAfter, Word(expiry.seconds), nonce]
     return ContractSignature.sign(domain.digest(of: authorizationType, members), with: key)
   }
 }

@@ -11,7 +11,7 @@ public struct ChannelState: Hashable, Codable, Sendable {
     /// How much.
     public let micros: Int64
     /// When notice was given, by the chain's clock.
-    public let time: Timestamp
+    @StoredTime public private(set) var time: Timestamp
 
     /// A notice.
     public init(micros: Int64, time: Timestamp) {
@@ -52,13 +52,13 @@ public struct VoucherCollection: Hashable, Codable, Sendable {
   /// The claimed total after it.
   public let totalMicros: Int64
   /// When it was signed.
-  public let time: Timestamp
+  @StoredTime public private(set) var time: Timestamp
 }
 
 /// What a wallet knows of a channel. The ledger stores it, so that balances hold while the chain cannot be reached.
 public struct ChannelStatus: Hashable, Sendable {
   /// How long an empty channel is still watched, in case a reorganisation undoes its end.
-  private static let afterlifeMilliseconds: Int64 = 86_400_000
+  private static let afterlifeMilliseconds: TimeSpan = 86_400_000
 
   /// The channel.
   public let id: ChannelID

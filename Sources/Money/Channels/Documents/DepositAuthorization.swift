@@ -18,7 +18,7 @@ public struct DepositAuthorization: Hashable, Codable, Sendable {
   /// The channel's balance before it.
   public let balanceMicros: Int64
   /// When the token stops accepting it, by the chain's clock.
-  public let expiry: Timestamp
+  @StoredTime public private(set) var expiry: Timestamp
   let signature: [UInt8]
 
   init(

@@ -3,7 +3,7 @@ import Market
 /// Gas that a wallet has spent on getting paid.
 public struct GasCost: Equatable, Codable, Sendable {
   /// When.
-  public let time: Timestamp
+  @StoredTime public private(set) var time: Timestamp
   /// Its value in micro-units.
   public fileprivate(set) var micros: Int64
 }

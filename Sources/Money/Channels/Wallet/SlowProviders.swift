@@ -4,10 +4,10 @@ import NodeCrypto
 /// Gives up on providers that a bid keeps waiting for, so that one cheap offer that never sells cannot stop the wallet
 /// from making a deposit with the next provider.
 public struct SlowProviders: Sendable {
-  private static let timeoutMilliseconds: Int64 = 120_000
+  private static let timeoutMilliseconds: TimeSpan = 120_000
   /// After a gap this long, waiting starts again from zero.
-  private static let gapMilliseconds: Int64 = 60_000
-  private static let skipMilliseconds: Int64 = 3_600_000
+  private static let gapMilliseconds: TimeSpan = 60_000
+  private static let skipMilliseconds: TimeSpan = 3_600_000
 
   private var waits: [NodeID: (since: Timestamp, latest: Timestamp)] = [:]
   private var skippedUntil: [NodeID: Timestamp] = [:]

@@ -7,17 +7,17 @@ extension WalletCore {
   /// A claim is worth its gas if that costs no more than this fraction of it.
   private static let worthwhileMultiple: Int64 = 200
   /// How often a channel with a running lease is claimed.
-  private static let busyIntervalMilliseconds: Int64 = 6 * 3_600_000
+  private static let busyIntervalMilliseconds: TimeSpan = 6 * 3_600_000
   /// How often a closing channel is claimed for less than the gas. Its renter could send tiny vouchers all day.
-  private static let closingIntervalMilliseconds: Int64 = 3_600_000
+  private static let closingIntervalMilliseconds: TimeSpan = 3_600_000
   /// After so long, anything that is worth more than the gas is claimed.
-  private static let longestIntervalMilliseconds: Int64 = 7 * 86_400_000
+  private static let longestIntervalMilliseconds: TimeSpan = 7 * 86_400_000
   /// How long a renter that is in debt has to sign for a new deposit before that is refunded.
-  private static let voucherWaitMilliseconds: Int64 = 120_000
+  private static let voucherWaitMilliseconds: TimeSpan = 120_000
   /// A claim and its payout, twice over.
   private static let transactionsToTakeDeposits: Int64 = 4
   /// How long the chain may be unreadable before the profile stops inviting deposits.
-  private static let blindMilliseconds: Int64 = 60_000
+  private static let blindMilliseconds: TimeSpan = 60_000
 
   /// The terms for the node's profile; nil while the wallet could not see a deposit or redeem its vouchers. During the first
   /// round after a restart, the profile stays as it was.

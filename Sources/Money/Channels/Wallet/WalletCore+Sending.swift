@@ -32,9 +32,9 @@ extension WalletCore {
   /// What a signed transaction has besides its call.
   private static let envelopeBytes = 120
   /// How long a transaction may wait before it is replaced by one with higher fees.
-  private static let replacementMilliseconds: Int64 = 60_000
+  private static let replacementMilliseconds: TimeSpan = 60_000
   private static let weiPerUnit: Wei = 1_000_000_000_000_000_000
-  static let dayMilliseconds: Int64 = 86_400_000
+  static let dayMilliseconds: TimeSpan = 86_400_000
 
   // MARK: Costs
 
@@ -109,8 +109,8 @@ extension WalletCore {
     switch action {
     case .deposit(let channel, let micros):
       // Whole days, so that sending the same deposit again gives the same transaction.
-      let expiry = Timestamp(
-        milliseconds: (snapshot.time.milliseconds / Self.dayMilliseconds + 2) * Self.dayMilliseconds)
+      let expiry =
+        snapshot.time.roundedDown(to: .day) + .day * 2
       call = Escrow.deposit(
         micros, into: channel, serial: snapshot.nonce, validBefore: expiry, token: snapshot.tokenDomain, key: key)
     case .sponsoredDeposit(let signed): call = Escrow.deposit(signed)
@@ -164,7 +164,7 @@ extension WalletCore {
   /// Sets an action aside, so that it does not hold up the others.
   mutating func block(_ subject: WalletAction.Subject, by cause: Obstacle.Cause, now: Timestamp) {
     // Only a failure on the chain has cost gas.
-    let wait: Int64 = cause == .failed ? 600_000 : 20_000
+    let wait: TimeSpan = cause == .failed ? 600_000 : 20_000
     obstacles[subject] = Obstacle(cause: cause, since: obstacles[subject]?.since ?? now, retryAt: now + wait)
   }
 }

@@ -11,17 +11,17 @@ import WalletKeys
 /// crash, a restore, a reorganisation or an answer from a server that lags.
 public struct WalletCore: Sendable {
   /// A server whose latest block is older than this is not believed.
-  private static let staleMilliseconds: Int64 = 600_000
+  private static let staleMilliseconds: TimeSpan = 600_000
   /// How exactly the time of the last observation is stored.
-  private static let observationStepMilliseconds: Int64 = 600_000
+  private static let observationStepMilliseconds: TimeSpan = 600_000
   /// How long a server may take to learn of a confirmed transaction.
-  static let lagMilliseconds: Int64 = 600_000
-  private static let shortestPauseMilliseconds: Int64 = 100
-  private static let searchPauseMilliseconds: Int64 = 1000
+  static let lagMilliseconds: TimeSpan = 600_000
+  private static let shortestPauseMilliseconds: TimeSpan = 100
+  private static let searchPauseMilliseconds: TimeSpan = 1000
   /// The average time between rounds in the long run, and how far rounds may get ahead of that pace. Strangers can
   /// hurry the wallet by announcing deposits, and RPC servers limit requests.
-  private static let paceMilliseconds: Int64 = 5000
-  private static let burstMilliseconds: Int64 = 1_200_000
+  private static let paceMilliseconds: TimeSpan = 5000
+  private static let burstMilliseconds: TimeSpan = 1_200_000
 
   let key: WalletKey
   /// The wallet's address.
@@ -235,7 +235,7 @@ public struct WalletCore: Sendable {
       }
     }
     // A renter may give notice the moment after the chain was read. Three quarters of the notice are then left to claim.
-    let validity = WalletPolicy.notices.lowerBound * 1000 / 4
+    let validity = TimeSpan.second * WalletPolicy.notices.lowerBound / 4
     return WalletReport(
       key: key, asset: asset, terms: terms, coverValidUntil: observedAt + validity, channels: isFresh ? channels : nil,
       gasCosts: memory.gasCosts, authorizations: authorizations, requestedRefunds: requestedRefunds,
@@ -262,8 +262,8 @@ public struct WalletCore: Sendable {
 
   /// How long to wait before the next round, in milliseconds. Rounds follow quickly while something is expected of the
   /// chain, and slow down the longer that takes.
-  public func pause(now: Timestamp) -> Int64 {
-    func backoff(since start: Timestamp, from shortest: Int64) -> Int64 {
+  public func pause(now: Timestamp) -> TimeSpan {
+    func backoff(since start: Timestamp, from shortest: TimeSpan) -> TimeSpan {
       min(max((now - start) / 3, shortest), policy.pollMilliseconds)
     }
     let isExpecting = !pendingTransactions.isEmpty || !announcedMicros.isEmpty || !authorizations.isEmpty

@@ -13,7 +13,7 @@ public struct WalletMemory: Equatable, Codable, Sendable {
   /// Where everything is being sent.
   public internal(set) var destination: EVMAddress?
   /// When the owner asked for that.
-  var withdrawnAt = Timestamp.zero
+  @StoredTime var withdrawnAt = Timestamp.zero
   /// The wallet knows what all transactions below this nonce did, or is searching for them.
   var nonce: Int64 = 0
   /// A block in which the wallet had no later transaction.
@@ -21,9 +21,9 @@ public struct WalletMemory: Equatable, Codable, Sendable {
   /// Its tokens in that block; nil in the files of earlier releases.
   var tokenMicros: Int64?
   /// When the chain was read, to within some minutes; zero if it never was.
-  var observedAt = Timestamp.zero
+  @StoredTime var observedAt = Timestamp.zero
   /// The time of the block that was read when a channel last changed.
-  var blockTime = Timestamp.zero
+  @StoredTime var blockTime = Timestamp.zero
   /// The searches for deposits that are not finished.
   var searches: [DepositSearch] = []
   /// The payout addresses for which the wallet may have claimed something that has not been sent.
@@ -60,13 +60,13 @@ public struct ChannelRecord: Equatable, Codable, Sendable {
   /// Whether it is being closed.
   public internal(set) var isRetired = false
   /// When its state was last seen to change.
-  var changedAt: Timestamp
+  @StoredTime var changedAt: Timestamp
   /// Since when nothing has needed it; nil while something does.
-  var idleSince: Timestamp?
+  @OptionalStoredTime var idleSince: Timestamp?
   /// When the claimed total was last seen to rise, by the chain's clock.
-  var claimedAt: Timestamp?
+  @OptionalStoredTime var claimedAt: Timestamp?
   /// When the wallet began to watch it.
-  let watchedSince: Timestamp
+  @StoredTime private(set) var watchedSince: Timestamp
   /// The deposit that its provider has been asked to submit, until that is made or has expired.
   var authorization: DepositAuthorization?
 
@@ -118,7 +118,7 @@ public struct TransactionRecord: Equatable, Codable, Sendable {
   /// The tokens that it moves.
   public let micros: Int64
   /// When it was signed.
-  public let time: Timestamp
+  @StoredTime public private(set) var time: Timestamp
   /// What has become of it.
   public internal(set) var state = State.pending
   let fees: GasFees

@@ -1,4 +1,5 @@
 import EVM
+import Market
 import ProviderTerms
 
 /// What a wallet's owner has decided. Amounts are in micro-units of the market's currency.
@@ -11,7 +12,7 @@ public struct WalletPolicy: Hashable, Sendable {
   /// The withdrawal notice that the node asks of its renters, in seconds.
   public var noticeSeconds = Self.notices.lowerBound
   /// How long a deposit stays unused before it is taken back.
-  public var idleMilliseconds: Int64 = 3_600_000
+  public var idleMilliseconds: TimeSpan = 3_600_000
   /// The smallest deposit, if the wallet and the limits allow as much. It saves a transaction for each small purchase.
   public var minDepositMicros: Int64 = 5_000_000
   /// The most that is locked with one provider.
@@ -27,7 +28,7 @@ public struct WalletPolicy: Hashable, Sendable {
   /// After so much gas in 24 hours, no more deposits are made.
   public var gasPerDayMicros: Int64 = 5_000_000
   /// How often the chain is read while nothing is expected of it.
-  public var pollMilliseconds: Int64 = 30_000
+  public var pollMilliseconds: TimeSpan = 30_000
 
   /// The usual limits.
   public init() {}

@@ -19,12 +19,12 @@ public enum WalletProblem: Hashable, Sendable {
 
 extension WalletCore {
   /// How long a passing fault may last before it is a problem.
-  static let graceMilliseconds: Int64 = 300_000
+  static let graceMilliseconds: TimeSpan = 300_000
   /// With gas for fewer transactions than this, the owner is warned.
   static let comfortableTransactions: Int64 = 20
 
   /// Whether the chain has not been readable for a while, or will never be with these settings.
-  func isCutOff(for grace: Int64 = graceMilliseconds, now: Timestamp) -> Bool {
+  func isCutOff(for grace: TimeSpan = graceMilliseconds, now: Timestamp) -> Bool {
     guard let outage else { return false }
     switch outage.error {
     case .wrongChain, .unsuitable: return true

@@ -16,7 +16,7 @@ public struct InvoiceMemo: Hashable, Sendable {
   private static let marketDigits = 4
   private static let payerDigits = 8
   private static let sealDigits = 12
-  private static let dayMilliseconds: Int64 = 86_400_000
+  private static let dayMilliseconds: TimeSpan = 86_400_000
 
   /// What the invoice is for.
   public let purpose: InvoicePurpose
@@ -93,7 +93,7 @@ public struct InvoiceMemo: Hashable, Sendable {
   }
 
   private func seal(for payer: NodeID, by identity: Identity, network: NetworkID, at time: Timestamp) -> String {
-    let statement = "\(unsealedText) \(payer.hex) \(time.milliseconds / Self.dayMilliseconds)"
+    let statement = "\(unsealedText) \(payer.hex) \(time.sinceEpoch / Self.dayMilliseconds)"
     let signature = identity.sign(Array(statement.utf8), domain: .lightningInvoice, network: network)
     let digest: Digest = Blake2b.hash(signature.bytes)
     return digest.short(Self.sealDigits)

@@ -26,9 +26,9 @@ public struct OpenInvoice: Hashable, Sendable {
   }
 
   /// How long a payment may take to begin, in milliseconds.
-  public static let lifetimeMilliseconds: Int64 = 120_000
+  public static let lifetimeMilliseconds: TimeSpan = 120_000
   /// How long the Lightning network can hold a payment before it settles or fails: 2,016 blocks, and a margin.
-  public static let longestHoldMilliseconds: Int64 = 15 * 86_400_000
+  public static let longestHoldMilliseconds: TimeSpan = 15 * 86_400_000
 
   /// The invoice.
   public let invoice: LightningInvoice

@@ -1,7 +1,9 @@
+import Market
+
 /// What the owner has decided about Lightning.
 public struct LightningPolicy: Hashable, Sendable {
   /// How much rented time is paid in advance, in milliseconds. It is topped up when half of it is used.
-  public var aheadMilliseconds: Int64 = 600_000
+  public var aheadMilliseconds: TimeSpan = 600_000
   /// The most that is paid for leases in 24 hours, and the most that is refunded.
   public var maxPerDaySatoshis: Int64 = 100_000
   /// How far a provider's rate may be below this node's, in hundredths of a percent.

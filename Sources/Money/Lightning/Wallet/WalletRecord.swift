@@ -44,7 +44,7 @@ package struct WalletRecord: Decodable {
     guard let hash = invoice?.hash ?? paymentHash.flatMap({ PaymentHash(hex: $0.lowercased()) }),
       let direction = type.flatMap(WalletTransfer.Direction.init)
     else { return nil }
-    let seconds = min(max(0, createdAt ?? 0), Timestamp.maximum.milliseconds / 1000)
+    let seconds = min(max(0, createdAt ?? 0), Timestamp.maximum.seconds)
     return WalletTransfer(
       hash: hash, direction,
       state: direction == .incoming ? incomingState(isListed: isListed) : outgoingState(of: hash),

@@ -11,13 +11,13 @@ struct CounterpartyDialer: Sendable {
   }
 
   /// How long the membership may try a direct connection first.
-  static let headStartMilliseconds: Int64 = 1000
-  private static let longestPauseMilliseconds: Int64 = 30_000
+  static let headStartMilliseconds: TimeSpan = 1000
+  private static let longestPauseMilliseconds: TimeSpan = 30_000
   /// A link that ends sooner than this counts as a failed attempt.
-  private static let stableMilliseconds: Int64 = 10_000
+  private static let stableMilliseconds: TimeSpan = 10_000
   private static let maximumRoutes = 6
   private static let maximumFailures = 64
-  private static let failureMilliseconds: Int64 = 300_000
+  private static let failureMilliseconds: TimeSpan = 300_000
 
   private let maximumTargets: Int
   private var targets: [NodeID: Target] = [:]
@@ -54,7 +54,8 @@ struct CounterpartyDialer: Sendable {
 
   mutating func attemptEnded(_ node: NodeID, now: Timestamp) {
     guard var target = targets[node] else { return }
-    let pause = min(Self.longestPauseMilliseconds, Self.headStartMilliseconds << min(target.attempts, 8))
+    let pause = Backoff(first: Self.headStartMilliseconds, longest: Self.longestPauseMilliseconds).pause(
+      doubled: target.attempts)
     target.isDialling = false
     target.nextAttempt = now + pause
     targets[node] = target

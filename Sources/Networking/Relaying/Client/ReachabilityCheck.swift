@@ -40,9 +40,9 @@ struct ReachabilityCheck: Sendable {
 
   private static let witnessCount = 3
   /// Longer than a dial and a handshake may take.
-  private static let answerMilliseconds: Int64 = 15_000
-  private static let retryMilliseconds: Int64 = 60_000
-  static let recheckMilliseconds: Int64 = 900_000
+  private static let answerMilliseconds: TimeSpan = 15_000
+  private static let retryMilliseconds: TimeSpan = 60_000
+  static let recheckMilliseconds: TimeSpan = 900_000
 
   private let port: UInt16
   private var publicPort: UInt16?

@@ -20,7 +20,7 @@ struct RelaySelection: Sendable {
   static let relayCount = 3
   private static let maximumLost = 8
   /// How long a candidate is dialled again after its connection has ended.
-  private static let memoryMilliseconds: Int64 = 60_000
+  private static let memoryMilliseconds: TimeSpan = 60_000
 
   private var candidates: [NodeID: Candidate] = [:]
   private var generator: SplitMix64

@@ -111,7 +111,7 @@ public struct RelayCore: Sendable {
   /// Counts bytes that were read from a circuit. O(1).
   ///
   /// - Returns: for how many milliseconds to pause reading; nil if the circuit has to close.
-  public mutating func charge(_ byteCount: Int, to circuit: RequestID, now: Timestamp) -> Int64? {
+  public mutating func charge(_ byteCount: Int, to circuit: RequestID, now: Timestamp) -> TimeSpan? {
     service.charge(byteCount, to: circuit, now: now)
   }
 

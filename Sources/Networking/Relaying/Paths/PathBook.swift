@@ -16,9 +16,9 @@ public struct Path: Sendable {
   }
 
   public static let attemptsPerStream = 2
-  private static let longestPauseMilliseconds: Int64 = 300_000
+  private static let longestPauseMilliseconds: TimeSpan = 300_000
   /// For how long a failure is shown unless it happens again.
-  private static let memoryMilliseconds: Int64 = 300_000
+  private static let memoryMilliseconds: TimeSpan = 300_000
 
   /// The relay's address at which an introduction has led to a direct connection.
   public private(set) var rendezvous: NodeAddress?
@@ -56,7 +56,7 @@ public struct Path: Sendable {
   public mutating func endTrial(foundRelay: Bool, now: Timestamp) {
     trialStart = nil
     failedTrials = rendezvous == nil && foundRelay ? failedTrials + 1 : 0
-    nextTrial = now + min(Self.longestPauseMilliseconds, 500 << min(2 * failedTrials, 12))
+    nextTrial = now + Backoff(first: 500, longest: Self.longestPauseMilliseconds).pause(doubled: 2 * failedTrials)
   }
 
   /// IPv6 is preferred, because no router has to keep a port for it.

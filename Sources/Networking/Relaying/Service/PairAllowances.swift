@@ -23,14 +23,14 @@ struct PairAllowances: Sendable {
   static let bytesPerDay: Int64 = 16 << 20
   static let bytesPerOrigin: Int64 = 2 * bytesPerDay
   static let capacity = 4096
-  private static let dayMilliseconds: Int64 = 86_400_000
+  private static let dayMilliseconds: TimeSpan = 86_400_000
 
   private var day: Int64 = 0
   private var byPair: [NodePair: Int64] = [:]
   private var byOrigin: [Origin: Int64] = [:]
 
   mutating func hasAllowance(_ pair: NodePair, from origin: Origin, now: Timestamp) -> Bool {
-    let today = now.milliseconds / Self.dayMilliseconds
+    let today = now.sinceEpoch / Self.dayMilliseconds
     if today > day {
       day = today
       byPair = [:]

@@ -33,9 +33,9 @@ struct RelayService: Sendable {
   }
 
   /// How long a target has to accept a call or to reply to an echo. It is shorter than the transport keeps a leg.
-  static let answerMilliseconds: Int64 = 6000
+  static let answerMilliseconds: TimeSpan = 6000
   /// The lifetime of a circuit without a live trade.
-  static let briefMilliseconds: Int64 = 600_000
+  static let briefMilliseconds: TimeSpan = 600_000
   static let maximumEchoes = 256
 
   var limits: RelayLimits
@@ -186,7 +186,7 @@ struct RelayService: Sendable {
   // MARK: Traffic and time
 
   /// Counts the bytes of a circuit. Returns for how many milliseconds it has to pause, or nil if it has to close.
-  mutating func charge(_ byteCount: Int, to id: RequestID, now: Timestamp) -> Int64? {
+  mutating func charge(_ byteCount: Int, to id: RequestID, now: Timestamp) -> TimeSpan? {
     guard var circuit = circuits[id], circuit.isJoined, !circuit.isOverBudget else { return nil }
     let isQuiet = TrafficMeter.staysQuiet(&circuit.pacer, with: byteCount, limits, now: now)
     let traffic = traffic(of: byteCount, isQuiet: isQuiet, on: circuit, now: now)

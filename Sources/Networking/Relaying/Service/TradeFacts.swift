@@ -14,11 +14,11 @@ public struct TradeFacts: Hashable, Sendable {
   }
 
   /// How long after its window a trade stays live. A renter has an hour to fetch its files, and a copy takes time.
-  static let liveMilliseconds: Int64 = 2 * 3_600_000
+  static let liveMilliseconds: TimeSpan = 2 * 3_600_000
   /// How much longer it stays live for fetching files: the longest time for which a provider keeps them.
-  static let keptFilesMilliseconds: Int64 = 6 * 86_400_000
+  static let keptFilesMilliseconds: TimeSpan = 6 * 86_400_000
   /// How long after its window the parties of a trade can still settle their account through a relay.
-  static let recentMilliseconds: Int64 = 366 * 86_400_000
+  static let recentMilliseconds: TimeSpan = 366 * 86_400_000
 
   /// The current keys of the provider and the buyer.
   public var parties: Set<NodeID>

@@ -7,27 +7,28 @@ struct Pacer: Sendable {
   private var lastCharge = Timestamp.zero
 
   /// Counts bytes, and returns for how many milliseconds the sender has to pause.
-  mutating func charge(_ byteCount: Int, bytesPerSecond: Int64, burstMilliseconds: Int64, now: Timestamp) -> Int64 {
+  mutating func charge(_ byteCount: Int, bytesPerSecond: Int64, burstMilliseconds: TimeSpan, now: Timestamp) -> TimeSpan
+  {
     // If the clock is set back, the debt moves with it.
-    if now < lastCharge { paidUntil -= (lastCharge - now) * 1000 }
+    if now < lastCharge { paidUntil -= (lastCharge - now).milliseconds * 1000 }
     lastCharge = now
     let cost = (Int64(byteCount) * 1_000_000 + bytesPerSecond - 1) / bytesPerSecond
-    paidUntil = max(paidUntil, (now.milliseconds - burstMilliseconds) * 1000) + cost
-    return max(0, paidUntil / 1000 - now.milliseconds)
+    paidUntil = max(paidUntil, (now - burstMilliseconds).milliseconds * 1000) + cost
+    return max(0, Timestamp(milliseconds: paidUntil / 1000) - now)
   }
 }
 
 /// A relay's bandwidth.
 struct TrafficMeter: Sendable {
-  private static let burstMilliseconds: Int64 = 100
+  private static let burstMilliseconds: TimeSpan = 100
   /// The most that a quiet circuit may send without waiting for the busy ones.
   private static let quietBytesPerSecond: Int64 = 4096
-  private static let quietBurstMilliseconds: Int64 = 4000
+  private static let quietBurstMilliseconds: TimeSpan = 4000
 
   private var pacer = Pacer()
 
   /// Counts bytes, and returns for how many milliseconds a busy circuit has to pause.
-  mutating func charge(_ byteCount: Int, _ limits: RelayLimits, now: Timestamp) -> Int64 {
+  mutating func charge(_ byteCount: Int, _ limits: RelayLimits, now: Timestamp) -> TimeSpan {
     pacer.charge(byteCount, bytesPerSecond: limits.bytesPerSecond, burstMilliseconds: Self.burstMilliseconds, now: now)
   }
 

@@ -39,7 +39,7 @@ package struct ClaimView: Sendable {
     base.proceedsMicros = file.proceedsMicros(to: isShown)
     base.payableMicros = accounts.payableMicros(for: file, now: now)
     if let status = file.status, status.stage < .active {
-      base.deadlineMs = file.deadline(of: status, accounts.policy.rules).milliseconds
+      base.deadlineMs = file.deadline(of: status, accounts.policy.rules)
     }
     if let earnings = claim.earnings, file.status == nil {
       base.promisedBasisPoints = accounts.promisedBasisPoints(of: earnings)
@@ -159,23 +159,23 @@ extension ClaimDocument {
     self.init(
       id: file.id.hex, kind: Kind(claim.kind), provider: claim.provider.hex, grantor: claim.grantor.hex,
       beneficiary: file.beneficiary.hex)
-    createdMs = claim.time.milliseconds
-    endMs = claim.end.milliseconds
+    createdMs = claim.time
+    endMs = claim.end
     basisPoints = claim.basisPoints
     priceMicros = claim.priceMicros
     capMicros = claim.capMicros
     outstandingMicros = file.outstandingMicros
-    dueMs = claim.loan?.dueTime.milliseconds
+    dueMs = claim.loan?.dueTime
     warningBasisPoints = claim.loan?.warningBasisPoints
     switch claim.scope {
     case .earnings(let earnings):
       gpuClass = earnings.gpuClass
       machine = earnings.machine?.description
-      startMs = earnings.period.since.milliseconds
+      startMs = earnings.period.since
       promisedBasisPoints = file.status?.promisedBasisPoints
     case .hours(let claimed):
       gpuClass = claimed.gpuClass
-      startMs = claimed.timetable.start.milliseconds
+      startMs = claimed.timetable.start
       hours = ClaimHoursDocument(lease: claimed.lease.hex, blocks: claimed.timetable.blocks.map(GPUBlockDocument.init))
       hours?.gpuSeconds = claimed.timetable.gpuSeconds
       hours?.soldGpuSeconds = file.reportedHours.gpuSeconds

@@ -18,10 +18,10 @@ extension DocumentBuilder {
       own: order.owner == core.own,
       stale: staleness != nil,
       gpuClasses: order.body.gpuClasses.map { genesis.gpuClass(at: $0).id }, gpus: Int64(order.body.gpus),
-      gpusLeft: Int64(held.map(left) ?? 0), startMs: milliseconds(order.body.window.start),
-      endMs: milliseconds(order.body.window.end), durationMs: nil, priceMicros: order.body.price.micros,
+      gpusLeft: Int64(held.map(left) ?? 0), startMs: start(of: order.body.window.start),
+      endMs: start(of: order.body.window.end), durationMs: nil, priceMicros: order.body.price.micros,
       minimumGpus: 1, minimumMs: nil, attributes: nil, requirements: nil,
-      placedMs: order.priority.time.milliseconds, expiryMs: order.body.expiry.milliseconds, calendar: nil)
+      placedMs: order.priority.time, expiryMs: order.body.expiry, calendar: nil)
     document.staleBecause = staleness?.reason.rawValue
     document.gpuSecondsLeft = held.map(gpuSecondsLeft)
     if let state {
@@ -90,7 +90,7 @@ extension DocumentBuilder {
   }
 
   private func gpuSecondsLeft(_ state: OrderState) -> Int64 {
-    let slotSeconds = genesis.slotMilliseconds / 1000
+    let slotSeconds = genesis.slotMilliseconds.seconds
     switch state.order.body {
     case .bid(let bid): return Int64(state.remainingGPUs) * bid.durationSlots * slotSeconds
     case .offer:
@@ -105,7 +105,7 @@ extension DocumentBuilder {
   private func runs(_ calendar: CapacityCalendar) -> [CalendarRunDocument] {
     calendar.runs.filter { $0.used > 0 }.map {
       CalendarRunDocument(
-        startMs: milliseconds($0.slots.start), endMs: milliseconds($0.slots.end), usedGpus: $0.used)
+        startMs: start(of: $0.slots.start), endMs: start(of: $0.slots.end), usedGpus: $0.used)
     }
   }
 
@@ -118,7 +118,7 @@ extension DocumentBuilder {
     for (number, value) in attributes.numbers.stated { out[number] = Int64(value) }
     let probed = attributes.probed.attributes.map(\.name)
     out.probed = probed.isEmpty ? nil : probed
-    out.interruptionNoticeMs = attributes.notice?.milliseconds
+    out.interruptionNoticeMs = attributes.notice?.duration
     return out
   }
 
@@ -135,7 +135,7 @@ extension DocumentBuilder {
       requirements.minimumSettledTrades == 0 ? nil : Int64(requirements.minimumSettledTrades)
     out.maximumFailurePercent = requirements.maximumFailurePercent.map(Int64.init)
     out.interruptible = requirements.tier == .interruptible ? true : nil
-    out.minimumNoticeMs = requirements.minimumNotice?.milliseconds
+    out.minimumNoticeMs = requirements.minimumNotice?.duration
     return out
   }
 }

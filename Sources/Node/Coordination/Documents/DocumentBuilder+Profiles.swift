@@ -43,7 +43,7 @@ extension DocumentBuilder {
   package func profileDocument(of node: NodeID) -> ProfileDocument {
     var document = ProfileDocument(node: node.hex, own: node == core.own)
     guard let profile = profile(of: node) else { return document }
-    document.signedMs = profile.time.milliseconds
+    document.signedMs = profile.time
     document.machines = profile.machines.map { .init(gpuClass: $0.gpuClass, machine: MachineDocument($0, gpus: 1)) }
     document.terms = terms(of: node)
     document.name = profile.name

@@ -61,8 +61,8 @@ extension DocumentBuilder {
   private func quote(_ bid: Bid, _ quote: ChainedQuote, hasLimit: Bool) -> QuoteDocument {
     QuoteDocument(
       gpuClasses: bid.gpuClasses.map { genesis.gpuClass(at: $0).id }, gpus: Int64(bid.gpus),
-      durationMs: bid.durationSlots * genesis.slotMilliseconds, startMs: milliseconds(bid.window.start),
-      endMs: milliseconds(bid.window.end), priceMicros: hasLimit ? bid.price.micros : nil,
+      durationMs: bid.durationSlots * genesis.slotMilliseconds, startMs: start(of: bid.window.start),
+      endMs: start(of: bid.window.end), priceMicros: hasLimit ? bid.price.micros : nil,
       minimumGpus: Int64(bid.minimumGPUs), requirements: requirements(bid.requirements), currency: genesis.currency,
       cheapest: QuoteDocument.Plan(pieces: quote.cheapest.compactMap(piece)),
       soonest: QuoteDocument.Plan(pieces: quote.soonest.compactMap(piece)))
@@ -75,7 +75,7 @@ extension DocumentBuilder {
     var piece = QuoteDocument.Piece(
       offer: match.offer.hex, provider: provider.hex, providerRecord: record(of: provider),
       gpuClass: genesis.gpuClass(at: match.gpuClass).id, gpus: Int64(match.gpus),
-      startMs: milliseconds(match.slots.start), endMs: milliseconds(match.slots.end),
+      startMs: start(of: match.slots.start), endMs: start(of: match.slots.end),
       priceMicros: match.price.micros, totalMicros: total.micros)
     piece.machine = machine(of: provider, gpuClass: match.gpuClass, gpus: match.gpus)
     if piece.machine?.speed != nil { piece.machine?.medianSpeed = medianSpeed(of: match.gpuClass) }
@@ -100,7 +100,7 @@ extension DocumentBuilder {
       core.staleness(of: $0, now: now) == nil
     }
     let history = profile(of: provider)?.interruptions
-    var document = InterruptibleDocument(noticeMs: notice.milliseconds)
+    var document = InterruptibleDocument(noticeMs: notice.duration)
     document.firmPriceMicros = (core.tiers(of: provider).firmPrice(besides: match) ?? cheapest)?.micros
     document.interruptions = history?.count
     document.rentedMs = history.map { $0.rentedSeconds * 1000 }

@@ -10,7 +10,7 @@ extension DocumentBuilder {
     let record = core.record(of: node)
     let own = record.own
     var document = RecordDocument(settled: record.settled, failed: record.failed)
-    document.sinceMs = own.since?.milliseconds
+    document.sinceMs = own.since
     document.failurePercent = record.failurePercent
     document.brokenLeases = record.brokenLeases
     document.brokenPercent = record.brokenPercent
@@ -43,7 +43,7 @@ extension DocumentBuilder {
     document.predecessors = predecessors.isEmpty ? nil : predecessors
     if let next = core.successor(of: node) {
       document.successor = next.key.hex
-      document.handedOverMs = next.time.milliseconds
+      document.handedOverMs = next.time
     }
     return document
   }

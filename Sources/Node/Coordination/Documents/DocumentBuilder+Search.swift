@@ -7,7 +7,7 @@ import Purchasing
 /// What a ``SearchCore`` reads of the market.
 extension DocumentBuilder {
   package func searchFacts(for request: PurchaseRequest) -> SearchFacts {
-    var facts = SearchFacts(nowMs: now.milliseconds)
+    var facts = SearchFacts(nowMs: now)
     let manual = request.byHand == true ? [] : core.nodes(.manual)
     facts.unusableProviders = core.nodes(.absent).union(core.nodes(.unreachable)).union(manual)
     facts.rivalCount = RaceQueue(for: request.classNames, in: core, now: now).rivals(aheadOf: core.own)
@@ -34,7 +34,7 @@ extension DocumentBuilder {
 
 extension SearchBounds {
   /// - Parameter saleLeadMs: how long before its start a lease has to be sold.
-  package init(for request: PurchaseRequest, in genesis: Genesis, saleLeadMs: Int64) {
+  package init(for request: PurchaseRequest, in genesis: Genesis, saleLeadMs: TimeSpan) {
     self.init(
       currency: genesis.currency, slotMs: genesis.slotMilliseconds, firstCallWidth: RollCall.firstWidth,
       fullCallWidth: RollCall.fullWidth)

@@ -18,5 +18,5 @@ package struct DocumentBuilder {
 
   package var genesis: Genesis { core.genesis }
 
-  package func milliseconds(_ slot: Slot) -> Int64 { genesis.start(of: slot).milliseconds }
+  package func start(of slot: Slot) -> Timestamp { genesis.start(of: slot) }
 }

@@ -22,7 +22,7 @@ extension ReadingDocument {
         case .credit: .credit
         case .unsigned: .unsigned
         }
-      deadlineMs = pause.deadline.milliseconds
+      deadlineMs = pause.deadline
     }
     if let found = reading.evidence {
       source = found.source

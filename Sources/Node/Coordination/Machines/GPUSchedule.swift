@@ -61,14 +61,14 @@ package struct GPUSchedule: Sendable {
     var free = now
     for booking in bookings where needsOwnersGPU(booking) {
       guard booking.times.lowerBound <= free else {
-        outlook.nextLeaseMs = booking.times.lowerBound.milliseconds
+        outlook.nextLeaseMs = booking.times.lowerBound
         break
       }
       free = max(free, booking.times.upperBound)
       // An extension is bought as any free GPU of the class, but keeps its container.
       if booking.isFirm, spareGPUs(of: booking.gpuClass).count >= booking.gpus { outlook.mayBeExtended = true }
     }
-    outlook.freeMs = free > now ? free.milliseconds : nil
+    outlook.freeMs = free > now ? free : nil
     return outlook
   }
 
@@ -104,7 +104,7 @@ extension GPUSchedule.Booking {
     let terms = sale.terms
     let leases = ledger.leases
     let lease = leases.lease(sale.trade)
-    let noticeEnd = lease?.record.noticePeriod?.until ?? terms.notice.map { now + $0.milliseconds }
+    let noticeEnd = lease?.record.noticePeriod?.until ?? terms.notice.map { now + $0.duration }
     // A renter may be let in early.
     let hasEntered = lease?.record.ready != nil && lease?.record.setup?.setup.continues == nil
     let start = hasEntered ? now : max(now, terms.start)

@@ -15,15 +15,15 @@ extension LeaseDocument {
     let state = State(of: sale, in: ledger, now: now)
     self.init(
       id: sale.trade.hex, host: host, role: role, counterparty: (role == .provider ? terms.buyer : terms.provider).hex,
-      state: state, gpuClass: terms.gpuClass, gpus: Int64(terms.gpus), startMs: terms.start.milliseconds,
-      endMs: terms.end.milliseconds, priceMicros: terms.price.micros, totalMicros: terms.total.micros,
+      state: state, gpuClass: terms.gpuClass, gpus: Int64(terms.gpus), startMs: terms.start,
+      endMs: terms.end, priceMicros: terms.price.micros, totalMicros: terms.total.micros,
       currency: terms.currency)
     bid = terms.bid.hex
     let first = ledger.sales(inRentalOf: sale)[0]
     rental = first.trade.hex
     if first.trade != sale.trade { rentalBid = first.terms.bid.hex }
     predatesRestore = ledger.predatesRestore(sale) ? true : nil
-    interruptionNoticeMs = terms.notice?.milliseconds
+    interruptionNoticeMs = terms.notice?.duration
     let profile = ledger.profile(of: sale.trade)?.profile
     machine = profile?.machine(of: terms.gpuClass).map { MachineDocument($0, gpus: terms.gpus) }
     if role == .renter { providerName = profile?.name }
@@ -43,13 +43,13 @@ extension LeaseDocument {
 
   /// Adds the state of a lease that a worker delivers, and what it costs its renter.
   private mutating func addStatus(of lease: LeaseView, in ledger: LedgerCore, now: Timestamp) {
-    readyMs = lease.record.ready?.check?.time.milliseconds
+    readyMs = lease.record.ready?.check?.time
     devices = (lease.record.ready?.ready.gpus ?? []).map(LeasedGPUDocument.init)
     speed = lease.record.speedReport
     ending = Ending(lease)
     isLapsed = lease.record.hasLapsed ? true : nil
-    filesLostMs = lease.filesLostAt?.milliseconds
-    if lease.record.isInterrupted { interruptionMs = (lease.record.noticePeriod?.until ?? lease.endTime)?.milliseconds }
+    filesLostMs = lease.filesLostAt
+    if lease.record.isInterrupted { interruptionMs = (lease.record.noticePeriod?.until ?? lease.endTime) }
     earlyEnd = lease.earlyEnd.map(EarlyEndDocument.init)
     if filesLostMs != nil {
       earlyEnd = .used
@@ -60,14 +60,14 @@ extension LeaseDocument {
     reading = ReadingDocument(lease, claimedMicros: ledger.unconfirmedMicros(of: lease), isOver: isOver)
     setup = lease.record.setup.map { LeaseSetupDocument($0.setup) }
     if ledger.leases.keepsFiles(of: lease, now: now) {
-      if lease.areFilesGone { areFilesGone = true } else { fetchEndMs = lease.fetchEnd.milliseconds }
+      if lease.areFilesGone { areFilesGone = true } else { fetchEndMs = lease.fetchEnd }
     }
     guard role == .renter else { return }
     let cost = ledger.cost(of: lease, now: now)
     costMicros = cost.micros
     isCostFinal = cost.isFinal ? true : nil
     guard !isOver else { return }
-    committedUntilMs = lease.committedUntil(ifEndedAt: now)?.milliseconds
+    committedUntilMs = lease.committedUntil(ifEndedAt: now)
     owesRest = committedUntilMs != nil
     stopIdleMs = lease.idleLimitMilliseconds
   }
@@ -92,7 +92,7 @@ extension LeaseDocument.Ending {
       case .unpaid: .unpaid
       case .interrupted: .interrupted
       }
-    self.init(timeMs: time.milliseconds, by: .init(author), fault: .init(signed.end.fault), reason: reason)
+    self.init(timeMs: time, by: .init(author), fault: .init(signed.end.fault), reason: reason)
     if author == .provider, signed.end.isPathFailure { isPathFailure = true }
   }
 }

@@ -30,7 +30,7 @@ package struct MachineHealth: Equatable, Sendable {
   }
 
   /// How long offers stay in the book without a working machine, so that restarting the worker does not replace them.
-  static let graceMilliseconds: Int64 = 15_000
+  static let graceMilliseconds: TimeSpan = 15_000
 
   private let socket: String
   private var state: State

@@ -15,8 +15,8 @@ extension RentalDocument {
     leases = rental.parts.filter { ledger.sales[$0.trade] != nil }.map(\.trade.hex)
     upcoming = rental.upcoming.map(\.trade.hex)
     extensions = rental.parts.dropFirst().count { !$0.hasFailed }
-    startMs = rental.first.sale.terms.start.milliseconds
-    endMs = rental.end.milliseconds
+    startMs = rental.first.sale.terms.start
+    endMs = rental.end
     billedMicros = rental.bill.billedMicros
     claimedMicros = rental.bill.claimedMicros
     gpuSeconds = rental.bill.gpuSeconds
@@ -24,10 +24,10 @@ extension RentalDocument {
     maximumMicros = rental.bill.maximumMicros
     isCostFinal = rental.bill.isFinal ? true : nil
 
-    var wording = RentalConditions(of: self, nowMs: now.milliseconds)
+    var wording = RentalConditions(of: self, nowMs: now)
     wording.strandedFiles = rental.strandedFiles.map { document($0.sale) }
     wording.failedExtension = rental.failedExtension.map { document($0.sale) }
-    wording.restartMs = rental.restart?.sale.terms.start.milliseconds
+    wording.restartMs = rental.restart?.sale.terms.start
     conditions = wording.all
   }
 }

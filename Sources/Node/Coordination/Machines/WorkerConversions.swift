@@ -72,14 +72,14 @@ extension Usage {
         source: $0, joules: meter.millijoules / 1000, loadPercent: meter.loadSum / max(1, meter.samples),
         memoryMiB: meter.memoryMib)
     }
-    self.init(since: .zero + meter.sinceMs, until: .zero + meter.untilMs, evidence: evidence)
-    filesLostAt = meter.filesLostMs.map { .zero + $0 }
+    self.init(since: meter.sinceMs, until: meter.untilMs, evidence: evidence)
+    filesLostAt = meter.filesLostMs
   }
 }
 
 extension GPUBlockDocument {
   package init(_ block: GPUBlock) {
-    self.init(gpus: block.gpus, startMs: block.start.milliseconds, endMs: block.end.milliseconds)
+    self.init(gpus: block.gpus, startMs: block.start, endMs: block.end)
   }
 
   package init(_ terms: Terms) { self.init(GPUBlock(gpus: Int64(terms.gpus), start: terms.start, end: terms.end)) }
@@ -105,12 +105,12 @@ extension LeaseCore {
     let view = lease(sale.trade)
     let stage = stageToRun(of: sale, now: now)
     var lease = WorkerLease(
-      lease: sale.trade.hex, gpus: stage.gpus, among: ids, endMs: stage.end.milliseconds,
+      lease: sale.trade.hex, gpus: stage.gpus, among: ids, endMs: stage.end,
       setup: LeaseSetupDocument(setup).scoped(to: sale.terms.buyer), after: former?.hex)
     // The files wait for the lease's next stage.
     lease.fetchMs = sale.terms.end - stage.end + (view?.fetchMilliseconds ?? rules.fetchMilliseconds)
     lease.isPaused = isPaused ? true : nil
-    if let notice = view?.record.noticePeriod { lease.interrupt(atMs: notice.until.milliseconds) }
+    if let notice = view?.record.noticePeriod { lease.interrupt(atMs: notice.until) }
     let hasRun = [view, former.flatMap(self.lease)].contains { $0?.record.isAccepted == true }
     lease.hasFiles = hasRun ? true : nil
     lease.minimumDiskBytes = view?.promise.diskBytes

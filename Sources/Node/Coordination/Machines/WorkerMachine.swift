@@ -148,9 +148,9 @@ package struct WorkerMachine: Sendable {
   private func slots(of window: MaintenanceWindow) -> SlotRange? {
     // Far enough from the limit for the arithmetic of slots.
     let startMs = max(0, window.startMs)
-    let endMs = min(window.endMs, Int64.max / 4)
+    let endMs = min(window.endMs, .maximum)
     guard startMs < endMs else { return nil }
-    return SlotRange(start: genesis.slot(containing: .zero + startMs), end: genesis.slot(startingFrom: .zero + endMs))
+    return SlotRange(start: genesis.slot(containing: startMs), end: genesis.slot(startingFrom: endMs))
   }
 
   /// Nil for a version that an offer cannot state: it would make every offer invalid.

@@ -67,7 +67,7 @@ extension UnbilledTime {
   /// The time that a quote would buy.
   package init(_ piece: QuoteDocument.Piece) {
     self.init(
-      from: Timestamp(milliseconds: piece.startMs), to: Timestamp(milliseconds: piece.endMs), micros: piece.totalMicros)
+      from: piece.startMs, to: piece.endMs, micros: piece.totalMicros)
   }
 }
 

@@ -57,7 +57,7 @@ extension TransactionDocument {
   }
 
   package init(_ hash: Word, kind: Kind, state: State, time: Timestamp, micros: Int64, chainID: Int64) {
-    self.init(hash: hash.description, kind: kind, state: state, timeMs: time.milliseconds, amountMicros: micros)
+    self.init(hash: hash.description, kind: kind, state: state, timeMs: time, amountMicros: micros)
     link = KnownChain(id: chainID).map { $0.explorer + hash.description }
   }
 }

@@ -4,13 +4,13 @@ import NodeCore
 /// Decides when a node has been idle for long enough to rest.
 package struct RestPolicy: Sendable {
   /// How long it must have been idle; nil if it never rests.
-  package var idleMilliseconds: Int64?
+  package var idleMilliseconds: TimeSpan?
   /// Why it does not rest, by the last review.
   package private(set) var reason: WakeReason?
   private var openRequests: Int = 0
   private var lastUse: Timestamp
 
-  package init(idleMilliseconds: Int64?, now: Timestamp) {
+  package init(idleMilliseconds: TimeSpan?, now: Timestamp) {
     self.idleMilliseconds = idleMilliseconds
     lastUse = now
   }

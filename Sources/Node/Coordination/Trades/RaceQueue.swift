@@ -20,7 +20,7 @@ package struct RaceQueue {
   }
 
   /// After this long without another attempt, a buyer has given up.
-  private static let memoryMilliseconds: Int64 = 60_000
+  private static let memoryMilliseconds: TimeSpan = 60_000
   private static let mostAttempts: Int = 1000
 
   private var waiting: [NodeID] = []

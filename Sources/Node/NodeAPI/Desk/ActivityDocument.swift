@@ -1,3 +1,5 @@
+import Market
+
 /// Something that has happened to this node's orders, bookings or accounts.
 public struct ActivityDocument: Codable, Hashable, Sendable {
   /// What has happened.
@@ -16,13 +18,13 @@ public struct ActivityDocument: Codable, Hashable, Sendable {
     /// Micro-units per GPU-hour.
     public var priceMicros: Int64
     /// The start of the order's window, or of the hours that were traded.
-    public var startMs: Int64
+    public var startMs: Timestamp
     /// Their end.
-    public var endMs: Int64
+    public var endMs: Timestamp
 
     /// The given terms.
     public init(
-      side: OrderDocument.Side, gpuClass: String, gpus: Int64, priceMicros: Int64, startMs: Int64, endMs: Int64
+      side: OrderDocument.Side, gpuClass: String, gpus: Int64, priceMicros: Int64, startMs: Timestamp, endMs: Timestamp
     ) {
       self.side = side
       self.gpuClass = gpuClass
@@ -44,7 +46,7 @@ public struct ActivityDocument: Codable, Hashable, Sendable {
   /// `ended` early, the terms have the hours that it has given back.
   public var kind: Kind
   /// When it happened.
-  public var timeMs: Int64
+  public var timeMs: Timestamp
   /// Your order that it concerns.
   public var order: String?
   /// The tag of that order.
@@ -65,7 +67,7 @@ public struct ActivityDocument: Codable, Hashable, Sendable {
   public var message: String?
 
   /// An item without details.
-  public init(number: Int64, cursor: String, kind: Kind, timeMs: Int64) {
+  public init(number: Int64, cursor: String, kind: Kind, timeMs: Timestamp) {
     self.cursor = cursor
     self.number = number
     self.kind = kind

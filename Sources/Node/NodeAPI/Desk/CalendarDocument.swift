@@ -1,11 +1,13 @@
+import Market
+
 /// This node's own hours of one class, by delivery time.
 public struct CalendarDocument: Codable, Hashable, Sendable {
   /// One period.
   public struct Row: Codable, Hashable, Sendable {
     /// When it begins.
-    public var startMs: Int64
+    public var startMs: Timestamp
     /// When it ends.
-    public var endMs: Int64
+    public var endMs: Timestamp
     /// The most GPUs that you hold at one time: bought, and not sold on.
     public var heldGpus: Int64 = 0
     /// The most GPUs that you have sold at one time.
@@ -24,7 +26,7 @@ public struct CalendarDocument: Codable, Hashable, Sendable {
     public var marketMicros: Int64?
 
     /// A period in which the node has nothing.
-    public init(startMs: Int64, endMs: Int64) {
+    public init(startMs: Timestamp, endMs: Timestamp) {
       self.startMs = startMs
       self.endMs = endMs
     }

@@ -1,17 +1,19 @@
+import Market
+
 /// The forward curve: what other nodes offer and bid, by delivery time. It has firm orders only.
 public struct CurveDocument: Codable, Hashable, Sendable {
   /// One period. The book is read at the start of each of its hours, and more often in a period of less than two hours.
   public struct Row: Codable, Hashable, Sendable {
     /// When it begins.
-    public var startMs: Int64
+    public var startMs: Timestamp
     /// When it ends.
-    public var endMs: Int64
+    public var endMs: Timestamp
     /// The GPUs that are free throughout.
     public var freeGpus: Int64 = 0
     /// The most GPUs that are free at one time.
     public var mostFreeGpus: Int64 = 0
     /// For how much of the period the requested number of GPUs is free.
-    public var coveredMs: Int64 = 0
+    public var coveredMs: TimeSpan = 0
     /// Their average price over that time, in micro-units per GPU-hour. Nil if they are never free.
     public var priceMicros: Int64?
     /// The price limit that a bid needs to buy them for all of that time.
@@ -24,7 +26,7 @@ public struct CurveDocument: Codable, Hashable, Sendable {
     public var wantedGpus: Int64 = 0
 
     /// A period without orders.
-    public init(startMs: Int64, endMs: Int64) {
+    public init(startMs: Timestamp, endMs: Timestamp) {
       self.startMs = startMs
       self.endMs = endMs
     }

@@ -1,3 +1,5 @@
+import Market
+
 /// What this node holds and owes. Amounts are in micro-units.
 public struct PositionDocument: Codable, Hashable, Sendable {
   /// The holdings of one class, taken together.
@@ -56,7 +58,7 @@ public struct PositionDocument: Codable, Hashable, Sendable {
     /// What you have to pay by `deadline_ms`, or a booking lapses.
     public var urgentMicros: Int64?
     /// When the first booking would lapse.
-    public var deadlineMs: Int64?
+    public var deadlineMs: Timestamp?
 
     /// A provider that gets nothing.
     public init(node: String, name: String?) {

@@ -1,11 +1,13 @@
+import Market
+
 /// What an order would mean, by this node's own book. No other node is asked. Amounts are in micro-units.
 public struct PreviewDocument: Codable, Hashable, Sendable {
   /// The start of the hours that it would trade now, or else of its window.
-  public var startMs: Int64
+  public var startMs: Timestamp
   /// Their end.
-  public var endMs: Int64
+  public var endMs: Timestamp
   /// For how long it wants or offers the GPUs.
-  public var durationMs: Int64
+  public var durationMs: TimeSpan
   /// All of its hours at its own price.
   public var totalMicros: Int64
   /// The GPUs that would trade now.
@@ -18,7 +20,7 @@ public struct PreviewDocument: Codable, Hashable, Sendable {
   public var needsTicket: Bool = false
 
   /// An order of which nothing would trade.
-  public init(startMs: Int64, endMs: Int64, durationMs: Int64, totalMicros: Int64) {
+  public init(startMs: Timestamp, endMs: Timestamp, durationMs: TimeSpan, totalMicros: Int64) {
     self.startMs = startMs
     self.endMs = endMs
     self.durationMs = durationMs

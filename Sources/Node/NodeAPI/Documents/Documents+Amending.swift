@@ -11,19 +11,19 @@ public struct AmendRequest: Codable, Hashable, Sendable {
   public var priceMicros: Int64?
   /// The length of an offer's window, or how long a bid needs the GPUs, in milliseconds. An offer's duration counts
   /// from the start of its window.
-  public var durationMs: Int64?
+  public var durationMs: TimeSpan?
   /// Start of an offer's window, or a bid's earliest start.
-  public var startMs: Int64?
+  public var startMs: Timestamp?
   /// End of an offer's window (instead of a duration), or a bid's latest end.
-  public var endMs: Int64?
+  public var endMs: Timestamp?
   /// A bid's latest end as a span from the earliest start, in milliseconds (instead of `end_ms`).
-  public var withinMs: Int64?
+  public var withinMs: TimeSpan?
   /// The fewest GPUs in one trade.
   public var minimumGpus: Int64?
   /// The shortest lease an offer sells, in milliseconds.
-  public var minimumMs: Int64?
+  public var minimumMs: TimeSpan?
   /// When the order expires. If nil, an order without an explicit expiry does not gain one.
-  public var expiryMs: Int64?
+  public var expiryMs: Timestamp?
   /// `gtc`: as long as the order can be filled; `gtt`: until `expiry_ms`.
   public var timeInForce: String?
   /// Whether the order never takes an existing order. `false` clears the flag.

@@ -1,3 +1,5 @@
+import Market
+
 /// An event about a change in a class's order book.
 public struct BookEventDocument: Codable, Hashable, Sendable {
   /// The class.
@@ -38,14 +40,14 @@ public struct OwnerEventDocument: Codable, Hashable, Sendable {
   /// Whether it is silent now.
   public var silent: Bool
   /// The time of the last entry in its feed.
-  public var lastEntryMs: Int64
+  public var lastEntryMs: Timestamp
   /// Its open orders.
   public var orders: Int
   /// The GPU classes of those orders.
   public var gpuClasses: [String]
 
   /// An owner that has fallen silent or is back.
-  public init(owner: String, silent: Bool, lastEntryMs: Int64, orders: Int, gpuClasses: [String]) {
+  public init(owner: String, silent: Bool, lastEntryMs: Timestamp, orders: Int, gpuClasses: [String]) {
     self.owner = owner
     self.silent = silent
     self.lastEntryMs = lastEntryMs

@@ -1,3 +1,5 @@
+import Market
+
 /// A proof of fraud as a file, which anybody can check offline: an element of `GET /v1/proofs`.
 public struct FraudProofDocument: Codable, Hashable, Sendable {
   /// The file's format.
@@ -12,12 +14,12 @@ public struct FraudProofDocument: Codable, Hashable, Sendable {
     /// The first entry of the author's feed that no longer counts.
     public var sequence: UInt64
     /// The time of that entry.
-    public var timeMs: Int64
+    public var timeMs: Timestamp
     /// The number of the author's entries in the proof.
     public var entries: Int
 
     /// What a proof says.
-    public init(author: String, kind: String, sequence: UInt64, timeMs: Int64, entries: Int) {
+    public init(author: String, kind: String, sequence: UInt64, timeMs: Timestamp, entries: Int) {
       self.author = author
       self.kind = kind
       self.sequence = sequence

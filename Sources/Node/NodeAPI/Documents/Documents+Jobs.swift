@@ -1,3 +1,5 @@
+import Market
+
 /// The jobs in the node's data directory.
 public struct JobsDocument: Codable, Hashable, Sendable {
   /// The jobs, newest first.
@@ -64,7 +66,7 @@ public struct JobDocument: Codable, Hashable, Sendable {
   /// The task's exit status.
   public var status: Int32?
   /// When the job was launched.
-  public var createdMs: Int64
+  public var createdMs: Timestamp
   /// What its leases have cost. A machine that it still has counts with all the time that is bought.
   public var spentMicros: Int64 = 0
   /// The part of `spent_micros` that stopping now would save.
@@ -76,14 +78,14 @@ public struct JobDocument: Codable, Hashable, Sendable {
   /// The ids of its leases.
   public var leases: [String] = []
   /// Until when its machine is rented. Nil without a machine.
-  public var boughtUntilMs: Int64?
+  public var boughtUntilMs: Timestamp?
   /// Until when the job runs while the node is off. Nil while it needs the node.
-  public var unattendedUntilMs: Int64?
+  public var unattendedUntilMs: Timestamp?
   /// The service of which the job is a replica.
   public var service: String?
 
   /// A job that has rented nothing yet.
-  public init(id: String, name: String, state: State, createdMs: Int64) {
+  public init(id: String, name: String, state: State, createdMs: Timestamp) {
     self.id = id
     self.name = name
     self.state = state
@@ -101,10 +103,10 @@ public struct ResultFileDocument: Codable, Hashable, Sendable {
   /// Its size.
   public var bytes: Int64
   /// When the task last changed it.
-  public var modifiedMs: Int64
+  public var modifiedMs: Timestamp
 
   /// A file.
-  public init(name: String, bytes: Int64, modifiedMs: Int64) {
+  public init(name: String, bytes: Int64, modifiedMs: Timestamp) {
     self.name = name
     self.bytes = bytes
     self.modifiedMs = modifiedMs

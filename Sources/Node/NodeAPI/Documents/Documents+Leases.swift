@@ -30,7 +30,7 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
     }
 
     /// When it was ended.
-    public var timeMs: Int64
+    public var timeMs: Timestamp
     /// Who ended it.
     public var by: Party
     /// Who caused the end, according to that party.
@@ -41,7 +41,7 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
     public var isPathFailure: Bool?
 
     /// An early end.
-    public init(timeMs: Int64, by: Party, fault: Party, reason: Reason) {
+    public init(timeMs: Timestamp, by: Party, fault: Party, reason: Reason) {
       self.timeMs = timeMs
       self.by = by
       self.fault = fault
@@ -89,21 +89,21 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   /// GPUs leased.
   public var gpus: Int64
   /// Start of the lease. The machine may be ready before.
-  public var startMs: Int64
+  public var startMs: Timestamp
   /// End of the lease.
-  public var endMs: Int64
+  public var endMs: Timestamp
   /// The notice before an interruption. Nil for a firm lease.
-  public var interruptionNoticeMs: Int64?
+  public var interruptionNoticeMs: TimeSpan?
   /// When the machine stops or has stopped because of an interruption. Nil until the provider gives notice.
-  public var interruptionMs: Int64?
+  public var interruptionMs: Timestamp?
   /// When both parties had signed that the machine can be used.
-  public var readyMs: Int64?
+  public var readyMs: Timestamp?
   /// How long the capacity check took at the start, in milliseconds; nil without one.
-  public var checkMs: Int64?
+  public var checkMs: TimeSpan?
   /// What the latest speed test has shown.
   public var speed: SpeedReport?
   /// Until when /workspace can be downloaded. Present only after the lease ends.
-  public var fetchEndMs: Int64?
+  public var fetchEndMs: Timestamp?
   /// The id of the lease that continues on the same machine.
   public var extendedBy: String?
   /// The renter's GPUs over time, if some hours are resold or pledged. Nil if the renter has all of them.
@@ -138,7 +138,7 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   /// For a renter, until the lease is over: whether `cost_micros` includes time that has not been used.
   public var owesRest: Bool?
   /// Until when the hours are owed if the lease is ended now. Present with `owes_rest`.
-  public var committedUntilMs: Int64?
+  public var committedUntilMs: Timestamp?
   /// `true` if the provider has cancelled the booking because it was not paid for.
   public var isLapsed: Bool?
   /// For a renter: the payment that keeps the booking from lapsing, apart from what the provider has yet to confirm.
@@ -146,19 +146,19 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   /// `true` from a request to end the lease until the node has finished that.
   public var isEnding: Bool?
   /// For a renter: after how long without use its node ends the lease.
-  public var stopIdleMs: Int64?
+  public var stopIdleMs: TimeSpan?
   /// When an idle lease ends unless it is used. Nil until that is near.
-  public var idleEndMs: Int64?
+  public var idleEndMs: Timestamp?
   /// `true` if the provider has removed `/workspace` before the time for fetching it was over.
   public var areFilesGone: Bool?
   /// When the machine started again without its files. Ending the lease then costs only the time used.
-  public var filesLostMs: Int64?
+  public var filesLostMs: Timestamp?
   /// `true` if a restore has lost what ending early costs, so that the node assumes the cheaper term.
   public var isEarlyEndAssumed: Bool?
   /// `true` if the trade was made before this node's last restore.
   public var predatesRestore: Bool?
   /// When the booking lapses unless the renter covers it; nil when it is covered or paid as it goes.
-  public var coverDeadlineMs: Int64?
+  public var coverDeadlineMs: Timestamp?
   /// For the renter: the image download that the container is waiting for, as reported by the provider.
   public var download: DownloadDocument?
   /// For a renter: why the container has the provider's image instead of the one in the setup.
@@ -179,7 +179,7 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   /// A lease with the given facts.
   public init(
     id: String, host: String, role: Role, counterparty: String, state: State, gpuClass: String, gpus: Int64,
-    startMs: Int64, endMs: Int64, priceMicros: Int64, totalMicros: Int64, currency: String
+    startMs: Timestamp, endMs: Timestamp, priceMicros: Int64, totalMicros: Int64, currency: String
   ) {
     self.id = id
     self.host = host
@@ -217,16 +217,16 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   package var microsIfEnded: Int64 { costMicros ?? totalMicros }
 
   /// When its machine stops, unless more time is bought; nil if it continues in an extension.
-  public var stopMs: Int64? { extendedBy == nil ? min(endMs, interruptionMs ?? .max) : interruptionMs }
+  public var stopMs: Timestamp? { extendedBy == nil ? min(endMs, interruptionMs ?? .never) : interruptionMs }
 
   /// How long before its end a user is told that a lease ends, in milliseconds.
-  public static let noticeMs: Int64 = 600_000
+  public static let noticeMs: TimeSpan = 600_000
 
   /// How long before its start a lease may be ready if its GPUs are free, in milliseconds.
-  public static let earlyMs: Int64 = 900_000
+  public static let earlyMs: TimeSpan = 900_000
 
   /// Whether it is time to tell the lease's users that it ends.
-  public func isEndingSoon(atMs now: Int64) -> Bool {
+  public func isEndingSoon(atMs now: Timestamp) -> Bool {
     guard interruptionMs == nil else { return state == .ready }
     return state == .ready && extendedBy == nil && endMs - startMs > Self.noticeMs && now >= endMs - Self.noticeMs
   }
@@ -239,12 +239,12 @@ public struct DownloadDocument: Codable, Hashable, Sendable {
   /// How much has arrived. The total is not known beforehand.
   public var receivedBytes: Int64
   /// For how long the download has run, in milliseconds.
-  public var elapsedMs: Int64
+  public var elapsedMs: TimeSpan
   /// Whether the download has stalled or taken too long. If so, the node stops signing for further time.
   public var isOverdue: Bool
 
   /// A download.
-  public init(image: String, receivedBytes: Int64, elapsedMs: Int64, isOverdue: Bool = false) {
+  public init(image: String, receivedBytes: Int64, elapsedMs: TimeSpan, isOverdue: Bool = false) {
     self.image = image
     self.receivedBytes = receivedBytes
     self.elapsedMs = elapsedMs
@@ -277,7 +277,7 @@ public struct LeaseCheckDocument: Codable, Hashable, Sendable {
   /// The GPUs in the container. Empty if there is a problem.
   public var devices: [LeasedGPUDocument]
   /// How long the capacity check took, in milliseconds.
-  public var checkMs: Int64?
+  public var checkMs: TimeSpan?
   /// What the speed test has shown. Absent if it was left out.
   public var speed: SpeedReport?
   /// The same for people, or why it was left out.
@@ -286,7 +286,7 @@ public struct LeaseCheckDocument: Codable, Hashable, Sendable {
   public var problem: String?
 
   /// The result of a check.
-  public init(devices: [LeasedGPUDocument] = [], checkMs: Int64? = nil, problem: String? = nil) {
+  public init(devices: [LeasedGPUDocument] = [], checkMs: TimeSpan? = nil, problem: String? = nil) {
     self.devices = devices
     self.checkMs = checkMs
     self.problem = problem

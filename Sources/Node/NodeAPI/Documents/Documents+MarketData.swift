@@ -1,3 +1,5 @@
+import Market
+
 /// The spot index of one class now, as listed by `GET /v1/index`.
 public struct IndexDocument: Codable, Hashable, Sendable {
   /// The class.
@@ -7,7 +9,7 @@ public struct IndexDocument: Codable, Hashable, Sendable {
   /// The price of the last trade in the window. Nil without trades.
   public var lastPriceMicros: Int64?
   /// The length of the averaging window, which is one day.
-  public var windowMs: Int64
+  public var windowMs: TimeSpan
   /// The volume of the trades in the window, in GPU-seconds.
   public var gpuSeconds: Int64
   /// The trades in the window.
@@ -15,12 +17,12 @@ public struct IndexDocument: Codable, Hashable, Sendable {
   /// The number of nodes that took part in those trades.
   public var identities: Int
   /// The end of the window: the last whole minute.
-  public var timeMs: Int64
+  public var timeMs: Timestamp
 
   /// The index of a class.
   public init(
-    gpuClass: String, valueMicros: Int64?, windowMs: Int64, gpuSeconds: Int64, receipts: Int, identities: Int,
-    timeMs: Int64
+    gpuClass: String, valueMicros: Int64?, windowMs: TimeSpan, gpuSeconds: Int64, receipts: Int, identities: Int,
+    timeMs: Timestamp
   ) {
     self.gpuClass = gpuClass
     self.valueMicros = valueMicros
@@ -35,7 +37,7 @@ public struct IndexDocument: Codable, Hashable, Sendable {
 /// The spot index of a class at a moment, as listed by `GET /v1/index?gpu_class=ID`.
 public struct IndexPointDocument: Codable, Hashable, Sendable {
   /// The end of the window.
-  public var timeMs: Int64
+  public var timeMs: Timestamp
   /// The value in micro-units per GPU-hour. Nil when too few nodes traded.
   public var valueMicros: Int64?
   /// The volume of the trades in the window, in GPU-seconds.
@@ -44,7 +46,7 @@ public struct IndexPointDocument: Codable, Hashable, Sendable {
   public var receipts: Int
 
   /// The index at a moment.
-  public init(timeMs: Int64, valueMicros: Int64?, gpuSeconds: Int64, receipts: Int) {
+  public init(timeMs: Timestamp, valueMicros: Int64?, gpuSeconds: Int64, receipts: Int) {
     self.timeMs = timeMs
     self.valueMicros = valueMicros
     self.gpuSeconds = gpuSeconds
@@ -55,9 +57,9 @@ public struct IndexPointDocument: Codable, Hashable, Sendable {
 /// The trade prices of a class in one interval, in micro-units per GPU-hour.
 public struct CandleDocument: Codable, Hashable, Sendable {
   /// Start of the interval, a multiple of its length since the Unix epoch.
-  public var startMs: Int64
+  public var startMs: Timestamp
   /// End of the interval.
-  public var endMs: Int64
+  public var endMs: Timestamp
   /// The price of the first trade.
   public var openMicros: Int64
   /// The highest price.
@@ -73,7 +75,7 @@ public struct CandleDocument: Codable, Hashable, Sendable {
 
   /// A candle.
   public init(
-    startMs: Int64, endMs: Int64, openMicros: Int64, highMicros: Int64, lowMicros: Int64, closeMicros: Int64,
+    startMs: Timestamp, endMs: Timestamp, openMicros: Int64, highMicros: Int64, lowMicros: Int64, closeMicros: Int64,
     gpuSeconds: Int64, trades: Int
   ) {
     self.startMs = startMs
@@ -90,7 +92,7 @@ public struct CandleDocument: Codable, Hashable, Sendable {
 /// The intervals of a list of candles or index values: the last `count` of one length, up to now.
 public struct IntervalRange: Hashable, Sendable {
   /// The length of an interval in milliseconds.
-  public let intervalMs: Int64
+  public let intervalMs: TimeSpan
   /// How many there are.
   public let count: Int
 
@@ -99,23 +101,23 @@ public struct IntervalRange: Hashable, Sendable {
   /// How many intervals a request without a count gets.
   public static let defaultCount = 100
   /// The length of an interval when a request names none: an hour.
-  public static let defaultIntervalMs: Int64 = 3_600_000
+  public static let defaultIntervalMs: TimeSpan = 3_600_000
   /// The lengths that are allowed: a second to 31 days.
-  public static let intervals: ClosedRange<Int64> = 1000...2_678_400_000
+  public static let intervals: ClosedRange<TimeSpan> = 1000...2_678_400_000
   /// The span that a command shows when it names none: a day.
-  public static let defaultSpanMs: Int64 = 86_400_000
+  public static let defaultSpanMs: TimeSpan = 86_400_000
 
   /// Lengths that a person reads easily, ascending, and how many of them a screen shows.
-  private static let readable: [Int64] = [
+  private static let readable: [TimeSpan] = [
     60_000, 300_000, 900_000, 3_600_000, 14_400_000, 86_400_000, 604_800_000, 2_678_400_000,
   ]
   private static let rows: Int64 = 48
 
   /// The intervals that cover a span of at least 1 ms. Without a given length they have the shortest readable one with
   /// which they fit a screen. Nil when there are more than ``maximumCount``.
-  public init?(spanMs: Int64, intervalMs: Int64?) {
+  public init?(spanMs: TimeSpan, intervalMs: TimeSpan?) {
     let interval =
-      intervalMs ?? Self.readable.first { spanMs / $0 < Self.rows } ?? Self.readable[Self.readable.count - 1]
+      intervalMs ?? Self.readable.first { spanMs < $0 * Self.rows } ?? Self.readable[Self.readable.count - 1]
     let count = (spanMs - 1) / interval + 1
     guard count <= Self.maximumCount else { return nil }
     self.intervalMs = interval

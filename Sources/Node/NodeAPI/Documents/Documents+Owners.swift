@@ -1,3 +1,5 @@
+import Market
+
 /// A node that an order is waiting for. An item of `waits_for_owners`.
 public struct AwaitedOwnerDocument: Codable, Hashable, Sendable {
   /// The owner's node id.
@@ -6,9 +8,9 @@ public struct AwaitedOwnerDocument: Codable, Hashable, Sendable {
   /// order's `stale_because`, or `credit` if your credit with that node is used up.
   public var because: String
   /// The time of the owner's last feed entry or heartbeat.
-  public var lastEntryMs: Int64
+  public var lastEntryMs: Timestamp
   /// When this node tries the owner's orders again. Nil where that depends on the owner.
-  public var retryMs: Int64?
+  public var retryMs: Timestamp?
   /// The number of pending proposals to the owner. 0 means that the owner has the only matching order.
   public var trades: Int
 
@@ -20,7 +22,7 @@ public struct AwaitedOwnerDocument: Codable, Hashable, Sendable {
   public static let credit = "credit"
 
   /// An owner with the given facts.
-  public init(owner: String, because: String, lastEntryMs: Int64, retryMs: Int64?, trades: Int) {
+  public init(owner: String, because: String, lastEntryMs: Timestamp, retryMs: Timestamp?, trades: Int) {
     self.owner = owner
     self.because = because
     self.lastEntryMs = lastEntryMs

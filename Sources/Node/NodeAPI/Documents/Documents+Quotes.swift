@@ -7,15 +7,15 @@ public struct QuoteRequest: Codable, Hashable, Sendable {
   /// GPUs wanted.
   public var gpus: Int64
   /// How long the GPUs are needed, in milliseconds.
-  public var durationMs: Int64?
+  public var durationMs: TimeSpan?
   /// The limit in micro-units per GPU-hour.
   public var priceMicros: Int64?
   /// The earliest start. Defaults to now.
-  public var startMs: Int64?
+  public var startMs: Timestamp?
   /// The latest end.
-  public var endMs: Int64?
+  public var endMs: Timestamp?
   /// The latest end as a span from the earliest start, in milliseconds (instead of `end_ms`).
-  public var withinMs: Int64?
+  public var withinMs: TimeSpan?
   /// The fewest GPUs in one trade. Default: 1 with `split`, else all of them.
   public var minimumGpus: Int64?
   /// Whether all GPUs must come from one offer.
@@ -46,9 +46,9 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
     /// The offer's id.
     public var offer: String
     /// When the part starts.
-    public var startMs: Int64
+    public var startMs: Timestamp
     /// When it ends.
-    public var endMs: Int64
+    public var endMs: Timestamp
     /// The offer's price in micro-units per GPU-hour.
     public var priceMicros: Int64
     /// What the part costs, in micro-units.
@@ -93,23 +93,23 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
     /// it once. Present when the provider requires cover and takes deposits on the chain of this node's wallet.
     public var deposit: DepositDocument?
     /// How long the provider holds these hours if they are not covered. Nil when they start before that.
-    public var coverWithinMs: Int64?
+    public var coverWithinMs: TimeSpan?
     /// For how long after the purchase a booking is free to cancel. Nil when it starts before that.
-    public var freeToCancelMs: Int64?
+    public var freeToCancelMs: TimeSpan?
     /// What ending such a booking costs at its start, in micro-units.
     public var commitmentMicros: Int64?
     /// The saving and the risk of interruptible hours. Nil for firm hours.
     public var interruptible: InterruptibleDocument?
     /// How long after its start a firm lease may wait for an interruptible one to leave. The wait is not billed.
-    public var waitMs: Int64?
+    public var waitMs: TimeSpan?
     /// The offer's class.
     public var gpuClass: String
     /// GPUs in each slot of the lease.
     public var gpus: Int64
     /// Start of the lease.
-    public var startMs: Int64
+    public var startMs: Timestamp
     /// End of the lease.
-    public var endMs: Int64
+    public var endMs: Timestamp
     /// The offer's price in micro-units per GPU-hour.
     public var priceMicros: Int64
     /// The price of the whole lease, in micro-units.
@@ -119,8 +119,9 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
 
     /// A piece with the given terms.
     public init(
-      offer: String, provider: String, providerRecord: RecordDocument, gpuClass: String, gpus: Int64, startMs: Int64,
-      endMs: Int64, priceMicros: Int64, totalMicros: Int64
+      offer: String, provider: String, providerRecord: RecordDocument, gpuClass: String, gpus: Int64,
+      startMs: Timestamp,
+      endMs: Timestamp, priceMicros: Int64, totalMicros: Int64
     ) {
       self.offer = offer
       self.provider = provider
@@ -141,9 +142,9 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
     /// The total cost of all pieces, in micro-units.
     public var totalMicros: Int64
     /// When the first lease starts. Nil if the plan is empty.
-    public var startMs: Int64?
+    public var startMs: Timestamp?
     /// When the last lease ends. Nil if the plan is empty.
-    public var endMs: Int64?
+    public var endMs: Timestamp?
     /// The pieces, in the order in which they would be bought.
     public var pieces: [Piece]
 
@@ -166,11 +167,11 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
   /// GPUs wanted.
   public var gpus: Int64
   /// How long the GPUs are needed.
-  public var durationMs: Int64
+  public var durationMs: TimeSpan
   /// The earliest start.
-  public var startMs: Int64
+  public var startMs: Timestamp
   /// The latest end.
-  public var endMs: Int64
+  public var endMs: Timestamp
   /// The limit in micro-units per GPU-hour. Nil when the request gives none.
   public var priceMicros: Int64?
   /// The fewest GPUs in one trade.
@@ -190,11 +191,11 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
   public var waitingSavesMicros: Int64?
   /// How much later the cheapest plan starts than the soonest, in milliseconds. Present together with
   /// `waiting_saves_micros`.
-  public var waitingMs: Int64?
+  public var waitingMs: TimeSpan?
 
   /// A quote with two plans; the fields that compare them are worked out here.
   public init(
-    gpuClasses: [String], gpus: Int64, durationMs: Int64, startMs: Int64, endMs: Int64, priceMicros: Int64?,
+    gpuClasses: [String], gpus: Int64, durationMs: TimeSpan, startMs: Timestamp, endMs: Timestamp, priceMicros: Int64?,
     minimumGpus: Int64, requirements: RequirementsDocument?, currency: String, cheapest: Plan, soonest: Plan
   ) {
     self.gpuClasses = gpuClasses
@@ -239,9 +240,9 @@ public struct DepthDocument: Codable, Hashable, Sendable {
   /// One delivery hour, or a comparable period in a market with shorter or longer slots.
   public struct Hour: Codable, Hashable, Sendable {
     /// When it begins.
-    public var startMs: Int64
+    public var startMs: Timestamp
     /// When it ends.
-    public var endMs: Int64
+    public var endMs: Timestamp
     /// The GPUs that are free for the whole period.
     public var gpusOffered: Int64
     /// The lowest ask in micro-units per GPU-hour. Nil when nothing is offered.
@@ -260,12 +261,12 @@ public struct DepthDocument: Codable, Hashable, Sendable {
     /// An hour with all levels of both sides, the best first.
     ///
     /// - Parameter size: how many GPUs to price.
-    public init(startMs: Int64, endMs: Int64, offers: [Level], bids: [Level], size: Int64) {
+    public init(startMs: Timestamp, endMs: Timestamp, offers: [Level], bids: [Level], size: Int64) {
       self.startMs = startMs
       self.endMs = endMs
       gpusOffered = offers.reduce(0) { $0 + $1.gpus }
       bestOfferMicros = offers.first?.priceMicros
-      costMicros = Self.cost(of: size, seconds: (endMs - startMs) / 1000, offers)
+      costMicros = Self.cost(of: size, seconds: (endMs - startMs).seconds, offers)
       gpusWanted = bids.reduce(0) { $0 + $1.gpus }
       bestBidMicros = bids.first?.priceMicros
       self.offers = Array(offers.prefix(DepthDocument.maximumLevels))
@@ -295,14 +296,14 @@ public struct DepthDocument: Codable, Hashable, Sendable {
   /// The class.
   public var gpuClass: String
   /// The length of a row in milliseconds; the first one is shorter when its hour has begun.
-  public var rowMs: Int64
+  public var rowMs: TimeSpan
   /// The number of GPUs that each row prices.
   public var gpus: Int64
   /// The rows, from now on.
   public var hours: [Hour]
 
   /// A class's depth.
-  public init(gpuClass: String, rowMs: Int64, gpus: Int64, hours: [Hour]) {
+  public init(gpuClass: String, rowMs: TimeSpan, gpus: Int64, hours: [Hour]) {
     self.gpuClass = gpuClass
     self.rowMs = rowMs
     self.gpus = gpus

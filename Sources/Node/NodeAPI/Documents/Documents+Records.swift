@@ -1,3 +1,5 @@
+import Market
+
 /// A node's trading history, computed from the feeds. An unknown node has an empty record.
 /// docs/internals/protocol/TRADING.md defines each count.
 public struct RecordDocument: Codable, Hashable, Sendable {
@@ -19,7 +21,7 @@ public struct RecordDocument: Codable, Hashable, Sendable {
   }
 
   /// The time of the first entry in its feed. Nil without one.
-  public var sinceMs: Int64?
+  public var sinceMs: Timestamp?
   /// Trades that settled, on either side of the market.
   public var settled: Int
   /// Proposals that it did not answer, or declined because it was shutting down. Lost races for an offer do not count.
@@ -80,7 +82,7 @@ public struct NodeRecordDocument: Codable, Hashable, Sendable {
   /// The key that replaced this one. Nil unless the key was rotated.
   public var successor: String?
   /// When the key was replaced.
-  public var handedOverMs: Int64?
+  public var handedOverMs: Timestamp?
 
   /// A node's record.
   public init(node: String, own: Bool, record: RecordDocument, newcomer: NewcomerDocument? = nil) {

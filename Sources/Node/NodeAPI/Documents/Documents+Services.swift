@@ -1,3 +1,5 @@
+import Market
+
 /// The services in the node's data directory.
 public struct ServicesDocument: Codable, Hashable, Sendable {
   /// The services, by name.
@@ -34,7 +36,7 @@ public struct ServiceDocument: Codable, Hashable, Sendable {
   /// Those that got no answer, a broken one or a status of 500 or more.
   public var errors = 0
   /// How long it last took to wake up; nil if it never has.
-  public var lastWakeUpMs: Int64?
+  public var lastWakeUpMs: TimeSpan?
   /// The currency of the amounts.
   public var currency = ""
   /// What its jobs have cost in all, without the time that stopping now would save.
@@ -42,7 +44,7 @@ public struct ServiceDocument: Codable, Hashable, Sendable {
   /// The most that it may spend in one period.
   public var budgetMicros: Int64 = 0
   /// The length of that period.
-  public var budgetPeriodMs: Int64 = 0
+  public var budgetPeriodMs: TimeSpan = 0
   /// What its owner should act on, in words.
   public var warnings: [String] = []
 
@@ -70,9 +72,9 @@ public struct ReplicaDocument: Codable, Hashable, Sendable {
   /// Its provider's id. Absent until it has a machine.
   public var provider: String?
   /// The round trip to its provider when it became ready.
-  public var roundTripMs: Int64?
+  public var roundTripMs: TimeSpan?
   /// A moving average of the time until its answers begin. Absent before the first.
-  public var latencyMs: Int64?
+  public var latencyMs: TimeSpan?
   /// The requests that it is serving.
   public var openRequests = 0
   /// All requests that it has got.

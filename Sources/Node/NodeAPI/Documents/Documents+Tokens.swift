@@ -1,3 +1,5 @@
+import Market
+
 /// What an API token may sell.
 public struct TokenSellingDocument: Codable, Hashable, Sendable {
   /// The lowest price of its offers, in micro-units per GPU-hour.
@@ -19,11 +21,11 @@ public struct TokenRequest: Codable, Hashable, Sendable {
   /// The token's budget.
   public var spendMicros: Int64
   /// The budget applies to any period of this length. If nil, it applies to the token's whole lifetime.
-  public var periodMs: Int64?
+  public var periodMs: TimeSpan?
   /// The classes that it may buy. Defaults to all.
   public var gpuClasses: [String]?
   /// How long the token is valid. If nil, it never expires.
-  public var lifeMs: Int64?
+  public var lifeMs: TimeSpan?
   /// Whether its bids may wait in the book, and it may amend and cancel its orders. `selling` implies that.
   public var mayTrade: Bool?
   /// Lets it place offers.
@@ -40,10 +42,10 @@ public struct TokenBudgetRequest: Codable, Hashable, Sendable {
   /// How much its bids may buy, including those that it has placed already.
   public var spendMicros: Int64
   /// The budget applies to any period of this length. If nil, it applies to the token's whole lifetime.
-  public var periodMs: Int64?
+  public var periodMs: TimeSpan?
 
   /// A budget.
-  public init(spendMicros: Int64, periodMs: Int64?) {
+  public init(spendMicros: Int64, periodMs: TimeSpan?) {
     self.spendMicros = spendMicros
     self.periodMs = periodMs
   }
@@ -58,11 +60,11 @@ public struct TokenDocument: Codable, Hashable, Sendable {
   /// The remaining budget.
   public var leftMicros: Int64
   /// The budget applies to any period of this length. If nil, it applies to the token's whole lifetime.
-  public var periodMs: Int64?
+  public var periodMs: TimeSpan?
   /// The classes that it may buy. Defaults to all.
   public var gpuClasses: [String]?
   /// When the token expires or was revoked. Nil if it never expires.
-  public var expiryMs: Int64?
+  public var expiryMs: Timestamp?
   /// `true` if a restore has made its secret invalid, until it is rotated.
   public var needsRotation: Bool?
   /// The value to send as `Authorization: Bearer`. It is returned only when it is created or replaced.
@@ -93,12 +95,12 @@ public struct TokenPurchaseDocument: Codable, Hashable, Sendable {
   /// The bid's id.
   public var bid: String
   /// When it was placed.
-  public var timeMs: Int64
+  public var timeMs: Timestamp
   /// What it counts for in the token's budget.
   public var costMicros: Int64
 
   /// A purchase.
-  public init(token: String, bid: String, timeMs: Int64, costMicros: Int64) {
+  public init(token: String, bid: String, timeMs: Timestamp, costMicros: Int64) {
     self.token = token
     self.bid = bid
     self.timeMs = timeMs

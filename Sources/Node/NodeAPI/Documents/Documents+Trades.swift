@@ -1,3 +1,5 @@
+import Market
+
 /// A trade, as listed by `GET /v1/trades`.
 public struct TradeDocument: Codable, Hashable, Sendable {
   /// A node's part in a trade.
@@ -44,9 +46,9 @@ public struct TradeDocument: Codable, Hashable, Sendable {
   /// GPUs traded.
   public var gpus: Int64
   /// Start of the lease.
-  public var startMs: Int64
+  public var startMs: Timestamp
   /// End of the lease.
-  public var endMs: Int64
+  public var endMs: Timestamp
   /// Micro-units per GPU-hour.
   public var priceMicros: Int64
   /// The price of the whole lease, in micro-units.
@@ -54,16 +56,16 @@ public struct TradeDocument: Codable, Hashable, Sendable {
   /// The currency's code.
   public var currency: String
   /// The deadline for accepting the trade.
-  public var deadlineMs: Int64
+  public var deadlineMs: Timestamp
   /// When the maker accepted the trade, or for a leg of a purchase, when the taker confirmed it. Nil unless the trade
   /// is settled.
-  public var settledMs: Int64?
+  public var settledMs: Timestamp?
   /// For a leg of a purchase, the purchase that it is part of: all of its legs are settled, or none.
   public var purchase: String?
   /// For a leg of a purchase, the deadline for confirming it.
-  public var confirmMs: Int64?
+  public var confirmMs: Timestamp?
   /// The notice before an interruption. Nil for a firm lease.
-  public var interruptionNoticeMs: Int64?
+  public var interruptionNoticeMs: TimeSpan?
 
   /// The deadline has passed, and the maker's feed does not show yet whether it accepted the trade.
   public static let makerSilent = "maker_silent"
@@ -73,8 +75,8 @@ public struct TradeDocument: Codable, Hashable, Sendable {
   /// A trade with the given facts.
   public init(
     id: String, state: State, role: Role, offer: String, bid: String, provider: String, buyer: String,
-    taker: String, gpuClass: String, gpus: Int64, startMs: Int64, endMs: Int64, priceMicros: Int64,
-    totalMicros: Int64, currency: String, deadlineMs: Int64, settledMs: Int64?
+    taker: String, gpuClass: String, gpus: Int64, startMs: Timestamp, endMs: Timestamp, priceMicros: Int64,
+    totalMicros: Int64, currency: String, deadlineMs: Timestamp, settledMs: Timestamp?
   ) {
     self.id = id
     self.state = state
@@ -105,10 +107,10 @@ public struct PurchaseDocument: Codable, Hashable, Sendable {
   /// The number of legs that their makers have accepted.
   public var accepted: Int
   /// The deadline for confirming the purchase. If it passes, nothing is traded.
-  public var confirmMs: Int64
+  public var confirmMs: Timestamp
 
   /// A purchase with the given facts.
-  public init(id: String, legs: Int, accepted: Int, confirmMs: Int64) {
+  public init(id: String, legs: Int, accepted: Int, confirmMs: Timestamp) {
     self.id = id
     self.legs = legs
     self.accepted = accepted
@@ -208,16 +210,16 @@ public struct PeerDocument: Codable, Hashable, Sendable {
   /// The latest number of feed entries that the peer reported.
   public var entries: Int64?
   /// The last measured round trip in milliseconds.
-  public var roundTripMs: Int64?
+  public var roundTripMs: TimeSpan?
   /// How long the connection has been open, in milliseconds.
-  public var connectedMs: Int64
+  public var connectedMs: TimeSpan
   /// The peer's public record.
   public var record = RecordDocument()
 
   /// A peer with the given facts.
   public init(
     node: String, address: String, direction: String, agent: String, bookDigest: String?, agrees: Bool?,
-    entries: Int64?, roundTripMs: Int64?, connectedMs: Int64
+    entries: Int64?, roundTripMs: TimeSpan?, connectedMs: TimeSpan
   ) {
     self.node = node
     self.address = address
@@ -284,14 +286,14 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   /// `host:port` on which peers reach the node. Nil when it does not listen.
   public var listen: String?
   /// The node's clock.
-  public var timeMs: Int64
+  public var timeMs: Timestamp
   /// The time since the node started, in milliseconds.
-  public var uptimeMs: Int64
+  public var uptimeMs: TimeSpan
   /// The digest of the order book: equal books have equal digests. It is missing for some seconds after thousands of
   /// orders have changed at once, as at a start.
   public var bookDigest: String?
   /// The latest entry time in any feed.
-  public var bookTimeMs: Int64
+  public var bookTimeMs: Timestamp
   /// Open orders in the book.
   public var orders: Int
   /// Feeds that the node has.
@@ -338,7 +340,8 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   /// A node's state.
   public init(
     node: String, network: String, networkName: String, version: String, state: State, trouble: String?,
-    listen: String?, timeMs: Int64, uptimeMs: Int64, bookDigest: String?, bookTimeMs: Int64, orders: Int, feeds: Int,
+    listen: String?, timeMs: Timestamp, uptimeMs: TimeSpan, bookDigest: String?, bookTimeMs: Timestamp, orders: Int,
+    feeds: Int,
     entries: Int64, prunedEntries: Int64 = 0, ownSequence: UInt64, peers: Int, trades: Int, ownTrades: Int,
     undecided: Int, frozenFeeds: Int
   ) {

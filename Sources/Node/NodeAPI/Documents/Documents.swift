@@ -40,7 +40,7 @@ public struct NetworkDocument: Codable, Hashable, Sendable {
   /// The currency's code.
   public var currency: String
   /// The length of a slot in milliseconds.
-  public var slotMs: Int64
+  public var slotMs: TimeSpan
   /// The GPU classes.
   public var gpuClasses: [GPUClassDocument]
   /// Prices must be multiples of this amount, in micro-units per GPU-hour.
@@ -52,11 +52,11 @@ public struct NetworkDocument: Codable, Hashable, Sendable {
   /// The format of the market's network file, such as `p2pnode-network-v3`.
   public var format: String?
   /// How far ahead an order may reach.
-  public var horizonMs: Int64?
+  public var horizonMs: TimeSpan?
 
   /// A network with the given facts.
   public init(
-    id: String, name: String, currency: String, slotMs: Int64, gpuClasses: [GPUClassDocument],
+    id: String, name: String, currency: String, slotMs: TimeSpan, gpuClasses: [GPUClassDocument],
     priceTickMicros: Int64 = 1, lotGpus: Int64 = 1
   ) {
     self.id = id
@@ -88,7 +88,7 @@ public struct AttributesDocument: Codable, Hashable, Sendable {
   /// `watts`, `co2` and `vram`. The others are declared by the owner.
   public var probed: [String]?
   /// The notice before an interruption. Nil in a firm offer. Only standing offers set it.
-  public var interruptionNoticeMs: Int64?
+  public var interruptionNoticeMs: TimeSpan?
 
   /// Attributes that say nothing yet.
   public init() {}
@@ -140,7 +140,7 @@ public struct RequirementsDocument: Codable, Hashable, Sendable {
   /// `true` buys interruptible hours, and no firm ones.
   public var interruptible: Bool?
   /// The shortest acceptable notice before an interruption. Defaults to 30 seconds.
-  public var minimumNoticeMs: Int64?
+  public var minimumNoticeMs: TimeSpan?
 
   /// Requirements that demand nothing yet.
   public init() {}
@@ -165,20 +165,20 @@ public struct OrderRequest: Codable, Hashable, Sendable {
   /// The limit in micro-units per GPU-hour, a multiple of the market's `price_tick_micros`.
   public var priceMicros: Int64
   /// The length of an offer's window, or how long a bid needs the GPUs, in milliseconds. Required for a bid.
-  public var durationMs: Int64?
+  public var durationMs: TimeSpan?
   /// Start of an offer's window, or a bid's earliest start. Defaults to now, or for an all-or-none offer to the first
   /// slot in which a trade could start.
-  public var startMs: Int64?
+  public var startMs: Timestamp?
   /// End of an offer's window (instead of a duration), or a bid's latest end.
-  public var endMs: Int64?
+  public var endMs: Timestamp?
   /// A bid's latest end as a span from the earliest start, in milliseconds (instead of `end_ms`).
-  public var withinMs: Int64?
+  public var withinMs: TimeSpan?
   /// The fewest GPUs in one trade. Default: 1 for an offer and for a bid with `split`, all of them for another bid.
   public var minimumGpus: Int64?
   /// The shortest lease an offer sells, in milliseconds. Defaults to one slot.
-  public var minimumMs: Int64?
+  public var minimumMs: TimeSpan?
   /// When the order expires, no later than the end of the window. Defaults to the time when it can no longer be filled.
-  public var expiryMs: Int64?
+  public var expiryMs: Timestamp?
   /// `gtc` stays open until the order is filled, is cancelled or can no longer be filled. `gtt` stays open until
   /// `expiry_ms`. `ioc` trades what it can immediately and cancels the remainder. `fok` trades in full immediately or
   /// not at all. Defaults to `gtt` with `expiry_ms`, otherwise to `gtc`. A split `fok` bid can use several offers.
@@ -232,14 +232,14 @@ public struct OrderRequest: Codable, Hashable, Sendable {
 /// Consecutive slots in which the same number of GPUs is sold or reserved.
 public struct CalendarRunDocument: Codable, Hashable, Sendable {
   /// Start of the run.
-  public var startMs: Int64
+  public var startMs: Timestamp
   /// End of the run.
-  public var endMs: Int64
+  public var endMs: Timestamp
   /// GPUs sold or held in each of its slots.
   public var usedGpus: Int64
 
   /// A run from `startMs` to `endMs`.
-  public init(startMs: Int64, endMs: Int64, usedGpus: Int64) {
+  public init(startMs: Timestamp, endMs: Timestamp, usedGpus: Int64) {
     self.startMs = startMs
     self.endMs = endMs
     self.usedGpus = usedGpus
@@ -292,17 +292,17 @@ public struct OrderDocument: Codable, Hashable, Sendable {
   /// The number of pending trades. Nil for other nodes' orders.
   public var undecided: Int?
   /// Start of the window, rounded to slots.
-  public var startMs: Int64
+  public var startMs: Timestamp
   /// End of the window, rounded to slots.
-  public var endMs: Int64
+  public var endMs: Timestamp
   /// How long a bid needs the GPUs. Nil for an offer.
-  public var durationMs: Int64?
+  public var durationMs: TimeSpan?
   /// The limit in micro-units per GPU-hour.
   public var priceMicros: Int64
   /// The fewest GPUs in one trade.
   public var minimumGpus: Int64
   /// The shortest lease an offer sells. Nil for a bid.
-  public var minimumMs: Int64?
+  public var minimumMs: TimeSpan?
   /// What an offer itself states about its GPUs and their site; nil for a bid.
   public var attributes: AttributesDocument?
   /// The resources that come with each GPU of an offer. Nil if unknown, and for a bid.
@@ -316,9 +316,9 @@ public struct OrderDocument: Codable, Hashable, Sendable {
   /// A bid's requirements. Nil for an offer.
   public var requirements: RequirementsDocument?
   /// The order's time priority: when it was placed, or last amended in a way that was not a reduction.
-  public var placedMs: Int64
+  public var placedMs: Timestamp
   /// When the order is no longer open.
-  public var expiryMs: Int64
+  public var expiryMs: Timestamp
   /// The sold, reserved and cut out parts of an offer. Nil for a bid.
   public var calendar: [CalendarRunDocument]?
   /// GPUs x seconds that can still be traded: of an offer, what is free from now on.
@@ -354,9 +354,9 @@ public struct OrderDocument: Codable, Hashable, Sendable {
   /// An order with the given facts.
   public init(
     id: String, side: Side, state: State, owner: String, own: Bool, stale: Bool, gpuClasses: [String],
-    gpus: Int64, gpusLeft: Int64, startMs: Int64, endMs: Int64, durationMs: Int64?, priceMicros: Int64,
-    minimumGpus: Int64, minimumMs: Int64?, attributes: AttributesDocument?, requirements: RequirementsDocument?,
-    placedMs: Int64, expiryMs: Int64, calendar: [CalendarRunDocument]?
+    gpus: Int64, gpusLeft: Int64, startMs: Timestamp, endMs: Timestamp, durationMs: TimeSpan?, priceMicros: Int64,
+    minimumGpus: Int64, minimumMs: TimeSpan?, attributes: AttributesDocument?, requirements: RequirementsDocument?,
+    placedMs: Timestamp, expiryMs: Timestamp, calendar: [CalendarRunDocument]?
   ) {
     self.id = id
     self.side = side

@@ -1,3 +1,5 @@
+import Market
+
 /// Whether a node follows the market or rests: `rest` in ``StatusDocument``.
 public struct RestDocument: Codable, Hashable, Sendable {
   /// Whether a node follows the market.
@@ -14,14 +16,14 @@ public struct RestDocument: Codable, Hashable, Sendable {
   /// Whether the node follows the market.
   public var state: State
   /// When it began to rest. Present only while it rests.
-  public var sinceMs: Int64?
+  public var sinceMs: Timestamp?
   /// Why it does not rest. Nil if it does, or will once it has been idle for long enough.
   public var awakeFor: Reason?
   /// Whether it has not yet fetched the trades that it missed while it rested.
   public var lacksPrices: Bool
 
   /// A node's state.
-  public init(_ state: State, sinceMs: Int64? = nil, awakeFor: Reason? = nil, lacksPrices: Bool) {
+  public init(_ state: State, sinceMs: Timestamp? = nil, awakeFor: Reason? = nil, lacksPrices: Bool) {
     self.state = state
     self.sinceMs = sinceMs
     self.awakeFor = awakeFor

@@ -5,7 +5,7 @@ public enum EvidenceSubject: Hashable, Sendable {
   /// A lease or a claim, by its id or the first digits.
   case id(String)
   /// This node's business as a provider.
-  case period(startMs: Int64, endMs: Int64)
+  case period(startMs: Timestamp, endMs: Timestamp)
 }
 
 /// The signed documents about a lease, a claim or a period, for a lender or an investor.
@@ -46,7 +46,7 @@ public struct EvidenceDocument: Codable, Hashable, Sendable, SignedJSON {
   /// The key that has signed the file.
   public var issuer: String
   /// When it was written.
-  public var writtenMs: Int64
+  public var writtenMs: Timestamp
   /// What it is about.
   public var kind = Kind.period
   /// The id of the lease or the claim.
@@ -54,9 +54,9 @@ public struct EvidenceDocument: Codable, Hashable, Sendable, SignedJSON {
   /// The provider of everything in it.
   public var provider: String
   /// The start of the period, the lease or the claim.
-  public var startMs: Int64 = 0
+  public var startMs: Timestamp = 0
   /// The end of the period.
-  public var endMs: Int64 = 0
+  public var endMs: Timestamp = 0
   /// The leases. Those of a share are in its postings instead.
   public var leases: [Lease] = []
   /// For each claim its documents in Base64, each a `ClaimEntry` without an account. The claim itself comes first.
@@ -71,7 +71,7 @@ public struct EvidenceDocument: Codable, Hashable, Sendable, SignedJSON {
   public var signature: String?
 
   /// An empty file about the issuer's own business.
-  public init(network: String, currency: String, issuer: String, writtenMs: Int64) {
+  public init(network: String, currency: String, issuer: String, writtenMs: Timestamp) {
     self.network = network
     self.currency = currency
     self.issuer = issuer
@@ -169,12 +169,12 @@ public struct EvidenceSummary: Codable, Hashable, Sendable {
     /// The lease's class.
     public var gpuClass: String
     /// When it ended.
-    public var timeMs: Int64
+    public var timeMs: Timestamp
     /// What it has shown.
     public var report: SpeedReport
 
     /// A test.
-    public init(lease: String, renter: String, gpuClass: String, timeMs: Int64, report: SpeedReport) {
+    public init(lease: String, renter: String, gpuClass: String, timeMs: Timestamp, report: SpeedReport) {
       self.lease = lease
       self.renter = renter
       self.gpuClass = gpuClass
@@ -186,7 +186,7 @@ public struct EvidenceSummary: Codable, Hashable, Sendable {
   /// One bar of the charts. A lease is spread evenly over the time that its reading covers.
   public struct Interval: Codable, Hashable, Sendable {
     /// Its first moment.
-    public var startMs: Int64
+    public var startMs: Timestamp
     /// What the readings cost.
     public var revenueMicros: Int64 = 0
     /// The GPU time in the readings.
@@ -197,7 +197,7 @@ public struct EvidenceSummary: Codable, Hashable, Sendable {
     public var joules: Int64 = 0
 
     /// An interval in which nothing has happened.
-    public init(startMs: Int64) { self.startMs = startMs }
+    public init(startMs: Timestamp) { self.startMs = startMs }
   }
 
   /// What the file is about, for people.

@@ -1,3 +1,5 @@
+import Market
+
 /// A notification for the node's owner.
 public struct NoticeDocument: Codable, Hashable, Sendable {
   /// How a notice relates to a problem.
@@ -20,7 +22,7 @@ public struct NoticeDocument: Codable, Hashable, Sendable {
   /// This node's id.
   public var node: String
   /// When this node noticed it.
-  public var timeMs: Int64
+  public var timeMs: Timestamp
   /// The id of the lease that it is about.
   public var lease: String?
   /// The id of the other node.
@@ -31,7 +33,7 @@ public struct NoticeDocument: Codable, Hashable, Sendable {
   public var skipped: Int?
 
   /// A notice with the fields that are always there.
-  public init(kind: String, state: State, message: String, node: String, timeMs: Int64) {
+  public init(kind: String, state: State, message: String, node: String, timeMs: Timestamp) {
     self.kind = kind
     self.state = state
     self.message = message

@@ -70,8 +70,8 @@ public enum EvidenceFormat: String, CaseIterable, Sendable {
   }
 
   /// A moment in UTC, to the minute.
-  public static func moment(_ milliseconds: Int64) -> String {
-    "\(IssuedText.date(milliseconds)) \(IssuedText.timeOfDay(milliseconds)) UTC"
+  public static func moment(_ time: Timestamp) -> String {
+    "\(IssuedText.date(time)) \(IssuedText.timeOfDay(time)) UTC"
   }
 
   // MARK: Charts

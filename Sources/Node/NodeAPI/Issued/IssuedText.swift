@@ -40,14 +40,14 @@ package enum IssuedText {
   }
 
   /// The day in UTC: `2026-12-24`.
-  static func date(_ milliseconds: Int64) -> String {
-    let time = utc(milliseconds)
+  static func date(_ time: Timestamp) -> String {
+    let time = utc(time)
     return "\(time.tm_year + 1900)-\(padded(time.tm_mon + 1, to: 2))-\(padded(time.tm_mday, to: 2))"
   }
 
   /// The hour and minute in UTC: `09:30`.
-  static func timeOfDay(_ milliseconds: Int64) -> String {
-    let time = utc(milliseconds)
+  static func timeOfDay(_ time: Timestamp) -> String {
+    let time = utc(time)
     return "\(padded(time.tm_hour, to: 2)):\(padded(time.tm_min, to: 2))"
   }
 
@@ -67,8 +67,8 @@ package enum IssuedText {
     text.map { special.unicodeScalars.contains($0) ? "&#\($0.value);" : String($0) }.joined()
   }
 
-  private static func utc(_ milliseconds: Int64) -> tm {
-    var seconds = time_t(max(0, min(milliseconds, Timestamp.maximum.milliseconds)) / 1000)
+  private static func utc(_ time: Timestamp) -> tm {
+    var seconds = time_t(max(0, min(time, Timestamp.maximum)).seconds)
     var parts = tm()
     gmtime_r(&seconds, &parts)
     return parts

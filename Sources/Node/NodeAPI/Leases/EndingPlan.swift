@@ -1,3 +1,5 @@
+import Market
+
 /// What ending a lease and its extensions now would cost and affect.
 public struct EndingPlan: Codable, Hashable, Sendable {
   /// The rule that sets the cost.
@@ -33,7 +35,7 @@ public struct EndingPlan: Codable, Hashable, Sendable {
   /// `true` if it is saved before the end, on billed time, because the provider's next renter could evict the files.
   public var savesFirst: Bool?
   /// How long that should take; nil if it is not known.
-  public var savingMs: Int64?
+  public var savingMs: TimeSpan?
   /// The job that loses its machine.
   public var job: String?
   /// What happens, in sentences.

@@ -3,8 +3,8 @@ import Market
 extension DownloadDocument {
   /// For example `downloading debian:12: 1.2 GB in 2m, 10.0 MB/s`.
   public var text: String {
-    let rate = receivedBytes / max(1, elapsedMs / 1000)
-    let elapsed = DurationText.brief(milliseconds: max(1000, elapsedMs))
+    let rate = receivedBytes / max(1, elapsedMs.seconds)
+    let elapsed = DurationText.brief(max(1000, elapsedMs))
     let progress = "downloading \(image): \(byteCount(receivedBytes)) in \(elapsed), \(byteCount(rate))/s"
     return isOverdue ? "\(progress); the download has stalled or is taking too long" : progress
   }

@@ -1,3 +1,5 @@
+import Market
+
 /// The body of `POST /v1/rentals/{id}/downloads`.
 public struct DownloadRequest: Codable, Hashable, Sendable {
   /// A file's address, or its page at Hugging Face, Civitai or GitHub.
@@ -35,10 +37,10 @@ public struct MachineFileDocument: Codable, Hashable, Sendable {
   /// Nil for a folder.
   public var bytes: Int64?
   /// When it was last changed.
-  public var modifiedMs: Int64
+  public var modifiedMs: Timestamp
 
   /// An entry of a folder.
-  public init(name: String, bytes: Int64?, modifiedMs: Int64) {
+  public init(name: String, bytes: Int64?, modifiedMs: Timestamp) {
     self.name = name
     self.bytes = bytes
     self.modifiedMs = modifiedMs

@@ -1,3 +1,5 @@
+import Market
+
 /// How a provider has failed this node's last lease with it, within the last day.
 public enum ProviderFailure: String, OpenEnum {
   case neverReady = "never_ready"
@@ -24,5 +26,5 @@ extension QuoteDocument.Piece {
 
 extension LeaseDocument {
   /// How long after its start a lease may take to become ready, apart from downloading its image.
-  package static let readyTimeoutMs: Int64 = 120_000
+  package static let readyTimeoutMs: TimeSpan = 120_000
 }

@@ -33,7 +33,7 @@ public struct RentalCondition: Codable, Hashable, Sendable {
   /// `2026-11-24T14:00:00.000Z`, which you can replace with local time.
   public var text: String
   /// The moment in the text.
-  public var timeMs: Int64?
+  public var timeMs: Timestamp?
   /// A sentence with the command that helps.
   public var advice: String?
 
@@ -46,14 +46,15 @@ public struct RentalCondition: Codable, Hashable, Sendable {
   }
 
   /// A condition whose text contains a moment.
-  public init(_ kind: Kind, _ severity: Severity, at timeMs: Int64, advice: String? = nil, text: (String) -> String) {
-    self.init(kind, severity, text(UTCText.format(Timestamp(milliseconds: timeMs))), advice: advice)
+  public init(_ kind: Kind, _ severity: Severity, at timeMs: Timestamp, advice: String? = nil, text: (String) -> String)
+  {
+    self.init(kind, severity, text(UTCText.format(timeMs)), advice: advice)
     self.timeMs = timeMs
   }
 
   /// The text, with its moment as the reader writes moments.
-  public func text(formatting format: (Int64) -> String) -> String {
+  public func text(formatting format: (Timestamp) -> String) -> String {
     guard let timeMs else { return text }
-    return text.replacing(UTCText.format(Timestamp(milliseconds: timeMs)), with: format(timeMs))
+    return text.replacing(UTCText.format(timeMs), with: format(timeMs))
   }
 }

@@ -4,19 +4,19 @@ import WorkerProtocol
 /// The only place that words a rental's conditions. Commands, notices and the page print them.
 package struct RentalConditions {
   /// How long the other party gets to sign an end before its missing signature is worth mentioning.
-  private static let signingMs: Int64 = 60_000
+  private static let signingMs: TimeSpan = 60_000
 
   /// An earlier lease whose files did not pass to the current one.
   package var strandedFiles: LeaseDocument?
   /// The extension that should have followed the machine's last lease.
   package var failedExtension: LeaseDocument?
   /// When a lease starts that does not get the machine's files.
-  package var restartMs: Int64?
+  package var restartMs: Timestamp?
 
   private let rental: RentalDocument
-  private let nowMs: Int64
+  private let nowMs: Timestamp
 
-  package init(of rental: RentalDocument, nowMs: Int64) {
+  package init(of rental: RentalDocument, nowMs: Timestamp) {
     self.rental = rental
     self.nowMs = nowMs
   }
@@ -69,7 +69,7 @@ package struct RentalConditions {
   private var interruption: RentalCondition? {
     guard let noticeMs = lease.interruptionNoticeMs, !lease.isOver else { return nil }
     guard lease.interruptionMs != nil else {
-      let notice = DurationText.format(milliseconds: noticeMs)
+      let notice = DurationText.format(noticeMs)
       return RentalCondition(.interruptible, .info, "It is interruptible, with \(notice) of notice.")
     }
     return RentalCondition(.interrupted, .warning, at: rental.endMs) {

@@ -1,3 +1,4 @@
+import Market
 import WorkerProtocol
 
 /// A lease and its extensions, which are one machine with one name, one end and one bill.
@@ -19,9 +20,9 @@ public struct RentalDocument: Codable, Hashable, Sendable {
   /// How often it has been extended, without extensions that have failed or were cancelled.
   public var extensions: Int = 0
   /// The start of its first lease.
-  public var startMs: Int64
+  public var startMs: Timestamp
   /// When its machine stops or has stopped.
-  public var endMs: Int64
+  public var endMs: Timestamp
   /// What all of its leases have been charged so far.
   public var billedMicros: Int64
   /// The part of that which the renter has not signed for.
@@ -50,7 +51,7 @@ public struct RentalDocument: Codable, Hashable, Sendable {
     current = lease
     leases = [lease.id]
     startMs = lease.startMs
-    endMs = lease.ending?.timeMs ?? min(lease.endMs, lease.interruptionMs ?? .max)
+    endMs = lease.ending?.timeMs ?? min(lease.endMs, lease.interruptionMs ?? .never)
     claimedMicros = lease.reading?.claimedMicros ?? 0
     billedMicros = (lease.reading?.agreedMicros ?? 0) + claimedMicros
     gpuSeconds = lease.reading?.gpuSeconds ?? 0
@@ -60,7 +61,7 @@ public struct RentalDocument: Codable, Hashable, Sendable {
   }
 
   /// A rental that consists of one lease.
-  public init(of lease: LeaseDocument, nowMs: Int64) {
+  public init(of lease: LeaseDocument, nowMs: Timestamp) {
     self.init(of: lease)
     conditions = RentalConditions(of: self, nowMs: nowMs).all
   }
@@ -72,7 +73,7 @@ public struct RentalDocument: Codable, Hashable, Sendable {
   public var isOver: Bool { current.isOver }
 
   /// How long before its end its users are warned. A short rental is warned about halfway through.
-  public var warningLeadMs: Int64 { min(LeaseDocument.noticeMs, (endMs - startMs) / 2) }
+  public var warningLeadMs: TimeSpan { min(LeaseDocument.noticeMs, (endMs - startMs) / 2) }
 
   /// The ids of the listed leases from the one with a name on. So an extension's name leaves earlier leases alone.
   public func leases(from name: String) -> [String] {

@@ -1,3 +1,5 @@
+import Market
+
 /// What a lease has cost according to the accounts, as listed by `GET /v1/charges`.
 public struct ChargeDocument: Codable, Hashable, Sendable {
   /// The trade's id.
@@ -9,10 +11,10 @@ public struct ChargeDocument: Codable, Hashable, Sendable {
   /// GPUs times the seconds that were metered before the lease ended.
   public var deliveredGpuSeconds: Int64
   /// When the lease ended. Absent until then.
-  public var endedMs: Int64?
+  public var endedMs: Timestamp?
 
   /// A charge with all of its fields.
-  public init(trade: String, rental: String, chargedMicros: Int64, deliveredGpuSeconds: Int64, endedMs: Int64?) {
+  public init(trade: String, rental: String, chargedMicros: Int64, deliveredGpuSeconds: Int64, endedMs: Timestamp?) {
     self.trade = trade
     self.rental = rental
     self.chargedMicros = chargedMicros

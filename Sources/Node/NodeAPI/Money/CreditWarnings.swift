@@ -37,7 +37,7 @@ extension [QuoteDocument.Piece] {
       let amount = "\(Decimal.format(micros: cover)) \(account.currency)"
       return ["Provider \(provider) will pause the lease once it has cost \(amount), unless you pay before then."]
     }
-    let span = DurationText.format(milliseconds: hold)
+    let span = DurationText.format(hold)
     return [
       "Provider \(provider) will cancel this booking unless it confirms your payment within \(span). To pay: \(payment)"
     ]
@@ -98,14 +98,14 @@ extension DepositDocument {
     guard amountMicros > 0 else { return nil }
     let amount = "\(Decimal.format(micros: amountMicros)) \(currency)"
     return "Your wallet will deposit \(amount) with provider \(provider)\(gasClause(currency: currency)). "
-      + "The unused part is returned automatically, with at most \(DurationText.format(milliseconds: noticeMs)) of notice."
+      + "The unused part is returned automatically, with at most \(DurationText.format(noticeMs)) of notice."
       + gasCaveat
   }
 
   /// How much a Lightning prepayment puts at risk, and whether the rest comes back; nil for a deposit.
   public func prepaymentNote(provider: String, currency: String) -> String? {
     guard let lightning else { return nil }
-    let span = lightning.aheadMs.map { "up to \(DurationText.format(milliseconds: $0)) ahead" }
+    let span = lightning.aheadMs.map { "up to \(DurationText.format($0)) ahead" }
     let rate = lightning.rateMicros.map { ", at \(Decimal.format(micros: $0)) \(currency) per bitcoin" } ?? ""
     let trusted = "\(Decimal.format(micros: maximumMicros ?? 0)) \(currency)"
     let rest =

@@ -1,3 +1,5 @@
+import Market
+
 /// Your balance with one node.
 public struct AccountDocument: Codable, Hashable, Sendable {
   /// The other node's current key.
@@ -113,18 +115,18 @@ public struct CreditDocument: Codable, Hashable, Sendable {
   /// How much this node may owe.
   public var limitMicros: Int64
   /// How long before a pause it gives notice.
-  public var pauseAfterMs: Int64
+  public var pauseAfterMs: TimeSpan
   /// How long a pause lasts before it ends the lease.
-  public var endAfterMs: Int64
+  public var endAfterMs: TimeSpan
   /// What this node may buy: anything, only what is covered in full, or nothing.
   public var admission: AdmissionDocument?
   /// What ending a lease early costs: the whole window, or the time used.
   public var earlyEnd: EarlyEndDocument?
   /// How long it holds a booking that is not covered; nil when its bookings do not lapse.
-  public var coverWithinMs: Int64?
+  public var coverWithinMs: TimeSpan?
 
   /// One with the fields that are always there.
-  public init(limitMicros: Int64, pauseAfterMs: Int64, endAfterMs: Int64) {
+  public init(limitMicros: Int64, pauseAfterMs: TimeSpan, endAfterMs: TimeSpan) {
     self.limitMicros = limitMicros
     self.pauseAfterMs = pauseAfterMs
     self.endAfterMs = endAfterMs
@@ -164,7 +166,7 @@ public struct AccountLineDocument: Codable, Hashable, Sendable {
   /// `agreed`, `claimed` or `declined`.
   public var state: State
   /// When the reading was taken or the payment was recorded.
-  public var timeMs: Int64
+  public var timeMs: Timestamp
   /// How much the line adds to the other node's debt. Negative if it reduces the debt.
   public var amountMicros: Int64
   /// A description of the line.
@@ -181,7 +183,7 @@ public struct AccountLineDocument: Codable, Hashable, Sendable {
   public var claims: [TransactionDocument]?
 
   /// One with the fields that are always there.
-  public init(id: String, kind: Kind, state: State, timeMs: Int64, amountMicros: Int64, text: String) {
+  public init(id: String, kind: Kind, state: State, timeMs: Timestamp, amountMicros: Int64, text: String) {
     self.id = id
     self.kind = kind
     self.state = state
@@ -270,7 +272,7 @@ public struct ReadingDocument: Codable, Hashable, Sendable {
   /// Why this node's Lightning wallet is not paying for a lease whose credit is running out.
   public var paymentProblem: String?
   /// The earliest time at which the pause begins. For a paused lease, the time at which it will be ended.
-  public var deadlineMs: Int64?
+  public var deadlineMs: Timestamp?
   /// The source of the measurements below. Nil if there are none.
   public var source: String?
   /// The energy that the GPUs used.

@@ -1,3 +1,5 @@
+import Market
+
 /// What a provider lets a node buy.
 public enum AdmissionDocument: String, Codable, Hashable, Sendable {
   /// Anything, paying as it goes beyond its credit.
@@ -23,7 +25,7 @@ public struct LedgerStatusDocument: Codable, Hashable, Sendable {
   /// The most that they may cost: the setting `credit.strangers`.
   public var strangerLimitMicros: Int64
   /// When the node was last restored from a backup, a copy or its key.
-  public var restoredMs: Int64?
+  public var restoredMs: Timestamp?
   /// The setting `max_spend_per_month`. Nil without one.
   public var monthLimitMicros: Int64?
   /// What counts against it in this month.
@@ -32,7 +34,7 @@ public struct LedgerStatusDocument: Codable, Hashable, Sendable {
   public var warnings: [String]?
 
   /// One with all fields.
-  public init(strangerCostMicros: Int64, strangerLimitMicros: Int64, restoredMs: Int64?) {
+  public init(strangerCostMicros: Int64, strangerLimitMicros: Int64, restoredMs: Timestamp?) {
     self.strangerCostMicros = strangerCostMicros
     self.strangerLimitMicros = strangerLimitMicros
     self.restoredMs = restoredMs

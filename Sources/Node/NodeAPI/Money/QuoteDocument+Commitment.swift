@@ -8,21 +8,21 @@ extension QuoteDocument.Piece {
   }
 
   /// Notes what a buyer commits to by booking the hours now.
-  package mutating func noteCommitment(freeMs: Int64, nowMs: Int64) {
+  package mutating func noteCommitment(freeMs: TimeSpan, nowMs: Timestamp) {
     let heldMs = startMs - nowMs - freeMs
     guard interruptible == nil, heldMs > 0 else { return }
     let owedMs = earlyEnd == .used && delivery != .byHand ? heldMs : endMs - startMs
     freeToCancelMs = freeMs
     commitmentMicros = allParts.reduce(0) { micros, part in
-      let seconds = max(0, min(startMs + owedMs, part.endMs) - part.startMs) / 1000
-      return micros + (Price(micros: part.priceMicros).total(gpus: gpus, seconds: seconds)?.micros ?? 0)
+      let length = max(0, min(startMs + owedMs, part.endMs) - part.startMs)
+      return micros + (Price(micros: part.priceMicros).total(gpus: gpus, seconds: length.seconds)?.micros ?? 0)
     }
   }
 
   /// The commitment of a booking in words; nil for hours that start now.
   public func commitmentNote(currency: String) -> String? {
     guard let freeToCancelMs, let commitmentMicros else { return nil }
-    let free = "You can `end` this booking for nothing within \(DurationText.brief(milliseconds: freeToCancelMs))."
+    let free = "You can `end` this booking for nothing within \(DurationText.brief(freeToCancelMs))."
     let cost = "\(CostText.format(micros: commitmentMicros)) \(currency)"
     guard delivery != .byHand else { return "\(free) After that you owe all of it, \(cost)." }
     let later =

@@ -1,3 +1,5 @@
+import Market
+
 /// What both sides have signed in a month, with the proofs, as returned by `GET /v1/invoices/{month}`.
 public struct StatementDocument: Codable, Hashable, Sendable, SignedJSON {
   /// `p2pnode-invoice-v5`, or an earlier version in a file that an earlier release has written.
@@ -74,7 +76,7 @@ public struct StatementLineDocument: Codable, Hashable, Sendable {
   /// `lease`, `payment`, `refund`, `correction`, `claim`, `set_off`, `voucher` or `routing_fee`.
   public var kind: String
   /// The last moment of a lease's window, or the time when a payment was recorded.
-  public var timeMs: Int64
+  public var timeMs: Timestamp
   /// The other party's key.
   public var counterparty: String
   /// A description of the line.
@@ -97,7 +99,8 @@ public struct StatementLineDocument: Codable, Hashable, Sendable {
 
   /// One with the fields that are always there.
   public init(
-    id: String, kind: String, timeMs: Int64, counterparty: String, text: String, gpuSeconds: Int64, grossMicros: Int64,
+    id: String, kind: String, timeMs: Timestamp, counterparty: String, text: String, gpuSeconds: Int64,
+    grossMicros: Int64,
     taxMicros: Int64, paidMicros: Int64, proof: String
   ) {
     self.id = id

@@ -1,3 +1,5 @@
+import Market
+
 /// Which open orders to cancel. Without any field, it is all of yours.
 public struct CancelRequest: Codable, Hashable, Sendable {
   /// Only the orders that you have placed with this tag.
@@ -15,10 +17,10 @@ public struct CancelRequest: Codable, Hashable, Sendable {
 public struct TagTimeoutDocument: Codable, Hashable, Sendable {
   /// They are cancelled if neither this request nor an order with the tag arrives for so long, and when the node starts.
   /// From 100 ms to a day. Leave it out to remove the limit.
-  public var cancelAfterMs: Int64?
+  public var cancelAfterMs: TimeSpan?
 
   /// A limit, or with nil none.
-  public init(cancelAfterMs: Int64?) { self.cancelAfterMs = cancelAfterMs }
+  public init(cancelAfterMs: TimeSpan?) { self.cancelAfterMs = cancelAfterMs }
 }
 
 extension API {

@@ -6,12 +6,12 @@ extension OrderResolver {
   // MARK: Times
 
   /// A start that is left out means now. A start within a slot is moved to the next one.
-  func startSlot(_ startMs: Int64?) throws(OrderError) -> Slot {
+  func startSlot(_ startMs: Timestamp?) throws(OrderError) -> Slot {
     guard let startMs else { return genesis.slot(startingFrom: now) }
     let time = try time(startMs, "start_ms")
     guard time > now - genesis.slotMilliseconds else {
       throw .field(
-        "start", value: "\(DurationText.brief(milliseconds: now - time)) ago",
+        "start", value: "\(DurationText.brief(now - time)) ago",
         allowed: "now or later (the default is now)")
     }
     return genesis.slot(startingFrom: max(time, now))
@@ -28,24 +28,24 @@ extension OrderResolver {
   }
 
   /// Whole slots, rounded up, so that nobody gets less time than asked for.
-  func slots(_ milliseconds: Int64, _ name: String) throws(OrderError) -> Int64 {
+  func slots(_ milliseconds: TimeSpan, _ name: String) throws(OrderError) -> Int64 {
     guard milliseconds > 0, milliseconds <= genesis.limits.horizonMilliseconds else {
       throw .field(
-        name, value: DurationText.format(milliseconds: milliseconds),
+        name, value: DurationText.format(milliseconds),
         allowed:
-          "\(genesis.span(ofSlots: 1)) to \(DurationText.format(milliseconds: genesis.limits.horizonMilliseconds))")
+          "\(genesis.span(ofSlots: 1)) to \(DurationText.format(genesis.limits.horizonMilliseconds))")
     }
     return (milliseconds + genesis.slotMilliseconds - 1) / genesis.slotMilliseconds
   }
 
-  func time(_ milliseconds: Int64, _ name: String) throws(OrderError) -> Timestamp {
-    guard (0...Timestamp.maximum.milliseconds).contains(milliseconds) else {
-      throw .field(name, value: "\(milliseconds)", allowed: "0 to \(Timestamp.maximum.milliseconds)")
+  func time(_ time: Timestamp, _ name: String) throws(OrderError) -> Timestamp {
+    guard (0...Timestamp.maximum).contains(time) else {
+      throw .field(name, value: "\(time)", allowed: "0 to \(Timestamp.maximum)")
     }
-    return Timestamp(milliseconds: milliseconds)
+    return time
   }
 
-  func expiry(_ expiryMs: Int64?, latest: Timestamp) throws(OrderError) -> Timestamp {
+  func expiry(_ expiryMs: Timestamp?, latest: Timestamp) throws(OrderError) -> Timestamp {
     guard let expiryMs else { return latest }
     return try time(expiryMs, "expiry_ms")
   }
@@ -171,7 +171,7 @@ extension OrderResolver {
       return nil
     }
     let shortest = InterruptionNotice.shortestMilliseconds(slotMilliseconds: genesis.slotMilliseconds)
-    let milliseconds = document.minimumNoticeMs ?? present?.milliseconds ?? shortest
+    let milliseconds = document.minimumNoticeMs ?? present?.duration ?? shortest
     guard let notice = InterruptionNotice(milliseconds: milliseconds) else {
       let allowed = "whole seconds from 1000 to \(InterruptionNotice.longestMilliseconds)"
       throw .field("minimum_notice_ms", value: "\(milliseconds)", allowed: allowed)

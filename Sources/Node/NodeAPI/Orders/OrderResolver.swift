@@ -5,7 +5,7 @@ import NodeCrypto
 /// with the result, so that the person sees what was understood.
 public struct OrderResolver: Sendable {
   /// How long after its earliest start a bid without an end may start.
-  private static let defaultBidWaitMilliseconds: Int64 = 86_400_000
+  private static let defaultBidWaitMilliseconds: TimeSpan = 86_400_000
 
   /// The moment that a left-out time counts from.
   public let now: Timestamp
@@ -85,7 +85,8 @@ public struct OrderResolver: Sendable {
       if let pieces = request.minimumGpus { try checkWhole("minimum_gpus", pieces, all: Int64(gpus)) }
       if request.minimumMs != nil {
         try checkWhole(
-          "minimum_ms", offer.minimumSlots * genesis.slotMilliseconds, all: window.count * genesis.slotMilliseconds)
+          "minimum_ms", Int64(offer.minimumSlots * genesis.slotMilliseconds),
+          all: Int64(window.count * genesis.slotMilliseconds))
       }
       offer.minimumGPUs = gpus
       offer.minimumSlots = window.count
@@ -136,7 +137,8 @@ public struct OrderResolver: Sendable {
   }
 
   /// The end of a window, which a request gives as a length or as a time; nil when it gives neither.
-  func endSlot(from start: Slot, lengthMs: Int64?, named name: String, endMs: Int64?) throws(OrderError) -> Slot? {
+  func endSlot(from start: Slot, lengthMs: TimeSpan?, named name: String, endMs: Timestamp?) throws(OrderError) -> Slot?
+  {
     switch (lengthMs, endMs) {
     case (let length?, nil): start + (try slots(length, name))
     case (nil, let last?): genesis.slot(containing: try time(last, "end_ms"))
@@ -153,7 +155,7 @@ public struct OrderResolver: Sendable {
   // MARK: How an order works
 
   /// The time in force; `gtt` is `gtc` with an expiry.
-  func timeInForce(_ name: String?, expiryMs: Int64?) throws(OrderError) -> TimeInForce {
+  func timeInForce(_ name: String?, expiryMs: Timestamp?) throws(OrderError) -> TimeInForce {
     let conflict = OrderError.invalid("expiry_ms cannot be used with time_in_force \"\(name ?? "")\"; use gtt")
     switch name {
     case nil: return .goodTillCancelled

@@ -1,3 +1,5 @@
+import Market
+
 /// A resale, a revenue share or a pledge, as listed by `GET /v1/claims`.
 public struct ClaimDocument: Codable, Hashable, Sendable {
   /// What kind of claim it is.
@@ -47,17 +49,17 @@ public struct ClaimDocument: Codable, Hashable, Sendable {
   /// The node that has been offered the share and has not answered.
   public var transferee: String?
   /// When it was granted.
-  public var createdMs: Int64 = 0
+  public var createdMs: Timestamp = 0
   /// When it expires unless it is in force by then.
-  public var deadlineMs: Int64?
+  public var deadlineMs: Timestamp?
   /// The class of its GPUs. Nil for a share of all classes.
   public var gpuClass: String?
   /// For a share: the machine of the provider's cluster whose earnings count. Defaults to all.
   public var machine: String?
   /// The start of its hours or its period.
-  public var startMs: Int64 = 0
+  public var startMs: Timestamp = 0
   /// Their end.
-  public var endMs: Int64 = 0
+  public var endMs: Timestamp = 0
   /// The part of the proceeds, in hundredths of a percent.
   public var basisPoints: Int64 = 0
   /// The price of a share, or the loan of a pledge.
@@ -71,7 +73,7 @@ public struct ClaimDocument: Codable, Hashable, Sendable {
   /// For a resale or a pledge: its hours.
   public var hours: ClaimHoursDocument?
   /// For a pledge: when the debt is due.
-  public var dueMs: Int64?
+  public var dueMs: Timestamp?
   /// For a pledge: the ratio of value to debt below which both parties are warned, in hundredths of a percent.
   public var warningBasisPoints: Int64?
   /// For a share: the most that the provider's other shares take of the same earnings, in hundredths of a percent.
@@ -104,12 +106,12 @@ public struct GPUBlockDocument: Codable, Hashable, Sendable {
   /// The number of GPUs.
   public var gpus: Int64
   /// The start of the period.
-  public var startMs: Int64
+  public var startMs: Timestamp
   /// The end of the period, exclusive.
-  public var endMs: Int64
+  public var endMs: Timestamp
 
   /// A block.
-  public init(gpus: Int64, startMs: Int64, endMs: Int64) {
+  public init(gpus: Int64, startMs: Timestamp, endMs: Timestamp) {
     self.gpus = gpus
     self.startMs = startMs
     self.endMs = endMs

@@ -1,3 +1,5 @@
+import Market
+
 /// A new claim: the body of `POST /v1/claims`.
 public struct ClaimRequest: Codable, Hashable, Sendable {
   /// What kind of claim it is.
@@ -7,9 +9,9 @@ public struct ClaimRequest: Codable, Hashable, Sendable {
   /// How many of its GPUs. Defaults to all that are free.
   public var gpus: Int64?
   /// The start of the hours or of a share's period. Defaults to as early as possible.
-  public var startMs: Int64?
+  public var startMs: Timestamp?
   /// Their end. Defaults to the end of the lease. A share needs one.
-  public var endMs: Int64?
+  public var endMs: Timestamp?
   /// The price per GPU-hour of a resale, or the opening price of a foreclosure, which defaults to the lease's price.
   public var askMicros: Int64?
   /// The lender or the investor.
@@ -19,7 +21,7 @@ public struct ClaimRequest: Codable, Hashable, Sendable {
   /// The debt of a pledge, which defaults to the loan, or the cap of a share.
   public var capMicros: Int64?
   /// For a pledge: when the debt is due.
-  public var dueMs: Int64?
+  public var dueMs: Timestamp?
   /// For a pledge: the ratio of value to debt for a warning, in hundredths of a percent.
   public var warningBasisPoints: Int64?
   /// For a share: its part, in hundredths of a percent.

@@ -1,3 +1,5 @@
+import Market
+
 /// The proof of a broken lease as a file that anyone can check offline.
 public struct BrokenLeaseDocument: Codable, Hashable, Sendable {
   /// The file's format.
@@ -16,13 +18,13 @@ public struct BrokenLeaseDocument: Codable, Hashable, Sendable {
     /// The number of GPUs.
     public var gpus: Int64
     /// When the lease was ended.
-    public var endedMs: Int64
+    public var endedMs: Timestamp
     /// Why, for people. It includes the note of the party that ended the lease.
     public var reason: String
 
     /// What a proof says.
     public init(
-      trade: String, provider: String, renter: String, gpuClass: String, gpus: Int64, endedMs: Int64, reason: String
+      trade: String, provider: String, renter: String, gpuClass: String, gpus: Int64, endedMs: Timestamp, reason: String
     ) {
       self.trade = trade
       self.provider = provider

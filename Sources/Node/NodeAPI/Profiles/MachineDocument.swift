@@ -95,7 +95,7 @@ public struct ProviderTermsDocument: Codable, Hashable, Sendable {
   /// `true` if it gives the disk of an ended lease to the same workspace's next one.
   public var keepsDisks: Bool?
   /// For how long it keeps `/workspace` after the end of an unattended lease; missing if it runs no lease unattended.
-  public var unattendedKeepMs: Int64?
+  public var unattendedKeepMs: TimeSpan?
 
   /// A provider's terms.
   public init(requiresCover: Bool, creditMicros: Int64, earlyEnd: EarlyEnd?, payments: [String]) {

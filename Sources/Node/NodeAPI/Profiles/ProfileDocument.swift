@@ -23,7 +23,7 @@ public struct ProfileDocument: Codable, Hashable, Sendable {
   /// What the node calls itself.
   public var name: String?
   /// When the node signed the profile. Nil if no profile is known, and then the lists are empty.
-  public var signedMs: Int64?
+  public var signedMs: Timestamp?
   /// The resources that come with the GPUs of each class that it sells.
   public var machines: [ClassMachine] = []
   /// How it sells to a node that it does not know; nil if it does not say.

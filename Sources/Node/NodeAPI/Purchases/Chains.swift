@@ -14,7 +14,7 @@ extension QuoteDocument.Piece {
   public func chainNote(currency: String) -> String? {
     parts.map { parts in
       let prices = parts.map {
-        "\(DurationText.format(milliseconds: $0.endMs - $0.startMs)) at \(Decimal.format(micros: $0.priceMicros))"
+        "\(DurationText.format($0.endMs - $0.startMs)) at \(Decimal.format(micros: $0.priceMicros))"
       }
       return "It is one rental from \(parts.count) adjacent offers: \(prices.joined(separator: ", then ")) "
         + "\(currency) per GPU-hour."

@@ -3,20 +3,20 @@ import Market
 /// What a renter saves with interruptible hours, and what it risks.
 public struct InterruptibleDocument: Codable, Hashable, Sendable {
   /// How long the machine keeps running after the provider gives notice.
-  public var noticeMs: Int64
+  public var noticeMs: TimeSpan
   /// What a firm GPU-hour costs at this provider, or else at the cheapest one; nil if none is on offer.
   public var firmPriceMicros: Int64?
   /// How often the provider has interrupted in the last week, by its own account; nil if its profile is unknown.
   public var interruptions: Int64?
   /// The total running time of its interruptible leases in that week.
-  public var rentedMs: Int64?
+  public var rentedMs: TimeSpan?
 
   /// Hours with this notice.
-  public init(noticeMs: Int64) { self.noticeMs = noticeMs }
+  public init(noticeMs: TimeSpan) { self.noticeMs = noticeMs }
 
   /// The saving, the notice and the provider's history, a sentence each.
   public func sentences(priceMicros: Int64, currency: String) -> [String] {
-    let notice = DurationText.format(milliseconds: noticeMs)
+    let notice = DurationText.format(noticeMs)
     let terms = "Interruptible: the provider can end the lease with \(notice) of notice, which is not billed."
     return [terms, saving(priceMicros: priceMicros, currency: currency), history].compactMap(\.self)
   }
@@ -51,7 +51,7 @@ extension QuoteDocument.Piece {
   public func interruptionNotes(currency: String) -> [String] {
     if let interruptible { return interruptible.sentences(priceMicros: priceMicros, currency: currency) }
     guard let waitMs else { return [] }
-    let wait = DurationText.format(milliseconds: waitMs)
+    let wait = DurationText.format(waitMs)
     return ["The machine may be up to \(wait) late while an interruptible lease leaves. You pay nothing for the wait."]
   }
 }

@@ -1,3 +1,5 @@
+import Market
+
 /// Files on a machine that its workspace does not save.
 public struct LeftOutDocument: Codable, Hashable, Sendable {
   /// What a workspace saves only if its owner asks for that.
@@ -59,11 +61,11 @@ package struct Resumption: Hashable, Sendable {
   package struct Disk: Hashable, Sendable {
     package let provider: String
     package let gpus: Int64
-    package let keptUntilMs: Int64
+    package let keptUntilMs: Timestamp
     /// Whether the workspace was last saved from it.
     package let isCurrent: Bool
 
-    package init(of lease: LeaseDocument, keptUntilMs: Int64, isCurrent: Bool) {
+    package init(of lease: LeaseDocument, keptUntilMs: Timestamp, isCurrent: Bool) {
       provider = lease.counterparty
       gpus = lease.gpus
       self.keptUntilMs = keptUntilMs

@@ -1,3 +1,5 @@
+import Market
+
 /// What a renter agrees to by confirming a plan. No purchase costs or locks more.
 public struct PurchaseTerms: Codable, Hashable, Sendable {
   /// The provider's id.
@@ -9,9 +11,9 @@ public struct PurchaseTerms: Codable, Hashable, Sendable {
   /// The GPUs of each machine.
   public var gpus: Int64
   /// When the lease starts.
-  public var startMs: Int64
+  public var startMs: Timestamp
   /// Its length.
-  public var durationMs: Int64
+  public var durationMs: TimeSpan
   /// Micro-units per GPU-hour.
   public var priceMicros: Int64
   /// The most that all machines cost together.
@@ -21,9 +23,9 @@ public struct PurchaseTerms: Codable, Hashable, Sendable {
   /// What ending the lease early costs: the whole `window`, or the time `used`.
   public var earlyEnd: EarlyEndDocument
   /// For how long the lease runs while the renter's node is off; 0 if it needs the node.
-  public var unattendedMs: Int64 = 0
+  public var unattendedMs: TimeSpan = 0
   /// The notice before an interruption. Nil for a firm lease.
-  public var interruptionNoticeMs: Int64?
+  public var interruptionNoticeMs: TimeSpan?
   /// `true` if the length follows from `at_most_micros`. The end is then confirmed, and a later start shortens the
   /// lease.
   public var isOpenEnded: Bool?
@@ -60,9 +62,9 @@ public struct PurchasePlan: Codable, Hashable, Sendable {
   /// What all machines cost an hour, in micro-units.
   public var hourlyMicros: Int64
   /// For how long the machines are free from the start on.
-  public var freeMs: Int64
+  public var freeMs: TimeSpan
   /// The expected time from the start until the machine has its image, the data and a workspace's downloads.
-  public var preparationMs: Int64 = 0
+  public var preparationMs: TimeSpan = 0
   /// What your computer has to send.
   public var uploadBytes: Int64?
   /// What a workspace has left out, and the machine will probably download again.

@@ -1,3 +1,4 @@
+import Market
 import WorkerProtocol
 
 /// What a renter wants to buy. Set either `machines` or `extends`.
@@ -7,14 +8,14 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   /// The id of the lease whose machine continues; nil for a new machine.
   public var extends: String?
   /// How much time to buy. A provider's shortest lease may be longer.
-  public var durationMs: Int64
+  public var durationMs: TimeSpan
   /// The most that the rental may cost. It then starts now at a provider that bills by use, and is as long as this
   /// amount, the free hours, your cover and `duration_ms` allow.
   public var atMostMicros: Int64?
   /// How many machines, all from one provider. The default is 1.
   public var count: Int64?
   /// How long the whole work takes, if more time will be bought later. It affects only the ranking.
-  public var workMs: Int64?
+  public var workMs: TimeSpan?
   /// `true` accepts only machines that are free now, instead of booking one for later.
   public var startsNow: Bool?
   /// The region in or near which the machine should be.
@@ -49,7 +50,7 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   /// `true` accepts only providers that charge for the time used when a lease ends early.
   public var billedByUse: Bool?
   /// After how long without a login, traffic or work the lease ends.
-  public var stopIdleMs: Int64?
+  public var stopIdleMs: TimeSpan?
   /// `true` uses the orders that have arrived while the node is catching up, instead of waiting for the whole market. A
   /// better price may be missing.
   public var partialMarket: Bool?
@@ -58,13 +59,13 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   public var chains: Bool?
 
   /// A request for a new machine.
-  public init(machines: [MachineRequest], durationMs: Int64) {
+  public init(machines: [MachineRequest], durationMs: TimeSpan) {
     self.machines = machines
     self.durationMs = durationMs
   }
 
   /// A request for the time right after a lease.
-  public init(extending lease: String, durationMs: Int64) {
+  public init(extending lease: String, durationMs: TimeSpan) {
     extends = lease
     self.durationMs = durationMs
   }

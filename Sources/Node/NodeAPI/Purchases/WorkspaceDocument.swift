@@ -1,3 +1,4 @@
+import Market
 import WorkerProtocol
 
 /// Files that follow their owner from rental to rental.
@@ -23,13 +24,13 @@ public struct WorkspaceDocument: Codable, Hashable, Sendable {
   /// The id of the lease that has it, or had it last.
   public var lease: String?
   /// When it was last saved. Nil if it never was.
-  public var savedMs: Int64?
+  public var savedMs: Timestamp?
   /// The size of its files at that time.
   public var bytes: Int64?
   /// The progress of the current restore or save.
   public var percent: Int?
   /// How long the current restore or save may still take.
-  public var remainingMs: Int64?
+  public var remainingMs: TimeSpan?
   /// What the last save has left out.
   public var leftOut: [LeftOutDocument]?
   /// The files that each new machine fetches from their sources.

@@ -1,3 +1,5 @@
+import Market
+
 /// The nodes to measure: `POST /v1/ping`.
 public struct PingRequest: Codable, Hashable, Sendable {
   /// The maximum number of targets.
@@ -29,7 +31,7 @@ public struct PingDocument: Codable, Hashable, Sendable {
   /// The path that was measured.
   public var path: Path
   /// The shortest of up to three round trips; absent if the node did not answer.
-  public var roundTripMs: Int64?
+  public var roundTripMs: TimeSpan?
   /// The relay's node id, if the path is relayed.
   public var relay: String?
   /// Why the node was not reached.
@@ -37,7 +39,7 @@ public struct PingDocument: Codable, Hashable, Sendable {
 
   /// A measurement.
   public init(
-    target: String, node: String, path: Path, roundTripMs: Int64? = nil, relay: String? = nil, problem: String? = nil
+    target: String, node: String, path: Path, roundTripMs: TimeSpan? = nil, relay: String? = nil, problem: String? = nil
   ) {
     self.target = target
     self.node = node

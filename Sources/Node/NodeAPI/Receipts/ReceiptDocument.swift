@@ -25,9 +25,9 @@ public struct ReceiptDocument: Codable, Hashable, Sendable {
     /// GPUs in each slot of the lease.
     public var gpus: Int64
     /// Start of the lease.
-    public var startMs: Int64
+    public var startMs: Timestamp
     /// End of the lease.
-    public var endMs: Int64
+    public var endMs: Timestamp
     /// Micro-units per GPU-hour.
     public var priceMicros: Int64
     /// The price of the whole lease, in micro-units.
@@ -35,9 +35,9 @@ public struct ReceiptDocument: Codable, Hashable, Sendable {
     /// The currency's code.
     public var currency: String
     /// The latest time at which the maker could accept.
-    public var deadlineMs: Int64
+    public var deadlineMs: Timestamp
     /// When the maker accepted.
-    public var acceptedMs: Int64
+    public var acceptedMs: Timestamp
     /// The sequence of the accepting entry in the maker's feed.
     public var acceptedSequence: UInt64
     /// For a leg of a purchase, the purchase that it is part of.
@@ -45,13 +45,13 @@ public struct ReceiptDocument: Codable, Hashable, Sendable {
     /// For a leg of a purchase, how many legs the purchase has.
     public var purchaseLegs: Int?
     /// For a leg of a purchase, the latest time at which the taker could confirm.
-    public var confirmMs: Int64?
+    public var confirmMs: Timestamp?
     /// For a leg of a purchase, when the taker confirmed.
-    public var confirmedMs: Int64?
+    public var confirmedMs: Timestamp?
     /// For a leg of a purchase, the sequence of the confirming entry in the taker's feed.
     public var confirmedSequence: UInt64?
     /// The notice before an interruption. Nil for a firm lease.
-    public var interruptionNoticeMs: Int64?
+    public var interruptionNoticeMs: TimeSpan?
 
     init(terms: Terms, acceptance: Acceptance, confirmation: Confirmation?) {
       trade = acceptance.trade.hex
@@ -61,20 +61,20 @@ public struct ReceiptDocument: Codable, Hashable, Sendable {
       buyer = terms.buyer.hex
       gpuClass = terms.gpuClass
       gpus = Int64(terms.gpus)
-      startMs = terms.start.milliseconds
-      endMs = terms.end.milliseconds
+      startMs = terms.start
+      endMs = terms.end
       priceMicros = terms.price.micros
       totalMicros = terms.total.micros
       currency = terms.currency
-      deadlineMs = terms.deadline.milliseconds
-      acceptedMs = acceptance.time.milliseconds
+      deadlineMs = terms.deadline
+      acceptedMs = acceptance.time
       acceptedSequence = acceptance.sequence
-      interruptionNoticeMs = terms.notice?.milliseconds
+      interruptionNoticeMs = terms.notice?.duration
       guard let confirmation else { return }
       purchase = confirmation.purchase.hex
       purchaseLegs = confirmation.legs.count
-      confirmMs = terms.leg?.confirmBy.milliseconds
-      confirmedMs = confirmation.time.milliseconds
+      confirmMs = terms.leg?.confirmBy
+      confirmedMs = confirmation.time
       confirmedSequence = confirmation.sequence
     }
   }

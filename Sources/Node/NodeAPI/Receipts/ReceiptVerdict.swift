@@ -1,3 +1,4 @@
+import Market
 import NodeCrypto
 
 /// The result of verifying one document.
@@ -34,10 +35,10 @@ public struct ReceiptVerdict: Codable, Hashable, Sendable {
     /// The key that took over.
     public var successor: String
     /// When the key was replaced.
-    public var handedOverMs: Int64
+    public var handedOverMs: Timestamp
 
     /// A handover of `key`.
-    public init(key: String, successor: String, handedOverMs: Int64) {
+    public init(key: String, successor: String, handedOverMs: Timestamp) {
       self.key = key
       self.successor = successor
       self.handedOverMs = handedOverMs
@@ -209,7 +210,7 @@ public struct ReceiptSum: Hashable, Sendable {
         continue
       }
       micros[lease.currency, default: 0] += Int128(lease.totalMicros)
-      gpuSeconds += Int128(lease.gpus) * Int128((lease.endMs - lease.startMs) / 1000)
+      gpuSeconds += Int128(lease.gpus) * Int128((lease.endMs - lease.startMs).seconds)
     }
   }
 }

@@ -13,9 +13,9 @@ public struct TradeExport: Codable, Hashable, Sendable {
     public var counterparty: String
     /// When the trade became final: when the maker accepted it or, for a leg of a purchase, when the taker confirmed
     /// that.
-    public var finalMs: Int64
+    public var finalMs: Timestamp
     /// When the maker accepted.
-    public var acceptedMs: Int64
+    public var acceptedMs: Timestamp
     /// Of a leg, the purchase that it is part of.
     public var purchase: String?
     /// The class's id.
@@ -23,9 +23,9 @@ public struct TradeExport: Codable, Hashable, Sendable {
     /// GPUs in each slot of the lease.
     public var gpus: Int64
     /// Start of the lease.
-    public var startMs: Int64
+    public var startMs: Timestamp
     /// End of the lease.
-    public var endMs: Int64
+    public var endMs: Timestamp
     /// GPUs times the seconds of the lease.
     public var gpuSeconds: Int64
     /// Micro-units per GPU-hour.
@@ -49,7 +49,7 @@ public struct TradeExport: Codable, Hashable, Sendable {
     /// GPUs times the seconds that were delivered; nil for a trade that is not metered.
     public var deliveredGpuSeconds: Int64?
     /// When the lease really ended; nil until then, and for a trade that is not metered.
-    public var endedMs: Int64?
+    public var endedMs: Timestamp?
     /// The id of its rental, which a lease shares with its extensions.
     public var rental: String?
 
@@ -77,7 +77,7 @@ public struct TradeExport: Codable, Hashable, Sendable {
       gpus = lease.gpus
       startMs = lease.startMs
       endMs = lease.endMs
-      gpuSeconds = lease.gpus.multipliedReportingOverflow(by: (lease.endMs - lease.startMs) / 1000).partialValue
+      gpuSeconds = lease.gpus.multipliedReportingOverflow(by: (lease.endMs - lease.startMs).seconds).partialValue
       priceMicros = lease.priceMicros
       totalMicros = lease.totalMicros
       currency = lease.currency
@@ -92,9 +92,9 @@ public struct TradeExport: Codable, Hashable, Sendable {
   /// The network's id.
   public var network: String
   /// The first moment of the span; nil when it has no beginning.
-  public var fromMs: Int64?
+  public var fromMs: Timestamp?
   /// The first moment after the span; nil when it has no end.
-  public var toMs: Int64?
+  public var toMs: Timestamp?
   /// The trades, by the time at which they became final, then by id.
   public var trades: [Row]
 
@@ -108,13 +108,13 @@ public struct TradeExport: Codable, Hashable, Sendable {
     let names = Set([node] + predecessors)
     self.node = node
     self.network = network
-    fromMs = from?.milliseconds
-    toMs = to?.milliseconds
+    fromMs = from
+    toMs = to
     trades = receipts.compactMap { receipt in
       let lease = receipt.decoded
       guard names.contains(lease.provider) || names.contains(lease.buyer) else { return nil }
       let row = Row(receipt, isProvider: names.contains(lease.provider))
-      guard row.finalMs >= from?.milliseconds ?? .min, row.finalMs < to?.milliseconds ?? .max else { return nil }
+      guard row.finalMs >= from ?? .zero, row.finalMs < to ?? .never else { return nil }
       return row
     }.sorted { ($0.finalMs, $0.trade) < ($1.finalMs, $1.trade) }
   }
@@ -156,14 +156,14 @@ public struct TradeExport: Codable, Hashable, Sendable {
     ]
     let lines = trades.map { row in
       [
-        row.trade, row.role.rawValue, row.counterparty, UTCText.format(Timestamp(milliseconds: row.finalMs)),
-        UTCText.format(Timestamp(milliseconds: row.acceptedMs)), row.purchase ?? "",
+        row.trade, row.role.rawValue, row.counterparty, UTCText.format(row.finalMs),
+        UTCText.format(row.acceptedMs), row.purchase ?? "",
         row.gpuClass, "\(row.gpus)",
-        UTCText.format(Timestamp(milliseconds: row.startMs)), UTCText.format(Timestamp(milliseconds: row.endMs)),
+        UTCText.format(row.startMs), UTCText.format(row.endMs),
         "\(row.gpuSeconds)", amount(row.priceMicros),
         amount(row.totalMicros), row.currency, row.offer, row.bid, row.receipt.taker, row.receipt.maker,
         row.receipt.terms, row.receipt.takerSignature, row.receipt.acceptance, row.receipt.makerSignature,
-        row.receipt.confirmation ?? "", row.receipt.confirmationSignature ?? "", "\(Month(of: .zero + row.finalMs))",
+        row.receipt.confirmation ?? "", row.receipt.confirmationSignature ?? "", "\(Month(of: row.finalMs))",
       ]
     }
     var table = [header] + lines
@@ -174,7 +174,7 @@ public struct TradeExport: Codable, Hashable, Sendable {
     let chargeCells = trades.map { row -> [String] in
       let charged = row.chargedMicros.map(amount)
       let delivered = row.deliveredGpuSeconds.map { "\($0)" }
-      let ended = row.endedMs.map { UTCText.format(Timestamp(milliseconds: $0)) }
+      let ended = row.endedMs.map { UTCText.format($0) }
       return [charged ?? "", delivered ?? "", ended ?? "", row.rental ?? ""]
     }
     table = zip(table, [["charged", "delivered_gpu_seconds", "ended", "rental"]] + chargeCells).map { $0 + $1 }

@@ -1,7 +1,9 @@
+import Market
+
 /// Starts a power event, or changes the current one.
 public struct ShedRequest: Codable, Hashable, Sendable {
   /// How long the event lasts from now. If nil, it lasts until you end it.
-  public var durationMs: Int64?
+  public var durationMs: TimeSpan?
   /// The machines of a cluster that it concerns. Defaults to all.
   public var machines: [String]?
   /// The numbers or ids of the GPUs to take back, besides those already taken. Omit it for all.
@@ -32,13 +34,13 @@ public struct ShedReportDocument: Codable, Hashable, Sendable, SignedJSON {
   /// Not covered by the signature. Nil in the list of reports, and once the event has ended.
   public var outlook: ShedOutlookDocument?
   /// When it began.
-  public var startMs: Int64
+  public var startMs: Timestamp
   /// When the event is scheduled to end.
-  public var untilMs: Int64?
+  public var untilMs: Timestamp?
   /// When the event ended. Nil while it continues.
-  public var endMs: Int64?
+  public var endMs: Timestamp?
   /// When the worker first reported that no idle work runs.
-  public var idleEndedMs: Int64?
+  public var idleEndedMs: Timestamp?
   /// The unsold hours that were withdrawn.
   public var withdrawnGpuSeconds: Int64
   /// The GPUs whose idle work was ended.
@@ -52,7 +54,7 @@ public struct ShedReportDocument: Codable, Hashable, Sendable, SignedJSON {
 
   /// One with the fields that are always there.
   public init(
-    format: String, network: String, node: String, cause: String, startMs: Int64, withdrawnGpuSeconds: Int64,
+    format: String, network: String, node: String, cause: String, startMs: Timestamp, withdrawnGpuSeconds: Int64,
     gpus: [ShedGPUDocument], watts: Int64, joules: Int64
   ) {
     self.format = format
@@ -72,15 +74,15 @@ public struct ShedOutlookDocument: Codable, Hashable, Sendable {
   /// What it concerns, such as `GPU 1`. Nil for all GPUs.
   public var scope: String?
   /// When the event ends by itself.
-  public var untilMs: Int64?
+  public var untilMs: Timestamp?
   /// When the last lease leaves. Nil if the GPUs are free.
-  public var freeMs: Int64?
+  public var freeMs: Timestamp?
   /// The GPUs that are free before that, such as `GPU 1`.
   public var freeMeanwhile: String?
   /// `true` if a renter can still delay that by extending its lease.
   public var mayBeExtended: Bool?
   /// When a firm booking needs the GPUs again.
-  public var nextLeaseMs: Int64?
+  public var nextLeaseMs: Timestamp?
 
   public init() {}
 }
@@ -96,12 +98,12 @@ public struct ShedGPUDocument: Codable, Hashable, Sendable {
   /// The energy that it has used since.
   public var joules: Int64
   /// For how long that was observed.
-  public var observedMs: Int64
+  public var observedMs: Timestamp
   /// `true` if it had an interruptible lease instead of idle work.
   public var interrupted: Bool?
 
   /// One with the fields that are always there.
-  public init(id: String, measuredBy: String, wattsBefore: Int64, joules: Int64, observedMs: Int64) {
+  public init(id: String, measuredBy: String, wattsBefore: Int64, joules: Int64, observedMs: Timestamp) {
     self.id = id
     self.measuredBy = measuredBy
     self.wattsBefore = wattsBefore

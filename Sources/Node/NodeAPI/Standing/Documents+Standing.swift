@@ -1,3 +1,4 @@
+import Market
 import WorkerProtocol
 
 /// A standing offer, as written in `config.yaml`.
@@ -115,9 +116,9 @@ public struct ClassWeekDocument: Codable, Hashable, Sendable {
 /// A period in which a class's schedule and price are constant.
 public struct PlannedHoursDocument: Codable, Hashable, Sendable {
   /// Its start.
-  public var startMs: Int64
+  public var startMs: Timestamp
   /// The end of the period.
-  public var endMs: Int64
+  public var endMs: Timestamp
   /// GPUs that are sold.
   public var sold: Int64
   /// GPUs that are on sale.
@@ -132,7 +133,7 @@ public struct PlannedHoursDocument: Codable, Hashable, Sendable {
   public var why: String
 
   /// One with the fields that are always there.
-  public init(startMs: Int64, endMs: Int64, sold: Int64, onSale: Int64, idle: Int64, why: String) {
+  public init(startMs: Timestamp, endMs: Timestamp, sold: Int64, onSale: Int64, idle: Int64, why: String) {
     self.startMs = startMs
     self.endMs = endMs
     self.sold = sold
@@ -169,11 +170,11 @@ public struct DaySumDocument: Codable, Hashable, Sendable {
 /// What a node has earned on one day.
 public struct EarnedDayDocument: Codable, Hashable, Sendable {
   /// The day's local midnight.
-  public var startMs: Int64
+  public var startMs: Timestamp
   /// What both sides have signed, without tax.
   public var earnedMicros: Int64
 
-  public init(startMs: Int64, earnedMicros: Int64) {
+  public init(startMs: Timestamp, earnedMicros: Int64) {
     self.startMs = startMs
     self.earnedMicros = earnedMicros
   }
@@ -217,14 +218,14 @@ public struct PlannedOfferDocument: Codable, Hashable, Sendable {
   /// How many GPUs.
   public var gpus: Int64
   /// The window's start.
-  public var startMs: Int64
+  public var startMs: Timestamp
   /// The end of the period.
-  public var endMs: Int64
+  public var endMs: Timestamp
   /// The price per GPU-hour.
   public var priceMicros: Int64
 
   /// One with the fields that are always there.
-  public init(gpuClass: String, gpus: Int64, startMs: Int64, endMs: Int64, priceMicros: Int64) {
+  public init(gpuClass: String, gpus: Int64, startMs: Timestamp, endMs: Timestamp, priceMicros: Int64) {
     self.gpuClass = gpuClass
     self.gpus = gpus
     self.startMs = startMs

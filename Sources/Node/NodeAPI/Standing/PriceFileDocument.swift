@@ -1,3 +1,5 @@
+import Market
+
 /// How the node read `power.file` or the output of `power.command`. A single number has only a unit and a price.
 public struct PriceFileDocument: Codable, Hashable, Sendable {
   /// Where a property of the file comes from.
@@ -27,14 +29,14 @@ public struct PriceFileDocument: Codable, Hashable, Sendable {
   /// The price of one interval.
   public struct Price: Codable, Hashable, Sendable {
     /// The interval's start.
-    public var startMs: Int64
+    public var startMs: Timestamp
     /// The end of the period.
-    public var endMs: Int64
+    public var endMs: Timestamp
     /// Per kWh in the file's currency, before `power.rate` and `power.surcharge`.
     public var priceMicros: Int64
 
     /// A price with its interval.
-    public init(startMs: Int64, endMs: Int64, priceMicros: Int64) {
+    public init(startMs: Timestamp, endMs: Timestamp, priceMicros: Int64) {
       self.startMs = startMs
       self.endMs = endMs
       self.priceMicros = priceMicros
@@ -54,22 +56,22 @@ public struct PriceFileDocument: Codable, Hashable, Sendable {
   /// The order of day, month and year; absent for Unix times.
   public var dateOrder: Finding?
   /// The length of the shortest interval.
-  public var stepMs: Int64?
+  public var stepMs: TimeSpan?
   /// How many prices there are.
   public var count: Int
   /// How many stretches between the first and the last price have none.
   public var gaps: Int
   /// The start of the first interval.
-  public var startMs: Int64
+  public var startMs: Timestamp
   /// The end of the last interval.
-  public var endMs: Int64
+  public var endMs: Timestamp
   /// The first few prices.
   public var firstPrices: [Price]
   /// What to set so that the file is also read on other days.
   public var warnings: [String] = []
 
   /// A document with the fields that are always present.
-  public init(unit: Finding, count: Int, gaps: Int, startMs: Int64, endMs: Int64, firstPrices: [Price]) {
+  public init(unit: Finding, count: Int, gaps: Int, startMs: Timestamp, endMs: Timestamp, firstPrices: [Price]) {
     self.unit = unit
     self.count = count
     self.gaps = gaps

@@ -97,7 +97,7 @@ public struct LocalCalendar: Sendable {
 
   /// The zone's offset at a moment, such as `UTC+1` or `UTC-3:30`.
   package func zone(at moment: Timestamp) -> String {
-    let minutes = Int(offset(moment.milliseconds / 1000) / 60)
+    let minutes = Int(offset(moment.seconds) / 60)
     guard minutes != 0 else { return "UTC" }
     let rest = minutes.magnitude % 60
     return "UTC\(minutes < 0 ? "-" : "+")\(minutes.magnitude / 60)" + (rest == 0 ? "" : ":\(rest)")
@@ -106,7 +106,7 @@ public struct LocalCalendar: Sendable {
   /// What tells `moment` from the other one at which the clock shows the same, such as `+02:00`; nil without another one.
   func distinction(of moment: Timestamp) -> String? {
     guard moments(showing: local(moment)).count > 1 else { return nil }
-    let minutes = Int(offset(moment.milliseconds / 1000) / 60)
+    let minutes = Int(offset(moment.seconds) / 60)
     let parts = [minutes.magnitude / 60, minutes.magnitude % 60].map { $0 < 10 ? "0\($0)" : String($0) }
     return (minutes < 0 ? "-" : "+") + parts.joined(separator: ":")
   }
@@ -115,7 +115,7 @@ public struct LocalCalendar: Sendable {
 
   /// The seconds from the epoch to `moment` by a local clock.
   private func local(_ moment: Timestamp) -> Int64 {
-    let seconds = moment.milliseconds / 1000
+    let seconds = moment.seconds
     return seconds + offset(seconds)
   }
 
@@ -200,9 +200,6 @@ public struct TimeText: Sendable {
 
   /// The same moments, to the minute.
   package var withoutSeconds: TimeText { TimeText(calendar: calendar, now: now, showsSeconds: false) }
-
-  /// ``short(_:)`` for a field in milliseconds.
-  public func short(milliseconds: Int64) -> String { short(Timestamp(milliseconds: milliseconds)) }
 
   private func clock(_ reading: LocalCalendar.Reading) -> String {
     let minutes = "\(Self.padded(reading.hour)):\(Self.padded(reading.minute))"

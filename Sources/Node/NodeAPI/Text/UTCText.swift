@@ -5,7 +5,7 @@ import Market
 public enum UTCText {
   /// `moment` in UTC, with milliseconds.
   public static func format(_ moment: Timestamp) -> String {
-    var seconds = time_t(moment.milliseconds / 1000)
+    var seconds = time_t(moment.seconds)
     var parts = tm()
     gmtime_r(&seconds, &parts)
     let date = [padded(parts.tm_year + 1900, 4), padded(parts.tm_mon + 1, 2), padded(parts.tm_mday, 2)]

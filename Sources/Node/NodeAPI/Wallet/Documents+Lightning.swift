@@ -1,3 +1,5 @@
+import Market
+
 /// The owner's Lightning wallet.
 public struct LightningDocument: Codable, Hashable, Sendable {
   /// `connecting` while the wallet is not answering, and `searching` while its history is read after a restore.
@@ -25,7 +27,7 @@ public struct LightningDocument: Codable, Hashable, Sendable {
   /// `lightning.max_per_day`: the most that it pays in that time.
   public var maxPerDaySatoshis: Int64 = 0
   /// `lightning.ahead`: how much rented time it pays in advance.
-  public var aheadMs: Int64 = 0
+  public var aheadMs: TimeSpan = 0
   /// The latest 50 payments, the newest first.
   public var payments: [LightningPaymentDocument] = []
   /// How many of the wallet's latest payments the accounts have too. Nil if its history has not been read.
@@ -55,7 +57,7 @@ public struct LightningPaymentDocument: Codable, Hashable, Sendable {
   /// `pending` until both nodes have signed it, and `failed` if the wallet has refused it or the payee has declined it.
   public var state = TransactionDocument.State.pending
   /// When its invoice was made.
-  public var timeMs: Int64 = 0
+  public var timeMs: Timestamp = 0
   /// What it is worth in the market's currency.
   public var amountMicros: Int64 = 0
   /// Its amount, without routing fees.
@@ -111,14 +113,14 @@ public struct LightningResolution: Codable, Hashable, Sendable {
 /// on trust.
 public struct LightningPrepaymentDocument: Codable, Hashable, Sendable {
   /// How much time is paid in advance. Nil for a booking, which is paid in full.
-  public var aheadMs: Int64?
+  public var aheadMs: TimeSpan?
   /// What the provider credits for one bitcoin.
   public var rateMicros: Int64?
   /// What the USDC wallet, which cannot pay now, may lock instead as soon as it can.
   public var laterDepositMicros: Int64?
 
   /// A prepayment.
-  public init(aheadMs: Int64?, rateMicros: Int64?) {
+  public init(aheadMs: TimeSpan?, rateMicros: Int64?) {
     self.aheadMs = aheadMs
     self.rateMicros = rateMicros
   }

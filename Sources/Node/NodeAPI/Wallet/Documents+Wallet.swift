@@ -1,3 +1,5 @@
+import Market
+
 /// The node's wallet, as returned by `GET /v1/wallet`. When it is off, all optional fields are nil.
 public struct WalletDocument: Codable, Hashable, Sendable {
   /// What the wallet is doing.
@@ -71,7 +73,7 @@ public struct ChainDocument: Codable, Hashable, Sendable {
   /// The currency in which gas is paid, such as `ETH`.
   public var gasSymbol: String
   /// When the chain was last read.
-  public var observedMs: Int64?
+  public var observedMs: Timestamp?
 
   /// A chain that has not been read.
   public init(name: String, id: Int64, token: String, tokenSymbol: String, gasSymbol: String) {
@@ -120,7 +122,7 @@ public struct ChannelDocument: Codable, Hashable, Sendable {
   /// The part of `spent_micros` that the provider has claimed on the chain.
   public var claimedMicros: Int64 = 0
   /// When the withdrawal notice runs out. Nil without a notice.
-  public var returnsMs: Int64?
+  public var returnsMs: Timestamp?
 
   /// A channel without money.
   public init(id: String, role: Role, node: String, state: State) {
@@ -170,14 +172,14 @@ public struct TransactionDocument: Codable, Hashable, Sendable {
   /// The transaction's state.
   public var state: State
   /// When it was signed.
-  public var timeMs: Int64
+  public var timeMs: Timestamp
   /// The tokens that it moves; 0 for a transfer of gas.
   public var amountMicros: Int64
   /// Its page in the chain's explorer. Nil for a chain without one.
   public var link: String?
 
   /// A transaction without a link.
-  public init(hash: String, kind: Kind, state: State, timeMs: Int64, amountMicros: Int64) {
+  public init(hash: String, kind: Kind, state: State, timeMs: Timestamp, amountMicros: Int64) {
     self.hash = hash
     self.kind = kind
     self.state = state
@@ -193,7 +195,7 @@ public struct WalletSettingsDocument: Codable, Hashable, Sendable {
   /// Whether the node currently accepts deposits. It needs a payout address and gas.
   public var takesDeposits = false
   /// `wallet.notice`: how long a renter's withdrawal takes if this node does not refund it sooner.
-  public var noticeMs: Int64 = 0
+  public var noticeMs: TimeSpan = 0
   /// `credit.stranger`: what a stranger may owe without a deposit.
   public var strangerCreditMicros: Int64 = 0
   /// `wallet.min_deposit`: the smallest deposit that the wallet makes if it has that much.
@@ -207,7 +209,7 @@ public struct WalletSettingsDocument: Codable, Hashable, Sendable {
   /// `wallet.gas_per_day`: after so much gas in 24 hours, the wallet makes no more deposits.
   public var gasPerDayMicros: Int64 = 0
   /// `wallet.idle`: how long a deposit stays unused before it is taken back.
-  public var idleMs: Int64 = 0
+  public var idleMs: TimeSpan = 0
 
   /// Settings that are all zero.
   public init() {}
@@ -224,7 +226,7 @@ public struct DepositDocument: Codable, Hashable, Sendable {
   /// About what the transaction costs, in the market's currency.
   public var gasMicros: Int64 = 0
   /// How long it takes at most to get unspent money back.
-  public var noticeMs: Int64
+  public var noticeMs: TimeSpan
   /// Why the wallet cannot make the deposit. Nil if it can.
   public var problem: String?
   /// Whether the unused part of an advance is returned. That is always so for a deposit.
@@ -236,7 +238,7 @@ public struct DepositDocument: Codable, Hashable, Sendable {
   public var lightning: LightningPrepaymentDocument?
 
   /// A purchase that needs no deposit.
-  public init(noticeMs: Int64) { self.noticeMs = noticeMs }
+  public init(noticeMs: TimeSpan) { self.noticeMs = noticeMs }
 }
 
 /// The body of `POST /v1/wallet/withdraw`.

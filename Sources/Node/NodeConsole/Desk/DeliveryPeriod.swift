@@ -3,7 +3,7 @@ import NodeAPI
 
 /// The delivery hours that a command shows.
 package struct DeliveryPeriod: Sendable {
-  static let dayMilliseconds: Int64 = 86_400_000
+  static let dayMilliseconds: TimeSpan = 86_400_000
   static let help: String = """
     PERIOD is next week, this week, or a start such as tue or from 12 Jan, with or
     without for DURATION, until TIME or through DAY.
@@ -27,7 +27,7 @@ package struct DeliveryPeriod: Sendable {
   /// The value of `edges_ms` for rows that begin at round times; nil if there would be too many.
   ///
   /// - Parameter stepMs: the length of a row. Whole days follow the calendar, also where daylight saving time changes.
-  package func edges(every stepMs: Int64 = dayMilliseconds) -> String? {
+  package func edges(every stepMs: TimeSpan = dayMilliseconds) -> String? {
     let firstDay = calendar.day(of: range.lowerBound)
     let midnight = calendar.start(ofDay: firstDay)
     let isInDays = stepMs.isMultiple(of: Self.dayMilliseconds)
@@ -37,7 +37,7 @@ package struct DeliveryPeriod: Sendable {
     }
     let inner = Array(later.prefix { $0 < range.upperBound }.prefix(CurveDocument.maximumRows))
     guard inner.count < CurveDocument.maximumRows else { return nil }
-    return ([range.lowerBound] + inner + [range.upperBound]).map { String($0.milliseconds) }.joined(separator: ",")
+    return ([range.lowerBound] + inner + [range.upperBound]).map { $0.description }.joined(separator: ",")
   }
 }
 
@@ -55,12 +55,12 @@ extension CommandParser {
     }
     clauses = try completing(clauses, in: .offer, reader)
     let times = try times(clauses, reader)
-    let start = times.startMs.map(Timestamp.init(milliseconds:)) ?? now
+    let start = times.startMs ?? now
     let day = DeliveryPeriod.dayMilliseconds
     let lengthMs = min(clauses.durationMs ?? defaultDays * day, Timestamp.maximum - start)
     var period =
       if let endMs = times.endMs {
-        DeliveryPeriod(start..<Timestamp(milliseconds: endMs), calendar: calendar)
+        DeliveryPeriod(start..<endMs, calendar: calendar)
       } else if lengthMs.isMultiple(of: day), lengthMs > day || clauses.durationMs == nil {
         DeliveryPeriod(from: start, days: max(1, lengthMs / day), calendar: calendar)
       } else {

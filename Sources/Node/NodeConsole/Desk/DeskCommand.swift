@@ -168,7 +168,7 @@ extension CommandParser {
   /// Reads a class, a period and some of `every SPAN` and `gpus COUNT`.
   fileprivate func rowsQuery(_ reader: inout WordReader, keywords: [String]) throws(CommandError) -> APIRequest.Query {
     var gpuClass: String?
-    var stepMs: Int64?
+    var stepMs: TimeSpan?
     var gpus: Int64?
     let period = try period(&reader, defaultDays: 14) { (reader) throws(CommandError) in
       if reader.accept("every") {

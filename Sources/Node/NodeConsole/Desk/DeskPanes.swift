@@ -67,7 +67,7 @@ package struct DeskPanes {
   private var due: StyledLine {
     let dues = contents.position.dues
     if let urgent = dues.first, let micros = urgent.urgentMicros, let deadlineMs = urgent.deadlineMs {
-      return StyledLine(" pay \(text.cost(micros)) by \(text.time.brief(Timestamp(milliseconds: deadlineMs)))", .yellow)
+      return StyledLine(" pay \(text.cost(micros)) by \(text.time.brief(deadlineMs))", .yellow)
     }
     let owed = dues.map { $0.owedMicros + $0.toConfirmMicros }.reduce(0, +)
     let later = dues.map(\.laterMicros).reduce(0, +)
@@ -83,7 +83,7 @@ package struct DeskPanes {
     let starts = contents.curves.first?.rows.map(\.startMs) ?? contents.calendars.first?.rows.map(\.startMs) ?? []
     guard let first = classes.first else { return [StyledLine("No other node has an order yet.", .dim)] }
     let days = starts.map { startMs in
-      let start = Timestamp(milliseconds: startMs)
+      let start = startMs
       return text.time.calendar.day(of: start) == text.time.calendar.day(of: text.time.now)
         ? "today" : text.time.day(start)
     }
@@ -177,15 +177,17 @@ package struct DeskPanes {
   private func line(_ trade: TradeDocument) -> StyledLine {
     let isOwn = trade.role != .observer
     let terms = terms(trade.gpus, trade.gpuClass, trade.priceMicros, trade.startMs, trade.endMs - trade.startMs)
-    return StyledLine(text.time.brief(Timestamp(milliseconds: trade.settledMs ?? trade.deadlineMs)) + " ", .dim)
+    return StyledLine(text.time.brief(trade.settledMs ?? trade.deadlineMs) + " ", .dim)
       + StyledLine(terms, isOwn ? .bold : .plain) + StyledLine(isOwn ? " you" : "", .yellow)
   }
 
-  private func terms(_ gpus: Int64, _ gpuClass: String, _ priceMicros: Int64, _ startMs: Int64, _ durationMs: Int64)
+  private func terms(
+    _ gpus: Int64, _ gpuClass: String, _ priceMicros: Int64, _ startMs: Timestamp, _ durationMs: TimeSpan
+  )
     -> String
   {
     let name = width < 100 ? String(gpuClass.prefix { $0 != "-" }) : gpuClass
-    let start = text.time.brief(Timestamp(milliseconds: startMs))
-    return "\(gpus) \(name) \(Self.price(priceMicros)) \(start) \(DurationText.brief(milliseconds: durationMs))"
+    let start = text.time.brief(startMs)
+    return "\(gpus) \(name) \(Self.price(priceMicros)) \(start) \(DurationText.brief(durationMs))"
   }
 }

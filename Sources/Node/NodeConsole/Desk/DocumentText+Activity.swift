@@ -26,7 +26,7 @@ extension DocumentText {
     for item in items {
       let style: TextStyle = item.kind == .notice ? .yellow : item.kind == .filled ? .bold : .plain
       table.append([
-        .init(time.withoutSeconds.short(milliseconds: item.timeMs), .dim),
+        .init(time.withoutSeconds.short(item.timeMs), .dim),
         .init(sentence(item, namesOrder: namesOrders), style),
       ])
     }

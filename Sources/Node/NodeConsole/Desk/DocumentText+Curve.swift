@@ -29,7 +29,7 @@ extension DocumentText {
     ])
     for row in rows {
       let price = row.priceMicros.map(Self.average)
-      let partly = price == nil ? "" : "for \(DurationText.brief(milliseconds: row.coveredMs)) of it"
+      let partly = price == nil ? "" : "for \(DurationText.brief(row.coveredMs)) of it"
       let isCheapest = row.isCovered && price == lowest
       table.append([
         .init(label(of: row.startMs, row.endMs)), .init(price ?? "-", isCheapest ? .green : .plain),
@@ -89,9 +89,9 @@ extension DocumentText {
   }
 
   /// A day's date, or else the start with its time.
-  private func label(of startMs: Int64, _ endMs: Int64) -> String {
-    let start = Timestamp(milliseconds: startMs)
-    let end = Timestamp(milliseconds: endMs)
+  private func label(of startMs: Timestamp, _ endMs: Timestamp) -> String {
+    let start = startMs
+    let end = endMs
     let isDay = time.calendar.midnight(before: end) == end && endMs - startMs > DeliveryPeriod.dayMilliseconds / 2
     return isDay ? time.date(start) : time.withoutSeconds.dated(start)
   }

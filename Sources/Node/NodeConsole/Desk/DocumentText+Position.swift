@@ -51,7 +51,7 @@ extension DocumentText {
     ]
     var line = "You owe \(node(due.node, named: due.name)) \(parts.compactMap(\.self).joined(separator: ", and "))."
     if let micros = due.urgentMicros, let deadlineMs = due.deadlineMs {
-      let deadline = time.withoutSeconds.short(milliseconds: deadlineMs)
+      let deadline = time.withoutSeconds.short(deadlineMs)
       line += " " + style("Pay \(cost(micros)) by \(deadline), or a booking lapses.", .yellow)
     }
     let isPayable = due.owedMicros + due.toConfirmMicros > 0 || due.urgentMicros != nil

@@ -4,7 +4,7 @@ import NodeAPI
 /// What a person confirms before an order is placed, and what `--dry-run` prints.
 package struct OrderTicket: Encodable, Sendable {
   /// Hours that begin within this time count as starting now, and may slip while the person reads.
-  private static let slackMilliseconds: Int64 = 600_000
+  private static let slackMilliseconds: TimeSpan = 600_000
 
   /// The order that is placed after a yes. It can buy no more than the ticket says.
   package private(set) var order: OrderRequest
@@ -14,7 +14,8 @@ package struct OrderTicket: Encodable, Sendable {
   let warnings: [String]
 
   package init(
-    _ request: OrderRequest, preview: PreviewDocument, pieces: [QuoteDocument.Piece], warnings: [String], nowMs: Int64
+    _ request: OrderRequest, preview: PreviewDocument, pieces: [QuoteDocument.Piece], warnings: [String],
+    nowMs: Timestamp
   ) {
     order = request
     self.preview = preview
@@ -29,7 +30,7 @@ package struct OrderTicket: Encodable, Sendable {
       order.withinMs = nil
       order.expiryMs = request.expiryMs.map { min($0, startMs) }
     } else if request.startMs == nil, request.durationMs != nil {
-      let latestEndMs = min(endMs + Self.slackMilliseconds, request.endMs ?? .max)
+      let latestEndMs = min(endMs + Self.slackMilliseconds, request.endMs ?? .never)
       order.withinMs = min(latestEndMs - nowMs, request.withinMs ?? .max)
       order.endMs = nil
     }
@@ -37,7 +38,7 @@ package struct OrderTicket: Encodable, Sendable {
 
   /// The most that it can cost, or the least that all of an offer brings.
   var limitMicros: Int64 {
-    Price(micros: order.priceMicros).total(gpus: order.gpus, seconds: preview.durationMs / 1000)?.micros ?? .max
+    Price(micros: order.priceMicros).total(gpus: order.gpus, seconds: preview.durationMs.seconds)?.micros ?? .max
   }
 }
 
@@ -45,10 +46,10 @@ extension DocumentText {
   /// The line above an order that is being typed.
   package func preview(_ preview: PreviewDocument, of order: OrderRequest) -> String {
     let clock = time.withoutSeconds
-    let hours = [preview.startMs, preview.endMs].map(Timestamp.init(milliseconds:)).map { moment in
+    let hours = [preview.startMs, preview.endMs].map { moment in
       time.calendar.day(of: moment) == time.calendar.day(of: time.now) ? clock.brief(moment) : clock.dated(moment)
     }.joined(separator: " to ")
-    let length = DurationText.format(milliseconds: preview.durationMs)
+    let length = DurationText.format(preview.durationMs)
     let when =
       preview.endMs - preview.startMs > preview.durationMs ? "\(length) within \(hours)" : "\(hours) (\(length))"
     guard preview.tradedGpus < order.gpus || order.side == .offer else {
@@ -64,9 +65,9 @@ extension DocumentText {
 
   package func ticket(_ ticket: OrderTicket) -> String {
     let order = ticket.order
-    let start = Timestamp(milliseconds: ticket.plan.startMs ?? ticket.preview.startMs)
-    let end = Timestamp(milliseconds: ticket.plan.endMs ?? ticket.preview.endMs)
-    let length = DurationText.format(milliseconds: ticket.preview.durationMs)
+    let start = ticket.plan.startMs ?? ticket.preview.startMs
+    let end = ticket.plan.endMs ?? ticket.preview.endMs
+    let length = DurationText.format(ticket.preview.durationMs)
     let clock = time.withoutSeconds
     let hours = "\(clock.dated(start)) to \(clock.dated(end)) \(time.calendar.zone(at: start))"
     let heading =

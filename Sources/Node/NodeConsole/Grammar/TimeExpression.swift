@@ -7,7 +7,7 @@ public enum TimeExpression: Hashable, Sendable {
   /// `now`.
   case now
   /// `+2h`: a span from now, in milliseconds.
-  case fromNow(milliseconds: Int64)
+  case fromNow(milliseconds: TimeSpan)
   /// `14:00` or `2pm`.
   case clock(ClockTime)
   /// `tomorrow`, `next tue 9am`, `12 Jan 00:00` or `2026-11-24T14:00Z`.
@@ -38,8 +38,8 @@ public enum TimeExpression: Hashable, Sendable {
   /// The most words of one, as in `tue 12 jan 2027 at 9 am utc`.
   static let maximumWords: Int = 8
   /// For so long after a time of day, somebody who types it may well mean the one that has passed.
-  private static let justPassedMilliseconds: Int64 = 3_600_000
-  private static let dayMilliseconds: Int64 = 86_400_000
+  private static let justPassedMilliseconds: TimeSpan = 3_600_000
+  private static let dayMilliseconds: TimeSpan = 86_400_000
 
   /// Reads `text`; nil when it has none of the forms.
   public init?(_ text: String) {

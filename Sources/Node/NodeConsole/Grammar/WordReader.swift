@@ -76,7 +76,7 @@ package struct WordReader {
   }
 
   /// Reads a span of time, such as `1h30m` or `12 hours`, in milliseconds.
-  mutating func duration() throws(CommandError) -> Int64 {
+  mutating func duration() throws(CommandError) -> TimeSpan {
     let word = try next(DurationText.allowed)
     if let count = word.wholeMatch(of: /([0-9]+)M/)?.1 {
       throw failure(.ambiguous(word, readings: ["minutes (\(count)m)", "months, which you give in days (30d)"]))
@@ -146,7 +146,7 @@ package struct WordReader {
     return nil
   }
 
-  private static func span(_ words: ArraySlice<String>) -> Int64? {
+  private static func span(_ words: ArraySlice<String>) -> TimeSpan? {
     DurationText.parse(words.joined(separator: " ").lowercased())
   }
 

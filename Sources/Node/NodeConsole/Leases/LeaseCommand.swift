@@ -31,7 +31,7 @@ public enum LeaseCommand: Hashable, Sendable {
   /// `lease LEASE report TEXT`.
   case report(lease: String, note: String)
   /// `extend LEASE by DURATION`, with or without a price.
-  case extend(lease: String, milliseconds: Int64, priceMicros: Int64?)
+  case extend(lease: String, milliseconds: TimeSpan, priceMicros: Int64?)
   /// `end LEASE`.
   case end(lease: String, note: String?)
 }
@@ -227,7 +227,7 @@ struct LeaseDeclaration: CommandDeclaration {
     return draft
   }
 
-  private func idleLimitMs(_ reader: inout WordReader) throws(CommandError) -> Int64 {
+  private func idleLimitMs(_ reader: inout WordReader) throws(CommandError) -> TimeSpan {
     if reader.accept("never") { return IdleLimit.neverMs }
     let typed = reader.upcoming ?? ""
     let limitMs = try reader.duration()

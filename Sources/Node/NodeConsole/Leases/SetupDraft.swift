@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import WorkerProtocol
 
@@ -41,7 +42,7 @@ public struct SetupDraft: Hashable, Sendable {
   /// Public keys to add.
   public var keys: [SSHPublicKey] = []
   /// The idle limit, or ``IdleLimit/neverMs``; nil to keep it.
-  public var idleLimitMs: Int64?
+  public var idleLimitMs: TimeSpan?
   /// Whether to let the lease run while the renter's node is off.
   public var becomesUnattended = false
   /// What to take out: ``removable`` parts and names of variables.

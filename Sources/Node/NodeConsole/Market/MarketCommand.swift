@@ -139,7 +139,7 @@ struct DepthDeclaration: CommandDeclaration {
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     let gpuClass = try parser.shownClass(&reader)
-    var span: Int64?
+    var span: TimeSpan?
     var gpus: Int64?
     while !reader.isAtEnd {
       let part = try reader.expect("for", "gpus")
@@ -198,15 +198,15 @@ struct CandlesDeclaration: CommandDeclaration {
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
     let gpuClass = try parser.shownClass(&reader)
-    var span: Int64?
-    var interval: Int64?
+    var span: TimeSpan?
+    var interval: TimeSpan?
     while !reader.isAtEnd {
       let part = try reader.expect("for", "every")
       guard part == "for" ? span == nil : interval == nil else { throw reader.failure(.repeated(part)) }
       let length = try reader.duration()
       if part == "for" { span = length } else { interval = length }
       guard part == "for" || IntervalRange.intervals.contains(length) else {
-        let allowed = "1s to \(DurationText.format(milliseconds: IntervalRange.intervals.upperBound))"
+        let allowed = "1s to \(DurationText.format(IntervalRange.intervals.upperBound))"
         throw reader.failure(
           .notAllowed(name: "interval", value: reader.words[reader.position - 1], allowed: allowed))
       }
@@ -215,7 +215,7 @@ struct CandlesDeclaration: CommandDeclaration {
     guard let range = IntervalRange(spanMs: whole, intervalMs: interval) else {
       throw reader.failure(
         .notAllowed(
-          name: "span", value: DurationText.format(milliseconds: whole),
+          name: "span", value: DurationText.format(whole),
           allowed: "at most \(IntervalRange.maximumCount) rows"))
     }
     let query: APIRequest.Query = ["gpu_class": gpuClass, "interval_ms": range.intervalMs, "count": range.count]

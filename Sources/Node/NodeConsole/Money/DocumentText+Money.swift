@@ -38,7 +38,7 @@ extension DocumentText {
     }
     if let restored = ledger.restoredMs {
       lines.append(
-        "This node was restored \(time.short(milliseconds: restored)). An account is missing here if its trades are "
+        "This node was restored \(time.short(restored)). An account is missing here if its trades are "
           + "no longer in the feeds and its node has not been online since.")
     }
     return lines + warningLines(ledger.warnings)
@@ -105,7 +105,7 @@ extension DocumentText {
   public func line(_ line: AccountLineDocument) -> String {
     let state = line.state == .claimed ? "unconfirmed" : line.state.rawValue
     let name = "\(line.kind.rawValue) \(style(Self.short(line.id), .cyan))"
-    return "\(time.short(milliseconds: line.timeMs))  \(name)  \(money(line.amountMicros))  "
+    return "\(time.short(line.timeMs))  \(name)  \(money(line.amountMicros))  "
       + "\(style(state, line.state == .agreed ? .green : .yellow))\n  \(style(line.text, .dim))"
       + warningLines(line.warnings).map { "\n  " + $0 }.joined()
       + (line.claims ?? []).map { "\n  " + transaction($0).replacing("\n", with: "\n  ") }.joined()
@@ -130,7 +130,7 @@ extension DocumentText {
     guard let credit = account.credit else { return [] }
     return [
       "Your credit limit with \(Self.short(account.node)) is \(money(credit.limitMicros)).",
-      "At that limit it pauses leases, with \(span(0, credit.pauseAfterMs)) notice, and ends them \(span(0, credit.endAfterMs)) later.",
+      "At that limit it pauses leases, with \(DurationText.format(credit.pauseAfterMs)) notice, and ends them \(DurationText.format(credit.endAfterMs)) later.",
     ] + [credit.earlyEnd?.text].compactMap { $0 }
   }
 

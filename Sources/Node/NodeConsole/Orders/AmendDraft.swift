@@ -21,7 +21,7 @@ public struct AmendDraft: Hashable, Sendable {
   ///
   /// - Parameter durationMs: the present duration of a bid.
   /// - Throws: ``CommandError`` at the first clause that an order on that side cannot have.
-  public func request(for side: OrderDocument.Side, lasting durationMs: Int64? = nil) throws(CommandError)
+  public func request(for side: OrderDocument.Side, lasting durationMs: TimeSpan? = nil) throws(CommandError)
     -> AmendRequest
   {
     let market: Side = side == .offer ? .offer : .bid

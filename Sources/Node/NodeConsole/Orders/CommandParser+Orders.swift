@@ -156,11 +156,11 @@ extension CommandParser {
     var start = now
     if let typed = clauses.start {
       start = try resolve(typed, as: .start, reader)
-      times.startMs = start.milliseconds
+      times.startMs = start
       times.isStartFixed = start != now
     }
-    if let typed = clauses.end { times.endMs = try end(typed, after: start, in: clauses, reader).milliseconds }
-    if let typed = clauses.expiry { times.expiryMs = try resolve(typed, as: .end(after: now), reader).milliseconds }
+    if let typed = clauses.end { times.endMs = try end(typed, after: start, in: clauses, reader) }
+    if let typed = clauses.expiry { times.expiryMs = try resolve(typed, as: .end(after: now), reader) }
     return times
   }
 

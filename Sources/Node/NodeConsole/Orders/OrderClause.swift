@@ -205,10 +205,10 @@ struct OrderClauses: Hashable, Sendable {
   /// By how much an amendment changes the price, in millionths of a percent.
   var priceChange: Int64?
   var gpuClasses: [String]?
-  var durationMs: Int64?
-  var withinMs: Int64?
+  var durationMs: TimeSpan?
+  var withinMs: TimeSpan?
   var minimumGpus: Int64?
-  var minimumMs: Int64?
+  var minimumMs: TimeSpan?
   var start: TypedTime?
   var end: TypedTime?
   /// The end of the week that the line names.
@@ -265,7 +265,7 @@ struct OrderClauses: Hashable, Sendable {
   }
 
   /// The length of a bid's window, unless its end is a moment. Only `within` and `by` let a stated start move.
-  func bidWindowMs(_ times: OrderTimes, lasting durationMs: Int64?) -> Int64? {
+  func bidWindowMs(_ times: OrderTimes, lasting durationMs: TimeSpan?) -> TimeSpan? {
     withinMs ?? (times.isStartFixed && times.endMs == nil ? durationMs : nil)
   }
 
@@ -304,9 +304,9 @@ struct OrderClauses: Hashable, Sendable {
 
 /// The times of an order, resolved; in milliseconds.
 struct OrderTimes: Hashable, Sendable {
-  var startMs: Int64?
+  var startMs: Timestamp?
   /// Whether the start is another moment than now.
   var isStartFixed: Bool = false
-  var endMs: Int64?
-  var expiryMs: Int64?
+  var endMs: Timestamp?
+  var expiryMs: Timestamp?
 }

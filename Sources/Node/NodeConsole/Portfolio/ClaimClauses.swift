@@ -7,7 +7,7 @@ struct ClaimClauses {
   enum End {
     case time(TypedTime)
     case lastDay(TypedTime)
-    case duration(Int64)
+    case duration(TimeSpan)
     case months(Int)
   }
 
@@ -73,19 +73,19 @@ struct ClaimClauses {
   func resolved(_ reader: WordReader) throws(CommandError) -> ClaimRequest {
     let now = parser.now
     var request = request
-    if let due { request.dueMs = try parser.resolve(due, as: .end(after: now), reader).milliseconds }
-    if let start { request.startMs = try parser.resolve(start, as: .start, reader).milliseconds }
-    let first = request.startMs.map(Timestamp.init(milliseconds:)) ?? now
+    if let due { request.dueMs = try parser.resolve(due, as: .end(after: now), reader) }
+    if let start { request.startMs = try parser.resolve(start, as: .start, reader) }
+    let first = request.startMs ?? now
     switch end {
-    case .time(let time): request.endMs = try parser.resolve(time, as: .end(after: first), reader).milliseconds
-    case .lastDay(let day): request.endMs = try parser.resolve(day, as: .lastDay(after: first), reader).milliseconds
+    case .time(let time): request.endMs = try parser.resolve(time, as: .end(after: first), reader)
+    case .lastDay(let day): request.endMs = try parser.resolve(day, as: .lastDay(after: first), reader)
     case .duration(let milliseconds):
       guard request.kind == .share || start != nil else { throw reader.failure(.alone("for", with: "from TIME")) }
       guard milliseconds <= Timestamp.maximum - first else {
         throw reader.failure(.invalid("the time is too far in the future"))
       }
-      request.endMs = (first + milliseconds).milliseconds
-    case .months(let count): request.endMs = Self.adding(months: count, to: first).milliseconds
+      request.endMs = (first + milliseconds)
+    case .months(let count): request.endMs = Self.adding(months: count, to: first)
     case nil: break
     }
     return request
@@ -93,7 +93,7 @@ struct ClaimClauses {
 
   /// The same day and time in UTC some months later, or the last day of a month that is too short for that.
   private static func adding(months: Int, to time: Timestamp) -> Timestamp {
-    let day: Int64 = 86_400_000
+    let day: TimeSpan = 86_400_000
     let month = Month(of: time)
     let index = month.year * 12 + month.number - 1 + months
     guard let later = Month(year: index / 12, number: index % 12 + 1)?.times else { return .maximum }

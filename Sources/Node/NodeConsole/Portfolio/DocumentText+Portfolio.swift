@@ -26,7 +26,7 @@ extension DocumentText {
     for holding in holdings {
       var cells: [TextTable.Cell] = [
         .init(Self.short(holding.lease), .cyan), .init(holding.gpuClass),
-        .init(time.short(milliseconds: holding.block.startMs)), .init(gpuHours(holding.heldGpuSeconds)),
+        .init(time.short(holding.block.startMs)), .init(gpuHours(holding.heldGpuSeconds)),
       ]
       cells += [cell(holding.costMicros), cell(holding.bidMicros), holding.valueMicros.map { cell($0) } ?? "no price"]
       cells += [holding.gainMicros.map { cell($0, $0 < 0 ? .red : .green) } ?? "", .init(details(of: holding))]
@@ -72,7 +72,7 @@ extension DocumentText {
     guard let hours = claim.hours else {
       var text = "\(Decimal.percent(basisPoints: claim.basisPoints)) of \(Self.short(claim.provider))'s "
       text +=
-        "\(claim.gpuClass.map { "\($0) " } ?? "")earnings\(claim.machine.map { " of \($0)" } ?? "") until \(time.short(milliseconds: claim.endMs))"
+        "\(claim.gpuClass.map { "\($0) " } ?? "")earnings\(claim.machine.map { " of \($0)" } ?? "") until \(time.short(claim.endMs))"
       text += claim.capMicros.map { ", up to \(money($0))" } ?? ""
       return text + (claim.priceMicros > 0 ? ", for \(money(claim.priceMicros))" : "")
     }
@@ -81,7 +81,7 @@ extension DocumentText {
       return "\(what) at \(Decimal.format(micros: hours.askMicros)), \(gpuHours(hours.soldGpuSeconds)) sold"
     }
     return
-      "\(money(claim.priceMicros)) against \(what), \(money(claim.capMicros ?? 0)) due \(time.short(milliseconds: due))"
+      "\(money(claim.priceMicros)) against \(what), \(money(claim.capMicros ?? 0)) due \(time.short(due))"
   }
 
   /// What is new of a claim, in one line.
@@ -120,7 +120,7 @@ extension DocumentText {
 
   /// Some GPUs and their time, such as `2 GPUs, 14:00 to 18:00`.
   func block(_ block: GPUBlockDocument) -> String {
-    "\(counted(block.gpus, "GPU")), \(time.short(milliseconds: block.startMs)) to \(time.short(milliseconds: block.endMs))"
+    "\(counted(block.gpus, "GPU")), \(time.short(block.startMs)) to \(time.short(block.endMs))"
   }
 
   private func rows(of claim: ClaimDocument, hours: ClaimHoursDocument) -> [(String, String?)] {
@@ -133,7 +133,7 @@ extension DocumentText {
     rows += hours.blocks.map { ("hours", block($0)) }
     if let due = claim.dueMs {
       rows.append(("loan", money(claim.priceMicros)))
-      rows.append(("debt", "\(money(claim.outstandingMicros ?? 0)), due \(time.short(milliseconds: due))"))
+      rows.append(("debt", "\(money(claim.outstandingMicros ?? 0)), due \(time.short(due))"))
       let ratio = Decimal.percent(basisPoints: claim.warningBasisPoints ?? 0)
       let value = hours.valueMicros.map(money) ?? "no market price for these hours"
       rows.append(
@@ -165,7 +165,7 @@ extension DocumentText {
       ("provider", Self.short(claim.provider)), ("holder", Self.short(claim.beneficiary)),
       ("offered to", claim.transferee.map(Self.short)),
       ("share", "\(Decimal.percent(basisPoints: claim.basisPoints)) of what \(earnings)"),
-      ("period", "\(time.short(milliseconds: claim.startMs)) to \(time.short(milliseconds: claim.endMs))"),
+      ("period", "\(time.short(claim.startMs)) to \(time.short(claim.endMs))"),
       ("cap", claim.capMicros.map { "\(money($0)), of which \(money(claim.outstandingMicros ?? 0)) are left" }),
       ("price", claim.priceMicros > 0 ? money(claim.priceMicros) : nil),
       (
@@ -185,8 +185,8 @@ extension DocumentText {
     for sale in sales.suffix(Self.shownSales) {
       table.append([
         .init(Self.short(sale.trade), .cyan), .init(sale.block.gpus),
-        .init(time.short(milliseconds: sale.block.startMs)),
-        .init(time.short(milliseconds: sale.block.endMs)), cell(sale.priceMicros), cell(sale.paidMicros),
+        .init(time.short(sale.block.startMs)),
+        .init(time.short(sale.block.endMs)), cell(sale.priceMicros), cell(sale.paidMicros),
         cell(sale.proceedsMicros),
       ])
     }
@@ -196,7 +196,7 @@ extension DocumentText {
   /// What a claim waits for, or what the owner can do about it.
   private func nextStep(of claim: ClaimDocument) -> String? {
     let command = "claim \(Self.short(claim.id))"
-    let deadline = claim.deadlineMs.map { " by \(time.short(milliseconds: $0))" } ?? ""
+    let deadline = claim.deadlineMs.map { " by \(time.short($0))" } ?? ""
     if let payable = claim.payableMicros {
       return "You need to pay \(money(payable))\(deadline). A funded wallet pays automatically; "
         + "otherwise: pay \(Self.short(claim.provider))"

@@ -267,7 +267,7 @@ struct ProveDeclaration: CommandDeclaration {
     let subject: EvidenceSubject
     if let first = Month(word) {
       let last = reader.accept("until") ? try month(&reader, from: first) : first
-      subject = .period(startMs: first.times.lowerBound.milliseconds, endMs: last.times.upperBound.milliseconds)
+      subject = .period(startMs: first.times.lowerBound, endMs: last.times.upperBound)
     } else {
       subject = .id(try parser.identifier(LeaseDocument.digits(of: word), name: "lease, claim or month", reader))
     }

@@ -27,7 +27,7 @@ extension DocumentText {
     case nil: break
     }
     if let span = terms.unattendedKeepMs {
-      parts.append("keeps the files of an unattended lease for up to \(DurationText.format(milliseconds: span))")
+      parts.append("keeps the files of an unattended lease for up to \(DurationText.format(span))")
     }
     if terms.pauseRestarts == true { parts.append("a pause or restart keeps only /workspace") }
     if terms.connectsLeases == true { parts.append("offers multi-machine leases") }

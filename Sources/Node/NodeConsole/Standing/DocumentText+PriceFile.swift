@@ -21,13 +21,13 @@ extension DocumentText {
     }
     var lines = [table.render(colours: colours)]
     if let stepMs = file.stepMs {
-      let span = "from \(time.short(milliseconds: file.startMs)) until \(time.short(milliseconds: file.endMs))"
+      let span = "from \(time.short(file.startMs)) until \(time.short(file.endMs))"
       let gaps = file.gaps == 0 ? "" : ", with \(counted(file.gaps, "gap"))"
       let prices = file.firstPrices.map {
-        "  \(time.short(milliseconds: $0.startMs))  \(Decimal.format(micros: $0.priceMicros))"
+        "  \(time.short($0.startMs))  \(Decimal.format(micros: $0.priceMicros))"
       }
       lines.append(
-        "\(counted(file.count, "price")) in steps of \(DurationText.format(milliseconds: stepMs)), \(span)\(gaps).")
+        "\(counted(file.count, "price")) in steps of \(DurationText.format(stepMs)), \(span)\(gaps).")
       lines.append("The first prices per kWh, in local time, before power.rate and power.surcharge:")
       lines += prices
     } else {
@@ -35,7 +35,7 @@ extension DocumentText {
         "\(Decimal.format(micros: $0.priceMicros)) per kWh at all times, before power.rate and power.surcharge."
       }
     }
-    if file.endMs <= time.now.milliseconds { lines.append(style("All of these prices are in the past.", .red)) }
+    if file.endMs <= time.now { lines.append(style("All of these prices are in the past.", .red)) }
     lines += file.warnings.map { style($0, .red) }
     return lines.joined(separator: "\n")
   }

@@ -3,7 +3,7 @@ import NodeAPI
 
 /// The owner's screen.
 extension DocumentText {
-  private static let cellMs: Int64 = 3 * 3_600_000
+  private static let cellMs: TimeSpan = 3 * 3_600_000
   private static let cellsPerDay = 8
   private static let maximumBands: Int64 = 32
 
@@ -40,7 +40,7 @@ extension DocumentText {
           + (idle > 0 ? "; idle work runs on \(idle)" : ""),
         .cyan)
       let cells = (0..<days.count * Self.cellsPerDay).map { cell in
-        let start = midnight.milliseconds + Int64(cell) * Self.cellMs
+        let start = midnight + Int64(cell) * Self.cellMs
         return week.hours.filter { $0.startMs < start + Self.cellMs && start < $0.endMs }
       }
       // In a large cluster, the first GPU of each band stands for the others.
@@ -91,7 +91,7 @@ extension DocumentText {
       table.append([
         .init("\(offer.gpus) \(offer.gpuClass)" + (offer.interruptible == true ? ", interruptible" : "")),
         .init(Decimal.format(micros: offer.priceMicros)),
-        .init(time.short(milliseconds: offer.startMs)), .init(time.short(milliseconds: offer.endMs)),
+        .init(time.short(offer.startMs)), .init(time.short(offer.endMs)),
       ])
     }
     let gap = run.unknownPeriods.map { " Your node may have missed trades \(list($0))." } ?? ""
@@ -115,7 +115,7 @@ extension DocumentText {
       for hours in week.hours {
         let prices = [hours.priceMicros, hours.costMicros].map { $0.map { Decimal.format(micros: $0) } ?? "" }
         table.append([
-          .init(time.short(milliseconds: hours.startMs)), .init(hours.sold), .init(hours.onSale), .init(hours.idle),
+          .init(time.short(hours.startMs)), .init(hours.sold), .init(hours.onSale), .init(hours.idle),
           .init(prices[0]), .init(prices[1]), .init(hours.why),
         ])
       }
@@ -132,7 +132,7 @@ extension DocumentText {
   }
 
   static func shed(_ report: ShedReportDocument, time: TimeText) -> String {
-    func moment(_ ms: Int64) -> String { time.short(milliseconds: min(max(0, ms), Timestamp.maximum.milliseconds)) }
+    func moment(_ ms: Timestamp) -> String { time.short(min(max(0, ms), Timestamp.maximum)) }
     let end =
       report.endMs.map { "ended \(moment($0))" }
       ?? "continues until "
@@ -167,12 +167,12 @@ extension DocumentText {
 
   /// The lines of `status` about a power event.
   func statusLines(_ outlook: ShedOutlookDocument) -> [String] {
-    let end = outlook.untilMs.map { time.short(milliseconds: $0) } ?? "you run `p2pnode shed off`"
+    let end = outlook.untilMs.map { time.short($0) } ?? "you run `p2pnode shed off`"
     return ["\(outlook.scope ?? "all GPUs") taken back until \(end)"]
-      + Self.freeTimes(outlook) { time.short(milliseconds: $0) }
+      + Self.freeTimes(outlook) { time.short($0) }
   }
 
-  private static func freeTimes(_ outlook: ShedOutlookDocument, moment: (Int64) -> String) -> [String] {
+  private static func freeTimes(_ outlook: ShedOutlookDocument, moment: (Timestamp) -> String) -> [String] {
     let gpus = outlook.scope ?? "your GPUs"
     var lines: [String] = []
     if let freeMs = outlook.freeMs, let untilMs = outlook.untilMs, untilMs <= freeMs {

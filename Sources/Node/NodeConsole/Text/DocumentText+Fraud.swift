@@ -8,7 +8,7 @@ extension DocumentText {
     for proof in proofs {
       table.append([
         .init(Self.short(proof.decoded.author), .cyan), .init(TerminalText.clean(proof.decoded.kind), .red),
-        .init(proof.decoded.sequence), .init(time.short(milliseconds: proof.decoded.timeMs)),
+        .init(proof.decoded.sequence), .init(time.short(proof.decoded.timeMs)),
         .init(Self.meaning(of: proof.decoded.kind)),
       ])
     }
@@ -31,7 +31,7 @@ extension DocumentText {
   /// The line for one proof of fraud in a file that `verify` checks.
   static func verdict(_ fraud: FraudProofDocument.Decoded, _ number: Int, time: TimeText) -> String {
     "proof \(number): \(short(fraud.author)) \(meaning(of: fraud.kind)) (\(fraud.kind)), entry \(fraud.sequence), "
-      + time.short(milliseconds: fraud.timeMs)
+      + time.short(fraud.timeMs)
   }
 
   /// The list that `proofs NODE` shows.
@@ -40,7 +40,7 @@ extension DocumentText {
     var table = TextTable(["LEASE", "ENDED", "GPUS", "RENTER", "REASON"])
     for lease in proofs.map(\.decoded) {
       table.append([
-        .init(Self.short(lease.trade), .cyan), .init(time.short(milliseconds: lease.endedMs)),
+        .init(Self.short(lease.trade), .cyan), .init(time.short(lease.endedMs)),
         .init("\(lease.gpus) x \(lease.gpuClass)"), .init(Self.short(lease.renter)), .init(lease.reason),
       ])
     }
@@ -50,6 +50,6 @@ extension DocumentText {
   /// The line for the proof of a broken lease in a file that `verify` checks.
   static func verdict(_ lease: BrokenLeaseDocument.Decoded, time: TimeText) -> String {
     "lease \(short(lease.trade)): provider \(short(lease.provider)) and renter \(short(lease.renter)) both signed "
-      + "that the provider failed, \(time.short(milliseconds: lease.endedMs)): \(lease.reason)"
+      + "that the provider failed, \(time.short(lease.endedMs)): \(lease.reason)"
   }
 }

@@ -23,7 +23,7 @@ extension DocumentText {
       let cells: [TextTable.Cell] = [
         .init(rental.name, .cyan), .init(lease.stateText, stateStyle(of: lease)), .init(Self.verb(lease)),
         .init(lease.gpuClass), .init(lease.keptGPUsText), .init(start(of: rental)),
-        .init(time.short(milliseconds: rental.endMs)),
+        .init(time.short(rental.endMs)),
       ]
       let work: [TextTable.Cell] = [.init(CostText.format(micros: rental.costMicros)), .init(Self.work(on: rental))]
       table.append(cells + (rents ? work : []) + (hasTokens ? [.init(rental.token ?? "")] : []))
@@ -97,15 +97,15 @@ extension DocumentText {
   }
 
   private func timeRows(_ rental: RentalDocument) -> [(String, String)] {
-    let leftMs = rental.endMs - max(time.now.milliseconds, rental.startMs)
-    let left = rental.isOver || leftMs <= 0 ? "" : ", \(DurationText.brief(milliseconds: leftMs)) left"
+    let leftMs = rental.endMs - max(time.now, rental.startMs)
+    let left = rental.isOver || leftMs <= 0 ? "" : ", \(DurationText.brief(leftMs)) left"
     let extensions = rental.extensions == 0 ? "" : ", extended \(Self.times(rental.extensions))"
     var rows = [
       ("from", start(of: rental)),
-      ("to", time.short(milliseconds: rental.endMs) + left + extensions),
+      ("to", time.short(rental.endMs) + left + extensions),
     ]
     if let limitMs = rental.current.stopIdleMs {
-      rows.append(("ends if idle", "for \(DurationText.format(milliseconds: limitMs))"))
+      rows.append(("ends if idle", "for \(DurationText.format(limitMs))"))
     }
     guard let stages = rental.current.stages else { return rows }
     return rows + (stages.isEmpty ? [("kept", "nothing")] : stages.map { ("kept", block($0)) })
@@ -113,7 +113,7 @@ extension DocumentText {
 
   /// A lease can start early, and end before its booked start.
   private func start(of rental: RentalDocument) -> String {
-    time.short(milliseconds: min(rental.startMs, rental.endMs))
+    time.short(min(rental.startMs, rental.endMs))
   }
 
   private static func times(_ count: Int) -> String { count == 1 ? "once" : count == 2 ? "twice" : "\(count) times" }
@@ -174,8 +174,8 @@ extension DocumentText {
   /// - Parameter login: the command that opens a shell in it.
   public func use(_ lease: LeaseDocument, login: String) -> String {
     if lease.byHand == true { return "The provider sets up access manually. Ask it how to log in." }
-    let isLater = lease.startMs - time.now.milliseconds > LeaseDocument.earlyMs && lease.state == .scheduled
-    return "Use it\(isLater ? " from \(time.short(milliseconds: lease.startMs)) on" : ""): \(TerminalText.clean(login))"
+    let isLater = lease.startMs - time.now > LeaseDocument.earlyMs && lease.state == .scheduled
+    return "Use it\(isLater ? " from \(time.short(lease.startMs)) on" : ""): \(TerminalText.clean(login))"
   }
 
   private func heading(_ rental: RentalDocument) -> String {

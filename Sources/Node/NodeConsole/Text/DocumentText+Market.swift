@@ -75,8 +75,8 @@ extension DocumentText {
     return [
       .init(order.side.rawValue, side(order.side)),
       .init(Decimal.format(micros: order.priceMicros), order.stale ? .dim : order.own ? .bold : side(order.side)),
-      left(order), .init(gpuHours(order.gpuSecondsLeft)), .init(DurationText.format(milliseconds: duration)),
-      .init(time.short(milliseconds: order.startMs)), .init(time.short(milliseconds: order.endMs)), owner(order),
+      left(order), .init(gpuHours(order.gpuSecondsLeft)), .init(DurationText.format(duration)),
+      .init(time.short(order.startMs)), .init(time.short(order.endMs)), owner(order),
       record(order.ownerRecord), .init(Self.short(order.id), .cyan), .init(details),
     ]
   }
@@ -120,12 +120,12 @@ extension DocumentText {
       let parties = scope == .mine ? [trade.role == .buyer ? provider : buyer, "", ""] : ["", provider, buyer]
       let cells: [TextTable.Cell] = [
         .init(Self.short(trade.id), .cyan),
-        .init(time.brief(Timestamp(milliseconds: trade.settledMs ?? trade.deadlineMs))),
+        .init(time.brief(trade.settledMs ?? trade.deadlineMs)),
         trade.lapsed == true ? .init("lapsed", .red) : .init(trade.state.rawValue, state(trade.state)),
         .init(Self.part(in: trade)), .init(trade.gpus), .init(trade.gpuClass),
         .init(Decimal.format(micros: trade.priceMicros)),
-        cell(trade.totalMicros), .init(time.short(milliseconds: trade.startMs)),
-        .init(time.short(milliseconds: trade.endMs)),
+        cell(trade.totalMicros), .init(time.short(trade.startMs)),
+        .init(time.short(trade.endMs)),
         .init(span(trade.startMs, trade.endMs)),
       ]
       table.append(cells + (parties + [trade.purchase.map(Self.short) ?? ""]).map { TextTable.Cell($0) })
@@ -152,7 +152,7 @@ extension DocumentText {
     let order = isSale ? trade.offer : trade.bid
     let other = isSale ? node(trade.buyer, named: trade.buyerName) : node(trade.provider, named: trade.providerName)
     let what = "\(trade.gpus) x \(trade.gpuClass) at \(Decimal.format(micros: trade.priceMicros))"
-    let lease = "\(time.short(milliseconds: trade.startMs)) to \(time.short(milliseconds: trade.endMs))"
+    let lease = "\(time.short(trade.startMs)) to \(time.short(trade.endMs))"
     let sides =
       "\(isSale ? "to" : "from") \(other), order \(Self.short(order)), trade \(Self.short(trade.id))"
     return "\(style(Self.role(trade.role), isSale ? .red : .green)) "

@@ -6,7 +6,7 @@ extension DocumentText {
   public func index(_ classes: [IndexDocument]) -> String {
     let traded = classes.filter { $0.receipts > 0 }
     let span = classes.first.map {
-      "the \(DurationText.format(milliseconds: $0.windowMs)) until \(time.short(milliseconds: $0.timeMs))"
+      "the \(DurationText.format($0.windowMs)) until \(time.short($0.timeMs))"
     }
     let gap = gapNote(inLastMs: classes.first?.windowMs ?? 0)
     guard let span, !traded.isEmpty else {
@@ -33,7 +33,7 @@ extension DocumentText {
 
   /// What a class traded at, interval by interval.
   public func candles(_ candles: [CandleDocument], gpuClass: String, range: IntervalRange) -> String {
-    let span = DurationText.format(milliseconds: range.intervalMs * Int64(range.count))
+    let span = DurationText.format(range.intervalMs * Int64(range.count))
     let gap = gapNote(inLastMs: range.intervalMs * Int64(range.count))
     guard !candles.isEmpty else {
       if let gap { return "No trades of \(gpuClass) are known in the last \(span). \(gap)" }
@@ -47,27 +47,27 @@ extension DocumentText {
       let direction: TextStyle =
         candle.closeMicros > candle.openMicros ? .green : candle.closeMicros < candle.openMicros ? .red : .plain
       table.append([
-        .init(time.short(milliseconds: candle.startMs)), .init(Decimal.format(micros: candle.openMicros)),
+        .init(time.short(candle.startMs)), .init(Decimal.format(micros: candle.openMicros)),
         .init(Decimal.format(micros: candle.highMicros)), .init(Decimal.format(micros: candle.lowMicros)),
         .init(Decimal.format(micros: candle.closeMicros), direction), .init(gpuHours(candle.gpuSeconds)),
         .init(candle.trades),
       ])
     }
-    let length = DurationText.format(milliseconds: range.intervalMs)
+    let length = DurationText.format(range.intervalMs)
     let note = "\(currency) per GPU-hour. Each row covers \(length); intervals without known trades are omitted."
     return render(table, notes: [note, gap].compactMap(\.self))
   }
 
-  private func gapNote(inLastMs spanMs: Int64) -> String? {
-    let periods = unknownPeriods.filter { $0.endMs > time.now.milliseconds - spanMs }
+  private func gapNote(inLastMs spanMs: TimeSpan) -> String? {
+    let periods = unknownPeriods.filter { $0.endMs > time.now - spanMs }
     return periods.isEmpty ? nil : "Your node may have missed trades \(list(periods))."
   }
 
   /// Such as `before Mon 12:00, from Tue 08:00 to Fri 17:00`.
   func list(_ periods: [UnknownPeriodDocument]) -> String {
     periods.map { period in
-      let end = time.short(milliseconds: period.endMs)
-      return period.startMs == 0 ? "before \(end)" : "from \(time.short(milliseconds: period.startMs)) to \(end)"
+      let end = time.short(period.endMs)
+      return period.startMs == 0 ? "before \(end)" : "from \(time.short(period.startMs)) to \(end)"
     }.joined(separator: ", ")
   }
 }

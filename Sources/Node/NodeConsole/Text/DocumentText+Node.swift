@@ -10,7 +10,7 @@ extension DocumentText {
     table.append("node", status.node, .cyan)
     for key in status.predecessors ?? [] { table.append("before", key) }
     table.append("market", "\(status.networkName) (\(Self.short(status.network)))")
-    let uptime = DurationText.brief(milliseconds: status.uptimeMs)
+    let uptime = DurationText.brief(status.uptimeMs)
     table.append("state", "\(status.state) for \(uptime), version \(status.version)", state(status.state))
     if status.paused == true { table.append("", Self.pausedNote, .yellow) }
     if let catchUp = status.catchUp { table.append("", catchUp.summary, .yellow) }
@@ -34,7 +34,7 @@ extension DocumentText {
     if let line = status.rest.flatMap(restLine) { table.append("rest", line) }
     table.append("book", status.bookDigest ?? "its digest is being computed")
     // The book of a new market has no time until the first entry arrives.
-    let bookTime = status.bookTimeMs > 0 ? " as of \(time.short(milliseconds: status.bookTimeMs))" : ""
+    let bookTime = status.bookTimeMs > 0 ? " as of \(time.short(status.bookTimeMs))" : ""
     table.append("", counted(status.orders, "open order") + bookTime)
     for advice in updateAdvice(for: status) { table.append("", advice, .yellow) }
     let frozen = status.frozenFeeds == 0 ? "" : ", \(counted(status.frozenFeeds, "feed")) frozen for fraud"
@@ -48,9 +48,9 @@ extension DocumentText {
     return render(table)
   }
 
-  private func age(of backup: BackupDocument, nowMs: Int64) -> String {
+  private func age(of backup: BackupDocument, nowMs: Timestamp) -> String {
     guard let timeMs = backup.timeMs else { return "none; run `p2pnode backup FILE`, or set backup_folder" }
-    return "\(DurationText.brief(milliseconds: max(1000, nowMs - timeMs))) ago, in \(backup.path ?? "")"
+    return "\(DurationText.brief(max(1000, nowMs - timeMs))) ago, in \(backup.path ?? "")"
   }
 
   private func entries(_ count: Int64) -> String { count == 1 ? "1 entry" : "\(count) entries" }
@@ -82,7 +82,7 @@ extension DocumentText {
         .init(Self.short(peer.node), .cyan), .init(address), .init(peer.direction), .init(peer.agent),
         .init(peer.bookDigest.map(Self.short) ?? "-"), agrees, .init(peer.entries.map { String($0) } ?? "-"),
         .init(peer.roundTripMs.map { "\($0)ms" } ?? "-"),
-        .init(DurationText.brief(milliseconds: peer.connectedMs)), record(peer.record),
+        .init(DurationText.brief(peer.connectedMs)), record(peer.record),
       ])
     }
     return ([render(table)] + upgrades).joined(separator: "\n")

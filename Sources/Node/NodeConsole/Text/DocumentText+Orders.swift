@@ -99,7 +99,7 @@ extension DocumentText {
     let parts =
       [
         "buy \(order.gpus) x \(style(classes(order.gpuClasses), .bold)) for "
-          + "\(DurationText.format(milliseconds: duration)) at \(price(order.priceMicros)) or less",
+          + "\(DurationText.format(duration)) at \(price(order.priceMicros)) or less",
         "\(duration == order.endMs - order.startMs ? "from" : "within") \(window(order))",
       ] + pieces(order) + (order.requirements.map(words) ?? []) + working(order)
     let most = total(order, milliseconds: duration).map { "; costs \($0) at most" } ?? ""
@@ -119,7 +119,7 @@ extension DocumentText {
     var parts: [String] = []
     if order.minimumGpus > 1 { parts.append("in pieces of \(order.minimumGpus) GPUs or more") }
     if let minimum = order.minimumMs, minimum > slotMs {
-      parts.append("leases of \(DurationText.format(milliseconds: minimum)) or more")
+      parts.append("leases of \(DurationText.format(minimum)) or more")
     }
     return parts
   }
@@ -139,23 +139,23 @@ extension DocumentText {
     case "ioc": parts.append("whatever is not filled at once is cancelled")
     case "fok": parts.append("filled completely at once, or not at all")
     default:
-      let until = time.short(milliseconds: order.expiryMs)
+      let until = time.short(order.expiryMs)
       if order.state == .open { parts.append("open until \(until)") }
     }
     return parts
   }
 
   private func window(_ order: OrderDocument) -> String {
-    "\(time.short(milliseconds: order.startMs)) to \(time.short(milliseconds: order.endMs))"
+    "\(time.short(order.startMs)) to \(time.short(order.endMs))"
   }
 
-  private func total(_ order: OrderDocument, milliseconds: Int64) -> String? {
-    Price(micros: order.priceMicros).total(gpus: order.gpus, seconds: milliseconds / 1000).map { cost($0.micros) }
+  private func total(_ order: OrderDocument, milliseconds: TimeSpan) -> String? {
+    Price(micros: order.priceMicros).total(gpus: order.gpus, seconds: milliseconds.seconds).map { cost($0.micros) }
   }
 
   private func words(_ attributes: AttributesDocument) -> [String] {
     let notice = attributes.interruptionNoticeMs.map {
-      ["interruptible (\(DurationText.format(milliseconds: $0)) notice)"]
+      ["interruptible (\(DurationText.format($0)) notice)"]
     }
     let stated: [String] = Attribute.inLineOrder.compactMap { attribute in
       let text =
@@ -252,9 +252,9 @@ extension DocumentText {
         .init(classes(order.gpuClasses, separator: ",", atMost: width == nil ? .max : 1)),
         .init(order.gpus),
         left(order), .init(gpuHours(order.gpuSecondsLeft)), .init(Decimal.format(micros: order.priceMicros)),
-        .init(time.short(milliseconds: order.startMs)), .init(time.short(milliseconds: order.endMs)),
-        .init(DurationText.format(milliseconds: order.durationMs ?? order.endMs - order.startMs)),
-        .init(time.short(milliseconds: order.expiryMs)), scope == .all ? owner(order) : "",
+        .init(time.short(order.startMs)), .init(time.short(order.endMs)),
+        .init(DurationText.format(order.durationMs ?? order.endMs - order.startMs)),
+        .init(time.short(order.expiryMs)), scope == .all ? owner(order) : "",
         scope == .all ? record(order.ownerRecord) : "", .init(order.token ?? ""), .init(details(order)),
       ])
     }
@@ -314,7 +314,7 @@ extension DocumentText {
       lines.append("The best \(counter) in an acceptable class is at \(price(best)).")
     }
     if let piece = document.chain {
-      let hours = "from \(time.short(milliseconds: piece.startMs)) until \(time.short(milliseconds: piece.endMs))"
+      let hours = "from \(time.short(piece.startMs)) until \(time.short(piece.endMs))"
       let bid = "bid \(piece.gpus) \(piece.gpuClass) at \(Decimal.format(micros: piece.priceMicros)) \(hours)"
       lines.append("\(chain(piece)) A waiting bid takes only single offers. Cancel it, and run: \(bid)")
     }
@@ -329,7 +329,7 @@ extension DocumentText {
   private func purchaseText(_ purchase: PurchaseDocument) -> String {
     "Purchase \(Self.short(purchase.id)) over \(counted(purchase.legs, "offer")) is open: "
       + "\(purchase.accepted) of \(purchase.legs) accepted. All must accept by "
-      + "\(time.short(milliseconds: purchase.confirmMs)), or nothing is bought."
+      + "\(time.short(purchase.confirmMs)), or nothing is bought."
   }
 
   /// A condition in words; an unknown one by its name.

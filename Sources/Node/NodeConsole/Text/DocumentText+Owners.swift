@@ -7,7 +7,7 @@ extension DocumentText {
     let name = style(Self.short(event.owner), .cyan)
     let state =
       event.silent
-      ? "\(style("silent", .yellow)) since \(time.short(milliseconds: event.lastEntryMs))"
+      ? "\(style("silent", .yellow)) since \(time.short(event.lastEntryMs))"
       : style("back", .green)
     guard event.orders > 0 else { return "\(name) is \(state)" }
     let orders =
@@ -34,7 +34,7 @@ extension DocumentText {
             + (counter == "offer"
               ? "run `pay \(Self.short(owner.owner))`" : "credit.nodes in config.yaml raises its limit")
         } else if let retry = owner.retryMs {
-          "its matching \(counter) is skipped until \(time.short(milliseconds: retry))"
+          "its matching \(counter) is skipped until \(time.short(retry))"
         } else {
           "its matching \(counter) is skipped until it is back"
         }
@@ -46,7 +46,7 @@ extension DocumentText {
 
   private func state(of owner: AwaitedOwnerDocument) -> String {
     switch owner.because {
-    case AwaitedOwnerDocument.silent: "silent since \(time.short(milliseconds: owner.lastEntryMs))"
+    case AwaitedOwnerDocument.silent: "silent since \(time.short(owner.lastEntryMs))"
     case AwaitedOwnerDocument.noAnswer: "which did not answer this node"
     case AwaitedOwnerDocument.credit: "with which the credit limit is reached"
     default: "whose feed contradicts itself"

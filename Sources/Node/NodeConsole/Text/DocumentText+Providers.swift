@@ -57,7 +57,7 @@ extension DocumentText {
     var table = TextTable(["", ""])
     table.append("node", profile.node + (profile.own ? " (own)" : ""))
     if let name = profile.name { table.append("name", name) }
-    table.append("signed", time.short(milliseconds: signed))
+    table.append("signed", time.short(signed))
     table.append("terms", profile.terms.map(terms) ?? "not stated")
     for limits in Self.distinct(profile.machines.compactMap { $0.machine.limits?.summary }) {
       table.append("limits", limits)

@@ -6,12 +6,12 @@ extension DocumentText {
   public func quote(_ quote: QuoteDocument) -> String {
     let limit = quote.priceMicros.map { "at \(price($0)) or less" } ?? "at any price"
     let isExact = quote.durationMs == quote.endMs - quote.startMs
-    let hours = "\(time.short(milliseconds: quote.startMs)) to \(time.short(milliseconds: quote.endMs))"
+    let hours = "\(time.short(quote.startMs)) to \(time.short(quote.endMs))"
     let window = "\(isExact ? "from" : "within") \(hours)"
     let bid =
       [
         "\(quote.gpus) x \(style(classes(quote.gpuClasses), .bold)) for "
-          + "\(DurationText.format(milliseconds: quote.durationMs)) \(limit)", window,
+          + "\(DurationText.format(quote.durationMs)) \(limit)", window,
         pieces(gpus: quote.gpus, minimum: quote.minimumGpus),
       ].compactMap { $0 } + (quote.requirements.map(words) ?? [])
     var lines = [bid.joined(separator: ", ")]
@@ -57,7 +57,7 @@ extension DocumentText {
       table.append([
         .init(label, .bold), .init(piece.gpus), .init(piece.gpuClass),
         .init(Decimal.format(micros: part.priceMicros)), cell(part.totalMicros),
-        .init(time.short(milliseconds: part.startMs)), .init(time.short(milliseconds: part.endMs)),
+        .init(time.short(part.startMs)), .init(time.short(part.endMs)),
         .init(node(piece.provider, named: piece.providerName)), record(piece.providerRecord),
         .init(Self.short(part.offer), .cyan),
       ])
@@ -66,7 +66,7 @@ extension DocumentText {
 
   /// What a chain has, and from whom.
   public func chain(_ piece: QuoteDocument.Piece) -> String {
-    let hours = "\(time.short(milliseconds: piece.startMs)) to \(time.short(milliseconds: piece.endMs))"
+    let hours = "\(time.short(piece.startMs)) to \(time.short(piece.endMs))"
     return "\(Self.short(piece.provider)) has \(piece.gpus) x \(piece.gpuClass) from \(hours) for "
       + "\(cost(piece.totalMicros)). \(piece.chainNote(currency: currency) ?? "")"
   }
@@ -74,7 +74,7 @@ extension DocumentText {
   /// The total cost of each plan, and what waiting for the cheapest would save.
   private func saving(_ quote: QuoteDocument, isOnePlan: Bool) -> String {
     func cost(_ plan: QuoteDocument.Plan) -> String {
-      let start = plan.startMs.map { " from \(time.short(milliseconds: $0))" } ?? ""
+      let start = plan.startMs.map { " from \(time.short($0))" } ?? ""
       return "\(self.cost(plan.totalMicros))\(start)"
     }
     if isOnePlan { return "It costs \(cost(quote.cheapest)). Waiting would save nothing." }
@@ -84,7 +84,7 @@ extension DocumentText {
     }
     guard saving > 0 else { return "\(both) Waiting would save nothing." }
     return wait > 0
-      ? "\(both) Waiting \(DurationText.format(milliseconds: wait)) saves \(self.cost(saving))."
+      ? "\(both) Waiting \(DurationText.format(wait)) saves \(self.cost(saving))."
       : "\(both) The cheapest saves \(self.cost(saving)) and starts no later."
   }
 
@@ -92,7 +92,7 @@ extension DocumentText {
   public func depth(_ depth: DepthDocument) -> String {
     let isEmpty = depth.hours.allSatisfy { $0.gpusOffered == 0 && $0.gpusWanted == 0 }
     guard !isEmpty else {
-      let last = depth.hours.last.map { " until \(time.short(milliseconds: $0.endMs))" } ?? ""
+      let last = depth.hours.last.map { " until \(time.short($0.endMs))" } ?? ""
       return "There are no orders for \(depth.gpuClass)\(last). Run `book` to see the market."
     }
     var table = TextTable(
@@ -103,7 +103,7 @@ extension DocumentText {
       ], spare: ["TO"])
     for hour in depth.hours {
       table.append([
-        .init(time.short(milliseconds: hour.startMs)), .init(time.short(milliseconds: hour.endMs)),
+        .init(time.short(hour.startMs)), .init(time.short(hour.endMs)),
         .init(hour.gpusOffered), .init(hour.bestOfferMicros.map(Decimal.format) ?? "-", .red),
         .init(hour.costMicros.map(Decimal.format) ?? "-"), .init(hour.gpusWanted),
         .init(hour.bestBidMicros.map(Decimal.format) ?? "-", .green),

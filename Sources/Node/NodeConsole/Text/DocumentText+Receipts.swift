@@ -22,9 +22,9 @@ extension DocumentText {
       table.append([
         .init(short(lease.trade), .cyan), .init(lease.gpuClass), .init(lease.gpus),
         .init(Decimal.format(micros: lease.priceMicros)), .init(Decimal.format(micros: lease.totalMicros)),
-        .init(lease.currency), .init(time.short(milliseconds: lease.startMs)),
-        .init(time.short(milliseconds: lease.endMs)), .init(short(lease.provider)), .init(short(lease.buyer)),
-        .init(time.short(milliseconds: lease.confirmedMs ?? lease.acceptedMs)),
+        .init(lease.currency), .init(time.short(lease.startMs)),
+        .init(time.short(lease.endMs)), .init(short(lease.provider)), .init(short(lease.buyer)),
+        .init(time.short(lease.confirmedMs ?? lease.acceptedMs)),
         .init(lease.purchase.map(short) ?? ""),
       ])
     }
@@ -58,14 +58,14 @@ extension DocumentText {
       let why = TerminalText.clean(verdict.error ?? "")
       return "\(TextStyle.red.apply(to: "invalid", colours: colours))  \(file)receipt \(verdict.receipt): \(why)"
     }
-    let window = "\(time.short(milliseconds: lease.startMs)) to \(time.short(milliseconds: lease.endMs))"
+    let window = "\(time.short(lease.startMs)) to \(time.short(lease.endMs))"
     let total = "\(Decimal.format(micros: lease.totalMicros)) \(lease.currency)"
     let text =
       "trade \(short(lease.trade)): \(lease.gpus) x \(lease.gpuClass), \(window), \(total), "
       + "provider \(short(lease.provider)), buyer \(short(lease.buyer))"
       + (lease.purchase.map { ", one of \(lease.purchaseLegs ?? 0) legs of purchase \(short($0))" } ?? "")
     let handovers = (verdict.handovers ?? []).map {
-      "; key \(short($0.key)) was handed over to \(short($0.successor)) \(time.short(milliseconds: $0.handedOverMs))"
+      "; key \(short($0.key)) was handed over to \(short($0.successor)) \(time.short($0.handedOverMs))"
     }.joined()
     return valid + TerminalText.clean(text + handovers)
   }

@@ -17,10 +17,10 @@ extension DocumentText {
     table.append("node", document.node + (document.own ? " (own)" : ""), .cyan)
     for key in document.predecessors ?? [] { table.append("took over from", key) }
     if let successor = document.successor {
-      let moment = document.handedOverMs.map { " " + time.short(milliseconds: $0) } ?? ""
+      let moment = document.handedOverMs.map { " " + time.short($0) } ?? ""
       table.append("handed over to", successor + moment, .yellow)
     }
-    table.append("since", record.sinceMs.map { time.short(milliseconds: $0) } ?? "unknown")
+    table.append("since", record.sinceMs.map { time.short($0) } ?? "unknown")
     table.append("trades", "\(record.settled) settled", record.settled > 0 ? .green : .plain)
     if let broken = record.brokenLeases {
       let listing = broken > 0 ? "; see: proofs \(Self.short(document.node))" : ""

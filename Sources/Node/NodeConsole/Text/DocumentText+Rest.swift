@@ -8,7 +8,7 @@ extension DocumentText {
   /// The line of `status`; nil where nobody would expect the node to rest, or it soon will.
   func restLine(_ rest: RestDocument) -> String? {
     if let sinceMs = rest.sinceMs {
-      return "resting since \(time.short(milliseconds: sinceMs)); the node wakes when you need the market"
+      return "resting since \(time.short(sinceMs)); the node wakes when you need the market"
     }
     return rest.awakeFor.flatMap(Self.cause).map { "not while \($0)" }
   }

@@ -9,7 +9,7 @@ public struct DocumentText: Sendable {
   /// The currency's code.
   public let currency: String
   /// The length of a slot in milliseconds, the shortest lease there is.
-  public let slotMs: Int64
+  public let slotMs: TimeSpan
   /// How many classes the network has.
   let classCount: Int
   /// How moments are written.
@@ -40,8 +40,8 @@ public struct DocumentText: Sendable {
   func node(_ id: String, named name: String?) -> String { TerminalText.field(IdentifierPrefix.short(id, named: name)) }
 
   /// Delivery hours with their dates, such as `Tue 12 Jan 00:00 to Sat 16 Jan 00:00`.
-  func period(_ startMs: Int64, _ endMs: Int64) -> String {
-    [startMs, endMs].map { time.withoutSeconds.dated(Timestamp(milliseconds: $0)) }.joined(separator: " to ")
+  func period(_ startMs: Timestamp, _ endMs: Timestamp) -> String {
+    [startMs, endMs].map { time.withoutSeconds.dated($0) }.joined(separator: " to ")
   }
 
   func style(_ text: String, _ style: TextStyle) -> String {
@@ -69,7 +69,7 @@ public struct DocumentText: Sendable {
   }
 
   /// The length of a span, such as `3h`.
-  func span(_ startMs: Int64, _ endMs: Int64) -> String { DurationText.format(milliseconds: max(0, endMs - startMs)) }
+  func span(_ startMs: Timestamp, _ endMs: Timestamp) -> String { DurationText.format(max(0, endMs - startMs)) }
 
   /// The classes of the network.
   public static func classes(_ gpuClasses: [NetworkDocument.GPUClassDocument], colours: Bool, width: Int? = nil)

@@ -1,13 +1,14 @@
+import Market
 import NodeAPI
 
 /// Decides which fills to tell a person of: each own trade once, when it is settled.
 public struct FillNotices: Sendable {
   /// What became final before this time is no news.
-  public let sinceMs: Int64
+  public let sinceMs: Timestamp
   private var known: Set<String> = []
 
   /// The settled ones of `trades` are already known.
-  public init(after trades: [TradeDocument], sinceMs: Int64 = 0) {
+  public init(after trades: [TradeDocument], sinceMs: Timestamp = 0) {
     self.sinceMs = sinceMs
     for trade in trades { _ = isNews(trade) }
   }

@@ -17,7 +17,7 @@ public struct OwnerNotices: Sendable {
   /// Whether to tell of `event`, which came at `now`.
   public mutating func isNews(_ event: OwnerEventDocument, now: Timestamp) -> Bool {
     guard event.silent else { return told.remove(event.owner) != nil }
-    let present = now.milliseconds / 60_000
+    let present = now.sinceEpoch / .minute
     if present != minute { (minute, count) = (present, 0) }
     guard count < Self.maximumPerMinute, told.insert(event.owner).inserted else { return false }
     count += 1

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// Decides what to tell a person of a rental: that it is ready and that it is over, each once, and each new warning or
@@ -13,10 +14,10 @@ public struct RentalNotices: Sendable {
   private var steps: [String: Step] = [:]
   private var warnings: [String: Set<RentalCondition>] = [:]
 
-  private let sinceMs: Int64
+  private let sinceMs: Timestamp
 
   /// What `rentals` show is already known, and so is every other rental that has ended before `sinceMs`.
-  public init(after rentals: [RentalDocument], sinceMs: Int64 = 0) {
+  public init(after rentals: [RentalDocument], sinceMs: Timestamp = 0) {
     self.sinceMs = sinceMs
     for rental in rentals { _ = isNews(rental) }
   }

@@ -20,7 +20,7 @@ extension DocumentText {
       rows.append("rate      \(money(rate)) per bitcoin, from \(source)")
     }
     if wallet.canPay || wallet.prepaidMicros > 0 {
-      let span = DurationText.format(milliseconds: wallet.aheadMs)
+      let span = DurationText.format(wallet.aheadMs)
       rows.append("prepaid   \(money(wallet.prepaidMicros)); leases are paid up to \(span) ahead")
       rows.append(
         "limit     \(wallet.spentSatoshis) of your node's \(wallet.maxPerDaySatoshis) sat a day are spent or reserved")
@@ -54,6 +54,6 @@ extension DocumentText {
     let fee = payment.feeMillisatoshis.map { ", fee \(($0 + 999) / 1000)" } ?? ""
     let what = "\(payment.kind.rawValue) of \(money(payment.amountMicros)) (\(payment.satoshis) sat\(fee)) \(party)"
     let state = style(payment.state.rawValue, payment.state == .confirmed ? .green : .yellow)
-    return "\(time.short(milliseconds: payment.timeMs))  \(what)  \(state)\n  \(style(payment.hash, .dim))"
+    return "\(time.short(payment.timeMs))  \(what)  \(state)\n  \(style(payment.hash, .dim))"
   }
 }

@@ -66,7 +66,7 @@ extension DocumentText {
       ]
       var cells: [TextTable.Cell] = [.init("\(direction) \(Self.short(channel.node))"), .init(channel.state.rawValue)]
       cells += amounts.map { cell($0) }
-      cells.append(.init(channel.returnsMs.map { time.short(milliseconds: $0) } ?? ""))
+      cells.append(.init(channel.returnsMs.map { time.short($0) } ?? ""))
       table.append(cells)
     }
     return [render(table)]
@@ -78,6 +78,6 @@ extension DocumentText {
     let kind = transaction.kind == .claim ? "collection" : transaction.kind.rawValue.replacing("_", with: " ")
     let state = style(transaction.state.rawValue, transaction.state == .confirmed ? .green : .yellow)
     let reference = style(TerminalText.clean(transaction.link ?? transaction.hash), .dim)
-    return "\(time.short(milliseconds: transaction.timeMs))  \(kind)\(amount)  \(state)\n  \(reference)"
+    return "\(time.short(transaction.timeMs))  \(kind)\(amount)  \(state)\n  \(reference)"
   }
 }

@@ -12,7 +12,7 @@ extension VerifiedEvidence {
   private static let joulesPerKilowattHour: Int64 = 3_600_000
   private static let maximumIntervals: Int64 = 62
   /// The lengths of the charts' intervals in milliseconds: a minute, a quarter of an hour, an hour, six hours and a day.
-  private static let intervalLengths: [Int64] = [60_000, 900_000, 3_600_000, 21_600_000, 86_400_000]
+  private static let intervalLengths: [TimeSpan] = [60_000, 900_000, 3_600_000, 21_600_000, 86_400_000]
 
   package var summary: EvidenceSummary {
     var summary = EvidenceSummary(title: title, currency: document.currency)
@@ -38,7 +38,7 @@ extension VerifiedEvidence {
 
   private static func name(_ node: NodeID) -> String { IssuedText.id(node.hex) }
 
-  private static func moment(_ time: Timestamp) -> String { EvidenceFormat.moment(time.milliseconds) }
+  private static func moment(_ time: Timestamp) -> String { EvidenceFormat.moment(time) }
 
   private func money(_ micros: Int64) -> String { "\(IssuedText.amount(micros: micros)) \(document.currency)" }
 
@@ -98,7 +98,7 @@ extension VerifiedEvidence {
       guard let result = lease.record.speed?.statement else { return nil }
       return EvidenceSummary.SpeedTest(
         lease: result.trade.hex, renter: lease.sale.terms.buyer.hex, gpuClass: lease.sale.terms.gpuClass,
-        timeMs: result.time.milliseconds, report: result.report)
+        timeMs: result.time, report: result.report)
     }
   }
 
@@ -136,13 +136,13 @@ extension VerifiedEvidence {
 
   /// The intervals from the start of the period until its end, or until the file was written if that is earlier.
   private var intervals: [EvidenceSummary.Interval] {
-    let start = period.since.milliseconds
-    let span = min(period.until.milliseconds, max(start + 1, document.writtenMs)) - start
+    let start = period.since
+    let span = min(period.until, max(start + 1, document.writtenMs)) - start
     let day = Self.intervalLengths[Self.intervalLengths.count - 1]
     let fitting = Self.intervalLengths.first { span <= $0 * Self.maximumIntervals }
     let length = fitting ?? (span / Self.maximumIntervals / day + 1) * day
-    return stride(from: start, to: start + span, by: Int(length)).map { since in
-      let times = Period(since: Timestamp(milliseconds: since), until: Timestamp(milliseconds: since + length))
+    return sequence(first: start) { $0 + length }.prefix { $0 < start + span }.map { since in
+      let times = Period(since: since, until: since + length)
       var interval = EvidenceSummary.Interval(startMs: since)
       interval.revenueMicros = leases.sum { $0.part(of: $0.revenueMicros, in: times) }
       interval.gpuSeconds = leases.sum { $0.part(of: $0.gpuSeconds, in: times) }
@@ -188,6 +188,6 @@ extension VerifiedEvidence.Lease {
   fileprivate func part(of figure: Int64, in times: Period) -> Int64 {
     guard let end = reading?.time else { return 0 }
     let overlap = min(end, times.until) - max(sale.terms.start, times.since)
-    return overlap > 0 ? figure.scaled(by: overlap, over: end - sale.terms.start) : 0
+    return overlap > 0 ? figure.scaled(by: Int64(overlap), over: Int64(end - sale.terms.start)) : 0
   }
 }

@@ -25,7 +25,7 @@ extension StatementDocument {
     let side = try side(seller: creditor, buyer: debtor, currency: currency)
     func line(_ kind: String, _ text: String, micros: Int64) -> StatementLineDocument {
       StatementLineDocument(
-        id: posting.id.hex, kind: kind, timeMs: posting.time.milliseconds, counterparty: side.other,
+        id: posting.id.hex, kind: kind, timeMs: posting.time, counterparty: side.other,
         text: text, gpuSeconds: 0, grossMicros: side.sign * micros, taxMicros: 0, paidMicros: 0,
         proof: Data(ClaimRecord.posting(signed).encoded()).base64EncodedString())
     }

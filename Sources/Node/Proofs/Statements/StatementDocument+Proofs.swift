@@ -98,7 +98,7 @@ extension StatementDocument {
               + "\(Market.Decimal.format(micros: proven.grossMicros + proven.paidMicros))"
           )
         }
-        guard times.contains(.zero + proven.timeMs) else { throw InvoiceError("it belongs to another month") }
+        guard times.contains(proven.timeMs) else { throw InvoiceError("it belongs to another month") }
         guard seen.insert(key).inserted else { throw InvoiceError("it appears twice") }
       } catch { throw InvoiceError("line \(index + 1): \(error)") }
     }
@@ -178,7 +178,7 @@ extension StatementDocument {
     let (trade, terms) = (charge.sale.trade, charge.sale.terms)
     let side = try side(seller: terms.provider, buyer: terms.buyer, currency: terms.currency)
     var line = StatementLineDocument(
-      id: trade.hex, kind: "lease", timeMs: charge.time.milliseconds, counterparty: side.other, text: charge.text,
+      id: trade.hex, kind: "lease", timeMs: charge.time, counterparty: side.other, text: charge.text,
       gpuSeconds: charge.reading?.gpuSeconds ?? 0,
       grossMicros: side.sign * charge.agreedMicros, taxMicros: 0,
       paidMicros: 0,
@@ -193,7 +193,7 @@ extension StatementDocument {
     let side = try side(seller: payment.payee, buyer: payment.payer, currency: payment.currency)
     let (waived, paid) = payment.kind == .correction ? (payment.micros, 0) : (0, payment.micros)
     var line = StatementLineDocument(
-      id: payment.id.hex, kind: payment.lineKind, timeMs: payment.time.milliseconds, counterparty: side.other,
+      id: payment.id.hex, kind: payment.lineKind, timeMs: payment.time, counterparty: side.other,
       text: isCurrent ? payment.text : payment.textInEarlierStatements, gpuSeconds: 0,
       grossMicros: -side.sign * waived, taxMicros: 0,
       paidMicros: side.sign * paid, proof: Data(signed.encoded()).base64EncodedString())

@@ -16,7 +16,7 @@ extension StatementDocument {
     let side = try side(seller: voucher.provider, buyer: payment.voucher.signer, currency: currency)
     let proof = AccountMessage(vouchers: [payment.voucher] + (payment.previous.map { [$0] } ?? []))
     return StatementLineDocument(
-      id: payment.id.hex, kind: ChannelPayment.kind, timeMs: voucher.time.milliseconds, counterparty: side.other,
+      id: payment.id.hex, kind: ChannelPayment.kind, timeMs: voucher.time, counterparty: side.other,
       text: payment.text, gpuSeconds: 0, grossMicros: 0, taxMicros: 0,
       paidMicros: side.sign * min(payment.micros, payment.provenMicros),
       proof: Data(proof.encoded()).base64EncodedString())

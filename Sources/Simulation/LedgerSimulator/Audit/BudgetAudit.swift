@@ -110,7 +110,7 @@ struct BudgetAudit {
       let rules = deal.provider.settings.policy.rules
       let restarts = deal.provider.outages.count { deal.soldAt < $0.until && $0.since < deal.terms.end }
       let milliseconds = rules.earlyMilliseconds + Int64(4 + 3 * restarts) * rules.readingMilliseconds
-      return deal.micros(gpuSeconds: milliseconds / 1000 * Int64(deal.terms.gpus))
+      return deal.micros(gpuSeconds: milliseconds.seconds * Int64(deal.terms.gpus))
     }
   }
 
@@ -134,7 +134,7 @@ struct BudgetAudit {
     let owed = deal.delivered.union(rest).part(to: record.noticePeriod?.since ?? .maximum)
     func gpuSeconds(in periods: [Period]) -> Int64 { owed.gpuSeconds - owed.removing(periods).gpuSeconds }
     let rules = provider.settings.policy.rules
-    let reading = (rules.readingMilliseconds + 2 * rules.skewMilliseconds) / 1000 * Int64(deal.terms.gpus)
+    let reading = (rules.readingMilliseconds + 2 * rules.skewMilliseconds).seconds * Int64(deal.terms.gpus)
     // After a fault or a change of terms, the rest of the window may rightly be free.
     let mayWaive =
       !deal.features.isDisjoint(with: [.machine, .settings]) || !provider.isUndisturbed(since: deal.soldAt)

@@ -16,15 +16,15 @@ struct CommitmentAudit {
       }
       // What a lease costs after its start is known only once its machine has been checked.
       let last = lease.record.isAccepted ? deal.terms.end : max(world.time, deal.terms.start)
-      let moments = stride(from: world.time.milliseconds, through: last.milliseconds, by: Int(Int64.minute))
-      let costs = moments.map { lease.micros(ifEndedAt: Timestamp(milliseconds: $0)) }
+      let moments = sequence(first: world.time) { $0 + .minute }.prefix { $0 <= last }
+      let costs = moments.map { lease.micros(ifEndedAt: $0) }
       world.require(costs == costs.sorted(), .laterEnding, "\(deal) would cost \(costs.map(money))")
 
       let micros = costs[0]
       let undelivered = deal.sale.hours.part(to: world.time).subtracting(deal.payable).gpuSeconds
       // The readings leave out the wait for the ready check, and pauses of a container that an extension has taken over.
       let reading = lease.record.agreedReading?.reading
-      let checkTime = lease.record.ready?.check.map { $0.time - Int64($0.lateMilliseconds) }
+      let checkTime = lease.record.ready?.check.map { $0.time - TimeSpan($0.lateMilliseconds) }
       let readUntil = reading?.time ?? checkTime ?? deal.terms.start
       let unread = deal.sale.gpuSeconds(from: deal.terms.start, to: readUntil) - (reading?.gpuSeconds ?? 0)
       world.require(

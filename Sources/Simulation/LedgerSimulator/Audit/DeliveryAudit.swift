@@ -89,7 +89,7 @@ struct DeliveryAudit {
     let seenPauses = deal.renter.isUndisturbed(since: deal.soldAt) ? deal.pathPauses : []
     let failed = due.subtracting(deal.delivered).removing(seenPauses).gpuSeconds
     // A renter learns that a lockout goes on only by trying again.
-    let retrySeconds = deal.renter.settings.policy.rules.retryMilliseconds / 1000
+    let retrySeconds = deal.renter.settings.policy.rules.retryMilliseconds.seconds
     let unprobed = retrySeconds * Int64(deal.lockouts.count) * Int64(deal.terms.gpus)
     let allowances: [(Allowance, Int64)] = [
       (.rounding, rounding), (.lockoutRetry, unprobed), (.hiddenLockout, min(lockedOut, failed)),

@@ -4,7 +4,7 @@ import Market
 /// What both sides of an interruptible lease, and the firm renters beside it, are promised.
 struct InterruptionAudit {
   /// The time that a notice needs to reach the disk and the container.
-  private static let deliveryMilliseconds: Int64 = 2000
+  private static let deliveryMilliseconds: TimeSpan = 2000
 
   let provider: Owner
 
@@ -23,11 +23,11 @@ struct InterruptionAudit {
     guard lease.record.isInterrupted, let deal = world.deal(lease.sale.trade), let stop = lease.endTime else { return }
     guard let notice = deal.terms.notice else { return world.require(false, .firmLease, "\(deal) is interrupted") }
     world.count(.interruption)
-    let dueTime = stop - notice.milliseconds
+    let dueTime = stop - notice.duration
     guard deal.wasOpened, lease.record.ends.allSatisfy({ $0.end.reason == .interrupted }),
       isUndisturbed(since: dueTime - .minute), let container = provider.machine?.container(of: deal.trade)
     else { return }
-    let isInTime = container.warnedMs.map { $0 <= dueTime.milliseconds + Self.deliveryMilliseconds } ?? false
+    let isInTime = container.warnedMs.map { $0 <= dueTime + Self.deliveryMilliseconds } ?? false
     world.require(isInTime, .noticeGiven, "\(deal) stops at \(world.text(stop))")
   }
 
@@ -51,7 +51,7 @@ struct InterruptionAudit {
   func watch() {
     let since = world.time
     let inTheWay = leasesInTheWay()
-    guard let noticeMilliseconds = inTheWay.compactMap(\.terms.notice?.milliseconds).max() else { return }
+    guard let noticeMilliseconds = inTheWay.compactMap(\.terms.notice?.duration).max() else { return }
     follow(inTheWay, since: since, until: since + noticeMilliseconds + 30_000)
   }
 

@@ -8,7 +8,7 @@ import Serving
 /// Checks promises 6 and 8 for one owner's jobs and replicas. Unlike their folders, it forgets nothing.
 final class JobAudit {
   /// A service's state is shown for 45 seconds after it was stored, and its probes may be two ticks older.
-  private static let statusAgeMs: Int64 = .minute
+  private static let statusAgeMs: TimeSpan = .minute
 
   private unowned let host: RunnerHost
   /// The jobs' ids and the services' names.

@@ -8,7 +8,7 @@ struct LightningAudit {
   /// A little more than a satoshi.
   private static let roundingMicros: Int64 = 1100
   /// How long ago a node may have decided on a payment that its wallet begins now.
-  private static let delayMilliseconds: Int64 = 5 * .minute
+  private static let delayMilliseconds: TimeSpan = 5 * .minute
 
   let network: ModelLightning
 

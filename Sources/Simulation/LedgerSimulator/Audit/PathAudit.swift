@@ -5,9 +5,9 @@ import Market
 /// this records.
 struct PathAudit {
   /// The longest time between two attempts of a node that keeps trying.
-  private static let retryMilliseconds: Int64 = 15_000
+  private static let retryMilliseconds: TimeSpan = 15_000
   /// A provider continues a lease with its first report after the attempts have stopped for two minutes.
-  private static let pauseMilliseconds: Int64 = 3 * .minute
+  private static let pauseMilliseconds: TimeSpan = 3 * .minute
 
   let deal: Deal
 

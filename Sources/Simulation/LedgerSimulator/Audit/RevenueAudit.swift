@@ -71,7 +71,7 @@ struct RevenueAudit {
     let passedOn = micros * (resale?.claim.basisPoints ?? 0) / Claim.whole
     guard let period = recorded.claim.earnings?.period else { return resale?.id == recorded.id ? passedOn : 0 }
     let overlap = max(0, min(deal.terms.end, period.until) - max(deal.terms.start, period.since))
-    return (micros - passedOn) * overlap / deal.sale.milliseconds * recorded.claim.basisPoints / Claim.whole
+    return (micros - passedOn) * overlap / deal.sale.duration * recorded.claim.basisPoints / Claim.whole
   }
 
   /// - Parameter mayBeLost: whether the claim may get less than its part. It never gets more.

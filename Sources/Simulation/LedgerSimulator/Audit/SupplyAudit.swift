@@ -9,7 +9,7 @@ import Settlement
 /// Promise 1: what is free can be bought, and no hour is sold twice.
 struct SupplyAudit {
   /// Well within how far ahead the standing offers sell.
-  private static let reach = 8 * Int64.hour
+  private static let reach = 8 * TimeSpan.hour
 
   private let provider: Owner
   private let papers: Papers

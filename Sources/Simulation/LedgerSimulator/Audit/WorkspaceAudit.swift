@@ -8,7 +8,7 @@ import NodeCrypto
 /// Writes files in an owner's workspace, by its start command and by logins, and checks promise 7 for them.
 final class WorkspaceAudit {
   /// Saving counts as fallen behind after twenty minutes.
-  private static let warningMs: Int64 = 21 * .minute
+  private static let warningMs: TimeSpan = 21 * .minute
 
   private unowned let host: RunnerHost
   private var fileCount = 0

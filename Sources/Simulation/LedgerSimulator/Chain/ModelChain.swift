@@ -99,7 +99,7 @@ final class ModelChain {
     var mined: (submission: Submission, hasSucceeded: Bool)?
   }
 
-  static let blockMilliseconds: Int64 = 2000
+  static let blockMilliseconds: TimeSpan = 2000
   static let gasUsed: Int64 = 100_000
   static let baseFee: Int64 = 10_000_000
   static let suggestedPriorityFee: Int64 = 1_000_000

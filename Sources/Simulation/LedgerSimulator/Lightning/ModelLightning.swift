@@ -108,9 +108,9 @@ extension LightningInvoice {
 
     let description = Array(memo.text.utf8)
     let fields = [
-      number(now.milliseconds / 1000, length: 7), field(1, values(of: hash.bytes)),
+      number(now.seconds, length: 7), field(1, values(of: hash.bytes)),
       isHashed ? field(23, values(of: SHA256.hash(description))) : field(13, values(of: description)),
-      field(6, number(OpenInvoice.lifetimeMilliseconds / 1000, length: 2)),
+      field(6, number(OpenInvoice.lifetimeMilliseconds.seconds, length: 2)),
       [UInt8](repeating: 0, count: 104),
     ]
     let prefix = "\(BitcoinNetwork.regtest.invoicePrefix)\(memo.satoshis * 10)n"

@@ -6,7 +6,7 @@ import NodeCrypto
 
 /// An owner's Lightning wallet, behind a relay that drops, repeats and delays messages while the world is faulty.
 final class ModelWallet {
-  private static let timeoutMilliseconds: Int64 = 15_000
+  private static let timeoutMilliseconds: TimeSpan = 15_000
   private static let historyPageLength = 5
 
   let policy: LightningPolicy

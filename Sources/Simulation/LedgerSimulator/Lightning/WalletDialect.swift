@@ -41,7 +41,7 @@ enum WalletDialect: CaseIterable {
     }
     let hasState = self != .lnbits && (self != .coinos || isIncoming)
     record.state = hasState ? "settled" : nil
-    record.settledAt = invoice.settledAt.map { $0.milliseconds / 1000 }
+    record.settledAt = invoice.settledAt.map { $0.seconds }
     record.preimage = Hex.encode(invoice.preimage)
     record.feesPaid = isIncoming ? 0 : invoice.feeMillisatoshis
     return record
@@ -56,7 +56,7 @@ enum WalletDialect: CaseIterable {
     case .coinos: record.state = "pending"
     case .lnbits:
       record.preimage = Hex.encode(invoice.preimage)
-      record.settledAt = hasExpired ? invoice.encoded.creationTime.milliseconds / 1000 : nil
+      record.settledAt = hasExpired ? invoice.encoded.creationTime.seconds : nil
     }
   }
 
@@ -66,7 +66,7 @@ enum WalletDialect: CaseIterable {
     case .albyHub where now > invoice.triedAt + OpenInvoice.lifetimeMilliseconds: record.state = "expired"
     case .standard, .albyHub, .zeus: record.state = hasFailed ? "failed" : "pending"
     case .lnbits where hasFailed:
-      record.settledAt = invoice.triedAt.milliseconds / 1000
+      record.settledAt = invoice.triedAt.seconds
       record.preimage = String(repeating: "0", count: 64)
     case .lnbits, .coinos: break
     }

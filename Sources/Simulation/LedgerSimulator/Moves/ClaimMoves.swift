@@ -26,7 +26,7 @@ struct ClaimMoves {
   private func selection(of deal: Deal) -> HoursSelection {
     var selection = HoursSelection()
     if world.happens(oneIn: 3) { selection.gpus = world.draw(1...Int64(deal.terms.gpus)) }
-    if world.happens(oneIn: 3) { selection.start = deal.terms.start + world.draw(0...deal.sale.milliseconds) }
+    if world.happens(oneIn: 3) { selection.start = deal.terms.start + world.draw(0...deal.sale.duration) }
     return selection
   }
 

@@ -44,7 +44,7 @@ extension World {
   func pickRunning(_ owners: [Owner]) -> Owner? { pick(owners.filter { $0.node != nil }) }
 
   /// Some whole slots, beginning with the first that can still be bought after a delay.
-  func hours(gpus: Int64, slots: Int64, after delay: Int64 = 0) -> GPUBlock {
+  func hours(gpus: Int64, slots: Int64, after delay: TimeSpan = 0) -> GPUBlock {
     let start = (time + delay + 40_000).nextSlot
     return GPUBlock(gpus: gpus, start: start, end: start + slots * .slot)
   }

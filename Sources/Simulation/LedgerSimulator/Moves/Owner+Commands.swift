@@ -57,7 +57,7 @@ extension Owner {
     if self === deal.renter, !isRepeated {
       deal.givenBackAt = world.time
       let document = LeaseDocument(deal.sale, role: .renter, host: "", in: node.ledger, now: world.time)
-      deal.endingPlan = EndingPlan(for: document, extensions: [], nowMs: world.time.milliseconds)
+      deal.endingPlan = EndingPlan(for: document, extensions: [], nowMs: world.time)
     }
     node.post(.lease(.givenUp(deal.trade, note: "")))
   }
@@ -104,7 +104,7 @@ extension Owner {
 
   /// Pays by hand. The payee confirms when the money has arrived.
   @discardableResult
-  func pay(_ payee: Owner, _ micros: Int64, as kind: Payment.Kind = .payment, arrivingAfter delay: Int64 = 20_000)
+  func pay(_ payee: Owner, _ micros: Int64, as kind: Payment.Kind = .payment, arrivingAfter delay: TimeSpan = 20_000)
     -> Payment?
   {
     guard micros > 0, let node, node.accounts.doubt(about: payee.key) == nil else { return nil }

@@ -46,7 +46,7 @@ struct PriceMoves {
       (0..<6).map(distantHours).flatMap {
         [.offer($0.offer(in: world, at: price)), .bid($0.bid(in: world, atMost: price))]
       })
-    for (delay, formula) in [(2 * Int64.minute, "index - 3%"), (15 * .minute, "2.10")] {
+    for (delay, formula) in [(2 * TimeSpan.minute, "index - 3%"), (15 * .minute, "2.10")] {
       world.after(delay) {
         provider.settings.sell(at: formula)
         provider.node?.supply?.applySettings()

@@ -113,7 +113,7 @@ struct ProvidingMoves {
     let hours = world.hours(gpus: 1, slots: world.draw(1...6), after: world.draw(0...(.hour)))
     guard let machine = pickMachine("plans maintenance for \(world.text(Timetable(hours)))") else { return }
     machine.change {
-      $0.wishes.maintenance = [MaintenanceWindow(startMs: hours.start.milliseconds, endMs: hours.end.milliseconds)]
+      $0.wishes.maintenance = [MaintenanceWindow(startMs: hours.start, endMs: hours.end)]
     }
     if world.happens(oneIn: 3) { repair(machine) { $0.wishes.maintenance = [] } }
   }

@@ -9,9 +9,9 @@ import Purchasing
 /// Renting and extending by a plan, which the renter confirms after the market may have moved. This is promise 6.
 struct PurchaseMoves {
   /// How long after the sale the wallet has certainly made the purchase's deposit.
-  private static let depositMilliseconds: Int64 = 40_000
+  private static let depositMilliseconds: TimeSpan = 40_000
   /// How long a wallet may take to repeat a deposit that the chain has undone.
-  private static let repeatMilliseconds: Int64 = 5 * .minute
+  private static let repeatMilliseconds: TimeSpan = 5 * .minute
 
   let world: World
 
@@ -66,7 +66,7 @@ struct PurchaseMoves {
 }
 
 extension PurchaseRequest {
-  init(gpus: Int64, durationMs: Int64) {
+  init(gpus: Int64, durationMs: TimeSpan) {
     self.init(machines: [MachineRequest(gpuClasses: [World.gpuClassName], gpus: gpus)], durationMs: durationMs)
     unattended = false
   }

@@ -20,7 +20,7 @@ struct RunnerMoves {
 
   var workspaceRental: Move { move("rent with a workspace", weight: 6, rentWithWorkspace) }
 
-  private var nowMs: Int64 { world.time.milliseconds }
+  private var nowMs: Timestamp { world.time }
 
   private func move(_ name: String, weight: Int = 1, _ play: @escaping (RunnerHost) -> Void) -> Move {
     Move(name, nil, weight: weight) {

@@ -11,7 +11,7 @@ final class Alarm {
     self.ring = ring
   }
 
-  func set(after milliseconds: Int64) {
+  func set(after milliseconds: TimeSpan) {
     let time = node.world.time + milliseconds
     guard time < due else { return }
     due = time

@@ -35,7 +35,7 @@ final class LeaseDriver {
           node.ledger.leases.workerLease(
             for: sale, on: among, setup, after: former, isPaused: isPaused, now: world.time)))
     case .stop(let trade): send(.stop(lease: trade.hex))
-    case .interrupt(let trade, let time): send(.interrupt(lease: trade.hex, endMs: time.milliseconds))
+    case .interrupt(let trade, let time): send(.interrupt(lease: trade.hex, endMs: time))
     case .prefetch(let images): send(.prefetch(images: images))
     case .check(let ready, _):
       visit(ready.trade) { outcome, gpus in .checked(ready, outcome == .succeeded ? .found(gpus) : .unreachable) }

@@ -39,7 +39,7 @@ final class PurchaseDriver {
 
   private var owner: Owner { node.owner }
   private var world: World { node.world }
-  private var nowMs: Int64 { world.time.milliseconds }
+  private var nowMs: Timestamp { world.time }
 
   private func document<Document>(_ build: (DocumentBuilder) -> Document) -> Document {
     node.market.ask { build(DocumentBuilder(core: $0, now: world.time)) }
@@ -104,7 +104,7 @@ final class PurchaseDriver {
   /// Leaves out the hours after the end of the run.
   func plans(for request: PurchaseRequest) -> PurchasePlans {
     var answer = request.extends == nil ? search(for: request) : extensionPlans(for: request)
-    answer.plans.removeAll { $0.quote.endMs + 2 * .slot > world.horizon.milliseconds }
+    answer.plans.removeAll { $0.quote.endMs + 2 * .slot > world.horizon }
     return answer.shortlisted
   }
 
@@ -202,7 +202,7 @@ final class PurchaseDriver {
     }
   }
 
-  private func pause(_ request: Request, for milliseconds: Int64) {
+  private func pause(_ request: Request, for milliseconds: TimeSpan) {
     busyKeys.insert(request.key)
     node.after(milliseconds) { [self] in
       busyKeys.remove(request.key)
@@ -241,7 +241,7 @@ final class PurchaseDriver {
         owner.plans[id] = { [world] deal in
           let total = deal.terms.total.micros
           world.require(total <= request.order.terms.totalMicros, .plannedCost, "\(deal) costs \(money(total))")
-          if let part = request.order.terms.parts?.first(where: { $0.endMs == deal.terms.end.milliseconds }) {
+          if let part = request.order.terms.parts?.first(where: { $0.endMs == deal.terms.end }) {
             world.require(total <= part.totalMicros, .plannedPart, "\(deal) costs \(money(total))")
           }
           let isAsConfirmed = deal.terms.tier == .firm || request.order.terms.interruptionNoticeMs != nil

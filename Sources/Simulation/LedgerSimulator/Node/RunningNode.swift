@@ -26,7 +26,7 @@ final class RunningNode {
   private lazy var dialler = Alarm(on: self) { [unowned self] in updatePeers() }
   /// Runs while the node's next entry is being written, so that a crash may or may not lose it.
   var duringNextEntry: (() -> Void)?
-  private var tickPause: Int64 = 0
+  private var tickPause: TimeSpan = 0
   private var settling = SettlingTrades()
   private var replies: [CommandID: (Result<OrderID, CommandRefusal>) -> Void] = [:]
   private var signingObservers: [CommandID: (OrderID) -> Void] = [:]
@@ -69,7 +69,7 @@ final class RunningNode {
   }
 
   /// Does something later, unless the process has ended by then.
-  func after(_ milliseconds: Int64, _ act: @escaping () -> Void) {
+  func after(_ milliseconds: TimeSpan, _ act: @escaping () -> Void) {
     world.after(milliseconds) { [self] in if owner.node === self { act() } }
   }
 

@@ -48,9 +48,9 @@ final class SupplyDriver {
   }
 
   /// GPUs are needed back only from the start of a slot on.
-  private var pauseUntilNextNotice: Int64 {
+  private var pauseUntilNextNotice: TimeSpan {
     let pauses = node.ledger.leases.interruptibleSales.compactMap(\.terms.notice).map { notice in
-      let horizon = world.time + notice.milliseconds + Interruptions.handoverMilliseconds
+      let horizon = world.time + notice.duration + Interruptions.handoverMilliseconds
       return min((horizon + 1).nextSlot - horizon, (world.time + 1).nextSlot - world.time)
     }
     return pauses.min() ?? .max
@@ -62,7 +62,7 @@ final class SupplyDriver {
     set { node.owner.disk.supply = newValue }
   }
 
-  func wake(after pause: Int64 = 1000) { alarm.set(after: pause) }
+  func wake(after pause: TimeSpan = 1000) { alarm.set(after: pause) }
 
   // MARK: The owner's commands
 

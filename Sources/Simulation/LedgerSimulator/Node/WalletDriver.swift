@@ -60,7 +60,7 @@ final class WalletDriver {
     wake()
   }
 
-  func wake(after pause: Int64 = 0) { alarm.set(after: max(pause, cores[0].earliestRound - world.time)) }
+  func wake(after pause: TimeSpan = 0) { alarm.set(after: max(pause, cores[0].earliestRound - world.time)) }
 
   /// Begins to send everything to an address, or with nil stops that.
   func withdraw(to address: EVMAddress?) {

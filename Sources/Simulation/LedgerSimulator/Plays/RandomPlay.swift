@@ -4,7 +4,7 @@ import Market
 
 /// Draws the parties of a run and their moves.
 struct RandomPlay {
-  private static let length = 2 * Int64.hour
+  private static let length = 2 * TimeSpan.hour
 
   /// A move as it was drawn, with what it takes to make it again.
   struct Turn {

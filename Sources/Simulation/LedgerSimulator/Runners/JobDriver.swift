@@ -146,8 +146,8 @@ final class JobDriver {
 
   private func status(of node: RunningNode) -> NodeStatus {
     NodeStatus(
-      timeMs: world.time.milliseconds, slotMs: .slot, hasPeers: node.market.ask { !$0.peers.isEmpty },
-      isRecovering: node.market.ask { $0.state == .recovering }, restoredMs: node.accounts.restoreTime?.milliseconds)
+      timeMs: world.time, slotMs: .slot, hasPeers: node.market.ask { !$0.peers.isEmpty },
+      isRecovering: node.market.ask { $0.state == .recovering }, restoredMs: node.accounts.restoreTime)
   }
 
   private func document(of lease: String) throws(CallFailure) -> LeaseDocument {
@@ -166,7 +166,7 @@ final class JobDriver {
   // MARK: The machine
 
   private func run(_ work: MachineWork, for job: Job) -> WorkResult {
-    let now = world.time.milliseconds
+    let now = world.time
     guard let machine = job.machines.last, let lease = machine.members[0].lease(at: now),
       let container = owner.node?.leases.container(of: lease.id)
     else { return work.lane == .look ? .snapshots([.failure(Self.unreachable)]) : .failed(Self.unreachable) }

@@ -1,12 +1,13 @@
 import Jobs
 import Keeping
+import Market
 import Serving
 
 /// The folders of an owner's jobs, its service and its workspace. They are backed up and restored with its disk.
 struct RunnerFiles {
   struct JobFolder {
     var job: Job
-    var consentMs: Int64
+    var consentMs: Timestamp
     var isDamaged = false
     var isStopRequested = false
     var isReleaseRequested = false
@@ -18,7 +19,7 @@ struct RunnerFiles {
 
   struct ServiceFolder {
     let service: Service
-    var consentMs: Int64
+    var consentMs: Timestamp
     var state = ServiceState()
     var isDamaged = false
     var isStopRequested = false

@@ -12,7 +12,7 @@ final class RunnerHost {
   }
 
   static let noSpace = "no space left on device"
-  private static let supervisionMs: Int64 = 10_000
+  private static let supervisionMs: TimeSpan = 10_000
 
   unowned let owner: Owner
   private(set) lazy var jobAudit = JobAudit(host: self)

@@ -2,7 +2,7 @@ import Market
 import Running
 
 extension World {
-  var computerTime: ComputerTime { ComputerTime(milliseconds: time.milliseconds) }
+  var computerTime: ComputerTime { ComputerTime(time) }
 }
 
 /// What a supervisor sees of a runner.
@@ -25,7 +25,7 @@ final class RunnerProcess<Core: RunnerCore>: KillableProcess {
   }
 
   /// Real runners tick more often, which only shortens their delays.
-  private static var tickMs: Int64 { 5000 }
+  private static var tickMs: TimeSpan { 5000 }
 
   let startTime: ComputerTime
   private(set) var isAlive = true

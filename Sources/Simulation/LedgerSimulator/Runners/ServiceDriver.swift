@@ -77,7 +77,7 @@ final class ServiceDriver {
 extension RunnerHost {
   func answersRequests(_ id: String) -> Bool {
     guard let job = files.jobs[id]?.job, let machine = job.machines.last,
-      let lease = machine.members[0].lease(at: world.time.milliseconds),
+      let lease = machine.members[0].lease(at: world.time),
       owner.node?.leases.container(of: lease.id)?.phase(of: job.attempt(on: machine)) == .running
     else { return false }
     jobAudit.noteAnswer(of: id)

@@ -55,7 +55,7 @@ final class Machine {
 
   /// The slots that planned maintenance touches.
   var maintenance: [Period] {
-    condition.wishes.maintenance.map { Period(since: .zero + $0.startMs, until: .zero + $0.endMs) }
+    condition.wishes.maintenance.map { Period(since: $0.startMs, until: $0.endMs) }
   }
 
   /// The GPUs that a lease's container finds; nil if it cannot be reached.
@@ -79,7 +79,7 @@ final class Machine {
     changedAt = world.time
     handle(.owner(condition.wishes))
     let present = gpus.filter { !condition.lostGPUs.contains($0.id) }.map { ObservedGPU(document: $0) }
-    handle(.gpus(GPUObservation(gpus: present, driver: nil, startedMs: world.time.milliseconds)))
+    handle(.gpus(GPUObservation(gpus: present, driver: nil, startedMs: world.time)))
   }
 
   // MARK: The process
@@ -120,13 +120,13 @@ final class Machine {
 
   /// A real worker ticks every second. Leases begin and end on whole minutes, so those are the ticks that matter.
   private func tick() {
-    after(.minute - world.time.milliseconds % .minute) { [self] in
+    after(.minute - world.time.sinceEpoch % .minute) { [self] in
       handle(.timer)
       tick()
     }
   }
 
-  private func after(_ milliseconds: Int64, _ act: @escaping () -> Void) {
+  private func after(_ milliseconds: TimeSpan, _ act: @escaping () -> Void) {
     world.after(milliseconds) { [self, life] in if self.life == life { act() } }
   }
 
@@ -135,9 +135,9 @@ final class Machine {
   func handle(_ event: WorkerEvent) {
     account()
     var effects: [WorkerEffect] = []
-    core?.handle(event, now: world.time.milliseconds, into: &effects)
+    core?.handle(event, now: world.time, into: &effects)
     guard let delivered = core?.delivered else { return }
-    let (changed, hasSwitched) = meters.advance(delivered, samples: [:], now: world.time.milliseconds)
+    let (changed, hasSwitched) = meters.advance(delivered, samples: [:], now: world.time)
     switch event {
     case .nodeConnected: report(meters.meters)
     case .timer: report(changed)
@@ -169,7 +169,7 @@ final class Machine {
       removeContainer(id)
     case .close(let id), .reduce(let id, _): removeContainer(id)
     case .check(let scope): after(500) { self.check(scope) }
-    case .announce(.interrupted, let id): contents[id]?.warn(at: world.time.milliseconds)
+    case .announce(.interrupted, let id): contents[id]?.warn(at: world.time)
     case .announce(.draining, _), .answerOwner: break
     }
   }
@@ -260,7 +260,7 @@ final class Machine {
   private func runTasks() {
     let since = exchange(&computedUntil, with: world.time)
     for content in contents.values where content.isRunning && !content.isPaused {
-      content.compute(from: since.milliseconds, to: world.time.milliseconds)
+      content.compute(from: since, to: world.time)
     }
   }
 

@@ -1,11 +1,12 @@
 import Jobs
+import Market
 
 /// What a renter has inside a lease's container. The files outlive the container, until the worker wipes them.
 final class ModelContainer {
   /// A job's task, which needs so much time on a machine that is not paused.
   struct Process {
-    var workLeftMs: Int64
-    var signalMs: Int64
+    var workLeftMs: TimeSpan
+    var signalMs: Timestamp
     let stopsAtNotice: Bool
     var phase = TaskPhase.running
   }
@@ -21,7 +22,7 @@ final class ModelContainer {
   private(set) var isRunning = false
   private(set) var isPaused = false
   /// When the notice of an interruption arrived.
-  private(set) var warnedMs: Int64?
+  private(set) var warnedMs: Timestamp?
 
   func start(command: String?, isPaused: Bool) {
     self.command = command
@@ -34,14 +35,14 @@ final class ModelContainer {
     for (attempt, task) in tasks where task.phase == .running { tasks[attempt]?.phase = .lost(.rebooted) }
   }
 
-  func warn(at timeMs: Int64) {
+  func warn(at timeMs: Timestamp) {
     warnedMs = warnedMs ?? timeMs
     for (attempt, task) in tasks where task.phase == .running && task.stopsAtNotice {
       tasks[attempt]?.phase = .interrupted
     }
   }
 
-  func compute(from startMs: Int64, to endMs: Int64) {
+  func compute(from startMs: Timestamp, to endMs: Timestamp) {
     for (attempt, var task) in tasks where task.phase == .running {
       task.workLeftMs -= max(0, min(endMs, task.signalMs) - startMs)
       if task.signalMs <= endMs { task.phase = .interrupted }

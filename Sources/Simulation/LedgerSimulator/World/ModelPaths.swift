@@ -28,7 +28,7 @@ final class ModelPaths {
     budget.charge(budget.remainingBytes(for: traffic, of: user, limits), of: traffic, to: user)
   }
 
-  func blockStreams(of owner: Owner, for milliseconds: Int64) {
+  func blockStreams(of owner: Owner, for milliseconds: TimeSpan) {
     outages[ObjectIdentifier(owner)] = world.time + milliseconds
   }
 

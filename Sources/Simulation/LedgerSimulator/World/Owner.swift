@@ -176,7 +176,7 @@ final class Owner: CustomStringConvertible {
     for deal in world.deals where deal.renter === self { deal.lockouts.removeAll { $0.until > world.time } }
   }
 
-  func crash(for milliseconds: Int64) {
+  func crash(for milliseconds: TimeSpan) {
     stop()
     world.after(milliseconds, start)
   }

@@ -2,6 +2,7 @@ import Accounts
 import Channels
 import Invoicing
 import Leases
+import Market
 import NodeAPI
 import Profiles
 import Records

@@ -1,13 +1,11 @@
 import Leases
 import Market
 
-extension Int64 {
-  // Spans in milliseconds.
-  static let minute: Int64 = 60_000
-  static let slot = 5 * minute
-  static let hour = 60 * minute
-  static let day = 24 * hour
+extension TimeSpan {
+  static let slot: TimeSpan = .minute * 5
+}
 
+extension Int64 {
   /// One unit of the market's currency, in micro-units.
   static let dollar: Int64 = 1_000_000
 }

@@ -10,7 +10,8 @@ final class World {
   /// It is the end of January 2027, because a restored wallet searches no further back than December 2026.
   static let monthEnd = Month(of: Timestamp(milliseconds: 1_800_000_000_000)).times.upperBound
   /// The market, which every world has.
-  static let timing: Genesis = SimulatedMarket.genesis(slotSeconds: .slot / 1000, tick: .hour, retry: 2 * .minute)
+  static let timing: Genesis = SimulatedMarket.genesis(
+    slotSeconds: TimeSpan.slot.seconds, tick: .hour, retry: 2 * .minute)
   static let gpuClassName = "h100-sxm-80g"
 
   let genesis: Genesis
@@ -65,9 +66,12 @@ final class World {
 
   var time: Timestamp { network.time }
 
-  func after(_ milliseconds: Int64, _ act: @escaping () -> Void) { network.schedule(after: max(0, milliseconds), act) }
-  func run(for milliseconds: Int64) { network.run(for: max(0, milliseconds)) }
+  func after(_ milliseconds: TimeSpan, _ act: @escaping () -> Void) {
+    network.schedule(after: max(0, milliseconds), act)
+  }
+  func run(for milliseconds: TimeSpan) { network.run(for: max(0, milliseconds)) }
   func draw(_ range: ClosedRange<Int64>) -> Int64 { .random(in: range, using: &chance) }
+  @_disfavoredOverload func draw(_ range: ClosedRange<TimeSpan>) -> TimeSpan { .random(in: range, using: &chance) }
   func happens(oneIn count: Int64) -> Bool { draw(1...count) == 1 }
   func pick<Element>(_ elements: [Element]) -> Element? { elements.randomElement(using: &chance) }
   func newIdentity() -> Identity { Identity(seed: (0..<32).map { _ in UInt8(draw(0...255)) }) }

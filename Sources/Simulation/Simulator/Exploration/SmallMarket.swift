@@ -17,7 +17,7 @@ public struct SmallMarket: Sendable {
   let makers: [Placing]
   let takers: [Placing]
   /// The times that a clock can show, in milliseconds after the takers place their bids, ascending.
-  let moments: [Int64]
+  let moments: [TimeSpan]
   /// By how many moments one clock may be ahead of another.
   let clockLead: Int
   /// Maximum number of crashes.
@@ -71,7 +71,7 @@ public struct SmallMarket: Sendable {
 
   /// A copy with some properties changed.
   func with(
-    name: String, moments: [Int64]? = nil, crashes: Int? = nil, hasOvertaking: Bool? = nil, lostOnDisk: Int? = nil,
+    name: String, moments: [TimeSpan]? = nil, crashes: Int? = nil, hasOvertaking: Bool? = nil, lostOnDisk: Int? = nil,
     clockLead: Int? = nil
   ) -> SmallMarket {
     SmallMarket(
@@ -95,9 +95,9 @@ extension SmallMarket {
   }
 
   /// Moments around the deadline of a first proposal and of a later one.
-  private static let single: [Int64] = [0, 6000, 6001, 13_002, 20_003]
+  private static let single: [TimeSpan] = [0, 6000, 6001, 13_002, 20_003]
   /// Moments around both deadlines of a purchase.
-  private static let double: [Int64] = [0, 6000, 6001, 12_000, 12_001, 19_002]
+  private static let double: [TimeSpan] = [0, 6000, 6001, 12_000, 12_001, 19_002]
 
   /// Two takers, and one offer that is large enough for one of them.
   static let rivals = SmallMarket(

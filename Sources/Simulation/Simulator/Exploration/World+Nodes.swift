@@ -12,7 +12,7 @@ extension World {
   /// Gossip parameters without timers.
   private static let quiet: GossipParameters = {
     var parameters = GossipParameters.standard
-    let never: Int64 = 1 << 40
+    let never = TimeSpan(1 << 40)
     parameters.keepalive.pingMilliseconds = never
     parameters.keepalive.silenceMilliseconds = 2 * never
     parameters.antiEntropyMilliseconds = never

@@ -87,7 +87,7 @@ extension World {
   // MARK: After the faults
 
   /// Time in milliseconds that nodes have after the last moment to complete everything.
-  static let healingMilliseconds: Int64 = 40_000
+  static let healingMilliseconds: TimeSpan = 40_000
 
   /// Ends all faults: every node runs, receives everything and has a working disk, and clocks advance together. Every
   /// node has to complete all its trades, with equal results.

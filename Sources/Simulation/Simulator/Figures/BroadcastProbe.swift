@@ -1,4 +1,5 @@
 import Gossip
+import Market
 import NodeCrypto
 
 /// Measures when each entry reaches each node, and counts the messages.
@@ -67,7 +68,7 @@ public final class BroadcastProbe: Observer {
       return
     }
     guard Int(number) < publishedAt.count, publishedAt[Int(number)] >= 0 else { return }
-    let span = (network.clock - publishedAt[Int(number)] + 500) / 1000
+    let span = TimeSpan((network.clock - publishedAt[Int(number)] + 500) / 1000)
     delivery.add(span)
     recent.add(span)
   }

@@ -5,7 +5,7 @@ import NodeCore
 public struct HealingFigures: Sendable {
   /// Milliseconds from the end of the partition until all nodes have the same digest; nil when that did not happen in
   /// time.
-  public let healedAfterMilliseconds: Int64?
+  public let healedAfterMilliseconds: TimeSpan?
 
   /// Runs the measurement, with a partition that lasts `apartSeconds`.
   public init(nodes: Int, apartSeconds: Int64, seed: UInt64 = 1) {
@@ -26,6 +26,6 @@ public struct HealingFigures: Sendable {
       return network.nodes.allSatisfy { $0.fingerprint == first }
     }
     let digests = Set(network.nodes.map { $0.process?.core.bookDigest() })
-    healedAfterMilliseconds = isHealed && digests.count == 1 ? (network.clock - start) / 1000 : nil
+    healedAfterMilliseconds = isHealed && digests.count == 1 ? TimeSpan((network.clock - start) / 1000) : nil
   }
 }

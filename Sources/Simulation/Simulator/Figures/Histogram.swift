@@ -1,3 +1,5 @@
+import Market
+
 /// Counts spans by milliseconds. The last bucket holds all longer spans.
 public struct Histogram: Sendable, Equatable {
   private var counts: [Int64] = Array(repeating: 0, count: 60_001)
@@ -8,13 +10,13 @@ public struct Histogram: Sendable, Equatable {
   public init() {}
 
   /// Adds a span.
-  public mutating func add(_ milliseconds: Int64) {
-    counts[Int(max(0, min(milliseconds, Int64(counts.count - 1))))] += 1
+  public mutating func add(_ milliseconds: TimeSpan) {
+    counts[Int(max(0, min(milliseconds.milliseconds, Int64(counts.count - 1))))] += 1
     count += 1
   }
 
   /// Number of spans that are not longer than `milliseconds`.
-  public func count(atMost milliseconds: Int64) -> Int64 {
+  public func count(atMost milliseconds: TimeSpan) -> Int64 {
     counts.prefix(Int(max(0, milliseconds)) + 1).reduce(0, +)
   }
 

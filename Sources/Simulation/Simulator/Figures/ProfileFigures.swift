@@ -1,4 +1,5 @@
 import Gossip
+import Market
 import NodeCore
 
 /// Measures what profiles add to the gossip's traffic, in the model of ``BroadcastFigures``. Every node has a profile and
@@ -23,17 +24,17 @@ public struct ProfileFigures: Sendable {
     let network = BroadcastFigures.network(options)
     let probe = BroadcastProbe(network: network, audience: nodes)
     network.observer = probe
-    network.run(for: options.warmUpSeconds * 1000)
+    network.run(for: .second * options.warmUpSeconds)
     var publisher = Publisher(network: network, perSecond: options.entriesPerSecond, seed: options.seed)
     for node in network.nodes {
       node.describe(version: 0)
       publisher.publish(at: node)
-      network.run(for: 1000 / options.entriesPerSecond)
+      network.run(for: .second / options.entriesPerSecond)
     }
     publisher.run(for: 20_000)
 
     let span = GossipParameters.Bulletins.compareMilliseconds
-    let changes = max(1, Int64(nodes) * span / (changeSeconds * 1000))
+    let changes = max(1, Int64(nodes) * span / (TimeSpan.second * changeSeconds))
     for change in 0..<changes {
       let node = network.nodes[Int(change) % nodes]
       network.schedule(after: change * span / changes) { node.describe(version: UInt32(change) + 1) }

@@ -16,7 +16,7 @@ struct Publisher {
     alive = network.nodes.filter { $0.isHonest && $0.isListening }
   }
 
-  mutating func run(for milliseconds: Int64) {
+  mutating func run(for milliseconds: TimeSpan) {
     for _ in 0..<milliseconds * perSecond / 1000 {
       if let node = alive.randomElement(using: &chance) { publish(at: node) }
       network.run(for: 1000 / perSecond)

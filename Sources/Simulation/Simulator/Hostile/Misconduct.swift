@@ -45,7 +45,7 @@ public final class Misconduct {
       let others = node.network.nodes.map(\.nodeID).filter { isWithheld($0) && $0 != node.nodeID }
       return MessageProbe.entries(in: message) == 0 || !others.contains { message.contains($0) }
     case (.trickler, .send(let link, let message, let priority)):
-      let wait = Int64(chance.next() % 8000)
+      let wait = TimeSpan(chance.next() % 8000)
       node.network.schedule(after: wait) { [unowned node] in
         node.network.send(message, priority: priority, over: link, from: node.index)
       }

@@ -1,3 +1,5 @@
+import Market
+
 /// Permanent delays and faults of a simulated network. Spans are in milliseconds, drawn from the network's seed.
 ///
 /// Packet faults act below TCP: a lost packet is sent again after a timeout and delays everything behind it, an
@@ -25,13 +27,13 @@ public struct Conditions: Sendable, Equatable {
   /// Duration of verifying an entry.
   public var verification: ClosedRange<Int64> = 0...5
   /// The least time after which a node's timer fires, in milliseconds.
-  public var shortestSleep: Int64 = 1
+  public var shortestSleep: TimeSpan = 1
   /// Duration of reading one part of an answer to a history request.
   public var serving: ClosedRange<Int64> = 0...3
   /// How long a node collects events before it handles them as a batch.
   public var batching: ClosedRange<Int64> = 0...2
   /// Offset of the nodes' clocks from the true time.
-  public var clockOffset: ClosedRange<Int64> = 0...0
+  public var clockOffset: ClosedRange<TimeSpan> = 0...0
   /// Largest drift of the nodes' clocks, in millionths.
   public var clockDriftPerMillion: Int64 = 0
 

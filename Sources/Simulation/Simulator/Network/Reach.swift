@@ -1,3 +1,5 @@
+import Market
+
 /// Reachability during partitions: participants are in groups, and some groups cannot reach others.
 struct Reach {
   private var groups: ContiguousArray<UInt8> = []
@@ -57,7 +59,7 @@ extension VirtualNetwork {
         Int64(networkChance.next() % 100) < breaking
       else { continue }
       for lane in [2 * index, 2 * index + 1] {
-        schedule(after: Int64(networkChance.next() % 2001)) { [unowned self] in breakEnd(lane) }
+        schedule(after: TimeSpan(networkChance.next() % 2001)) { [unowned self] in breakEnd(lane) }
       }
     }
     releaseAll()

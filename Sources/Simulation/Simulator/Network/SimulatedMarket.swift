@@ -6,8 +6,8 @@ public enum SimulatedMarket {
 
   /// A genesis with at least two GPU classes. Spans are in milliseconds unless named otherwise.
   public static func genesis(
-    slotSeconds: Int64 = 10, tick: Int64 = 5000, skew: Int64 = 2000,
-    proposal: Int64 = 6000, retry: Int64 = 5000, checkpointEntries: Int64 = GenesisLimits.defaultCheckpointEntries
+    slotSeconds: Int64 = 10, tick: TimeSpan = 5000, skew: TimeSpan = 2000,
+    proposal: TimeSpan = 6000, retry: TimeSpan = 5000, checkpointEntries: Int64 = GenesisLimits.defaultCheckpointEntries
   ) -> Genesis {
     let text = """
       {"format": "p2pnode-network-v3", "name": "simulation", "currency": "USD", "slot_seconds": \(slotSeconds),

@@ -82,13 +82,15 @@ public final class VirtualNetwork {
   public var emptyStore: VirtualStore { VirtualStore(pool: pool) }
 
   /// The true time.
-  public var time: Timestamp { Self.epoch + clock / 1000 }
+  public var time: Timestamp { Self.epoch + elapsed }
+  /// The time since the start.
+  public var elapsed: TimeSpan { TimeSpan(clock / 1000) }
 
   // MARK: Time
 
   /// Calls `action` after `span` milliseconds.
-  public func schedule(after span: Int64, _ action: @escaping () -> Void) {
-    events.insert(.action, at: clock + span * 1000, subject: 0, payload: actions.put(action))
+  public func schedule(after span: TimeSpan, _ action: @escaping () -> Void) {
+    events.insert(.action, at: clock + span.milliseconds * 1000, subject: 0, payload: actions.put(action))
   }
 
   /// Drops all that is scheduled, and with it whatever the actions refer to.
@@ -102,8 +104,8 @@ public final class VirtualNetwork {
   ///
   /// - Returns: whether the condition held in time.
   @discardableResult
-  public func run(for span: Int64, until condition: () -> Bool = { false }) -> Bool {
-    let end = clock + span * 1000
+  public func run(for span: TimeSpan, until condition: () -> Bool = { false }) -> Bool {
+    let end = clock + span.milliseconds * 1000
     var nextCheck = clock
     while true {
       if nextCheck <= clock {

@@ -21,7 +21,7 @@ public final class VirtualNode: Participant {
 
   private let bootstrap: [PeerAddress]
   /// Offset of this node's clock from the true time, in milliseconds; tests may change it.
-  public var clockOffset: Int64
+  public var clockOffset: TimeSpan
   /// Drift of this node's clock, in millionths.
   let clockDriftPerMillion: Int64
   private(set) var process: Process?
@@ -102,7 +102,7 @@ public final class VirtualNode: Participant {
     coreGenesis = network.genesis
     let conditions = network.conditions
     clockOffset =
-      conditions.clockOffset == 0...0 ? 0 : Int64.random(in: conditions.clockOffset, using: &network.nodeChance)
+      conditions.clockOffset == 0...0 ? 0 : TimeSpan.random(in: conditions.clockOffset, using: &network.nodeChance)
     let drift = conditions.clockDriftPerMillion
     clockDriftPerMillion = drift == 0 ? 0 : Int64.random(in: -drift...drift, using: &network.nodeChance)
   }
@@ -111,7 +111,7 @@ public final class VirtualNode: Participant {
   public var time: Timestamp { local(network.clock) }
 
   private func local(_ clock: Int64) -> Timestamp {
-    VirtualNetwork.epoch + (clock + clock / 1_000_000 * clockDriftPerMillion) / 1000 + clockOffset
+    VirtualNetwork.epoch + TimeSpan((clock + clock / 1_000_000 * clockDriftPerMillion) / 1000) + clockOffset
   }
 
   /// All its node ids, oldest first.
@@ -291,7 +291,8 @@ public final class VirtualNode: Participant {
     wakeAt = due
     wakeCount &+= 1
     network.events.insert(
-      .wake, at: network.clock + (due - time) * 1000, subject: Int32(index), life: Int32(life), payload: wakeCount)
+      .wake, at: network.clock + (due - time).milliseconds * 1000, subject: Int32(index), life: Int32(life),
+      payload: wakeCount)
   }
 
   // MARK: Effects

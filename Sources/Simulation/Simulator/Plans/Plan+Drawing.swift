@@ -7,7 +7,7 @@ struct PlanDraw {
   private var chance: SplitMix64
   private var conditions = Conditions()
   private var nodes = 0
-  private var milliseconds: Int64 = 0
+  private var duration: TimeSpan = 0
   /// The kinds of steps with their weights.
   private var weights: [(weight: Int, draw: (inout PlanDraw) -> Action)] = []
 
@@ -17,9 +17,13 @@ struct PlanDraw {
     chance = SplitMix64(seed: seed &* 0x2545_F491_4F6C_DD1D ^ 0x706C_616E)
   }
 
+  @_disfavoredOverload private mutating func number(_ range: ClosedRange<TimeSpan>) -> TimeSpan {
+    TimeSpan(number(range.lowerBound.milliseconds...range.upperBound.milliseconds))
+  }
+
   mutating func draw(seed: UInt64) -> Plan {
     nodes = Int(number(3...6))
-    milliseconds = 1000 * number(15...50)
+    duration = 1000 * number(15...50)
     conditions.latency = 1...number(5...200)
     conditions.commit = 1...number(2...60)
     conditions.holdsWrites = true
@@ -32,8 +36,8 @@ struct PlanDraw {
     drawStorage()
     drawClocks()
     let hostile = drawHostile(seed: seed)
-    let count = Int(milliseconds / 1000 * number(1...3) / 2)
-    var times = (0..<count).map { _ in number(0...milliseconds) }
+    let count = Int(duration.seconds * number(1...3) / 2)
+    var times = (0..<count).map { _ in number(0...duration) }
     times.sort()
     let events = times.map { (at: $0, action: action()) }
     // Steps at the same time keep the order in which they were drawn.
@@ -47,7 +51,7 @@ struct PlanDraw {
       scenario: scenario, seed: seed, nodes: nodes, hostile: hostile, hostilePersist: percent(50),
       conditions: conditions,
       checkpointEntries: percent(40) ? number(2...12) : GenesisLimits.defaultCheckpointEntries,
-      milliseconds: milliseconds, steps: steps)
+      duration: duration, steps: steps)
   }
 
   // MARK: Chance
@@ -109,11 +113,11 @@ struct PlanDraw {
         }
       ))
     weights.append(
-      (Int(number(0...3)), { .diskFailure(node: $0.node(), milliseconds: $0.number(10...8000)) }))
+      (Int(number(0...3)), { .diskFailure(node: $0.node(), duration: $0.number(10...8000)) }))
     weights.append(
       (
         Int(number(0...2)),
-        { .slowDisks(milliseconds: $0.number(50...2000), forMilliseconds: $0.number(1000...10_000)) }
+        { .slowDisks(by: $0.number(50...2000), duration: $0.number(1000...10_000)) }
       ))
     weights.append(
       (Int(number(0...3)), { .readError(node: $0.node(), feed: $0.pick(), downMilliseconds: $0.number(10...5000)) }))
@@ -171,23 +175,23 @@ struct PlanDraw {
   }
 
   /// Handovers to new keys, from a generator of their own.
-  private func rotations(seed: UInt64) -> [(at: Int64, action: Action)] {
+  private func rotations(seed: UInt64) -> [(at: TimeSpan, action: Action)] {
     var own = SplitMix64(seed: seed ^ 0x726F_7461)
     guard own.next() % 3 == 0 else { return [] }
     return (0..<1 + own.next() % 3).map { _ in
-      (Int64(own.next() % UInt64(milliseconds)), .rotate(node: Int(own.next() % (1 << 20))))
+      (TimeSpan(own.next() % UInt64(duration)), .rotate(node: Int(own.next() % (1 << 20))))
     }
   }
 
   /// Rests, from a generator of their own.
-  private func rests(seed: UInt64) -> [(at: Int64, action: Action)] {
+  private func rests(seed: UInt64) -> [(at: TimeSpan, action: Action)] {
     var own = SplitMix64(seed: seed ^ 0x7265_7374)
     guard scenario == .rests || [.swarm, .versions].contains(scenario) && Bool.random(using: &own) else { return [] }
     return (0..<Int.random(in: 1...8, using: &own)).map { _ in
       let node = Int.random(in: 0...1 << 20, using: &own)
       let callee = Bool.random(using: &own) ? Int.random(in: 0...1 << 20, using: &own) : nil
-      let span = Int64.random(in: 10...30_000, using: &own)
-      return (Int64.random(in: 0...milliseconds, using: &own), .rest(node: node, milliseconds: span, calling: callee))
+      let span = TimeSpan.random(in: 10...30_000, using: &own)
+      return (TimeSpan.random(in: 0...duration, using: &own), .rest(node: node, duration: span, calling: callee))
     }
   }
 

@@ -18,7 +18,7 @@ public struct Plan: Sendable {
   /// Number of entries after which an author writes a checkpoint, which lets others prune its feed.
   public var checkpointEntries: Int64
   /// The length of the safety phase in milliseconds.
-  public var milliseconds: Int64
+  public var duration: TimeSpan
   /// The steps, ascending by time.
   public var steps: [Step]
 }
@@ -28,7 +28,7 @@ public struct Step: Sendable {
   /// Its number in the complete plan, which stays the same when other steps are left out.
   public let number: Int
   /// Time in milliseconds after the network has formed.
-  public let at: Int64
+  public let at: TimeSpan
   /// What happens.
   public let action: Action
 }
@@ -42,12 +42,12 @@ public enum Action: Sendable {
   /// The owner of one of the orders placed so far amends it.
   case amend(order: Int, Amendment)
   /// A node crashes and starts again after a while. The given percentage of the commit in progress reaches the disk.
-  case crash(node: Int, survivingPercent: Int, isSilent: Bool, downMilliseconds: Int64)
+  case crash(node: Int, survivingPercent: Int, isSilent: Bool, downMilliseconds: TimeSpan)
   /// A node crashes and finds part of another author's feed unreadable at its next start.
-  case readError(node: Int, feed: Int, downMilliseconds: Int64)
+  case readError(node: Int, feed: Int, downMilliseconds: TimeSpan)
   /// A node restarts from an old backup that lacks the end of its own feed. Skipped unless all other nodes hold that
   /// end.
-  case restoreBackup(node: Int, entries: Int, downMilliseconds: Int64)
+  case restoreBackup(node: Int, entries: Int, downMilliseconds: TimeSpan)
   /// A new node joins.
   case join(bootstrap: Int)
   /// A node finishes its open trades and leaves permanently.
@@ -62,13 +62,13 @@ public enum Action: Sendable {
   /// A node hands its feed over to a new key, under which it starts again.
   case rotate(node: Int)
   /// Writes to a node's disk fail for a while.
-  case diskFailure(node: Int, milliseconds: Int64)
+  case diskFailure(node: Int, duration: TimeSpan)
   /// Commits take longer on all disks for a while.
-  case slowDisks(milliseconds: Int64, forMilliseconds: Int64)
+  case slowDisks(by: TimeSpan, duration: TimeSpan)
   /// A node's clock is set to a new offset from the true time.
-  case setClock(node: Int, offset: Int64)
+  case setClock(node: Int, offset: TimeSpan)
   /// A node cancels its orders, and for a while rests whenever it may. It can call another node meanwhile.
-  case rest(node: Int, milliseconds: Int64, calling: Int?)
+  case rest(node: Int, duration: TimeSpan, calling: Int?)
 }
 
 /// A change to an order.
@@ -78,7 +78,7 @@ public enum Amendment: Sendable {
   /// A change of the number of GPUs.
   case gpus(Int32)
   /// A new expiry in milliseconds since the start of the virtual clock.
-  case expiry(Int64)
+  case expiry(TimeSpan)
 }
 
 /// The kinds of trouble that a run can have.

@@ -31,12 +31,12 @@ public struct PlanCut: Sendable, Equatable {
   public func applied(to plan: Plan) -> Plan {
     var cut = plan
     if let nodes { cut.nodes = nodes }
-    if let seconds { cut.milliseconds = seconds * 1000 }
+    if let seconds { cut.duration = .second * seconds }
     if let steps {
       let kept = Set(steps)
       cut.steps.removeAll { !kept.contains($0.number) }
     }
-    cut.steps.removeAll { $0.at > cut.milliseconds }
+    cut.steps.removeAll { $0.at > cut.duration }
     if let hostile { cut.hostile = hostile.filter(plan.hostile.indices.contains).map { plan.hostile[$0] } }
     let good = Conditions()
     for part in calm {

@@ -63,7 +63,7 @@ public struct Shrinker {
 
   private mutating func dropTime() {
     let last = cut.applied(to: plan).steps.last?.at ?? 0
-    let shortest = last / 1000 + 1
-    if shortest < cut.seconds ?? plan.milliseconds / 1000 { keep { $0.seconds = shortest } }
+    let shortest = last.seconds + 1
+    if shortest < cut.seconds ?? plan.duration.seconds { keep { $0.seconds = shortest } }
   }
 }

@@ -13,22 +13,22 @@ public struct RunResult: Sendable {
   /// Violated rules, in the order in which they were found.
   public var violations: [Violation]
   /// Length of the run in virtual milliseconds.
-  public let milliseconds: Int64
+  public let duration: TimeSpan
   /// Numbers of events, entries and settled trades, and the virtual time from the end of the faults until nothing was
   /// pending.
-  public let events: Int, entries: Int, settled: Int, healingMilliseconds: Int64
+  public let events: Int, entries: Int, settled: Int, healingMilliseconds: TimeSpan
   /// Number of purchases over several offers, and how many of them were confirmed.
   public let purchases: Int, confirmed: Int
 
   /// Creates a result; figures that are not known stay 0.
   public init(
-    seed: UInt64, trace: UInt64, violations: [Violation], milliseconds: Int64 = 0, events: Int = 0, entries: Int = 0,
-    settled: Int = 0, healingMilliseconds: Int64 = 0, purchases: Int = 0, confirmed: Int = 0
+    seed: UInt64, trace: UInt64, violations: [Violation], duration: TimeSpan = 0, events: Int = 0, entries: Int = 0,
+    settled: Int = 0, healingMilliseconds: TimeSpan = 0, purchases: Int = 0, confirmed: Int = 0
   ) {
     self.seed = seed
     self.trace = trace
     self.violations = violations
-    self.milliseconds = milliseconds
+    self.duration = duration
     self.events = events
     self.entries = entries
     self.settled = settled
@@ -56,7 +56,7 @@ public final class SimulationRun {
 
   /// Time in which the nodes have to agree: three periods of anti-entropy, and the time until a clock that was ahead
   /// has been caught up with.
-  static let healingMilliseconds: Int64 = 120_000
+  static let healingMilliseconds: TimeSpan = 120_000
 
   /// Creates a run without starting it.
   ///
@@ -81,12 +81,12 @@ public final class SimulationRun {
   public func run() -> RunResult {
     form()
     if inspector.violations.isEmpty { safetyPhase() }
-    var healing: Int64 = 0
+    var healing: TimeSpan = 0
     if inspector.violations.isEmpty { healing = livenessPhase() }
     network.observer = nil
     return RunResult(
       seed: plan.seed, trace: network.trace.value, violations: inspector.violations,
-      milliseconds: network.clock / 1000, events: network.eventCount, entries: network.pool.count,
+      duration: network.elapsed, events: network.eventCount, entries: network.pool.count,
       settled: inspector.market.settled.count, healingMilliseconds: healing,
       purchases: inspector.market.purchaseCounts.all, confirmed: inspector.market.purchaseCounts.confirmed)
   }
@@ -101,25 +101,25 @@ public final class SimulationRun {
 
   private func safetyPhase() {
     network.conditions = usual
-    let start = network.clock / 1000
+    let start = network.elapsed
     for step in plan.steps {
       advance(to: start + step.at)
       guard inspector.violations.isEmpty else { return }
       take(step.action)
     }
-    advance(to: start + plan.milliseconds)
+    advance(to: start + plan.duration)
   }
 
   /// Runs until the given time and inspects all nodes once a second.
-  private func advance(to milliseconds: Int64) {
-    while network.clock / 1000 < milliseconds, inspector.violations.isEmpty {
-      let second = (network.clock / 1_000_000 + 1) * 1000
-      network.run(for: min(second, milliseconds) - network.clock / 1000)
-      if network.clock / 1000 == second { inspect() }
+  private func advance(to milliseconds: TimeSpan) {
+    while network.elapsed < milliseconds, inspector.violations.isEmpty {
+      let second = TimeSpan.second * (network.elapsed.seconds + 1)
+      network.run(for: min(second, milliseconds) - network.elapsed)
+      if network.elapsed == second { inspect() }
     }
   }
 
-  private func livenessPhase() -> Int64 {
+  private func livenessPhase() -> TimeSpan {
     network.tell("the faults stop")
     isOver = true
     noteForks()
@@ -137,15 +137,15 @@ public final class SimulationRun {
         node.crash(commitSurvives: true)
       }
     }
-    let start = network.clock / 1000
+    let start = network.elapsed
     let deadline = start + Self.healingMilliseconds
     var isQuiet = false
-    while !isQuiet, network.clock / 1000 < deadline, inspector.violations.isEmpty {
+    while !isQuiet, network.elapsed < deadline, inspector.violations.isEmpty {
       isQuiet = network.run(for: 1000) { self.isQuiet }
       inspect()
     }
     if inspector.violations.isEmpty, !isQuiet { judgeUnrest() }
-    let healing = network.clock / 1000 - start
+    let healing = network.elapsed - start
     if inspector.violations.isEmpty { judgeEnd() }
     if inspector.violations.isEmpty, plan.scenario == .versions { judgeTrading() }
     return healing
@@ -185,7 +185,7 @@ public final class SimulationRun {
     case .twins:
       let last = max(0, plan.nodes - 1)
       network.addNode(identity: identity, bootstrap: [last], misconduct: Misconduct(behaviour, seed: seed + 1 << 32))
-    case .timeTraveller: first.clockOffset = Int64(seed % 7_200_000) - 3_600_000
+    case .timeTraveller: first.clockOffset = TimeSpan(seed % 7_200_000) - 3_600_000
     case .sybil:
       for number in 0..<40 {
         let sybil = network.addParticipant {
@@ -253,7 +253,7 @@ public final class SimulationRun {
       network.schedule(after: span) { node.isStoreFailing = false }
     case .slowDisks(let more, let span):
       let commit = network.conditions.commit
-      network.conditions.commit = commit.lowerBound...commit.upperBound + more
+      network.conditions.commit = commit.lowerBound...commit.upperBound + more.milliseconds
       network.schedule(after: span) { [unowned self] in if !isOver { network.conditions.commit = usual.commit } }
     case .setClock(let number, let offset):
       let node = honest(number)
@@ -287,7 +287,7 @@ public final class SimulationRun {
     body(node, order)
   }
 
-  private func restart(_ node: VirtualNode, after span: Int64) {
+  private func restart(_ node: VirtualNode, after span: TimeSpan) {
     let upgrades = plan.scenario == .versions && node.index % 4 == 2
     network.schedule(after: span) {
       guard !node.isListening, !node.hasLeft else { return }
@@ -298,7 +298,7 @@ public final class SimulationRun {
 
   /// Restores a backup only if all other nodes are honest and hold the complete feed, one of them on its disk:
   /// otherwise its lost end could not be fetched again, and the node would fork its feed. One that has never written would wait for its owner's word.
-  private func restoreBackup(_ node: VirtualNode, _ entries: Int, after span: Int64) {
+  private func restoreBackup(_ node: VirtualNode, _ entries: Int, after span: TimeSpan) {
     guard node.process?.core.state == .running,
       let head = node.process?.core.feeds.head(of: node.nodeID), head.sequence > 0,
       network.nodes.allSatisfy({ $0.isHonest && $0.process?.core.feeds.head(of: node.nodeID) == head }),

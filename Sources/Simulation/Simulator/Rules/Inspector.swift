@@ -41,7 +41,7 @@ final class Inspector: Observer {
 
   func report(_ rule: Violation.Rule, _ details: @autoclosure () -> String) {
     guard violations.count < 20 else { return }
-    let violation = Violation(rule: rule, details: "\(details()), at \(network.clock / 1000) ms")
+    let violation = Violation(rule: rule, details: "\(details()), at \(network.elapsed) ms")
     network.tell("VIOLATION \(violation)")
     violations.append(violation)
   }

@@ -6,7 +6,7 @@ import OrderBook
 /// The rules of a market in which some nodes run the ``LaterVersion``.
 extension SimulationRun {
   /// Long enough for a node to try a maker again that has been silent as often as it counts.
-  private static let tradingMilliseconds: Int64 = 420_000
+  private static let tradingMilliseconds: TimeSpan = 420_000
 
   /// An order as a node of its version places it. In the later version's class, an earlier node only tries to take:
   /// a resting order would be offered trades that it has to reject, without end.

@@ -68,7 +68,7 @@ package struct CheckpointClock: Sendable {
   private static let entriesBetweenWithAccepts: Int64 = 64
   /// The least time between two checkpoints. It is how long others have the entries by which to prove a checkpoint false.
   /// It is also how long a node has nothing open before it closes its feed.
-  static let pauseMilliseconds: Int64 = 600_000
+  static let pauseMilliseconds: TimeSpan = 600_000
 
   private let genesis: Genesis
   /// Own entries since the last checkpoint, their bytes, and the times of the first and the last.

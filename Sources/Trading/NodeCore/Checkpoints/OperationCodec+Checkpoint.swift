@@ -71,7 +71,7 @@ extension OperationCodec {
     guard wire.hasRejects else { throw .field(index: index, name: "rejects", value: "missing", allowed: "there") }
     guard let since = Timestamp(wire: wire.sinceMs), since <= time else {
       throw .field(
-        index: index, name: "since_ms", value: "\(wire.sinceMs)", allowed: "at most \(time.milliseconds)")
+        index: index, name: "since_ms", value: "\(wire.sinceMs)", allowed: "at most \(time)")
     }
     var counts = FeedCounts()
     counts.since = since
@@ -131,7 +131,7 @@ extension OperationCodec {
       wire.prioritySequence, wire.priorityIndex, before: first, "priority_sequence", index)
     guard let priorityTime = Timestamp(wire: wire.priorityMs), priorityTime <= time else {
       throw .field(
-        index: index, name: "priority_ms", value: "\(wire.priorityMs)", allowed: "at most \(time.milliseconds)")
+        index: index, name: "priority_ms", value: "\(wire.priorityMs)", allowed: "at most \(time)")
     }
     guard position <= priority else {
       throw .field(
@@ -166,8 +166,8 @@ extension OperationCodec {
     let latest = entry.time + genesis.limits.proposalMilliseconds
     guard signed.statement.deadline <= latest, signed.statement.deadline <= signed.statement.start else {
       throw .field(
-        index: index, name: "deadline_ms", value: "\(signed.statement.deadline.milliseconds)",
-        allowed: "at most \(min(latest, signed.statement.start).milliseconds)")
+        index: index, name: "deadline_ms", value: "\(signed.statement.deadline)",
+        allowed: "at most \(min(latest, signed.statement.start))")
     }
     return signed
   }
@@ -187,8 +187,8 @@ extension OperationCodec {
         confirmBy <= leg.statement.deadline + genesis.limits.proposalMilliseconds
       else {
         throw .field(
-          index: index, name: "deadline_ms", value: "\(leg.statement.deadline.milliseconds)",
-          allowed: "at most \(latest.milliseconds), and confirm_ms after it and before the start")
+          index: index, name: "deadline_ms", value: "\(leg.statement.deadline)",
+          allowed: "at most \(latest), and confirm_ms after it and before the start")
       }
     }
     guard wire.hasConfirm else { return CheckpointItems.Purchase(legs: legs, confirmed: nil) }

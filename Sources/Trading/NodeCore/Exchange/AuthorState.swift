@@ -180,7 +180,7 @@ struct AuthorState: Sendable {
   }
 
   /// Keeps a confirmed purchase until `keptMilliseconds` after its last lease.
-  mutating func confirm(_ signed: Signed<Confirmation>, of legs: [Signed<Terms>], keptMilliseconds: Int64) {
+  mutating func confirm(_ signed: Signed<Confirmation>, of legs: [Signed<Terms>], keptMilliseconds: TimeSpan) {
     guard let end = legs.map(\.statement.end).max() else { return }
     let id = signed.statement.purchase
     confirmed[id] = Confirmed(confirmation: Blake2b.hash(signed.bytes), until: end + keptMilliseconds)

@@ -29,11 +29,11 @@ struct ReceiptFetcher: Sendable {
     case fetched
   }
 
-  static let answerMilliseconds: Int64 = 10_000
+  static let answerMilliseconds: TimeSpan = 10_000
   /// Prices are fetched for no longer than this, however many pages a peer comes up with.
-  static let longestMilliseconds: Int64 = 600_000
+  static let longestMilliseconds: TimeSpan = 600_000
   /// Trades can have been under way for this long before the last entry that a node saw.
-  static let marginMilliseconds: Int64 = 600_000
+  static let marginMilliseconds: TimeSpan = 600_000
   private static let maximumUnknownPeriods: Int = 32
 
   /// From when on prices are missing; nil when none are.

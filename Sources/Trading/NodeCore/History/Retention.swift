@@ -13,33 +13,33 @@ import Settlement
 /// | archived | neither | on disk, from its last checkpoint on |
 public struct Retention: Sendable {
   /// A feed with nothing open leaves the live market this long after its last entry.
-  public static let silenceMilliseconds: Int64 = 25 * hour
+  public static let silenceMilliseconds: TimeSpan = 25 * hour
   /// The same for a feed that complains about others, so that newcomers hear of that.
-  public static let complaintMilliseconds: Int64 = 30 * day
+  public static let complaintMilliseconds: TimeSpan = 30 * day
   /// How long other people's trades stay in memory after they have ended.
-  public static let endedTradeMilliseconds: Int64 = hour
+  public static let endedTradeMilliseconds: TimeSpan = hour
   /// After this time such a trade counts as ended even if its lease has not. Its hours stay taken in the book.
-  static let longestTradeMilliseconds: Int64 = day
+  static let longestTradeMilliseconds: TimeSpan = day
   /// The prices in memory: enough for the spot index at every moment of the last day.
-  public static let tapeMilliseconds: Int64 = 2 * day + hour
+  public static let tapeMilliseconds: TimeSpan = 2 * day + hour
   /// The prices that a node asks its peers for: enough for the present spot index.
-  static let recentPriceMilliseconds: Int64 = day + hour
+  static let recentPriceMilliseconds: TimeSpan = day + hour
   /// How long other people's receipts stay on disk.
-  public static let receiptMilliseconds: Int64 = 7 * day
+  public static let receiptMilliseconds: TimeSpan = 7 * day
 
   /// The least time for which a feed stays after it has arrived.
-  static let shortestStayMilliseconds: Int64 = 10_000
+  static let shortestStayMilliseconds: TimeSpan = 10_000
   /// The same after it has been loaded, so that the peer or the owner who asked for it can read it.
-  static let loadedStayMilliseconds: Int64 = 60_000
+  static let loadedStayMilliseconds: TimeSpan = 60_000
   /// The feeds and the trades that are looked at in one step, and the pause after it. That leaves the writer and the
   /// disk time for everything else.
   static let feedsPerStep = 256
   static let tradesPerStep = 4096
-  static let pauseMilliseconds: Int64 = 50
+  static let pauseMilliseconds: TimeSpan = 50
   /// The pause while the store is busy. Own entries would otherwise wait behind the whole backlog.
-  static let busyPauseMilliseconds: Int64 = 200
+  static let busyPauseMilliseconds: TimeSpan = 200
 
-  static let hour: Int64 = 3_600_000
+  static let hour: TimeSpan = 3_600_000
   private static let day = 24 * hour
 
   /// What becomes of a feed that has left the live market.

@@ -47,7 +47,7 @@ struct OrderSearch {
     if !isOffer, !credit.limits.providers.isEmpty { skippedOwners.formUnion(credit.limits.providers) }
     if let order = exchange.ownOrders[id]?.order.body { skippedOwners.formUnion(roster.absentOwners(for: order)) }
     var context = context(at: time, staleOwners: skippedOwners, excluding: excluded, in: exchange)
-    if isOffer { context.allowances = credit.buyerAllowances(slotSeconds: exchange.genesis.slotMilliseconds / 1000) }
+    if isOffer { context.allowances = credit.buyerAllowances(slotSeconds: exchange.genesis.slotMilliseconds.seconds) }
     if let joined {
       // The offer's calendar shows a trade only once its owner has accepted it.
       let proposed = sent.proposals(to: joined).sorted().compactMap { exchange.tradeTable[$0]?.terms }

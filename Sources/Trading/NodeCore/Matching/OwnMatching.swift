@@ -98,7 +98,7 @@ struct OwnMatching: Sendable {
 
   /// Matches our all-or-none bids at an interval. Several offers may fill one now that could not before, because time
   /// has passed or others have taken, cancelled or amended orders.
-  mutating func retryWholeBids(every milliseconds: Int64, now: Timestamp) {
+  mutating func retryWholeBids(every milliseconds: TimeSpan, now: Timestamp) {
     guard !wholeBids.isEmpty, nextWholeMatch <= now else { return }
     nextWholeMatch = now + milliseconds
     for id in wholeBids { match(id) }

@@ -42,19 +42,19 @@ struct SilentMakers: Sendable {
   /// A maker has not answered. Other proposals that it got before this was known do not count again.
   ///
   /// - Parameter span: for how long it is left alone the first time, in milliseconds; at most a day.
-  mutating func wasSilent(_ maker: NodeID, at time: Timestamp, span: Int64) {
+  mutating func wasSilent(_ maker: NodeID, at time: Timestamp, span: TimeSpan) {
     guard avoided.insert(maker).inserted else { return }
     update(maker) { conduct in
       conduct.rejects = 0
       conduct.silences = min(conduct.silences + 1, Self.maximumDoublings + 1)
-      let span = span << Int64(conduct.silences - 1)
+      let span = Backoff(first: span, longest: .max).pause(doubled: conduct.silences - 1)
       conduct.avoidedUntil = time + span
       conduct.rememberedUntil = time + Self.memory * span
     }
   }
 
   /// A maker has rejected.
-  mutating func rejected(_ maker: NodeID, at time: Timestamp, span: Int64) {
+  mutating func rejected(_ maker: NodeID, at time: Timestamp, span: TimeSpan) {
     guard !avoided.contains(maker) else { return }
     if makers[maker]?.rejects == Self.rejectsInARow - 1 { return wasSilent(maker, at: time, span: span) }
     update(maker) { conduct in

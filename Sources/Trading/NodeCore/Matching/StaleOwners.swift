@@ -5,7 +5,7 @@ import NodeCrypto
 /// Owners whose orders are not taken, because they have fallen silent or have a false checkpoint.
 struct StaleOwners: Sendable {
   /// How often the feeds are looked through.
-  static let checkMilliseconds: Int64 = 1000
+  static let checkMilliseconds: TimeSpan = 1000
 
   var owners: Set<NodeID> = []
   /// When ``owners`` was worked out.

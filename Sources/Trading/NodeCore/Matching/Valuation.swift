@@ -52,12 +52,12 @@ struct Appraiser {
     let slots = SlotRange(start: first, end: end)
     func take(_ gpus: Int64, _ range: SlotRange, at price: Price) {
       left.add(-gpus, range)
-      let seconds = range.count * genesis.slotMilliseconds / 1000
+      let seconds = range.count * genesis.slotMilliseconds / .second
       valuation.parts.append(Valuation.Part(price: price, gpuSeconds: gpus * seconds))
     }
     func value(_ gpus: Int64, _ range: SlotRange, at price: Price, isBid: Bool) {
       valuation.add(genesis.total(price, gpus: Int32(clamping: gpus), slots: range.count), isBid: isBid)
-      valuation.pricedGPUSeconds += gpus * range.count * genesis.slotMilliseconds / 1000
+      valuation.pricedGPUSeconds += gpus * range.count * genesis.slotMilliseconds.seconds
     }
 
     let ignored = search.roster.staleOwners(in: feeds, now: now).union(parties.flatMap(exchange.succession))

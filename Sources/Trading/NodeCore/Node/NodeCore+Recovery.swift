@@ -128,7 +128,7 @@ extension WriteObstacle: CustomStringConvertible {
     }
   }
 
-  private static func span(_ milliseconds: Int64) -> String {
-    DurationText.brief(milliseconds: Int64(clamping: milliseconds.magnitude))
+  private static func span(_ milliseconds: TimeSpan) -> String {
+    DurationText.brief(abs(milliseconds))
   }
 }

@@ -1,10 +1,11 @@
 import Gossip
+import Market
 import NodeCrypto
 
 /// What the node wants done.
 public enum NodeEffect: Sendable {
   /// How long others' entries may wait for the disk. A crash loses them, and the peers still have them.
-  public static let holdMilliseconds: Int64 = 30_000
+  public static let holdMilliseconds: TimeSpan = 30_000
 
   /// Send a message over a connection.
   case send(connection: UInt64, message: [UInt8], priority: SendPriority)

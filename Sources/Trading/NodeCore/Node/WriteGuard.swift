@@ -17,9 +17,9 @@ public enum WriteObstacle: Hashable, Sendable {
   /// Another node writes with the same key: the entry at `sequence` is not this one's.
   case otherWriter(sequence: UInt64)
   /// The peers' clocks are ahead of this node's by so many milliseconds; negative when they are behind.
-  case clock(ahead: Int64)
+  case clock(ahead: TimeSpan)
   /// The feed's last entry is dated so many milliseconds after the time that the clock shows.
-  case datedAhead(milliseconds: Int64)
+  case datedAhead(milliseconds: TimeSpan)
   /// A later version has written orders to the feed that this one does not understand.
   case laterVersion
 }
@@ -36,9 +36,9 @@ public enum WriteObstacle: Hashable, Sendable {
 /// A peer that may have lost entries in a crash counts as one that holds none.
 struct WriteGuard: Hashable, Sendable {
   /// How long a started node waits for peers where it need not hear one that holds its feed.
-  static let timeoutMilliseconds: Int64 = 10_000
+  static let timeoutMilliseconds: TimeSpan = 10_000
   /// The longest time that a copy listens for a node that writes with the same key.
-  static let longestQuietMilliseconds: Int64 = 30_000
+  static let longestQuietMilliseconds: TimeSpan = 30_000
 
   /// What the peers tell of our feed.
   struct Answers {
@@ -60,13 +60,13 @@ struct WriteGuard: Hashable, Sendable {
   private(set) var intruder: UInt64?
   /// How far the peers' clocks are ahead of this node's, in milliseconds, if that is more than the market bears: then
   /// nothing is written.
-  var clockDifference: Int64?
+  var clockDifference: TimeSpan?
   /// When the node started.
   private let startedAt: Timestamp
   /// When peers have had their time to answer.
   private(set) var deadline: Timestamp
-  private let quietMilliseconds: Int64
-  private let skewMilliseconds: Int64
+  private let quietMilliseconds: TimeSpan
+  private let skewMilliseconds: TimeSpan
 
   init(origin: StoreOrigin, limits: GenesisLimits, now: Timestamp) {
     self.origin = origin

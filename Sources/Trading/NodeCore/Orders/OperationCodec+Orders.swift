@@ -238,13 +238,13 @@ extension OperationCodec {
 
   private func time(_ value: UInt64, _ name: String, _ index: Int) throws(OperationError) -> Timestamp {
     guard let time = Timestamp(wire: value) else {
-      throw .field(index: index, name: name, value: "\(value)", allowed: "at most \(Timestamp.maximum.milliseconds)")
+      throw .field(index: index, name: name, value: "\(value)", allowed: "at most \(Timestamp.maximum)")
     }
     return time
   }
 
   private func slots(_ milliseconds: UInt64, _ name: String, _ index: Int) throws(OperationError) -> Int64 {
-    let span = try time(milliseconds, name, index).milliseconds
+    let span = try time(milliseconds, name, index).sinceEpoch
     guard let slots = genesis.slots(in: span) else {
       throw .field(
         index: index, name: name, value: "\(milliseconds)", allowed: "a multiple of \(genesis.slotMilliseconds)")

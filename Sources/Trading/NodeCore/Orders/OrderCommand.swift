@@ -10,7 +10,7 @@ public enum OrderCommand: Sendable {
   case place(OrderBody, isApart: Bool = false, placement: OrderPlacement = OrderPlacement())
   /// Place an offer for hours that a lease already holds, which sells only `noticeMilliseconds` or more ahead. The owner's
   /// policy does not apply to it.
-  case resell(Offer, noticeMilliseconds: Int64)
+  case resell(Offer, noticeMilliseconds: TimeSpan)
   /// Take one of our orders out of the book.
   case cancel(OrderID)
   /// Give one of our orders other terms. Whether its pieces may lie apart stays as it is where that is nil.
@@ -32,7 +32,7 @@ public enum CommandRefusal: Error, Equatable, CustomStringConvertible {
   /// The machine cannot sell now; the reason has the cause and the fix.
   case machineUnavailable(reason: String)
   /// The offer overlaps planned maintenance.
-  case maintenance(startsInMilliseconds: Int64, endsInMilliseconds: Int64)
+  case maintenance(startsInMilliseconds: TimeSpan, endsInMilliseconds: TimeSpan)
   /// The offer to amend is suspended.
   case suspended(OrderID)
   /// The new key is the node's own, or has not signed the handover.
@@ -77,8 +77,8 @@ public enum CommandRefusal: Error, Equatable, CustomStringConvertible {
     case .machineUnavailable(let reason): "the machine cannot sell now: \(reason)"
     case .maintenance(let start, let end):
       "the offer overlaps planned maintenance, which "
-        + (start > 0 ? "starts in \(DurationText.brief(milliseconds: start))" : "has started")
-        + " and ends in \(DurationText.brief(milliseconds: end)). Offer hours before or after it"
+        + (start > 0 ? "starts in \(DurationText.brief(start))" : "has started")
+        + " and ends in \(DurationText.brief(end)). Offer hours before or after it"
     case .suspended(let id):
       "offer \(id) is suspended until the machine can deliver it. To change it, cancel it and place a new one"
     case .alreadyTraded(let id, let side, let trades):

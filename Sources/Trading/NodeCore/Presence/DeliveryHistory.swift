@@ -25,7 +25,7 @@ public struct DeliveryOutcome: Hashable, Sendable {
 
 /// The latest outcome with each provider. A failure counts for a day, or until that provider delivers.
 struct DeliveryHistory: Sendable {
-  private static let memoryMilliseconds: Int64 = 86_400_000
+  private static let memoryMilliseconds: TimeSpan = 86_400_000
 
   private var latest: [NodeID: DeliveryOutcome] = [:]
 

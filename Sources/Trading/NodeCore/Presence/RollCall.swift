@@ -29,10 +29,10 @@ public struct RollCall: Sendable {
   public static let firstWidth: Int = 8
   public static let fullWidth: Int = 512
   /// How long an answer is awaited, and how long a node then counts as present.
-  private static let freshMilliseconds: Int64 = 15_000
+  private static let freshMilliseconds: TimeSpan = 15_000
   /// How long the other results count. By then a node that is off has missed its heartbeat.
-  private static let memoryMilliseconds: Int64 = 600_000
-  private static let retryMilliseconds: ClosedRange<Int64> = 2000...60_000
+  private static let memoryMilliseconds: TimeSpan = 600_000
+  private static let retryMilliseconds: ClosedRange<TimeSpan> = 2000...60_000
 
   private var entries: [NodeID: Entry] = [:]
   private var nodesByPresence: [Presence: Set<NodeID>] = [:]
@@ -52,7 +52,7 @@ public struct RollCall: Sendable {
   mutating func note(_ presence: Presence, of node: NodeID, now: Timestamp) {
     guard let entry = entries[node] else { return }
     let since = entry.presence == presence ? entry.since : now
-    let pause: Int64 =
+    let pause: TimeSpan =
       switch presence {
       case .present: Self.freshMilliseconds
       case .manual: Self.memoryMilliseconds

@@ -89,7 +89,7 @@ struct Roster: Sendable {
   // MARK: Answers to proposals
 
   /// How long a maker's orders are not taken after its first silence.
-  private var firstAvoidance: Int64 { max(genesis.limits.retryMilliseconds, genesis.limits.proposalMilliseconds) }
+  private var firstAvoidance: TimeSpan { max(genesis.limits.retryMilliseconds, genesis.limits.proposalMilliseconds) }
 
   mutating func noteAccept(by maker: NodeID) -> Bool { silent.accepted(maker) }
 

@@ -22,7 +22,7 @@ struct Pulse: Sendable {
   var owesAnswer: Bool { unanswered != nil }
 
   /// When a node with open business has to show again that it is alive.
-  func nextDue(lastEntry: Timestamp, intervalMilliseconds: Int64) -> Timestamp {
+  func nextDue(lastEntry: Timestamp, intervalMilliseconds: TimeSpan) -> Timestamp {
     isThoughtGone ? .zero : max(lastAlive, lastEntry) + intervalMilliseconds
   }
 

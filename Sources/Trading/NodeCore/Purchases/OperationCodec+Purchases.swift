@@ -21,8 +21,8 @@ extension OperationCodec {
       let latest = leg.statement.deadline + genesis.limits.proposalMilliseconds
       guard let confirmBy = leg.statement.leg?.confirmBy, confirmBy <= latest else {
         throw .field(
-          index: index, name: "confirm_ms", value: "\(leg.statement.leg?.confirmBy.milliseconds ?? 0)",
-          allowed: "\(leg.statement.deadline.milliseconds) to \(latest.milliseconds)")
+          index: index, name: "confirm_ms", value: "\(leg.statement.leg?.confirmBy ?? 0)",
+          allowed: "\(leg.statement.deadline) to \(latest)")
       }
     }
     return .purchase(legs)
@@ -68,7 +68,7 @@ extension OperationCodec {
     guard stated.time == entry.time, stated.sequence == entry.sequence, stated.previous == entry.previous else {
       throw .field(
         index: index, name: "confirmation", value: "for another place",
-        allowed: "sequence \(entry.sequence), time \(entry.time.milliseconds)")
+        allowed: "sequence \(entry.sequence), time \(entry.time)")
     }
     return .confirm(confirmation, acceptances)
   }

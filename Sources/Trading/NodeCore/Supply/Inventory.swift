@@ -53,7 +53,7 @@ struct Inventory: Sendable {
   /// Notes which machine of a cluster an offer sells.
   mutating func bind(_ offer: OrderID, to name: MachineName) { machine.placements.bind(offer, to: name) }
 
-  mutating func noteResale(_ offer: OrderID, noticeMilliseconds: Int64) {
+  mutating func noteResale(_ offer: OrderID, noticeMilliseconds: TimeSpan) {
     machine.resales.notices[offer] = noticeMilliseconds
   }
 

@@ -16,7 +16,7 @@ public struct OfferResales {
 
   /// How long before a slot comes within the notice it is taken out of an offer, in milliseconds. Offers are reviewed
   /// every second, and an offer that is late does not trade.
-  private static let noticeMarginMilliseconds: Int64 = 3000
+  private static let noticeMarginMilliseconds: TimeSpan = 3000
 
   /// What to do next about a listing. Carry it out and ask again, until there is nothing to do.
   public func step(for listing: ResaleListing, now: Timestamp) -> ResaleStep {
@@ -128,7 +128,7 @@ public struct OfferResales {
 /// What the machine has to know of claims.
 struct ResaleBookings: Equatable, Sendable {
   /// The resale offers, each with the notice that it needs.
-  var notices: [OrderID: Int64] = [:]
+  var notices: [OrderID: TimeSpan] = [:]
   /// The lease whose hours each of them sells.
   var leases: [OrderID: TradeID] = [:]
   /// The hours of each lease that claims hold.

@@ -23,7 +23,7 @@ public struct ProviderTiers {
 
   /// For how many milliseconds after its start a firm lease may have to wait until an interruptible one has left, if it is
   /// bought now.
-  public func wait(for match: Match, now: Timestamp) -> Int64 {
+  public func wait(for match: Match, now: Timestamp) -> TimeSpan {
     let interruptible = offers(in: match.gpuClass).filter { $0.offer.tier == .interruptible }
     // What interruptible offers still have, no lease has. But a cluster's offers do not say which machine they sell.
     let unused = interruptible.filter { $0.offer.window.contains(match.firstSlot) }.map {
@@ -47,7 +47,7 @@ public struct ProviderTiers {
       terms.provider == provider && terms.gpuClass == gpuClass && terms.start <= start && start < terms.end
     }
     let notices = interruptible.compactMap(\.offer.attributes.notice) + Array(sold.compactMap(\.notice))
-    guard let longest = notices.map(\.milliseconds).max() else { return 0 }
+    guard let longest = notices.map(\.duration).max() else { return 0 }
     return max(0, now + genesis.limits.proposalMilliseconds + longest - start)
   }
 

@@ -24,7 +24,7 @@ public struct ResaleListing: Sendable {
   /// The price; nil when the hours are not for sale.
   public var price: Price?
   /// How far ahead of its start a sale has to be, so that the renter is warned.
-  public var noticeMilliseconds: Int64 = 0
+  public var noticeMilliseconds: TimeSpan = 0
   /// Whether another offer may be placed.
   public var mayPlace = true
   /// Whether the claim waits for its offers to leave the book.

@@ -426,7 +426,7 @@ extension Trader {
       narrowBids(&builder, node)
       // It is enough to look for spent cutouts once a tick.
       let tick = genesis.limits.tickMilliseconds
-      if builder.time.milliseconds / tick != node.feeds.head(of: own).time.milliseconds / tick {
+      if builder.time.roundedDown(to: tick) != node.feeds.head(of: own).time.roundedDown(to: tick) {
         for id in exchange.spentCutouts(at: builder.time) where builder.hasRoom {
           write(.release(id, isClosure: false), &builder, node)
         }

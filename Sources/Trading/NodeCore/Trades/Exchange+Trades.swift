@@ -83,7 +83,7 @@ extension Exchange {
 
   /// How long an answer is remembered, so that a second one has no effect: until all proposals that were known then are
   /// past their deadlines.
-  private var answerMemoryMilliseconds: Int64 { 2 * genesis.limits.proposalMilliseconds }
+  private var answerMemoryMilliseconds: TimeSpan { 2 * genesis.limits.proposalMilliseconds }
 
   mutating func note(_ change: TradeChange?, into changes: inout [Change]) {
     guard let change, change.isNews else { return }

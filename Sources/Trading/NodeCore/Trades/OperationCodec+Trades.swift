@@ -25,14 +25,14 @@ extension OperationCodec {
     let latest = entry.time + genesis.limits.proposalMilliseconds
     guard terms.deadline >= entry.time, terms.deadline <= latest else {
       throw .field(
-        index: index, name: "deadline_ms", value: "\(terms.deadline.milliseconds)",
-        allowed: "\(entry.time.milliseconds) to \(latest.milliseconds)")
+        index: index, name: "deadline_ms", value: "\(terms.deadline)",
+        allowed: "\(entry.time) to \(latest)")
     }
     let decided = terms.leg?.confirmBy ?? terms.deadline
     guard terms.start >= decided else {
       throw .field(
-        index: index, name: "start_ms", value: "\(terms.start.milliseconds)",
-        allowed: "\(decided.milliseconds) or later, when the trade is decided")
+        index: index, name: "start_ms", value: "\(terms.start)",
+        allowed: "\(decided) or later, when the trade is decided")
     }
   }
 
@@ -48,12 +48,12 @@ extension OperationCodec {
     guard decision.statement == expected else {
       throw .field(
         index: index, name: "acceptance", value: "for another trade or place",
-        allowed: "trade \(trade) at sequence \(entry.sequence), time \(entry.time.milliseconds)")
+        allowed: "trade \(trade) at sequence \(entry.sequence), time \(entry.time)")
     }
     guard entry.time <= signed.statement.deadline else {
       throw .field(
-        index: index, name: "time_ms", value: "\(entry.time.milliseconds)",
-        allowed: "at most the deadline \(signed.statement.deadline.milliseconds)")
+        index: index, name: "time_ms", value: "\(entry.time)",
+        allowed: "at most the deadline \(signed.statement.deadline)")
     }
     return .accept(signed, decision)
   }
@@ -78,12 +78,12 @@ extension OperationCodec {
     let latest = terms.deadline + genesis.limits.horizonMilliseconds
     guard terms.end <= latest else {
       throw .field(
-        index: index, name: "end_ms", value: "\(terms.end.milliseconds)",
-        allowed: "at most \(latest.milliseconds), the horizon after the deadline")
+        index: index, name: "end_ms", value: "\(terms.end)",
+        allowed: "at most \(latest), the horizon after the deadline")
     }
     guard genesis.slot(at: terms.start) != nil, genesis.slot(at: terms.end) != nil else {
       throw .field(
-        index: index, name: "start_ms, end_ms", value: "\(terms.start.milliseconds), \(terms.end.milliseconds)",
+        index: index, name: "start_ms, end_ms", value: "\(terms.start), \(terms.end)",
         allowed: "multiples of \(genesis.slotMilliseconds)")
     }
     return Signed(terms, signer: terms.taker, bytes: bytes, signature: signature)

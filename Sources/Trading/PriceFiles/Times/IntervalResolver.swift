@@ -75,7 +75,7 @@ struct IntervalResolver {
     let isTooShort = periods * step < dayLength && Self.periodsPerDay.contains(periods)
     guard periods * step > dayLength || isTooShort else { return }
     throw PriceFileError(
-      "\(entry.text.quoted) has \(periods) periods of \(DurationText.format(milliseconds: step * 1000)), "
+      "\(entry.text.quoted) has \(periods) periods of \(DurationText.format(step * 1000)), "
         + "but that day has \(dayLength / Seconds.hour) hours: check power.step", settings: [.step])
   }
 

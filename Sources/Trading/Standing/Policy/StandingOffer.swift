@@ -20,7 +20,7 @@ package struct StandingOffer: Equatable, Sendable {
   private(set) var leastMicros: Int64?
   /// Whether no hour is sold below its cost.
   private(set) var coversCost = false
-  let aheadMilliseconds: Int64
+  let aheadMilliseconds: TimeSpan
   let hours: WeeklyHours
   let shortestSlots: Int64
   /// The fewest GPUs in a lease.
@@ -96,8 +96,8 @@ package struct StandingOffer: Equatable, Sendable {
     return value
   }
 
-  private static func span(_ name: String, _ text: String?, from least: Int64, to most: Int64) throws(ValueError)
-    -> Int64?
+  private static func span(_ name: String, _ text: String?, from least: TimeSpan, to most: TimeSpan) throws(ValueError)
+    -> TimeSpan?
   {
     guard let text else { return nil }
     let allowed = [least, most].map(DurationText.format).joined(separator: " to ")
@@ -130,11 +130,6 @@ package struct StandingOffer: Equatable, Sendable {
 }
 
 extension Int64 {
-  /// Spans in milliseconds.
-  static let minute: Int64 = 60_000
-  static let hour = 60 * minute
-  static let day = 24 * hour
-
   /// This times a factor in millionths, rounded up.
   func scaled(by factor: Int64) -> Int64 {
     let (whole, rest) = (Int128(self) * Int128(factor)).quotientAndRemainder(dividingBy: 1_000_000)

@@ -10,7 +10,7 @@ package struct FollowedPrice: Codable, Equatable, Sendable {
   package private(set) var micros: Int64
   /// The index when it was last looked at, and when that was.
   private(set) var indexMicros: Int64
-  private var lookedMs: Int64
+  private var lookedMs: Timestamp
   /// Zero for a price that has always had limits. Missing in the files of versions that had none.
   private var inheritedMicros: Int64? = 0
 
@@ -19,14 +19,14 @@ package struct FollowedPrice: Codable, Equatable, Sendable {
   var inheritedIndex: Price? { inheritedMicros == 0 ? nil : Price(micros: inheritedMicros ?? indexMicros) }
 
   init(index: Int64, factor: Int64, at time: Timestamp) {
-    (micros, indexMicros, lookedMs) = (index.scaled(by: factor), index, time.milliseconds)
+    (micros, indexMicros, lookedMs) = (index.scaled(by: factor), index, time)
   }
 
   /// Looks at the index once an hour, and moves by 1 % or more.
   mutating func follow(_ index: () -> Int64?, factor: Int64, at time: Timestamp) {
-    guard abs(time.milliseconds - lookedMs) >= .hour, let index = index() else { return }
+    guard abs(time - lookedMs) >= .hour, let index = index() else { return }
     inheritedMicros = inheritedMicros ?? indexMicros
-    (indexMicros, lookedMs) = (index, time.milliseconds)
+    (indexMicros, lookedMs) = (index, time)
     let wanted = index.scaled(by: factor)
     let next = min(max(micros, min(index, wanted)), max(index, wanted))
     if abs(next - micros) >= micros / 100 { micros = next }

@@ -77,7 +77,7 @@ extension Situation {
   /// The runs of each share from the start of the day on, so that they do not shift as the hours pass.
   func runs(at time: Timestamp, tier: Tier = .firm) -> [(share: Share, runs: [Run])] {
     guard tier == .firm || offers.contains(where: { $0.interruptible != nil }) else { return [] }
-    let start = time - time.milliseconds % .day
+    let start = time.roundedDown(to: .day)
     let periods = periods(in: start..<start + (offers.map(\.aheadMilliseconds).max() ?? 0) + 2 * .day)
     return Dictionary(grouping: shares, by: \.id.gpuClass).sorted { $0.key < $1.key }.flatMap { _, shares in
       let gpus = periods.map { self.gpus(of: shares, in: $0) }

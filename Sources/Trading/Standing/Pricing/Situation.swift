@@ -87,7 +87,7 @@ package struct Situation: Sendable {
       let minute = calendar.minuteOfWeek(at: time)
       let minutes = (edges.first { $0 > minute % 60 } ?? 60) - minute % 60
       let step = tariff?.curve.step(from: time)?.times
-      let next = time + (Int64(minutes) * .minute - time.milliseconds % .minute)
+      let next = time.roundedDown(to: .minute) + .minute * Int64(minutes)
       let end = [step?.lowerBound, step?.upperBound, shedUntil, times.upperBound].compactMap { $0 }
         .filter { $0 > time }.reduce(next, min)
       periods.append(

@@ -8,33 +8,33 @@ package struct PowerMeter: Codable, Equatable, Sendable {
   private struct Mean: Codable, Equatable {
     var watts: Int64?
     var millijoules: Int64 = 0
-    var milliseconds: Int64 = 0
+    var milliseconds: TimeSpan = 0
 
-    mutating func add(_ sample: Int64, for span: Int64) {
-      (millijoules, milliseconds) = (millijoules + sample * span, milliseconds + span)
+    mutating func add(_ sample: Int64, for span: TimeSpan) {
+      (millijoules, milliseconds) = (millijoules + sample * span.milliseconds, milliseconds + span)
       if milliseconds >= (watts == nil ? .minute : .hour) {
-        self = Mean(watts: (millijoules / milliseconds + 9) / 10 * 10)
+        self = Mean(watts: (millijoules / milliseconds.milliseconds + 9) / 10 * 10)
       }
     }
   }
 
   /// Money is in billionths, since a second costs so little.
   private struct Sum: Codable, Equatable {
-    var milliseconds: Int64 = 0
+    var milliseconds: TimeSpan = 0
     var millijoules: Int64 = 0
     var costNanos: Int64 = 0
     var earnedNanos: Int64 = 0
   }
 
   /// A report says nothing of a longer time than this.
-  private static let longestSpan: Int64 = 15_000
+  private static let longestSpan: TimeSpan = 15_000
 
   /// By GPU.
   private var underLoad: [String: Mean] = [:]
   private var atIdleWork: [String: Mean] = [:]
   /// By use.
   private var day: [String: Sum] = [:]
-  private var lastMs: Int64 = 0
+  private var lastMs: Timestamp = 0
   /// The power event that goes on.
   package var event: ShedReportDocument?
 
@@ -48,9 +48,9 @@ package struct PowerMeter: Codable, Equatable, Sendable {
   /// Counts the time since the last report.
   package mutating func note(_ devices: [GPUClassIndex: [GPUUseDocument]], in situation: Situation, at time: Timestamp)
   {
-    if lastMs < situation.calendar.midnight(before: time).milliseconds { day = [:] }
-    let span = time.milliseconds - lastMs
-    lastMs = time.milliseconds
+    if lastMs < situation.calendar.midnight(before: time) { day = [:] }
+    let span = time - lastMs
+    lastMs = time
     guard (1...Self.longestSpan).contains(span), !devices.isEmpty else { return }
     let shedIndexes = Dictionary((event?.gpus ?? []).enumerated().map { ($1.id, $0) }) { $1 }
     let price = situation.tariff?.price(at: time, calendar: situation.calendar) ?? 0
@@ -64,7 +64,7 @@ package struct PowerMeter: Codable, Equatable, Sendable {
             underLoad[gpu.id, default: Mean()].add(watts, for: span)
           }
         }
-        let millijoules = (watts + (gpu.use == .off ? 0 : situation.overheadWatts)) * span
+        let millijoules = (watts + (gpu.use == .off ? 0 : situation.overheadWatts)) * span.milliseconds
         var sum = day[gpu.use.rawValue] ?? Sum()
         sum.milliseconds += span
         sum.millijoules += millijoules
@@ -77,7 +77,7 @@ package struct PowerMeter: Codable, Equatable, Sendable {
     guard var report = event else { return }
     report.addUp()
     if report.idleEndedMs == nil, !devices.values.joined().contains(where: report.isShedding) {
-      report.idleEndedMs = time.milliseconds
+      report.idleEndedMs = time
     }
     event = report
   }
@@ -106,7 +106,7 @@ extension ShedReportDocument {
     interruptible: Set<String> = [], genesis: Genesis, at time: Timestamp
   ) {
     self.init(
-      format: ShedReportDocument.formatName, network: "", node: "", cause: cause, startMs: time.milliseconds,
+      format: ShedReportDocument.formatName, network: "", node: "", cause: cause, startMs: time,
       withdrawnGpuSeconds: 0, gpus: [], watts: 0, joules: 0)
     self.machines = machines
     onlyGpus = onlyGPUs
@@ -137,15 +137,17 @@ extension ShedReportDocument {
     gpu.use == .idle && concerns(gpu: gpu.id)
   }
 
-  fileprivate mutating func observe(at index: Int, watts draw: Int64, for span: Int64, until time: Timestamp) {
-    let span = min(span, time.milliseconds - startMs)
+  fileprivate mutating func observe(at index: Int, watts draw: Int64, for span: TimeSpan, until time: Timestamp) {
+    let span = min(span, time - startMs)
     guard span > 0 else { return }
     gpus[index].observedMs += span
-    gpus[index].joules += (draw * span + 500) / 1000
+    gpus[index].joules += (draw * span.milliseconds + 500) / 1000
   }
 
   fileprivate mutating func addUp() {
-    watts = gpus.filter { $0.observedMs > 0 }.reduce(0) { $0 + $1.wattsBefore - $1.joules * 1000 / $1.observedMs }
-    joules = gpus.reduce(0) { $0 + $1.wattsBefore * $1.observedMs / 1000 - $1.joules }
+    watts = gpus.filter { $0.observedMs > 0 }.reduce(0) {
+      $0 + $1.wattsBefore - $1.joules * 1000 / $1.observedMs.milliseconds
+    }
+    joules = gpus.reduce(0) { $0 + $1.wattsBefore * $1.observedMs.milliseconds / 1000 - $1.joules }
   }
 }

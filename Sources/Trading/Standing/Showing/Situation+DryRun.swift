@@ -7,7 +7,7 @@ extension Situation {
   package typealias PastTrade = (time: Timestamp, price: Price, sold: SoldGPUs)
 
   /// How far a dry run looks back.
-  package static let pastMilliseconds: Int64 = 7 * .day
+  package static let pastMilliseconds: TimeSpan = 7 * .day
 
   /// Changes `supplies` to what the standing offers want, and tries them on past trades.
   ///
@@ -26,8 +26,8 @@ extension Situation {
     let offers = standing.map { _, offer in
       var planned = PlannedOfferDocument(
         gpuClass: genesis.gpuClass(at: offer.gpuClass).id, gpus: Int64(offer.gpus),
-        startMs: max(time, genesis.start(of: offer.window.start)).milliseconds,
-        endMs: genesis.start(of: offer.window.end).milliseconds, priceMicros: offer.price.micros)
+        startMs: max(time, genesis.start(of: offer.window.start)),
+        endMs: genesis.start(of: offer.window.end), priceMicros: offer.price.micros)
       planned.interruptible = offer.tier == .interruptible ? true : nil
       return planned
     }
@@ -40,7 +40,9 @@ extension Situation {
     var past = self
     (past.followed, past.shedUntil) = ([:], .zero)
     var taken: [Share.ID: StepCalendar] = [:]
-    for (_, trades) in Dictionary(grouping: trades, by: { $0.time.milliseconds / .hour }).sorted(by: { $0.key < $1.key }
+    for (_, trades) in Dictionary(grouping: trades, by: { $0.time.roundedDown(to: .hour) }).sorted(by: {
+      $0.key < $1.key
+    }
     ) {
       past.follow(at: trades[0].time) { index($0, trades[0].time) }
       let runs = past.runs(at: trades[0].time).flatMap { share, runs in runs.map { (share, $0) } }
@@ -53,7 +55,7 @@ extension Situation {
         }
         guard let (share, run) = fitting.min(by: { $0.1.price < $1.1.price }) else { continue }
         taken[share.id, default: StepCalendar()].add(sold.gpus, sold.slots)
-        let seconds = sold.slots.count * genesis.slotMilliseconds / 1000
+        let seconds = sold.slots.count * genesis.slotMilliseconds.seconds
         result.trades += 1
         result.gpuSeconds += sold.gpus * seconds
         result.earnedMicros += run.price.total(gpus: sold.gpus, seconds: seconds)?.micros ?? 0

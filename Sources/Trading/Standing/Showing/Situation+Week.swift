@@ -65,7 +65,7 @@ extension Situation {
       }
       if !period.isShed, !idleWorkPays(on: gpuClass, in: period) { why += "; idle work is unprofitable" }
       var hours = PlannedHoursDocument(
-        startMs: genesis.start(of: slots.start).milliseconds, endMs: genesis.start(of: slots.end).milliseconds,
+        startMs: genesis.start(of: slots.start), endMs: genesis.start(of: slots.end),
         sold: sold,
         onSale: onSale, idle: max(0, idleGPUs(of: gpuClass, shares: shares, in: period) - sold),
         why: why)

@@ -11,7 +11,7 @@ extension ClusterCore {
   }
 
   /// - Parameter outage: why the cluster cannot be reached; nil when it can.
-  func machineReport(outage: CheckFinding?, now: Int64) -> MachineReport {
+  func machineReport(outage: CheckFinding?, now: Timestamp) -> MachineReport {
     let listed = listedMembers
     var running: [String: [String]] = [:]
     for entry in listed.flatMap(\.member.core.leases.values) where entry.phase == .running {
@@ -62,7 +62,7 @@ extension ClusterCore {
   }
 
   /// The GPUs on which idle work is to run, with their machines.
-  func idleGPUs(now: Int64) -> [String: MachineFacts] {
+  func idleGPUs(now: Timestamp) -> [String: MachineFacts] {
     guard settings.idleImage != nil else { return [:] }
     var gpus: [String: MachineFacts] = [:]
     for (name, member) in members where hasIdleWork(for: name) && !trials.running.contains(name) {

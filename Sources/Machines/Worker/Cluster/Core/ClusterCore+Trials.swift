@@ -21,7 +21,7 @@ struct TrialQueue: Sendable {
 /// Checking the machines of a cluster.
 extension ClusterCore {
   /// Answers a machine's check at once if that needs no pod, and otherwise lets it wait for its turn.
-  mutating func check(_ name: MachineName, _ scope: CheckScope, now: Int64, into effects: inout [ClusterEffect]) {
+  mutating func check(_ name: MachineName, _ scope: CheckScope, now: Timestamp, into effects: inout [ClusterEffect]) {
     guard let member = members[name] else { return }
     let hasFailed = member.facts?.prerequisites(settings).contains { $0.verdict == .failed } ?? false
     if scope == .prerequisites || hasFailed {
@@ -54,7 +54,8 @@ extension ClusterCore {
   }
 
   mutating func finishTrial(
-    on name: MachineName, _ findings: [CheckFinding], gpus: [String], now: Int64, into effects: inout [ClusterEffect]
+    on name: MachineName, _ findings: [CheckFinding], gpus: [String], now: Timestamp,
+    into effects: inout [ClusterEffect]
   ) {
     trials.running.remove(name)
     guard let member = members[name] else { return }
@@ -65,7 +66,7 @@ extension ClusterCore {
     tell(name, .checked(result(for: member, adding: findings, gpus: gpus)), now: now, into: &effects)
   }
 
-  mutating func requestTrials(now: Int64, into effects: inout [ClusterEffect]) {
+  mutating func requestTrials(now: Timestamp, into effects: inout [ClusterEffect]) {
     let names = members.filter(\.value.canBeTried).keys.sorted()
     trials.awaited = Set(names)
     trials.answers = [:]

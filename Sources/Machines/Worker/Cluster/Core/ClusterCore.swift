@@ -9,7 +9,7 @@ enum ClusterEvent: Sendable {
   /// A machine has shown that it runs.
   ///
   /// - Parameter silenceMs: after how long without such a sign it counts as having been away.
-  case signOfLife(MachineName, silenceMs: Int64 = 40_000)
+  case signOfLife(MachineName, silenceMs: TimeSpan = 40_000)
   /// What the drivers in a lease's container report, by the ids of its GPUs.
   case sampled(MachineName, [String: GPUSample])
   /// What the owner's files say, for the cluster or for one machine.
@@ -44,7 +44,7 @@ enum ClusterEffect: Equatable, Sendable {
 /// concerns several: where a command goes, how many trials run at once, and that a group fails as a whole.
 struct ClusterCore: Sendable {
   /// How often running meters are written, in milliseconds.
-  private static let meterSavingMs: Int64 = 60_000
+  private static let meterSavingMs: TimeSpan = 60_000
 
   let settings: ClusterSettings
   var members: [MachineName: ClusterMember] = [:]
@@ -63,7 +63,7 @@ struct ClusterCore: Sendable {
   /// Handles one event and appends the effects.
   ///
   /// - Complexity: O(machines) for the timer, idle work and the cluster's own files; O(1) for all other events.
-  mutating func handle(_ event: ClusterEvent, now: Int64, into effects: inout [ClusterEffect]) {
+  mutating func handle(_ event: ClusterEvent, now: Timestamp, into effects: inout [ClusterEffect]) {
     switch event {
     case .machine(let name, let facts, let foreignGPUs):
       update(name, to: facts, foreignGPUs: foreignGPUs, now: now, into: &effects)
@@ -91,7 +91,7 @@ struct ClusterCore: Sendable {
   ///
   /// - Parameter alive: the leases whose pods have outlived that worker. Only those have earned the time in between.
   mutating func restore(
-    _ name: MachineName, _ kept: KeptMachine, alive: Set<String>, now: Int64, into effects: inout [ClusterEffect]
+    _ name: MachineName, _ kept: KeptMachine, alive: Set<String>, now: Timestamp, into effects: inout [ClusterEffect]
   ) {
     var member = ClusterMember(meters: kept.meters, formerTrial: kept.trial)
     member.meters.stop(except: alive)
@@ -113,7 +113,7 @@ struct ClusterCore: Sendable {
   // MARK: One machine
 
   /// Gives a machine's core an event, and takes what it wants.
-  mutating func tell(_ name: MachineName, _ event: WorkerEvent, now: Int64, into effects: inout [ClusterEffect]) {
+  mutating func tell(_ name: MachineName, _ event: WorkerEvent, now: Timestamp, into effects: inout [ClusterEffect]) {
     var own: [WorkerEffect] = []
     members[name]?.core.handle(event, now: now, into: &own)
     for effect in own {
@@ -136,7 +136,7 @@ struct ClusterCore: Sendable {
   }
 
   private mutating func update(
-    _ name: MachineName, to facts: MachineFacts?, foreignGPUs: Int, now: Int64, into effects: inout [ClusterEffect]
+    _ name: MachineName, to facts: MachineFacts?, foreignGPUs: Int, now: Timestamp, into effects: inout [ClusterEffect]
   ) {
     if members[name] == nil, facts?.isLabelled == true {
       members[name] = ClusterMember()
@@ -163,14 +163,14 @@ struct ClusterCore: Sendable {
     }
   }
 
-  private mutating func observe(_ name: MachineName, now: Int64, into effects: inout [ClusterEffect]) {
+  private mutating func observe(_ name: MachineName, now: Timestamp, into effects: inout [ClusterEffect]) {
     guard let observation = members[name]?.observation(now: now) else { return }
     tell(name, .gpus(observation), now: now, into: &effects)
   }
 
   /// A renter has no use for part of a group. If the provider ends the rest, the renter owes nothing more for it.
   private mutating func failGroup(
-    with id: String, on name: MachineName, now: Int64, into effects: inout [ClusterEffect]
+    with id: String, on name: MachineName, now: Timestamp, into effects: inout [ClusterEffect]
   ) {
     guard let entry = members[name]?.core.leases[id], case .wiping(.failed) = entry.phase,
       let group = entry.held.lease.setup.group
@@ -185,7 +185,9 @@ struct ClusterCore: Sendable {
   }
 
   /// Kubernetes still calls a pod on a dead machine running, so meters advance only when the machine shows that it runs.
-  private mutating func meter(_ name: MachineName, silenceMs: Int64, now: Int64, into effects: inout [ClusterEffect]) {
+  private mutating func meter(
+    _ name: MachineName, silenceMs: TimeSpan, now: Timestamp, into effects: inout [ClusterEffect]
+  ) {
     guard var member = members.removeValue(forKey: name) else { return }
     defer { members[name] = member }
     guard !member.isLost else { return }
@@ -211,7 +213,7 @@ struct ClusterCore: Sendable {
   // MARK: The owner and the node
 
   private mutating func follow(
-    _ new: OwnerWishes, for name: MachineName?, now: Int64, into effects: inout [ClusterEffect]
+    _ new: OwnerWishes, for name: MachineName?, now: Timestamp, into effects: inout [ClusterEffect]
   ) {
     if let name {
       guard members[name] != nil else { return }
@@ -231,7 +233,7 @@ struct ClusterCore: Sendable {
     }
   }
 
-  private mutating func obey(_ command: WorkerCommand, now: Int64, into effects: inout [ClusterEffect]) {
+  private mutating func obey(_ command: WorkerCommand, now: Timestamp, into effects: inout [ClusterEffect]) {
     switch command {
     case .prepare(let lease): prepare(lease, now: now, into: &effects)
     case .stop(let lease):
@@ -251,7 +253,7 @@ struct ClusterCore: Sendable {
     }
   }
 
-  private mutating func prepare(_ lease: WorkerLease, now: Int64, into effects: inout [ClusterEffect]) {
+  private mutating func prepare(_ lease: WorkerLease, now: Timestamp, into effects: inout [ClusterEffect]) {
     // A lease that has begun stays where it is.
     let present = entry(of: lease.lease).flatMap { $0.entry.phase == .closed ? nil : $0.machine }
     let name = present ?? MachineName(lease.machine ?? "")

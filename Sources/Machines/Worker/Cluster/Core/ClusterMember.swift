@@ -1,10 +1,11 @@
+import Market
 import WorkerCore
 import WorkerProtocol
 
 /// A trial that a machine has passed. It counts after a restart of the worker, which would otherwise take a large cluster
 /// off the market for an hour.
 struct PassedTrial: Codable, Equatable, Sendable {
-  var timeMs: Int64
+  var timeMs: Timestamp
   /// Of the machine and of the worker's settings.
   var fingerprint: String
   var findings: [CheckFinding]
@@ -19,9 +20,9 @@ struct ClusterMember: Sendable {
   var foreignGPUs = 0
   var wishes = OwnerWishes()
   var meters = LeaseMeters()
-  var metersSavedMs: Int64 = 0
+  var metersSavedMs: Timestamp = 0
   /// When the machine last showed that it runs; nil until it has since the worker started.
-  var lastSignOfLifeMs: Int64?
+  var lastSignOfLifeMs: Timestamp?
   var samples: [String: GPUSample] = [:]
   /// The trial from before the worker's start, until it is used.
   var formerTrial: PassedTrial?
@@ -34,7 +35,7 @@ struct ClusterMember: Sendable {
 
   /// The GPUs as its core has to see them. Those that are unhealthy or that the owner's pods have are taken from the
   /// free ones, the highest numbers first, since nothing says which boards they are.
-  func observation(now: Int64) -> GPUObservation {
+  func observation(now: Timestamp) -> GPUObservation {
     guard let facts, facts.isReady else { return GPUObservation(gpus: [], driver: facts?.driver, startedMs: now) }
     guard facts.healthyGPUs > 0 else { return observationWithoutDevicePlugIn(facts) }
     let taken = core.taken
@@ -48,14 +49,14 @@ struct ClusterMember: Sendable {
       return observed
     }
     // The cluster's count is exact, so no use can be that of a lease which has just ended.
-    return GPUObservation(gpus: gpus, driver: facts.driver, startedMs: .max)
+    return GPUObservation(gpus: gpus, driver: facts.driver, startedMs: .never)
   }
 
   /// While the device plug-in is down, the cluster counts no GPU at all, but running pods keep theirs.
   private func observationWithoutDevicePlugIn(_ facts: MachineFacts) -> GPUObservation {
     let running = core.sortedLeases.filter { $0.phase == .running }.flatMap(\.held.gpus)
     let gpus = running.map { ObservedGPU(document: $0, isForRent: false) }
-    return GPUObservation(gpus: gpus, driver: facts.driver, startedMs: .max)
+    return GPUObservation(gpus: gpus, driver: facts.driver, startedMs: .never)
   }
 
   /// What it can sell.

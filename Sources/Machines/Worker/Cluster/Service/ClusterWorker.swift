@@ -15,8 +15,8 @@ public final class ClusterWorker: Sendable {
     var earlyEvents: [ClusterEvent]? = []
     /// Whether the node has had the report with which its connection begins.
     var isNodeInformed = false
-    var lastReportMs: Int64 = 0
-    var lastUsesMs: Int64 = 0
+    var lastReportMs: Timestamp = 0
+    var lastUsesMs: Timestamp = 0
     /// Those who wait for the results of trials.
     var owners: [@Sendable ([CheckFinding]) -> Void] = []
     /// What the log has last said about each machine.
@@ -153,7 +153,7 @@ public final class ClusterWorker: Sendable {
   private func report() {
     let now = gateway.nowMs
     let (isStatusDue, areUsesDue) = state.withLock { state in
-      let interval = min(Int64(state.core.members.count) * 10, 10_000)
+      let interval = min(TimeSpan(state.core.members.count) * 10, 10_000)
       let hasNewUses = state.core.hasNewUses || state.core.hasNewStatus || settings.idleImage != nil
       return (
         state.core.hasNewStatus && abs(now - state.lastReportMs) >= interval,
@@ -165,7 +165,7 @@ public final class ClusterWorker: Sendable {
     if isStatusDue { reportMachines(now: now) }
   }
 
-  private func takeUses(now: Int64) -> [GPUUseDocument] {
+  private func takeUses(now: Timestamp) -> [GPUUseDocument] {
     let idleGPUs = idle.gpus
     return state.withLock { state in
       state.core.hasNewUses = false
@@ -180,7 +180,7 @@ public final class ClusterWorker: Sendable {
     gateway.send(.meters(MeterReport(meters: meters, machine: "", uses: uses)))
   }
 
-  private func reportMachines(now: Int64) {
+  private func reportMachines(now: Timestamp) {
     guard let report = state.withLock({ $0.machineReport(now: now) }) else { return }
     let isFirst = state.withLock { state in
       state.core.hasNewStatus = false
@@ -242,7 +242,7 @@ extension ClusterWorker: WorkerBackend {
 
 extension ClusterWorker.State {
   /// Nil until the cluster has been listed, or that has failed.
-  func machineReport(now: Int64) -> MachineReport? {
+  func machineReport(now: Timestamp) -> MachineReport? {
     guard earlyEvents == nil || watch.outage != nil else { return nil }
     return core.machineReport(outage: watch.outage, now: now)
   }

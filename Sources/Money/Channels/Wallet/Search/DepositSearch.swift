@@ -11,7 +11,7 @@ struct DepositSearch: Equatable, Codable, Sendable {
   /// The blocks that are left.
   private(set) var blocks: ClosedRange<Int64>
   /// When the search begins; zero for at once.
-  let notBefore: Timestamp
+  @StoredTime private(set) var notBefore: Timestamp
   private var span: Int64 = 1 << 13
   private var successes = 0
 

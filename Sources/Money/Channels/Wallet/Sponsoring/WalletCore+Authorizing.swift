@@ -4,7 +4,7 @@ import Market
 /// The renter's side of doing without gas: it signs its deposits, and asks for its refunds.
 extension WalletCore {
   /// How long a provider has to submit a deposit. Until then, the tokens are reserved for it.
-  static let authorizationMilliseconds: Int64 = 300_000
+  static let authorizationMilliseconds: TimeSpan = 300_000
   /// A notice and a withdrawal.
   private static let transactionsToWithdraw: Int64 = 2
   static let largestOddMicros: Int64 = 250

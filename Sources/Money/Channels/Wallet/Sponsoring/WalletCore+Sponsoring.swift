@@ -5,7 +5,7 @@ struct SponsoredChannel: Equatable, Codable, Sendable {
   let id: ChannelID
   var gasMicros: Int64 = 0
   var earnedMicros: Int64 = 0
-  var time: Timestamp
+  @StoredTime var time: Timestamp
 }
 
 /// The provider's side of paying for renters without gas.

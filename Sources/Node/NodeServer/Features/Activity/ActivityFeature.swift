@@ -92,13 +92,13 @@ struct ActivityFeature: NodeFeature {
       rows.map { number, activity in
         var document = ActivityDocument(
           number: number, cursor: "\(logID)-\(number)", kind: .init(name: activity.kind.rawValue),
-          timeMs: activity.time.milliseconds)
+          timeMs: activity.time)
         document.order = activity.order?.hex
         document.tag = activity.order.flatMap(builder.tag)
         document.terms = activity.terms.map { terms in
           ActivityDocument.Terms(
             side: .init(terms.side), gpuClass: terms.gpuClass, gpus: terms.gpus, priceMicros: terms.price.micros,
-            startMs: terms.hours.lowerBound.milliseconds, endMs: terms.hours.upperBound.milliseconds)
+            startMs: terms.hours.lowerBound, endMs: terms.hours.upperBound)
         }
         document.trade = activity.trade?.hex
         document.counterparty = activity.counterparty?.hex

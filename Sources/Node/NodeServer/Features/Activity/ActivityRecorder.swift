@@ -12,7 +12,7 @@ import Store
 @WriterActor
 final class ActivityRecorder {
   /// How long before the last row an expiry may have gone unnoticed.
-  private static let expiryLagMilliseconds: Int64 = 60_000
+  private static let expiryLagMilliseconds: TimeSpan = 60_000
 
   private let node: NodeRuntime
   /// Our orders that may still expire.

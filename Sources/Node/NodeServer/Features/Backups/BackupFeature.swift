@@ -11,7 +11,7 @@ import Programs
 /// Makes a backup on each day on which the node runs, and shows the latest one.
 actor BackupFeature: NodeFeature, NoticeSource {
   static let settingsSections: [any SettingsSection.Type] = [BackupSettings.self]
-  private static let retryMilliseconds: Int64 = 600_000
+  private static let retryMilliseconds: TimeSpan = 600_000
 
   private let context: NodeContext
   private let ledger: LedgerRuntime

@@ -108,7 +108,7 @@ struct RestoreFeature: NodeFeature, NoticeSource {
   @LedgerActor private func lacksWorker(since restoreTime: Timestamp, now: Timestamp) async -> Bool {
     if let worker = leases.worker { return !worker.isConnected && leases.machine.status == nil }
     guard review(at: now).wasFromKey else { return false }
-    if let changed = context.directory.configurationTime, changed.assumedNodeMs < restoreTime.milliseconds {
+    if let changed = context.directory.configurationTime, changed.assumedNodeMs < restoreTime {
       return false
     }
     guard await hasSold(before: restoreTime, now: now) else { return false }
@@ -137,7 +137,7 @@ struct RestoreFeature: NodeFeature, NoticeSource {
     return rentals.filter { $0.trades.isDisjoint(with: tended) }.map(\.lease).map { lease in
       let name = lease.sale.trade.short()
       let isOver = lease.state(now: now).isOver
-      let timeLeft = DurationText.brief(milliseconds: lease.fetchEnd - now)
+      let timeLeft = DurationText.brief(lease.fetchEnd - now)
       let deadline = isOver ? " It has ended, and its provider deletes them in \(timeLeft)." : ""
       let ending = isOver ? "" : " end it with `p2pnode end \(name)`,"
       let message =

@@ -11,7 +11,7 @@ import Settlement
 @LedgerActor
 final class ClaimNotices: NoticeSource {
   /// How often closed claims are checked. A provider's report about one becomes overdue only after a day or more.
-  private static let reviewMilliseconds: Int64 = 3_600_000
+  private static let reviewMilliseconds: TimeSpan = 3_600_000
 
   private let portfolio: Portfolio
   private let watch: LedgerWatch<ClaimID>
@@ -88,7 +88,7 @@ extension ClaimView {
     for sale in file.claim.hours == nil ? [] : file.sales {
       let terms = sale.terms
       let hours =
-        "\(EvidenceFormat.moment(terms.start.milliseconds)) to \(EvidenceFormat.moment(terms.end.milliseconds))"
+        "\(EvidenceFormat.moment(terms.start)) to \(EvidenceFormat.moment(terms.end))"
       let price = "\(Decimal.format(micros: terms.price.micros)) \(currency) per GPU-hour"
       events.append(
         event(sale.trade.hex, at: terms.deadline, "has sold \(terms.gpus) x \(terms.gpuClass), \(hours), at \(price)."))
@@ -119,8 +119,8 @@ extension LeaseView {
     let kept = gpus == sale.terms.gpus ? "all" : "\(gpus)"
     let what = gpus == 0 ? "stops" : "restarts with \(kept) of its \(sale.terms.gpus) GPUs"
     let message =
-      "Lease \(sale.trade.short()) \(what) at \(EvidenceFormat.moment(change.milliseconds)) because some of its hours "
+      "Lease \(sale.trade.short()) \(what) at \(EvidenceFormat.moment(change)) because some of its hours "
       + "are resold or pledged. Save your work in /workspace."
-    return (Notice(.claim, subject: "\(sale.trade.hex) \(change.milliseconds)", message, lease: sale.trade), now)
+    return (Notice(.claim, subject: "\(sale.trade.hex) \(change)", message, lease: sale.trade), now)
   }
 }

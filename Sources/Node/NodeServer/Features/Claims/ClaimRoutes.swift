@@ -139,9 +139,9 @@ struct ClaimRoutes: Sendable {
     return value
   }
 
-  private func time(_ milliseconds: Int64, _ name: String) throws(Problem) -> Timestamp {
-    guard let time = UInt64(exactly: milliseconds).flatMap(Timestamp.init(wire:)) else {
-      throw .badRequest("\(name) is \(milliseconds); allowed: 0 to \(Timestamp.maximum.milliseconds)")
+  private func time(_ milliseconds: Timestamp, _ name: String) throws(Problem) -> Timestamp {
+    guard let time = UInt64(exactly: milliseconds.milliseconds).flatMap(Timestamp.init(wire:)) else {
+      throw .badRequest("\(name) is \(milliseconds); allowed: 0 to \(Timestamp.maximum)")
     }
     return time
   }

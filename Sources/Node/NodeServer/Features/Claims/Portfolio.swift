@@ -26,11 +26,11 @@ final class Portfolio: Sendable {
   }
 
   /// For how long a closed claim is listed.
-  private static let listedMilliseconds: Int64 = 30 * 86_400_000
+  private static let listedMilliseconds: TimeSpan = 30 * 86_400_000
   /// How long an audit is used.
-  private static let auditMilliseconds: Int64 = 60_000
+  private static let auditMilliseconds: TimeSpan = 60_000
   /// The same once the claim has changed.
-  private static let changedAuditMilliseconds: Int64 = 5000
+  private static let changedAuditMilliseconds: TimeSpan = 5000
 
   let leases: LeaseRuntime
   /// The latest checks of what providers have reported.

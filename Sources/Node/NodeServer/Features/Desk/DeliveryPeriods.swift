@@ -4,8 +4,8 @@ import OrderBook
 
 /// The rows of a curve or a calendar. A client names their edges, because only it knows its time zone.
 struct DeliveryPeriods: Sendable {
-  private static let hourMilliseconds: Int64 = 3_600_000
-  private static let dayMilliseconds: Int64 = 24 * hourMilliseconds
+  private static let hourMilliseconds: TimeSpan = 3_600_000
+  private static let dayMilliseconds: TimeSpan = 24 * hourMilliseconds
   private static let defaultDays: Int64 = 14
   /// Bounds the work of a request that mixes very short and very long periods.
   private static let maximumPoints: Int64 = 10_000
@@ -15,7 +15,7 @@ struct DeliveryPeriods: Sendable {
   let grid: CurveGrid
 
   init(_ request: RouteRequest<some Any>, in genesis: Genesis, now: Timestamp) throws {
-    let today = Timestamp(milliseconds: now.milliseconds / Self.dayMilliseconds * Self.dayMilliseconds)
+    let today = now.roundedDown(to: .day)
     let edges =
       try request.query("edges_ms").map(Self.edges) ?? (0...Self.defaultDays).map { today + $0 * Self.dayMilliseconds }
     let periods = zip(edges, edges.dropFirst()).map { $0..<$1 }
@@ -36,7 +36,7 @@ struct DeliveryPeriods: Sendable {
 
   private static func edges(in text: String) throws -> [Timestamp] {
     let words = text.split(separator: ",", omittingEmptySubsequences: false)
-    let edges = words.compactMap { Int64($0) }.map(Timestamp.init(milliseconds:)).filter {
+    let edges = words.compactMap { Int64($0).map(Timestamp.init(milliseconds:)) }.filter {
       .zero <= $0 && $0 <= .maximum
     }
     guard edges.count == words.count, (1...CurveDocument.maximumRows).contains(edges.count - 1),

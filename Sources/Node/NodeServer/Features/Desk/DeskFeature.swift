@@ -72,7 +72,7 @@ struct DeskFeature: NodeFeature {
       }
     }
     var position = PositionDocument(
-      hours: hours, dues: dues.sorted { ($0.deadlineMs ?? .max, $0.node) < ($1.deadlineMs ?? .max, $1.node) })
+      hours: hours, dues: dues.sorted { ($0.deadlineMs ?? .never, $0.node) < ($1.deadlineMs ?? .never, $1.node) })
     let sales = Dictionary(grouping: await openSales(with: label), by: \.gpuClass)
     position.sales = sales.sorted { $0.key < $1.key }.map { gpuClass, sales in
       let sold = Timetable(summing: sales.flatMap(\.hours.blocks)).part(from: node.clock.now)
@@ -86,7 +86,7 @@ struct DeskFeature: NodeFeature {
   }
 
   /// When the first booking with each provider would lapse.
-  @LedgerActor private func coverDeadlines() -> [String: Int64] {
+  @LedgerActor private func coverDeadlines() -> [String: Timestamp] {
     let now = ledger.clock.now
     let bookings = ledger.core.liveSales.filter { ledger.core.leases.lease($0.trade)?.coverDeadline != nil }
     let leases = bookings.map { portfolio.leases.document($0, now: now) }.filter { $0.role == .renter && !$0.isOver }
@@ -97,7 +97,7 @@ struct DeskFeature: NodeFeature {
 
 extension PositionDocument.Due {
   /// Nil if the other node gets nothing.
-  fileprivate init?(_ account: AccountDocument, name: String?, coverDeadline: Int64?) {
+  fileprivate init?(_ account: AccountDocument, name: String?, coverDeadline: Timestamp?) {
     self.init(node: account.node, name: name)
     let debtMicros = -account.agreed.netMicros - (account.receivedAheadMicros ?? 0)
     let unconfirmedMicros = account.claimed.paidMicros

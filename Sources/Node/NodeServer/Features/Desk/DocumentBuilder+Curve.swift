@@ -38,10 +38,10 @@ extension DocumentBuilder {
 extension CurveDocument.Row {
   /// - Parameter spans: for how many milliseconds of the period each point stands.
   fileprivate init(
-    _ period: Range<Timestamp>, spans: [Int64], offers: ArraySlice<CurvePoint>, bids: ArraySlice<CurvePoint>,
+    _ period: Range<Timestamp>, spans: [TimeSpan], offers: ArraySlice<CurvePoint>, bids: ArraySlice<CurvePoint>,
     gpus: Int64
   ) {
-    self.init(startMs: period.lowerBound.milliseconds, endMs: period.upperBound.milliseconds)
+    self.init(startMs: period.lowerBound, endMs: period.upperBound)
     freeGpus = offers.map(\.gpus).min() ?? 0
     mostFreeGpus = offers.map(\.gpus).max() ?? 0
     bestOfferMicros = offers.compactMap(\.best).min()?.micros

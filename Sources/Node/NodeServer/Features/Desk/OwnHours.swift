@@ -54,7 +54,7 @@ struct OwnHours {
     let free = Timetable(summing: offers.flatMap(\.hours.blocks))
     let market = sales.isEmpty && offers.isEmpty ? nil : builder.curves(of: [gpuClass], in: periods, pricing: 1)[0].rows
     let rows = periods.ranges.enumerated().map { index, period in
-      var row = CalendarDocument.Row(startMs: period.lowerBound.milliseconds, endMs: period.upperBound.milliseconds)
+      var row = CalendarDocument.Row(startMs: period.lowerBound, endMs: period.upperBound)
       row.heldGpus = held.mostGPUs(in: period)
       row.soldGpus = sold.mostGPUs(in: period)
       row.freeGpus = free.mostGPUs(in: period)

@@ -48,7 +48,7 @@ struct EvidenceFeature: NodeFeature {
       for key in keys {
         guard let other = NodeID(hex: key), let next = core.successor(of: other) else { continue }
         known[key] = ReceiptVerdict.Handover(
-          key: key, successor: next.key.hex, handedOverMs: next.time.milliseconds)
+          key: key, successor: next.key.hex, handedOverMs: next.time)
       }
       return known
     }
@@ -61,7 +61,7 @@ struct EvidenceFeature: NodeFeature {
     guard let format = EvidenceFormat(rawValue: name) else {
       throw Problem.badRequest("format is \"\(name.excerpt)\"; allowed: json, html")
     }
-    let times = 0...Int(Timestamp.maximum.milliseconds)
+    let times = 0...Int(Timestamp.maximum)
     let start = try request.number("start_ms", allowed: times)
     let end = try request.number("end_ms", allowed: times)
     let subject: EvidenceWriter.Subject

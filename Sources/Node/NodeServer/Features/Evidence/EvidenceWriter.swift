@@ -32,7 +32,7 @@ struct EvidenceWriter {
     let network = node.genesis.networkID
     let (service, accounts) = await LedgerActor.run { (ledger.service, ledger.core.accounts) }
     var evidence = EvidenceDocument(
-      network: network.hex, currency: accounts.currency, issuer: node.own.hex, writtenMs: now.milliseconds)
+      network: network.hex, currency: accounts.currency, issuer: node.own.hex, writtenMs: now)
     var provider = node.own
     var period: Period
     var charges: [Charge]
@@ -62,8 +62,8 @@ struct EvidenceWriter {
       evidence.service = service.timetable(in: period).blocks.map(GPUBlockDocument.init)
     }
     evidence.provider = provider.hex
-    evidence.startMs = period.since.milliseconds
-    evidence.endMs = period.until.milliseconds
+    evidence.startMs = period.since
+    evidence.endMs = period.until
     evidence.leases = try leases(charges, in: accounts, network: network)
     evidence.claims = claims.map { $0.map { Data($0.encoded()).base64EncodedString() } }
     let profile = await node.read { [provider] core, _ in

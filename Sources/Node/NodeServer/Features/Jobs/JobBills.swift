@@ -1,6 +1,7 @@
 import Accounts
 import Leases
 import Logging
+import Market
 import NIOPosix
 import NodeAPI
 import NodeCrypto
@@ -51,7 +52,7 @@ final class JobBills {
   /// A lease that the node has forgotten while it was off, with the bill that its account has; nil for any other.
   private func settled(_ lease: LeaseDocument) -> LeaseDocument? {
     guard let trade = TradeID(hex: lease.id), let provider = NodeID(hex: lease.counterparty),
-      lease.endMs + leases.core.rules.memoryMilliseconds < leases.clock.now.milliseconds
+      lease.endMs + leases.core.rules.memoryMilliseconds < leases.clock.now
     else { return nil }
     let journal = leases.ledger.core.accounts.journal(of: provider)
     guard let charge = journal.charges[trade] else { return nil }

@@ -27,7 +27,7 @@ extension ResultFolder {
       throw Problem.notFound("there is no output \"\(name.excerpt)\"")
     }
     // The pieces of a download must not come from two versions of a checkpoint.
-    if let listed = request.query("modified_ms"), listed != String(result.modifiedMs) {
+    if let listed = request.query("modified_ms"), listed != result.modifiedMs.description {
       throw Problem.notNow(
         "The file has changed", "\(result.name.excerpt) has changed since it was listed; download it again")
     }

@@ -28,7 +28,7 @@ final class BookingNotices: NoticeSource {
         findings.events.append((purchaseNotice(sale), sale.terms.deadline))
       }
       guard let lease, lease.record.hasLapsed || (lease.coverDeadline != nil && !lease.record.hasEnd) else { continue }
-      let rental = RentalDocument(of: leases.document(sale, now: now), nowMs: now.milliseconds)
+      let rental = RentalDocument(of: leases.document(sale, now: now), nowMs: now)
       if lease.record.hasLapsed, let lapse = rental[.ended] {
         let notice = rental.notice(.bookingLapsed, subject: rental.current.id, about: lapse)
         findings.events.append((notice, lease.endTime ?? now))
@@ -52,7 +52,7 @@ final class BookingNotices: NoticeSource {
 
   private func purchaseNotice(_ sale: Sale) -> Notice {
     let terms = sale.terms
-    let duration = DurationText.format(milliseconds: sale.milliseconds)
+    let duration = DurationText.format(sale.duration)
     let message =
       "Bought \(terms.gpus) x \(terms.gpuClass) from \(terms.provider.short()) for \(duration) from "
       + "\(terms.start.utcMinute), at \(Decimal.format(micros: terms.total.micros)) \(terms.currency) in total "

@@ -30,7 +30,7 @@ final class IdleStopper {
 
   init(leases: LeaseRuntime) { self.leases = leases }
 
-  func warnedEndMs(of sale: Sale) -> Int64? {
+  func warnedEndMs(of sale: Sale) -> Timestamp? {
     sale.terms.buyer == leases.own ? watches[rentalID(of: sale)]?.warnedEndMs : nil
   }
 
@@ -50,7 +50,7 @@ final class IdleStopper {
       let limitMs = lease.idleLimitMilliseconds ?? limitInSetup(of: lease)
       let rental = rentalID(of: lease.sale)
       if watches[rental]?.limitMs != limitMs {
-        watches[rental] = limitMs.map { IdleWatch(limitMs: $0, now: now.milliseconds) }
+        watches[rental] = limitMs.map { IdleWatch(limitMs: $0, now: now) }
       }
       observations.start(for: rental) { await self.endIfFinished(lease) }
     }
@@ -63,7 +63,7 @@ final class IdleStopper {
     let rental = rentalID(of: sale)
     if watches[rental]?.limitMs != limitMs {
       let intervalMs = max(IdleWatch.intervalMs, leases.core.rules.readingMilliseconds)
-      watches[rental] = IdleWatch(limitMs: limitMs, intervalMs: intervalMs, now: leases.clock.now.milliseconds)
+      watches[rental] = IdleWatch(limitMs: limitMs, intervalMs: intervalMs, now: leases.clock.now)
     }
     if await isDue(lease) { leases.handle(.done(sale.trade, note: IdleLimit.endNote)) }
   }
@@ -106,11 +106,11 @@ final class IdleStopper {
     watches[rental]?.observe(
       reportsActivity ? .activity(activity) : .connections(isOpen: seen.contains { !$0.isBackground }),
       loadPercents: isDownloading ? [] : loads.map(\.loadPercent), wasSaving: seen.contains(where: \.isBackground),
-      now: leases.clock.now.milliseconds)
+      now: leases.clock.now)
     return watches[rental]?.isDue == true
   }
 
-  private func limitInSetup(of lease: LeaseView) -> Int64? {
+  private func limitInSetup(of lease: LeaseView) -> TimeSpan? {
     lease.record.setup.flatMap { LeaseSetupDocument($0.setup).idleLimitMs }
   }
 

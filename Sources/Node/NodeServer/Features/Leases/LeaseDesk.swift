@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import NodeCrypto
 import WorkerProtocol
@@ -74,7 +75,7 @@ extension LeaseRefusal: CustomStringConvertible {
 }
 
 extension LeaseDocument {
-  func markedIfEndingSoon(atMs nowMs: Int64) -> LeaseDocument {
+  func markedIfEndingSoon(atMs nowMs: Timestamp) -> LeaseDocument {
     var lease = self
     if isEndingSoon(atMs: nowMs) { lease.endsSoon = true }
     return lease

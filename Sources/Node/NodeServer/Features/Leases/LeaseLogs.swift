@@ -1,6 +1,7 @@
 import Dispatch
 import Files
 import Foundation
+import Market
 import NodeCrypto
 import NodeFiles
 import WorkerProtocol
@@ -51,7 +52,7 @@ final class LeaseLogs: Sendable {
   }
 
   /// Deletes the logs of all other leases that have not grown for `milliseconds`: nobody can ask for them any more.
-  func forget(olderThan milliseconds: Int64, except trades: [TradeID]) {
+  func forget(olderThan milliseconds: TimeSpan, except trades: [TradeID]) {
     queue.async {
       let (files, kept) = (FileManager.default, Set(trades.map(\.hex)))
       let oldest = Date(timeIntervalSinceNow: -Double(milliseconds) / 1000)

@@ -11,7 +11,7 @@ import WorkerProtocol
 @LedgerActor
 final class LeaseNotices: NoticeSource {
   /// How long the program in `pay.confirm` gets to confirm a payment before the owner is asked.
-  private static let confirmationMilliseconds: Int64 = 3_600_000
+  private static let confirmationMilliseconds: TimeSpan = 3_600_000
 
   private let leases: LeaseRuntime
   private let watch: LedgerWatch<TradeID>
@@ -142,7 +142,7 @@ extension RentalDocument {
   }
 
   fileprivate func message(about condition: RentalCondition) -> String {
-    let text = condition.text { Timestamp(milliseconds: $0).utcMinute }
+    let text = condition.text { $0.utcMinute }
     return ["Lease \(name):", text, condition.advice].compactMap(\.self).joined(separator: " ")
   }
 

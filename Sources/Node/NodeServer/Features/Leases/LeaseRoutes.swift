@@ -115,12 +115,12 @@ struct LeaseRoutes: Sendable {
     let leases = await ids.latest(limit) { ids in
       await desk.leases(Array(ids)).filter { tokens.isVisible($0) && states.includes($0.state) }
     }
-    return Listing(leases.map { tokens.marked($0.markedIfEndingSoon(atMs: clock.now.milliseconds)) })
+    return Listing(leases.map { tokens.marked($0.markedIfEndingSoon(atMs: clock.now)) })
   }
 
   private func lease(_ request: RouteRequest<some Any>) async throws -> LeaseDocument {
     let digits = try await digits(in: request)
-    let leases = await desk.leases(matching: digits).map { $0.markedIfEndingSoon(atMs: clock.now.milliseconds) }
+    let leases = await desk.leases(matching: digits).map { $0.markedIfEndingSoon(atMs: clock.now) }
     if leases.isEmpty, let forgotten = await desk.forgottenLease(named: digits) { return tokens.marked(forgotten) }
     let id = try identifier(digits, among: leases)
     guard let lease = leases.first(where: { $0.id == id.hex }) else { throw LeaseRefusal.unknown(id) }

@@ -67,7 +67,7 @@ extension LeaseRuntime {
         document = LeaseCheckDocument(devices: gpus.map(LeasedGPUDocument.init))
         document.speedNote = "Computing and speed were not tested, because a program is using the GPUs."
       } else {
-        document = LeaseCheckDocument(devices: gpus.map(LeasedGPUDocument.init), checkMs: Int64(milliseconds))
+        document = LeaseCheckDocument(devices: gpus.map(LeasedGPUDocument.init), checkMs: TimeSpan(milliseconds))
         await repeatSpeedTest(of: lease, into: &document)
       }
     case .broken(let what): document = LeaseCheckDocument(problem: what)

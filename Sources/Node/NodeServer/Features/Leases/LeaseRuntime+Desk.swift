@@ -205,7 +205,7 @@ extension LeaseRuntime: LeaseDesk {
       document.reason = waiting(lease, state)
     }
     if let check = lease.record.ready?.check, check.milliseconds > 0 {
-      document.checkMs = Int64(check.milliseconds)
+      document.checkMs = TimeSpan(check.milliseconds)
     }
     if !lease.sale.withheld.isEmpty { document.stages = lease.sale.keptHours.blocks.map(GPUBlockDocument.init) }
     document.addProgress(of: lease, now: now)
@@ -221,7 +221,7 @@ extension LeaseRuntime: LeaseDesk {
     if !state.isOver { document.idleEndMs = idleStopper.warnedEndMs(of: sale) }
     let lightning = ledger.core.accounts.lightningStatus
     document.reading?.explainPause(of: lease, by: lightning, now: now)
-    document.coverDeadlineMs = state.isOver ? nil : lease.manualCoverDeadline(lightning, now: now)?.milliseconds
+    document.coverDeadlineMs = state.isOver ? nil : lease.manualCoverDeadline(lightning, now: now)
     if !isProvider, document.coverDeadlineMs != nil {
       document.coverDueMicros = ledger.core.accounts.document(of: terms.provider).coverDueMicros
     }

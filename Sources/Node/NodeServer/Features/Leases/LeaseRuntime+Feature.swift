@@ -91,7 +91,7 @@ nonisolated extension LeaseRuntime: NodeFeature {
       let now = clock.now
       let trades = watch.take().union(isTick ? ledger.core.liveSales.map(\.trade) : [])
       let documents = trades.map { trade in
-        (trade.hex, sales[trade].map { document($0, now: now).markedIfEndingSoon(atMs: now.milliseconds) })
+        (trade.hex, sales[trade].map { document($0, now: now).markedIfEndingSoon(atMs: now) })
       }
       return Dictionary(uniqueKeysWithValues: documents)
     }

@@ -8,10 +8,10 @@ import WorkerProtocol
 /// When a rented lease's provider is asked for its progress.
 private struct ProgressSchedule {
   /// The time between two questions while the renter waits for a container, and while it does not, in milliseconds.
-  private static let waitingMilliseconds: Int64 = 3000
-  private static let runningMilliseconds: Int64 = 30_000
+  private static let waitingMilliseconds: TimeSpan = 3000
+  private static let runningMilliseconds: TimeSpan = 30_000
   /// How long after a change of the setup a download is expected to begin, in milliseconds.
-  private static let restartMilliseconds: Int64 = 30_000
+  private static let restartMilliseconds: TimeSpan = 30_000
 
   private var askedAt = Timestamp.zero
   private var changedAt = Timestamp.zero

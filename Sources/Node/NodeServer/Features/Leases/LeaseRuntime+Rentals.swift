@@ -15,7 +15,7 @@ extension LeaseRuntime {
     let now = clock.now
     let rental = ledger.core.rental(of: sale, now: now)
     var document = RentalDocument(rental, host: host(of: rental.first.trade), in: ledger.core, now: now) {
-      tokens.marked(self.document($0, now: now).markedIfEndingSoon(atMs: now.milliseconds))
+      tokens.marked(self.document($0, now: now).markedIfEndingSoon(atMs: now))
     }
     document.token = tokens.name(ofBid: rental.first.sale.terms.bid.hex)
     return document
@@ -39,7 +39,7 @@ extension LeaseRuntime {
     let now = clock.now
     let lease = document(sale, now: now)
     let extensions = openLeases(from: trade).filter { $0.sale.trade != trade }.map { document($0.sale, now: now) }
-    var plan = EndingPlan(for: lease, extensions: extensions, nowMs: now.milliseconds)
+    var plan = EndingPlan(for: lease, extensions: extensions, nowMs: now)
     let rental = ledger.core.rental(of: sale, now: now)
     if countsEarlierLeases, lease.role == .renter, rental.current.trade == trade, rental.parts.count > 1 {
       plan.addTotal(micros: rental.bill.costMicros, currency: lease.currency)

@@ -18,16 +18,16 @@ import WorkerProtocol
 extension LeaseRuntime {
 
   /// How long to wait before a log is asked for again.
-  private static let logPause = Duration.seconds(1)
+  private static let logBackoff = Backoff(first: .second, longest: .second * 30)
   /// How long before its end a lease may use a relay's reserve.
-  private static let lastSaveMilliseconds: Int64 = 180_000
+  private static let lastSaveMilliseconds: TimeSpan = 180_000
 
   /// Keeps what a lease's start command writes, for as long as it has one and can be used.
   func keepLog(of lease: LeaseView) {
     guard lease.record.setup?.setup.writesLog == true else { return }
     let trade = lease.sale.trade
     logFollowers.start(for: trade) { @LedgerActor [self] in
-      var pause = Self.logPause
+      var pause = Self.logBackoff.first
       while let lease = core.lease(trade), !lease.state(now: clock.now).isOver,
         lease.record.setup?.setup.writesLog == true
       {
@@ -36,11 +36,11 @@ extension LeaseRuntime {
         }
         if let stream {
           try? await copyLog(of: trade, from: stream)
-          pause = Self.logPause
+          pause = Self.logBackoff.first
           stream.close(promise: nil)
         }
-        try? await Task.sleep(for: pause)
-        pause = min(pause * 2, Self.logPause * 30)
+        try? await Task.sleep(for: .milliseconds(pause))
+        pause = Self.logBackoff.pause(after: pause)
       }
     }
   }

@@ -128,7 +128,7 @@ extension LeaseRuntime {
 
   private func metered(_ meters: [String: LeaseMeter], machine name: String) {
     let now = clock.now
-    for time in ledger.service.note(machine.idsByClass, machine: name, nowMs: now.milliseconds) {
+    for time in ledger.service.note(machine.idsByClass, machine: name, nowMs: now) {
       node.writer.keep(.service(time)) {}
     }
     for (id, meter) in meters.sorted(by: { $0.key < $1.key }) {

@@ -165,7 +165,7 @@ final class LeaseRuntime {
     case .prepare(let sale, let ids, let setup, let former, let isPaused):
       prepare(sale, on: ids, setup, after: former, isPaused: isPaused)
     case .stop(let trade): sendAfterStart(.stop(lease: trade.hex))
-    case .interrupt(let trade, let time): sendAfterStart(.interrupt(lease: trade.hex, endMs: time.milliseconds))
+    case .interrupt(let trade, let time): sendAfterStart(.interrupt(lease: trade.hex, endMs: time))
     case .prefetch(let images): worker?.send(.prefetch(images: images))
     case .check(let ready, _): check(ready)
     case .look(let trade): look(at: trade)

@@ -7,9 +7,9 @@ import NodeCrypto
 /// A renter can claim a miss that did not happen, so only the machine's own trial lowers a promise.
 struct MissedPromises: Sendable {
   private static let missesNeeded: Int = 2
-  private static let windowMs: Int64 = 86_400_000
+  private static let windowMs: TimeSpan = 86_400_000
   /// A trial keeps leases waiting, so strangers must not be able to cause one after another.
-  private static let pauseMs: Int64 = 3_600_000
+  private static let pauseMs: TimeSpan = 3_600_000
 
   /// When each lease's miss was signed. Those that a measurement has answered are left out.
   private var misses: [TradeID: Timestamp] = [:]
@@ -40,7 +40,7 @@ struct MissedPromises: Sendable {
         promises[gpuClass].map { "now promises \($0.text(beside: before, called: "was"))" }
         ?? "now sells as not measured. `sudo p2pnode worker --check` says why"
       let message = "Renters have kept seeing misses, so the machine has measured itself again. \(gpuClass) \(outcome)."
-      return Notice(.speed, subject: "\(gpuClass) \(now.milliseconds)", message)
+      return Notice(.speed, subject: "\(gpuClass) \(now)", message)
     }
   }
 }

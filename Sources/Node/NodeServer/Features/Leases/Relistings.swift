@@ -45,7 +45,7 @@ final class Relistings {
   /// Returns once the hours of these classes are on sale again, or can no longer be expected to be.
   ///
   /// - Parameter leadMs: how soon a slot can start and still be sold.
-  func wait(forClasses classes: Set<String>, leadMs: Int64) async {
+  func wait(forClasses classes: Set<String>, leadMs: TimeSpan) async {
     for given in recent.withLock({ $0 }) where classes.contains(given.terms.gpuClass) {
       let terms = given.terms
       guard let sold = node.genesis.sold(by: terms) else { continue }

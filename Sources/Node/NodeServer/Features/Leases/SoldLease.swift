@@ -10,7 +10,7 @@ import WorkerProtocol
 /// A lease that this node has sold, with what decides whether its owner is told about it.
 struct SoldLease: Sendable {
   /// How long a renter has to sign the last reading before the rest counts as unpaid.
-  private static let signingMilliseconds: Int64 = 900_000
+  private static let signingMilliseconds: TimeSpan = 900_000
 
   let trade: TradeID
   let terms: Terms
@@ -76,7 +76,7 @@ struct SoldLease: Sendable {
   }
 
   var saleNotice: Notice {
-    let duration = DurationText.format(milliseconds: terms.end - terms.start)
+    let duration = DurationText.format(terms.end - terms.start)
     let kind = terms.tier == .interruptible ? "interruptible lease" : "lease"
     let message =
       "Sold \(terms.gpus) x \(terms.gpuClass) to \(terms.buyer.short()) for \(duration) from \(terms.start.utcMinute), "
@@ -118,8 +118,8 @@ struct SoldLease: Sendable {
 
   /// Says that a firm lease overlaps planned maintenance; nil if it does not.
   func conflictNotice(with maintenance: [MaintenanceWindow], now: Timestamp) -> Notice? {
-    let startMs = max(terms.start, now).milliseconds
-    let endMs = terms.end.milliseconds
+    let startMs = max(terms.start, now)
+    let endMs = terms.end
     guard !isOver, terms.tier == .firm,
       let window = maintenance.first(where: { max(startMs, $0.startMs) < min(endMs, $0.endMs) })
     else {

@@ -5,7 +5,7 @@ import NodeAPI
 
 /// The renter's side of the service `speed`: it sends what ``SpeedAttempt`` asks for, and times the answers.
 struct SpeedInspection: Sendable {
-  private static let tickMs: Int64 = 20
+  private static let tickMs: TimeSpan = 20
   /// Without it, one short disturbance of an honest machine would cause both misses.
   private static let pauseBeforeRetry: Duration = .seconds(5)
 
@@ -38,7 +38,7 @@ struct SpeedInspection: Sendable {
       let start = ContinuousClock.now
       let listener = Task { await listeningMs(on: stream.eventLoop) }
       let outcome = await reply(to: request, on: stream, within: attempt.timeoutSeconds)
-      let elapsedMs = Int64((.now - start) / .milliseconds(1))
+      let elapsedMs = TimeSpan(.now - start)
       listener.cancel()
       attempt.receive(outcome, afterMs: elapsedMs, stalledMs: max(0, elapsedMs - (await listener.value)))
     }
@@ -57,10 +57,10 @@ struct SpeedInspection: Sendable {
   }
 
   /// Adds up short waits until it is cancelled. On a busy or sleeping computer, fewer of them fit into the same time.
-  private static func listeningMs(on loop: any EventLoop) async -> Int64 {
-    var totalMs: Int64 = 0
+  private static func listeningMs(on loop: any EventLoop) async -> TimeSpan {
+    var totalMs: TimeSpan = 0
     while !Task.isCancelled {
-      try? await loop.scheduleTask(in: .milliseconds(tickMs)) {}.futureResult.get()
+      try? await loop.scheduleTask(in: .milliseconds(Int64(tickMs))) {}.futureResult.get()
       totalMs += tickMs
     }
     return totalMs

@@ -29,7 +29,7 @@ final class WorkerLink: Sendable {
 
   /// Sends a command; without a connection it is lost, and the core repeats it when there is one.
   func send(_ command: WorkerCommand) {
-    let command = TimedCommand(command, nowMs: clock.now.milliseconds)
+    let command = TimedCommand(command, nowMs: clock.now)
     channel.withLock { $0 }?.writeAndFlush(Self.line(command), promise: nil)
   }
 

@@ -26,7 +26,8 @@ extension AccountCore {
     // Cash has no fractions of a cent either. What goes by bank or token is rounded in its own currency.
     let isByHand = completed.way == nil || completed.way == "\(PaymentMethod.Kind.other)"
     if isByHand, request.amountMicros == nil {
-      completed.amountMicros = completed.amountMicros?.roundedUp(to: Decimal.microsPerUnit / 100)
+      let cent = Decimal.microsPerUnit / 100
+      completed.amountMicros = completed.amountMicros.map { ($0 + cent - 1) / cent * cent }
     }
     let payment = try payment(with: payee, completed, now: now)
     completed.amountMicros = payment.micros

@@ -43,14 +43,14 @@ extension AccountCore {
       return ChargeDocument(
         trade: billed.trade.hex, rental: (rentalIDs[billed.trade] ?? billed.trade).hex,
         chargedMicros: journal.bill(for: charge),
-        deliveredGpuSeconds: charge.deliveredGPUSeconds, endedMs: hasEnded ? charge.stopTime.milliseconds : nil)
+        deliveredGpuSeconds: charge.deliveredGPUSeconds, endedMs: hasEnded ? charge.stopTime : nil)
     }
   }
 
   func statusDocument(now: Timestamp) -> LedgerStatusDocument {
     var document = LedgerStatusDocument(
       strangerCostMicros: strangerBudget.spentMicros, strangerLimitMicros: strangerBudget.limitMicros,
-      restoredMs: restoreTime?.milliseconds)
+      restoredMs: restoreTime)
     let warnings = policy.staleRateWarnings(now: now)
     document.warnings = warnings.isEmpty ? nil : warnings
     return document
@@ -85,13 +85,13 @@ extension AccountCore {
     let sign: Int64 = journal.isSold(charge) ? 1 : -1
     var agreed = AccountLineDocument(
       id: charge.sale.trade.hex, kind: .lease, state: .agreed,
-      timeMs: charge.lineTime.milliseconds,
+      timeMs: charge.lineTime,
       amountMicros: sign * charge.agreedMicros, text: charge.text)
     if !charge.isLease || charge.isByHand { agreed.byHand = true }
     var claimed = agreed
     if !charge.isBilled {
       let terms = charge.sale.terms
-      let duration = DurationText.format(milliseconds: charge.sale.milliseconds)
+      let duration = DurationText.format(charge.sale.duration)
       agreed.text =
         "\(terms.gpus) x \(terms.gpuClass) for \(duration) at \(Decimal.format(micros: terms.price.micros)); "
         + (terms.end <= now ? "not billed" : "billed at its end")
@@ -107,7 +107,7 @@ extension AccountCore {
   private static func postingLines(in journal: Journal) -> [AccountLineDocument] {
     journal.postingsOfClaims.map(\.statement).filter { $0.micros > 0 }.map { posting in
       AccountLineDocument(
-        id: posting.id.hex, kind: .claim, state: .agreed, timeMs: posting.time.milliseconds,
+        id: posting.id.hex, kind: .claim, state: .agreed, timeMs: posting.time,
         amountMicros: journal.isIncoming(posting) ? posting.micros : -posting.micros, text: posting.text)
     }
   }
@@ -121,7 +121,7 @@ extension AccountCore {
       total += payment.micros
       var line = AccountLineDocument(
         id: payment.id.hex, kind: .voucher, state: .agreed,
-        timeMs: payment.voucher.statement.time.milliseconds,
+        timeMs: payment.voucher.statement.time,
         amountMicros: ledger.isIncoming ? -payment.micros : payment.micros, text: payment.text)
       let claims = (ledger.status?.collections ?? []).filter {
         $0.totalMicros > before && $0.totalMicros - $0.addedMicros < total
@@ -150,7 +150,7 @@ extension AccountCore {
       let fees = group.isIncoming ? 0 : RoutingFee.satoshis(for: payments.compactMap(lightningStatus.routingFee(of:)))
       let feeNote = fees > 0 ? ", and \(fees) sat in routing fees" : ""
       return AccountLineDocument(
-        id: first.id.hex, kind: .init(group.kind), state: .agreed, timeMs: last.time.milliseconds,
+        id: first.id.hex, kind: .init(group.kind), state: .agreed, timeMs: last.time,
         amountMicros: group.isIncoming ? -micros : micros,
         text: "\(payments.sum(\.sent)) sat by Lightning in \(group.month), \(invoices)\(feeNote)")
     }
@@ -160,7 +160,7 @@ extension AccountCore {
     let payment = signed.payment
     var line = AccountLineDocument(
       id: payment.id.hex, kind: .init(payment.kind), state: .init(name: "\(signed.state)"),
-      timeMs: payment.time.milliseconds,
+      timeMs: payment.time,
       amountMicros: ownKeys.contains(payment.payer) ? payment.micros : -payment.micros,
       text: payment.text)
     line.reference = payment.reference

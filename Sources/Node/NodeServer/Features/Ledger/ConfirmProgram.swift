@@ -43,11 +43,11 @@ struct ConfirmProgram: Sendable {
     let contract: String
     let chain: Int64
     let decimals: Int64
-    let timeMs: Int64
+    let timeMs: Timestamp
     let earlier: Int
     let credited: String
-    let creditedBeforeMs: Int64
-    let restoredMs: Int64?
+    let creditedBeforeMs: Timestamp
+    let restoredMs: Timestamp?
 
     init(_ expected: ExpectedPayment) {
       id = expected.payment.id.hex
@@ -60,11 +60,11 @@ struct ConfirmProgram: Sendable {
       contract = expected.method.contract
       chain = expected.method.chain
       decimals = expected.method.decimals
-      timeMs = expected.payment.time.milliseconds
+      timeMs = expected.payment.time
       earlier = expected.earlier
       credited = PaymentMethod.text(ofAmount: expected.credited)
-      creditedBeforeMs = expected.creditedBefore.milliseconds
-      restoredMs = expected.restoreTime?.milliseconds
+      creditedBeforeMs = expected.creditedBefore
+      restoredMs = expected.restoreTime
     }
   }
 

@@ -22,9 +22,9 @@ import Synchronization
 final class LedgerRuntime {
   private static let tick = Duration.seconds(5)
   /// The shortest time between two timers in milliseconds.
-  private static let shortestWait: Int64 = 5
+  private static let shortestWait: TimeSpan = 5
   /// How long the node stays connected with a provider that was asked about, or keeps trying.
-  private static let interestMilliseconds: Int64 = 60_000
+  private static let interestMilliseconds: TimeSpan = 60_000
   /// Up to so many wanted peers are listed again after every event.
   private static let fewPeers = 64
 

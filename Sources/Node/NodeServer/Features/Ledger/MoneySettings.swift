@@ -30,7 +30,7 @@ extension MoneySettings {
     func nodes(_ key: ConfigurationKey) throws(ConfigurationError) -> Set<NodeID> {
       Set(try layers.values(key) { NodeID(hex: $0.lowercased()) })
     }
-    func span(_ key: ConfigurationKey) throws(ConfigurationError) -> Int64 {
+    func span(_ key: ConfigurationKey) throws(ConfigurationError) -> TimeSpan {
       try layers.duration(key, in: Conditions.spans)
     }
     policy.hasWorker = layers.isSet(.worker)
@@ -148,7 +148,7 @@ extension ConfigurationLayers {
   }
 
   /// A required duration, in milliseconds.
-  func duration(_ key: ConfigurationKey, in allowed: ClosedRange<Int64>) throws(ConfigurationError) -> Int64 {
+  func duration(_ key: ConfigurationKey, in allowed: ClosedRange<TimeSpan>) throws(ConfigurationError) -> TimeSpan {
     try required(key) { DurationText.parse($0).flatMap { allowed.contains($0) ? $0 : nil } }
   }
 }

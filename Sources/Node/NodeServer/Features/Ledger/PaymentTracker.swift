@@ -8,7 +8,7 @@ import NodeFiles
 /// The payee's bookkeeping around incoming payments: which rates are valid, when payments were confirmed, and what the
 /// program in `pay.confirm` has noted about them.
 final class PaymentTracker {
-  private static let staleRateReminderMilliseconds: Int64 = 86_400_000
+  private static let staleRateReminderMilliseconds: TimeSpan = 86_400_000
   /// How many notes are kept. Strangers can cause them, so there is a limit.
   private static let maximumNotes = 1000
 

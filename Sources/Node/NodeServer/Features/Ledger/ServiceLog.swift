@@ -9,7 +9,7 @@ import Store
 /// When the worker's GPUs could be leased, and what they have earned in that time.
 struct ServiceLog: Sendable {
   /// How often a running time is written, and the longest silence of the worker within one, in milliseconds.
-  private static let interval: Int64 = 60_000
+  private static let interval: TimeSpan = 60_000
 
   private var times: [GPUService]
   /// Where in `times` the last one of each GPU is.
@@ -24,13 +24,13 @@ struct ServiceLog: Sendable {
   ///
   /// - Parameter machine: the machine's name; empty for a cluster, whose GPUs name their machines.
   /// - Returns: the times to write.
-  mutating func note(_ gpus: [String: [String]], machine: String, nowMs now: Int64) -> [GPUService] {
+  mutating func note(_ gpus: [String: [String]], machine: String, nowMs now: Timestamp) -> [GPUService] {
     var due: [GPUService] = []
     for (gpuClass, ids) in gpus {
       for id in ids {
         if let index = latest[id], case let last = times[index].untilMs, now - last < Self.interval {
           times[index].untilMs = max(last, now)
-          if now / Self.interval > last / Self.interval { due.append(times[index]) }
+          if now.roundedDown(to: Self.interval) > last.roundedDown(to: Self.interval) { due.append(times[index]) }
         } else {
           latest[id] = times.count
           let name = machine.isEmpty ? MachineName(ofGPU: id).description : machine
@@ -46,8 +46,8 @@ struct ServiceLog: Sendable {
   func timetable(in period: Period) -> Timetable {
     var changes: [Timestamp: Int64] = [:]
     for time in times {
-      let start = max(period.since, .zero + time.sinceMs)
-      let end = min(period.until, .zero + time.untilMs)
+      let start = max(period.since, time.sinceMs)
+      let end = min(period.until, time.untilMs)
       guard start < end else { continue }
       changes[start, default: 0] += 1
       changes[end, default: 0] -= 1
@@ -68,7 +68,7 @@ struct ServiceLog: Sendable {
   ) -> [EarningsDocument] {
     var rows: [EarningsRow.Key: EarningsRow] = [:]
     for time in times {
-      for (month, span) in Month.pieces(from: .zero + time.sinceMs, to: .zero + time.untilMs) {
+      for (month, span) in Month.pieces(from: time.sinceMs, to: time.untilMs) {
         let key = EarningsRow.Key(month: month, source: .leases, gpuClass: time.gpuClass, machine: time.machine)
         rows[key, default: EarningsRow()].idleMilliseconds += Int128(span)
       }

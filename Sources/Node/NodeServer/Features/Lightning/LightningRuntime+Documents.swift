@@ -95,7 +95,7 @@ extension LightningPaymentDocument {
   fileprivate init(_ open: OpenInvoice) {
     let kind: Kind = open.memo.purpose == .refund ? .refund : .payment
     self.init(hash: open.hash.hex, node: open.node.hex, kind: kind, isIncoming: false)
-    timeMs = open.invoice.creationTime.milliseconds
+    timeMs = open.invoice.creationTime
     amountMicros = open.memo.micros
     satoshis = open.memo.satoshis
     state = open.stage == .refused ? .failed : .pending
@@ -105,7 +105,7 @@ extension LightningPaymentDocument {
     let payment = entry.signed.payment
     let kind: Kind = payment.kind == .refund ? .refund : .payment
     self.init(hash: payment.reference, node: node.hex, kind: kind, isIncoming: entry.isIncoming)
-    timeMs = payment.time.milliseconds
+    timeMs = payment.time
     amountMicros = payment.micros
     satoshis = payment.sent
     feeMillisatoshis = entry.isIncoming ? nil : status.routingFee(of: payment)?.millisatoshis

@@ -6,13 +6,13 @@ import WalletConnect
 /// Keeps track of whether one connected wallet is answering, of its balance, and of the rate.
 @LedgerActor
 final class LightningWatch {
-  private static let pollMilliseconds: Int64 = 60_000
-  private static let retryMilliseconds: Int64 = 10_000
+  private static let pollMilliseconds: TimeSpan = 60_000
+  private static let retryMilliseconds: TimeSpan = 10_000
   /// After this long without an answer, the node stops offering and using the wallet.
-  private static let silenceMilliseconds: Int64 = 150_000
-  private static let ratePollMilliseconds: Int64 = 300_000
+  private static let silenceMilliseconds: TimeSpan = 150_000
+  private static let ratePollMilliseconds: TimeSpan = 300_000
   /// For how long a rate is used while its source is down.
-  private static let rateLifeMilliseconds: Int64 = 3_600_000
+  private static let rateLifeMilliseconds: TimeSpan = 3_600_000
 
   let client: WalletClient
   let history: RecentHistory

@@ -7,9 +7,9 @@ import NodeCrypto
 /// The wallet's latest payments, which `wallet` compares with the accounts. They are read only when somebody asks.
 @LedgerActor
 final class RecentHistory {
-  private static let spanMilliseconds: Int64 = 7 * 86_400_000
+  private static let spanMilliseconds: TimeSpan = 7 * 86_400_000
   private static let paymentsPerDirection = 60
-  private static let pauseMilliseconds: Int64 = 120_000
+  private static let pauseMilliseconds: TimeSpan = 120_000
 
   /// Nil until the wallet has listed both directions, and if it has failed to since.
   private(set) var listings: [HistoryComparison.Listing]?

@@ -34,7 +34,8 @@ struct MachineFiles: Sendable {
     return lines.prefix(Self.mostEntries).compactMap { line in
       guard let entry = line.wholeMatch(of: /([0-9]{1,12}) ([0-9]{1,15}) ([d-])\S* \.\/([^\/]+)/) else { return nil }
       return MachineFileDocument(
-        name: String(entry.4), bytes: entry.3 == "d" ? nil : Int64(entry.2), modifiedMs: (Int64(entry.1) ?? 0) * 1000)
+        name: String(entry.4), bytes: entry.3 == "d" ? nil : Int64(entry.2),
+        modifiedMs: Timestamp(seconds: Int64(entry.1) ?? 0))
     }
   }
 

@@ -13,7 +13,7 @@ struct BookRoutes: Sendable {
 
   func addRoutes(to routes: inout Routes) {
     routes.addResponse(API.book) { request in
-      let times = 0...Int(Timestamp.maximum.milliseconds)
+      let times = 0...Int(Timestamp.maximum)
       let start = Timestamp(milliseconds: Int64(try request.number("start_ms", allowed: times) ?? times.lowerBound))
       let end = Timestamp(milliseconds: Int64(try request.number("end_ms", allowed: times) ?? times.upperBound))
       let limit = try request.number("limit", allowed: 1...100_000) ?? Self.defaultBookLimit

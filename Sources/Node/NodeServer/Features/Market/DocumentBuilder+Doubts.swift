@@ -8,7 +8,7 @@ import OrderBook
 /// What looks like a mistake in an order, by the rules of ``OrderDoubts``.
 extension DocumentBuilder {
   /// How far back a trade still says what a class costs.
-  private static let tradeMemoryMilliseconds: Int64 = 86_400_000
+  private static let tradeMemoryMilliseconds: TimeSpan = 86_400_000
 
   /// The doubts about an order that is not in the book yet.
   struct Doubts: Sendable {

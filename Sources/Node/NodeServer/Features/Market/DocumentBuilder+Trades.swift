@@ -16,17 +16,17 @@ extension DocumentBuilder {
       id: trade.id.hex, state: state, role: role, offer: terms.offer.hex, bid: terms.bid.hex,
       provider: terms.provider.hex, buyer: terms.buyer.hex,
       taker: terms.takerSide == .offer ? "provider" : "buyer", gpuClass: terms.gpuClass, gpus: Int64(terms.gpus),
-      startMs: terms.start.milliseconds, endMs: terms.end.milliseconds, priceMicros: terms.price.micros,
-      totalMicros: terms.total.micros, currency: terms.currency, deadlineMs: terms.deadline.milliseconds,
-      settledMs: isSettled ? trade.finalTime?.milliseconds : nil)
+      startMs: terms.start, endMs: terms.end, priceMicros: terms.price.micros,
+      totalMicros: terms.total.micros, currency: terms.currency, deadlineMs: terms.deadline,
+      settledMs: isSettled ? trade.finalTime : nil)
     document.tag = tag(role == .buyer ? terms.bid : terms.offer)
     document.providerName = name(of: terms.provider)
     document.buyerName = name(of: terms.buyer)
     document.heldBecause = heldBecause
-    document.interruptionNoticeMs = terms.notice?.milliseconds
+    document.interruptionNoticeMs = terms.notice?.duration
     if let leg = terms.leg {
       document.purchase = leg.purchase.hex
-      document.confirmMs = leg.confirmBy.milliseconds
+      document.confirmMs = leg.confirmBy
     }
     return document
   }

@@ -136,7 +136,7 @@ final class EventCollector: EventSource {
 
   private func document(_ owner: NodeID, isSilent: Bool, _ orders: OpenOrders) -> OwnerEventDocument {
     OwnerEventDocument(
-      owner: owner.hex, silent: isSilent, lastEntryMs: core.lastSignOfLife(of: owner).milliseconds,
+      owner: owner.hex, silent: isSilent, lastEntryMs: core.lastSignOfLife(of: owner),
       orders: orders.count, gpuClasses: orders.gpuClasses.map { core.genesis.gpuClass(at: $0).id })
   }
 

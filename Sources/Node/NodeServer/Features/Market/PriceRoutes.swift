@@ -34,7 +34,7 @@ struct PriceRoutes: Sendable {
         var document = IndexDocument(
           gpuClass: name, valueMicros: point.price?.micros, windowMs: SpotIndex.windowMilliseconds,
           gpuSeconds: point.volume.gpuSeconds, receipts: point.receipts, identities: point.identities,
-          timeMs: time.milliseconds)
+          timeMs: time)
         let trades = history.tape.trades(of: name, from: start, until: time)
         document.lastPriceMicros = trades.last { history.withheld[$0.id] == nil }?.price.micros
         return document
@@ -43,35 +43,35 @@ struct PriceRoutes: Sendable {
   }
 
   private func index(of name: String, _ range: IntervalRange) async throws -> [IndexPointDocument] {
-    let last = node.clock.now.start(ofInterval: range.intervalMs)
+    let last = node.clock.now.roundedDown(to: range.intervalMs)
     let times = (0..<range.count).reversed().map { last - Int64($0) * range.intervalMs }
     let start = times[0] - SpotIndex.windowMilliseconds
     let history = try await node.prices(of: [name], from: start, until: last)
     return spotIndex.points(of: name, at: times, in: history).map {
       IndexPointDocument(
-        timeMs: $0.time.milliseconds, valueMicros: $0.price?.micros, gpuSeconds: $0.volume.gpuSeconds,
+        timeMs: $0.time, valueMicros: $0.price?.micros, gpuSeconds: $0.volume.gpuSeconds,
         receipts: $0.receipts)
     }
   }
 
   private func candles(of name: String, _ range: IntervalRange) async throws -> [CandleDocument] {
-    let end = node.clock.now.start(ofInterval: range.intervalMs) + range.intervalMs
+    let end = node.clock.now.roundedDown(to: range.intervalMs) + range.intervalMs
     let start = end - Int64(range.count) * range.intervalMs
     let history = try await node.prices(of: [name], from: start, until: end)
     let trades = history.tape.trades(of: name, from: start, until: end).filter { history.withheld[$0.id] == nil }
     return Candle.candles(of: trades, intervalMilliseconds: range.intervalMs).map {
       CandleDocument(
-        startMs: $0.start.milliseconds, endMs: $0.end.milliseconds, openMicros: $0.open.micros,
+        startMs: $0.start, endMs: $0.end, openMicros: $0.open.micros,
         highMicros: $0.high.micros, lowMicros: $0.low.micros, closeMicros: $0.close.micros,
         gpuSeconds: $0.volume.gpuSeconds, trades: $0.trades)
     }
   }
 
   /// The intervals that a request asks for, whose length is a multiple of `step`.
-  private func intervals(_ request: RouteRequest<some Any>, step: Int64) throws -> IntervalRange {
+  private func intervals(_ request: RouteRequest<some Any>, step: TimeSpan) throws -> IntervalRange {
     let allowed = IntervalRange.intervals
     let lengths = Int(max(allowed.lowerBound, step))...Int(allowed.upperBound)
-    let interval = try request.number("interval_ms", allowed: lengths).map(Int64.init)
+    let interval = try request.number("interval_ms", allowed: lengths).map { TimeSpan($0) }
     let length = interval ?? IntervalRange.defaultIntervalMs
     guard length % step == 0 else {
       throw Problem.badRequest("interval_ms is \"\(length)\"; allowed: multiples of \(step)")

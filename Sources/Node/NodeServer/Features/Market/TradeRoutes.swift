@@ -66,7 +66,7 @@ private struct TradePage: Sendable {
   let isSettledOnly: Bool
   let order: OrderID?
   /// When the trades became final.
-  let period: Range<Int64>?
+  let period: Range<Timestamp>?
 
   /// - Throws: `Problem`, which names a value that is not allowed.
   init(_ request: RouteRequest<some Any>, in genesis: Genesis) throws {
@@ -79,7 +79,8 @@ private struct TradePage: Sendable {
     order = try request.identifier("order", of: "an order")
     let from = try request.number("from_ms", allowed: 0...Int.max).map(Int64.init)
     let to = try request.number("to_ms", allowed: 0...Int.max).map(Int64.init)
-    period = (from ?? to) == nil ? nil : (from ?? 0)..<max(from ?? 0, to ?? .max)
+    let start = Timestamp(milliseconds: from ?? 0)
+    period = (from ?? to) == nil ? nil : start..<max(start, to.map(Timestamp.init(milliseconds:)) ?? .never)
   }
 
   /// The page's trades, in the order of their deadlines.
@@ -90,7 +91,7 @@ private struct TradePage: Sendable {
     }
     return core.tradeTable.latest(limit, before: cursor, of: order) { trade in
       if let period {
-        guard trade.state == .settled, let final = trade.finalTime, period.contains(final.milliseconds) else {
+        guard trade.state == .settled, let final = trade.finalTime, period.contains(final) else {
           return false
         }
       }

@@ -109,7 +109,7 @@ struct Notice: Equatable, Sendable {
   func document(node: NodeID, time: Timestamp, skipped: Int = 0) -> NoticeDocument {
     let text = skipped == 0 ? message : "\(message) (Similar notices skipped: \(skipped).)"
     var document = NoticeDocument(
-      kind: kind.rawValue, state: state, message: text, node: node.hex, timeMs: time.milliseconds)
+      kind: kind.rawValue, state: state, message: text, node: node.hex, timeMs: time)
     document.lease = lease?.hex
     document.counterparty = counterparty?.hex
     document.amountMicros = amountMicros

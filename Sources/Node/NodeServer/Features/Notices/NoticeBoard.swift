@@ -9,9 +9,9 @@ struct NoticeBoard: Sendable {
   /// What outlives a restart, in `notices.json`.
   struct Memory: Codable, Equatable, Sendable {
     /// When the node began to announce events. Those from before, as after an update or a restore, are history.
-    var sinceMs: Int64
+    var sinceMs: Timestamp
     /// When each announced event happened, by its kind and subject.
-    var events: [String: Int64] = [:]
+    var events: [String: Timestamp] = [:]
     /// The problems whose end is still to be announced.
     var awaitingRecovery: Set<Notice.Key> = []
     /// What the `notify` command has not received yet. One write records an event as announced and as undelivered.
@@ -19,8 +19,8 @@ struct NoticeBoard: Sendable {
   }
 
   /// How long an event is worth announcing.
-  static let eventLifeMilliseconds: Int64 = 7 * 86_400_000
-  private static let pruningMilliseconds: Int64 = 3_600_000
+  static let eventLifeMilliseconds: TimeSpan = 7 * 86_400_000
+  private static let pruningMilliseconds: TimeSpan = 3_600_000
   /// How many problems of one kind `status` spells out. Strangers can cause some kinds in any number.
   private static let maximumShownPerKind = 8
 
@@ -33,7 +33,7 @@ struct NoticeBoard: Sendable {
 
   /// Whether an event that happened at `time` is still to be announced.
   func isNews(_ key: Notice.Key, at time: Timestamp, now: Timestamp) -> Bool {
-    time.milliseconds >= memory.sinceMs && now - time < Self.eventLifeMilliseconds
+    time >= memory.sinceMs && now - time < Self.eventLifeMilliseconds
       && memory.events[Self.name(of: key)] == nil
   }
 
@@ -46,10 +46,10 @@ struct NoticeBoard: Sendable {
     var news: [Notice] = []
     if abs(now - prunedAt) >= Self.pruningMilliseconds {
       prunedAt = now
-      memory.events = memory.events.filter { now.milliseconds - $0.value < Self.eventLifeMilliseconds }
+      memory.events = memory.events.filter { now - $0.value < Self.eventLifeMilliseconds }
     }
     for (notice, time) in events.sorted(by: { $0.time < $1.time }) where isNews(notice.key, at: time, now: now) {
-      memory.events[Self.name(of: notice.key)] = time.milliseconds
+      memory.events[Self.name(of: notice.key)] = time
       news.append(notice)
     }
 

@@ -5,7 +5,7 @@ import NodeAPI
 struct NoticeOutbox: Sendable {
   static let capacity = 100
   /// The pauses before the retries of one notice.
-  static let retryMilliseconds: [Int64] = [5000, 30_000, 120_000, 600_000]
+  static let retryMilliseconds: [TimeSpan] = [5000, 30_000, 120_000, 600_000]
 
   private(set) var waiting: [NoticeDocument] = []
   private var failedAttempts = 0

@@ -29,7 +29,7 @@ actor NoticeRuntime {
       file, warning: "cannot write notices.json; a restart may repeat or lose notices", logger: logger)
     let memory = saver.saved
     sender = NoticeSender(context, undelivered: memory?.undelivered ?? [])
-    board = NoticeBoard(memory: memory ?? NoticeBoard.Memory(sinceMs: context.clock.now.milliseconds))
+    board = NoticeBoard(memory: memory ?? NoticeBoard.Memory(sinceMs: context.clock.now))
   }
 
   func follow(_ sources: [any NoticeSource]) { self.sources = sources }

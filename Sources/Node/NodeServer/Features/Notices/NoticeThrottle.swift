@@ -25,11 +25,11 @@ struct NoticeThrottle: Sendable {
   }
 
   private let burst: Int64
-  private let intervalMilliseconds: Int64
+  private let intervalMilliseconds: TimeSpan
   private var buckets: [Notice.Kind: Bucket] = [:]
 
   /// Allows `burst` notices of a kind at once, and then one in each interval.
-  init(burst: Int64, intervalMilliseconds: Int64) {
+  init(burst: Int64, intervalMilliseconds: TimeSpan) {
     self.burst = burst
     self.intervalMilliseconds = intervalMilliseconds
   }

@@ -3,13 +3,13 @@ import Market
 /// The rows of a depth: clock hours, of which the first begins now. A short span has shorter rows if the network's
 /// slots are short enough, and a network with slots longer than an hour has one row for each slot.
 struct DepthRows: Sendable {
-  static let hourMilliseconds: Int64 = 3_600_000
+  static let hourMilliseconds: TimeSpan = 3_600_000
   /// The span when the request does not state one.
   static let defaultHours = 24
   /// The fewest rows of a span, if the slots are short enough.
   static let fewestRows: Int64 = 6
   /// The possible lengths of a row in milliseconds, the longest first.
-  static let lengths: [Int64] = [3600, 1800, 900, 600, 300, 60, 30, 10].map { $0 * 1000 }
+  static let lengths: [TimeSpan] = [3600, 1800, 900, 600, 300, 60, 30, 10].map { $0 * 1000 }
 
   let gpuClass: GPUClassIndex
   /// GPUs to price.
@@ -24,7 +24,7 @@ struct DepthRows: Sendable {
   let rows: Int
 
   /// The rows for `spanMs` milliseconds from `now`, rounded up to whole rows.
-  init(gpuClass: GPUClassIndex, spanMs: Int64, gpus: Int64, genesis: Genesis, now: Timestamp) {
+  init(gpuClass: GPUClassIndex, spanMs: TimeSpan, gpus: Int64, genesis: Genesis, now: Timestamp) {
     self.gpuClass = gpuClass
     self.gpus = gpus
     let length = Self.lengths.first { $0 * Self.fewestRows <= spanMs } ?? 0

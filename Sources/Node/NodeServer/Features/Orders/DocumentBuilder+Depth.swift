@@ -25,7 +25,7 @@ extension DocumentBuilder {
       gpus: rows.gpus,
       hours: all.map { hour in
         DepthDocument.Hour(
-          startMs: milliseconds(hour.slots.start), endMs: milliseconds(hour.slots.end),
+          startMs: start(of: hour.slots.start), endMs: start(of: hour.slots.end),
           offers: hour.offers.map(level), bids: hour.bids.map(level), size: rows.gpus)
       })
   }

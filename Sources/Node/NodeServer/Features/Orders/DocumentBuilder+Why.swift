@@ -40,7 +40,7 @@ extension DocumentBuilder {
     if let open = core.openPurchase {
       if open.bid == id {
         document.purchase = PurchaseDocument(
-          id: open.id.hex, legs: open.legs, accepted: open.accepted, confirmMs: open.confirmBy.milliseconds)
+          id: open.id.hex, legs: open.legs, accepted: open.accepted, confirmMs: open.confirmBy)
       } else if core.isWaitingForPurchase(id) {
         document.waitsForPurchase = true
       }
@@ -71,6 +71,6 @@ extension DocumentBuilder {
     let isStopped = trades == 0 && staleness == nil
     return AwaitedOwnerDocument(
       owner: owner.hex, because: isStopped ? AwaitedOwnerDocument.credit : (staleness?.reason ?? .noAnswer).rawValue,
-      lastEntryMs: core.lastSignOfLife(of: owner).milliseconds, retryMs: staleness?.until?.milliseconds, trades: trades)
+      lastEntryMs: core.lastSignOfLife(of: owner), retryMs: staleness?.until, trades: trades)
   }
 }

@@ -20,7 +20,7 @@ struct OrderPreview: Sendable {
     try OrderRules.check(body, placedAt: resolver.now, genesis: genesis)
     let window = genesis.start(of: body.window.start)..<genesis.start(of: body.window.end)
     var document = PreviewDocument(
-      startMs: window.lowerBound.milliseconds, endMs: window.upperBound.milliseconds,
+      startMs: window.lowerBound, endMs: window.upperBound,
       durationMs: body.slotCount * genesis.slotMilliseconds, totalMicros: body.totalMicros(in: genesis))
     document.needsTicket = document.totalMicros > confirmAboveMicros
     switch body {
@@ -34,7 +34,7 @@ struct OrderPreview: Sendable {
       let latestStartMs = request.namesTime ? document.endMs - document.durationMs : document.startMs
       let startMs = plan.gpus == request.gpus ? plan.startMs ?? latestStartMs : latestStartMs
       let freeMs = await leases.ledger.read { $0.policy.rules.freeHoldMilliseconds }
-      if startMs > resolver.now.milliseconds + freeMs { document.needsTicket = true }
+      if startMs > resolver.now + freeMs { document.needsTicket = true }
       document.startMs = plan.startMs ?? document.startMs
       document.endMs = plan.endMs ?? document.endMs
       document.tradedGpus = plan.gpus

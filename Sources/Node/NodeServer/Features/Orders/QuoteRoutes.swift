@@ -57,12 +57,12 @@ struct QuoteRoutes: Sendable {
         pieces[index].delivery = outlooks[provider]
         pieces[index].path = pathOutlooks[provider]
         pieces[index].deposit = deposits[provider]
-        defer { pieces[index].noteCommitment(freeMs: rules.freeHoldMilliseconds, nowMs: node.clock.now.milliseconds) }
+        defer { pieces[index].noteCommitment(freeMs: rules.freeHoldMilliseconds, nowMs: node.clock.now) }
         let isMetered = outlooks[provider] != .byHand
         guard isMetered || deposits[provider] != nil, let account = accounts[provider] else { continue }
         pieces[index].account = account
         guard let hold = account.credit?.coverWithinMs else { continue }
-        let isBooking = pieces[index].startMs > max(soonest.milliseconds, node.clock.now.milliseconds + hold)
+        let isBooking = pieces[index].startMs > max(soonest, node.clock.now + hold)
         pieces[index].coverWithinMs = isBooking ? hold : nil
       }
     }
@@ -101,7 +101,7 @@ struct QuoteRoutes: Sendable {
     let gpus = try request.number("gpus", allowed: 1...Int(Int32.max))
     return DepthRows(
       gpuClass: try node.genesis.requireClass(named: name),
-      spanMs: Int64(hours.map { $0 * hour } ?? span ?? DepthRows.defaultHours * hour),
+      spanMs: TimeSpan(hours.map { $0 * hour } ?? span ?? DepthRows.defaultHours * hour),
       gpus: gpus.map(Int64.init) ?? DepthDocument.defaultGpus, genesis: genesis, now: node.clock.now)
   }
 }

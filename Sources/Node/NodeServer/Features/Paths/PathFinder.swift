@@ -10,8 +10,8 @@ import Synchronization
 /// Opens streams to nodes that cannot be dialled, by the best ``Path``, and explains why one fails.
 final class PathFinder: NodeFeature {
   /// How long a plan lets a trial run if a relay would do, and if not.
-  private static let briefTrialMs: Int64 = 1000
-  private static let wholeTrialMs: Int64 = 8000
+  private static let briefTrialMs: TimeSpan = 1000
+  private static let wholeTrialMs: TimeSpan = 8000
   /// Time for the other node to finish its half of the handshake.
   private static let trialLinger = TimeAmount.seconds(2)
 
@@ -159,7 +159,7 @@ final class PathFinder: NodeFeature {
     return best.relay
   }
 
-  private func waitForTrial(with peer: NodeID, untilAgeMs ageMs: Int64) async {
+  private func waitForTrial(with peer: NodeID, untilAgeMs ageMs: TimeSpan) async {
     guard let start = path(to: peer).trialStart else { return }
     await changes.waitUntil(atMost: .milliseconds(min(0, start - now) + ageMs)) {
       let path = path(to: peer)

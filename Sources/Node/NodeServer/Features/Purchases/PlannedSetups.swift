@@ -26,8 +26,8 @@ final class PlannedSetups {
     let isAutomatic: Bool?
     /// The API token that buys.
     let token: String?
-    let stopIdleMs: Int64?
-    let expiryMs: Int64
+    let stopIdleMs: TimeSpan?
+    let expiryMs: Timestamp
   }
 
   private struct Document: Codable {
@@ -35,7 +35,7 @@ final class PlannedSetups {
   }
 
   /// How long after the planned end an entry is kept, in case the lease starts late.
-  private static let marginMs: Int64 = 3_600_000
+  private static let marginMs: TimeSpan = 3_600_000
 
   private let leases: LeaseRuntime
   private let file: StateFile<Document>
@@ -93,7 +93,7 @@ final class PlannedSetups {
 
   /// The entries contain the renter's variables, so they are not kept longer than they can be needed.
   func forgetExpired() {
-    let current = entries.filter { leases.clock.now.milliseconds < $0.expiryMs }
+    let current = entries.filter { leases.clock.now < $0.expiryMs }
     guard current.count < entries.count else { return }
     do { try save(current) } catch {
       leases.logger.warning("could not remove finished purchases", metadata: ["why": "\(error)"])

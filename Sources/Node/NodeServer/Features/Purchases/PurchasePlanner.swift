@@ -20,7 +20,7 @@ struct PurchasePlanner: Sendable {
 
   private var node: NodeRuntime { leases.node }
   private var genesis: Genesis { node.genesis }
-  private var nowMs: Int64 { node.clock.now.milliseconds }
+  private var nowMs: Timestamp { node.clock.now }
 
   /// - Parameter request: it has passed its check.
   func plans(for asked: PurchaseRequest, progress: @escaping Progress = { _ in }) async throws
@@ -92,8 +92,8 @@ struct PurchasePlanner: Sendable {
     }
     if let problem = workspace.problem { warnings.append("The workspace may lack its latest changes: \(problem)") }
     let restoreTime = await leases.ledger.read { $0.restoreTime }
-    if let restoreTime, let savedMs = workspace.savedMs, savedMs < restoreTime.milliseconds {
-      let age = DurationText.brief(milliseconds: max(0, nowMs - savedMs))
+    if let restoreTime, let savedMs = workspace.savedMs, savedMs < restoreTime {
+      let age = DurationText.brief(max(0, nowMs - savedMs))
       warnings.append("Your node was restored. This copy of the workspace is \(age) old, and lacks any later work.")
     }
     return warnings

@@ -10,7 +10,7 @@ struct PurchaseRun: Sendable {
   /// How long a request waits for a provider's answer.
   private static let answerTimeout = Duration.seconds(5)
   /// A sale that is no older than this may have come after the plan.
-  private static let raceMilliseconds: Int64 = 30_000
+  private static let raceMilliseconds: TimeSpan = 30_000
 
   let order: PurchaseOrder
   let key: IdempotencyKey
@@ -27,7 +27,7 @@ struct PurchaseRun: Sendable {
       proposalMs: node.genesis.limits.proposalMilliseconds)
     var event = PurchaseCore.Event.requested
     while true {
-      switch core.handle(event, now: node.clock.now.milliseconds) {
+      switch core.handle(event, now: node.clock.now) {
       case .findBid(let attempt): event = try await findBid(under: key(of: attempt))
       case .plan(let request): event = .plans(try await planner.plans(for: request))
       case .pause(let milliseconds):

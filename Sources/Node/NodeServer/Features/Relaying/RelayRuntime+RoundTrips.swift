@@ -1,4 +1,5 @@
 import Gossip
+import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
@@ -9,7 +10,7 @@ import Transport
 /// A measured round trip to another node.
 enum RoundTrip: Sendable {
   /// The time in milliseconds, and the relay on the path if there is one.
-  case measured(Int64, relay: NodeID?)
+  case measured(TimeSpan, relay: NodeID?)
   case unreachable(String)
 
   func document(target: String, node: NodeID) -> PingDocument {
@@ -64,7 +65,7 @@ extension RelayRuntime {
   /// The shortest of some pings over the connection to a peer; nil if there is none, or it does not answer.
   private func pingLink(to peer: NodeID) async -> RoundTrip? {
     guard var latest = await node.read({ core, _ in core.peer(peer) }) else { return nil }
-    var samples: [Int64] = []
+    var samples: [TimeSpan] = []
     while samples.count < Self.sampleCount {
       let before = latest
       node.post(.ping(peer))
@@ -106,7 +107,7 @@ extension RelayRuntime {
     let deadline = ContinuousClock.now + Self.relayTimeout
     var reasons = ["it does not accept direct connections"]
     for relay in routes(to: peer, reach: await node.reach(of: peer)) where ContinuousClock.now < deadline {
-      var samples: [Int64] = []
+      var samples: [TimeSpan] = []
       do {
         while samples.count < Self.sampleCount, samples.isEmpty || ContinuousClock.now < deadline {
           samples.append(try await echo(peer, through: relay))
@@ -121,11 +122,11 @@ extension RelayRuntime {
   }
 
   /// The milliseconds from a request to the relay until its answer, which it sends when `peer` has replied to it.
-  private func echo(_ peer: NodeID, through relay: NodeAddress) async throws -> Int64 {
+  private func echo(_ peer: NodeID, through relay: NodeAddress) async throws -> TimeSpan {
     let leg = try await openLeg(to: relay)
     defer { leg.close() }
     let start = MonotonicTime.nanoseconds
     try await leg.ask(.ping(peer))
-    return (MonotonicTime.nanoseconds - start) / 1_000_000
+    return TimeSpan((MonotonicTime.nanoseconds - start) / 1_000_000)
   }
 }

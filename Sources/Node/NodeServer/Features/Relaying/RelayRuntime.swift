@@ -193,7 +193,7 @@ final class RelayRuntime: Sendable {
     results["joined"].increment()
     transport.join(caller: callerLeg, callee: calleeLeg, answer: RelayAnswer(refusal: nil).encoded()) { byteCount in
       let pause = self.core.withLock { $0.charge(byteCount, to: caller, now: self.clock.now) }
-      return pause.map { TimeAmount.milliseconds($0) }
+      return pause.map { TimeAmount.milliseconds($0.milliseconds) }
     }
   }
 }

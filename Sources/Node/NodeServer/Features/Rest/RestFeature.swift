@@ -141,7 +141,7 @@ final class RestFeature: NodeFeature, RequestWaker {
   func addStatus(to status: inout StatusDocument) async {
     let reason = usage.withLock { $0.policy.reason }
     status.rest = RestDocument(
-      .init(name: node.core.restState.rawValue), sinceMs: restingSince?.milliseconds,
+      .init(name: node.core.restState.rawValue), sinceMs: restingSince,
       awakeFor: reason.map { .init(name: $0.rawValue) }, lacksPrices: node.core.lacksPricesAfterRest)
   }
 

@@ -55,7 +55,7 @@ struct ServiceFeature: NodeFeature, NoticeSource {
     return [
       MetricSample("p2pnode_service_errors", services.map(\.errors).reduce(0, +)),
       MetricSample("p2pnode_service_hourly_micros", services.map(\.hourlyMicros).reduce(0, +)),
-      MetricSample("p2pnode_service_latency_seconds", nanoseconds: latencyMs * 1_000_000),
+      MetricSample("p2pnode_service_latency_seconds", nanoseconds: latencyMs.nanoseconds),
       MetricSample("p2pnode_service_replicas", ["ready"], ready.count),
       MetricSample("p2pnode_service_replicas", ["wanted"], services.map(\.wantedReplicas).reduce(0, +)),
       MetricSample("p2pnode_service_requests", services.map(\.requests).reduce(0, +)),

@@ -16,7 +16,7 @@ struct DailyEarnings {
     let feeCount: Int
   }
 
-  private static let dayMilliseconds: Int64 = 86_400_000
+  private static let dayMilliseconds: TimeSpan = 86_400_000
   private static let dayCount: Int = 30
 
   private var inputs: Inputs?
@@ -34,7 +34,7 @@ struct DailyEarnings {
     let income = Income(of: accounts)
     let starts = Array(sequence(first: midnight) { calendar.midnight(before: $0 - 1) }.prefix(Self.dayCount).reversed())
     days = zip(starts, starts.dropFirst() + [midnight + Self.dayMilliseconds]).map { start, end in
-      EarnedDayDocument(startMs: start.milliseconds, earnedMicros: income.netMicros(in: start..<end))
+      EarnedDayDocument(startMs: start, earnedMicros: income.netMicros(in: start..<end))
     }
     return days
   }

@@ -8,7 +8,7 @@ import Supplying
 struct StandingJournal: Codable, Equatable {
   private var offers: [String: Int] = [:]
   private var placing: [String: Int] = [:]
-  private var lostSpan: Range<Int64>?
+  private var lostSpan: Range<Timestamp>?
   var followed: [String: FollowedPrice] = [:]
   /// What `idle.earns_command` printed last, so that the floor holds when it fails at a start.
   var idleEarnings: String?

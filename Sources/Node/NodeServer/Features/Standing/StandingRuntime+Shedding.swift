@@ -22,7 +22,7 @@ extension StandingRuntime {
     let (now, longest) = (clock.now, genesis.limits.horizonMilliseconds)
     if let span = request.durationMs, span < 1000 || span > longest {
       throw Problem.badRequest(
-        "the duration is \(DurationText.format(milliseconds: span)); allowed: 1s to \(DurationText.format(milliseconds: longest))"
+        "the duration is \(DurationText.format(span)); allowed: 1s to \(DurationText.format(longest))"
       )
     }
     if let note = request.note, note.count > 200 {
@@ -32,7 +32,7 @@ extension StandingRuntime {
     if let current = journal.meter.event, current.machines != machines {
       throw Problem.notNow("A power event is already active for other machines", "end it first with `shed off`")
     }
-    var untilMs = request.durationMs.map { now.milliseconds + $0 }
+    var untilMs = request.durationMs.map { now + $0 }
     var gpus: [String]?
     if let names = request.gpus {
       var owned = journal.ownersGpus ?? OwnersGPUs()
@@ -96,7 +96,7 @@ extension StandingRuntime {
     var outlook = schedule.outlook(now: clock.now)
     outlook.scope = scope
     if let freeMs = outlook.freeMs, machine.cluster == nil {
-      let unused = schedule.unusedGPUs(until: .zero + freeMs)
+      let unused = schedule.unusedGPUs(until: freeMs)
       outlook.freeMeanwhile = unused.isEmpty ? nil : labels(of: unused)
     }
     outlook.untilMs = event.untilMs
@@ -159,7 +159,7 @@ extension StandingRuntime {
       _ = try end(event, at: now)
     }
     if journal.meter.event == nil, hasShedFile { journal.meter.event = begin(cause: "file", now: now) }
-    journal.ownersGpus?.releaseExpired(nowMs: now.milliseconds)
+    journal.ownersGpus?.releaseExpired(nowMs: now)
     guard journal.meter.event == nil, let owned = journal.ownersGpus, !owned.ids.isEmpty else { return }
     journal.meter.event = begin(cause: "request", gpus: scope(of: owned), now: now)
     journal.meter.event?.untilMs = owned.firstEndMs
@@ -180,7 +180,7 @@ extension StandingRuntime {
 
   private func end(_ event: ShedReportDocument, at time: Timestamp) throws -> ShedReportDocument {
     var event = event
-    event.endMs = time.milliseconds
+    event.endMs = time
     let report = try signed(event)
     mkdir(directory.shedFolder, 0o700)
     try WholeFile.replace("\(directory.shedFolder)/\(event.startMs).json", with: NodeJSON.text(report, layout: .pretty))

@@ -14,7 +14,7 @@ import WorkerProtocol
 /// Gathers the inputs of the supply core: settings, prices and power events. It also tells the worker where idle work
 /// may run.
 actor StandingRuntime {
-  private static let savingMilliseconds: Int64 = 60_000
+  private static let savingMilliseconds: TimeSpan = 60_000
 
   let leases: LeaseRuntime
   let source: ConfigurationSource
@@ -90,7 +90,7 @@ actor StandingRuntime {
   }
 
   /// The end of the current power event.
-  var shedUntil: Timestamp? { journal.meter.event.map { $0.untilMs.map { .zero + $0 } ?? .maximum } }
+  var shedUntil: Timestamp? { journal.meter.event.map { $0.untilMs ?? .maximum } }
 
   private func idleEarnings(_ settings: StandingSettings, polled: IdleEarnings?) -> IdleEarnings {
     let kept = settings.earningsSource == nil ? nil : journal.idleEarnings

@@ -11,11 +11,11 @@ import Store
 @WriterActor
 final class TagTimeouts {
   private struct Timeout {
-    let milliseconds: Int64
+    let duration: TimeSpan
     var deadline: ContinuousClock.Instant
   }
 
-  private nonisolated static let allowedMilliseconds: ClosedRange<Int64> = 100...86_400_000
+  private nonisolated static let allowedMilliseconds: ClosedRange<TimeSpan> = 100...86_400_000
   private static let maximumTagsPerUser: Int = 1000
   /// Bounds how late a token's end is noticed after the clock has been set.
   private static let longestPause: Duration = .seconds(60)
@@ -33,8 +33,8 @@ final class TagTimeouts {
     self.standing = standing
     self.tokens = tokens
     watched = Set(node.labels.orders)
-    for (label, milliseconds) in try node.store.tagTimeouts() {
-      timeouts[label] = Timeout(milliseconds: milliseconds, deadline: .now)
+    for (label, duration) in try node.store.tagTimeouts() {
+      timeouts[label] = Timeout(duration: duration, deadline: .now)
     }
     sweep()
     // The core cannot take an event while its effects are being carried out.
@@ -46,7 +46,7 @@ final class TagTimeouts {
   func renew(_ label: OrderLabel) {
     guard let timeout = timeouts[label] else { return }
     if timeout.deadline <= .now { sweep() }
-    timeouts[label]?.deadline = .now + .milliseconds(timeout.milliseconds)
+    timeouts[label]?.deadline = .now + .milliseconds(timeout.duration)
   }
 
   private func watch(_ order: OrderID) {
@@ -61,15 +61,15 @@ final class TagTimeouts {
     return [deadline.map { $0 - .now }, label.token.map(tokens.remainingLife)].compactMap(\.self).min()
   }
 
-  private func setTimeout(of label: OrderLabel, to milliseconds: Int64?) throws {
+  private func setTimeout(of label: OrderLabel, to duration: TimeSpan?) throws {
     renew(label)
-    guard timeouts[label]?.milliseconds != milliseconds else { return }
+    guard timeouts[label]?.duration != duration else { return }
     let others = timeouts.keys.count { $0.token == label.token && $0 != label }
     guard others < Self.maximumTagsPerUser else {
       throw Problem.notNow("Too many tags", "\(others) tags have a time limit already; remove one first")
     }
-    try node.store.setTimeout(of: label, to: milliseconds)
-    timeouts[label] = milliseconds.map { Timeout(milliseconds: $0, deadline: .now + .milliseconds($0)) }
+    try node.store.setTimeout(of: label, to: duration)
+    timeouts[label] = duration.map { Timeout(duration: $0, deadline: .now + .milliseconds($0)) }
     sweep()
   }
 
@@ -111,9 +111,9 @@ extension TagTimeouts: NodeFeature {
     routes.add(API.setTagTimeout) { request in
       let timeout = try await request.body()
       let allowed = Self.allowedMilliseconds
-      if let milliseconds = timeout.cancelAfterMs, !allowed.contains(milliseconds) {
+      if let duration = timeout.cancelAfterMs, !allowed.contains(duration) {
         throw Problem.badRequest(
-          "cancel_after_ms is \(milliseconds); allowed: \(allowed.lowerBound) to \(allowed.upperBound)")
+          "cancel_after_ms is \(duration); allowed: \(allowed.lowerBound) to \(allowed.upperBound)")
       }
       try self.tokens.requireTrading()
       if let label = try OrderLabel.ofCaller(tag: request.parameter("tag")) {

@@ -19,7 +19,7 @@ final class TeamFeature: NodeFeature {
 
   private static let maximumPieceBytes: Int = 16 << 20
   /// How long the outputs of a finished job are kept.
-  private static let keptMilliseconds: Int64 = 14 * 86_400_000
+  private static let keptMilliseconds: TimeSpan = 14 * 86_400_000
 
   private let context: NodeContext
   private let commands: RemoteCommands
@@ -119,7 +119,7 @@ final class TeamFeature: NodeFeature {
   }
 
   private func discardOldResults() {
-    let oldestMs = context.clock.now.milliseconds - Self.keptMilliseconds
+    let oldestMs = context.clock.now - Self.keptMilliseconds
     do {
       for folder in try TeamFolder.all(in: context.directory) { try folder.discardResults(fromBeforeMs: oldestMs) }
     } catch {

@@ -11,7 +11,7 @@ import Settlement
 /// Each decision first counts the open orders again, and takes its turn. So no two of them spend the same money.
 extension TokenBook {
   /// For how long a repeated request takes the place of one that a crash has left without an order.
-  private static let repeatMilliseconds: Int64 = 3_600_000
+  private static let repeatMilliseconds: TimeSpan = 3_600_000
 
   /// Refuses a request of a token that may only rent.
   func requireTrading() throws(Problem) {
@@ -30,7 +30,8 @@ extension TokenBook {
     let genesis = runtime.genesis
     try await inTurn { [self] _ in
       var order = TokenOrder(ticket: ticket, timeMs: now, micros: body.maximumCostMicros(in: genesis))
-      order.gpuSeconds = body.side == .offer ? Int64(body.gpus) * body.slotCount * genesis.slotMilliseconds / 1000 : nil
+      order.gpuSeconds =
+        body.side == .offer ? Int64(body.gpus) * body.slotCount * genesis.slotMilliseconds.seconds : nil
       order.lastTradeMs = isWaiting ? lastTradeMs(of: body) : nil
       try change { store in
         let abandoned = store.undecidedOrders(of: name).filter { _, other in
@@ -140,8 +141,8 @@ extension TokenBook {
     }
   }
 
-  private func lastTradeMs(of body: OrderBody) -> Int64 {
-    body.expiry.milliseconds + runtime.genesis.limits.proposalMilliseconds
+  private func lastTradeMs(of body: OrderBody) -> Timestamp {
+    body.expiry + runtime.genesis.limits.proposalMilliseconds
   }
 
   /// Gives back what orders have not traded and what their leases have not cost, and follows the amendments of bids.
@@ -171,7 +172,7 @@ extension TokenBook {
       if !standing.isOpen {
         order.micros = spentMicros
         order.gpuSeconds = order.gpuSeconds == nil ? nil : standing.tradedGPUSeconds
-        order.lastTradeMs = isWaiting ? standing.settled.map(\.deadline.milliseconds).max() : nil
+        order.lastTradeMs = isWaiting ? standing.settled.map(\.deadline).max() : nil
         order.isDecided = costs[id]?.allSatisfy(\.isFinal) ?? true
       } else if isWaiting {
         if standing.body.side == .bid { order.micros = spentMicros + standing.openMicros(in: runtime.genesis) }

@@ -22,7 +22,7 @@ final class TokenBook: TokenAuthority {
   let turns: TaskQueue = TaskQueue()
   /// Hears the name of each token that is revoked.
   let onRevocation: Callback<String> = Callback()
-  var now: Int64 { runtime.clock.now.milliseconds }
+  var now: Timestamp { runtime.clock.now }
 
   init(_ context: NodeContext, ledger: LedgerRuntime) throws {
     self.ledger = ledger
@@ -54,7 +54,7 @@ final class TokenBook: TokenAuthority {
       throw .badRequest("name is \"\(name.excerpt)\"; allowed: 1 to 32 lowercase letters, digits and hyphens")
     }
     try Self.checkBudget(micros: request.spendMicros, periodMs: request.periodMs)
-    try Self.checkRange(of: "life_ms", request.lifeMs)
+    try Self.checkRange(of: "life_ms", request.lifeMs?.milliseconds)
     try Self.checkRange(of: "lowest_price_micros", request.selling?.lowestPriceMicros)
     try Self.checkRange(of: "gpu_seconds", request.selling?.gpuSeconds)
     for id in request.gpuClasses ?? [] where runtime.genesis.gpuClass(named: id) == nil {
@@ -93,9 +93,9 @@ final class TokenBook: TokenAuthority {
 
   private static func newSecret() -> String { TokenSecret.prefix + Hex.encode(Sodium.randomBytes(count: 32)) }
 
-  private static func checkBudget(micros: Int64, periodMs: Int64?) throws(Problem) {
+  private static func checkBudget(micros: Int64, periodMs: TimeSpan?) throws(Problem) {
     try checkRange(of: "spend_micros", micros)
-    try checkRange(of: "period_ms", periodMs)
+    try checkRange(of: "period_ms", periodMs?.milliseconds)
   }
 
   private static func checkRange(of field: String, _ value: Int64?) throws(Problem) {
@@ -148,7 +148,7 @@ final class TokenBook: TokenAuthority {
         documents[index].leftMicros = Int64(left.micros)
         documents[index].leftGpuSeconds = rules.selling == nil ? nil : Int64(left.gpuSeconds)
         guard let times = month?.times else { continue }
-        let purchases = store.purchases(of: rules.name).filter { times.contains(Timestamp(milliseconds: $0.timeMs)) }
+        let purchases = store.purchases(of: rules.name).filter { times.contains($0.timeMs) }
         documents[index].monthMicros = purchases.sum(\.costMicros)
       }
       return documents
@@ -174,7 +174,7 @@ final class TokenBook: TokenAuthority {
   /// For how long a token stays valid, as far as a timer needs to know.
   func remainingLife(of name: String) -> Duration {
     guard let token = store.withLock({ $0.tokens[name] }), token.isValid(atMs: now) else { return .zero }
-    return .milliseconds((token.rules.expiryMs ?? Timestamp.maximum.milliseconds) - now)
+    return .milliseconds((token.rules.expiryMs ?? Timestamp.maximum) - now)
   }
 
   /// A lease with the name of its token.

@@ -1,3 +1,4 @@
+import Market
 import NodeCrypto
 
 /// What counts against the limits of a token.
@@ -20,7 +21,7 @@ struct TokenUsage: Equatable, Sendable {
 struct TokenOrder: Codable, Equatable, Sendable {
   /// Names the request until there is an order.
   let ticket: String
-  let timeMs: Int64
+  let timeMs: Timestamp
   /// The most that it can cost, and once it is decided what it has cost.
   var micros: Int64
   var order: String?
@@ -28,7 +29,7 @@ struct TokenOrder: Codable, Equatable, Sendable {
   /// Of an offer: the most that it can sell, and once it is decided what it has sold.
   var gpuSeconds: Int64?
   /// Of an order that waits in the book: when it can trade for the last time, or has done so.
-  var lastTradeMs: Int64?
+  var lastTradeMs: Timestamp?
 
   var id: OrderID? { order.flatMap { OrderID(hex: $0) } }
   var usage: TokenUsage { TokenUsage(micros: micros, gpuSeconds: gpuSeconds ?? 0) }
@@ -66,7 +67,7 @@ struct TokenBudget: Sendable {
   /// What is left of `limits` after the orders that were placed or could trade later than `sinceMs`.
   ///
   /// - Complexity: O(orders that have entered or left the period since the last call + waiting orders that have traded).
-  mutating func remaining(of limits: TokenUsage, sinceMs: Int64) -> TokenUsage {
+  mutating func remaining(of limits: TokenUsage, sinceMs: Timestamp) -> TokenUsage {
     while firstCounted < orders.count, orders[firstCounted].timeMs <= sinceMs {
       counted.add(orders[firstCounted].usage, times: -1)
       firstCounted += 1
@@ -78,7 +79,7 @@ struct TokenBudget: Sendable {
     }
     var left = limits
     left.add(counted, times: -1)
-    for number in waitingNumbers where number < firstCounted && orders[number].lastTradeMs ?? .min > sinceMs {
+    for number in waitingNumbers where number < firstCounted && orders[number].lastTradeMs ?? sinceMs > sinceMs {
       left.add(orders[number].usage, times: -1)
     }
     return TokenUsage(

@@ -1,4 +1,5 @@
 import Files
+import Market
 import NodeAPI
 import NodeFiles
 
@@ -18,7 +19,7 @@ struct TokenStore: Sendable {
     static let restoredHash: String = "restored"
 
     /// A revoked token has no hash.
-    func isValid(atMs nowMs: Int64) -> Bool { !hash.isEmpty && nowMs < rules.expiryMs ?? .max }
+    func isValid(atMs nowMs: Timestamp) -> Bool { !hash.isEmpty && nowMs < rules.expiryMs ?? .never }
   }
 
   /// The tokens by name.
@@ -87,9 +88,9 @@ struct TokenStore: Sendable {
   }
 
   /// What a token may still spend and sell.
-  mutating func remaining(of rules: TokenDocument, nowMs: Int64) -> TokenUsage {
+  mutating func remaining(of rules: TokenDocument, nowMs: Timestamp) -> TokenUsage {
     let limits = TokenUsage(micros: rules.spendMicros, gpuSeconds: rules.selling?.gpuSeconds ?? 0)
-    let sinceMs = rules.periodMs.map { nowMs - $0 } ?? .min
+    let sinceMs = rules.periodMs.map { nowMs - $0 } ?? Timestamp(milliseconds: .min)
     return budgets[rules.name, default: TokenBudget()].remaining(of: limits, sinceMs: sinceMs)
   }
 

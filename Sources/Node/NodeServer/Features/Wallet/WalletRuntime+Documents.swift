@@ -111,7 +111,7 @@ extension ChainDocument {
     self.init(
       name: connection.name, id: connection.asset.chainID, token: connection.asset.token.description,
       tokenSymbol: connection.tokenSymbol, gasSymbol: connection.gasSymbol)
-    observedMs = observedAt?.milliseconds
+    observedMs = observedAt
   }
 }
 
@@ -134,7 +134,7 @@ extension ChannelDocument {
     depositMicros = record.state?.balanceMicros ?? 0
     spentMicros = record.spentMicros(demand)
     claimedMicros = record.state?.claimedMicros ?? 0
-    returnsMs = deadline?.milliseconds
+    returnsMs = deadline
   }
 }
 

@@ -44,7 +44,7 @@ actor WalletRuntime {
   }
 
   /// How often the wallet of a replaced key is looked at once it is empty. Somebody may still send money to it.
-  private static let emptiedPauseMilliseconds: Int64 = 3_600_000
+  private static let emptiedPauseMilliseconds: TimeSpan = 3_600_000
 
   let ledger: LedgerRuntime
   let clock: NodeClock

@@ -74,8 +74,8 @@ extension WalletSettings {
     policy.maxLockedMicros = try layers.required(Self.maxLocked, MoneySettings.amount)
     policy.maxGasMicros = try layers.required(Self.maxGas, MoneySettings.amount)
     policy.gasPerDayMicros = try layers.required(Self.gasPerDay, MoneySettings.amount)
-    let notices = WalletPolicy.notices.lowerBound * 1000...WalletPolicy.notices.upperBound * 1000
-    policy.noticeSeconds = try layers.duration(Self.notice, in: notices) / 1000
+    let notices = TimeSpan.second * WalletPolicy.notices.lowerBound...TimeSpan.second * WalletPolicy.notices.upperBound
+    policy.noticeSeconds = try layers.duration(Self.notice, in: notices).seconds
     policy.idleMilliseconds = try layers.duration(Self.idle, in: Conditions.spans)
     policy.pollMilliseconds = try layers.duration(Self.poll, in: 1000...600_000)
   }
@@ -83,8 +83,8 @@ extension WalletSettings {
   private static func finality(_ layers: ConfigurationLayers) throws(ConfigurationError) -> Finality {
     let blocks = try layers.number(confirmations)
     let countsBlocksOnly = blocks != nil && layers[confirmAfter]?.layer == .standard
-    let milliseconds = countsBlocksOnly ? 0 : try layers.duration(confirmAfter, in: 1000...300_000)
-    return Finality(blocks: blocks ?? 1, milliseconds: milliseconds)
+    let wait = countsBlocksOnly ? 0 : try layers.duration(confirmAfter, in: 1000...300_000)
+    return Finality(blocks: blocks ?? 1, duration: wait)
   }
 
   private static func chainID(_ text: String) -> Int64? {

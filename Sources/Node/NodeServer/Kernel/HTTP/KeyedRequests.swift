@@ -102,7 +102,7 @@ final class KeyedRequests: Sendable {
 
   /// Writes after whatever the request has queued for the store.
   private func save(_ stored: StoredRequest?, under key: IdempotencyKey) async throws {
-    let time = node.clock.now.milliseconds
+    let time = node.clock.now
     try await withCheckedThrowingContinuation { continuation in
       node.writer.afterCommits { store in
         let result = Result { try store.setRequest(stored, under: key.digest, time: time) }

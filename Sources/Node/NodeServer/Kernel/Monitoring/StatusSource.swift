@@ -31,8 +31,8 @@ struct StatusSource: EventSource {
       let own = core.own
       var document = StatusDocument(
         node: own.hex, network: core.genesis.networkID.hex, networkName: core.genesis.name, version: Version.current,
-        state: .init(name: core.state.rawValue), trouble: nil, listen: listen, timeMs: now.milliseconds,
-        uptimeMs: now - startedAt, bookDigest: digest?.hex, bookTimeMs: core.feeds.latestTime.milliseconds,
+        state: .init(name: core.state.rawValue), trouble: nil, listen: listen, timeMs: now,
+        uptimeMs: now - startedAt, bookDigest: digest?.hex, bookTimeMs: core.feeds.latestTime,
         orders: core.book.openCount(.offer) + core.book.openCount(.bid), feeds: core.feeds.count,
         entries: core.feeds.entryCount, prunedEntries: core.feeds.prunedCount,
         ownSequence: core.feeds.head(of: own).sequence, peers: core.peers.count,

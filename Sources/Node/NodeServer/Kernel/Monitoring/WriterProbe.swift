@@ -23,7 +23,7 @@ final class WriterProbe: Sendable {
 
   /// The message about a writer that does not respond.
   var complaint: String {
-    "the writer has not responded for \(DurationText.format(milliseconds: Int64(boundMilliseconds)))"
+    "the writer has not responded for \(DurationText.format(TimeSpan(boundMilliseconds)))"
   }
 
   /// Whether the writer responds. Simultaneous calls share one question to the writer.

@@ -8,7 +8,7 @@ import Transport
 
 /// Answers the core's questions about the market's history from the store, and keeps that history within its limits.
 struct HistoryKeeper: Sendable {
-  private static let trimMilliseconds: Int64 = 60_000
+  private static let trimMilliseconds: TimeSpan = 60_000
 
   private let writer: StoreWriter
   private let genesis: Genesis

@@ -8,7 +8,7 @@ import Store
 /// then other addresses at which nodes were reached.
 struct AddressKeeper {
   /// How often the addresses are compared with the stored ones, in milliseconds.
-  private static let pause: Int64 = 1000
+  private static let pause: TimeSpan = 1000
 
   private struct Kept: Equatable {
     var address: String

@@ -58,7 +58,7 @@ final class DialFailures: Sendable {
       "it refused the connection and may have reached its connection limit"
     case .handshakeFailed(_, let reason): reason.description
     case .dialTimeout(_, let limitMilliseconds):
-      "no answer within \(DurationText.format(milliseconds: Int64(limitMilliseconds)))"
+      "no answer within \(DurationText.format(TimeSpan(limitMilliseconds)))"
     case .cannotConnect(_, let why): why
     default: error.description
     }

@@ -41,7 +41,7 @@ struct EntryBatch {
     if isOwn { history += exchange(&labels, with: []) }
     guard isOwn, !(keyedOrders.isEmpty && pieces.isEmpty) else { return }
     let keys = keyedOrders.map {
-      StoredKey(key: $0.key.digest, request: $0.key.request, order: $0.order, time: entry.time.milliseconds)
+      StoredKey(key: $0.key.digest, request: $0.key.request, order: $0.order, time: entry.time)
     }
     notes[entry.sequence] = OrderNotes(keys: keys, pieces: pieces)
     (keyedOrders, pieces) = ([], [])

@@ -10,26 +10,26 @@ import Synchronization
 /// back.
 struct NodeTime {
   /// The largest jump in milliseconds that is followed at once; every market tolerates a larger skew.
-  static let toleranceMilliseconds: Int64 = 1000
+  static let toleranceMilliseconds: TimeSpan = 1000
 
   private var machine: Timestamp
-  private var steadyMilliseconds: Int64
+  private var steadyMilliseconds: TimeSpan
   /// How far the machine's clock is ahead of the node's, in milliseconds.
-  private(set) var jumpMilliseconds: Int64 = 0
+  private(set) var jumpMilliseconds: TimeSpan = 0
 
   /// - Parameters:
   ///   - machine: the machine's clock.
   ///   - steadyMilliseconds: a clock that is never set.
-  init(machine: Timestamp, steadyMilliseconds: Int64) {
+  init(machine: Timestamp, steadyMilliseconds: TimeSpan) {
     self.machine = machine
     self.steadyMilliseconds = steadyMilliseconds
   }
 
   /// The node's time when the two clocks show the given times.
-  mutating func now(machine: Timestamp, steadyMilliseconds: Int64) -> Timestamp {
+  mutating func now(machine: Timestamp, steadyMilliseconds: TimeSpan) -> Timestamp {
     let expected = self.machine + (steadyMilliseconds - self.steadyMilliseconds)
     let difference = machine - expected
-    guard difference.magnitude <= UInt64(Self.toleranceMilliseconds) else {
+    guard abs(difference) <= Self.toleranceMilliseconds else {
       jumpMilliseconds = difference
       return expected
     }
@@ -42,9 +42,9 @@ struct NodeTime {
 
   /// Notes the time of another node's entry, heartbeat or pong. After a jump, the machine's clock is followed again
   /// when it is nearer to that time than the node's is.
-  mutating func hear(_ entry: Timestamp, machine: Timestamp, steadyMilliseconds: Int64) {
+  mutating func hear(_ entry: Timestamp, machine: Timestamp, steadyMilliseconds: TimeSpan) {
     let current = now(machine: machine, steadyMilliseconds: steadyMilliseconds)
-    guard jumpMilliseconds != 0, (entry - machine).magnitude < (entry - current).magnitude else { return }
+    guard jumpMilliseconds != 0, abs(entry - machine) < abs(entry - current) else { return }
     self = NodeTime(machine: machine, steadyMilliseconds: steadyMilliseconds)
   }
 }
@@ -58,7 +58,8 @@ final class NodeClock: Sendable {
   init(read: @escaping @Sendable (clockid_t) -> Int64 = NodeClock.systemMilliseconds) {
     self.read = read
     time = Mutex(
-      NodeTime(machine: Timestamp(milliseconds: read(CLOCK_REALTIME)), steadyMilliseconds: read(CLOCK_BOOTTIME)))
+      NodeTime(
+        machine: Timestamp(milliseconds: read(CLOCK_REALTIME)), steadyMilliseconds: TimeSpan(read(CLOCK_BOOTTIME))))
   }
 
   /// The node's time.
@@ -78,7 +79,7 @@ final class NodeClock: Sendable {
       return time.jumpMilliseconds
     }
     guard jump != 0 else { return nil }
-    let span = DurationText.brief(milliseconds: abs(jump))
+    let span = DurationText.brief(abs(jump))
     return
       "the system clock jumped \(span) \(jump > 0 ? "ahead" : "back"), and no other node agrees with the new time, so "
       + "this node keeps using the old time. Correct the clock or, if it is already correct, restart the node"
@@ -87,7 +88,7 @@ final class NodeClock: Sendable {
   private var machine: Timestamp { Timestamp(milliseconds: read(CLOCK_REALTIME)) }
 
   /// This clock also runs while the machine is suspended.
-  private var steadyMilliseconds: Int64 { read(CLOCK_BOOTTIME) }
+  private var steadyMilliseconds: TimeSpan { TimeSpan(read(CLOCK_BOOTTIME)) }
 
   static func systemMilliseconds(of clock: clockid_t) -> Int64 { SystemClock.nanoseconds(of: clock) / 1_000_000 }
 }

@@ -92,7 +92,7 @@ final class NodeRuntime {
   private static let batchByteCount = 8 << 10
 
   /// The shortest time between two timers in milliseconds, whatever the core asks for.
-  private static let shortestWait: Int64 = 5
+  private static let shortestWait: TimeSpan = 5
   private static let peersPerMillisecondOfWait: Int = 10
 
   let instruments: NodeInstruments
@@ -433,7 +433,7 @@ final class NodeRuntime {
     timer?.cancel()
     let source = DispatchSource.makeTimerSource(queue: WriterActor.executor.queue)
     // A timer visits every peer, so a server lets more come due in between.
-    let shortestWait = max(Self.shortestWait, Int64(connections.count / Self.peersPerMillisecondOfWait))
+    let shortestWait = max(Self.shortestWait, TimeSpan(connections.count / Self.peersPerMillisecondOfWait))
     source.schedule(deadline: .now() + .milliseconds(Int(clamping: max(shortestWait, due - clock.now))))
     source.setEventHandler { @Sendable [weak self] in
       guard let self else { return }
