@@ -48,10 +48,10 @@ struct CatchUpWaitTests {
   @Test("the flag reaches the requests of rentals and jobs, but not the next rental of a workspace")
   func consent() throws {
     let classes = FakeNode.network.gpuClasses
-    #expect(try RentalOptions.parse([]).request(classes: classes, resuming: nil).partialMarket == nil)
+    #expect(try !RentalOptions.parse([]).request(classes: classes, resuming: nil).partialMarket)
     let request = try RentalOptions.parse(["--partial-market"]).request(classes: classes, resuming: nil)
-    #expect(request.partialMarket == true)
-    #expect(request.forResuming.partialMarket == nil)
+    #expect(request.partialMarket)
+    #expect(!request.forResuming.partialMarket)
 
     let options = try LaunchOptions.parse(["--partial-market"])
     let (task, _) = try options.task(from: TaskFile(classes: classes), environment: [:])

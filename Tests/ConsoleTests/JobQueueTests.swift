@@ -19,7 +19,7 @@ struct JobQueueTests {
 
   private func running(_ id: Int64, sweep: String? = nil) -> Job {
     var job = queued(id, sweep: sweep)
-    job.isQueued = nil
+    job.isQueued = false
     job.state = .running
     job.machines = [Job.Machine(resources: job.task.resources[0], stepMs: 1)]
     job.machines[0].leases = [FakeNode.lease(.ready)]

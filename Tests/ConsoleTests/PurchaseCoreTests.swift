@@ -103,6 +103,6 @@ struct PurchaseCoreTests {
   @Test("a lost race is told apart from a refusal")
   func race() throws {
     #expect(try buy(answers: [.hasSoldIt]).lostRace == true)
-    #expect(try buy(answers: [.declines]).lostRace == nil)
+    #expect(try !buy(answers: [.declines]).lostRace)
   }
 }

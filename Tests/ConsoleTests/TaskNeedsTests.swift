@@ -50,7 +50,7 @@ struct TaskNeedsTests {
     func warning(driver: String, fits: Bool?, gpuClass: String = "rtx-4090-24g") -> String {
       var machine = MachineDocument(gpus: 1)
       machine.driver = driver
-      machine.fitsPackages = fits
+      machine.fitsPackages = fits == true
       return task("").resources[0].request.softwareWarnings(on: machine, gpuClass: gpuClass).joined()
     }
     #expect(warning(driver: "580.65", fits: nil) == "")

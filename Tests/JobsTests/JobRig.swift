@@ -161,7 +161,7 @@ struct JobRig {
 
   private mutating func buy(_ order: PurchaseOrder) -> PurchaseOutcome {
     let terms = order.terms
-    guard order.isWithdrawn != true, !decliningProviders.contains(terms.provider) else {
+    guard !order.isWithdrawn, !decliningProviders.contains(terms.provider) else {
       return PurchaseOutcome(.failed)
     }
     var bought = (0..<stored.task.machineCount).map { rank in

@@ -67,7 +67,7 @@ struct CatchUpTextTests {
   @Test("a typed order consents with one word")
   func consent() throws {
     let bid = "bid 1 h100-sxm-80g at 2 for 1h ioc"
-    #expect(try order(bid).partialMarket == nil)
+    #expect(try !order(bid).partialMarket)
     #expect(try order("\(bid) partial-market").partialMarket == true)
     let body = try #require(try apiRequest("quote 1 h100-sxm-80g for 1h partial-market").body)
     #expect(try NodeJSON.decode(QuoteRequest.self, from: body).partialMarket == true)

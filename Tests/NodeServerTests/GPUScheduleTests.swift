@@ -20,7 +20,7 @@ struct GPUScheduleTests {
   @Test("a machine is free after its last running lease and that lease's extension, until the next booking")
   func whole() {
     let outlook = schedule(firm(0, 10, on: "a"), firm(10, 20, on: "a"), firm(50, 60), wanted: nil).outlook(now: .zero)
-    #expect(outlook.freeMs == 20 && outlook.nextLeaseMs == 50 && outlook.mayBeExtended == nil)
+    #expect(outlook.freeMs == 20 && outlook.nextLeaseMs == 50 && !outlook.mayBeExtended)
   }
 
   @Test("an idle GPU is the owner's at once, unless a booking may get it first")
@@ -51,6 +51,6 @@ struct GPUScheduleTests {
   @Test("a firm lease keeps the owner's GPU, and the owner is told that it may be extended")
   func held() {
     let outlook = schedule(firm(0, 55, on: "a"), firm(50, 60)).outlook(now: .zero)
-    #expect(outlook.freeMs == 55 && outlook.mayBeExtended == true)
+    #expect(outlook.freeMs == 55 && outlook.mayBeExtended)
   }
 }

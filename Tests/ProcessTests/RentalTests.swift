@@ -47,7 +47,7 @@ extension ContainerTests {
         let bill = try await eventually("both sides have the last bill", within: .seconds(120)) {
           let own = try await renter.client.call(API.rental, name)
           let theirs = try await scene.provider.client.call(API.rental, name)
-          return own.isCostFinal == true && own.claimedMicros == 0 && own.costMicros == theirs.costMicros ? own : nil
+          return own.isCostFinal && own.claimedMicros == 0 && own.costMicros == theirs.costMicros ? own : nil
         }
         #expect(
           (3_000_001...3_300_000).contains(bill.costMicros), "this provider charges for all of a lease that has begun")

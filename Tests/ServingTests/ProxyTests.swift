@@ -128,10 +128,10 @@ struct ProxyTests {
       }
       for _ in 0..<6 { try await serve(failingAt: ["a"]) }
       let broken = try await stage.proxy.traffic().share(of: "a")
-      #expect(broken.isEjected == true && broken.errors == 3 && broken.lastError == "a request got status 500")
+      #expect(broken.isEjected && broken.errors == 3 && broken.lastError == "a request got status 500")
       for _ in 0..<6 { try await serve(failingAt: ["a", "b"]) }
       let shares = try await stage.proxy.traffic().replicas
-      #expect(shares.allSatisfy { $0.isEjected == nil && $0.errors ?? 0 > 3 }, "\(shares)")
+      #expect(shares.allSatisfy { !$0.isEjected && $0.errors ?? 0 > 3 }, "\(shares)")
     }
   }
 

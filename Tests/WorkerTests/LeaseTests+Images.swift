@@ -61,7 +61,7 @@ extension LeaseTests {
     #expect(try await worker.read(.load, of: id).contains(worker.gpus[0].id), "or the renter would sign no readings")
     lease.isPaused = true
     node.post(.prepare(lease))
-    lease.isPaused = nil
+    lease.isPaused = false
     node.post(.prepare(lease))
     try image.scratch.write("", to: "release")
     #expect(try await node.leaseReport().outcome == .prepared)

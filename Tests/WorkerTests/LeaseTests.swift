@@ -47,7 +47,7 @@ struct LeaseTests {
     var shared = first
     shared.isPaused = true
     #expect(try await node.send(.prepare(shared)).outcome == .prepared)
-    shared.isPaused = nil
+    shared.isPaused = false
     shared.setup.keys.append(first.setup.keys[0] + " again")
     #expect(try await node.send(.prepare(shared)).outcome == .prepared)
     #expect(

@@ -11,6 +11,7 @@ from pathlib import Path
 MODIFIERS = r"(?:(?:public|package|internal|private|fileprivate)(?:\(set\))? )*"
 TYPE = re.compile(rf"{MODIFIERS}(struct|enum|extension) ([\w.]+)(?:: ([^{{]*))?")
 PROPERTY = re.compile(rf"{MODIFIERS}(?:var|let) ([`\w, ]+?)(?:: ([^={{]+?))?(?: = ([^{{]+))?")
+OMITTED_IF_FALSE = "@OmittedIfFalse "
 CASE = re.compile(r'`?(\w+)`?(?: = "([^"]*)")?')
 
 
@@ -58,8 +59,10 @@ def add_member(owner: Declaration, line: str, comment: str, place: str) -> None:
         if line.startswith("case "):
             for name, value in CASE.findall(line.removeprefix("case ")):
                 owner.cases[name] = value or name
-    elif stored := PROPERTY.fullmatch(line):
+    elif stored := PROPERTY.fullmatch(line.removeprefix(OMITTED_IF_FALSE)):
         names, stated_type, value = stored.groups()
+        if line.startswith(OMITTED_IF_FALSE):
+            stated_type = "Bool?"
         for name in names.replace("`", "").split(", "):
             owner.properties.append(Property(name, stated_type or inferred_type(value or ""), comment, place))
 

@@ -57,7 +57,7 @@ struct UnusableWorkload {
   /// The time of the first plan, and the median of the later ones.
   private func planSeconds(on renter: Subject) async throws -> (first: Double, later: Double) {
     var request = PlanSearch.request
-    request.byHand = nil
+    request.byHand = false
     var seconds: [Double] = []
     for _ in 0...Self.laterPlans {
       let start = ContinuousClock.now

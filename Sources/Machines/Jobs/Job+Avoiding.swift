@@ -15,8 +15,8 @@ extension Job {
   /// The providers that have failed it, or keep interrupting it.
   package var avoided: Set<String> {
     let failed = machines.filter { machine in
-      let neverRan = !machine.hasRun && machine.wasRenterAbsent != true && machine.interruptionMs == nil
-      return machine.isPardoned != true && (machine.problem != nil || neverRan)
+      let neverRan = !machine.hasRun && !machine.wasRenterAbsent && machine.interruptionMs == nil
+      return !machine.isPardoned && (machine.problem != nil || neverRan)
     }
     let providers = Dictionary(grouping: failed.compactMap(\.leases.first), by: \.counterparty).filter { _, leases in
       leases[0].terms?.connectsLeases != true || leases.count >= Self.mostFailuresOfCluster
@@ -28,8 +28,8 @@ extension Job {
 
   /// The next provider that gets another try after a missed speed test; nil if none will.
   var nextPardon: (index: Int, provider: String, timeMs: Timestamp)? {
-    guard machines.count(where: { $0.isPardoned == true }) < Self.mostPardons else { return nil }
-    for (index, machine) in machines.enumerated() where machine.isPardoned != true {
+    guard machines.count(where: { $0.isPardoned }) < Self.mostPardons else { return nil }
+    for (index, machine) in machines.enumerated() where !machine.isPardoned {
       let slow = machine.members.flatMap(\.leases).first { $0.speed?.verdict == .missed }
       if let slow, let leftMs = machine.leftMs { return (index, slow.counterparty, leftMs + Self.slowPauseMs) }
     }

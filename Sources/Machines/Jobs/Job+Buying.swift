@@ -32,7 +32,7 @@ extension Job {
   /// - Parameter isHoldingFree: whether unused time is neither billed nor prepaid. Only then does a task of unknown length
   ///   hold all of the time that its plan assumes.
   package func plannedMs(stepMs: TimeSpan, preparationMs: TimeSpan, isHoldingFree: Bool = false) -> TimeSpan {
-    let wantedMs = task.isLengthAssumed == true && isHoldingFree ? task.workMs : task.unattendedMs
+    let wantedMs = task.isLengthAssumed && isHoldingFree ? task.workMs : task.unattendedMs
     guard let unattendedMs = wantedMs, unattendedMs - workDoneMs > stepMs else { return stepMs }
     return (preparationMs + unattendedMs - workDoneMs).roundedUp(to: stepMs)
   }
@@ -48,7 +48,7 @@ extension Job {
   /// Whether so much planned time waits for the trial period. A task without `run` is over before it needs its time.
   package func needsTrial(plannedMs: TimeSpan) -> Bool {
     let onlyPrepares = task.run.isEmpty && task.resources.allSatisfy { $0.idleMs > 0 }
-    return plannedMs > max(Placement.usualStepMs, task.stepMs) && !onlyPrepares && task.isLengthAssumed != true
+    return plannedMs > max(Placement.usualStepMs, task.stepMs) && !onlyPrepares && !task.isLengthAssumed
   }
 
   /// Whether the present machine should be bought ahead and authorized by now.
@@ -130,7 +130,7 @@ extension Job {
     request.near = task.near
     request.partialMarket = task.partialMarket
     request.region = replica?.region
-    if let replica, replica.sleeps == true {
+    if let replica, replica.sleeps {
       request.billedByUse = true
       // Another version has other files. A group's machines could not tell their disks apart.
       request.keptDisk = task.machineCount == 1 ? "version \(replica.version)" : nil

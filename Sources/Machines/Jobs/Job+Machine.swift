@@ -36,7 +36,7 @@ extension Job {
     /// Whether the task was started on all machines since then; nil in the files of earlier versions.
     package var hasStarted: Bool?
     /// Whether the provider has paused it or changed its GPUs since then, which can restart a container.
-    package var wasSuspended: Bool?
+    @OmittedIfFalse package var wasSuspended: Bool = false
     package var hasRun = false
     /// When the task first started on it.
     package var startedMs: Timestamp?
@@ -63,11 +63,11 @@ extension Job {
     /// What was wrong with it. The time after it was left is not owed then.
     package var problem: String?
     /// Whether its provider gets another try, although the machine has missed its speed test.
-    var isPardoned: Bool?
+    @OmittedIfFalse var isPardoned: Bool = false
     /// Whether it was lost because this node was off.
-    package var wasRenterAbsent: Bool?
+    @OmittedIfFalse package var wasRenterAbsent: Bool = false
     /// Whether the task has left its disk full.
-    package var isDiskFull: Bool?
+    @OmittedIfFalse package var isDiskFull: Bool = false
     /// Until when it is kept after the job, for a shell or the next launch; nil if it is not kept.
     package var keptUntilMs: Timestamp?
     /// Whether its leases were ended, or have passed to another job.
@@ -96,7 +96,7 @@ extension Job {
     }
 
     /// Whether its provider has removed the files of an ended lease.
-    var areFilesGone: Bool { members.flatMap(\.leases).contains { $0.areFilesGone == true } }
+    var areFilesGone: Bool { members.flatMap(\.leases).contains { $0.areFilesGone } }
 
     /// Whether the present attempt has been started.
     package var hasTask: Bool { hasStarted ?? hasRun }
@@ -158,7 +158,7 @@ extension Job {
     package mutating func beginNextAttempt() {
       restarts = (restarts ?? 0) + 1
       hasStarted = false
-      wasSuspended = nil
+      wasSuspended = false
       for rank in members.indices {
         members[rank].logBytes = 0
         members[rank].start = nil

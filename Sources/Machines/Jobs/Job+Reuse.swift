@@ -24,7 +24,7 @@ extension Job {
     /// How many programs of earlier tasks the kernel has killed in the container for lack of memory.
     package var outOfMemoryKills: Int64?
     /// True until the job has won the machine. The earlier job or a third one may be faster.
-    package var isUnclaimed: Bool?
+    @OmittedIfFalse package var isUnclaimed: Bool = false
   }
 
   /// The longest that a machine which is billed by use waits for a corrected task.
@@ -71,7 +71,7 @@ extension Job {
 
   /// The kind of machine as which it could use an earlier job's last machine; nil if that does not suit the task.
   func resources(onMachineOf earlier: Job) -> JobTask.Resources? {
-    guard wantsNewMachine != true, earlier.token == token, let kept = earlier.machines.last,
+    guard !wantsNewMachine, earlier.token == token, let kept = earlier.machines.last,
       kept.members.count == task.machineCount, let lease = kept.leases.last
     else { return nil }
     let figures = lease.machine ?? MachineDocument(gpus: lease.gpus)
@@ -79,7 +79,7 @@ extension Job {
       kind.gpuClasses.contains(lease.gpuClass) && kind.gpus == lease.gpus && kind.request.accepts(figures)
         && kind.request.unknownSizes(of: figures).isEmpty && lease.priceMicros * lease.gpus <= kind.hourlyMicros ?? .max
     }
-    return suitable.filter { lease.interruptionNoticeMs == nil || $0.interruptible == true }.min { $0.rank < $1.rank }
+    return suitable.filter { lease.interruptionNoticeMs == nil || $0.interruptible }.min { $0.rank < $1.rank }
   }
 
   /// The machine that an earlier job keeps, as this job would have it; nil if there is none that suits the task.
@@ -99,14 +99,14 @@ extension Job {
     let paid = Dictionary(leases.map { ($0.id, kept.cost(of: [$0])) }, uniquingKeysWith: max)
     // Only a launch that is meant as another try may find what an earlier task has written.
     let isRetry = sweep == nil && predecessor == earlier.id
-    let keepsWorkdir = isRetry && earlier.task.workdirSource == task.workdirSource && kept.isDiskFull != true
+    let keepsWorkdir = isRetry && earlier.task.workdirSource == task.workdirSource && !kept.isDiskFull
     machine.inheritance = Inheritance(
       job: earlier.id, image: kept.resources.image, mark: earlier.mark(on: kept), group: earlier.groupName,
       sinceMs: now, leaseCount: machine.leases.count,
       paidMicrosByLease: leases.allSatisfy { $0.costMicros != nil } ? paid : nil,
       stalePaths: keepsWorkdir ? Set(earlier.task.outputs + task.outputs).sorted() : ["."])
     // At a provider that takes a deposit, only a job with a stated length has planned any time.
-    let isHoldingFree = kept.isBilledByUse && earlier.task.isLengthAssumed == true
+    let isHoldingFree = kept.isBilledByUse && earlier.task.isLengthAssumed
     if let unattendedMs = task.unattendedMs, unattendedMs > task.stepMs || kept.plannedMs != nil {
       let plannedMs = plannedMs(stepMs: kept.stepMs, preparationMs: 0, isHoldingFree: isHoldingFree)
       // What is left of a step will do for a job that plans no more than one.

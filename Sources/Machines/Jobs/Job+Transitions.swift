@@ -8,7 +8,7 @@ extension Job {
   /// The plans that the job can afford. Its first machine must be one on which the budget lasts, as the launch has
   /// promised.
   package func affordablePlans(among plans: [PurchasePlan]) -> [PurchasePlan] {
-    plans.filter { isQueued != true || $0.expectedMicros <= budgetMicros }
+    plans.filter { !isQueued || $0.expectedMicros <= budgetMicros }
   }
 
   /// The plans to try for a new machine, in order. The provider that the renter was shown comes first.
@@ -37,7 +37,7 @@ extension Job {
   package mutating func beginPurchase(_ order: PurchaseOrder) {
     purchase = order
     bids += 1
-    isQueued = nil
+    isQueued = false
   }
 
   /// Takes the outcome of the purchase. A job whose first purchase has failed is queued again.
@@ -58,7 +58,7 @@ extension Job {
   /// Continues on the machine that an earlier job has kept.
   package mutating func takeOver(_ inherited: Machine) {
     machines.append(inherited)
-    isQueued = nil
+    isQueued = false
     state = .starting
   }
 
@@ -105,7 +105,7 @@ extension Job {
         guard let lease = leases.first(where: { $0.id == held.id }) else { continue }
         let isOwn = !isShared || held.endMs <= machine.leftMs ?? 0
         // Its part of a shared lease is fixed, unless the whole bill turns out to be lower.
-        let isOvercharged = lease.isCostFinal == true && lease.costMicros ?? .max < machine.cost(of: [held])
+        let isOvercharged = lease.isCostFinal && lease.costMicros ?? .max < machine.cost(of: [held])
         if isOwn || isOvercharged { machines[index].update(lease) }
       }
     }

@@ -29,15 +29,15 @@ package struct Job: Codable, Hashable, Sendable {
   /// The earlier job whose machine it takes over, if that is still there.
   package var predecessor: String?
   /// Whether it takes over no machine at all.
-  package var wantsNewMachine: Bool?
+  @OmittedIfFalse package var wantsNewMachine: Bool = false
   /// The name under which it is listed, limited and stopped with other jobs.
   package var sweep: String?
   /// It starts only while fewer jobs of its sweep have a machine.
   package var maximumRunning: Int?
   /// Whether it waits for its first machine, and is not buying one. Its state is then ``State/buying``.
-  package var isQueued: Bool?
+  @OmittedIfFalse package var isQueued: Bool = false
   /// Whether its results began as a copy of an earlier job's.
-  package var isResumed: Bool?
+  @OmittedIfFalse package var isResumed: Bool = false
   /// Until when the renter has asked it to run unattended, after the launch.
   package var unattendedUntilMs: Timestamp?
   /// What it is to a service; nil for a job of its own.
@@ -45,7 +45,7 @@ package struct Job: Codable, Hashable, Sendable {
 
   package var state = State.buying
   /// True while it buys nothing, because its node has been restored and its owner has not resumed it.
-  package var awaitsConsent: Bool?
+  @OmittedIfFalse package var awaitsConsent: Bool = false
   /// The last thing that happened, for people.
   package var note = ""
   /// The same for programs, if it waits or has failed.

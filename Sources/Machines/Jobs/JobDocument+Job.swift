@@ -5,9 +5,9 @@ extension JobDocument {
   package init(_ job: Job) {
     let name = job.task.name.isEmpty ? job.task.mainCommand : job.task.name
     self.init(id: job.id, name: name, state: State(name: job.state.rawValue), createdMs: job.createdMs)
-    isQueued = job.isQueued == true && !job.state.isOver ? true : nil
+    isQueued = job.isQueued && !job.state.isOver
     sweep = job.sweep
-    note = job.awaitsConsent == true && !job.state.isOver ? job.consentNote : job.note
+    note = job.awaitsConsent && !job.state.isOver ? job.consentNote : job.note
     currency = job.currency
     results = job.results
     token = job.token
@@ -15,7 +15,7 @@ extension JobDocument {
     status = job.status
     missingOutputs = job.missingOutputs
     spentMicros = job.spentMicros
-    reason = job.awaitsConsent == true && !job.state.isOver ? .needsConsent : job.reason
+    reason = job.awaitsConsent && !job.state.isOver ? .needsConsent : job.reason
     service = job.replica?.service
     if let machine = job.machines.last, machine.leftMs == nil, !job.state.isOver {
       reservedMicros = machine.reservedMicros

@@ -21,8 +21,8 @@ package struct JobQueue: Sendable {
   /// - Parameter stopping: the ids of the jobs that have been told to stop.
   package init(_ jobs: [Job], stopping: Set<String> = []) {
     let unfinished = jobs.filter { !$0.state.isOver }.sorted { ($0.createdMs, $0.id) < ($1.createdMs, $1.id) }
-    queued = unfinished.filter { $0.isQueued == true && !stopping.contains($0.id) }
-    active = unfinished.filter { $0.isQueued != true }
+    queued = unfinished.filter { $0.isQueued && !stopping.contains($0.id) }
+    active = unfinished.filter { !$0.isQueued }
   }
 
   /// Whether any job has a machine, or is buying one.
@@ -32,7 +32,7 @@ package struct JobQueue: Sendable {
   package var firstInLine: [Job] { queued.filter { job in !queued.contains { $0.isAhead(of: job) } } }
 
   /// How many queued jobs start before one.
-  package func jobsAhead(of job: Job) -> Int { job.isQueued == true ? queued.count { $0.isAhead(of: job) } : 0 }
+  package func jobsAhead(of job: Job) -> Int { job.isQueued ? queued.count { $0.isAhead(of: job) } : 0 }
 
   /// Whether an unfinished job needs a process now. That of a queued job is started by the job ahead of it.
   package func needsRunner(_ job: Job, isStopRequested: Bool) -> Bool {
@@ -42,7 +42,7 @@ package struct JobQueue: Sendable {
   /// Nil if the job may take a machine now.
   package func obstacle(for job: Job) -> Obstacle? {
     guard jobsAhead(of: job) == 0 else { return .earlierJobs }
-    guard job.isQueued == true, let limit = job.maximumRunning else { return nil }
+    guard job.isQueued, let limit = job.maximumRunning else { return nil }
     let running = active.count { $0.id != job.id && $0.isInSweep(of: job) }
     return running < limit ? nil : .limit(limit)
   }

@@ -35,7 +35,7 @@ package struct JobTask: Codable, Hashable, Sendable {
     /// A higher rank is taken only when no machine of a lower one is for sale.
     package var rank = 0
     /// True if interruptible hours will do too; nil otherwise.
-    package var interruptible: Bool?
+    @OmittedIfFalse package var interruptible: Bool = false
 
     package init() {}
 
@@ -100,7 +100,7 @@ package struct JobTask: Codable, Hashable, Sendable {
   /// What is fetched, as paths below the working directory.
   package var outputs = ["outputs"]
   /// True if what else `run` writes in the working directory is fetched too, as far as it fits; nil otherwise.
-  package var fetchesNewFiles: Bool?
+  @OmittedIfFalse package var fetchesNewFiles: Bool = false
   /// The region in or near which the machine should be.
   package var near: String?
   /// How long the work is expected to take.
@@ -111,19 +111,19 @@ package struct JobTask: Codable, Hashable, Sendable {
   /// How much work is bought ahead, so that it continues while the renter's node is off. Nil if the job needs its node.
   package var unattendedMs: TimeSpan?
   /// True if the renter has said nothing about its length; nil otherwise.
-  package var isLengthAssumed: Bool?
+  @OmittedIfFalse package var isLengthAssumed: Bool = false
   /// The time between SIGTERM and SIGKILL; nil for the default.
   package var statedGraceMs: TimeSpan?
   /// The version of Python that it gets; nil for the image's own.
   package var python: String?
   /// True if its machines may be bought while the node is catching up with the market; nil otherwise.
-  package var partialMarket: Bool?
+  @OmittedIfFalse package var partialMarket: Bool = false
   /// The width of the terminal from which it was launched; nil without one.
   package var terminalColumns: Int?
 
   package init() {}
 
-  package var acceptsInterruptions: Bool { resources.contains { $0.interruptible == true } }
+  package var acceptsInterruptions: Bool { resources.contains { $0.interruptible } }
 
   /// How many machines it runs on at once.
   package var machineCount: Int { nodes ?? 1 }

@@ -36,7 +36,7 @@ package enum MachineOutcome: Equatable, Sendable {
     let provider = IdentifierPrefix.short(lease.counterparty)
     self =
       switch (ending.fault, ending.by, ending.reason) {
-      case _ where ending.isPathFailure == true: .left(reason, .nobody)
+      case _ where ending.isPathFailure: .left(reason, .nobody)
       case (_, _, .interrupted): .interrupted
       case (.provider, _, _): .left(reason, .provider)
       case (.renter, .renter, _): .stopped

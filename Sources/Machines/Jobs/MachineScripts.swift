@@ -155,7 +155,7 @@ package struct MachineScripts: Sendable {
 
   /// Writes the names of a few files in the workspace that `run` has written and that are not fetched, a line each.
   package func listStrayFiles(of task: JobTask) -> String {
-    let fetched = task.fetchesNewFiles == true ? ["*"] : task.outputs
+    let fetched = task.fetchesNewFiles ? ["*"] : task.outputs
     return "\(findStrayFiles(outputs: fetched)) -print 2> /dev/null | head -n 3 | cut -c 3-200"
   }
 

@@ -16,7 +16,7 @@ package struct ReplicaRole: Codable, Hashable, Sendable {
   package var region: String?
   package var maximumRoundTripMs: TimeSpan?
   /// `true` if its service ends it when there are no requests, and wants its disk for the next one.
-  package var sleeps: Bool?
+  @OmittedIfFalse package var sleeps: Bool = false
 
   package init(service: String, version: Int, port: Int) {
     self.service = service
@@ -35,7 +35,7 @@ package struct ReplicaRole: Codable, Hashable, Sendable {
       let provider = plan.terms.provider
       guard let roundTripMs = roundTrips[provider], roundTripMs <= maximumRoundTripMs ?? .max else { return nil }
       let neighbours = taken.count { $0 == provider }
-      return ((neighbours, plan.hasKeptDisk == true ? 0 : 1, (roundTripMs - shortestMs) / Self.nearnessMs, rank), plan)
+      return ((neighbours, plan.hasKeptDisk ? 0 : 1, (roundTripMs - shortestMs) / Self.nearnessMs, rank), plan)
     }
     return ranked.sorted { $0.key < $1.key }.map(\.plan)
   }

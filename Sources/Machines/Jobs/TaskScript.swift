@@ -143,7 +143,7 @@ package struct TaskScript {
     let marker = places.runMarker.shellWord
     let earlier = places.earlierFiles.shellWord
     // Listings have times in seconds, and what `setup` has made must not pass for a result.
-    let pause = task.fetchesNewFiles == true && !task.setup.isEmpty ? "sleep 1; " : ""
+    let pause = task.fetchesNewFiles && !task.setup.isEmpty ? "sleep 1; " : ""
     // The newer file wins, so that an upload replaces its older version among the results.
     let takeEarlier =
       "[ ! -d \(earlier) ] || { cp -alfu \(earlier)/. \(places.workdir.shellWord) && rm -rf \(earlier); }"

@@ -138,7 +138,7 @@ package struct KeeperCore: RunnerCore {
     let needsCheck = status.isRestored && status.state == .waiting
     guard requests.contains(.save) || needsLastSave || needsCheck || transferPause.isOver(now: now) else { return }
     lastSaveDueMs = dueMs
-    let first: WorkspaceTransfer = status.isAdopted == true ? .rescue : .restore
+    let first: WorkspaceTransfer = status.isAdopted ? .rescue : .restore
     begin(status.isRestored ? .save : first, with: lease, into: &effects)
   }
 
@@ -147,7 +147,7 @@ package struct KeeperCore: RunnerCore {
   /// Saves the files as the machine has left them, for as long as its provider keeps them.
   private mutating func finish(_ lease: LeaseDocument, now: ComputerTime, into effects: inout [KeeperEffect]) {
     // Nobody has been let in, and a provider hands out no files of such a lease.
-    if status.isAutomatic == true, lease.state == .failed {
+    if status.isAutomatic, lease.state == .failed {
       let loss = "lease \(lease.name) never became usable, so what its start command has written cannot be fetched"
       return stop(problem: lease.mayHaveRunItsCommand ? loss : nil, into: &effects)
     }
@@ -218,7 +218,7 @@ package struct KeeperCore: RunnerCore {
     case (.rescue, .done) where !hasLeft(lease):
       return begin(.refill, with: lease, into: &effects)
     case (.refill, .done):
-      status.isEmptied = nil
+      status.isEmptied = false
       status.state = .running
       return begin(.save, with: lease, into: &effects)
     case (_, .done):
@@ -236,7 +236,7 @@ package struct KeeperCore: RunnerCore {
       guard outcome == .done || isLastChance(now: now) else { return storeStatus(into: &effects) }
       return stop(problem: status.problem, into: &effects)
     }
-    status.state = status.isRestored && status.isEmptied != true ? .running : .waiting
+    status.state = status.isRestored && !status.isEmptied ? .running : .waiting
     let endsLease = outcome == .done && requests.contains(.stop)
     forget(KeeperRequest.allCases.filter { requests.contains($0) && !(endsLease && $0 == .stop) }, into: &effects)
     if endsLease { effects.append(.endLease(lease.id)) }
@@ -253,7 +253,7 @@ package struct KeeperCore: RunnerCore {
     let pauseMs = max(Self.savePauseMs, 4 * savingMs)
     transferPause = Pause(from: now, for: pauseMs)
     status.isRestored = true
-    status.isEmptied = nil
+    status.isEmptied = false
     status.problem = nil
     status.failures = nil
     status.overdueMs = now + Self.overduePauses * pauseMs

@@ -28,9 +28,9 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
   package var state = WorkspaceDocument.State.waiting
   package var isRestored = false
   /// `true` if the machine was in use before it got the workspace, so that it is saved before anything is restored.
-  package var isAdopted: Bool?
+  @OmittedIfFalse package var isAdopted: Bool = false
   /// `true` if the renter has asked for no workspace. Nothing waits for such a one, since it starts empty.
-  package var isAutomatic: Bool?
+  @OmittedIfFalse package var isAutomatic: Bool = false
   package var problem: String?
   /// Why changes from an earlier rental or machine may be missing.
   package var warning: String?
@@ -49,7 +49,7 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
   /// The latest loss of the machine's files that the keeper has seen.
   private var filesLostMs: Timestamp?
   /// `true` from a loss of the machine's files until they are known to be back.
-  var isEmptied: Bool?
+  @OmittedIfFalse var isEmptied: Bool = false
 
   package init(rental: String) {
     self.rental = rental
@@ -57,7 +57,7 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
   }
 
   /// The status of the latest rental. What is stored may still be about the one before.
-  package init(rental: String, isAdopted: Bool? = nil, isAutomatic: Bool? = nil, stored: WorkspaceStatus?) {
+  package init(rental: String, isAdopted: Bool = false, isAutomatic: Bool = false, stored: WorkspaceStatus?) {
     self.init(rental: rental)
     self.isAdopted = isAdopted
     self.isAutomatic = isAutomatic
@@ -72,7 +72,7 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
 
   /// Whether a problem puts changes at risk. A keeper stops with a problem only if it does, even when a damaged status
   /// has forgotten the restore.
-  package var mayHaveHadWork: Bool { isRestored || isAdopted == true || isAutomatic == true || state == .stopped }
+  package var mayHaveHadWork: Bool { isRestored || isAdopted || isAutomatic || state == .stopped }
 
   /// The rental to work on. An earlier one that has not had its last save comes before this one.
   package func unfinished(after stored: WorkspaceStatus?) -> WorkspaceStatus? {
@@ -84,7 +84,7 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
 
   /// Whether the machine still waits for the saved files.
   package var isAwaitingFiles: Bool {
-    (state == .waiting || state == .restoring) && (isRestored || isAutomatic != true)
+    (state == .waiting || state == .restoring) && (isRestored || !isAutomatic)
   }
 
   /// Whether the machine has lost its files, and the keeper has yet to see that. Logins wait meanwhile.

@@ -144,7 +144,7 @@ package struct Candidate: Sendable {
     plan.expectedMicros = Billing.micros(hourly: machine.hourlyMicros, for: placement.boughtMs(on: machine))
     plan.uploadBytes = placement.uploadBytes(to: machine)
     plan.downloadBytes = placement.downloadBytes(on: machine)
-    plan.hasKeptDisk = machine.hasDownloads ? true : nil
+    plan.hasKeptDisk = machine.hasDownloads
     if let note = plan.preparationNote(needsImage: !machine.hasImage) { plan.notes.insert(note, at: 0) }
     plan.warnings = warnings + plan.warnings
     if plan.quote.machine == nil, offer.machine != nil { plan.quote.machine = figures }

@@ -75,7 +75,7 @@ struct ChainPurchase: Sendable {
     }
     let isLast = bought.count + 1 == parts.count
     // A part that finds no setup to continue would get a new machine.
-    if !isLast, lease.setup == nil, lease.byHand != true, !lease.isOver, now < deadlineMs {
+    if !isLast, lease.setup == nil, !lease.byHand, !lease.isOver, now < deadlineMs {
       pauseCount += 1
       return pauseCount > Self.mostPauses
         ? wait("the first lease is not set up yet", now: now) : .pause(milliseconds: Self.pauseMs)
@@ -83,7 +83,7 @@ struct ChainPurchase: Sendable {
     bought.append(lease)
     guard isLast else { return .findBid(attempt: bought.count) }
     // An earlier request has given up before this answer arrived.
-    if bought[0].isCancelled == true { return fail("\(providerName) has answered too late") }
+    if bought[0].isCancelled { return fail("\(providerName) has answered too late") }
     var done = PurchaseOutcome(.bought, leases: [bought[0]])
     done.laterLeases = Array(bought.dropFirst())
     return .reply(done)
@@ -96,7 +96,7 @@ struct ChainPurchase: Sendable {
 
   private func fail(_ reason: String, hasLostRace: Bool = false) -> PurchaseCore.Effect {
     var outcome = PurchaseOutcome(.failed, reason: bought.isEmpty ? reason : "\(reason); the other parts are cancelled")
-    outcome.lostRace = hasLostRace ? true : nil
+    outcome.lostRace = hasLostRace
     return .cancel(leases: bought.reversed().filter { !$0.isOver }.map(\.id), thenReply: outcome)
   }
 }

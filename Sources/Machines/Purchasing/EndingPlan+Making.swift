@@ -26,7 +26,7 @@ extension EndingPlan {
     case .timeUsed, .sold, .unknown:
       notes = ["You pay only for the time used: \(cost)."]
     }
-    if lease.isEarlyEndAssumed == true, lease.filesLostMs == nil, reason == .timeUsed {
+    if lease.isEarlyEndAssumed, lease.filesLostMs == nil, reason == .timeUsed {
       let total = Self.money(lease.totalMicros, lease.currency)
       warnings.append(
         "A restore has lost its terms. If it was sold as a whole window, the provider will claim \(total).")
@@ -77,7 +77,7 @@ extension EndingPlan {
 
   /// A backup does not know the workspace or job that a later lease had.
   package mutating func addUnsavedWork(on lease: LeaseDocument) {
-    guard lease.predatesRestore == true, lease.state != .scheduled, workspace == nil, job == nil else { return }
+    guard lease.predatesRestore, lease.state != .scheduled, workspace == nil, job == nil else { return }
     warnings.append(
       "It is from before your node's restore, and its files are not saved. To save them: p2pnode workspace NAME attach \(lease.name)"
     )

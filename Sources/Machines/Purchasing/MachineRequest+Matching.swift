@@ -50,7 +50,7 @@ extension MachineRequest {
       && sellsCount
   }
 
-  func accepts(tierOf offer: OrderDocument) -> Bool { offer.tier == .firm || interruptible == true }
+  func accepts(tierOf offer: OrderDocument) -> Bool { offer.tier == .firm || interruptible }
 
   /// Why offers with the right GPUs are too small.
   func shortfall(among offers: [OrderDocument]) -> String {

@@ -100,7 +100,7 @@ package struct PurchaseCore: Sendable {
   /// Other providers are asked only if the confirmed one has no plan that the terms allow.
   private var freshRequests: [PurchaseRequest] {
     var anywhere = order.request
-    anywhere.chains = nil
+    anywhere.chains = false
     anywhere.avoidedProviders = (anywhere.avoidedProviders ?? []) + refusals.map(\.provider)
     // More cover than at the time of the plan must not make the lease longer than was confirmed.
     if anywhere.atMostMicros != nil { anywhere.atMostMicros = order.terms.totalMicros }

@@ -54,7 +54,7 @@ extension PurchasePlan {
     let sent = uploadBytes.flatMap { $0 < Self.notableBytes ? nil : "your computer sends \(byteCount($0))" }
     let fetched = downloadBytes.flatMap { $0 < Self.notableBytes ? nil : "your tools download \(byteCount($0)) again" }
     let steps = [needsImage ? "it fetches the image" : nil, sent, fetched].compactMap(\.self)
-    let disk = hasKeptDisk == true ? "The provider should still have your disk." : nil
+    let disk = hasKeptDisk ? "The provider should still have your disk." : nil
     let wait = preparationMs == 0 ? "under a minute" : "about \(DurationText.brief(preparationMs))"
     let work = steps.isEmpty ? nil : "It takes \(wait) to be usable: \(steps.joined(separator: ", and "))."
     let sentences = [disk, work].compactMap(\.self)
@@ -84,7 +84,7 @@ extension PurchasePlan {
   }
 
   private func obstacle(for request: PurchaseRequest, isCovered: Bool) -> String? {
-    let needsShell = request.byHand != true
+    let needsShell = !request.byHand
     let givesShell = quote.delivery != .byHand && quote.delivery != .unreachable
     guard givesShell || !needsShell || request.extends != nil else { return [quote].deliveryWarnings.first }
     let dataBytes = (request.machines?[terms.choice].dataBytes ?? 0) * request.machineCount
@@ -161,7 +161,7 @@ extension PurchaseRequest {
 extension PurchasePlans {
   /// The plan to buy without asking. A kept disk is not promised, so only a person may pay much more for one.
   package var planForScripts: PurchasePlan? {
-    guard let best = plans.first, best.hasKeptDisk == true else { return plans.first }
+    guard let best = plans.first, best.hasKeptDisk else { return plans.first }
     return plans.first { Billing.isSteepRise(from: $0.hourlyMicros, to: best.hourlyMicros) } ?? best
   }
 }

@@ -33,7 +33,7 @@ extension Candidate {
 extension LeaseDocument {
   /// Why no extension can be bought; nil if one can.
   package var obstacleToExtending: String? {
-    if isOver || isEnding == true { return "lease \(name) has ended" }
+    if isOver || isEnding { return "lease \(name) has ended" }
     if extendedBy != nil { return "lease \(name) has an extension already" }
     return interruptionMs == nil ? nil : "the provider is interrupting lease \(name)"
   }

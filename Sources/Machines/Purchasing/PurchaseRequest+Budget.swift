@@ -8,7 +8,7 @@ extension PurchaseRequest {
   private static let rankedMs: TimeSpan = 3_600_000
 
   /// Whether its end is open, so that booked hours must not cost anything by themselves.
-  var needsBillingByUse: Bool { atMostMicros != nil || billedByUse == true }
+  var needsBillingByUse: Bool { atMostMicros != nil || billedByUse }
 
   /// What follows for it from a provider that bills otherwise.
   var wholeWindowAdvice: String {

@@ -73,13 +73,13 @@ extension PurchaseRequest {
     request.region = nil
     request.priceMicros = nil
     request.environment = LeaseSetupDocument(environment: environment).rememberedEnvironment
-    request.partialMarket = nil
+    request.partialMarket = false
     request.count = nil
     request.keptDisk = nil
-    request.startsNow = nil
+    request.startsNow = false
     request.atMostMicros = nil
     request.durationMs = forRanking.durationMs
-    for index in (machines ?? []).indices { request.machines?[index].interruptible = nil }
+    for index in (machines ?? []).indices { request.machines?[index].interruptible = false }
     return request
   }
 }

@@ -41,7 +41,7 @@ extension PurchaseRequest {
       let wait = DurationText.brief(soonestMs - now)
       return "no such machine is free for \(span) within the next day; the first one is free in \(wait)"
     }
-    guard startsNow != true || soonestMs - now <= 2 * slotMs else {
+    guard !startsNow || soonestMs - now <= 2 * slotMs else {
       return
         "no such machine is free now; the first one is free in \(DurationText.brief(soonestMs - now))"
     }

@@ -15,7 +15,7 @@ extension PurchaseTerms {
     // The confirmed deposit may have been made already, so another provider gets none.
     let lockableMicros = other.provider == provider ? lockedMicros : 0
     let isSameMachine = other.choice == choice && other.gpuClass == gpuClass && other.gpus == gpus
-    let endsNoEarlier = isOpenEnded == true && other.startMs + other.durationMs + slipMs >= startMs + durationMs
+    let endsNoEarlier = isOpenEnded && other.startMs + other.durationMs + slipMs >= startMs + durationMs
     let isInTime = other.startMs - slipMs <= max(startMs, now) && (other.durationMs >= durationMs || endsNoEarlier)
     let isAffordable = other.totalMicros <= totalMicros && other.lockedMicros <= lockableMicros
     let endsAsCheaply = earlyEnd == .window || other.earlyEnd == .used
@@ -48,7 +48,7 @@ extension RequirementsDocument {
     self.init()
     providers = [provider]
     regions = region.map { [$0] }
-    interruptible = noticeMs == nil ? nil : true
+    interruptible = noticeMs != nil
     minimumNoticeMs = noticeMs
   }
 }

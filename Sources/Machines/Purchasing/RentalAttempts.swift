@@ -24,13 +24,13 @@ package struct RentalAttempts: Sendable {
       TimeSpan
     >
   {
-    if outcome.lostRace == true {
+    if outcome.lostRace {
       lostRaces += 1
       return 0...min(Self.longestPauseMs, 2 * lostRaces * elapsedMs)
     }
     failures[provider, default: 0] += 1
     if failures[provider] == Self.mostFailures { avoid(provider) }
-    return outcome.wasTooEarly == true && failures[provider, default: 0] < Self.mostFailures ? Self.startingMs : 0...0
+    return outcome.wasTooEarly && failures[provider, default: 0] < Self.mostFailures ? Self.startingMs : 0...0
   }
 
   package mutating func avoid(_ provider: String) {

@@ -80,7 +80,7 @@ final class ClientConnection: ChannelInboundHandler, RemovableChannelHandler {
     case (.reading(let head), .end):
       var forwarded = ForwardedRequest(head, body: body)
       forwarded.hasServiceKey = access.isKey != nil
-      if pool.options.posesAsLocalhost == true { forwarded.poseAsLocalhost() }
+      if pool.options.posesAsLocalhost { forwarded.poseAsLocalhost() }
       let request = OpenRequest(forwarded, version: head.version, client: self, pool: pool)
       state = .answering(request)
       setDeadline(in: nil)

@@ -34,7 +34,7 @@ final class Upstream {
   var share: Traffic.Share {
     var share = counts
     share.openRequests = openCount
-    share.isEjected = isAvailable && isFailing && pool.hasSoundReplica ? true : nil
+    share.isEjected = isAvailable && isFailing && pool.hasSoundReplica
     return share
   }
 

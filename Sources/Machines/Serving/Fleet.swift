@@ -249,7 +249,7 @@ package struct Fleet: Codable, Hashable, Sendable {
 
   private func lacksFirmReplica(of target: Service.Version, in situation: Situation) -> Bool {
     let current = dependable(in: situation).map { replicas[$0] }.filter { $0.version == target.number }
-    return current.count { $0.isFirm == true } < firmCount(of: target)
+    return current.count { $0.isFirm } < firmCount(of: target)
   }
 
   private func needsReplica(of target: Service.Version, in situation: Situation) -> Bool {

@@ -1,3 +1,5 @@
+import Market
+
 /// What a service's owner has chosen about its requests. It applies at once, without new replicas.
 package struct ProxyOptions: Codable, Hashable, Sendable {
   /// Nil for the proxy's own limit.
@@ -6,7 +8,7 @@ package struct ProxyOptions: Codable, Hashable, Sendable {
   package var forwardsAddresses = false
   package var logsRequests = false
   /// `true` replaces `Host` and `Origin` for a server that answers only its own machine.
-  package var posesAsLocalhost: Bool?
+  @OmittedIfFalse package var posesAsLocalhost: Bool = false
 
   package init() {}
 }

@@ -20,7 +20,7 @@ package struct ReadinessProbe: Codable, Hashable, Sendable {
   /// How long the server may take to pass for the first time, from the start of its task.
   package var initialDelayMs: TimeSpan = 1_200_000
   /// `true` starts that time again whenever the machine's disk has filled further.
-  package var waitsForDownloads: Bool?
+  @OmittedIfFalse package var waitsForDownloads: Bool = false
   /// With a probe each second, this takes a frozen replica out of rotation within five.
   package var timeoutMs: TimeSpan = 3000
 

@@ -59,7 +59,7 @@ package struct Replica: Codable, Hashable, Sendable {
   /// Whether it has served for long enough that its end would not count as a failed start.
   var isStable = false
   /// True if it has to get firm hours although its task accepts others.
-  var isFirm: Bool?
+  @OmittedIfFalse var isFirm: Bool = false
 
   init(job: String, version: Int, now: ComputerTime) {
     self.job = job

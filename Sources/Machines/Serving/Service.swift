@@ -43,7 +43,7 @@ package struct Service: Codable, Hashable, Sendable {
     /// The version as those replicas run it.
     package var firm: Version {
       var firm = self
-      for index in task.resources.indices { firm.task.resources[index].interruptible = nil }
+      for index in task.resources.indices { firm.task.resources[index].interruptible = false }
       firm.confirmedPriceMicros = confirmedFirmPriceMicros ?? 0
       return firm
     }

@@ -163,7 +163,7 @@ package struct ServiceCore: RunnerCore {
       let isStored = storedState.fleet.replicas.contains { $0.job == replica.job }
       guard replica.phase == .waiting, isStored, let version = service.version(replica.version) else { return nil }
       return .launch(
-        job: replica.job, replica.isFirm == true ? version.firm : version, of: service,
+        job: replica.job, replica.isFirm ? version.firm : version, of: service,
         createdMs: replica.sinceMs.assumedNodeMs)
     case .damaged: return .stopJob(replica.job)
     case .found(_, let isStopRequested):

@@ -40,7 +40,7 @@ struct ServiceWarnings {
   }
 
   private var consentWarning: String? {
-    jobs.first { $0.awaitsConsent == true }.map { "It needs your consent: \($0.consentNote)" }
+    jobs.first { $0.awaitsConsent }.map { "It needs your consent: \($0.consentNote)" }
   }
 
   private var shortageWarning: String? {
@@ -90,7 +90,7 @@ struct ServiceWarnings {
   }
 
   private var ejectionWarnings: [String] {
-    traffic.replicas.filter { $0.isEjected == true }.map { share in
+    traffic.replicas.filter { $0.isEjected }.map { share in
       "Replica \(share.job) fails its requests, so it is out of rotation. To replace it: p2pnode job \(share.job) stop"
     }
   }

@@ -20,7 +20,7 @@ package struct Traffic: Codable, Hashable, Sendable {
     /// Why its probe fails; nil if it does not.
     package var probeProblem: String?
     /// True while it is left out of the rotation because its requests fail.
-    package var isEjected: Bool?
+    @OmittedIfFalse package var isEjected: Bool = false
 
     package init(job: String) { self.job = job }
   }

@@ -45,7 +45,7 @@ extension TaskFile {
         one.hourlyMicros = try value(field, key, allowed: "an amount such as 10.50") { TypedNumber.micros($0[...]) }
       case "use_spot":
         guard let usesSpot = field.bool else { throw refusal(field, key, allowed: "true or false") }
-        one.interruptible = usesSpot ? true : nil
+        one.interruptible = usesSpot
       case "autostop": one.idleMs = try idle(field)
       default: try skip(key, needless: Self.needlessResources, known: Self.resourceFields)
       }

@@ -20,7 +20,7 @@ extension WorkerCore {
     entry.failedStarts = 0
     leases[held.id] = entry
     effects.append(.report(.lease(entry.lease, .prepared(entry.held.gpus))))
-    if entry.held.lease.isInterrupted == true { effects.append(.announce(.interrupted, to: held.id)) }
+    if entry.held.lease.isInterrupted { effects.append(.announce(.interrupted, to: held.id)) }
   }
 
   package mutating func startFailed(
@@ -137,7 +137,7 @@ extension WorkerCore {
   mutating func drain(_ entry: Entry, as outcome: LeaseOutcome, now: Timestamp, into effects: inout [WorkerEffect]) {
     let lease = entry.held.lease
     let wantsNotice = lease.setup.environment?[DrainNotice.variable] != nil
-    guard wantsNotice, entry.phase == .running, lease.isPaused != true else {
+    guard wantsNotice, entry.phase == .running, !lease.isPaused else {
       return end(entry.held.id, as: outcome, now: now, into: &effects)
     }
     guard entry.drain == nil else { return }

@@ -105,7 +105,7 @@ package struct WorkerCore: Sendable {
   /// notice cannot bill it.
   package var delivered: [Entry] {
     leases.values.filter { entry in
-      let isFree = entry.held.lease.isPaused == true || entry.held.lease.isInterrupted == true
+      let isFree = entry.held.lease.isPaused || entry.held.lease.isInterrupted
       return !entry.isOver && entry.incompleteSince == nil && !isFree
     }
   }
@@ -220,7 +220,7 @@ package struct WorkerCore: Sendable {
     // The node has just supplied what the unreadable record said.
     let wasUnreadable = machine.unreadable.contains { $0.id == id }
     machine.unreadable.removeAll { $0.id == id }
-    if lease.hasFiles == true, folder == nil, !wasUnreadable { held.filesLostMs = now }
+    if lease.hasFiles, folder == nil, !wasUnreadable { held.filesLostMs = now }
     leases[id] = Entry(held: held, phase: .starting(notBefore: nil), hasRun: wasUnreadable)
     effects += [.keep(held), .start(held)]
     return nil
@@ -235,7 +235,7 @@ package struct WorkerCore: Sendable {
     case .wiping, .closed: preconditionFailure("a lease that is over is changed")
     case .running where !needsStart:
       effects.append(.report(.lease(lease.lease, .prepared(held.gpus))))
-      if lease.isInterrupted == true { effects.append(.announce(.interrupted, to: held.id)) }
+      if lease.isInterrupted { effects.append(.announce(.interrupted, to: held.id)) }
     case .starting where !needsStart: break
     case .running, .starting:
       leases[held.id]?.phase = .starting(notBefore: nil)

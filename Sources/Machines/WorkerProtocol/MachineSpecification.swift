@@ -42,9 +42,9 @@ public struct MachineSpecification: Codable, Hashable, Sendable {
   /// The processors' instruction set.
   public var architecture: ProcessorArchitecture?
   /// `true` if the worker serves ``WorkerStream/Service/activity``.
-  public var reportsActivity: Bool?
+  @OmittedIfFalse public var reportsActivity: Bool = false
   /// `true` if the worker gives a ``KeptDisk`` to a later lease.
-  public var keepsDisks: Bool?
+  @OmittedIfFalse public var keepsDisks: Bool = false
   /// The speed at which it has downloaded images, in Mbit/s; nil before the first large one.
   public var downloadMbps: UInt32?
   /// What each measured GPU can promise, by its id.

@@ -104,11 +104,11 @@ public struct WorkerLease: Codable, Hashable, Sendable {
   /// For how many milliseconds after its end the renter can fetch `/workspace`; nil when it is wiped at once.
   public var fetchMs: TimeSpan?
   /// `true` while its processes are to be frozen.
-  public var isPaused: Bool?
+  @OmittedIfFalse public var isPaused: Bool = false
   /// `true` once the provider has given notice. `endMs` is then no later than the end of the notice.
-  public var isInterrupted: Bool?
+  @OmittedIfFalse public var isInterrupted: Bool = false
   /// `true` if the renter has used the machine, so that the worker should have its files.
-  public var hasFiles: Bool?
+  @OmittedIfFalse public var hasFiles: Bool = false
   /// The disk that the renter was promised. A new disk has at least this size, even if the lease's share is now smaller.
   public var minimumDiskBytes: Int64?
 

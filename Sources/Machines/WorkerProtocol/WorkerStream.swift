@@ -1,3 +1,5 @@
+import Market
+
 /// A service of a lease's container.
 public struct WorkerStream: Codable, Hashable, Sendable {
   /// What a worker serves for a lease.
@@ -34,7 +36,7 @@ public struct WorkerStream: Codable, Hashable, Sendable {
   /// The service.
   public var service: Service
   /// `true` tells the renter's own node that this stream does not count as using the machine.
-  public var isBackground: Bool?
+  @OmittedIfFalse public var isBackground: Bool = false
 
   /// A service of a lease.
   public init(lease: String, service: Service) {
@@ -81,7 +83,7 @@ public struct LeaseProgress: Codable, Hashable, Sendable {
   /// Why the container has the provider's image instead of the renter's; nil if it has the right one.
   public var imageProblem: String?
   /// `true` while the container has lost the internet.
-  public var isOffline: Bool?
+  @OmittedIfFalse public var isOffline: Bool = false
   /// The container's memory limit; nil while no container runs.
   public var memoryLimitBytes: Int64?
   /// What the worker gave the container. Unlike the result of a check, nothing in the container can influence it. Nil

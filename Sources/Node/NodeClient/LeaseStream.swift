@@ -37,7 +37,7 @@ public enum LeaseStream {
     let socket = try connect(dataDirectory)
     do {
       var stream = WorkerStream(lease: lease, service: service)
-      stream.isBackground = isBackground ? true : nil
+      stream.isBackground = isBackground
       let question = try NodeJSON.encode(stream)
       guard sendAll(question + [UInt8(ascii: "\n")], to: socket) else { throw lost("it closed the connection") }
       let answer: WorkerAnswer = try NodeJSON.decode(from: try line(from: socket))

@@ -31,7 +31,7 @@ package struct FinishedJobs: Sendable {
     for folder in listing.refresh() {
       let held = (try? folder.job())?.machines.flatMap(\.members).flatMap(\.leases) ?? []
       for lease in held { jobsByLease[lease.id, default: []].append(folder.id) }
-      unsettled += held.filter { $0.costMicros != nil && $0.isCostFinal != true }
+      unsettled += held.filter { $0.costMicros != nil && !$0.isCostFinal }
     }
   }
 }

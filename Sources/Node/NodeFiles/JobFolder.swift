@@ -83,7 +83,7 @@ package struct JobFolder: Sendable {
     var document = JobDocument(job)
     guard record.isOutdated, !job.state.isOver else { return document }
     document.state = .unknown
-    document.isQueued = nil
+    document.isQueued = false
     document.note = Self.outdatedNote
     return document
   }
@@ -111,7 +111,7 @@ package struct JobFolder: Sendable {
   package func resume(in queue: JobQueue? = nil) throws {
     guard !isDone else { return }
     let job = try job()
-    if job.isQueued == true {
+    if job.isQueued {
       let present = queue ?? OpenJobs(in: directory).queue
       guard present.needsRunner(job, isStopRequested: isToStop) else { return }
     }

@@ -42,7 +42,7 @@ package struct OpenJobs: Sendable {
   package var troubles: [(job: Job, reason: String)] {
     unfinished.compactMap { job in
       if entries[job.id]?.folder.record.isOutdated == true { return (job, JobFolder.outdatedNote) }
-      return job.awaitsConsent == true ? (job, job.consentNote) : nil
+      return job.awaitsConsent ? (job, job.consentNote) : nil
     }
   }
 

@@ -86,7 +86,7 @@ extension ReplicaDocument {
     requests = share.requests
     errors = share.errors ?? 0
     problem = share.probeProblem ?? share.lastError
-    if state == .ready, share.isEjected == true { state = .failing }
+    if state == .ready, share.isEjected { state = .failing }
     do {
       if let job = try JobFolder(replica.job, in: directory).record.load() { add(job, of: replica, known) }
     } catch {

@@ -18,11 +18,11 @@ package struct WorkspaceFolder: Sendable {
     package let lease: String
     let request: PurchaseRequest
     /// `true` if its machine was in use before.
-    var isAdopted: Bool?
+    @OmittedIfFalse var isAdopted: Bool = false
     /// From which the keys of its kept disks are derived; nil in older files.
     var diskSecret: String?
     /// `true` if the renter has asked for no workspace.
-    var isAutomatic: Bool?
+    @OmittedIfFalse var isAutomatic: Bool = false
     /// The API token that has rented the machine, and may see its files.
     package var token: String?
   }
@@ -61,7 +61,7 @@ package struct WorkspaceFolder: Sendable {
     // The node reports what cannot be read.
     for folder in (try? all(in: directory)) ?? [] {
       guard let attachment = try? folder.attachment(), token == nil || attachment.token == token else { continue }
-      if attachment.isAutomatic != true || folders[attachment.lease] == nil { folders[attachment.lease] = folder }
+      if !attachment.isAutomatic || folders[attachment.lease] == nil { folders[attachment.lease] = folder }
     }
     return folders
   }
@@ -113,7 +113,7 @@ package struct WorkspaceFolder: Sendable {
     for stale in KeeperRequest.allCases { try forget(stale) }
     // A new secret costs only the disks that were kept so far.
     let secret = (try? rentalFile.load()?.diskSecret) ?? Hex.encode(Sodium.randomBytes(count: 32))
-    try rentalFile.save(Attachment(lease: lease, request: request, isAdopted: isInUse ? true : nil, diskSecret: secret))
+    try rentalFile.save(Attachment(lease: lease, request: request, isAdopted: isInUse, diskSecret: secret))
     // A keeper gives up on a lease that a restored node does not know yet.
     if isInUse, try status()?.state == .stopped { try statusFile.remove() }
     try resume()
@@ -160,7 +160,7 @@ package struct WorkspaceFolder: Sendable {
 
   /// Removes an automatic workspace that has stopped without anything to show or to report.
   package func deleteIfUnused() throws {
-    guard let status = try status(), status.isAutomatic == true, status.state == .stopped, status.problem == nil,
+    guard let status = try status(), status.isAutomatic, status.state == .stopped, status.problem == nil,
       status.remainder == nil, try mirror.history().isEmpty, try ResultFolder(of: self).files().isEmpty
     else { return }
     try delete()

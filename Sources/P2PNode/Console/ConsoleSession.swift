@@ -177,7 +177,7 @@ struct ConsoleSession: Sendable {
     let problemCount = (status.troubles ?? []).count { status.reminders?.contains($0) != true }
     if problemCount > 0 { return "\(counted(problemCount, "problem")), see status" }
     return switch status.state {
-    case .running: status.paused == true ? "trading paused" : nil
+    case .running: status.paused ? "trading paused" : nil
     case .recovering: "waiting for peers"
     case .stopping: "stopping"
     default: "cannot trade, see status"

@@ -35,7 +35,7 @@ struct ProviderSummary {
         return ["You have taken all GPUs back. To sell again: \(node.command("shed off"))"]
       }
       let orders = try await node.client.call(API.orders, query: ["state": "open"])
-      if orders.contains(where: \.isOpenOffer), standing.awaitsWorker != true { return [] }
+      if orders.contains(where: \.isOpenOffer), !standing.awaitsWorker { return [] }
       if try await node.client.call(API.status).isWaitingForPeer {
         return ["Selling starts when another node connects."]
       }
@@ -61,7 +61,7 @@ struct ProviderSummary {
       return sentence
     }
     let target =
-      wallet.awaitsBackup == true ? "the address that `\(node.command("wallet"))` shows after a backup" : address
+      wallet.awaitsBackup ? "the address that `\(node.command("wallet"))` shows after a backup" : address
     return """
       \(sentence) Your node cannot collect USDC until it can pay gas fees. Send about five dollars' worth of \
       \(chain.gasSymbol) on \(chain.name) to \(target).

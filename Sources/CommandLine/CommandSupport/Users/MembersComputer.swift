@@ -10,7 +10,7 @@ package struct MembersComputer: UsersComputer {
 
   package var words: [String] { member.request.words }
   package var session: RemoteSession? { member }
-  package var isInteractive: Bool { member.request.isInteractive == true }
+  package var isInteractive: Bool { member.request.isInteractive }
 
   /// Waits until the client has done something, and returns its answer.
   @discardableResult

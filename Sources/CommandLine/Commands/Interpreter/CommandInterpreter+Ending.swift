@@ -31,7 +31,7 @@ extension CommandInterpreter {
     }
     let savesFirst = await RentalEnding.savesFirst(under: plan, asking: question)
     var ended = try await requestEnd(of: lease, as: LeaseNote(note: note, savesFirst: savesFirst))
-    if plan.workspace != nil, ended.isEnding == true || ended.isOver {
+    if plan.workspace != nil, ended.isEnding || ended.isOver {
       do {
         // The rental shows that warning itself.
         let shown = try await RentalEnding.waitForFiles(of: lease.id, client)?.warning ?? ""
@@ -41,7 +41,7 @@ extension CommandInterpreter {
       }
       ended = try await client.call(API.lease, lease.id)
     }
-    while ended.isEnding == true {
+    while ended.isEnding {
       try await Task.sleep(for: pollInterval)
       ended = try await client.call(API.lease, lease.id)
     }

@@ -9,7 +9,7 @@ extension CommandInterpreter {
   /// The holdings of a rental that is delivered by hand; empty for any other.
   func holdingsByHand(ofRental name: String) async throws -> [HoldingDocument] {
     let rental = try await client.rental(named: name)
-    guard rental.current.byHand == true else { return [] }
+    guard rental.current.byHand else { return [] }
     let ids = rental.leases(from: name)
     return try await client.call(API.holdings).filter { ids.contains($0.lease) && $0.subletting != nil }
   }

@@ -116,7 +116,7 @@ struct RotateCommand: AsyncParsableCommand {
           API.rotateKey,
           body: RotationRequest(
             successor: new.nodeID.hex, sequence: key.sequence, previous: key.previous,
-            signature: Hex.encode(signed.signature.bytes), force: force ? true : nil))
+            signature: Hex.encode(signed.signature.bytes), force: force))
       } catch {
         guard case .problem(let problem) = error, problem.status == 409, attempt < Self.attempts else { throw error }
       }

@@ -42,7 +42,7 @@ package struct TokenCommand: AsyncParsableCommand {
       var request = try TokenRequest(limit: spend, option: "--spend")
       request.lifeMs = try LaunchOptions.span(expires, "--expires")
       (request.name, request.gpuClasses) = (name, classes?.lowercased().components(separatedBy: ","))
-      request.mayTrade = trade ? true : nil
+      request.mayTrade = trade
       request.selling = try selling()
       try output.show(try await data.client.call(API.createToken, body: request))
     }
@@ -80,7 +80,7 @@ package struct TokenCommand: AsyncParsableCommand {
         let period = token.periodMs.map { DurationText.format($0) } ?? "all"
         let lifetime =
           token.expiryMs.map { $0 > time.now ? "until \(time.short($0))" : "no" } ?? "yes"
-        let valid = token.needsRotation == true ? "after `token rotate`" : lifetime
+        let valid = token.needsRotation ? "after `token rotate`" : lifetime
         let classes = token.gpuClasses?.joined(separator: ",") ?? "any"
         let spent = token.monthMicros.map { CostText.format(micros: $0) } ?? ""
         let cells: [String] = [token.name] + amounts + [period, valid, classes, spent, Self.tradingRights(of: token)]
@@ -95,7 +95,7 @@ package struct TokenCommand: AsyncParsableCommand {
     }
 
     private static func tradingRights(of token: TokenDocument) -> String {
-      guard let selling = token.selling else { return token.mayTrade == true ? "trade" : "" }
+      guard let selling = token.selling else { return token.mayTrade ? "trade" : "" }
       let price = Market.Decimal.format(micros: selling.lowestPriceMicros)
       return "sell \((token.leftGpuSeconds ?? 0) / 3600) more GPU-hours at \(price) or more"
     }

@@ -54,7 +54,7 @@ actor JobMachines {
       case .start(let rank, let seconds): return .started(try await shells[rank].start(signalInSeconds: seconds))
       case .fetch(let isLast):
         try await fetchOutputs(of: job, from: shells, isLast: isLast)
-        if isLast, job.task.fetchesNewFiles == true { return try await fetchNewFiles(from: shells, isLast: true) }
+        if isLast, job.task.fetchesNewFiles { return try await fetchNewFiles(from: shells, isLast: true) }
       case .fetchNewFiles: return try await fetchNewFiles(from: shells, isLast: false)
       case .listStrayFiles: return .strayFiles(try await shells[0].strayFiles())
       case .preserveStrayFiles: try await shells[0].run(shells[0].scripts.preserveStrayFiles(outputs: job.task.outputs))

@@ -36,7 +36,7 @@ extension JobShell {
     }
     for bucket in buckets where isFirstTime && bucket.route != .direct { try await send(bucket) }
     if !buckets.isEmpty { try await run(scripts.link(buckets, home: home)) }
-    if job.machines.count > 1 || machine.hasRun || job.isResumed == true {
+    if job.machines.count > 1 || machine.hasRun || job.isResumed {
       try await sendOutputs(isFirstTime: isFirstTime)
     }
     try await sendScripts(peers: peers)
@@ -85,7 +85,7 @@ extension JobShell {
   /// Files that the renter has not named wait until `setup` is done, whose `git clone` would fail in their presence.
   private func sendOutputs(in source: String, _ options: [String]) async throws {
     let common = ["--recursive"] + options
-    guard job.task.fetchesNewFiles == true else {
+    guard job.task.fetchesNewFiles else {
       return try await send(common + [source + "/"], to: places.workdir + "/")
     }
     let named = outputPatterns.map { "--include=\($0)" } + ["--exclude=*"]

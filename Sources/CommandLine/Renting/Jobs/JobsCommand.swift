@@ -109,7 +109,7 @@ package struct JobsCommand: ReportingCommand, AccessDeclaring {
 
   /// The jobs that have a machine come last, where a long table does not push them off the screen.
   private func liveText(of jobs: [JobDocument]) -> String {
-    let isActive = { (job: JobDocument) in job.isUnfinished && job.isQueued != true }
+    let isActive = { (job: JobDocument) in job.isUnfinished && !job.isQueued }
     return text(of: jobs.filter { !isActive($0) } + jobs.filter(isActive))
   }
 
@@ -145,5 +145,5 @@ package struct JobsCommand: ReportingCommand, AccessDeclaring {
 
 extension JobDocument {
   package var isUnfinished: Bool { ![.succeeded, .failed, .stopped].contains(state) }
-  fileprivate var stateText: String { isQueued == true ? "queued" : state.rawValue }
+  fileprivate var stateText: String { isQueued ? "queued" : state.rawValue }
 }

@@ -174,7 +174,7 @@ package struct JobCommand: ReportingCommand, AccessDeclaring {
     }
     let now = try await data.client.call(API.status).timeMs
     try await folder.wish { $0.resumedMs = now }
-    try await folder.require("resumed") { $0.awaitsConsent != true }
+    try await folder.require("resumed") { !$0.awaitsConsent }
   }
 
   private func changeBudget(of folder: JobFolder) async throws {
@@ -193,7 +193,7 @@ package struct JobCommand: ReportingCommand, AccessDeclaring {
 
   private func leaveUnattended(_ folder: JobFolder) async throws {
     let job = try runningJob(in: folder)
-    guard job.awaitsConsent != true else { throw CommandFailure("job \(job.id): \(job.consentNote)") }
+    guard !job.awaitsConsent else { throw CommandFailure("job \(job.id): \(job.consentNote)") }
     guard job.machines.last?.canRunUnattended != false else {
       throw CommandFailure("this job's provider does not support unattended leases, so keep your node running")
     }
@@ -201,7 +201,7 @@ package struct JobCommand: ReportingCommand, AccessDeclaring {
     let neededMs = try await data.client.call(API.status).timeMs + spanMs
     // The task gets its signal that much before the end of its time.
     try await folder.wish { $0.unattendedUntilMs = neededMs - job.signalMs(forEndAt: .zero).sinceEpoch }
-    try await folder.require("secured that time", within: job.isQueued == true ? 0 : 30) {
+    try await folder.require("secured that time", within: job.isQueued ? 0 : 30) {
       $0.state.isOver || JobDocument($0).unattendedUntilMs ?? 0 >= neededMs
     }
   }

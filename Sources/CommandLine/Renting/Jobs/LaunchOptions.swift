@@ -110,7 +110,7 @@ package struct LaunchOptions: ParsableArguments {
     job.isQueued = true
     job.sweep = sweep
     job.maximumRunning = maxRunning
-    job.wantsNewMachine = newMachine ? true : nil
+    job.wantsNewMachine = newMachine
   }
 
   /// The whole task, with absolute sources, and its variables.
@@ -126,7 +126,7 @@ package struct LaunchOptions: ParsableArguments {
       throw CommandFailure("--python", is: python, allowed: "a version such as 3.12")
     }
     task.python = python
-    task.partialMarket = partialMarket ? true : nil
+    task.partialMarket = partialMarket
     // A shorter step could not be extended in time.
     task.workMs = try Self.span(work, "--for", atLeast: 30) ?? task.workMs
     task.stepMs = try Self.span(step, "--step", atLeast: 30) ?? task.stepMs

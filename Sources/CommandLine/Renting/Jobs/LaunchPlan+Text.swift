@@ -111,7 +111,7 @@ extension LaunchPlan {
     if !plan.leftOut.isEmpty { rows.append(("ignores", plan.leftOut.excerpt)) }
     rows += (job.task.buckets ?? []).map { ("bucket", Self.text(of: $0)) }
     let others =
-      job.task.fetchesNewFiles == true ? ", and up to 20 GB of other files that the task writes beside it" : ""
+      job.task.fetchesNewFiles ? ", and up to 20 GB of other files that the task writes beside it" : ""
     return rows + [("fetches", job.task.outputs.joined(separator: ", ") + others)]
   }
 

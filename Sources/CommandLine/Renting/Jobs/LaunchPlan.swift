@@ -93,15 +93,15 @@ struct LaunchPlan {
       ?? "\(FileManager.default.currentDirectoryPath)/\(JobFolder.results)"
     job = Job(
       id: id, task: draft.task, createdMs: SystemClock.now, results: "\(results)/\(id)")
-    job.task.isLengthAssumed = options.work == nil && options.unattended == nil && !requester.isService ? true : nil
+    job.task.isLengthAssumed = options.work == nil && options.unattended == nil && !requester.isService
     let namesOutputs = !options.outputs.isEmpty || draft.task.outputs != JobTask().outputs
-    job.task.fetchesNewFiles = namesOutputs || requester.isService ? nil : true
+    job.task.fetchesNewFiles = !namesOutputs && !requester.isService
     job.diskLimitBytes = session?.diskLimitBytes
     upload = draft.upload
     resumedResults = try options.resume.map {
       try Self.results(toResume: JobFolder(named: $0, in: directory, of: token?.name).job())
     }
-    job.isResumed = resumedResults == nil ? nil : true
+    job.isResumed = resumedResults != nil
     try options.configureQueueing(of: &job)
     self.client = client
     variables = draft.variables
@@ -141,7 +141,7 @@ struct LaunchPlan {
       var found = try await Self.firstPlans(for: request, client, requester)
       let isFree = found.plans.contains { $0.expectedMicros <= limit }
       if !isFree {
-        request.startsNow = nil
+        request.startsNow = false
         found = try await client.plans(for: request)
       }
       if found.plans.isEmpty, let advice = draft.sizeAdvice, try await client.lacksOnlyDisk(for: request) {

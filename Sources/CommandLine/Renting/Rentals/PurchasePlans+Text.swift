@@ -41,7 +41,7 @@ extension PurchasePlan {
   package func summary(_ words: DocumentText) -> String {
     let span = DurationText.format(terms.durationMs)
     let start = words.time.short(terms.startMs)
-    guard terms.isOpenEnded != true else {
+    guard !terms.isOpenEnded else {
       let end = words.time.short(terms.startMs + terms.durationMs)
       return "until you end it, or \(end) at the latest, for at most \(words.cost(terms.totalMicros))"
     }
@@ -54,7 +54,7 @@ extension PurchasePlan {
   /// Nil if nothing has to be sent or fetched, which leaves the column out unless another plan needs it.
   private var setupText: String? {
     guard preparationMs == 0 else { return DurationText.brief(preparationMs) }
-    return hasKeptDisk == true ? "kept" : nil
+    return hasKeptDisk ? "kept" : nil
   }
 
   fileprivate func cells(_ words: DocumentText) -> [String] {

@@ -81,7 +81,7 @@ struct RentalDialog {
 
   private func explain(_ shortage: PurchasePlans) async throws -> String {
     var anyTime = attempts.request
-    guard anyTime.atMostMicros == nil, anyTime.startsNow.take() == true,
+    guard anyTime.atMostMicros == nil, exchange(&anyTime.startsNow, with: false),
       let booking = try await client.plans(for: anyTime).plans.first
     else {
       return shortage.failure
@@ -94,7 +94,7 @@ struct RentalDialog {
   func text(of found: PurchasePlans) -> String { found.table(words) + "\n" + details(of: found.plans[0]) }
 
   private func details(of plan: PurchasePlan) -> String {
-    guard plan.terms.isOpenEnded == true else { return plan.details }
+    guard plan.terms.isOpenEnded else { return plan.details }
     return "The machine is yours until \(words.time.short(plan.terms.startMs + plan.terms.durationMs)).\n"
       + plan.details
   }

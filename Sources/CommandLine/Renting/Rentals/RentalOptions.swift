@@ -100,7 +100,7 @@ struct RentalOptions: ParsableArguments {
     if atMost != nil, duration == nil { request.durationMs = Self.longestOpenEndedMs }
     request.stopIdleMs = try idleLimitMs()
     request.chains = true
-    request.partialMarket = partialMarket ? true : nil
+    request.partialMarket = partialMarket
     return request
   }
 

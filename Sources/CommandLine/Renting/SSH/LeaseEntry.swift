@@ -27,7 +27,7 @@ enum LeaseEntry: Equatable {
     case _ where lease.role == .provider: self = .closed("you are the provider of \(name); only its renter can log in")
     case .ended where lease.fetchEndMs != nil: self = .open
     case .ended: self = .closed("\(name) has ended\(reason)")
-    case .failed where lease.isCancelled == true: self = .closed("\(name) was cancelled\(reason)")
+    case .failed where lease.isCancelled: self = .closed("\(name) was cancelled\(reason)")
     case .failed: self = .closed("\(name) has failed\(reason)")
     case .preparing where lease.path?.kind == .blocked, .paused where lease.path?.kind == .blocked:
       self = .closed("\(name) cannot be used at the moment. \(lease.path?.problem ?? "")")
@@ -41,7 +41,7 @@ enum LeaseEntry: Equatable {
       )
     case _ where lease.download != nil: self = .soon("Waiting for \(name), \(lease.download?.text ?? "")")
     case .ready: self = .open
-    case _ where lease.byHand == true:
+    case _ where lease.byHand:
       self = .closed("the provider of \(name) sets up access manually; ask it how to log in")
     case .preparing: self = .soon("Waiting until \(name) is prepared\(reason)")
     case _ where lease.startMs - time.now > LeaseDocument.earlyMs:

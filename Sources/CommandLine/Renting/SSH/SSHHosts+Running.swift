@@ -31,7 +31,7 @@ extension SSHHosts {
 
   /// Leaving a shell is easily taken for the end of the rental. A node that cannot be asked must not hide ssh's status.
   func remindThatLeaseContinues(_ first: LeaseDocument, advice: String?) async {
-    guard let rental = try? await client.rental(named: first.id), !rental.isOver, rental.current.isEnding != true else {
+    guard let rental = try? await client.rental(named: first.id), !rental.isOver, !rental.current.isEnding else {
       return
     }
     let ending = advice ?? directory.endingAdvice(for: rental.name)

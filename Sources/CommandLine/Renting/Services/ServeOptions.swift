@@ -143,7 +143,7 @@ struct ServeOptions: ParsableArguments {
     options.maximumRequestBytes = maxRequestSize.map { Int($0) << 20 }
     options.forwardsAddresses = forwardAddresses
     options.logsRequests = logRequests
-    options.posesAsLocalhost = asLocalhost || draft.service.posesAsLocalhost ? true : nil
+    options.posesAsLocalhost = asLocalhost || draft.service.posesAsLocalhost
     return options
   }
 
@@ -169,7 +169,7 @@ struct ServeOptions: ParsableArguments {
       throw CommandFailure("--firm-replicas needs --interruptible; without that, all replicas are firm")
     }
     let policy = try scaling(over: draft.service.scaling ?? latest?.scaling ?? ScalingPolicy())
-    role.sleeps = policy.sleepAfterMs == nil ? nil : true
+    role.sleeps = policy.sleepAfterMs != nil
     var version = Service.Version(task: task, role: role, probe: try readinessProbe(of: draft), scaling: policy)
     version.inputsHash = draft.inputsHash
     return version
@@ -197,7 +197,7 @@ struct ServeOptions: ParsableArguments {
     var stated = draft.service.probe
     stated.path = (probe ?? stated.path).filled(with: draft.variables)
     stated.initialDelayMs = try LaunchOptions.span(startWithin, "--start-within") ?? stated.initialDelayMs
-    stated.waitsForDownloads = model == nil && template == nil ? nil : true
+    stated.waitsForDownloads = model != nil || template != nil
     if let probeTimeout {
       guard let seconds = UInt16(probeTimeout), seconds > 0 else {
         throw CommandFailure(

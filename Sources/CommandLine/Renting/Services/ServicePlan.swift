@@ -144,7 +144,7 @@ struct ServicePlan {
       try await client.plans(for: request, tell: PurchasePlans.showProgress)
     }
     if found.plans.isEmpty {
-      request.startsNow = nil
+      request.startsNow = false
       found = try await client.plans(for: request)
       guard !found.plans.isEmpty else { throw CommandFailure(found.failure) }
       guard isUpdate else { throw CommandFailure("no suitable machine is free now") }

@@ -23,7 +23,7 @@ package enum RentalEnding {
     var progress = WorkspaceProgress()
     defer { progress.endLine() }
     while case let rental = try await client.rental(named: id), let workspace = rental.workspace {
-      guard rental.isOver || rental.current.isEnding == true else {
+      guard rental.isOver || rental.current.isEnding else {
         throw CommandFailure("lease \(rental.name) is still running; see: p2pnode lease \(rental.name)")
       }
       if let problem = workspace.problem, [.stopped, .stopping, .unknown].contains(workspace.state) {

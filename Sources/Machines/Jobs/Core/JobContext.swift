@@ -42,13 +42,13 @@ struct JobContext: Sendable {
   }
 
   var mayBuy: Bool {
-    !inbox.isStopRequested && inbox.damage == nil && job.awaitsConsent != true && !job.state.isOver
+    !inbox.isStopRequested && inbox.damage == nil && !job.awaitsConsent && !job.state.isOver
   }
 
   /// The budget has to count what machines have been billed since the job released them.
   mutating func updateBillsOfReleasedMachines() throws {
     let held = job.machines.filter(\.isReleased).flatMap(\.members).flatMap(\.leases)
-    let leases = try held.filter { $0.isCostFinal != true }.compactMap { try calls.knownLease($0.id) }
+    let leases = try held.filter { !$0.isCostFinal }.compactMap { try calls.knownLease($0.id) }
     job.updateBills(from: leases, wasTakenOver: false)
   }
 

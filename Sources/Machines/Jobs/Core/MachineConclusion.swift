@@ -89,7 +89,7 @@ struct MachineConclusion: Sendable {
       lease = try context.calls.knownLease(id)
     }
     if lease?.outOfMemoryKills == machine.inheritance?.outOfMemoryKills { lease?.outOfMemoryKills = nil }
-    return FailureAdvice(image: machine.resources.image, lease: lease, isDiskFull: machine.isDiskFull == true)
+    return FailureAdvice(image: machine.resources.image, lease: lease, isDiskFull: machine.isDiskFull)
   }
 
   /// How the user can still get the outputs that the job could not fetch.
@@ -126,7 +126,7 @@ struct MachineConclusion: Sendable {
       if try !context.calls.succeeds(.emptyOutbox) { sentences.append("You can delete \(context.job.outbox).") }
       let writesToBucket = task.buckets?.contains(where: \.isWritable) == true
       if state == .succeeded, !hasResults, !writesToBucket, !task.run.isEmpty {
-        let places = task.fetchesNewFiles == true ? "its working directory" : task.outputs.joined(separator: " or ")
+        let places = task.fetchesNewFiles ? "its working directory" : task.outputs.joined(separator: " or ")
         if remarks.isEmpty { sentences.append("It wrote nothing to \(places), so there are no outputs.") }
       }
       sentences += remarks

@@ -159,7 +159,7 @@ struct MachineDeparture: Sendable {
   /// - Returns: a sentence that says where the files are, once that is known.
   private func preserveStrayFiles(_ context: inout JobContext) -> String? {
     let loss = "The next job on this machine deletes them"
-    guard context.machine.isDiskFull != true else { return "\(loss), because the disk is full." }
+    guard !context.machine.isDiskFull else { return "\(loss), because the disk is full." }
     guard let result = context.run(.preserveStrayFiles) else { return nil }
     if let failure = result.failure { return "\(loss), because they could not be set aside: \(failure)." }
     let places = TaskPlaces(attempt: context.job.attempt(on: context.machine))

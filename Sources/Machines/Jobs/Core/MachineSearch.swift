@@ -78,9 +78,9 @@ struct MachineSearch: Sendable {
 
   /// Fails the job if no machine that it could use is in sight.
   private func requireProspect(_ queue: JobQueue, _ context: inout JobContext) throws {
-    guard !queue.hasActiveJobs || context.job.isQueued != true else { return }
+    guard !queue.hasActiveJobs || !context.job.isQueued else { return }
     var request = context.job.machineRequest
-    request.startsNow = nil
+    request.startsNow = false
     let found = try context.calls.plans(for: request)
     guard !found.plans.contains(where: { $0.expectedMicros <= context.job.budgetMicros }) else { return }
     let reason = found.reason ?? "those on offer exceed the budget"
@@ -109,7 +109,7 @@ struct MachineSearch: Sendable {
       return
     }
     guard try context.calls.flag(.claimMachine(ofJob: earlier)) else { return context.job.undoTakeover() }
-    context.machine.inheritance?.isUnclaimed = nil
+    context.machine.inheritance?.isUnclaimed = false
     context.tell("reusing the machine of job \(earlier): \(context.hosts)")
   }
 

@@ -20,7 +20,7 @@ struct OutputSync: Sendable {
 
   init(_ context: JobContext) {
     nextFetchMs = context.activeMs
-    nextNewFilesMs = context.job.task.fetchesNewFiles == true ? context.activeMs + Self.shortestNewFilesPauseMs : .never
+    nextNewFilesMs = context.job.task.fetchesNewFiles ? context.activeMs + Self.shortestNewFilesPauseMs : .never
     nextStrayFileCheckMs = context.activeMs + strayFilePauseMs
   }
 

@@ -40,7 +40,7 @@ struct TaskControl: Sendable {
   private mutating func act(
     on look: MachineContact.Look, _ leases: LeaseWatch, _ contact: inout MachineContact, _ context: inout JobContext
   ) throws(WorkFailure) -> MachineOutcome? {
-    let verdict = GroupVerdict(look.phases, wasSuspended: context.machine.wasSuspended == true)
+    let verdict = GroupVerdict(look.phases, wasSuspended: context.machine.wasSuspended)
     // One machine may have died just after it answered, and have taken the others' work with it.
     let isCertain = look.isComplete && (look.phases.count == 1 || verdict == lastVerdict)
     lastVerdict = verdict

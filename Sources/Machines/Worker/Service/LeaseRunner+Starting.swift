@@ -8,7 +8,7 @@ import WorkerProtocol
 extension LeaseRunner {
   /// Makes the container run or pause. A pause freezes its processes, which keep their memory.
   func run(_ held: HeldLease, _ cancellation: Program.Cancellation) throws {
-    let shouldPause = held.lease.isPaused == true
+    let shouldPause = held.lease.isPaused
     var live: Live?
     switch engine.state(of: name) {
     case .unknown(let reason): throw StartFailure.engineUnavailable(reason)

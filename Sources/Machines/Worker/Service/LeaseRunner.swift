@@ -70,7 +70,7 @@ final class LeaseRunner: Sendable {
         outOfMemoryKills: state.memory?.outOfMemoryKills ?? 0, memoryLimitBytes: state.memory?.limitBytes)
       progress.use = state.live == nil ? nil : ResourceUse()
       progress.use?.usedMemoryBytes = state.memory?.programBytes
-      progress.isOffline = state.isOffline ? true : nil
+      progress.isOffline = state.isOffline
       guard let awaited = state.awaitedImage else { return progress }
       let seconds = (ContinuousClock.now - awaited.since).components.seconds
       if let download = shared.images.download(of: awaited.name) {

@@ -16,7 +16,7 @@ package struct QuoteOptions: Sendable {
   package init(_ request: QuoteRequest) {
     isApart = request.apart == true
     hasLimit = request.priceMicros != nil
-    takesChains = request.chains == true
+    takesChains = request.chains
   }
 
   /// Those of a bid that is about to be placed.

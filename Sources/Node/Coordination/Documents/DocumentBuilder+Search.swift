@@ -8,7 +8,7 @@ import Purchasing
 extension DocumentBuilder {
   package func searchFacts(for request: PurchaseRequest) -> SearchFacts {
     var facts = SearchFacts(nowMs: now)
-    let manual = request.byHand == true ? [] : core.nodes(.manual)
+    let manual = request.byHand ? [] : core.nodes(.manual)
     facts.unusableProviders = core.nodes(.absent).union(core.nodes(.unreachable)).union(manual)
     facts.rivalCount = RaceQueue(for: request.classNames, in: core, now: now).rivals(aheadOf: core.own)
     if let obstacle = core.obstacle(now: now), case .clock = obstacle { facts.clockProblem = obstacle.description }
@@ -39,7 +39,7 @@ extension SearchBounds {
       currency: genesis.currency, slotMs: genesis.slotMilliseconds, firstCallWidth: RollCall.firstWidth,
       fullCallWidth: RollCall.fullWidth)
     // A machine that is free now starts in the first slot that leaves both nodes time for the sale.
-    if request.forRanking.startsNow == true { withinMs = genesis.slotMilliseconds + 2 * saleLeadMs }
+    if request.forRanking.startsNow { withinMs = genesis.slotMilliseconds + 2 * saleLeadMs }
   }
 }
 

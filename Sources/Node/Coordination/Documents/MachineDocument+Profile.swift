@@ -23,7 +23,7 @@ extension MachineDocument {
     speed = machine.speed
     limits = machine.limits
     architecture = machine.architecture
-    fitsPackages = machine.fitsPackages ? true : nil
+    fitsPackages = machine.fitsPackages
     let measuredNames = machine.measured.map(\.rawValue)
     measured = Figure.allCases.filter { measuredNames.contains($0.rawValue) }
   }
@@ -41,13 +41,13 @@ extension ProviderTermsDocument {
     self.init(
       requiresCover: terms.requiresCover, creditMicros: terms.creditMicros, earlyEnd: earlyEnd, payments: payments)
     depositChain = terms.deposits.map { KnownChain.name(of: $0.asset.chainID) }
-    takesLightning = terms.takesLightning ? true : nil
+    takesLightning = terms.takesLightning
     resaleFeeBasisPoints = terms.resale?.feeBasisPoints
     takesPledges = terms.resale?.takesPledges
-    pauseRestarts = terms.traits.contains(.pauseRestarts) ? true : nil
-    connectsLeases = terms.traits.contains(.connectsLeases) ? true : nil
-    reportsActivity = terms.traits.contains(.reportsActivity) ? true : nil
-    keepsDisks = terms.traits.contains(.keepsDisks) ? true : nil
+    pauseRestarts = terms.traits.contains(.pauseRestarts)
+    connectsLeases = terms.traits.contains(.connectsLeases)
+    reportsActivity = terms.traits.contains(.reportsActivity)
+    keepsDisks = terms.traits.contains(.keepsDisks)
     unattendedKeepMs = terms.unattendedKeepMilliseconds
   }
 }

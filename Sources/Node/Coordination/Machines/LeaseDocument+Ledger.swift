@@ -22,7 +22,7 @@ extension LeaseDocument {
     let first = ledger.sales(inRentalOf: sale)[0]
     rental = first.trade.hex
     if first.trade != sale.trade { rentalBid = first.terms.bid.hex }
-    predatesRestore = ledger.predatesRestore(sale) ? true : nil
+    predatesRestore = ledger.predatesRestore(sale)
     interruptionNoticeMs = terms.notice?.duration
     let profile = ledger.profile(of: sale.trade)?.profile
     machine = profile?.machine(of: terms.gpuClass).map { MachineDocument($0, gpus: terms.gpus) }
@@ -47,7 +47,7 @@ extension LeaseDocument {
     devices = (lease.record.ready?.ready.gpus ?? []).map(LeasedGPUDocument.init)
     speed = lease.record.speedReport
     ending = Ending(lease)
-    isLapsed = lease.record.hasLapsed ? true : nil
+    isLapsed = lease.record.hasLapsed
     filesLostMs = lease.filesLostAt
     if lease.record.isInterrupted { interruptionMs = (lease.record.noticePeriod?.until ?? lease.endTime) }
     earlyEnd = lease.earlyEnd.map(EarlyEndDocument.init)
@@ -55,7 +55,7 @@ extension LeaseDocument {
       earlyEnd = .used
       terms?.earlyEnd = .timeUsed
     }
-    isEarlyEndAssumed = lease.isEarlyEndAssumed ? true : nil
+    isEarlyEndAssumed = lease.isEarlyEndAssumed
     extendedBy = ledger.leases.successor(of: lease.sale)?.sale.trade.hex
     reading = ReadingDocument(lease, claimedMicros: ledger.unconfirmedMicros(of: lease), isOver: isOver)
     setup = lease.record.setup.map { LeaseSetupDocument($0.setup) }
@@ -65,7 +65,7 @@ extension LeaseDocument {
     guard role == .renter else { return }
     let cost = ledger.cost(of: lease, now: now)
     costMicros = cost.micros
-    isCostFinal = cost.isFinal ? true : nil
+    isCostFinal = cost.isFinal
     guard !isOver else { return }
     committedUntilMs = lease.committedUntil(ifEndedAt: now)
     owesRest = committedUntilMs != nil

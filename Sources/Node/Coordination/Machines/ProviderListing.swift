@@ -62,8 +62,8 @@ package struct ProviderListing: Sendable {
       change.traits = machine.cluster == nil ? [] : [.pauseRestarts, .connectsLeases]
     }
     if let specification = machine.anySpecification {
-      change.abilities[.reportsActivity] = specification.reportsActivity == true
-      change.abilities[.keepsDisks] = specification.keepsDisks == true && machine.cluster == nil
+      change.abilities[.reportsActivity] = specification.reportsActivity
+      change.abilities[.keepsDisks] = specification.keepsDisks && machine.cluster == nil
     }
     guard change != last else { return nil }
     last = change

@@ -22,7 +22,7 @@ extension RentalDocument {
     gpuSeconds = rental.bill.gpuSeconds
     costMicros = rental.bill.costMicros
     maximumMicros = rental.bill.maximumMicros
-    isCostFinal = rental.bill.isFinal ? true : nil
+    isCostFinal = rental.bill.isFinal
 
     var wording = RentalConditions(of: self, nowMs: now)
     wording.strandedFiles = rental.strandedFiles.map { document($0.sale) }

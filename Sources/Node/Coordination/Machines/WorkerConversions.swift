@@ -109,10 +109,10 @@ extension LeaseCore {
       setup: LeaseSetupDocument(setup).scoped(to: sale.terms.buyer), after: former?.hex)
     // The files wait for the lease's next stage.
     lease.fetchMs = sale.terms.end - stage.end + (view?.fetchMilliseconds ?? rules.fetchMilliseconds)
-    lease.isPaused = isPaused ? true : nil
+    lease.isPaused = isPaused
     if let notice = view?.record.noticePeriod { lease.interrupt(atMs: notice.until) }
     let hasRun = [view, former.flatMap(self.lease)].contains { $0?.record.isAccepted == true }
-    lease.hasFiles = hasRun ? true : nil
+    lease.hasFiles = hasRun
     lease.minimumDiskBytes = view?.promise.diskBytes
     lease.renter = sale.terms.buyer.hex
     if let key = lease.setup.diskKey, !hasRun, setup.continues == nil {

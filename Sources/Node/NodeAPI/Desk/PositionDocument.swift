@@ -74,7 +74,7 @@ public struct PositionDocument: Codable, Hashable, Sendable {
   /// The providers that get anything, the most urgent first.
   public var dues: [Due]
   /// `true` for a token or a tag. Debts belong to the whole node, and are then left out.
-  public var isPartial: Bool?
+  @OmittedIfFalse public var isPartial: Bool = false
   /// What others owe this node.
   public var receivableMicros: Int64 = 0
   /// What its open sales will still bring.

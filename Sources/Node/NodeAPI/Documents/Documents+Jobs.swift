@@ -46,7 +46,7 @@ public struct JobDocument: Codable, Hashable, Sendable {
   /// The job's state. It is `unknown` while the job's folder cannot be written.
   public var state: State
   /// `true` while the job waits for its turn and has bought nothing. Its state is then `buying`.
-  public var isQueued: Bool?
+  @OmittedIfFalse public var isQueued: Bool = false
   /// The name of the sweep that it belongs to.
   public var sweep: String?
   /// A description of the last thing that happened.

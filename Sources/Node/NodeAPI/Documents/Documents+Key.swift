@@ -1,3 +1,5 @@
+import Market
+
 /// The node's key and the position of its feed.
 public struct KeyDocument: Codable, Hashable, Sendable {
   /// The node's id, which is its public key.
@@ -41,10 +43,10 @@ public struct RotationRequest: Codable, Hashable, Sendable {
   /// The new key's signature over the handover.
   public var signature: String
   /// Whether to abandon leases and payments that are in progress. Without it, they make the request fail.
-  public var force: Bool?
+  @OmittedIfFalse public var force: Bool = false
 
   /// A request that `successor` takes over.
-  public init(successor: String, sequence: UInt64, previous: String, signature: String, force: Bool? = nil) {
+  public init(successor: String, sequence: UInt64, previous: String, signature: String, force: Bool = false) {
     self.force = force
     self.successor = successor
     self.sequence = sequence

@@ -38,7 +38,7 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
     /// The reason that the party gave.
     public var reason: Reason
     /// `true` if the provider ended it because the two nodes could not connect. Neither is at fault then.
-    public var isPathFailure: Bool?
+    @OmittedIfFalse public var isPathFailure: Bool = false
 
     /// An early end.
     public init(timeMs: Timestamp, by: Party, fault: Party, reason: Reason) {
@@ -75,15 +75,15 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   /// Whether both parties have signed the reason.
   public var isAgreed: Bool?
   /// `true` if the renter ended the lease early without blaming the machine.
-  public var isGivenBack: Bool?
+  @OmittedIfFalse public var isGivenBack: Bool = false
   /// `true` for a failed lease that its renter called off, or its provider interrupted, before it became usable.
-  public var isCancelled: Bool?
+  @OmittedIfFalse public var isCancelled: Bool = false
   /// What the renter has reported to be wrong with the machine.
   public var problem: String?
   /// `true` in the last ten minutes of a `ready` lease, unless it has been extended or lasts at most ten minutes.
-  public var endsSoon: Bool?
+  @OmittedIfFalse public var endsSoon: Bool = false
   /// `true` if the provider runs no worker, so its owner hands over the machine manually.
-  public var byHand: Bool?
+  @OmittedIfFalse public var byHand: Bool = false
   /// The class's id.
   public var gpuClass: String
   /// GPUs leased.
@@ -134,29 +134,29 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   /// For a renter: what the lease costs in all if it is ended now, or what it has cost if it is over.
   public var costMicros: Int64?
   /// `true` once `cost_micros` is the provider's last bill, about a minute after the end.
-  public var isCostFinal: Bool?
+  @OmittedIfFalse public var isCostFinal: Bool = false
   /// For a renter, until the lease is over: whether `cost_micros` includes time that has not been used.
   public var owesRest: Bool?
   /// Until when the hours are owed if the lease is ended now. Present with `owes_rest`.
   public var committedUntilMs: Timestamp?
   /// `true` if the provider has cancelled the booking because it was not paid for.
-  public var isLapsed: Bool?
+  @OmittedIfFalse public var isLapsed: Bool = false
   /// For a renter: the payment that keeps the booking from lapsing, apart from what the provider has yet to confirm.
   public var coverDueMicros: Int64?
   /// `true` from a request to end the lease until the node has finished that.
-  public var isEnding: Bool?
+  @OmittedIfFalse public var isEnding: Bool = false
   /// For a renter: after how long without use its node ends the lease.
   public var stopIdleMs: TimeSpan?
   /// When an idle lease ends unless it is used. Nil until that is near.
   public var idleEndMs: Timestamp?
   /// `true` if the provider has removed `/workspace` before the time for fetching it was over.
-  public var areFilesGone: Bool?
+  @OmittedIfFalse public var areFilesGone: Bool = false
   /// When the machine started again without its files. Ending the lease then costs only the time used.
   public var filesLostMs: Timestamp?
   /// `true` if a restore has lost what ending early costs, so that the node assumes the cheaper term.
-  public var isEarlyEndAssumed: Bool?
+  @OmittedIfFalse public var isEarlyEndAssumed: Bool = false
   /// `true` if the trade was made before this node's last restore.
-  public var predatesRestore: Bool?
+  @OmittedIfFalse public var predatesRestore: Bool = false
   /// When the booking lapses unless the renter covers it; nil when it is covered or paid as it goes.
   public var coverDeadlineMs: Timestamp?
   /// For the renter: the image download that the container is waiting for, as reported by the provider.
@@ -164,7 +164,7 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   /// For a renter: why the container has the provider's image instead of the one in the setup.
   public var imageProblem: String?
   /// For a renter: `true` while the container has lost the internet.
-  public var isOffline: Bool?
+  @OmittedIfFalse public var isOffline: Bool = false
   /// Of a renter: the container's memory limit; nil when the provider does not report it.
   public var memoryLimitBytes: Int64?
   /// For a renter: how many programs were killed for lack of memory since the container started.
@@ -258,7 +258,7 @@ public struct LeaseNote: Codable, Hashable, Sendable {
   public var note: String?
   /// `true` ends only this lease, without waiting for a save or for its hours. By default, a renter's extensions of it
   /// end too.
-  public var keepsExtensions: Bool?
+  @OmittedIfFalse public var keepsExtensions: Bool = false
   /// Whether a workspace is saved before the end, on billed time, or afterwards. By default, as the ending's plan says.
   public var savesFirst: Bool?
 

@@ -1,3 +1,5 @@
+import Market
+
 /// One of the node's internal queues.
 public struct QueueDocument: Codable, Hashable, Sendable {
   /// The queue's name.
@@ -73,11 +75,11 @@ public struct HealthDocument: Codable, Hashable, Sendable {
   /// `ok`.
   public var status: String
   /// True while the node rests. Nil otherwise.
-  public var resting: Bool?
+  @OmittedIfFalse public var resting: Bool = false
 
   /// All is well.
   public init(isResting: Bool = false) {
     status = "ok"
-    resting = isResting ? true : nil
+    resting = isResting
   }
 }

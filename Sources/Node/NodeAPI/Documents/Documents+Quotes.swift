@@ -28,9 +28,9 @@ public struct QuoteRequest: Codable, Hashable, Sendable {
   public var requirements: RequirementsDocument?
   /// `true` uses the orders that have arrived while the node is catching up, instead of waiting for the whole market. A
   /// better price may be missing.
-  public var partialMarket: Bool?
+  @OmittedIfFalse public var partialMarket: Bool = false
   /// `true` also quotes chains: adjacent offers of one provider, which `POST /v1/purchases` buys together.
-  public var chains: Bool?
+  @OmittedIfFalse public var chains: Bool = false
 
   /// A bid with only what every quote needs.
   public init(gpuClasses: [String], gpus: Int64) {

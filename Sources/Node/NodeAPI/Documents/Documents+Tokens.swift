@@ -27,7 +27,7 @@ public struct TokenRequest: Codable, Hashable, Sendable {
   /// How long the token is valid. If nil, it never expires.
   public var lifeMs: TimeSpan?
   /// Whether its bids may wait in the book, and it may amend and cancel its orders. `selling` implies that.
-  public var mayTrade: Bool?
+  @OmittedIfFalse public var mayTrade: Bool = false
   /// Lets it place offers.
   public var selling: TokenSellingDocument?
 
@@ -66,7 +66,7 @@ public struct TokenDocument: Codable, Hashable, Sendable {
   /// When the token expires or was revoked. Nil if it never expires.
   public var expiryMs: Timestamp?
   /// `true` if a restore has made its secret invalid, until it is rotated.
-  public var needsRotation: Bool?
+  @OmittedIfFalse public var needsRotation: Bool = false
   /// The value to send as `Authorization: Bearer`. It is returned only when it is created or replaced.
   public var secret: String?
   /// The node's address with that secret, for `p2pnode login`. Nil if the node does not listen on TCP.
@@ -74,7 +74,7 @@ public struct TokenDocument: Codable, Hashable, Sendable {
   /// What the token's bids of the requested `month` have cost.
   public var monthMicros: Int64?
   /// `true` if its bids may wait in the book, and it may amend and cancel its orders.
-  public var mayTrade: Bool?
+  @OmittedIfFalse public var mayTrade: Bool = false
   /// What it may sell. Nil if it cannot place offers.
   public var selling: TokenSellingDocument?
   /// How much more it may offer.

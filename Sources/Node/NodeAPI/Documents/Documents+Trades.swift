@@ -22,7 +22,7 @@ public struct TradeDocument: Codable, Hashable, Sendable {
   /// trade is a leg of is not decided yet.
   public var heldBecause: String?
   /// `true` if the booking of an own trade has lapsed because it was not paid for. The trade itself stays settled.
-  public var lapsed: Bool?
+  @OmittedIfFalse public var lapsed: Bool = false
   /// This node's role: `provider`, `buyer` or `observer`.
   public var role: Role
   /// The offer's id.
@@ -163,7 +163,7 @@ public struct WhyDocument: Codable, Hashable, Sendable {
   /// The price at which an own order would trade now. Nil unless its price is the only obstacle.
   public var matchingPriceMicros: Int64?
   /// `true` if an own order does not trade because trading is paused.
-  public var paused: Bool?
+  @OmittedIfFalse public var paused: Bool = false
   /// A chain that would fill an own bid, which rests because no single offer does.
   public var chain: QuoteDocument.Piece?
   /// The number of this order's pending trades.
@@ -171,7 +171,7 @@ public struct WhyDocument: Codable, Hashable, Sendable {
   /// The open purchase for this bid. Nil when there is none.
   public var purchase: PurchaseDocument?
   /// Whether this bid is waiting for another bid's purchase to finish. A node makes one purchase at a time.
-  public var waitsForPurchase: Bool?
+  @OmittedIfFalse public var waitsForPurchase: Bool = false
   /// Your newcomer limit, if the order is yours and the limit still applies.
   public var newcomer: NewcomerDocument?
   /// The owners for whose return or answer the order waits; nil when it waits for something else.
@@ -257,7 +257,7 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   /// The same problems as a list.
   public var troubles: [String]?
   /// `true` while trading is paused.
-  public var paused: Bool?
+  @OmittedIfFalse public var paused: Bool = false
   /// Those of the troubles that only wait for the owner, such as a payment to confirm.
   public var reminders: [String]?
   /// The latest backup. It is empty if there is none, and absent while there is also nothing to lose.

@@ -48,7 +48,7 @@ public struct NetworkDocument: Codable, Hashable, Sendable {
   /// An order's `gpus` and `minimum_gpus` must be multiples of this number.
   public var lotGpus: Int64
   /// True if the market takes its classes from the catalogue, so that updates add more. Nil otherwise.
-  public var hasCatalogue: Bool?
+  @OmittedIfFalse public var hasCatalogue: Bool = false
   /// The format of the market's network file, such as `p2pnode-network-v3`.
   public var format: String?
   /// How far ahead an order may reach.
@@ -208,7 +208,7 @@ public struct OrderRequest: Codable, Hashable, Sendable {
   public var machines: Int64?
   /// `true` uses the orders that have arrived while the node is catching up, instead of waiting for the whole market. A
   /// better price may be missing.
-  public var partialMarket: Bool?
+  @OmittedIfFalse public var partialMarket: Bool = false
   /// A name by which to list and cancel this order with others: up to 64 letters, digits, dots, hyphens and underscores. Peers
   /// never see it.
   public var tag: String?

@@ -1,3 +1,5 @@
+import Market
+
 /// An invoice or credit note that this node has issued or received.
 public struct SalesInvoiceDocument: Codable, Hashable, Sendable {
   /// Which way the money goes.
@@ -92,10 +94,10 @@ public struct InvoiceRequest: Codable, Hashable, Sendable {
   /// The billing month, such as `2026-12`.
   public var month: String
   /// Whether to issue further documents if the month is already invoiced and has changed since.
-  public var supplement: Bool?
+  @OmittedIfFalse public var supplement: Bool = false
 
   /// A request for a month.
-  public init(month: String, supplement: Bool? = nil) {
+  public init(month: String, supplement: Bool = false) {
     self.month = month
     self.supplement = supplement
   }

@@ -66,7 +66,8 @@ extension NodeJSON {
     if let known = knownFields.withLock({ $0[type] }) { return known }
     let mirror = unwrapped(value)
     guard mirror.displayStyle == .struct else { return nil }
-    let fields = Set(mirror.children.compactMap { $0.label.map(snakeCase) })
+    // A property wrapper's storage has an underscore before its name.
+    let fields = Set(mirror.children.compactMap(\.label).map { snakeCase(String($0.trimmingPrefix("_"))) })
     knownFields.withLock { $0[type] = fields }
     return fields
   }

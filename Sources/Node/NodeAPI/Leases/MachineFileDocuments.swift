@@ -10,7 +10,7 @@ public struct DownloadRequest: Codable, Hashable, Sendable {
   /// For Hugging Face or Civitai. It is used for this download, and is stored nowhere.
   public var token: String?
   /// `true` asks only how far the download has got.
-  public var follows: Bool?
+  @OmittedIfFalse public var follows: Bool = false
 
   /// A request that starts a download.
   public init(link: String) { self.link = link }

@@ -38,7 +38,7 @@ package struct RentalConditions {
     if reason.hasSuffix(": \(IdleLimit.endNote)") {
       return RentalCondition(.ended, .info, "It ended because it was idle.")
     }
-    if lease.isLapsed == true {
+    if lease.isLapsed {
       return RentalCondition(.ended, .problem, "The booking has lapsed, and nothing is owed for it (\(reason)).")
     }
     if isRenter, lease.state == .failed, let speed = lease.speed, speed.verdict == .missed {
@@ -52,18 +52,18 @@ package struct RentalConditions {
     }
     let text = isOwnEnd ? "You " + reason.dropFirst(ownPart.count) : reason
     let isDisputed = lease.isAgreed == false && nowMs - rental.endMs > Self.signingMs
-    let isPlanned = isOwnEnd || lease.isGivenBack == true || lease.ending?.isDeliberate == true
+    let isPlanned = isOwnEnd || lease.isGivenBack || lease.ending?.isDeliberate == true
     let remark = isDisputed ? " (not signed by both sides)" : ""
     return RentalCondition(.ended, isPlanned ? .info : .problem, Self.sentence(text + remark))
   }
 
   private var waiting: RentalCondition? {
     guard !lease.isOver else { return nil }
-    if lease.byHand == true { return RentalCondition(.byHand, .info, "The provider hands over this machine manually.") }
+    if lease.byHand { return RentalCondition(.byHand, .info, "The provider hands over this machine manually.") }
     if let reason = lease.reason, lease.interruptionMs == nil {
       return RentalCondition(.waiting, .info, Self.sentence(reason))
     }
-    return lease.isEnding == true ? RentalCondition(.ending, .info, "It is being ended.") : nil
+    return lease.isEnding ? RentalCondition(.ending, .info, "It is being ended.") : nil
   }
 
   private var interruption: RentalCondition? {
@@ -79,7 +79,7 @@ package struct RentalConditions {
 
   /// A job extends its machine, or gives it up, by itself.
   private var endsSoon: RentalCondition? {
-    let isRunning = lease.state == .ready && lease.interruptionMs == nil && lease.isEnding != true
+    let isRunning = lease.state == .ready && lease.interruptionMs == nil && !lease.isEnding
     guard isRenter, isRunning, lease.setup?.isForJob != true, nowMs >= rental.endMs - rental.warningLeadMs else {
       return nil
     }
@@ -99,7 +99,7 @@ package struct RentalConditions {
 
   private var extensionFailure: RentalCondition? {
     guard let failedExtension, failedExtension.state == .failed, !lease.isOver else { return nil }
-    let isOwnChoice = failedExtension.isCancelled == true && isRenter
+    let isOwnChoice = failedExtension.isCancelled && isRenter
     let cause = failedExtension.reason.map { " (\($0))" } ?? ""
     return RentalCondition(.extensionFailed, isOwnChoice ? .info : .warning, at: rental.endMs) {
       "An extension \(isOwnChoice ? "was cancelled" : "has failed\(cause)"), so the machine stops \($0)."
@@ -170,7 +170,7 @@ package struct RentalConditions {
     return [
       lease.use?.isDiskAlmostFull == true ? fullDisk : nil,
       lease.isSilent ? silence : lease.path?.problem.map { RentalCondition(.path, .warning, $0) },
-      lease.isOffline == true ? offline : nil,
+      lease.isOffline ? offline : nil,
       lease.download.map { RentalCondition(.download, $0.isOverdue ? .problem : .info, Self.sentence($0.text)) },
       lease.imageProblem.map { RentalCondition(.image, .problem, Self.sentence("Your image is not running: \($0)")) },
       lease.outOfMemoryText.map { RentalCondition(.outOfMemory, .problem, $0) },
@@ -197,7 +197,7 @@ package struct RentalConditions {
   private var files: RentalCondition? {
     guard isRenter else { return nil }
     let holder = strandedFiles ?? lease
-    guard holder.areFilesGone != true else {
+    guard !holder.areFilesGone else {
       return RentalCondition(.files, .info, "The provider has removed /workspace.")
     }
     guard let endMs = holder.fetchEndMs else { return nil }

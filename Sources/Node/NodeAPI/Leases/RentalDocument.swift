@@ -34,7 +34,7 @@ public struct RentalDocument: Codable, Hashable, Sendable {
   /// What it costs in all if it runs to its end.
   public var maximumMicros: Int64
   /// `true` once `cost_micros` is the provider's last bill.
-  public var isCostFinal: Bool?
+  @OmittedIfFalse public var isCostFinal: Bool = false
   /// Where its files are saved. Only `GET /v1/rentals` and `GET /v1/rentals/{id}` include it.
   public var workspace: WorkspaceDocument?
   /// The id of the job that runs on it. Only the same two include it.

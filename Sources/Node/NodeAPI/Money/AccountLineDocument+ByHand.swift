@@ -1,4 +1,4 @@
 extension AccountLineDocument {
   /// Whether it is a bill for hours that were delivered by hand, which this node's owner has yet to confirm.
-  public var awaitsConfirmation: Bool { byHand == true && state == .claimed && amountMicros < 0 }
+  public var awaitsConfirmation: Bool { byHand && state == .claimed && amountMicros < 0 }
 }

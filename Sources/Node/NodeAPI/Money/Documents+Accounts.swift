@@ -176,7 +176,7 @@ public struct AccountLineDocument: Codable, Hashable, Sendable {
   /// What the owner should check about a payment; nil when there is nothing.
   public var warnings: [String]?
   /// `true` for a trade that no worker delivers. Its buyer confirms a `claimed` line.
-  public var byHand: Bool?
+  @OmittedIfFalse public var byHand: Bool = false
   /// The unpaid part of an agreed lease. Payments settle the oldest leases first.
   public var unpaidMicros: Int64?
   /// On a `voucher` line, the transactions that have claimed its vouchers.

@@ -31,7 +31,7 @@ public struct ClaimRequest: Codable, Hashable, Sendable {
   /// For a share: the machine of the provider's cluster whose earnings count. Defaults to all.
   public var machine: String?
   /// `true` previews the claim without creating it.
-  public var dryRun: Bool?
+  @OmittedIfFalse public var dryRun: Bool = false
 
   /// The ratio for a warning when a request names none.
   public static let defaultWarningBasisPoints: Int64 = 12_000

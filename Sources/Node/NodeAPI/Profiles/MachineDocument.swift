@@ -50,7 +50,7 @@ public struct MachineDocument: Codable, Hashable, Sendable {
   /// What each lease is kept from doing. A rate is nil if it has no limit.
   public var limits: LeaseLimits?
   /// `true` if pip and uv install the PyTorch that the machine can run.
-  public var fitsPackages: Bool?
+  @OmittedIfFalse public var fitsPackages: Bool = false
   /// The processors' instruction set. `other` also stands for several in one cluster.
   public var architecture: ProcessorArchitecture?
   /// What each GPU is promised to do. Absent if the machine is not measured.
@@ -81,19 +81,19 @@ public struct ProviderTermsDocument: Codable, Hashable, Sendable {
   /// The chain on which the provider takes deposits, such as `base` or `chain 31337`. Nil if it takes none.
   public var depositChain: String?
   /// Whether it takes automatic Lightning payments. Nil if it does not.
-  public var takesLightning: Bool?
+  @OmittedIfFalse public var takesLightning: Bool = false
   /// Its fee for reselling a renter's hours, in basis points. Nil if it does not resell.
   public var resaleFeeBasisPoints: Int64?
   /// Whether it records pledges. Nil if it does not resell.
   public var takesPledges: Bool?
   /// `true` if a pause ends the container's processes instead of freezing them, and keeps only `/workspace`.
-  public var pauseRestarts: Bool?
+  @OmittedIfFalse public var pauseRestarts: Bool = false
   /// `true` if it sells several machines that reach each other.
-  public var connectsLeases: Bool?
+  @OmittedIfFalse public var connectsLeases: Bool = false
   /// `true` if it reports all work on a machine, and applies an idle limit while the renter's node is off.
-  public var reportsActivity: Bool?
+  @OmittedIfFalse public var reportsActivity: Bool = false
   /// `true` if it gives the disk of an ended lease to the same workspace's next one.
-  public var keepsDisks: Bool?
+  @OmittedIfFalse public var keepsDisks: Bool = false
   /// For how long it keeps `/workspace` after the end of an unattended lease; missing if it runs no lease unattended.
   public var unattendedKeepMs: TimeSpan?
 

@@ -35,7 +35,7 @@ extension QuoteDocument.Piece {
 }
 
 extension PurchaseRequest {
-  package var allowsChains: Bool { chains == true && count ?? 1 == 1 && atMostMicros == nil }
+  package var allowsChains: Bool { chains && count ?? 1 == 1 && atMostMicros == nil }
 
   /// The bids whose chains would do as a new machine.
   package var chainQuestions: [QuoteRequest] {

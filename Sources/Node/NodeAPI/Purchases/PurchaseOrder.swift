@@ -1,3 +1,5 @@
+import Market
+
 /// A request with the terms that the renter has confirmed.
 public struct PurchaseOrder: Codable, Hashable, Sendable {
   /// What was planned.
@@ -5,7 +7,7 @@ public struct PurchaseOrder: Codable, Hashable, Sendable {
   /// The terms of one of its plans.
   public var terms: PurchaseTerms
   /// `true` only reports what earlier requests with the same key have bought, and places no new bid.
-  public var isWithdrawn: Bool?
+  @OmittedIfFalse public var isWithdrawn: Bool = false
 
   /// A confirmed plan.
   public init(request: PurchaseRequest, terms: PurchaseTerms) {
@@ -36,9 +38,9 @@ public struct PurchaseOutcome: Codable, Hashable, Sendable {
   /// What it waits for, why it has failed, or why another provider was taken.
   public var reason: String?
   /// `true` if it has failed because another buyer was faster.
-  public var lostRace: Bool?
+  @OmittedIfFalse public var lostRace: Bool = false
   /// `true` if a provider has declined that may accept in a few seconds, as one does whose node has just started.
-  public var wasTooEarly: Bool?
+  @OmittedIfFalse public var wasTooEarly: Bool = false
 
   /// An outcome.
   public init(_ state: State, leases: [LeaseDocument] = [], reason: String? = nil) {

@@ -28,7 +28,7 @@ public struct PurchaseTerms: Codable, Hashable, Sendable {
   public var interruptionNoticeMs: TimeSpan?
   /// `true` if the length follows from `at_most_micros`. The end is then confirmed, and a later start shortens the
   /// lease.
-  public var isOpenEnded: Bool?
+  @OmittedIfFalse public var isOpenEnded: Bool = false
   /// The parts of a chain. Exactly these are bought, or none.
   public var parts: [QuoteDocument.Part]?
   /// What the offers of those parts have to meet.
@@ -70,7 +70,7 @@ public struct PurchasePlan: Codable, Hashable, Sendable {
   /// What a workspace has left out, and the machine will probably download again.
   public var downloadBytes: Int64?
   /// `true` if the provider should still have the workspace's disk. That is not promised.
-  public var hasKeptDisk: Bool?
+  @OmittedIfFalse public var hasKeptDisk: Bool = false
   /// What the whole work is expected to cost.
   public var expectedMicros: Int64
   /// How much the renter's credit, advance payments and wallet can cover with this provider.

@@ -17,7 +17,7 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   /// How long the whole work takes, if more time will be bought later. It affects only the ranking.
   public var workMs: TimeSpan?
   /// `true` accepts only machines that are free now, instead of booking one for later.
-  public var startsNow: Bool?
+  @OmittedIfFalse public var startsNow: Bool = false
   /// The region in or near which the machine should be.
   public var near: String?
   /// The region that the offer must state.
@@ -30,7 +30,7 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   /// class's reference price. An extension may also cost as much as its lease.
   public var priceMicros: Int64?
   /// `true` also accepts a provider from which the renter may get no shell automatically.
-  public var byHand: Bool?
+  @OmittedIfFalse public var byHand: Bool = false
   /// `false` makes the lease pause while the renter's node is off. Defaults to `true`, unless the provider would keep
   /// the wallet's advance.
   public var unattended: Bool?
@@ -48,15 +48,15 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   /// A name for the machine's disk. The same caller's next purchase with that name gets it back, if it is still there.
   public var keptDisk: String?
   /// `true` accepts only providers that charge for the time used when a lease ends early.
-  public var billedByUse: Bool?
+  @OmittedIfFalse public var billedByUse: Bool = false
   /// After how long without a login, traffic or work the lease ends.
   public var stopIdleMs: TimeSpan?
   /// `true` uses the orders that have arrived while the node is catching up, instead of waiting for the whole market. A
   /// better price may be missing.
-  public var partialMarket: Bool?
+  @OmittedIfFalse public var partialMarket: Bool = false
   /// `true` also accepts a chain: adjacent offers of one provider, as one rental with a lease for each. It does not
   /// apply with `count` or `at_most_micros`.
-  public var chains: Bool?
+  @OmittedIfFalse public var chains: Bool = false
 
   /// A request for a new machine.
   public init(machines: [MachineRequest], durationMs: TimeSpan) {
@@ -92,7 +92,7 @@ public struct MachineRequest: Codable, Hashable, Sendable {
   /// A higher rank is taken only when no machine of a lower one is for sale. The default is 0.
   public var rank: Int?
   /// `true` also accepts interruptible hours.
-  public var interruptible: Bool?
+  @OmittedIfFalse public var interruptible: Bool = false
   /// What the images need. It is not sent: the node plans with its own table.
   package var software = SoftwareTable()
   /// What its workspace brings. It is not sent either.

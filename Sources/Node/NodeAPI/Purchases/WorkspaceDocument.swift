@@ -20,7 +20,7 @@ public struct WorkspaceDocument: Codable, Hashable, Sendable {
   /// The folder with its files on the node's computer.
   public var path: String
   /// `true` if it was made for a rental that named none.
-  public var isAutomatic: Bool?
+  @OmittedIfFalse public var isAutomatic: Bool = false
   /// The id of the lease that has it, or had it last.
   public var lease: String?
   /// When it was last saved. Nil if it never was.

@@ -80,7 +80,7 @@ public struct ShedOutlookDocument: Codable, Hashable, Sendable {
   /// The GPUs that are free before that, such as `GPU 1`.
   public var freeMeanwhile: String?
   /// `true` if a renter can still delay that by extending its lease.
-  public var mayBeExtended: Bool?
+  @OmittedIfFalse public var mayBeExtended: Bool = false
   /// When a firm booking needs the GPUs again.
   public var nextLeaseMs: Timestamp?
 
@@ -100,7 +100,7 @@ public struct ShedGPUDocument: Codable, Hashable, Sendable {
   /// For how long that was observed.
   public var observedMs: Timestamp
   /// `true` if it had an interruptible lease instead of idle work.
-  public var interrupted: Bool?
+  @OmittedIfFalse public var interrupted: Bool = false
 
   /// One with the fields that are always there.
   public init(id: String, measuredBy: String, wattsBefore: Int64, joules: Int64, observedMs: Timestamp) {

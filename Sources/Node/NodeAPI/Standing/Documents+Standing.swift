@@ -51,7 +51,7 @@ public struct StandingRequest: Codable, Hashable, Sendable {
   /// The setting `idle.earns`; empty to remove it.
   public var idleEarns: String?
   /// Whether to preview the resulting offers and what they would have earned, without changing anything.
-  public var dryRun: Bool?
+  @OmittedIfFalse public var dryRun: Bool = false
 
   /// One that states nothing.
   public init() {}
@@ -74,7 +74,7 @@ public struct StandingDocument: Codable, Hashable, Sendable {
   /// Problems that keep the node from following its settings.
   public var troubles: [String]
   /// `true` while open offers neither trade nor change, as during a restart of the worker.
-  public var awaitsWorker: Bool?
+  @OmittedIfFalse public var awaitsWorker: Bool = false
   /// The current power event.
   public var shed: ShedReportDocument?
   /// The machines by name, if the worker runs a cluster.
@@ -212,7 +212,7 @@ public struct DryRunDocument: Codable, Hashable, Sendable {
 /// An offer that a standing offer would place.
 public struct PlannedOfferDocument: Codable, Hashable, Sendable {
   /// `true` for an interruptible offer.
-  public var interruptible: Bool?
+  @OmittedIfFalse public var interruptible: Bool = false
   /// The class.
   public var gpuClass: String
   /// How many GPUs.

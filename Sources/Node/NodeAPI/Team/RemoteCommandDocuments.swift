@@ -1,4 +1,5 @@
 import Foundation
+import Market
 
 /// A command line.
 public struct RemoteCommandRequest: Codable, Hashable, Sendable {
@@ -7,7 +8,7 @@ public struct RemoteCommandRequest: Codable, Hashable, Sendable {
   /// The caller's public Ed25519 key, which the token's leases then let in.
   public var sshKey: String?
   /// Whether a person can answer questions.
-  public var isInteractive: Bool?
+  @OmittedIfFalse public var isInteractive: Bool = false
   /// The width of the caller's terminal; nil without one.
   public var columns: Int?
   /// How far the caller's clock is ahead of UTC.

@@ -28,7 +28,7 @@ public struct WalletDocument: Codable, Hashable, Sendable {
   public var address: String?
   /// `true` while the wallet is empty and the node has no backup. Only the node's key can move the money, so people are
   /// not shown the address until then.
-  public var awaitsBackup: Bool?
+  @OmittedIfFalse public var awaitsBackup: Bool = false
   /// The address as a link that a wallet app opens.
   public var link: String?
   /// The rows of the link's QR code without a margin, `1` for dark.

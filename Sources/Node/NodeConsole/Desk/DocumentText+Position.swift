@@ -7,7 +7,7 @@ extension DocumentText {
   public func position(_ position: PositionDocument) -> String {
     var lines = position.hours.isEmpty ? ["You hold no hours."] : position.hours.flatMap(hours)
     lines += position.sales.map { "You have to deliver \(gpuHours($0.gpuSeconds)) GPU-hours of \($0.gpuClass)." }
-    guard position.isPartial != true else { return lines.joined(separator: "\n") }
+    guard !position.isPartial else { return lines.joined(separator: "\n") }
     lines += position.dues.isEmpty ? ["You owe nothing."] : position.dues.map(due)
     if position.dues.count > 1 {
       let total = position.dues.map { $0.owedMicros + $0.toConfirmMicros + $0.laterMicros }.reduce(0, +)

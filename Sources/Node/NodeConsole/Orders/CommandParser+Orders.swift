@@ -72,7 +72,7 @@ extension CommandParser {
     request.allOrNone = clauses.has(.allOrNone) ? true : nil
     request.split = clauses.split
     request.apart = clauses.has(.apart) ? true : nil
-    request.partialMarket = clauses.has(.partialMarket) ? true : nil
+    request.partialMarket = clauses.has(.partialMarket)
     switch side {
     case .offer: request.attributes = clauses.attributes
     case .bid: request.requirements = clauses.requirements

@@ -18,7 +18,7 @@ extension DocumentText {
   public func terms(_ terms: ProviderTermsDocument) -> String {
     var parts = [terms.creditMicros > 0 ? "\(money(terms.creditMicros)) credit" : "no credit"]
     if terms.requiresCover {
-      let exception = terms.takesLightning == true ? ", except with Lightning" : ""
+      let exception = terms.takesLightning ? ", except with Lightning" : ""
       parts.append("the whole lease must be covered in advance\(exception)")
     }
     switch terms.earlyEnd {
@@ -29,10 +29,10 @@ extension DocumentText {
     if let span = terms.unattendedKeepMs {
       parts.append("keeps the files of an unattended lease for up to \(DurationText.format(span))")
     }
-    if terms.pauseRestarts == true { parts.append("a pause or restart keeps only /workspace") }
-    if terms.connectsLeases == true { parts.append("offers multi-machine leases") }
+    if terms.pauseRestarts { parts.append("a pause or restart keeps only /workspace") }
+    if terms.connectsLeases { parts.append("offers multi-machine leases") }
     if let chain = terms.depositChain { parts.append("takes deposits on \(chain)") }
-    if terms.takesLightning == true { parts.append("takes Lightning as you go") }
+    if terms.takesLightning { parts.append("takes Lightning as you go") }
     if let fee = terms.resaleFeeBasisPoints {
       parts.append("allows resale for a fee of \(Decimal.percent(basisPoints: fee))")
     }

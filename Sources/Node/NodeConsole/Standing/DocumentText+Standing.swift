@@ -89,7 +89,7 @@ extension DocumentText {
     var table = TextTable(["WOULD OFFER", .init("PRICE", .decimal), "FROM", "UNTIL"])
     for offer in run.offers {
       table.append([
-        .init("\(offer.gpus) \(offer.gpuClass)" + (offer.interruptible == true ? ", interruptible" : "")),
+        .init("\(offer.gpus) \(offer.gpuClass)" + (offer.interruptible ? ", interruptible" : "")),
         .init(Decimal.format(micros: offer.priceMicros)),
         .init(time.short(offer.startMs)), .init(time.short(offer.endMs)),
       ])
@@ -145,7 +145,7 @@ extension DocumentText {
     if report.onlyGpus == nil {
       lines.append("  \(hundredths(Int128(report.withdrawnGpuSeconds) * 2500 / 9)) unsold GPU-hours withdrawn")
     }
-    let interrupted = report.gpus.count { $0.interrupted == true }
+    let interrupted = report.gpus.count { $0.interrupted }
     if interrupted > 0 { lines.append("  interruptible leases on \(counted(interrupted, "GPU")) were given notice") }
     if report.gpus.count > interrupted {
       lines.append(
@@ -182,7 +182,7 @@ extension DocumentText {
       lines.append("You can use \(gpus) \(when).")
     }
     if let free = outlook.freeMeanwhile { lines.append("Only \(free) can be used now.") }
-    if outlook.mayBeExtended == true {
+    if outlook.mayBeExtended {
       lines.append("A renter can still extend its lease, unless you take back all GPUs.")
     }
     if let next = outlook.nextLeaseMs { lines.append("Stop by \(moment(next)), when a firm booking starts.") }

@@ -50,7 +50,7 @@ extension DocumentText {
   private static func work(on rental: RentalDocument) -> String {
     guard rental.current.role == .renter else { return "" }
     let setup = rental.current.setup
-    let workspace = rental.workspace.flatMap { $0.isAutomatic == true ? nil : $0.name }
+    let workspace = rental.workspace.flatMap { $0.isAutomatic ? nil : $0.name }
     let program = setup?.tool?.title ?? setup?.image?.split(separator: "/").last.map(String.init)
     return [rental.job.map { "job \($0)" } ?? workspace, program].compactMap(\.self).joined(separator: ", ")
   }
@@ -66,7 +66,7 @@ extension DocumentText {
     for (name, value) in timeRows(rental) + machineRows(lease) + meter(rental) { table.append(name, value) }
     for (name, value) in lease.setup.map(Self.rows) ?? [] { table.append(name, value) }
     if let workspace = rental.workspace { table.append("saved in", workspace.path) }
-    let total = (rental.isOver && rental.isCostFinal != true ? "at most " : "") + cost(rental.maximumMicros)
+    let total = (rental.isOver && !rental.isCostFinal ? "at most " : "") + cost(rental.maximumMicros)
     var lines = ["\(heading(rental)), \(TerminalText.clean(other)), \(total)"]
     lines += rental.conditions.map(wordsWithAdvice)
     if let warning = rental.workspace?.warning { lines.append(TerminalText.clean(warning)) }
@@ -74,7 +74,7 @@ extension DocumentText {
     if lease.role != .provider, !lease.isOver, lease.state != .paused, lease.state != .withheld, lease.stages != [] {
       lines.append(use(lease, login: login))
     }
-    if rental.isOver, lease.role == .renter, lease.byHand != true { lines.append("This rental has cost \(total).") }
+    if rental.isOver, lease.role == .renter, !lease.byHand { lines.append("This rental has cost \(total).") }
     return lines.joined(separator: "\n")
   }
 
@@ -173,7 +173,7 @@ extension DocumentText {
   ///
   /// - Parameter login: the command that opens a shell in it.
   public func use(_ lease: LeaseDocument, login: String) -> String {
-    if lease.byHand == true { return "The provider sets up access manually. Ask it how to log in." }
+    if lease.byHand { return "The provider sets up access manually. Ask it how to log in." }
     let isLater = lease.startMs - time.now > LeaseDocument.earlyMs && lease.state == .scheduled
     return "Use it\(isLater ? " from \(time.short(lease.startMs)) on" : ""): \(TerminalText.clean(login))"
   }
@@ -219,7 +219,7 @@ extension DocumentText {
     switch lease.state {
     case .ready: lease.isSilent ? .red : .green
     case .preparing, .scheduled, .paused, .withheld: .yellow
-    case .failed where lease.isCancelled != true: .red
+    case .failed where !lease.isCancelled: .red
     default: .dim
     }
   }
@@ -237,7 +237,7 @@ extension LeaseDocument {
 
   fileprivate var stateText: String {
     if isSilent { return "unreachable" }
-    if isLapsed == true { return "lapsed" }
-    return isCancelled == true ? "cancelled" : state.rawValue
+    if isLapsed { return "lapsed" }
+    return isCancelled ? "cancelled" : state.rawValue
   }
 }

@@ -111,7 +111,7 @@ extension DocumentText {
       .init("TOTAL", .decimal),
       "FROM", "TO", .init("FOR", .right), "WITH", "PROVIDER", "BUYER", "PURCHASE",
     ]
-    let areSettled = trades.allSatisfy { $0.state == .settled && $0.lapsed != true }
+    let areSettled = trades.allSatisfy { $0.state == .settled && !$0.lapsed }
     var table = TextTable(
       columns, spare: ["TO", "PURCHASE"] + (areSettled ? ["STATE"] : []) + ["BUYER", "TOTAL", "TRADE", "FOR", "YOU"])
     for trade in trades.reversed() {
@@ -121,7 +121,7 @@ extension DocumentText {
       let cells: [TextTable.Cell] = [
         .init(Self.short(trade.id), .cyan),
         .init(time.brief(trade.settledMs ?? trade.deadlineMs)),
-        trade.lapsed == true ? .init("lapsed", .red) : .init(trade.state.rawValue, state(trade.state)),
+        trade.lapsed ? .init("lapsed", .red) : .init(trade.state.rawValue, state(trade.state)),
         .init(Self.part(in: trade)), .init(trade.gpus), .init(trade.gpuClass),
         .init(Decimal.format(micros: trade.priceMicros)),
         cell(trade.totalMicros), .init(time.short(trade.startMs)),

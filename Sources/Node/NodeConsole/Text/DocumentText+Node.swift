@@ -12,7 +12,7 @@ extension DocumentText {
     table.append("market", "\(status.networkName) (\(Self.short(status.network)))")
     let uptime = DurationText.brief(status.uptimeMs)
     table.append("state", "\(status.state) for \(uptime), version \(status.version)", state(status.state))
-    if status.paused == true { table.append("", Self.pausedNote, .yellow) }
+    if status.paused { table.append("", Self.pausedNote, .yellow) }
     if let catchUp = status.catchUp { table.append("", catchUp.summary, .yellow) }
     for trouble in status.troubles ?? [] {
       let isReminder = status.reminders?.contains(trouble) == true
@@ -120,7 +120,7 @@ extension DocumentText {
         "sold and not finished. You still owe these hours, and renters can only log in while your node is running."
       ),
       (
-        running.count { $0.role == .renter && $0.byHand != true && $0.setup?.unattended != true }, "lease",
+        running.count { $0.role == .renter && !$0.byHand && $0.setup?.unattended != true }, "lease",
         "still rented to you. Providers pause a lease while your node is off, unless you first run "
           + "`lease LEASE unattended`."
       ),

@@ -290,10 +290,10 @@ extension DocumentText {
     if order.side == .offer, !order.own { lines += offerFacts(of: order) }
     if let purchase = document.purchase { lines.append(purchaseText(purchase)) }
     if let newcomer = document.newcomer { lines.append(newcomerText(newcomer)) }
-    if document.paused == true { lines.append("Trading is paused, so nothing below happens until you run `resume`.") }
+    if document.paused { lines.append("Trading is paused, so nothing below happens until you run `resume`.") }
     lines += awaited(document)
     guard order.state == .open else { return lines }
-    if document.waitsForPurchase == true {
+    if document.waitsForPurchase {
       lines.append("This order is waiting for your node's other purchase, because a node makes one purchase at a time.")
     }
     guard document.counterOrders > 0 else {

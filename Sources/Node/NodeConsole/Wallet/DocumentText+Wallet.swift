@@ -19,7 +19,7 @@ extension DocumentText {
 
   private func depositSections(_ wallet: WalletDocument) -> [[String]] {
     guard let chain = wallet.chain, let address = wallet.address else { return [] }
-    guard wallet.awaitsBackup != true else {
+    guard !wallet.awaitsBackup else {
       let advice = "Only your node's key can move its money, so make a backup on another disk: p2pnode backup FILE"
       return [
         [TerminalText.clean("Your wallet on \(chain.name) is ready, and shows its address after a backup."), advice]

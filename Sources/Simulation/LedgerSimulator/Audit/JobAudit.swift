@@ -51,7 +51,7 @@ final class JobAudit {
   // MARK: As things happen
 
   func checkRequest(_ order: PurchaseOrder, by id: String) {
-    guard order.isWithdrawn != true, let job = host.files.jobs[id]?.job else { return }
+    guard !order.isWithdrawn, let job = host.files.jobs[id]?.job else { return }
     world.require(!isStopped(job), .stopStops, "job \(id) buys")
     world.require(job.purchase?.terms == order.terms, .purchaseRecorded, "job \(id) buys what is not in its file")
   }

@@ -59,7 +59,7 @@ struct RentalAudit {
     let agreed = rental.billedMicros - rental.claimedMicros
     let name = "\(owner) shows for the rental of \(members[0])"
     world.require(agreed == charged, .rentalCost, "\(name) a charge of \(money(agreed)), not \(money(charged))")
-    guard rental.isCostFinal == true, members.allSatisfy({ owner.node?.ledger.leases.lease($0.trade) != nil }) else {
+    guard rental.isCostFinal, members.allSatisfy({ owner.node?.ledger.leases.lease($0.trade) != nil }) else {
       return
     }
     world.require(

@@ -57,7 +57,7 @@ final class WorkspaceAudit {
     world.count(.workspaceAttached)
     host.files.workspace.rental = deal.trade.hex
     host.files.workspace.isAdopted = true
-    host.files.workspace.isAutomatic = nil
+    host.files.workspace.isAutomatic = false
     host.files.workspace.requests = []
     if folder.latestStatus?.state == .stopped { host.files.workspace.status = nil }
   }
@@ -103,7 +103,7 @@ final class WorkspaceAudit {
     guard runsCommand || (logsIn && isAdmitted) else { return }
     workplace = deal
     // The start command of a plain rental waits for nothing, since its machine cannot tell a first start from a loss.
-    if status.isAutomatic != true || (logsIn && isAdmitted) {
+    if !status.isAutomatic || (logsIn && isAdmitted) {
       world.require(container.files.isSuperset(of: saved), .restoredFirst, "\(host.owner) works in \(deal)")
     }
     guard world.happens(oneIn: 6) else { return }

@@ -50,7 +50,7 @@ struct InterruptionMoves {
 
 extension World {
   /// Whether the next purchase accepts interruptions: true for half of them where the market has any, and otherwise nil.
-  func drawInterruptible() -> Bool? { hasInterruptions && happens(oneIn: 2) ? true : nil }
+  func drawInterruptible() -> Bool { hasInterruptions && happens(oneIn: 2) }
 }
 
 extension Bid {

@@ -92,7 +92,7 @@ struct RunnerMoves {
 
   /// The owner remembers what it has stopped, even if the backup does not.
   private func resume(on host: RunnerHost) {
-    for job in host.files.openJobs.map(\.job) where job.awaitsConsent == true && !host.jobAudit.isStopped(job) {
+    for job in host.files.openJobs.map(\.job) where job.awaitsConsent && !host.jobAudit.isStopped(job) {
       world.did(nil, by: host.owner, "resumes job \(job.id)")
       world.count(.jobResumed)
       host.files.jobs[job.id]?.consentMs = nowMs

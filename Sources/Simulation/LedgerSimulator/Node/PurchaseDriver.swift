@@ -92,8 +92,8 @@ final class PurchaseDriver {
     let isAutomatic = order.request.savesFiles == true && owner.disk.runners.workspace.rental == nil
     if order.request.workspace != nil || isAutomatic {
       owner.disk.runners.workspace.rental = trade.hex
-      owner.disk.runners.workspace.isAdopted = nil
-      owner.disk.runners.workspace.isAutomatic = isAutomatic ? true : nil
+      owner.disk.runners.workspace.isAdopted = false
+      owner.disk.runners.workspace.isAutomatic = isAutomatic
       owner.disk.runners.workspace.requests = []
     }
     return Setup(trade, setup, problem: "")
@@ -177,7 +177,7 @@ final class PurchaseDriver {
     _ asked: PurchaseOrder, key: String, then useLease: @escaping (Deal) -> Void, reply: @escaping Reply = { _ in }
   ) {
     var order = asked
-    let isWithdrawn = order.isWithdrawn.take() == true
+    let isWithdrawn = exchange(&order.isWithdrawn, with: false)
     let core = PurchaseCore(
       order, isWithdrawn: isWithdrawn, slotMs: .slot, proposalMs: world.genesis.limits.proposalMilliseconds)
     replies.append(reply)

@@ -28,8 +28,8 @@ struct RunnerFiles {
 
   struct WorkspaceFolder {
     var rental: String?
-    var isAdopted: Bool?
-    var isAutomatic: Bool?
+    var isAdopted: Bool = false
+    var isAutomatic: Bool = false
     var status: WorkspaceStatus?
     var requests: Set<KeeperRequest> = []
     /// Each file has a number of its own, and never changes.

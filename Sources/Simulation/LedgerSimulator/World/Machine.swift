@@ -222,14 +222,14 @@ final class Machine {
       return handle(.startFailed(held, .other("the engine fails")))
     }
     account()
-    let isResumed = containers[held.id]?.lease.isPaused == true && held.lease.isPaused != true
+    let isResumed = containers[held.id]?.lease.isPaused == true && !held.lease.isPaused
     if isResumed { TradeID(hex: held.lease.lease).flatMap(world.deal)?.resumptions += 1 }
     containers[held.id] = held
     contents[held.id] = contents[held.id] ?? ModelContainer()
-    contents[held.id]?.start(command: held.lease.setup.command, isPaused: held.lease.isPaused == true)
-    if held.lease.isPaused == true { world.count(.pause) }
+    contents[held.id]?.start(command: held.lease.setup.command, isPaused: held.lease.isPaused)
+    if held.lease.isPaused { world.count(.pause) }
     world.log(
-      "  \(owner) \(held.lease.isPaused == true ? "pauses" : "runs") lease \(held.lease.lease.prefix(12)) on \(held.gpus.count) GPUs"
+      "  \(owner) \(held.lease.isPaused ? "pauses" : "runs") lease \(held.lease.lease.prefix(12)) on \(held.gpus.count) GPUs"
     )
     handle(.started(held))
   }
@@ -268,7 +268,7 @@ final class Machine {
   private func account() {
     runTasks()
     let since = exchange(&accountedUntil, with: world.time)
-    for held in containers.values where since < world.time && held.lease.isPaused != true {
+    for held in containers.values where since < world.time && !held.lease.isPaused {
       let working = held.gpus.count { !condition.lostGPUs.contains($0.id) }
       let block = GPUBlock(gpus: Int64(working), start: since, end: world.time)
       TradeID(hex: held.lease.lease).flatMap(world.deal)?.computed.append(block)

@@ -118,7 +118,7 @@ extension ShedReportDocument {
         var shed = ShedGPUDocument(
           id: gpu.id, measuredBy: gpu.watts.flatMap { _ in gpu.source } ?? ShedReportDocument.estimate,
           wattsBefore: PowerMeter.watts(of: gpu, gpuClass, genesis), joules: 0, observedMs: 0)
-        shed.interrupted = gpu.use == .lease ? true : nil
+        shed.interrupted = gpu.use == .lease
         return shed
       }
     }

@@ -28,7 +28,7 @@ extension Situation {
         gpuClass: genesis.gpuClass(at: offer.gpuClass).id, gpus: Int64(offer.gpus),
         startMs: max(time, genesis.start(of: offer.window.start)),
         endMs: genesis.start(of: offer.window.end), priceMicros: offer.price.micros)
-      planned.interruptible = offer.tier == .interruptible ? true : nil
+      planned.interruptible = offer.tier == .interruptible
       return planned
     }
     let classes = soldClasses

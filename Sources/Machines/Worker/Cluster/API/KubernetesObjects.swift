@@ -1,3 +1,5 @@
+import Market
+
 // The fields of Kubernetes objects that the worker reads.
 
 struct ObjectMetadata: Decodable, Equatable, Sendable {
@@ -25,7 +27,7 @@ struct ObjectCondition: Decodable, Equatable, Sendable {
 /// A machine. Kubernetes calls it a node.
 struct MachineObject: KubernetesObject {
   struct Spec: Decodable, Sendable {
-    var unschedulable: Bool?
+    @OmittedIfFalse var unschedulable: Bool = false
     var taints: [Taint]?
   }
 

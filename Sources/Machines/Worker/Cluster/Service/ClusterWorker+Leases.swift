@@ -43,7 +43,7 @@ extension ClusterWorker {
   private func run(_ held: HeldLease, on name: MachineName) async {
     let pod = PodPlan.name(of: held.id, on: name)
     do {
-      guard held.lease.isPaused != true else {
+      guard !held.lease.isPaused else {
         // Nothing freezes a pod. The lease keeps its GPUs and its volume.
         try await launcher.removePod(pod)
         return post(.lease(name, .started(held)))

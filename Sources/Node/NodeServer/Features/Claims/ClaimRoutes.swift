@@ -23,7 +23,7 @@ struct ClaimRoutes: Sendable {
     }
     routes.addResponse(API.grantClaim) { request in
       let asked = try await request.body()
-      let isDryRun = asked.dryRun == true
+      let isDryRun = asked.dryRun
       let granted = try await portfolio.grant(draft(asked), isDryRun: isDryRun)
       var response = try Response.json(granted, status: isDryRun ? .ok : .created)
       if !isDryRun { response.headers[.location] = "/v1/claims/\(granted.id)" }

@@ -79,7 +79,7 @@ struct DeskFeature: NodeFeature {
       return PositionDocument.Sales(
         gpuClass: gpuClass, blocks: sold.blocks.map(GPUBlockDocument.init), gpuSeconds: sold.gpuSeconds)
     }
-    position.isPartial = label == nil ? nil : true
+    position.isPartial = label != nil
     position.receivableMicros = accounts.sum { max(0, $0.agreed.netMicros - ($0.paidAheadMicros ?? 0)) }
     position.bookedSalesMicros = accounts.sum { $0.openSalesMicros ?? 0 }
     return position

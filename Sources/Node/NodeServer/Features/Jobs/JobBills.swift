@@ -44,7 +44,7 @@ final class JobBills {
     if !news.isEmpty {
       isRecorded = (try? await NIOThreadPool.singleton.runIfActive { self.record(news) }) == true
     }
-    let unsettled = isRecorded ? documents.filter { $0.isCostFinal != true } : documents
+    let unsettled = isRecorded ? documents.filter { !$0.isCostFinal } : documents
     recorded = isRecorded ? Set(unsettled) : []
     watched.formUnion(unsettled.compactMap { TradeID(hex: $0.id) })
   }

@@ -28,7 +28,7 @@ struct KeyFeature: NodeFeature {
         throw Problem.badRequest(
           "successor and previous must each be 64 hexadecimal digits, and signature must be 128")
       }
-      if body.force != true, let obstacle = await ledger.obstacleToRotation() {
+      if !body.force, let obstacle = await ledger.obstacleToRotation() {
         throw Problem.notNow("Leases or payments are in progress", obstacle)
       }
       let handover = Handover(author: node.own, sequence: body.sequence, previous: previous)

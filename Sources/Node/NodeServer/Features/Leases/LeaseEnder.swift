@@ -32,7 +32,7 @@ final class LeaseEnder {
     underWay.append((trade, note))
     Task { [leases] in
       await carryOut(
-        trade, note: note, keepsExtensions: request.keepsExtensions == true, savesFirst: request.savesFirst)
+        trade, note: note, keepsExtensions: request.keepsExtensions, savesFirst: request.savesFirst)
       if let index = underWay.lastIndex(where: { $0.trade == trade }) { underWay.remove(at: index) }
       leases.ledger.changes.signal()
     }

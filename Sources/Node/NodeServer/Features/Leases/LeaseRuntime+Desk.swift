@@ -86,7 +86,7 @@ extension LeaseRuntime: LeaseDesk {
   }
 
   func end(_ lease: TradeID, as request: LeaseNote) async throws(LeaseRefusal) -> LeaseDocument {
-    let keepsExtensions = request.keepsExtensions == true
+    let keepsExtensions = request.keepsExtensions
     if let sale = sales[lease], ledger.core.canCancelByHand(sale, now: clock.now) {
       await ender.cancelByHand(sale, keepsExtensions: keepsExtensions)
       return try document(of: lease)

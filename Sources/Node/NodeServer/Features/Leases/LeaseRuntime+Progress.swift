@@ -65,7 +65,7 @@ extension LeaseRuntime {
     }
     return ContainerProgress(
       download: download, outOfMemoryKills: report.outOfMemoryKills, memoryLimitBytes: report.memoryLimitBytes,
-      imageProblem: report.imageProblem, isOffline: report.isOffline == true, use: report.use)
+      imageProblem: report.imageProblem, isOffline: report.isOffline, use: report.use)
   }
 }
 
@@ -76,7 +76,7 @@ extension LeaseDocument {
     memoryLimitBytes = progress.memoryLimitBytes
     outOfMemoryKills = progress.outOfMemoryKills > 0 ? progress.outOfMemoryKills : nil
     imageProblem = isOver ? nil : progress.imageProblem
-    isOffline = progress.isOffline && !isOver ? true : nil
+    isOffline = progress.isOffline && !isOver
     use = isOver ? nil : progress.use
     useText = describeUse()
     guard let running = progress.download, !isOver else { return }

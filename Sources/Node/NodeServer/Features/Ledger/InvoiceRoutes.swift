@@ -30,7 +30,7 @@ struct InvoiceRoutes: Sendable {
         throw Problem.badRequest("month is \"\(wanted.month.excerpt)\"; allowed: \(Month.allowed)")
       }
       let other = try await ledger.counterparty(request.parameter("node"))
-      return try await ledger.issue(.month(month, wanted.supplement == true ? .supplement : .once), to: other)
+      return try await ledger.issue(.month(month, wanted.supplement ? .supplement : .once), to: other)
     }
     routes.add(API.cancelInvoice) { request in
       let filed = try await findInvoice(request)

@@ -42,7 +42,7 @@ struct MachineFeature: NodeFeature {
   private func download(_ request: RouteRequest<DownloadRequest>) async throws -> DownloadStatusDocument {
     let body = try await request.body()
     let shell = try await MachineShell(rentals.rental(namedBy: request), in: directory)
-    let status = try await RequestedDownload(body, shell).advance(starts: body.follows != true)
+    let status = try await RequestedDownload(body, shell).advance(starts: !body.follows)
     if status.path != nil, let name = shell.rental.workspace?.name {
       try await NIOThreadPool.singleton.runIfActive { try WorkspaceFolder(name, in: directory).ask(to: .save) }
     }

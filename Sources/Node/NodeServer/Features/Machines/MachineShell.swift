@@ -16,7 +16,7 @@ struct MachineShell: Sendable {
   init(_ rental: RentalDocument, in directory: DataDirectory, onlyReads: Bool = false, usesFiles: Bool = true) throws {
     let lease = rental.current
     guard lease.role == .renter else { throw LeaseRefusal.notNow("only its renter can use lease \(rental.name)") }
-    guard lease.byHand != true, lease.state == .ready || (onlyReads && lease.fetchEndMs != nil) else {
+    guard !lease.byHand, lease.state == .ready || (onlyReads && lease.fetchEndMs != nil) else {
       throw LeaseRefusal.notNow("lease \(rental.name) is \(lease.state.rawValue), so nothing runs")
     }
     guard !usesFiles || rental.workspace?.state != .restoring else {

@@ -13,7 +13,7 @@ extension DocumentBuilder {
       id: genesis.networkID.hex, name: genesis.name, currency: genesis.currency, slotMs: genesis.slotMilliseconds,
       gpuClasses: genesis.gpuClasses.map(NetworkDocument.GPUClassDocument.init),
       priceTickMicros: genesis.limits.priceTickMicros, lotGpus: Int64(genesis.limits.lotGPUs))
-    document.hasCatalogue = genesis.format.hasCatalogue ? true : nil
+    document.hasCatalogue = genesis.format.hasCatalogue
     document.format = genesis.format.rawValue
     document.horizonMs = genesis.limits.horizonMilliseconds
     return document

@@ -34,7 +34,7 @@ extension OrderRequest {
   /// Whether the order may trade before the book is whole. The rest of the market has nothing for an extension.
   var acceptsPartialMarket: Bool {
     let isExtension = extends != nil && extends != Self.newMachine && requirements?.providers?.count == 1
-    return partialMarket == true || isExtension
+    return partialMarket || isExtension
   }
 }
 

@@ -22,8 +22,8 @@ final class PlannedSetups {
     let setup: LeaseSetupDocument
     /// The request that resumes its workspace; nil without one.
     let workspaceRequest: PurchaseRequest?
-    /// `true` if that workspace is an automatic one.
-    let isAutomatic: Bool?
+    /// Whether that workspace is an automatic one.
+    @OmittedIfFalse var isAutomatic: Bool = false
     /// The API token that buys.
     let token: String?
     let stopIdleMs: TimeSpan?
@@ -77,7 +77,7 @@ final class PlannedSetups {
     let entry = Entry(
       key: key.digest.hex, setup: setup,
       workspaceRequest: isAutomatic || request.workspace != nil ? request.forResuming : nil,
-      isAutomatic: isAutomatic ? true : nil, token: Caller.token, stopIdleMs: request.stopIdleMs,
+      isAutomatic: isAutomatic, token: Caller.token, stopIdleMs: request.stopIdleMs,
       expiryMs: terms.startMs + terms.durationMs + Self.marginMs)
     do {
       try save(entries.filter { $0.key != entry.key } + [entry])
@@ -128,7 +128,7 @@ final class PlannedSetups {
         setup.diskKey = try leases.sales[trade].flatMap { try folder.diskKey(at: $0.terms.provider.hex) }
       }
     }
-    if let entry, entry.isAutomatic == true, let request = entry.workspaceRequest {
+    if let entry, entry.isAutomatic, let request = entry.workspaceRequest {
       attempting("a lease's files are not saved", trade) {
         try WorkspaceFolder(automaticFor: trade.hex, in: leases.context.directory)
           .attachAutomatically(to: trade.hex, boughtWith: request, by: entry.token)

@@ -37,7 +37,7 @@ struct PurchaseFeature: NodeFeature {
       }
       try check(chainOf: order.terms)
       // It is the same request with or without this.
-      let isWithdrawn = order.isWithdrawn.take() == true
+      let isWithdrawn = exchange(&order.isWithdrawn, with: false)
       let key = try IdempotencyKey(text, request: order, token: Caller.token)
       order.request = try await permitted(order.request)
       let run = PurchaseRun(

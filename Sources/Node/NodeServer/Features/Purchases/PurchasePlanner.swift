@@ -142,7 +142,7 @@ struct PurchasePlanner: Sendable {
     let saleLeadMs = await LedgerActor.run { leases.core.rules.saleLeadMilliseconds }
     var bounds = SearchBounds(for: request, in: genesis, saleLeadMs: saleLeadMs)
     bounds.spendableMicros = await spending.leftMicros() ?? .max
-    let needsHistory = request.machines?.contains { $0.image != nil || $0.interruptible == true } == true
+    let needsHistory = request.machines?.contains { $0.image != nil || $0.interruptible } == true
     if needsHistory { bounds.ownLeases = await leases.leases(matching: "") }
     var core = SearchCore(for: request, within: bounds)
     var event = SearchCore.Event.requested

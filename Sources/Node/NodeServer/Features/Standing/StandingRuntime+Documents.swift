@@ -17,11 +17,11 @@ extension StandingRuntime {
     let new = try await source.edits.run { [source] in
       let draft: ConfigurationDraft
       do { draft = try ConfigurationDraft(request, to: source) } catch { throw Problem.badRequest("\(error)") }
-      if request.dryRun == true { return draft.settings }
+      if request.dryRun { return draft.settings }
       do { try draft.save() } catch { throw Problem.notNow("Could not save the configuration", "\(error)") }
       return draft.settings
     }
-    if request.dryRun == true { return try await dryRun(new) }
+    if request.dryRun { return try await dryRun(new) }
     await go(by: new)
     return try await document()
   }

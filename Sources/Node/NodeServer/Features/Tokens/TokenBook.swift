@@ -64,7 +64,7 @@ final class TokenBook: TokenAuthority {
     (rules.periodMs, rules.gpuClasses, rules.expiryMs) = (
       request.periodMs, request.gpuClasses, request.lifeMs.map { now + $0 }
     )
-    rules.mayTrade = request.mayTrade == true || request.selling != nil ? true : nil
+    rules.mayTrade = request.mayTrade || request.selling != nil
     rules.selling = request.selling
     rules.leftGpuSeconds = request.selling?.gpuSeconds
     let secret = Self.newSecret()

@@ -14,7 +14,7 @@ struct WorkspaceAdoption: Sendable {
     }
     rental = named
     openRentals = rentals.filter { !$0.isOver }
-    guard named.current.byHand != true, !named.isOver || named.current.fetchEndMs != nil else {
+    guard !named.current.byHand, !named.isOver || named.current.fetchEndMs != nil else {
       throw Self.refusal("lease \(named.name) has no files that your node can reach")
     }
   }

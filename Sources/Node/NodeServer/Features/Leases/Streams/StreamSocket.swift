@@ -56,7 +56,7 @@ struct StreamSocket: Service {
       let stream: any Channel
       do {
         let question = try await program.line(WorkerStream.self, within: Self.questionSeconds)
-        if question.service == .ssh { await noteConnection(program, question.lease, question.isBackground == true) }
+        if question.service == .ssh { await noteConnection(program, question.lease, question.isBackground) }
         stream = try await opener.open(question.service, of: question.lease, on: program.eventLoop)
       } catch {
         logger.debug("could not open a stream for a local program", metadata: ["why": "\(error)"])
