@@ -53,7 +53,7 @@ package struct TaskFile {
   }
 
   package mutating func read(_ bytes: [UInt8]) throws {
-    let yaml = String(decoding: PlainText.utf8(bytes), as: UTF8.self)
+    let yaml = PlainText.string(bytes)
     do { try readFields(of: Self.root(of: yaml)) } catch {
       guard let hint = YAMLErrorText.hint(for: yaml) else { throw error }
       throw TaskFileError("\(error) (\(hint))")

@@ -78,7 +78,7 @@ package struct LeaseKeys: Sendable {
   }
 
   private func text(of path: String) throws(FileError) -> String {
-    String(decoding: PlainText.utf8(try WholeFile.readIfPresent(path, limit: Self.maximumBytes) ?? []), as: UTF8.self)
+    PlainText.string(try WholeFile.readIfPresent(path, limit: Self.maximumBytes) ?? [])
   }
 
   /// Appends the keys that are not in `authorized_keys`, whose other lines stay as they are.

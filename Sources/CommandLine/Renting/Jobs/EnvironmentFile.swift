@@ -7,7 +7,7 @@ import TaskFiles
 enum EnvironmentFile {
   static func read(_ path: UserPath) throws -> [String: String] {
     let bytes = try User.computer.read(path, limit: TaskFile.maximumBytes)
-    let text = String(decoding: PlainText.utf8(bytes), as: UTF8.self)
+    let text = PlainText.string(bytes)
     var variables: [String: String] = [:]
     for (index, line) in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated() {
       guard line.wholeMatch(of: /\s*(?:#.*)?/) == nil else { continue }

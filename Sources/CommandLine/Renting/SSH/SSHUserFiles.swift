@@ -31,7 +31,7 @@ package struct SSHUserFiles {
   static func keys(in path: String) throws(SSHSetupError) -> [SSHPublicKey] {
     let bytes: [UInt8]
     do { bytes = try WholeFile.read(path, limit: maximumBytes) } catch { throw .file(error.description) }
-    let lines = String(decoding: PlainText.utf8(bytes), as: UTF8.self).split(whereSeparator: \.isNewline)
+    let lines = PlainText.string(bytes).split(whereSeparator: \.isNewline)
     let keys = lines.compactMap { SSHPublicKey(String($0)) }
     guard !keys.isEmpty else { throw .noKey(path) }
     return keys

@@ -27,6 +27,9 @@ public struct PlainText: Sendable {
     return reader.read(bytes, isLast: true)
   }
 
+  /// The same as a string. What is not valid UTF-8 becomes U+FFFD.
+  public static func string(_ bytes: [UInt8]) -> String { String(decoding: utf8(bytes), as: UTF8.self) }
+
   /// The UTF-8 of the next piece.
   ///
   /// - Parameter isLast: whether the text ends here.

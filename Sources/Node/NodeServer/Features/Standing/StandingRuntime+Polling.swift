@@ -14,7 +14,7 @@ struct PolledValue<Value: Sendable>: Sendable {
   private var due = ContinuousClock.now
 
   /// The last answer that could be read.
-  var text: String? { bytes.map { String(decoding: PlainText.utf8($0), as: UTF8.self) } }
+  var text: String? { bytes.map { PlainText.string($0) } }
 
   /// Asks again if that is due: a file after 5 seconds, a command after 5 minutes.
   func polled(
@@ -73,7 +73,7 @@ extension StandingRuntime {
     }
     let earnings = await earnings.polled(settings.earningsSource, in: directory, isForced: isForced) {
       [genesis] bytes, former in
-      let text = String(decoding: PlainText.utf8(bytes), as: UTF8.self)
+      let text = PlainText.string(bytes)
       guard let new = IdleEarnings(text, genesis: genesis) else {
         throw ValueError("the output", text, allowed: IdleEarnings.allowed)
       }

@@ -22,7 +22,7 @@ struct ConfigurationFile: Sendable {
   /// The file's text; empty when it is missing.
   static func text(at path: String) throws(ConfigurationError) -> String {
     do throws(FileError) {
-      return String(decoding: PlainText.utf8(try WholeFile.read(path, limit: maximumBytes)), as: UTF8.self)
+      return PlainText.string(try WholeFile.read(path, limit: maximumBytes))
     } catch {
       if error == .unreadable(path: path, errno: ENOENT) { return "" }
       throw .unreadable(error.description)
