@@ -33,7 +33,7 @@ let topLevel: [Target] = [
     name: "P2PNode",
     dependencies: [
       "Administration", "ArgumentParser", "CLibedit", "CommandSupport", "Commands", "Logging", "NodeAPI", "NodeClient",
-      "NodeConsole", "NodeFiles", "NodeServer", "Programs", "Renting",
+      "NodeConsole", "NodeCrypto", "NodeFiles", "NodeServer", "Programs", "Renting",
     ], exclude: ["README.md"]),
 ]
 
@@ -67,7 +67,7 @@ let networking = group(
   "Networking",
   [
     .target(name: "Wire", dependencies: ["SwiftProtobuf"]),
-    .target(name: "Transport", dependencies: ["Logging", "NIOCore", "NIOPosix", "NodeCrypto"]),
+    .target(name: "Transport", dependencies: ["Logging", "NIOCore", "NIOPosix", "NodeCrypto", "Wire"]),
     .target(name: "Relaying", dependencies: ["Gossip", "Market", "NodeCrypto", "Records", "Settlement", "Wire"]),
   ])
 
@@ -158,14 +158,14 @@ let machines = group(
     .target(name: "Running", dependencies: ["Market"]),
     .target(
       name: "Jobs", dependencies: ["Market", "NodeAPI", "NodeCrypto", "Purchasing", "Running", "WorkerProtocol"]),
-    .target(name: "Serving", dependencies: ["Jobs", "Market", "NodeAPI", "Purchasing", "Running"]),
+    .target(name: "Serving", dependencies: ["Jobs", "Market", "NodeAPI", "NodeCrypto", "Purchasing", "Running"]),
     .target(
       name: "TaskFiles",
       dependencies: ["Jobs", "Market", "NodeAPI", "Serving", "WorkerProtocol", "YAMLErrors", "Yams"],
       resources: ["comfyui", "cuda", "jupyter", "llamafactory", "ollama", "pytorch", "vllm"].map {
         .embedInCode("Templates/\($0).yaml")
       }),
-    .target(name: "Keeping", dependencies: ["Market", "NodeAPI", "Running", "WorkerProtocol"]),
+    .target(name: "Keeping", dependencies: ["Market", "NodeAPI", "NodeCrypto", "Running", "WorkerProtocol"]),
     .target(name: "ServiceProxy", dependencies: ["CLinux", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "Serving"]),
     .target(name: "Workspaces", dependencies: ["Files", "Keeping", "Market", "Programs"]),
     .target(name: "Hardware", dependencies: ["CNVML", "COpenCL", "Programs"]),
@@ -192,7 +192,7 @@ let node = group(
         "Settlement", "WorkerProtocol",
       ]),
     .target(name: "NodeClient", dependencies: ["NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "WorkerProtocol"]),
-    .target(name: "NodeConsole", dependencies: ["Market", "NodeAPI", "NodeClient", "WorkerProtocol"]),
+    .target(name: "NodeConsole", dependencies: ["Market", "NodeAPI", "NodeClient", "NodeCrypto", "WorkerProtocol"]),
     .target(
       name: "NodeFiles",
       dependencies: [
@@ -220,7 +220,7 @@ let node = group(
         "NodeCore", "NodeCrypto", "NodeFiles", "NodeMetrics", "OrderBook", "Payments", "PriceFiles", "Profiles",
         "Programs", "Proofs", "ProviderTerms", "Purchasing", "Records", "Relaying", "ServiceLifecycle", "Settlement",
         "Standing", "Store", "Supplying", "TaskFiles", "Transport", "UnixSignals", "WalletConnect", "WalletKeys",
-        "WorkerProtocol", "YAMLErrors", "Yams",
+        "Wire", "WorkerProtocol", "YAMLErrors", "Yams",
       ]),
   ])
 
@@ -336,6 +336,7 @@ let tests: [Target] = [
     dependencies: ["CCounters", "Gossip", "Market", "NodeCore", "NodeCrypto", "OrderBook", "Wire"],
     path: "Tests/Regressions", exclude: ["thresholds.json"]),
   .target(name: "TestLength", path: "Tests/TestLength"),
+  .target(name: "TestIdentifiers", dependencies: ["NodeCrypto", "Wire"], path: "Tests/TestIdentifiers"),
   .testTarget(name: "CryptoTests", dependencies: ["NodeCrypto"]),
   .testTarget(name: "MarketTests", dependencies: ["Market", "NodeCrypto"]),
   // The plain reference that the order book is checked against, and a program that does it at length.
@@ -360,9 +361,11 @@ let tests: [Target] = [
       "NodeAPI", "NodeCrypto", "Payments", "Profiles", "ProviderTerms", "Records", "Relaying", "Settlement",
       "WalletKeys", "Wire",
     ]),
-  .testTarget(name: "GossipTests", dependencies: ["Gossip", "Market", "NodeCrypto", "TestLength", "Wire"]),
   .testTarget(
-    name: "RelayingTests", dependencies: ["Gossip", "Market", "NodeCrypto", "Relaying", "Settlement", "TestLength"]),
+    name: "GossipTests", dependencies: ["Gossip", "Market", "NodeCrypto", "TestIdentifiers", "TestLength", "Wire"]),
+  .testTarget(
+    name: "RelayingTests",
+    dependencies: ["Gossip", "Market", "NodeCrypto", "Relaying", "Settlement", "TestIdentifiers", "TestLength", "Wire"]),
   .testTarget(name: "MarketDataTests", dependencies: ["Market", "MarketData", "NodeCrypto"]),
   .testTarget(name: "SettlementTests", dependencies: ["Market", "NodeCrypto", "Settlement", "Wire"]),
   .testTarget(
@@ -393,22 +396,28 @@ let tests: [Target] = [
     ]),
   .testTarget(
     name: "SimulatorTests",
-    dependencies: ["Gossip", "Market", "NodeCore", "NodeCrypto", "Settlement", "Simulator", "TestLength"]),
+    dependencies: ["Gossip", "Market", "NodeCore", "NodeCrypto", "Settlement", "Simulator", "TestLength", "Wire"]),
   .testTarget(name: "StoreTests", dependencies: ["Files", "GRDB", "Market", "MarketData", "NodeCrypto", "Store"]),
   .testTarget(
-    name: "TransportTests", dependencies: ["Logging", "NIOCore", "NIOEmbedded", "NIOPosix", "NodeCrypto", "Transport"]),
+    name: "TransportTests",
+    dependencies: ["Logging", "NIOCore", "NIOEmbedded", "NIOPosix", "NodeCrypto", "Transport", "Wire"]),
   .testTarget(
     name: "NodeAPITests",
-    dependencies: ["Market", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "Settlement", "WorkerProtocol"]),
+    dependencies: [
+      "Market", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "Settlement", "TestIdentifiers", "WorkerProtocol",
+    ]),
   .testTarget(
     name: "StandingTests",
     dependencies: [
       "Market", "MarketData", "MarketFiles", "NodeAPI", "NodeCrypto", "PriceFiles", "Standing", "WorkerProtocol",
     ]),
   .testTarget(
-    name: "ServingTests", dependencies: ["Jobs", "Market", "NIOCore", "NIOPosix", "NodeAPI", "ServiceProxy", "Serving"]),
-  .testTarget(name: "JobsTests", dependencies: ["Jobs", "Market", "NodeAPI"]),
-  .testTarget(name: "KeepingTests", dependencies: ["Keeping", "Market", "NodeAPI"]),
+    name: "ServingTests",
+    dependencies: [
+      "Jobs", "Market", "NIOCore", "NIOPosix", "NodeAPI", "NodeCrypto", "ServiceProxy", "Serving", "TestIdentifiers",
+    ]),
+  .testTarget(name: "JobsTests", dependencies: ["Jobs", "Market", "NodeAPI", "NodeCrypto", "TestIdentifiers"]),
+  .testTarget(name: "KeepingTests", dependencies: ["Keeping", "Market", "NodeAPI", "NodeCrypto", "TestIdentifiers"]),
   .testTarget(name: "ProgramsTests", dependencies: ["Programs"]),
   .testTarget(name: "HardwareTests", dependencies: ["Hardware"]),
   .testTarget(
@@ -423,7 +432,7 @@ let tests: [Target] = [
     dependencies: [
       "Administration", "ArgumentParser", "CommandSupport", "Commands", "Files", "Jobs", "Keeping", "Market", "NIOCore",
       "NIOHTTP1", "NIOPosix", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "NodeFiles", "P2PNode", "Programs",
-      "Purchasing", "Renting", "TaskFiles", "WorkerProtocol", "Workspaces",
+      "Purchasing", "Renting", "TaskFiles", "TestIdentifiers", "WorkerProtocol", "Workspaces",
     ]),
   .testTarget(
     name: "NodeServerTests",
@@ -431,7 +440,7 @@ let tests: [Target] = [
       "Accounts", "Claims", "Coordination", "Files", "Gossip", "HTTPTypes", "Hummingbird", "Invoicing", "Leases",
       "Logging", "Market", "Metrics", "NIOCore", "NIOPosix", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto",
       "NodeFiles", "NodeMetrics", "NodeServer", "Payments", "Profiles", "Proofs", "ProviderTerms", "Purchasing",
-      "Records", "Relaying", "Settlement", "Store", "Transport", "WorkerProtocol",
+      "Records", "Relaying", "Settlement", "Store", "TestIdentifiers", "Transport", "WorkerProtocol",
     ]),
   .testTarget(name: "DashboardTests", dependencies: ["Dashboard"], exclude: ["Browser", "Modules"]),
   .testTarget(
@@ -439,7 +448,9 @@ let tests: [Target] = [
     dependencies: [
       "ArgumentParser", "Market", "MarketFiles", "NodeAPI", "NodeClient", "NodeProcesses", "Testnet", "WorkerProtocol",
     ]),
-  .testTarget(name: "TortureTests", dependencies: ["ArgumentParser", "Market", "NodeAPI", "NodeProcesses", "Torture"]),
+  .testTarget(
+    name: "TortureTests",
+    dependencies: ["ArgumentParser", "Market", "NodeAPI", "NodeCrypto", "NodeProcesses", "TestIdentifiers", "Torture"]),
   .testTarget(
     name: "BenchmarksTests", dependencies: ["Benchmarks", "Market", "MarketFiles", "NodeCrypto", "NodeProcesses"]),
   .testTarget(

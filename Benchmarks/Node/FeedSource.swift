@@ -33,9 +33,9 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
   /// Where the node really listens; nil while it is not to be dialled.
   private var target: PeerAddress?
   private var effects: [GossipEffect] = []
-  private var connections: [UInt64: Connection] = [:]
+  private var connections: [ConnectionID: Connection] = [:]
   /// Answers that are under way, by connection.
-  private var answers: [UInt64: [Answer]] = [:]
+  private var answers: [ConnectionID: [Answer]] = [:]
   private var transport: Transport?
   private var timer: (any DispatchSourceTimer)?
 
@@ -195,7 +195,7 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
   }
 
   /// Sends of the answers as much as the connection takes.
-  private func answer(_ id: UInt64) {
+  private func answer(_ id: ConnectionID) {
     while let connection = connections[id], var answer = answers[id]?.first {
       let (message, isLast) = takeMessage(of: &answer)
       guard connection.send(message, priority: .bulk) != .full else { return }
@@ -245,7 +245,7 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
 
   func connected(_ connection: Connection) {
     queue.async {
-      let id = connection.id.rawValue
+      let id = connection.id
       self.connections[id] = connection
       let direction: Direction = connection.direction == .inbound ? .inbound : .outbound
       self.handle {
@@ -259,19 +259,19 @@ final class FeedSource: TransportDelegate, @unchecked Sendable {
     if message.readableBytesView.first == Self.pongTag { pongs.withLock { $0.append(.now) } }
     queue.async {
       self.handle {
-        $0.received(PeerMessage(Array(buffer: message)), on: connection.id.rawValue, now: .present, into: &$1)
+        $0.received(PeerMessage(Array(buffer: message)), on: connection.id, now: .present, into: &$1)
       }
       connection.consumed(message.readableBytes)
     }
   }
 
-  func writable(_ connection: Connection) { queue.async { self.answer(connection.id.rawValue) } }
+  func writable(_ connection: Connection) { queue.async { self.answer(connection.id) } }
 
   func disconnected(_ connection: Connection, reason: DisconnectReason) {
     queue.async {
-      self.connections[connection.id.rawValue] = nil
-      self.answers[connection.id.rawValue] = nil
-      self.handle { $0.disconnected(connection.id.rawValue, now: .present, into: &$1) }
+      self.connections[connection.id] = nil
+      self.answers[connection.id] = nil
+      self.handle { $0.disconnected(connection.id, now: .present, into: &$1) }
     }
   }
 

@@ -1,5 +1,6 @@
 import NodeAPI
 import NodeClient
+import NodeCrypto
 
 /// The processor time of an idle provider and its renter with the page open, against two nodes with a tenth of their
 /// past leases and claims. All four are measured at once, so that a slow minute of the machine falls on each.
@@ -45,7 +46,7 @@ struct OpenPageWorkload {
     try await withThrowingTaskGroup(of: Void.self) { group in
       for (number, lease) in leases.enumerated() {
         if number >= Self.simultaneousResales { try await group.next() }
-        group.addTask { try await Self.resellAndWithdraw(lease, by: client) }
+        group.addTask { try await Self.resellAndWithdraw(lease.hex, by: client) }
       }
       try await group.waitForAll()
     }

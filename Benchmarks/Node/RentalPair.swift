@@ -1,6 +1,7 @@
 import Foundation
 import Market
 import NodeAPI
+import NodeCrypto
 
 /// A provider with a ``StandInWorker``, and its only renter.
 final class RentalPair {
@@ -18,7 +19,7 @@ final class RentalPair {
   /// The hours of all leases that do not run begin here.
   private let tomorrowMs = Timestamp(Date()) + 24 * RentalPair.hour
   private var soldCount = 0
-  private var runningLeases: [String] = []
+  private var runningLeases: [TradeID] = []
 
   /// Starts the worker and both nodes.
   init(name: String, in laboratory: Laboratory) async throws {
@@ -40,7 +41,7 @@ final class RentalPair {
   }
 
   /// Buys the pair's first leases, which begin tomorrow, and returns their ids.
-  func bookLeases(_ count: Int) async throws -> [String] {
+  func bookLeases(_ count: Int) async throws -> [TradeID] {
     let offer = try await provider.client.place(startingTomorrow(CheapOrders.offer))
     try await buy(startingTomorrow(CheapOrders.bid), times: count)
     // Otherwise each lease that ends would leave an offer behind.
@@ -49,7 +50,7 @@ final class RentalPair {
   }
 
   /// Ends leases, and waits until both nodes have signed that.
-  func endLeases(_ ids: [String]) async throws {
+  func endLeases(_ ids: [TradeID]) async throws {
     for id in ids { _ = try await renter.client.call(API.endLease, id, body: LeaseNote(note: nil)) }
     for id in ids {
       try await provider.poll("both nodes sign an end", every: .milliseconds(50)) {
@@ -74,7 +75,7 @@ final class RentalPair {
 
   /// Returns when each running lease has been checked and metered.
   func waitForFirstReadings() async throws {
-    for id in runningLeases { try await provider.waitForAgreedReading(of: id) }
+    for id in runningLeases { try await provider.waitForAgreedReading(of: id.hex) }
   }
 
   private func startingTomorrow(_ order: OrderRequest) -> OrderRequest {

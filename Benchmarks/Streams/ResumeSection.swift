@@ -1,6 +1,7 @@
 import Foundation
 import Market
 import NodeAPI
+import NodeCrypto
 import NodeProcesses
 
 /// What coming back to a workspace with a large model costs a renter on a slow line.
@@ -126,7 +127,7 @@ private struct ResumingRenter {
   func rent(_ workspace: String, at provider: Subject, running command: String) async throws -> String {
     let choice = ["--workspace", workspace, "--provider", provider.identity.nodeID.hex]
     try await type("rent", ["h100", "--for", "10m", "--yes", "--detach"] + choice)
-    let lease = try await subject.client.call(API.workspaces).first { $0.name == workspace }?.lease ?? ""
+    let lease = try await subject.client.call(API.workspaces).first { $0.name == workspace }?.lease?.hex ?? ""
     try await run(command, in: lease)
     return lease
   }

@@ -1,4 +1,5 @@
 import NodeAPI
+import NodeCrypto
 import NodeProcesses
 
 /// What a first purchase with a deposit adds to the time to a shell. The local chain mines each transaction at once and
@@ -54,7 +55,7 @@ extension StreamsSection {
     let lease = try await renter.poll("the trade settles", seconds: 60, every: .milliseconds(2)) {
       try await renter.client.leases().first?.id
     }
-    try SSHSession([options.nodeProgram, "ssh", "--data", renter.directory, lease, "echo"]).readByte()
+    try SSHSession([options.nodeProgram, "ssh", "--data", renter.directory, lease.hex, "echo"]).readByte()
     let milliseconds = Double(Stopwatch.now() - start) / 1e6
     _ = try await provider.client.call(API.cancelOrder, offer.id)
     _ = try await provider.client.call(API.endLease, lease, body: LeaseNote(note: nil))

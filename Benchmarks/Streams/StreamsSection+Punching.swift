@@ -1,5 +1,6 @@
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import NodeProcesses
 import WorkerProtocol
 
@@ -28,9 +29,9 @@ extension StreamsSection {
     }
 
     let lease = try await trade(provider, renter)
-    let copy = try await measureCopy(to: lease, of: renter, worker, in: lab)
+    let copy = try await measureCopy(to: lease.hex, of: renter, worker, in: lab)
     try lab.setRouter(0, to: .randomising)
-    let firstShell = try await measureFirstShell(in: lease, of: renter, server: address)
+    let firstShell = try await measureFirstShell(in: lease.hex, of: renter, server: address)
     _ = try await provider.client.call(API.endLease, lease, body: LeaseNote(note: nil))
     try await waitForEnd(of: lease, provider, worker)
     try await server.stop()

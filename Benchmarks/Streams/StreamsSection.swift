@@ -1,6 +1,7 @@
 import Foundation
 import Market
 import NodeAPI
+import NodeCrypto
 import NodeProcesses
 import WorkerProtocol
 
@@ -28,14 +29,14 @@ struct StreamsSection: Section {
     for run in 1...options.runs {
       laboratory.tell("run \(run) of \(options.runs)")
       let lease = try await trade(provider, renter)
-      try time([options.nodeProgram, "ssh", "--data", renter.directory, lease], into: &nodes)
-      let container = try await worker.containerProcesses(".State.Pid", of: lease).first ?? 0
+      try time([options.nodeProgram, "ssh", "--data", renter.directory, lease.hex], into: &nodes)
+      let container = try await worker.containerProcesses(".State.Pid", of: lease.hex).first ?? 0
       try time(["nsenter", "--target", "\(container)", "--net"] + plainSSH(of: renter, to: "127.0.0.1"), into: &direct)
       _ = try await provider.client.call(API.endLease, lease, body: LeaseNote(note: nil))
       try await waitForEnd(of: lease, provider, worker)
     }
     let workspaceLease = try await trade(provider, renter)
-    let workspace = try await measureWorkspace(on: workspaceLease, of: renter, in: laboratory)
+    let workspace = try await measureWorkspace(on: workspaceLease.hex, of: renter, in: laboratory)
     _ = try await provider.client.call(API.endLease, workspaceLease, body: LeaseNote(note: nil))
     try await waitForEnd(of: workspaceLease, provider, worker)
     for _ in 1...options.runs {
@@ -77,7 +78,7 @@ struct StreamsSection: Section {
       laboratory.tell("run \(run) of \(options.runs) through a relay")
       let before = try await relay.client.call(API.status).relaying?.monthBytes ?? 0
       let lease = try await trade(provider, renter)
-      try time([options.nodeProgram, "ssh", "--data", renter.directory, lease], into: &times)
+      try time([options.nodeProgram, "ssh", "--data", renter.directory, lease.hex], into: &times)
       let after = try await relay.client.call(API.status).relaying?.monthBytes ?? 0
       guard after - before >= Int64(options.scale.streamedMiB) << 20 else {
         throw NodeBenchmarkError.wrong(what: "the copy did not pass through the relay")
@@ -112,9 +113,9 @@ struct StreamsSection: Section {
     return milliseconds
   }
 
-  func waitForEnd(of lease: String, _ provider: Subject, _ worker: WorkerProcess) async throws {
+  func waitForEnd(of lease: TradeID, _ provider: Subject, _ worker: WorkerProcess) async throws {
     try await provider.poll("the GPU is free", seconds: 60, every: .milliseconds(50)) {
-      worker.logTail.contains("\(lease.prefix(8)): stopped") ? () : nil
+      worker.logTail.contains("\(lease.short(8)): stopped") ? () : nil
     }
   }
 
@@ -125,7 +126,7 @@ struct StreamsSection: Section {
   }
 
   /// Sells an hour, and returns its lease as soon as the trade has settled.
-  func trade(_ provider: Subject, _ renter: Subject) async throws -> String {
+  func trade(_ provider: Subject, _ renter: Subject) async throws -> TradeID {
     let known = Set(try await renter.client.leases().map(\.id))
     let offer = try await provider.client.place(Self.order(.offer, hours: 2))
     _ = try await renter.client.place(Self.order(.bid, hours: 1))

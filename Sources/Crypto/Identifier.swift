@@ -95,6 +95,21 @@ extension Identifier: CustomStringConvertible {
   public var description: String { hex }
 }
 
+/// It is coded as its digits, also as the key of a dictionary.
+extension Identifier: Codable, CodingKeyRepresentable {
+  public init(from decoder: any Decoder) throws {
+    let container = try decoder.singleValueContainer()
+    guard let identifier = Self(hex: try container.decode(String.self)) else {
+      throw DecodingError.dataCorruptedError(in: container, debugDescription: "an id has 64 hexadecimal digits")
+    }
+    self = identifier
+  }
+
+  public func encode(to encoder: any Encoder) throws { try hex.encode(to: encoder) }
+  public init?(codingKey: some CodingKey) { self.init(hex: codingKey.stringValue) }
+  public var codingKey: any CodingKey { hex.codingKey }
+}
+
 /// Marks an Ed25519 public key that names a node.
 public enum NodeTag {}
 /// Marks the BLAKE2b-256 of a genesis file.

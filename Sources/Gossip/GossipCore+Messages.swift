@@ -5,7 +5,7 @@ import Wire
 extension GossipCore {
   /// A message has come in over a connection. Bytes that no honest node sends end the connection.
   public mutating func received(
-    _ message: PeerMessage, on connection: UInt64, now: Timestamp, into effects: inout [GossipEffect]
+    _ message: PeerMessage, on connection: ConnectionID, now: Timestamp, into effects: inout [GossipEffect]
   ) {
     guard let peer = peers[connection] else { return }
     peers.noteMessage(on: connection, now: now)

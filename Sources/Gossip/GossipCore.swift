@@ -165,7 +165,7 @@ public struct GossipCore: Sendable {
 
   /// A connection has been opened and the peer has proved its id.
   public mutating func connected(
-    _ connection: UInt64, node: NodeID, address: PeerAddress, direction: Direction, relay: NodeID? = nil,
+    _ connection: ConnectionID, node: NodeID, address: PeerAddress, direction: Direction, relay: NodeID? = nil,
     now: Timestamp, into effects: inout [GossipEffect]
   ) {
     let isDialled = direction == .outbound && relay == nil
@@ -202,7 +202,7 @@ public struct GossipCore: Sendable {
     }
   }
 
-  mutating func greet(_ connection: UInt64, into effects: inout [GossipEffect]) {
+  mutating func greet(_ connection: ConnectionID, into effects: inout [GossipEffect]) {
     let sender = Hello.Sender(
       agent: agent, listenPort: isResting ? 0 : listenPort,
       advertisedHost: advertisedHost, delivery: delivery, features: offeredFeatures, isUnsure: doubt != nil)
@@ -213,7 +213,7 @@ public struct GossipCore: Sendable {
   }
 
   /// A connection has ended.
-  public mutating func disconnected(_ connection: UInt64, now: Timestamp, into effects: inout [GossipEffect]) {
+  public mutating func disconnected(_ connection: ConnectionID, now: Timestamp, into effects: inout [GossipEffect]) {
     guard let peer = peers[connection] else { return }
     forget(connection)
     plan(now: now, into: &effects)
@@ -222,7 +222,7 @@ public struct GossipCore: Sendable {
     }
   }
 
-  mutating func forget(_ connection: UInt64) {
+  mutating func forget(_ connection: ConnectionID) {
     guard let peer = peers.remove(connection) else { return }
     forks.disconnected(connection)
     proofs.disconnected(connection)
@@ -236,7 +236,7 @@ public struct GossipCore: Sendable {
   }
 
   /// Ends the connection of a peer that sent what no honest node sends.
-  mutating func punish(_ connection: UInt64, _ what: String, now: Timestamp, into effects: inout [GossipEffect]) {
+  mutating func punish(_ connection: ConnectionID, _ what: String, now: Timestamp, into effects: inout [GossipEffect]) {
     guard let peer = peers[connection] else { return }
     membership.ban(peer.node, now: now)
     effects.append(.disconnect(connection: connection, cause: .misbehaved(what)))
@@ -327,7 +327,9 @@ public struct GossipCore: Sendable {
     }
   }
 
-  mutating func sendFetch(_ request: AntiEntropy.Request, to connection: UInt64, into effects: inout [GossipEffect]) {
+  mutating func sendFetch(
+    _ request: AntiEntropy.Request, to connection: ConnectionID, into effects: inout [GossipEffect]
+  ) {
     let fetch = request.wire(antiEntropy: antiEntropy, feeds: &feeds, isCatchingUp: catchUp.isBehind)
     effects.send(.fetch(fetch), to: connection, priority: .answer)
   }

@@ -125,7 +125,7 @@ public struct Peer: Sendable {
   /// The peer's id.
   public let node: NodeID
   /// The connection that carries the peer.
-  public let connection: UInt64
+  public let connection: ConnectionID
   /// The address at the other end.
   public let address: PeerAddress
   /// Who opened it.
@@ -201,9 +201,9 @@ public enum SummaryKind: Sendable {
 /// What the caller is to do for the gossip, which has no I/O of its own.
 public enum GossipEffect: Sendable {
   /// Send one message over a connection.
-  case send(connection: UInt64, message: [UInt8], priority: SendPriority)
+  case send(connection: ConnectionID, message: [UInt8], priority: SendPriority)
   /// Send a ping or a pong with what this node says of itself at that moment.
-  case sendSummary(connection: UInt64, kind: SummaryKind, id: UInt64)
+  case sendSummary(connection: ConnectionID, kind: SummaryKind, id: UInt64)
   /// Check the signature and content of an entry; the answer comes back as
   /// ``GossipCore/verified(_:role:refusal:now:into:)``.
   case verify(SignedEntry)
@@ -228,15 +228,15 @@ public enum GossipEffect: Sendable {
   /// Store since when a key has been new here; nil when it is established.
   case noteNewKey(NodeID, since: Timestamp?)
   /// A peer has sent a message about receipts.
-  case heardReceipts([UInt8], from: NodeID, connection: UInt64)
+  case heardReceipts([UInt8], from: NodeID, connection: ConnectionID)
   /// Send these parts of feeds from the store, as answers to a peer's request.
-  case serve(connection: UInt64, request: UInt64, ranges: [FeedRange])
+  case serve(connection: ConnectionID, request: UInt64, ranges: [FeedRange])
   /// A peer has greeted, and said how it delivers.
   case greeted(NodeID, Delivery)
   /// A peer has sent a message about a lease.
   case heard(CounterpartyMessage, from: NodeID)
   /// Read and verify a bulletin; the result comes back as ``GossipCore/bulletinVerified(_:connection:now:into:)``.
-  case verifyBulletin([UInt8], connection: UInt64)
+  case verifyBulletin([UInt8], connection: ConnectionID)
   /// A bulletin is on the board: store it, unless it is a heartbeat.
   case keepBulletin(Bulletin)
   /// A bulletin has left the board: delete it.
@@ -244,5 +244,5 @@ public enum GossipEffect: Sendable {
   /// Open a connection.
   case dial(PeerAddress)
   /// End a connection.
-  case disconnect(connection: UInt64, cause: DisconnectCause)
+  case disconnect(connection: ConnectionID, cause: DisconnectCause)
 }

@@ -55,16 +55,16 @@ public enum OutgoingMessage {
 }
 
 extension [GossipEffect] {
-  mutating func send(_ message: WirePeerMessage.OneOf_Message, to connection: UInt64, priority: SendPriority) {
+  mutating func send(_ message: WirePeerMessage.OneOf_Message, to connection: ConnectionID, priority: SendPriority) {
     append(.send(connection: connection, message: OutgoingMessage.encode(message), priority: priority))
   }
 
-  mutating func send(_ message: BulletinMessage, to connection: UInt64) {
+  mutating func send(_ message: BulletinMessage, to connection: ConnectionID) {
     send(.bulletins(message.wire), to: connection, priority: .answer)
   }
 
   /// Pushes an entry over `connections`, beginning with those that are also in `urgent`.
-  mutating func push(_ entry: SignedEntry, to connections: [UInt64], first urgent: [UInt64]) {
+  mutating func push(_ entry: SignedEntry, to connections: [ConnectionID], first urgent: [ConnectionID]) {
     let bytes = OutgoingMessage.push(entry)
     for connection in urgent where connections.contains(connection) {
       append(.send(connection: connection, message: bytes, priority: .urgent))

@@ -78,7 +78,7 @@ struct DoubleSale: Sendable {
     for buyer in buyers {
       try await wait("\(buyer.name) did not see the offer") {
         try await buyer.client.call(API.orders, query: ["scope": "all"]).contains {
-          $0.owner == maker.identity.nodeID.hex && $0.priceMicros == bid.priceMicros
+          $0.owner == maker.identity.nodeID && $0.priceMicros == bid.priceMicros
         }
       }
     }

@@ -2,6 +2,7 @@ import Foundation
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
 
 /// One run of the testnet: start, replay and ending.
 struct TestnetRun: Sendable {
@@ -150,7 +151,7 @@ struct TestnetRun: Sendable {
     return RunSummary.Holdings(
       node: status.node, digest: status.bookDigest ?? "none yet at \(status.node)",
       settled: trades.filter { $0.state == .settled }.map {
-        .init(trade: $0.id, provider: $0.provider, renter: $0.buyer)
+        .init(trade: $0.id.hex, provider: $0.provider.hex, renter: $0.buyer.hex)
       },
       receipts: try receipts.map { try verified($0, heldBy: node) })
   }

@@ -9,7 +9,7 @@ struct Inspection {
   let market: TortureMarket
   let ledger: ReceiptLedger
   /// The orders that each node has confirmed, by the node's number; none where a disk was lost.
-  let answered: [Int: Set<String>]
+  let answered: [Int: Set<OrderID>]
 
   /// Waits until everything is true.
   ///

@@ -2,6 +2,7 @@ import Foundation
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import NodeProcesses
 
 /// A provider with a worker and a renter, in a network of their own. One lease runs throughout. In each cycle another one
@@ -164,7 +165,7 @@ struct LeaseBatch {
       try await renter.client.leases().first { !known.contains($0.id) }
     }
     _ = try await provider.client.call(API.cancelOrder, offer.id)
-    return lease.id
+    return lease.id.hex
   }
 
   private func use(_ lease: String, _ command: String) async throws {

@@ -2,6 +2,7 @@ import Foundation
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import Synchronization
 
 /// Places orders on all nodes of a market through the API until it is stopped.
@@ -20,7 +21,7 @@ final class OrderFlow: Sendable {
   static let ordersPerCycle = 15
 
   private struct Counts {
-    var answered: [Int: Set<String>] = [:]
+    var answered: [Int: Set<OrderID>] = [:]
     var left: [Int: Int] = [:]
     var tasks: [Task<Void, Never>] = []
   }
@@ -65,7 +66,7 @@ final class OrderFlow: Sendable {
   }
 
   /// The orders that `member` has confirmed.
-  func answered(by member: Member) -> Set<String> { counts.withLock { $0.answered[member.number] ?? [] } }
+  func answered(by member: Member) -> Set<OrderID> { counts.withLock { $0.answered[member.number] ?? [] } }
 
   /// An order that can trade with the others. One in five is on the node's less usual side, so that each node is
   /// sometimes the maker and sometimes the taker. One bid in three may be filled from several offers at once.

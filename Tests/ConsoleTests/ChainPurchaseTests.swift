@@ -1,6 +1,8 @@
 import Market
 import NodeAPI
+import NodeCrypto
 import Purchasing
+import TestIdentifiers
 import Testing
 
 @Suite("Buying a chain")
@@ -11,7 +13,7 @@ struct ChainPurchaseTests {
 
   private struct Run {
     var bids: [OrderRequest] = []
-    var cancelled: [String] = []
+    var cancelled: [TradeID] = []
     var outcome: PurchaseOutcome?
   }
 

@@ -3,6 +3,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
+import TestIdentifiers
 import Testing
 
 @testable import CommandSupport
@@ -44,7 +45,7 @@ struct CommandInterpreterTests {
       let placed = try #require(state.orders.first)
       state.orders = (16..<96).map { number in
         var order = placed
-        order.id = String(repeating: String(number, radix: 16), count: 32)
+        order.id = .init(String(repeating: String(number, radix: 16), count: 32))
         order.state = number < 76 ? .open : .cancelled
         return order
       }

@@ -1,6 +1,8 @@
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
+import TestIdentifiers
 import WorkerProtocol
 
 extension FakeNode {
@@ -8,7 +10,7 @@ extension FakeNode {
     let found = try answer("lease \(id)") { state -> LeaseDocument? in
       state.leases.count > 1 ? state.leases.removeFirst() : state.leases.first
     }
-    guard let found, found.id.hasPrefix(id) else {
+    guard let found, found.id.hex.hasPrefix(id) else {
       throw .problem(.init(type: "urn:p2pnode:not-found", title: "Not found", status: 404, detail: "no lease \(id)"))
     }
     return found
@@ -56,8 +58,8 @@ extension FakeNode {
   /// A lease of an hour from noon on.
   static func lease(_ state: LeaseDocument.State, change: (inout LeaseDocument) -> Void = { _ in }) -> LeaseDocument {
     var lease = LeaseDocument(
-      id: String(repeating: "ab", count: 32), host: "lease-abab", role: .renter,
-      counterparty: String(repeating: "aa", count: 32), state: state, gpuClass: "h100-sxm-80g", gpus: 4,
+      id: .init(String(repeating: "ab", count: 32)), host: "lease-abab", role: .renter,
+      counterparty: .init(String(repeating: "aa", count: 32)), state: state, gpuClass: "h100-sxm-80g", gpus: 4,
       startMs: noon, endMs: noon + 3_600_000, priceMicros: 2_100_000,
       totalMicros: 8_400_000, currency: "USD")
     change(&lease)

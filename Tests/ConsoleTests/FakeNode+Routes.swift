@@ -1,6 +1,7 @@
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import Purchasing
 
 extension FakeNode {
@@ -46,7 +47,7 @@ extension FakeNode {
     case API.cancelOrder: return try await cancel(id)
     case API.cancelOrders:
       var cancelled: [OrderDocument] = []
-      for order in try answer("orders mine", { $0.orders }) { cancelled.append(try await cancel(order.id)) }
+      for order in try answer("orders mine", { $0.orders }) { cancelled.append(try await cancel(order.id.hex)) }
       return cancelled
     case API.why: return try await why(id)
     case API.book where !gpuClass.isEmpty:
@@ -56,8 +57,10 @@ extension FakeNode {
     case API.trades:
       let limit = Int(number("limit") ?? .max)
       let order = request.query["order"]
-      return try answer("trades \(scope)") { Array($0.trades.filter { order == nil || order == $0.bid }.suffix(limit)) }
-    case API.trade: return try answer("trade") { $0.trades.first { $0.id == id } }
+      return try answer("trades \(scope)") {
+        Array($0.trades.filter { order == nil || order == $0.bid.hex }.suffix(limit))
+      }
+    case API.trade: return try answer("trade") { $0.trades.first { $0.id.hex == id } }
     case API.receipts: return try answer("receipts \(scope)") { $0.receipts }
     case API.proofs: return try answer("proofs") { $0.proofs }
     case API.record, API.ownRecord: return try await record(request.id)

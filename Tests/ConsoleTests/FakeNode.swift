@@ -1,7 +1,9 @@
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import Synchronization
+import TestIdentifiers
 import WorkerProtocol
 
 /// A node that answers from memory and remembers what it was asked.
@@ -101,7 +103,7 @@ final class FakeNode: NodeAPIClient {
 
   func order(_ id: String) async throws(NodeClientError) -> OrderDocument {
     let found = try answer("order \(id)") { state -> OrderDocument? in
-      guard let index = state.orders.firstIndex(where: { $0.id.hasPrefix(id) }) else { return nil }
+      guard let index = state.orders.firstIndex(where: { $0.id.hex.hasPrefix(id) }) else { return nil }
       if state.orders[index].undecided == 1 {
         let order = state.orders[index]
         (state.orders[index].state, state.orders[index].undecided) = (.filled, 0)
@@ -153,7 +155,7 @@ final class FakeNode: NodeAPIClient {
     let id = "3f2a" + String(repeating: "\(number)", count: 60)
     let start = order.startMs ?? noon
     return OrderDocument(
-      id: id, side: order.side, state: .open, owner: status.node, own: true, stale: false,
+      id: OrderID(id), side: order.side, state: .open, owner: NodeID(status.node), own: true, stale: false,
       gpuClasses: order.gpuClasses, gpus: order.gpus, gpusLeft: order.gpus, startMs: start,
       endMs: start + (order.durationMs ?? 0), durationMs: order.durationMs, priceMicros: order.priceMicros,
       minimumGpus: order.minimumGpus ?? 1, minimumMs: order.minimumMs, attributes: order.attributes,

@@ -2,8 +2,10 @@ import Foundation
 import Jobs
 import Market
 import NodeAPI
+import NodeCrypto
 import NodeFiles
 import Purchasing
+import TestIdentifiers
 import Testing
 
 @testable import CommandSupport
@@ -24,11 +26,12 @@ struct JobMachineTests {
   }
 
   /// An offer with 4 cores, 32 GB of RAM and this much disk for each GPU; nil for a provider without a profile.
-  private func offer(_ owner: String, at price: Int64, disk: String?, change: (inout OrderDocument) -> Void = { _ in })
+  private func offer(_ owner: NodeID, at price: Int64, disk: String?, change: (inout OrderDocument) -> Void = { _ in })
     -> OrderDocument
   {
     var offer = OrderDocument(
-      id: owner, side: .offer, state: .open, owner: owner, own: false, stale: false, gpuClasses: ["h100-sxm-80g"],
+      id: OrderID(retagging: owner), side: .offer, state: .open, owner: owner, own: false, stale: false,
+      gpuClasses: ["h100-sxm-80g"],
       gpus: 8, gpusLeft: 8, startMs: 0, endMs: .zero + 12 * hour, durationMs: nil, priceMicros: price, minimumGpus: 1,
       minimumMs: nil, attributes: nil, requirements: nil, placedMs: 0, expiryMs: .zero + 12 * hour, calendar: nil)
     if let disk {
@@ -49,7 +52,7 @@ struct JobMachineTests {
     request(for: task).candidates(among: offers, leases: [], slotMs: 10_000, now: 0)
   }
 
-  private func owners(_ task: JobTask, _ offers: [OrderDocument]) -> [String] {
+  private func owners(_ task: JobTask, _ offers: [OrderDocument]) -> [NodeID] {
     candidates(task, offers).map(\.offer.owner)
   }
 
@@ -212,7 +215,7 @@ struct JobMachineTests {
 
   @Test("interruptible hours are taken only on request, and only if they save more than the lost work costs")
   func interruptible() throws {
-    let spot = [("half", 1_000_000), ("barely", 1_999_000)].map { (owner: String, price: Int64) in
+    let spot = [("half", 1_000_000), ("barely", 1_999_000)].map { (owner: NodeID, price: Int64) in
       offer(owner, at: price, disk: nil) {
         $0.attributes = AttributesDocument()
         $0.attributes?.interruptionNoticeMs = 120_000

@@ -1,7 +1,9 @@
 import Jobs
 import Market
 import NodeAPI
+import NodeCrypto
 import Purchasing
+import TestIdentifiers
 import Testing
 
 extension JobTests {

@@ -1,6 +1,8 @@
 import Market
 import NodeAPI
+import NodeCrypto
 import Synchronization
+import TestIdentifiers
 import Testing
 
 @testable import CommandSupport
@@ -146,9 +148,10 @@ extension FakeNode {
   /// A trade of an hour from noon on.
   static func trade(_ digits: String, role: TradeDocument.Role, state: TradeDocument.State) -> TradeDocument {
     TradeDocument(
-      id: String(repeating: digits, count: 32), state: state, role: role, offer: String(repeating: "0f", count: 32),
-      bid: String(repeating: "0b", count: 32), provider: String(repeating: "aa", count: 32),
-      buyer: String(repeating: "bb", count: 32), taker: "buyer", gpuClass: "h100-sxm-80g", gpus: 4,
+      id: .init(String(repeating: digits, count: 32)), state: state, role: role,
+      offer: .init(String(repeating: "0f", count: 32)),
+      bid: .init(String(repeating: "0b", count: 32)), provider: .init(String(repeating: "aa", count: 32)),
+      buyer: .init(String(repeating: "bb", count: 32)), taker: "buyer", gpuClass: "h100-sxm-80g", gpus: 4,
       startMs: noon, endMs: noon + 3_600_000, priceMicros: 2_100_000,
       totalMicros: 8_400_000, currency: "USD", deadlineMs: noon,
       settledMs: state == .settled ? noon : nil)

@@ -1,6 +1,8 @@
 import Market
 import NodeAPI
+import NodeCrypto
 import Purchasing
+import TestIdentifiers
 import Testing
 
 @Suite("A purchase whose provider is replacing its offer")

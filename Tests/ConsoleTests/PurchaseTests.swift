@@ -1,7 +1,9 @@
 import Jobs
 import Market
 import NodeAPI
+import NodeCrypto
 import Purchasing
+import TestIdentifiers
 import Testing
 
 @testable import P2PNode
@@ -30,10 +32,10 @@ struct PurchaseTests {
 
   @Test("a replica keeps away from the others, then stays near, and otherwise takes the best plan")
   func replicaPlacement() {
-    let plans = ["silent", "taken", "far", "cheap", "nearest"].map { name in plan { $0.provider = name } }
-    let roundTrips: [String: TimeSpan] = ["taken": 5, "far": 120, "cheap": 40, "nearest": 5]
+    let plans = ["silent", "taken", "far", "cheap", "nearest"].map { (name: NodeID) in plan { $0.provider = name } }
+    let roundTrips: [NodeID: TimeSpan] = ["taken": 5, "far": 120, "cheap": 40, "nearest": 5]
     var role = ReplicaRole(service: "chat", version: 1, port: 80)
-    func ranking() -> [String] { role.ranking(plans, roundTrips: roundTrips, taken: ["taken"]).map(\.terms.provider) }
+    func ranking() -> [NodeID] { role.ranking(plans, roundTrips: roundTrips, taken: ["taken"]).map(\.terms.provider) }
     #expect(ranking() == ["cheap", "nearest", "far", "taken"])
     role.maximumRoundTripMs = 30
     #expect(ranking() == ["nearest", "taken"])

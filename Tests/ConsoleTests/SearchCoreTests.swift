@@ -2,6 +2,7 @@ import Market
 import NodeAPI
 import NodeCrypto
 import Purchasing
+import TestIdentifiers
 import Testing
 
 @Suite("The search for a machine")
@@ -26,9 +27,10 @@ struct SearchCoreTests {
   private static func node(_ number: Int) -> NodeID { NodeID(word0: 0, word1: 0, word2: 0, word3: UInt64(number)) }
 
   private func offer(_ number: Int) -> OrderDocument {
-    let owner = Self.node(number).hex
+    let owner = Self.node(number)
     return OrderDocument(
-      id: owner, side: .offer, state: .open, owner: owner, own: false, stale: false, gpuClasses: ["h100"], gpus: 1,
+      id: OrderID(retagging: owner), side: .offer, state: .open, owner: owner, own: false, stale: false,
+      gpuClasses: ["h100"], gpus: 1,
       gpusLeft: 1, startMs: 0, endMs: .zero + 12 * Self.hour, durationMs: nil, priceMicros: Int64(1_000_000 + number),
       minimumGpus: 1, minimumMs: nil, attributes: nil, requirements: nil, placedMs: 0, expiryMs: .zero + 12 * Self.hour,
       calendar: nil)
@@ -98,7 +100,7 @@ struct SearchCoreTests {
     rivalCount = 2
     #expect(search().quoted == [3, 4, 5])
     refusing = Set(3...providerCount)
-    #expect(search().plans.plans.map(\.quote.provider) == [1, 2].map { Self.node($0).hex })
+    #expect(search().plans.plans.map(\.quote.provider) == [1, 2].map { Self.node($0) })
   }
 
   @Test("it reads more offers when the first thousand are of no use")

@@ -72,7 +72,7 @@ enum MessageCheck {
 
 /// A node's core with a minimal environment that carries out every effect at once.
 private struct FuzzedNode {
-  private static let peer: UInt64 = 1
+  private static let peer: ConnectionID = 1
   /// More effects than any event may cause.
   private static let maximumEffects = 100_000
 

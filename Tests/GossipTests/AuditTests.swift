@@ -1,6 +1,8 @@
 import Market
 import NodeCrypto
+import TestIdentifiers
 import Testing
+import Wire
 
 @testable import Gossip
 
@@ -10,9 +12,9 @@ struct AuditTests {
   let parameters = BroadcastParameters()
   var entries = chain(identity(9), .init(repeating: 1000, count: 400))[...]
 
-  init() { for connection in 1...2 as ClosedRange<UInt64> { connect(connection) } }
+  init() { for connection in 1...2 as ClosedRange<ConnectionID> { connect(connection) } }
 
-  private mutating func connect(_ connection: UInt64, takesAll: Bool = true) {
+  private mutating func connect(_ connection: ConnectionID, takesAll: Bool = true) {
     broadcast.connected(connection, takesAll: takesAll, now: at(0))
   }
 
@@ -26,12 +28,12 @@ struct AuditTests {
     return entry
   }
 
-  private mutating func announce(_ entry: SignedEntry, by connection: UInt64, at time: TimeSpan = 1000) {
+  private mutating func announce(_ entry: SignedEntry, by connection: ConnectionID, at time: TimeSpan = 1000) {
     broadcast.announced([Broadcast.name(of: entry.id)], by: connection, now: at(time))
   }
 
   /// The neighbours that are asked for entries at a moment, and those that have failed an audit.
-  private mutating func timer(_ time: TimeSpan) -> (asked: [UInt64], failed: [UInt64]) {
+  private mutating func timer(_ time: TimeSpan) -> (asked: [ConnectionID], failed: [ConnectionID]) {
     let (messages, broken) = broadcast.timer(now: at(time))
     return (
       messages.filter { !$0.grafts.isEmpty }.map(\.connection),

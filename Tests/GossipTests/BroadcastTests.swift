@@ -1,6 +1,8 @@
 import Market
 import NodeCrypto
+import TestIdentifiers
 import Testing
+import Wire
 
 @testable import Gossip
 
@@ -10,14 +12,16 @@ struct BroadcastTests {
   let author = identity(9)
   let parameters = BroadcastParameters()
 
-  private mutating func connect(_ connections: UInt64...) {
+  private mutating func connect(_ connections: ConnectionID...) {
     for connection in connections { broadcast.connected(connection, takesAll: true, now: at(0)) }
   }
 
   private func entries(_ count: Int) -> [SignedEntry] { chain(author, .init(repeating: 1000, count: count)) }
 
   /// Relays an entry that came over `connection`; returns the connections to which it is pushed.
-  private mutating func relay(_ entry: SignedEntry, from connection: UInt64, at time: TimeSpan = 1000) -> [UInt64] {
+  private mutating func relay(_ entry: SignedEntry, from connection: ConnectionID, at time: TimeSpan = 1000)
+    -> [ConnectionID]
+  {
     broadcast.arrived(entry, from: connection, isPush: true, isOwn: false, now: at(1000))
     return broadcast.spread(entry, now: at(time)) { _ in false }
   }
@@ -44,7 +48,7 @@ struct BroadcastTests {
 
   @Test("a thousand counterparties all get own entries, and leave room for the overlay")
   mutating func manyCounterparties() {
-    for connection in 100..<1100 as Range<UInt64> { broadcast.connected(connection, takesAll: false, now: at(0)) }
+    for connection in 100..<1100 as Range<ConnectionID> { broadcast.connected(connection, takesAll: false, now: at(0)) }
     connect(1, 2)
     broadcast.disconnected(1099)
     let entries = entries(2)

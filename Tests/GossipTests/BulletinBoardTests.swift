@@ -1,6 +1,7 @@
 import Market
 import NodeCrypto
 import Testing
+import Wire
 
 @testable import Gossip
 
@@ -75,7 +76,7 @@ struct BulletinBoardTests {
   func nextHolder() {
     var exchange = BulletinExchange(limits: .test(), batchMilliseconds: 1000, now: start)
     var effects: [GossipEffect] = []
-    for connection: UInt64 in [1, 2] {
+    for connection: ConnectionID in [1, 2] {
       exchange.start(on: connection, asksForHeartbeats: false, now: start, into: &effects)
       exchange.note(7, heldBy: connection)
     }

@@ -29,20 +29,21 @@ struct Driver {
     return effects
   }
 
-  mutating func connect(_ connection: UInt64, _ peer: NodeID, _ direction: Direction = .inbound) {
+  mutating func connect(_ connection: ConnectionID, _ peer: NodeID, _ direction: Direction = .inbound) {
     core.connected(
-      connection, node: peer, address: Self.address(connection), direction: direction, now: now, into: &effects)
+      connection, node: peer, address: Self.address(connection.rawValue), direction: direction, now: now, into: &effects
+    )
   }
 
   /// Connects a peer that has said hello and is a neighbour.
-  mutating func greet(_ connection: UInt64, _ peer: NodeID, _ direction: Direction = .inbound) {
+  mutating func greet(_ connection: ConnectionID, _ peer: NodeID, _ direction: Direction = .inbound) {
     connect(connection, peer, direction)
     receive(.hello(Self.hello), on: connection)
     link(connection, direction)
   }
 
   /// Asks for a random link, or grants the one that was asked for.
-  mutating func link(_ connection: UInt64, _ direction: Direction) {
+  mutating func link(_ connection: ConnectionID, _ direction: Direction) {
     switch direction {
     case .inbound:
       var neighbour = WireNeighbour()
@@ -68,11 +69,11 @@ struct Driver {
     return hello
   }
 
-  mutating func receive(_ message: WirePeerMessage.OneOf_Message, on connection: UInt64) {
+  mutating func receive(_ message: WirePeerMessage.OneOf_Message, on connection: ConnectionID) {
     core.received(PeerMessage(OutgoingMessage.encode(message)), on: connection, now: now, into: &effects)
   }
 
-  mutating func push(_ entries: [SignedEntry], on connection: UInt64) {
+  mutating func push(_ entries: [SignedEntry], on connection: ConnectionID) {
     var push = WirePush()
     push.entries = entries.map(\.wire)
     receive(.push(push), on: connection)
@@ -84,11 +85,11 @@ struct Driver {
 }
 
 extension [GossipEffect] {
-  var disconnects: [(connection: UInt64, cause: DisconnectCause)] {
+  var disconnects: [(connection: ConnectionID, cause: DisconnectCause)] {
     compactMap { if case .disconnect(let connection, let cause) = $0 { (connection, cause) } else { nil } }
   }
 
-  var sent: [(connection: UInt64, message: WirePeerMessage)] {
+  var sent: [(connection: ConnectionID, message: WirePeerMessage)] {
     compactMap {
       guard case .send(let connection, let bytes, _) = $0, let message = try? WirePeerMessage.decode(bytes) else {
         return nil
@@ -97,11 +98,11 @@ extension [GossipEffect] {
     }
   }
 
-  var fetches: [(connection: UInt64, fetch: WireFetch)] {
+  var fetches: [(connection: ConnectionID, fetch: WireFetch)] {
     sent.compactMap { if case .fetch(let fetch)? = $0.message.message { ($0.connection, fetch) } else { nil } }
   }
 
-  var pushes: [UInt64] {
+  var pushes: [ConnectionID] {
     sent.compactMap { if case .push? = $0.message.message { $0.connection } else { nil } }
   }
 
@@ -122,8 +123,8 @@ struct ConnectionTests {
     func open(_ driver: inout Driver, _ first: Bool) {
       let isSmall = driver.core.own == node(1)
       let peer = isSmall ? node(2) : node(1)
-      let ten = (UInt64(10), isSmall ? Direction.outbound : .inbound)
-      let twenty = (UInt64(20), isSmall ? Direction.inbound : .outbound)
+      let ten = (10 as ConnectionID, isSmall ? Direction.outbound : .inbound)
+      let twenty = (20 as ConnectionID, isSmall ? Direction.inbound : .outbound)
       for (connection, direction) in first ? [ten, twenty] : [twenty, ten] {
         driver.connect(connection, peer, direction)
       }
@@ -168,7 +169,7 @@ struct ConnectionTests {
     var driver = Driver(own: node(1))
     let views = GossipParameters.standard.views
     let limit = views.maximumConnections - views.reservedConnections
-    for number in 0..<UInt64(limit) { driver.connect(100 + number, node(100 + number)) }
+    for number in 0..<UInt64(limit) { driver.connect(ConnectionID(rawValue: 100 + number), node(100 + number)) }
     _ = driver.take()
     driver.connect(5, node(5))
     let effects = driver.take()
@@ -227,7 +228,7 @@ struct ConnectionTests {
     driver.receive(.neighbour(neighbour), on: 6)
     driver.receive(.join(WireJoin()), on: 6)
     let sent = driver.take().sent
-    let told = sent.compactMap { sent -> (UInt64, [UInt32])? in
+    let told = sent.compactMap { sent -> (ConnectionID, [UInt32])? in
       switch sent.message.message {
       case .neighbourAnswer(let answer): (sent.connection, answer.addresses.map(\.port))
       case .forwardJoin(let walk): (sent.connection, [walk.newcomer.port])

@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import TestIdentifiers
 import Testing
 import Wire
 
@@ -50,8 +51,8 @@ struct MessageTests {
       (20, { $0.agent = String(repeating: "a", count: 65) }),
       (22, { $0.listenPort = 65_536 }), (24, { $0.yourSequence = 1 }),
       (23, { ($0.listenPort, $0.advertise) = (1, "no host") }),
-    ] as [(UInt64, (inout WireHello) -> Void)] {
-      driver.connect(connection, node(connection))
+    ] as [(ConnectionID, (inout WireHello) -> Void)] {
+      driver.connect(connection, node(connection.rawValue))
       _ = driver.take()
       var hello = Driver.hello
       change(&hello)
@@ -124,12 +125,12 @@ struct MessageTests {
   mutating func publishing() {
     let own = identity(1)
     driver = Driver(own: own.nodeID)
-    for connection in 5...7 as ClosedRange<UInt64> { driver.greet(connection, node(connection)) }
+    for connection in 5...7 as ClosedRange<ConnectionID> { driver.greet(connection, node(connection.rawValue)) }
     _ = driver.take()
     let entry = chain(own, [1_000_000])[0]
     driver.core.appendOwn(entry)
     driver.core.publish(entry, urgentFor: [node(7), node(99)], now: driver.now, into: &driver.effects)
-    let sends = driver.take().compactMap { effect -> (UInt64, SendPriority)? in
+    let sends = driver.take().compactMap { effect -> (ConnectionID, SendPriority)? in
       if case .send(let connection, _, let priority) = effect { (connection, priority) } else { nil }
     }
     #expect(sends.map(\.0) == [7, 5, 6])
@@ -220,7 +221,9 @@ struct MessageTests {
     #expect(driver.take().comparisons.isEmpty, "a peer gets one answer in a while")
   }
 
-  private mutating func compare(_ parts: [ComparisonPart], salt: UInt64, reply: Bool = false, on connection: UInt64) {
+  private mutating func compare(
+    _ parts: [ComparisonPart], salt: UInt64, reply: Bool = false, on connection: ConnectionID
+  ) {
     for bytes in Comparison.messages(parts, maximumBytes: 48_000) {
       var message = WireCompare()
       message.salt = salt
@@ -233,7 +236,9 @@ struct MessageTests {
   @Test("a node begins a comparison only when the last one is over")
   mutating func comparisonsInTurn() throws {
     driver = Driver(own: node(1))
-    for connection in 5...6 as ClosedRange<UInt64> { driver.greet(connection, node(connection), .outbound) }
+    for connection in 5...6 as ClosedRange<ConnectionID> {
+      driver.greet(connection, node(connection.rawValue), .outbound)
+    }
     let first = try #require(driver.take().comparisons.first)
     #expect(first.connection == 5)
     compare([], salt: first.message.salt, reply: true, on: 5)
@@ -266,8 +271,8 @@ struct MessageTests {
   mutating func silentClaimant() {
     driver = Driver(own: identity(1).nodeID)
     driver.greet(5, node(2))
-    for connection in [6, 7] as [UInt64] {
-      driver.connect(connection, node(connection))
+    for connection in [6, 7] as [ConnectionID] {
+      driver.connect(connection, node(connection.rawValue))
       var hello = Driver.hello
       hello.yourSequence = SignedEntry.maximumSequence
       hello.yourEntry = .init(node(77).bytes)
@@ -277,7 +282,7 @@ struct MessageTests {
     #expect(!driver.core.hasRecoveredOwnFeed(now: driver.now))
     #expect(Set(driver.take().fetches.map(\.connection)) == [6, 7], "all are asked at the same time")
     driver.now = driver.now + GossipParameters.Fetching.answerMilliseconds
-    for connection in [5, 6, 7] as [UInt64] { driver.receive(.pong(WirePong()), on: connection) }
+    for connection in [5, 6, 7] as [ConnectionID] { driver.receive(.pong(WirePong()), on: connection) }
     driver.core.timer(now: driver.now, into: &driver.effects)
     #expect(driver.take().disconnects.isEmpty)
     #expect(driver.core.hasRecoveredOwnFeed(now: driver.now))
@@ -291,9 +296,9 @@ struct MessageTests {
     driver.greet(5, node(2))
     let start = driver.now
     let timeout = driver.core.parameters.ownFeedTimeoutMilliseconds
-    var connection = 6 as UInt64
+    var connection = 6 as ConnectionID
     while driver.now - start < timeout {
-      driver.connect(connection, node(connection))
+      driver.connect(connection, node(connection.rawValue))
       var hello = Driver.hello
       hello.yourSequence = 9
       hello.yourEntry = .init(node(77).bytes)
@@ -303,9 +308,9 @@ struct MessageTests {
       driver.now = driver.now + 5000
       driver.receive(.pong(WirePong()), on: 5)
       driver.core.disconnected(connection, now: driver.now, into: &driver.effects)
-      connection += 1
+      connection = connection.advanced(by: 1)
     }
-    driver.connect(connection, node(connection))
+    driver.connect(connection, node(connection.rawValue))
     var hello = Driver.hello
     hello.yourSequence = 9
     hello.yourEntry = .init(node(77).bytes)
@@ -358,7 +363,7 @@ struct MessageTests {
 }
 
 extension [GossipEffect] {
-  var comparisons: [(connection: UInt64, message: WireCompare)] {
+  var comparisons: [(connection: ConnectionID, message: WireCompare)] {
     sent.compactMap { if case .compare(let message)? = $0.message.message { ($0.connection, message) } else { nil } }
   }
 }

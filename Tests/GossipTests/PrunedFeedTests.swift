@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import TestIdentifiers
 import Testing
 import Wire
 
@@ -13,7 +14,7 @@ struct PrunedFeedTests {
 
   init() {
     driver = Driver(own: node(1))
-    for peer in [5, 6] as [UInt64] { driver.greet(peer, node(peer)) }
+    for peer in [5, 6] as [ConnectionID] { driver.greet(peer, node(peer.rawValue)) }
     _ = driver.take()
   }
 

@@ -9,7 +9,7 @@ import Wire
 struct RelayedLinkTests {
   private let relayAddress = Driver.address(50)
 
-  private func connectThroughRelay(_ driver: inout Driver, _ connection: UInt64, _ direction: Direction) {
+  private func connectThroughRelay(_ driver: inout Driver, _ connection: ConnectionID, _ direction: Direction) {
     driver.core.connected(
       connection, node: node(9), address: relayAddress, direction: direction, relay: node(50), now: driver.now,
       into: &driver.effects)

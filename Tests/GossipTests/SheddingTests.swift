@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import TestIdentifiers
 import Testing
 import Wire
 
@@ -25,7 +26,7 @@ struct SheddingTests {
     driver.core.timer(now: driver.now, into: &driver.effects)
   }
 
-  private mutating func takeComparisons() -> [UInt64] {
+  private mutating func takeComparisons() -> [ConnectionID] {
     driver.take().sent.compactMap { if case .compare? = $0.message.message { $0.connection } else { nil } }
   }
 

@@ -1,16 +1,18 @@
 import Jobs
 import Market
 import NodeAPI
+import NodeCrypto
+import TestIdentifiers
 
 /// A job's core with a folder, a node and machines that a test controls, in virtual time.
 struct JobRig {
   static let minute: TimeSpan = 60_000
 
   var inbox = JobInbox(consentMs: 0)
-  var prices: [String: Int64] = ["aaaa": 1_000_000, "bbbb": 1_100_000]
-  var silentProviders: Set<String> = []
-  var decliningProviders: Set<String> = []
-  var slowProviders: Set<String> = []
+  var prices: [NodeID: Int64] = ["aaaa": 1_000_000, "bbbb": 1_100_000]
+  var silentProviders: Set<NodeID> = []
+  var decliningProviders: Set<NodeID> = []
+  var slowProviders: Set<NodeID> = []
   var leases: [LeaseDocument] = []
   /// By rank, once the task has been started on the present machines.
   var phases: [Int: TaskPhase] = [:]
@@ -24,7 +26,7 @@ struct JobRig {
   private(set) var stored: Job
   private(set) var log: [String] = []
   private(set) var nodeCalls = 0
-  private(set) var reports: [String] = []
+  private(set) var reports: [NodeID] = []
   private(set) var work: [MachineWork] = []
   private(set) var core: JobCore
   private var results: [(lane: MachineWork.Lane, result: WorkResult)] = []
@@ -125,32 +127,33 @@ struct JobRig {
     case .status:
       return .status(
         NodeStatus(timeMs: time, slotMs: 1000, hasPeers: true, isRecovering: false, restoredMs: restoredMs))
-    case .lease(let id), .leaseInUse(let id): return .lease(leases[Int(id)!])
+    case .lease(let id), .leaseInUse(let id): return .lease(leases[Int(id.word0)])
     case .account: return account.map(JobAnswer.account)
     case .allLeases: return .leases(leases)
     case .roundTrips: return .roundTrips(prices.mapValues { _ in 1 })
     case .plans(let request): return .plans(plans(for: request))
     case .purchase(let order, _): return .outcome(buy(order))
     case .report(let id, _):
-      reports.append(leases[Int(id)!].counterparty)
+      reports.append(leases[Int(id.word0)].counterparty)
       return .done
     case .end(let id):
-      leases[Int(id)!].state = .ended
-      return .lease(leases[Int(id)!])
+      leases[Int(id.word0)].state = .ended
+      return .lease(leases[Int(id.word0)])
     default: return nil
     }
   }
 
   private func plans(for request: PurchaseRequest) -> PurchasePlans {
-    let extended = request.extends.map { leases[Int($0)!] }
+    let extended = request.extends.map { leases[Int(TradeID($0).word0)] }
     let startMs = extended?.endMs ?? time
     var answer = PurchasePlans()
     for (provider, price) in prices.sorted(by: { $0.value < $1.value }) {
-      guard extended.map({ $0.counterparty == provider }) ?? !request.avoidedProviders!.contains(provider) else {
+      guard extended.map({ $0.counterparty == provider }) ?? !request.avoidedProviders!.contains(provider.hex) else {
         continue
       }
       let quote = QuoteDocument.Piece(
-        offer: provider, provider: provider, providerRecord: RecordDocument(), gpuClass: "h100", gpus: 1,
+        offer: OrderID(retagging: provider), provider: provider, providerRecord: RecordDocument(), gpuClass: "h100",
+        gpus: 1,
         startMs: startMs, endMs: startMs + request.durationMs, priceMicros: price,
         totalMicros: price * request.durationMs / (60 * Self.minute))
       let terms = PurchaseTerms(quote, choice: 0)
@@ -166,7 +169,8 @@ struct JobRig {
     }
     var bought = (0..<stored.task.machineCount).map { rank in
       LeaseDocument(
-        id: "\(leases.count + rank)", host: "lease", role: .renter, counterparty: terms.provider, state: .ready,
+        id: TradeID(word0: UInt64(leases.count + rank), word1: 0, word2: 0, word3: 0), host: "lease", role: .renter,
+        counterparty: terms.provider, state: .ready,
         gpuClass: "h100", gpus: 1, startMs: terms.startMs, endMs: terms.startMs + terms.durationMs,
         priceMicros: terms.priceMicros, totalMicros: terms.totalMicros, currency: "USD")
     }

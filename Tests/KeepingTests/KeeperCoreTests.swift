@@ -1,6 +1,8 @@
 import Keeping
 import Market
 import NodeAPI
+import NodeCrypto
+import TestIdentifiers
 import Testing
 
 @Suite("A workspace's keeper")

@@ -1,6 +1,8 @@
 import Keeping
 import Market
 import NodeAPI
+import NodeCrypto
+import TestIdentifiers
 
 /// A keeper's core with a folder, a lease and a machine, in virtual time. Files are counted as versions of one checkpoint.
 struct SimulatedKeeper {
@@ -9,7 +11,7 @@ struct SimulatedKeeper {
   var lease = LeaseDocument(
     id: "first", host: "lease-1", role: .renter, counterparty: "provider", state: .ready, gpuClass: "h100", gpus: 1,
     startMs: 0, endMs: .zero + 120 * minute, priceMicros: 1, totalMicros: 2, currency: "USD")
-  var latestRental = "first"
+  var latestRental: TradeID = "first"
   var requests: Set<KeeperRequest> = []
   var savedEpoch = 1000
   var machineEpoch = 0

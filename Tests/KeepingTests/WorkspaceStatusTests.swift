@@ -1,3 +1,5 @@
+import NodeCrypto
+import TestIdentifiers
 import Testing
 
 @testable import Keeping

@@ -1,6 +1,8 @@
 import Foundation
 import Keeping
 import NodeAPI
+import NodeCrypto
+import TestIdentifiers
 import Testing
 
 @Suite("What a workspace leaves out")

@@ -1,5 +1,7 @@
 import Market
 import NodeAPI
+import NodeCrypto
+import TestIdentifiers
 import Testing
 
 @Suite("Documents as a person reads them")
@@ -201,11 +203,12 @@ struct DocumentTextTests {
   @Test("trades of a purchase name it")
   func tradesOfPurchase() {
     var trade = TradeDocument(
-      id: String(repeating: "ab", count: 32), state: .held, role: .buyer, offer: "", bid: "",
-      provider: String(repeating: "1", count: 64), buyer: String(repeating: "2", count: 64), taker: "buyer",
+      id: .init(String(repeating: "ab", count: 32)), state: .held, role: .buyer, offer: "", bid: "",
+      provider: .init(String(repeating: "1", count: 64)), buyer: .init(String(repeating: "2", count: 64)),
+      taker: "buyer",
       gpuClass: "h100-sxm-80g", gpus: 4, startMs: noon, endMs: noon + 3 * hour,
       priceMicros: 2_100_000, totalMicros: 25_200_000, currency: "USD", deadlineMs: noon, settledMs: nil)
-    trade.purchase = String(repeating: "cd", count: 32)
+    trade.purchase = .init(String(repeating: "cd", count: 32))
     trade.heldBecause = TradeDocument.purchaseUndecided
     let lines = text().trades([trade], scope: .mine).split(separator: "\n")
     #expect(lines[0].hasSuffix("WITH        PURCHASE"))
@@ -219,8 +222,9 @@ struct DocumentTextTests {
   @Test("trades show what was sold and bought")
   func trades() {
     var trade = TradeDocument(
-      id: String(repeating: "ab", count: 32), state: .settled, role: .buyer, offer: "", bid: "",
-      provider: String(repeating: "1", count: 64), buyer: String(repeating: "2", count: 64), taker: "buyer",
+      id: .init(String(repeating: "ab", count: 32)), state: .settled, role: .buyer, offer: "", bid: "",
+      provider: .init(String(repeating: "1", count: 64)), buyer: .init(String(repeating: "2", count: 64)),
+      taker: "buyer",
       gpuClass: "h100-sxm-80g", gpus: 4, startMs: noon, endMs: noon + 3 * hour,
       priceMicros: 2_100_000, totalMicros: 25_200_000, currency: "USD", deadlineMs: noon, settledMs: nil)
     let lines = text().trades([trade], scope: .mine).split(separator: "\n")

@@ -3,6 +3,8 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
+import NodeCrypto
+import TestIdentifiers
 
 /// Mon 2026-11-23 12:00:00 UTC.
 let noon = Timestamp(milliseconds: 1_795_435_200_000)
@@ -49,8 +51,9 @@ func message(_ line: String) -> String {
 func orderDocument(side: OrderDocument.Side = .offer, change: (inout OrderDocument) -> Void = { _ in }) -> OrderDocument
 {
   var order = OrderDocument(
-    id: "3f2a9c81ab" + String(repeating: "0", count: 54), side: side, state: .open,
-    owner: "aabbccddee" + String(repeating: "1", count: 54), own: false, stale: false, gpuClasses: ["h100-sxm-80g"],
+    id: "3f2a9c81ab", side: side, state: .open,
+    owner: .init("aabbccddee" + String(repeating: "1", count: 54)), own: false, stale: false,
+    gpuClasses: ["h100-sxm-80g"],
     gpus: 8, gpusLeft: 8, startMs: noon, endMs: noon + 12 * hour,
     durationMs: side == .bid ? 3 * hour : nil, priceMicros: 2_100_000, minimumGpus: 1,
     minimumMs: side == .bid ? nil : 10_000, attributes: nil, requirements: nil, placedMs: noon,

@@ -1,6 +1,8 @@
 import Market
 import NodeAPI
 import NodeConsole
+import NodeCrypto
+import TestIdentifiers
 import Testing
 
 @Suite("Market data as a person reads it")
@@ -51,10 +53,10 @@ struct MarketDataTextTests {
   @Test("a fill is one line, without control characters from peers")
   func fill() {
     var trade = TradeDocument(
-      id: String(repeating: "1a", count: 32), state: .settled, role: .buyer,
-      offer: String(repeating: "0f", count: 32),
-      bid: String(repeating: "0b", count: 32), provider: String(repeating: "aa", count: 32),
-      buyer: String(repeating: "bb", count: 32), taker: "buyer", gpuClass: "h100-sxm-80g", gpus: 4,
+      id: .init(String(repeating: "1a", count: 32)), state: .settled, role: .buyer,
+      offer: .init(String(repeating: "0f", count: 32)),
+      bid: .init(String(repeating: "0b", count: 32)), provider: .init(String(repeating: "aa", count: 32)),
+      buyer: .init(String(repeating: "bb", count: 32)), taker: "buyer", gpuClass: "h100-sxm-80g", gpus: 4,
       startMs: noon, endMs: noon + hour, priceMicros: 2_100_000, totalMicros: 8_400_000,
       currency: "USD", deadlineMs: noon, settledMs: noon)
     #expect(

@@ -1,6 +1,8 @@
 import Market
 import NodeAPI
 import NodeConsole
+import NodeCrypto
+import TestIdentifiers
 import Testing
 
 @Suite("Machines and terms as text")
@@ -40,7 +42,7 @@ struct ProviderTextTests {
       $0.attributes = AttributesDocument()
       $0.attributes?.driver = "535"
     }
-    let unknown = orderDocument { $0.owner = String(repeating: "7", count: 64) }
+    let unknown = orderDocument { $0.owner = .init(String(repeating: "7", count: 64)) }
     let shown = narrow.book(BookDocument(gpuClass: "h100-sxm-80g", offers: [known, known, unknown], bids: []))
     #expect(
       cells(ofRowWith: "128 GB", in: shown) == [
@@ -55,7 +57,7 @@ struct ProviderTextTests {
   func quote(width: Int) {
     let start = noon + 100 * hour
     var piece = QuoteDocument.Piece(
-      offer: String(repeating: "1", count: 64), provider: String(repeating: "2", count: 64),
+      offer: .init(String(repeating: "1", count: 64)), provider: .init(String(repeating: "2", count: 64)),
       providerRecord: RecordDocument(), gpuClass: "h100-sxm-80g", gpus: 4, startMs: start, endMs: start + hour,
       priceMicros: 2_170_000, totalMicros: 8_680_000)
     piece.machine = MachineDocument(gpus: 4, perGPU: machine, offeredDriver: nil, isProbed: false)

@@ -1,5 +1,6 @@
 import NodeAPI
 import NodeCrypto
+import TestIdentifiers
 import Testing
 
 @testable import Coordination

@@ -2,6 +2,7 @@ import Foundation
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import NodeProcesses
 import Testing
 
@@ -130,7 +131,9 @@ private struct Financing {
     #expect(try await !rental.shell(lease, "ls /workspace", as: buyer).contains("secret"))
     return try await eventually("the sale is reported as paid", within: .seconds(120)) {
       let signed = try await buyer.client.call(API.lease, lease.id).reading?.agreedMicros ?? 0
-      let reported = try await rental.provider.client.call(API.claim, claim.id).sales?.first { $0.trade == lease.id }
+      let reported = try await rental.provider.client.call(API.claim, claim.id).sales?.first {
+        $0.trade == lease.id.hex
+      }
       // A sale can be reported before the buyer has signed the final reading, which then raises the amount.
       let meter = try await rental.provider.client.call(API.lease, lease.id).reading
       let isFinal = meter?.claimedMicros == 0 && meter?.agreedMicros == signed

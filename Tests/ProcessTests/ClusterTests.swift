@@ -1,6 +1,7 @@
 import Foundation
 import Market
 import NodeAPI
+import NodeCrypto
 import NodeProcesses
 import Testing
 
@@ -189,7 +190,7 @@ extension ContainerTests {
       let cutMs = try await rental.renter.client.call(API.status).timeMs
       for leaseID in first.leases {
         let lease = try await rental.lease(at: rental.renter, "ended by both") {
-          $0.id == leaseID && $0.isAgreed == true
+          $0.id.hex == leaseID && $0.isAgreed == true
         }
         #expect(lease.reason?.hasPrefix("the provider could not deliver") == true, "\(lease)")
         guard lease.devices.first?.id.hasPrefix("gpu2") == true else { continue }

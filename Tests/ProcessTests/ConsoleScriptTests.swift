@@ -1,4 +1,5 @@
 import NodeAPI
+import NodeCrypto
 import Testing
 
 extension NodeProcessTests {
@@ -75,7 +76,7 @@ extension NodeProcessTests {
     @Test("an order is cancelled by the first digits of its id")
     func cancelByPrefix() async throws {
       let order = try await node.client.place(.offer(gpus: 1, priceMicros: 9_000_000))
-      let result = try await node.command("console", "--json", input: "cancel \(order.id.prefix(10).uppercased())\n")
+      let result = try await node.command("console", "--json", input: "cancel \(order.id.short(10).uppercased())\n")
       #expect(result.isSuccess, "\(result)")
       let cancelled = try NodeJSON.decode(OrderDocument.self, from: result.output.utf8)
       #expect(cancelled.id == order.id && cancelled.state == .cancelled)

@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import NodeCrypto
 import NodeProcesses
 import Testing
 
@@ -11,7 +12,7 @@ extension ContainerTests {
       try await RentalScene.with(settings: "credit: {early_end: used}\n", standing: "all at 2") { scene in
         let renter = scene.renter
         let lease = try await scene.rent("h100", "--for", "10m")
-        let workspace = "rental-\(lease.id.prefix(8))"
+        let workspace = "rental-\(lease.id.short(8))"
         _ = try await scene.shell(
           lease, "echo mine > /workspace/result; sleep 999 > /dev/null 2>&1 & echo $! > /tmp/pid")
         #expect(try await renter.command("lease", workspace, "stop-idle", "2h").output.contains(/ends if idle +for 2h/))

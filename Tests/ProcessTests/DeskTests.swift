@@ -2,6 +2,7 @@ import Foundation
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import Testing
 
 extension NodeProcessTests {
@@ -160,7 +161,7 @@ extension NodeProcessTests {
       #expect(sellersHistory.map(\.kind) == [.placed, .filled, .cancelled])
 
       let news = try await seller.client.call(API.news)
-      #expect(news.contains { $0.kind == .filled && $0.order == offer.id })
+      #expect(news.contains { $0.kind == .filled && $0.order == offer.id.hex })
       #expect(try await seller.command("news").output.contains("sold 3 x \(gpuClass) at 1.50"))
       #expect(try await seller.client.call(API.news).allSatisfy { $0.number > news.last?.number ?? 0 })
       try await cancelAll()

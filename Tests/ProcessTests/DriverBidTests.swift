@@ -1,4 +1,5 @@
 import NodeAPI
+import NodeCrypto
 import Testing
 
 extension NodeProcessTests {
@@ -22,7 +23,7 @@ extension NodeProcessTests {
         let quote: QuoteDocument = try await renter.document("quote", "\(words) 570")
         #expect(quote.cheapest.pieces.map(\.provider) == [offer.owner])
         let bid: OrderDocument = try await renter.document("bid", "\(words) 570")
-        #expect(bid.requirements?.providers == [offer.owner])
+        #expect(bid.requirements?.providers == [offer.owner.hex])
         try await agreement(of: [old, recent, renter], trades: 1)
         #expect(try await renter.client.trades(.mine).map(\.offer) == [offer.id])
       }

@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import NodeCrypto
 import Testing
 
 extension NodeProcessTests {
@@ -10,7 +11,7 @@ extension NodeProcessTests {
     private func isOrder(_ event: EventStream.Event, _ id: String, _ state: OrderDocument.State) throws -> Bool {
       guard event.name == "orders" else { return false }
       let order = try event.document(OrderDocument.self)
-      return order.id == id && order.state == state
+      return order.id.hex == id && order.state == state
     }
 
     private func isTrade(_ event: EventStream.Event, _ state: TradeDocument.State) throws -> Bool {
@@ -32,7 +33,7 @@ extension NodeProcessTests {
         try await stream.wait(for: "a peer") { $0.name == "peers" && $0.data == #"{"peers":1}"# }
         try await agreement(of: [provider, renter])
         let offer = try await provider.client.place(.offer(gpus: 8, priceMicros: 2_000_000))
-        try await stream.wait(for: "the own offer") { try isOrder($0, offer.id, .open) }
+        try await stream.wait(for: "the own offer") { try isOrder($0, offer.id.hex, .open) }
         try await stream.wait(for: "the offer in the book") {
           try $0.name == "book" && $0.document(BookEventDocument.self).order?.id == offer.id
         }
@@ -61,7 +62,7 @@ extension NodeProcessTests {
         try await stream.wait(for: "the offer is gone") {
           $0.name == "book" && $0.data == #"{"gone":"\#(offer.id)","gpu_class":"h100-sxm-80g"}"#
         }
-        try await stream.wait(for: "the own offer is cancelled") { try isOrder($0, offer.id, .cancelled) }
+        try await stream.wait(for: "the own offer is cancelled") { try isOrder($0, offer.id.hex, .cancelled) }
         let numbers = stream.events.compactMap { Int($0.id.split(separator: "-").last ?? "") }
         #expect(numbers == numbers.sorted() && Set(numbers).count == numbers.count)
         let starts = Set(stream.events.map { $0.id.split(separator: "-")[0] })
@@ -78,13 +79,13 @@ extension NodeProcessTests {
         let first = try await EventStream(of: listener, query: "?topics=orders")
         try await first.wait(for: "reset") { $0.name == "reset" }
         let one = try await node.client.place(.offer(gpus: 1, priceMicros: 1_000_000))
-        let seen = try await first.wait(for: "the first order") { try isOrder($0, one.id, .open) }
+        let seen = try await first.wait(for: "the first order") { try isOrder($0, one.id.hex, .open) }
         try await first.close()
         let two = try await node.client.place(.offer(gpus: 2, priceMicros: 2_000_000))
         let three = try await node.client.place(.offer(gpus: 3, priceMicros: 3_000_000))
 
         let second = try await EventStream(of: listener, query: "?topics=orders", after: seen.id)
-        try await second.wait(for: "the third order") { try isOrder($0, three.id, .open) }
+        try await second.wait(for: "the third order") { try isOrder($0, three.id.hex, .open) }
         #expect(!second.events.contains { $0.name == "reset" })
         let placed = try second.events.map { try $0.document(OrderDocument.self).id }
         // The first order may come again as a new event, once the node's profile has changed its document.
@@ -98,7 +99,7 @@ extension NodeProcessTests {
           of: try await HTTPListener(of: node), query: "?topics=orders", after: second.events.last?.id)
         #expect(try await third.wait(for: "the first") { _ in true }.name == "reset")
         let four = try await node.client.place(.offer(gpus: 4, priceMicros: 4_000_000))
-        try await third.wait(for: "the fourth order") { try isOrder($0, four.id, .open) }
+        try await third.wait(for: "the fourth order") { try isOrder($0, four.id.hex, .open) }
       }
     }
 
@@ -126,7 +127,7 @@ extension NodeProcessTests {
         }
         let told = try stream.events.filter { $0.name == "owners" }.map { try $0.document(OwnerEventDocument.self) }
         #expect(told.map(\.silent) == [true, false] && told.map(\.orders) == [1, 1])
-        #expect(told.allSatisfy { $0.owner == offer.owner && $0.gpuClasses == ["h100-sxm-80g"] })
+        #expect(told.allSatisfy { $0.owner == offer.owner.hex && $0.gpuClasses == ["h100-sxm-80g"] })
       }
     }
 

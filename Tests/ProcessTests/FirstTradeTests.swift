@@ -1,6 +1,7 @@
 import Foundation
 import Market
 import NodeAPI
+import NodeCrypto
 import Testing
 
 extension NodeProcessTests.TradeMade {
@@ -40,7 +41,7 @@ extension NodeProcessTests.TradeMade {
       #expect([offer.gpus, offer.gpusLeft, offer.priceMicros] == [8, 8, 2_100_000])
       #expect(offer.endMs - offer.startMs == 12 * 3_600_000)
       let bid = trade.bid
-      #expect(bid.side == .bid && bid.owner == trade.created[1].node && bid.own)
+      #expect(bid.side == .bid && bid.owner.hex == trade.created[1].node && bid.own)
       #expect([bid.gpus, bid.minimumGpus, bid.priceMicros] == [4, 4, 2_400_000])
       #expect(bid.durationMs == 3 * 3_600_000 && bid.endMs - bid.startMs == 24 * 3_600_000)
     }
@@ -52,7 +53,7 @@ extension NodeProcessTests.TradeMade {
       #expect(sold == bought)
       let lease = try #require(sold.first).decoded
       #expect(sold.count == 1)
-      #expect([lease.offer, lease.bid] == [trade.offer.id, trade.bid.id])
+      #expect([lease.offer, lease.bid] == [trade.offer.id, trade.bid.id].map(\.hex))
       #expect([lease.provider, lease.buyer] == trade.created.map(\.node))
       #expect(lease.gpus == 4 && lease.priceMicros == 2_100_000 && lease.totalMicros == 25_200_000)
       #expect(lease.endMs - lease.startMs == 3 * 3_600_000)
@@ -71,7 +72,8 @@ extension NodeProcessTests.TradeMade {
     func narrowed() async throws {
       let settledMs = try #require(await renter.client.trades(.mine).first?.settledMs)
       let counts: [[String: String]: Int] = [
-        ["order": trade.bid.id]: 1, ["order": trade.offer.id]: 1, ["order": String(repeating: "0", count: 64)]: 0,
+        ["order": trade.bid.id.hex]: 1, ["order": trade.offer.id.hex]: 1,
+        ["order": String(repeating: "0", count: 64)]: 0,
         ["from_ms": "\(settledMs)", "to_ms": "\(settledMs + 1)"]: 1, ["from_ms": "\(settledMs + 1)"]: 0,
         ["to_ms": "\(settledMs)"]: 0, ["from_ms": "\(settledMs)", "to_ms": "0"]: 0,
       ]
@@ -117,11 +119,11 @@ extension NodeProcessTests.TradeMade {
     @Test("`why` counts for each condition the counter-orders that fail it")
     func why() async throws {
       let tooLow: OrderDocument = try await renter.document("bid", "2 h100-sxm-80g at 0.50 for 1h")
-      let low: WhyDocument = try await renter.document("why", tooLow.id)
+      let low: WhyDocument = try await renter.document("why", tooLow.id.hex)
       #expect(low.counterOrders == 1 && low.matching == 0 && low.bestCounterPriceMicros == 2_100_000)
       #expect(low.conditions.filter { $0.ruledOut > 0 } == [.init(condition: "price", ruledOut: 1)])
       let other: OrderDocument = try await renter.document("bid", "2 a100-sxm-80g at 3 for 1h")
-      let text = try await renter.command("why", String(other.id.prefix(10)))
+      let text = try await renter.command("why", other.id.short(10))
       #expect(text.isSuccess)
       #expect(
         text.output.hasSuffix(
@@ -131,7 +133,7 @@ extension NodeProcessTests.TradeMade {
           0  left to trade with
 
           """), "\(text.output.debugDescription)")
-      for order in [tooLow, other] { let _: OrderDocument = try await renter.document("cancel", order.id) }
+      for order in [tooLow, other] { let _: OrderDocument = try await renter.document("cancel", order.id.hex) }
     }
   }
 }

@@ -74,7 +74,7 @@ extension NodeProcessTests {
           #expect(proofs.map(\.decoded.sequence) == [sequence])
           #expect(
             try await renter.client.call(API.orders, query: ["scope": "all"]).allSatisfy {
-              $0.owner != maker.identity.nodeID.hex
+              $0.owner != maker.identity.nodeID
             })
           #expect(try await renter.command("proofs").output.contains(kind))
           let file = renter.file("proofs.json")
@@ -106,7 +106,7 @@ extension NodeProcessTests {
         try await agreement(of: scene.renters, trades: 1)
         scene.maker.push(scene.maker.write([], after: scene.first.head), to: [scene.ids[1]])
         try await scene.expectProven("fork", at: 2)
-        #expect(try await scene.renters[0].client.receipts(.mine).map(\.decoded.bid) == [bid.id])
+        #expect(try await scene.renters[0].client.receipts(.mine).map(\.decoded.bid) == [bid.id.hex])
         #expect(try await scene.renters[1].client.trades(.all).map(\.state) == [.settled])
         await scene.maker.shutdown()
       }
@@ -147,7 +147,7 @@ extension NodeProcessTests {
         }
         scene.maker.push(try scene.maker.restate(scene.first, after: accept.head, sold: 1))
         try await scene.expectProven("false-checkpoint", at: 3)
-        #expect(try await scene.renters[0].client.receipts(.mine).map(\.decoded.bid) == [bid.id])
+        #expect(try await scene.renters[0].client.receipts(.mine).map(\.decoded.bid) == [bid.id.hex])
         #expect(try await scene.renters[1].client.trades(.all).map(\.state) == [.settled])
         await scene.maker.shutdown()
       }
@@ -209,7 +209,7 @@ extension NodeProcessTests {
         scene.maker.push(scene.maker.accept(try #require(scene.maker.proposals.last), after: last))
         let held = try await eventually("the accepted leg is held") {
           try await renter.client.trades(.mine).first {
-            $0.state == .held && $0.provider == scene.maker.identity.nodeID.hex
+            $0.state == .held && $0.provider == scene.maker.identity.nodeID
           }
         }
         #expect(held.purchase != nil && held.heldBecause == TradeDocument.purchaseUndecided)

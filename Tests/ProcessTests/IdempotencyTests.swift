@@ -2,6 +2,7 @@ import Foundation
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import Testing
 
 extension NodeProcessTests {
@@ -18,7 +19,7 @@ extension NodeProcessTests {
         let request = OrderRequest.offer(gpus: 8, priceMicros: 2_000_000)
         let ids = try await withThrowingTaskGroup { group in
           for _ in 0..<10 { group.addTask { try await node.client.place(request, key: "monday/1").id } }
-          return try await group.reduce(into: Set<String>()) { $0.insert($1) }
+          return try await group.reduce(into: Set<OrderID>()) { $0.insert($1) }
         }
         let id = try #require(ids.first)
         #expect(ids.count == 1)

@@ -42,7 +42,7 @@ extension NodeProcessTests {
           ["key", "rotate", "--data", provider.directory], environment: TestNode.environment)
         #expect(!again.isSuccess && again.error.contains("restart the node"), "\(again)")
         try await eventually("the renter sees no order of the old key") {
-          try await renter.client.call(API.orders, query: ["scope": "all"]).allSatisfy { $0.owner != keys.node }
+          try await renter.client.call(API.orders, query: ["scope": "all"]).allSatisfy { $0.owner.hex != keys.node }
         }
         #expect(try await provider.stop() == .status(0))
         try await restart(provider, renter)

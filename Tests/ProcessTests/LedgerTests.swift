@@ -1,6 +1,7 @@
 import Foundation
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import NodeProcesses
 import Testing
 
@@ -24,7 +25,7 @@ extension ContainerTests {
 
         let rotation = ["key", "rotate", "--data", provider.directory]
         let refused = try await NodeBinary.run(rotation, environment: TestNode.environment)
-        #expect(!refused.isSuccess && refused.error.contains(lease.id.prefix(8)), "\(refused)")
+        #expect(!refused.isSuccess && refused.error.contains(lease.id.short(8)), "\(refused)")
         #expect(try await renter.command("end", lease.name).isSuccess)
         try await eventually("the key is replaced") {
           try await NodeBinary.run(rotation, environment: TestNode.environment).isSuccess

@@ -1,5 +1,6 @@
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import Testing
 
 extension NodeProcessTests {
@@ -16,11 +17,11 @@ extension NodeProcessTests {
         let answer = try await listener.ask("POST", "/v1/orders", headers, body: body)
         #expect(answer.status == 201 && answer.body.isEmpty && answer.headers["preference-applied"] == "return=minimal")
         var ids = [String(try #require(answer.headers["location"]).trimmingPrefix("/v1/orders/"))]
-        for _ in 1..<150 { ids.append(try await node.client.place(.offer(gpus: 1, priceMicros: 2_000_000)).id) }
+        for _ in 1..<150 { ids.append(try await node.client.place(.offer(gpus: 1, priceMicros: 2_000_000)).id.hex) }
         _ = try await node.client.call(API.cancelOrder, String(ids[148].prefix(10)))
 
         func listed(_ query: APIRequest.Query) async throws -> [String] {
-          try await node.client.call(API.orders, query: query).map(\.id)
+          try await node.client.call(API.orders, query: query).map(\.id.hex)
         }
         #expect(try await listed([:]) == ids)
         #expect(try await listed(["limit": 2, "state": "open"]) == [ids[147], ids[149]])

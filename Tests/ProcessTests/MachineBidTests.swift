@@ -2,6 +2,7 @@ import Gossip
 import Market
 import NodeAPI
 import NodeCore
+import NodeCrypto
 import Profiles
 import Testing
 
@@ -69,7 +70,7 @@ extension NodeProcessTests {
         let owners = try await renter.client.call(API.classBook, query: ["gpu_class": Self.gpuClass, "limit": 2]).offers
           .map(\.owner)
         #expect(try await renter.command("book", Self.gpuClass).output.contains("137 GB  107 GB*"))
-        let profile: ProfileDocument = try await renter.document("profile", String(owners[0].prefix(12)))
+        let profile: ProfileDocument = try await renter.document("profile", owners[0].short(12))
         #expect(profile.machines.map(\.machine.memoryMib) == [16 << 10])
 
         let quote: QuoteDocument = try await renter.document("quote", "2 \(Self.gpuClass) for 1h ram at least 200g")
@@ -81,7 +82,7 @@ extension NodeProcessTests {
 
         let waiting: OrderDocument = try await renter.document("bid", "1 \(Self.gpuClass) at 0.90 for 1h")
         let amended: OrderDocument = try await renter.document("amend", "\(waiting.id) ram at least 64g")
-        #expect(amended.requirements?.providers == [owners[1]] && amended.requirements?.minimumMemoryMib == 61_036)
+        #expect(amended.requirements?.providers == [owners[1].hex] && amended.requirements?.minimumMemoryMib == 61_036)
         _ = try await renter.stop()
         try await renter.start(peers: [small.address.description, large.address.description])
         let _: OrderDocument = try await renter.document("amend", "\(waiting.id) at 2")

@@ -1,6 +1,7 @@
 import Foundation
 import Market
 import NodeAPI
+import NodeCrypto
 import NodeProcesses
 import Testing
 
@@ -26,10 +27,10 @@ extension ContainerTests {
         #expect(report.verdict != .wrong && report.found[.compute] > 0)
 
         let file = rental.market.directory.file("evidence.html")
-        let evidence: EvidenceFileDocument = try await rental.provider.document("prove", lease.id, "to", file)
+        let evidence: EvidenceFileDocument = try await rental.provider.document("prove", lease.id.hex, "to", file)
         #expect(evidence.summary?.speedTests?.map(\.report) == [report])
         let verdict = try await NodeBinary.run(["verify", file])
-        #expect(verdict.isSuccess && verdict.output.contains("signed by renter \(lease.counterparty.prefix(4))"))
+        #expect(verdict.isSuccess && verdict.output.contains("signed by renter \(lease.counterparty.short(4))"))
 
         try PoCLDriver.describe(in: rental.provider.directory, habits + "\nuse 0 40000 1 0")
         let busy = try await renter.client.call(API.checkLease, lease.id)
@@ -74,7 +75,7 @@ extension ContainerTests {
           }
           _ = try await rental.rent()
           let lease = try await rental.lease(at: rental.provider, "ready") { $0.state == .ready }
-          try #require(try await rental.renter.command("end", lease.id).isSuccess)
+          try #require(try await rental.renter.command("end", lease.id.hex).isSuccess)
           _ = try await rental.lease(at: rental.provider, "ended") { $0.id == lease.id && $0.state == .ended }
           return lease.speed?.verdict
         }

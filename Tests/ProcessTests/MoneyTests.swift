@@ -71,7 +71,7 @@ extension ContainerTests {
         let lease = try await rental.lease(at: renter, "paused") { $0.state == .paused }
         try await eventually("its processes are frozen") {
           try await ChildProcess.run(["podman", "ps", "--all", "--filter", "status=paused"]).contains(
-            lease.id)
+            lease.id.hex)
         }
         for node in [provider, renter] { try await node.kill() }
         await rental.worker.kill()
@@ -149,7 +149,7 @@ extension ContainerTests {
         try await provider.kill()
         try await renter.start()
         let before = try await renter.account("it is kept") { $0.agreed.boughtMicros > 0 }
-        let trade = try #require(TradeID(hex: lease.id))
+        let trade = lease.id
         try await provider.lie(to: renter) { key, network in
           [1, 3600].map { (seconds: Int64) in
             var record = LeaseRecord()

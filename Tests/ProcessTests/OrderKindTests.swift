@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 import Testing
 
 extension NodeProcessTests {
@@ -40,7 +41,7 @@ extension NodeProcessTests {
     @Test("an amend that only reduces keeps the priority, any other loses it, and every node sees the new terms")
     func amend() async throws {
       let placed: OrderDocument = try await provider.document("offer", "8 h100-sxm-80g at 9 for 4h watts 700")
-      let id = String(placed.id.prefix(10))
+      let id = placed.id.short(10)
       let fewer: OrderDocument = try await provider.document("amend", "\(id) gpus 4")
       #expect(fewer.id == placed.id && fewer.gpus == 4 && fewer.keptPriority == true)
       #expect(fewer.placedMs == placed.placedMs && fewer.priceMicros == 9_000_000)
@@ -100,7 +101,7 @@ extension NodeProcessTests {
       try await agreement(of: [provider, renter])
       let taking = try await renter.command("bid", "2 a100-sxm-80g at 1.30 for 10m post-only")
       #expect(taking.exit == .status(1))
-      #expect(taking.error.contains(String(offer.id.prefix(10))) && taking.error.contains("1.25"), "\(taking.error)")
+      #expect(taking.error.contains(offer.id.short(10)) && taking.error.contains("1.25"), "\(taking.error)")
       let waiting: OrderDocument = try await renter.document("bid", "2 a100-sxm-80g at 1.20 for 10m post-only")
       #expect(waiting.postOnly && waiting.state == .open)
       try await agreement(of: [provider, renter])

@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import NodeCrypto
 import NodeProcesses
 import Testing
 
@@ -72,11 +73,11 @@ extension ContainerTests {
           #expect(bill.contains("1.50 USD"), "\(bill)")
           #expect(try await renter.command("profile", payee).output.contains("no nested containers"))
           #expect(try await renter.command("book", "h100-sxm-80g").output.contains("\(payee.prefix(10)) (Garage)"))
-          let blocked = try await provider.command("block", lease.id)
+          let blocked = try await provider.command("block", lease.id.hex)
           #expect(blocked.output.contains("can no longer buy"), "\(blocked)")
-          #expect(try settings().contains(lease.counterparty))
-          #expect(try await provider.command("block", String(lease.counterparty.prefix(8)), "--undo").isSuccess)
-          #expect(try !settings().contains(lease.counterparty))
+          #expect(try settings().contains(lease.counterparty.hex))
+          #expect(try await provider.command("block", lease.counterparty.short(8), "--undo").isSuccess)
+          #expect(try !settings().contains(lease.counterparty.hex))
           #expect(try await provide("--yes", "--hours", "evenings").error.contains("--hours"))
           #expect(try await provide("--yes", "--min-gpus", "2", "--hours", "23:00-18:00").isSuccess)
           #expect(try await provider.client.call(API.standing).offers.map(\.hours) == ["23:00-18:00"])

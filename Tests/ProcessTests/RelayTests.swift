@@ -1,6 +1,7 @@
 import Foundation
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import NodeProcesses
 import TestLength
 import Testing
@@ -141,7 +142,7 @@ extension ContainerTests {
       let lease = try await rental.buy()
       #expect(try await rental.shell(lease, "echo one | tee file") == "one\n")
       try await expectStatus(of: rental, relay: first, in: lab)
-      let pings: [PingDocument] = try await renter.document("ping", offer.id, first.id())
+      let pings: [PingDocument] = try await renter.document("ping", offer.id.hex, first.id())
       #expect(try pings.map(\.node) == [provider.id(), first.id()])
       #expect(pings.map(\.path) == [.relayed, .direct])
       #expect(try #require(pings[0].roundTripMs) >= 19, "the figure includes the lines of both homes")

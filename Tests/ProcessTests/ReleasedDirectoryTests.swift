@@ -2,6 +2,7 @@ import Foundation
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import Testing
 
 extension NodeProcessTests {
@@ -143,7 +144,7 @@ extension NodeProcessTests {
 
         try released.launch(daysLater: 30)
         try await eventually("no lease is listed") { try await node.client.leases().isEmpty }
-        let shown = try await node.command("lease", String(id.prefix(8)), "--json")
+        let shown = try await node.command("lease", id.short(8), "--json")
         #expect(try NodeJSON.decode(LeaseDocument.self, from: shown.output.utf8).id == id)
       }
     }

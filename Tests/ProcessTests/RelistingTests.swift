@@ -1,5 +1,6 @@
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import NodeProcesses
 import Testing
 
@@ -37,7 +38,7 @@ extension ContainerTests {
         #expect(amended.id == relisted.id && amended.priceMicros == 3_000_000)
 
         // The machine has room for them again, so only the node's memory keeps it from offering them a second time.
-        #expect(try await provider.command("cancel", relisted.id).isSuccess)
+        #expect(try await provider.command("cancel", relisted.id.hex).isSuccess)
         try await restartAndPlan()
         #expect(try await openOffers(of: provider).isEmpty)
       }

@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import NodeCrypto
 import NodeFiles
 import NodeProcesses
 import Testing
@@ -107,7 +108,7 @@ extension ContainerTests {
             _ = try await rental.provider.client.call(API.cancelOrder, offer.id)
           }
           try await eventually("the first provider's offer is gone") {
-            try await !renter.command("rent", "--dry-run").output.contains(first.counterparty.prefix(8))
+            try await !renter.command("rent", "--dry-run").output.contains(first.counterparty.short(8))
           }
           let planned = try await renter.command("rent", "--dry-run", "--json")
           #expect(throws: Never.self) { try JSONSerialization.jsonObject(with: Data(planned.output.utf8)) }

@@ -29,8 +29,8 @@ extension ContainerTests {
 
         // The name of the last extension cancels only that one, however often it is used.
         let last = try #require(booked.upcoming.last)
-        #expect(try await !member("end", last).error.contains("forfeits"), "its first minutes are free")
-        #expect(try await renter.command("end", last).error.contains("already over"))
+        #expect(try await !member("end", last.hex).error.contains("forfeits"), "its first minutes are free")
+        #expect(try await renter.command("end", last.hex).error.contains("already over"))
 
         try await eventually("the owner's extension has the machine", within: .seconds(120)) {
           let rental = try await renter.client.call(API.rental, name)

@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import NodeCrypto
 import Testing
 
 extension NodeProcessTests {
@@ -39,7 +40,7 @@ extension NodeProcessTests {
         #expect(run.output.contains("entry 1 of \(author) is signed by its author\n"))
         let placed = try #require(run.output.split(separator: "\n").last { $0.hasPrefix("placed ") }).dropFirst(7)
         let orders = try await node.client.call(API.orders, query: ["scope": "all"])
-        #expect(Set(orders.map(\.id)) == [offer.id, String(placed)])
+        #expect(Set(orders.map(\.id.hex)) == [offer.id.hex, String(placed)])
       }
     }
 

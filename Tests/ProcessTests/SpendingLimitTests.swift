@@ -1,5 +1,6 @@
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import Testing
 
 extension NodeProcessTests {
@@ -22,7 +23,7 @@ extension NodeProcessTests {
         for attempt in attempts where (try? await attempt.value) != nil { placedCount += 1 }
         #expect(placedCount <= 2)
         if placedCount == 1 { _ = try await renter.client.place(Self.bid) }
-        #expect(try await renter.command("amend", first.id, "at", "12").error.contains("max_spend_per_month"))
+        #expect(try await renter.command("amend", first.id.hex, "at", "12").error.contains("max_spend_per_month"))
 
         _ = try await provider.client.place(.offer(gpus: 2, priceMicros: 6_000_000))
         try await eventually("both bids have bought") { try await renter.client.leases().count == 2 }

@@ -2,6 +2,7 @@ import Foundation
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import NodeProcesses
 import Testing
 
@@ -178,7 +179,7 @@ extension ContainerTests {
 
         func rent() async throws -> LeaseDocument {
           let id = try await eventually("a GPU is rented") {
-            try await rental.rent("H100", "--interruptible").id as String?
+            try await rental.rent("H100", "--interruptible").id as TradeID?
           }
           return try await rental.lease(at: provider, "ready") { $0.id == id && $0.state == .ready }
         }
@@ -197,7 +198,7 @@ extension ContainerTests {
     func takeBackRented() async throws {
       try await RentalScene.with(standing: "all at 2") { rental in
         func rentGPU() async throws -> String {
-          let id = try await eventually("a GPU is rented") { try await rental.rent("H100").id as String? }
+          let id = try await eventually("a GPU is rented") { try await rental.rent("H100").id as TradeID? }
           return try await rental.lease(at: rental.provider, "ready") { $0.id == id && $0.state == .ready }.devices[0]
             .id
         }

@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import NodeCrypto
 import Testing
 
 extension NodeProcessTests {
@@ -110,13 +111,13 @@ extension NodeProcessTests {
       // The order's event may arrive later, so Tab is pressed until the order is completed.
       try await eventually("the new order is offered") {
         try await session.press("C-u")
-        try await session.type("why \(order.id.prefix(6))")
+        try await session.type("why \(order.id.short(6))")
         try await session.press("Tab")
-        return try await session.screen().joined().hasSuffix("why \(order.id.prefix(10))")
+        return try await session.screen().joined().hasSuffix("why \(order.id.short(10))")
       }
       try await session.press("Enter")
       try await session.see("the explanation") {
-        $0.contains { $0.contains(order.id.prefix(10)) && !$0.contains("why") }
+        $0.contains { $0.contains(order.id.short(10)) && !$0.contains("why") }
       }
     }
 

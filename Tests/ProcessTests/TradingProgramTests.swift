@@ -2,6 +2,7 @@ import Foundation
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import NodeProcesses
 import Testing
 
@@ -34,7 +35,7 @@ extension NodeProcessTests {
       return client
     }
 
-    private func openOrders(_ client: NodeClient, tag: String? = nil) async throws -> Set<String> {
+    private func openOrders(_ client: NodeClient, tag: String? = nil) async throws -> Set<OrderID> {
       Set(try await client.call(API.orders, query: ["state": "open", "tag": tag]).map(\.id))
     }
 
@@ -56,7 +57,7 @@ extension NodeProcessTests {
         #expect(first.tag == "a")
         #expect(try await openOrders(trader) == [first.id, second.id])
         #expect(try await openOrders(node.client, tag: "a") == [owners.id])
-        #expect(try await trader.call(API.activity).map(\.order) == [first.id, second.id])
+        #expect(try await trader.call(API.activity).map(\.order) == [first.id.hex, second.id.hex])
 
         var cheaper = AmendRequest()
         cheaper.priceMicros = 10_000
@@ -89,7 +90,7 @@ extension NodeProcessTests {
         try await node.kill()
         try await node.start()
         let later = try await node.client.place(order(.bid, at: 101, tag: "a"))
-        #expect(try await node.client.call(API.activity, query: ["after": cursor]).map(\.order) == [later.id])
+        #expect(try await node.client.call(API.activity, query: ["after": cursor]).map(\.order) == [later.id.hex])
 
         _ = try await node.stop()
         let store = URL(filePath: node.file("store.sqlite"))
@@ -214,7 +215,7 @@ extension NodeProcessTests {
             let sale = try await customer.client.trades(.mine).last(where: { $0.role == .buyer && $0.state == .settled }
             )
           {
-            _ = try await customer.command("end", sale.id, "--yes")
+            _ = try await customer.command("end", sale.id.hex, "--yes")
           }
           if victim != "node" { maker.send(SIGKILL) }
           if victim != "program" { try await node.kill() }

@@ -2,6 +2,7 @@ import Gossip
 import Market
 import NodeCrypto
 import Settlement
+import Wire
 
 @testable import Relaying
 
@@ -56,7 +57,7 @@ struct Driver {
     _ number: Int, _ direction: Direction, host: String? = nil, through: Int? = nil, speaksRelay: Bool = true
   ) -> [RelayAction] {
     let peer = RelayPeer(
-      node: node(number), connection: UInt64(number),
+      node: node(number), connection: ConnectionID(rawValue: UInt64(number)),
       address: host.map { PeerAddress(host: $0, port: 4000) } ?? address(through ?? number), direction: direction,
       relay: through.map(node), speaksRelay: speaksRelay, connectedAt: now)
     return handle(.connected(peer))

@@ -1,6 +1,8 @@
 import Gossip
 import NodeCrypto
+import TestIdentifiers
 import Testing
+import Wire
 
 @testable import Relaying
 
@@ -167,7 +169,7 @@ struct ReachabilityTests {
   func routesAtRest() {
     var driver = Driver()
     for number in 1...2 { driver.meetRelay(number) }
-    for connection: UInt64 in 1...2 { driver.handle(.disconnected(connection: connection)) }
+    for connection: ConnectionID in 1...2 { driver.handle(.disconnected(connection: connection)) }
     #expect(driver.core.routes(to: node(9), published: [], now: driver.now) == [1, 2].map(relay))
   }
 }

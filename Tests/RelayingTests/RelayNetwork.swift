@@ -2,6 +2,7 @@ import Gossip
 import Market
 import NodeCrypto
 import Testing
+import Wire
 
 @testable import Relaying
 
@@ -100,7 +101,7 @@ struct RelayNetwork {
   mutating func cut(_ id: UInt64) {
     guard let link = links.removeValue(forKey: id) else { return }
     if let circuit = link.circuit { deliver(.closed(circuit.id), to: circuit.relay) }
-    for end in [link.dialler, link.acceptor] { deliver(.disconnected(connection: id), to: end) }
+    for end in [link.dialler, link.acceptor] { deliver(.disconnected(connection: ConnectionID(rawValue: id)), to: end) }
   }
 
   // MARK: Time
@@ -137,7 +138,8 @@ struct RelayNetwork {
     let relay = link.circuit?.relay
     func peer(_ number: Int, _ direction: Direction) -> RelayPeer {
       RelayPeer(
-        node: node(number), connection: id, address: address(relay ?? number), direction: direction,
+        node: node(number), connection: ConnectionID(rawValue: id), address: address(relay ?? number),
+        direction: direction,
         relay: relay.map(node), speaksRelay: true, connectedAt: now)
     }
     // Both hellos arrive before any other message.

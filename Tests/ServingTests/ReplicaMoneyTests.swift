@@ -1,7 +1,9 @@
 import Jobs
 import Market
 import NodeAPI
+import NodeCrypto
 import Serving
+import TestIdentifiers
 import Testing
 
 @Suite("What replicas cost")
@@ -9,7 +11,7 @@ struct ReplicaMoneyTests {
   private static let hourMs: TimeSpan = 3_600_000
   private static let hourlyMicros: Int64 = 1_000_000
 
-  private func replica(at provider: String, hours: Int64 = 1, walletMicros: Int64? = nil) -> Job {
+  private func replica(at provider: NodeID, hours: Int64 = 1, walletMicros: Int64? = nil) -> Job {
     var machine = Job.Machine(resources: JobTask().resources[0], stepMs: Self.hourMs)
     machine.walletMicros = walletMicros
     machine.leases = (0..<hours).map { hour in
@@ -20,7 +22,7 @@ struct ReplicaMoneyTests {
       lease.costMicros = 0
       return lease
     }
-    var job = Job(id: provider, task: JobTask(), createdMs: 0, results: "")
+    var job = Job(id: provider.hex, task: JobTask(), createdMs: 0, results: "")
     job.machines = [machine]
     return job
   }

@@ -1,7 +1,9 @@
 import Jobs
 import Market
 import NodeAPI
+import NodeCrypto
 import Serving
+import TestIdentifiers
 import Testing
 
 /// A service's core with its folder and its jobs' folders, in virtual time. A launched job has a ready server at once.
@@ -109,7 +111,8 @@ private struct ServiceStage {
     var machine = Job.Machine(resources: job.task.resources[0], stepMs: 3_600_000)
     machine.leases = [
       LeaseDocument(
-        id: job.id, host: "lease", role: .renter, counterparty: "provider", state: .ready, gpuClass: "h100", gpus: 1,
+        id: TradeID(job.id), host: "lease", role: .renter, counterparty: "provider", state: .ready, gpuClass: "h100",
+        gpus: 1,
         startMs: time, endMs: time + 86_400_000, priceMicros: 1_000_000, totalMicros: 24_000_000, currency: "USD")
     ]
     job.machines = [machine]

@@ -66,7 +66,8 @@ import Testing
       }
       purchases.append((bid, nowMs + (try #require(bid.withinMs))))
       let held = purchases.filter { $0.endMs > nowMs && $0.bid.gpuClasses == bid.gpuClasses }
-      #expect(held.map(\.bid.gpus).reduce(0, +) < ofClass.map(\.gpus).reduce(0, +))
+      let heldGPUs = held.reduce(0) { $0 + $1.bid.gpus }
+      #expect(heldGPUs < ofClass.reduce(0) { $0 + $1.gpus })
     }
     #expect(nowMs - lastRestingMs < 300_000)
     #expect(try #require(purchases.last).endMs > nowMs)

@@ -1,5 +1,7 @@
 import Market
 import NodeAPI
+import NodeCrypto
+import TestIdentifiers
 import Testing
 
 @testable import Torture
@@ -9,7 +11,7 @@ struct JudgementTests {
   private static let slot: TimeSpan = 10_000
 
   private func order(
-    _ id: String, side: OrderDocument.Side, state: OrderDocument.State = .open, gpus: Int64 = 8, left: Int64 = 8
+    _ id: OrderID, side: OrderDocument.Side, state: OrderDocument.State = .open, gpus: Int64 = 8, left: Int64 = 8
   )
     -> OrderDocument
   {
@@ -19,7 +21,7 @@ struct JudgementTests {
       attributes: nil, requirements: nil, placedMs: 0, expiryMs: 60_000, calendar: side == .offer ? [] : nil)
   }
 
-  private func trade(_ id: String, _ state: TradeDocument.State = .settled, gpus: Int64 = 3) -> TradeDocument {
+  private func trade(_ id: TradeID, _ state: TradeDocument.State = .settled, gpus: Int64 = 3) -> TradeDocument {
     TradeDocument(
       id: id, state: state, role: .provider, offer: "offer", bid: "bid", provider: "p", buyer: "b", taker: "buyer",
       gpuClass: "h100-sxm-80g", gpus: gpus, startMs: 10_000, endMs: 30_000, priceMicros: 1, totalMicros: 1,

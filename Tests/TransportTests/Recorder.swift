@@ -4,6 +4,7 @@ import NodeCrypto
 import Synchronization
 import Testing
 import Transport
+import Wire
 
 /// A delegate that records everything and lets a test wait for it.
 final class Recorder: TransportDelegate {

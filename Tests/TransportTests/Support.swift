@@ -4,6 +4,7 @@ import NIOEmbedded
 import NIOPosix
 import NodeCrypto
 import Testing
+import Wire
 
 @testable import Transport
 

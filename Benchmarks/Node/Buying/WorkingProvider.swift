@@ -1,6 +1,7 @@
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
 
 /// A real node with a ``StandInWorker``.
 struct WorkingProvider {
@@ -20,7 +21,7 @@ struct WorkingProvider {
   func offer(gpus: Int, atMicros price: Int64) async throws -> String {
     var offer = OrderRequest(side: .offer, gpuClasses: [Laboratory.classes[0]], gpus: Int64(gpus), priceMicros: price)
     offer.durationMs = 12 * Milliseconds.hour
-    return try await node.client.place(offer).id
+    return try await node.client.place(offer).id.hex
   }
 }
 

@@ -52,8 +52,8 @@ struct ClusterWorkload {
     laboratory.tell("running a trial lease on each of \(machines) machines")
     try await provider.offerAll()
     try await neighbour.waitForOffers(machines)
-    let offers = try await provider.node.client.call(API.orders, query: ["limit": ListPage.maximumLimit]).compactMap {
-      OrderID(hex: $0.id)
+    let offers = try await provider.node.client.call(API.orders, query: ["limit": ListPage.maximumLimit]).map {
+      $0.id
     }
 
     let price = Price(micros: ClusterProvider.priceMicros)

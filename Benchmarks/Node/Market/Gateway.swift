@@ -10,7 +10,7 @@ final class Gateway: Participant {
   let nodeID = VirtualNetwork.identity(1).nodeID
   let isListening = false
   /// One to each node. They are direct links, so they take no place in the overlay.
-  private(set) var links: [UInt64] = []
+  private(set) var links: [ConnectionID] = []
   private unowned let network: VirtualNetwork
   private let nodes: [VirtualNode]
 
@@ -36,13 +36,13 @@ final class Gateway: Participant {
 
   private func place(of author: NodeID) -> Int { Int(author.word0 % UInt64(nodes.count)) }
 
-  func received(_ link: UInt64, _ message: [UInt8]) {
+  func received(_ link: ConnectionID, _ message: [UInt8]) {
     guard case .ping(let ping)? = (try? WirePeerMessage.decode(message))?.message else { return }
     var answer = WirePeerMessage()
     answer.pong.id = ping.id
     network.send(answer.encoded(), priority: .urgent, over: link, from: index)
   }
 
-  func opened(_ link: UInt64, peer: NodeID, address: PeerAddress, direction: Direction) {}
-  func closed(_ link: UInt64) { preconditionFailure("a node has dropped the gateway") }
+  func opened(_ link: ConnectionID, peer: NodeID, address: PeerAddress, direction: Direction) {}
+  func closed(_ link: ConnectionID) { preconditionFailure("a node has dropped the gateway") }
 }

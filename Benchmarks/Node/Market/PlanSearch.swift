@@ -23,16 +23,16 @@ struct PlanSearch: Sendable {
   /// Refusals and answers without a plan are not wrong: the node may not have caught up yet.
   init(asking client: NodeClient, for cheapest: NodeID, limitSeconds: Int) async throws {
     let deadline = ContinuousClock.now + .seconds(limitSeconds)
-    var planned: String?
+    var planned: NodeID?
     var wrongPlans = 0
     while ContinuousClock.now < deadline {
       planned = try? await client.call(API.planPurchase, body: Self.request).plans.first?.terms.provider
-      if planned == cheapest.hex { break }
+      if planned == cheapest { break }
       if planned != nil { wrongPlans += 1 }
       try await Task.sleep(for: Self.pause)
     }
     end = .now
-    isFound = planned == cheapest.hex
+    isFound = planned == cheapest
     self.wrongPlans = wrongPlans
   }
 

@@ -25,7 +25,7 @@ final class TrafficWorkload: Observer {
   private var overlay: [VirtualNode] = []
   private var gateway: Gateway?
   /// The bytes that each node has sent, by connection.
-  private var sent: [Int: [UInt64: Int]] = [:]
+  private var sent: [Int: [ConnectionID: Int]] = [:]
   private var messageCount = 0
 
   init(_ scale: MarketScale, in laboratory: Laboratory) throws {
@@ -178,7 +178,7 @@ final class TrafficWorkload: Observer {
 
   // MARK: Observing
 
-  func sends(_ message: [UInt8], from node: VirtualNode, over link: UInt64) {
+  func sends(_ message: [UInt8], from node: VirtualNode, over link: ConnectionID) {
     guard gateway?.links.contains(link) != true else { return }
     sent[node.index, default: [:]][link, default: 0] += message.count + Self.frameBytes
     messageCount += 1

@@ -3,6 +3,7 @@ import GPUChecks
 import Hardware
 import Market
 import NodeAPI
+import NodeCrypto
 import NodeProcesses
 import Worker
 
@@ -56,7 +57,7 @@ struct SpeedSection: Section {
     let address = try await provider.start()
     let streams = StreamsSection(options: options)
 
-    func startLease(speedTest: String) async throws -> (id: String, milliseconds: Double) {
+    func startLease(speedTest: String) async throws -> (id: TradeID, milliseconds: Double) {
       try renter.configure("speed_test: \(speedTest)")
       try await renter.start(peers: [address])
       try await renter.poll("the promise is known", seconds: 60, every: .milliseconds(200)) {

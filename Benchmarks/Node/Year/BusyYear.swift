@@ -2,6 +2,7 @@ import Foundation
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
 
 /// A provider with a ``StandInWorker`` and its main renter, which have traded for twelve months.
 final class BusyYear {
@@ -133,7 +134,7 @@ final class BusyYear {
   }
 
   private func openLeases(of buyer: Subject) async throws -> [String] {
-    try await buyer.client.leases().filter { !$0.isOver }.map(\.id)
+    try await buyer.client.leases().filter { !$0.isOver }.map(\.id.hex)
   }
 
   private func book(_ count: Int, by buyers: [Subject]) async throws {

@@ -6,7 +6,7 @@ import Wire
 struct Comparisons: Sendable {
   /// A comparison that this node has begun.
   private struct OpenComparison: Sendable {
-    let connection: UInt64
+    let connection: ConnectionID
     let salt: UInt64
     let deadline: Timestamp
   }
@@ -14,9 +14,9 @@ struct Comparisons: Sendable {
   private let parameters: GossipParameters
   private var open: OpenComparison?
   /// The connections that wait for their turn.
-  private(set) var queue: [UInt64] = []
+  private(set) var queue: [ConnectionID] = []
   /// By connection.
-  private var pacing: [UInt64: ComparisonPacing] = [:]
+  private var pacing: [ConnectionID: ComparisonPacing] = [:]
   /// The heads that may still be hashed for peers that have dialled in.
   private var headBudget: TokenBucket
 
@@ -33,27 +33,27 @@ struct Comparisons: Sendable {
     return next
   }
 
-  mutating func connected(_ connection: UInt64) { pacing[connection] = ComparisonPacing() }
+  mutating func connected(_ connection: ConnectionID) { pacing[connection] = ComparisonPacing() }
 
-  mutating func disconnected(_ connection: UInt64) {
+  mutating func disconnected(_ connection: ConnectionID) {
     pacing[connection] = nil
     queue.removeAll { $0 == connection }
   }
 
   // MARK: Beginning
 
-  mutating func enqueue(_ connection: UInt64) {
+  mutating func enqueue(_ connection: ConnectionID) {
     if !queue.contains(connection) { queue.append(connection) }
   }
 
   /// Makes a comparison due as soon as the peer would answer.
-  mutating func schedule(_ connection: UInt64, now: Timestamp) {
+  mutating func schedule(_ connection: ConnectionID, now: Timestamp) {
     let earliest = pacing[connection]?.begunAt.map { $0 + 2 * parameters.comparisonMilliseconds } ?? now
     pacing[connection]?.due = max(now, earliest)
   }
 
   /// The connections whose scheduled comparisons are due, ascending.
-  mutating func takeDue(now: Timestamp) -> [UInt64] {
+  mutating func takeDue(now: Timestamp) -> [ConnectionID] {
     let due = pacing.compactMap { connection, peer in peer.due.flatMap { $0 <= now ? connection : nil } }.sorted()
     for connection in due { pacing[connection]?.due = nil }
     return due
@@ -104,12 +104,12 @@ struct Comparisons: Sendable {
     peer.direction == .outbound || headBudget.spend(count, now: now)
   }
 
-  mutating func noteUnwanted(feeds count: Int, on connection: UInt64, now: Timestamp) {
+  mutating func noteUnwanted(feeds count: Int, on connection: ConnectionID, now: Timestamp) {
     pacing[connection]?.noteUnwanted(feeds: count, now: now)
   }
 
   /// Notes a reply, and returns whether the peer has now answered everything.
-  mutating func noteReply(_ message: WireCompare, on connection: UInt64) -> Bool {
+  mutating func noteReply(_ message: WireCompare, on connection: ConnectionID) -> Bool {
     guard !message.more else { return false }
     pacing[connection]?.unanswered -= 1
     return (pacing[connection]?.unanswered ?? 0) <= 0
@@ -126,7 +126,7 @@ struct Comparisons: Sendable {
 
   /// - Parameter header: the fields that all messages share.
   mutating func send(
-    _ parts: [ComparisonPart], as header: WireCompare, to connection: UInt64, into effects: inout [GossipEffect]
+    _ parts: [ComparisonPart], as header: WireCompare, to connection: ConnectionID, into effects: inout [GossipEffect]
   ) {
     let encoded = Comparison.messages(parts, maximumBytes: parameters.comparisonBytes)
     let messages = encoded.isEmpty ? [[]] : encoded
@@ -141,14 +141,14 @@ struct Comparisons: Sendable {
   }
 
   /// The peer has read a page, and gets the next.
-  mutating func confirmPage(on connection: UInt64, into effects: inout [GossipEffect]) {
+  mutating func confirmPage(on connection: ConnectionID, into effects: inout [GossipEffect]) {
     pacing[connection]?.confirmPage()
     sendPage(to: connection, into: &effects)
   }
 
   /// Sends waiting messages of comparisons, up to a page. A ping follows each page, and its pong shows that the peer
   /// has read it. So a long answer never overflows the connection, whichever version the peer has.
-  private mutating func sendPage(to connection: UInt64, into effects: inout [GossipEffect]) {
+  private mutating func sendPage(to connection: ConnectionID, into effects: inout [GossipEffect]) {
     guard pacing[connection]?.awaitsConfirmation == false else { return }
     while let message = pacing[connection]?.nextMessage() {
       effects.append(.send(connection: connection, message: message, priority: .answer))

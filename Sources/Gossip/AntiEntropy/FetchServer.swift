@@ -9,7 +9,7 @@ struct FetchServer {
   let lastOwnSequence: UInt64
 
   /// - Parameter feeds: changed only in that its authors are put in order.
-  func answer(_ fetch: WireFetch, on connection: UInt64, feeds: inout Feeds, into effects: inout [GossipEffect])
+  func answer(_ fetch: WireFetch, on connection: ConnectionID, feeds: inout Feeds, into effects: inout [GossipEffect])
     throws(Misbehaviour)
   {
     let asked: [FeedRange]

@@ -6,7 +6,7 @@ import Wire
 extension GossipCore {
   /// Compares with a peer as soon as no other comparison is under way, so that two peers do not report the same
   /// entries.
-  mutating func compare(with connection: UInt64, now: Timestamp, into effects: inout [GossipEffect]) {
+  mutating func compare(with connection: ConnectionID, now: Timestamp, into effects: inout [GossipEffect]) {
     comparisons.enqueue(connection)
     beginComparison(now: now, into: &effects)
   }
@@ -15,12 +15,12 @@ extension GossipCore {
   /// for that at its own pace.
   ///
   /// The comparison waits when the last one was a short time ago, since the peer would not answer it.
-  public mutating func drained(_ connection: UInt64, now: Timestamp, into effects: inout [GossipEffect]) {
+  public mutating func drained(_ connection: ConnectionID, now: Timestamp, into effects: inout [GossipEffect]) {
     compareSoon(with: connection, now: now, into: &effects)
   }
 
   /// Compares with a peer as soon as the peer would answer.
-  mutating func compareSoon(with connection: UInt64, now: Timestamp, into effects: inout [GossipEffect]) {
+  mutating func compareSoon(with connection: ConnectionID, now: Timestamp, into effects: inout [GossipEffect]) {
     guard peers[connection] != nil else { return }
     comparisons.schedule(connection, now: now)
     beginOwedComparisons(now: now, into: &effects)

@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import Wire
 
 /// What the archive on disk has of an author.
 public enum ArchiveLocation: Hashable, Sendable {
@@ -21,7 +22,7 @@ struct ArchiveIndex: Sendable {
     /// Apply a verified proof.
     case proof(FraudProof, source: NodeID?)
     /// Tell a peer where the feed ends.
-    case offer(connection: UInt64)
+    case offer(connection: ConnectionID)
 
     fileprivate var byteCount: Int {
       switch self {

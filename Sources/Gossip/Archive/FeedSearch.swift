@@ -1,10 +1,11 @@
 import Market
 import NodeCrypto
+import Wire
 
 /// Asks neighbours for feeds that comparisons leave out, because they are dormant or archived.
 struct FeedSearch: Sendable {
   /// By connection, while the end of the peer's feed is being looked for: the last sequence of which it has been told.
-  private var toldHeads: [UInt64: UInt64] = [:]
+  private var toldHeads: [ConnectionID: UInt64] = [:]
 
   /// Asks the other neighbours for the feed of a peer, unless comparisons keep it current. The peer may be returning from
   /// a backup after a long time, and must learn where its feed ends before it writes.
@@ -19,7 +20,7 @@ struct FeedSearch: Sendable {
     search(for: [peer.node], peers: peers, into: &effects)
   }
 
-  mutating func disconnected(_ connection: UInt64) { toldHeads[connection] = nil }
+  mutating func disconnected(_ connection: ConnectionID) { toldHeads[connection] = nil }
 
   /// A server does not ask all of its members: first those that can be dialled, then those that have stayed longest.
   func search(for authors: [NodeID], peers: PeerTable, into effects: inout [GossipEffect]) {

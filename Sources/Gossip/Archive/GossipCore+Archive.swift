@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import Wire
 
 /// Moves feeds between the memory and the archive on disk. The caller decides when a feed has ended.
 extension GossipCore {
@@ -117,8 +118,9 @@ extension GossipCore {
   // MARK: Feeds that comparisons leave out
 
   /// Sends a peer the last entry of a feed, if the peer is not known to hold it. It then fetches what it lacks.
-  mutating func offerFeed(of author: NodeID, to connection: UInt64, now: Timestamp, into effects: inout [GossipEffect])
-  {
+  mutating func offerFeed(
+    of author: NodeID, to connection: ConnectionID, now: Timestamp, into effects: inout [GossipEffect]
+  ) {
     guard let peer = peers[connection] else { return }
     guard mayBeArchived(author) else {
       let head = author == own ? ownFeed.publishedHead(in: feeds).sequence : feeds.head(of: author).sequence
@@ -133,7 +135,7 @@ extension GossipCore {
 
   /// Offers a feed that is dormant or archived here.
   mutating func offerIfDormant(
-    _ author: NodeID, to connection: UInt64, now: Timestamp, into effects: inout [GossipEffect]
+    _ author: NodeID, to connection: ConnectionID, now: Timestamp, into effects: inout [GossipEffect]
   ) {
     guard feeds.feed(of: author)?.isDormant ?? mayBeArchived(author) else { return }
     offerFeed(of: author, to: connection, now: now, into: &effects)

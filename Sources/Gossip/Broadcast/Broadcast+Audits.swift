@@ -1,9 +1,10 @@
 import Market
 import NodeCrypto
+import Wire
 
 /// A neighbour that did not deliver what it had announced.
 struct BrokenPromise: Equatable, Sendable {
-  let connection: UInt64
+  let connection: ConnectionID
   let penalty: Penalty
 }
 
@@ -24,13 +25,13 @@ struct BrokenPromise: Equatable, Sendable {
 /// | neither pushed nor announced anything | silent: replaceable by another |
 extension Broadcast {
   /// A neighbour has brought an entry of another author's.
-  mutating func carried(_ connection: UInt64, now: Timestamp) {
+  mutating func carried(_ connection: ConnectionID, now: Timestamp) {
     neighbours[connection]?.broughtAt = arrivals
     neighbours[connection]?.spokeAt = (arrivals, now)
   }
 
   /// A neighbour has announced an entry that is known already: it is asked for it when it has brought nothing for long.
-  mutating func audit(_ connection: UInt64, _ name: UInt64, now: Timestamp) {
+  mutating func audit(_ connection: ConnectionID, _ name: UInt64, now: Timestamp) {
     guard let neighbour = neighbours[connection], neighbour.takesAll else { return }
     neighbours[connection]?.spokeAt = (arrivals, now)
     guard neighbour.audit == nil, arrivals - neighbour.broughtAt >= parameters.auditEntries else { return }
@@ -43,7 +44,7 @@ extension Broadcast {
   }
 
   /// A neighbour has sent an entry, asked for or not.
-  mutating func delivered(_ entry: EntryID, by connection: UInt64, now: Timestamp) {
+  mutating func delivered(_ entry: EntryID, by connection: ConnectionID, now: Timestamp) {
     guard let audited = neighbours[connection]?.audit, audited == Self.name(of: entry) else { return }
     neighbours[connection]?.audit = nil
     carried(connection, now: now)
@@ -61,7 +62,7 @@ extension Broadcast {
   }
 
   /// The neighbours that have neither sent nor announced entries for long, while others have, ascending.
-  func silentNeighbours(now: Timestamp) -> [UInt64] {
+  func silentNeighbours(now: Timestamp) -> [ConnectionID] {
     connections.filter { connection in
       guard let neighbour = neighbours[connection], neighbour.takesAll else { return false }
       return arrivals - neighbour.spokeAt.arrivals >= parameters.silentEntries

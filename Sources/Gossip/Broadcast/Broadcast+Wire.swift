@@ -3,7 +3,9 @@ import Wire
 
 extension Broadcast {
   /// Takes a peer's announcements and reports of duplicates, and answers its requests.
-  mutating func received(_ tree: WireTree, on connection: UInt64, now: Timestamp, into effects: inout [GossipEffect])
+  mutating func received(
+    _ tree: WireTree, on connection: ConnectionID, now: Timestamp, into effects: inout [GossipEffect]
+  )
     throws(Misbehaviour)
   {
     let count = tree.announcements.count + tree.duplicates.count + tree.grafts.count

@@ -1,6 +1,7 @@
 import DequeModule
 import Market
 import NodeCrypto
+import Wire
 
 /// Spreads new entries over the neighbours: Plumtree (Leitão, Pereira, Rodrigues: Epidemic Broadcast Trees, 2007), made
 /// aware of direction.
@@ -62,13 +63,13 @@ struct Broadcast: Sendable {
   private static let slotsForCounterparties = 80
 
   let parameters: BroadcastParameters
-  var neighbours: [UInt64: Neighbour] = [:]
+  var neighbours: [ConnectionID: Neighbour] = [:]
   /// The neighbours, ascending: the order in which messages leave.
-  private(set) var connections: [UInt64] = []
+  private(set) var connections: [ConnectionID] = []
   private var slots = SlotSet()
   /// The links that have no slot, and whether each takes the entries of all authors. New entries are simply pushed to
   /// them, and nothing is noted about them.
-  private var followers: [UInt64: Bool] = [:]
+  private var followers: [ConnectionID: Bool] = [:]
   /// By the slot of the neighbour from which an entry came, then by that of the one it goes to.
   private var cells: [[Cell]] = []
   var items: [UInt64: Item] = [:]
@@ -95,7 +96,7 @@ struct Broadcast: Sendable {
   /// Adds a neighbour, whose cells are eager. When there is no slot for it, it becomes a follower.
   ///
   /// - Parameter takesAll: whether it gets the entries of all authors, or only this node's own.
-  mutating func connected(_ connection: UInt64, takesAll: Bool, now: Timestamp) {
+  mutating func connected(_ connection: ConnectionID, takesAll: Bool, now: Timestamp) {
     neighbours[connection]?.takesAll = takesAll
     guard neighbours[connection] == nil else { return }
     let mayHaveSlot = takesAll || neighbours.values.count(where: { !$0.takesAll }) < Self.slotsForCounterparties
@@ -120,7 +121,7 @@ struct Broadcast: Sendable {
   }
 
   /// Removes a neighbour and its announcements. O(entries remembered).
-  mutating func disconnected(_ connection: UInt64) {
+  mutating func disconnected(_ connection: ConnectionID) {
     followers[connection] = nil
     guard let gone = neighbours.removeValue(forKey: connection) else { return }
     slots.remove(gone.slot)
@@ -147,7 +148,7 @@ struct Broadcast: Sendable {
   ///   - isPush: whether it was pushed; what was fetched as history is only announced to others.
   ///   - isOwn: whether the neighbour is its author.
   mutating func arrived(
-    _ entry: SignedEntry, from connection: UInt64, isPush: Bool, isOwn: Bool, now: Timestamp
+    _ entry: SignedEntry, from connection: ConnectionID, isPush: Bool, isOwn: Bool, now: Timestamp
   ) {
     let name = Self.name(of: entry.id)
     if items[name] == nil {
@@ -163,7 +164,7 @@ struct Broadcast: Sendable {
   /// A neighbour has pushed an entry that is known already.
   ///
   /// - Parameter isOwn: whether the neighbour is its author.
-  mutating func arrivedAgain(_ entry: EntryID, from connection: UInt64, isOwn: Bool, now: Timestamp) {
+  mutating func arrivedAgain(_ entry: EntryID, from connection: ConnectionID, isOwn: Bool, now: Timestamp) {
     let name = Self.name(of: entry)
     guard let slot = neighbours[connection]?.slot else { return }
     if !isOwn, let item = items[name], !item.holders.contains(slot) { carried(connection, now: now) }
@@ -177,7 +178,7 @@ struct Broadcast: Sendable {
   ///
   /// - Parameter holds: whether a neighbour is known to hold it.
   /// - Returns: the links to push it to now; the other neighbours hear of it at the next flush.
-  mutating func spread(_ entry: SignedEntry, now: Timestamp, holds: (UInt64) -> Bool) -> [UInt64] {
+  mutating func spread(_ entry: SignedEntry, now: Timestamp, holds: (ConnectionID) -> Bool) -> [ConnectionID] {
     let name = Self.name(of: entry.id)
     found(name)
     if items[name] == nil {
@@ -186,7 +187,7 @@ struct Broadcast: Sendable {
     keep(entry, name)
     guard let item = items[name] else { return [] }
     let row = item.from.flatMap { neighbours[$0]?.slot }
-    var pushes: [UInt64] = []
+    var pushes: [ConnectionID] = []
     for connection in connections {
       guard let neighbour = neighbours[connection], neighbour.takesAll || item.from == nil else { continue }
       let slot = neighbour.slot
@@ -209,7 +210,7 @@ struct Broadcast: Sendable {
   // MARK: Reports
 
   /// A neighbour announces entries that it holds.
-  mutating func announced(_ names: [UInt64], by connection: UInt64, now: Timestamp) {
+  mutating func announced(_ names: [UInt64], by connection: ConnectionID, now: Timestamp) {
     guard let slot = neighbours[connection]?.slot else { return }
     for name in names {
       if items[name] != nil {
@@ -235,7 +236,7 @@ struct Broadcast: Sendable {
   }
 
   /// A neighbour reports pushes of entries that it had already.
-  mutating func reportedDuplicates(_ names: [UInt64], by connection: UInt64) {
+  mutating func reportedDuplicates(_ names: [UInt64], by connection: ConnectionID) {
     guard let slot = neighbours[connection]?.slot else { return }
     for name in names {
       guard let from = items[name]?.from, let row = neighbours[from]?.slot else { continue }
@@ -246,7 +247,7 @@ struct Broadcast: Sendable {
   /// A neighbour asks for entries that were announced to it.
   ///
   /// - Returns: those to send, in the order asked for.
-  mutating func requested(_ names: [UInt64], by connection: UInt64) -> [Item] {
+  mutating func requested(_ names: [UInt64], by connection: ConnectionID) -> [Item] {
     guard let slot = neighbours[connection]?.slot else { return [] }
     var answers: [Item] = []
     for name in names {

@@ -1,6 +1,7 @@
 import DequeModule
 import Market
 import NodeCrypto
+import Wire
 
 extension Broadcast {
   /// An entry that was seen.
@@ -8,7 +9,7 @@ extension Broadcast {
     let author: NodeID
     let sequence: UInt64
     /// From whom it first came; nil for one of ours.
-    var from: UInt64?
+    var from: ConnectionID?
     /// Whether it goes out eagerly.
     let isNew: Bool
     /// The entry, while it is kept at hand.
@@ -18,10 +19,10 @@ extension Broadcast {
     /// Neighbours that were asked for it: their copies are not reported as duplicates.
     var asked = SlotSet()
     /// How often neighbours have been sent it on request.
-    var serves: [UInt64: UInt8] = [:]
+    var serves: [ConnectionID: UInt8] = [:]
 
     /// Forgets a neighbour that is gone, since its slot will be used again.
-    mutating func forget(_ slot: Int, _ connection: UInt64) {
+    mutating func forget(_ slot: Int, _ connection: ConnectionID) {
       holders.remove(slot)
       asked.remove(slot)
       if !serves.isEmpty { serves[connection] = nil }
@@ -30,14 +31,14 @@ extension Broadcast {
 
   /// An entry that was announced and has not come.
   struct Missing: Sendable {
-    var announcers: [UInt64]
+    var announcers: [ConnectionID]
     /// How many of the announcers have been asked.
     var askedCount = 0
     /// The announcers whose answers are awaited.
-    var asking: [UInt64] = []
+    var asking: [ConnectionID] = []
 
     /// Forgets an announcer that is gone.
-    mutating func forget(_ connection: UInt64) {
+    mutating func forget(_ connection: ConnectionID) {
       guard let index = announcers.firstIndex(of: connection) else { return }
       announcers.remove(at: index)
       if index < askedCount { askedCount -= 1 }
@@ -69,7 +70,7 @@ extension Broadcast {
       let due: Timestamp
       let name: UInt64
       /// The peer that has to have delivered by then; nil when it is time to ask the next announcer.
-      let promise: UInt64?
+      let promise: ConnectionID?
     }
 
     private var alarms = Deque<Alarm>()
@@ -77,7 +78,7 @@ extension Broadcast {
     var nextDue: Timestamp? { alarms.first?.due }
 
     /// A clock that steps back must not put the queue out of order.
-    mutating func append(_ name: UInt64, at due: Timestamp, promise: UInt64? = nil) {
+    mutating func append(_ name: UInt64, at due: Timestamp, promise: ConnectionID? = nil) {
       alarms.append(Alarm(due: max(due, alarms.last?.due ?? .zero), name: name, promise: promise))
     }
 
@@ -110,7 +111,7 @@ struct SlotSet: Hashable, Sendable {
 
 /// What a neighbour is told of entries by name: Plumtree's IHAVE, the reports of duplicates, and GRAFT.
 struct TreeMessage: Equatable, Sendable {
-  let connection: UInt64
+  let connection: ConnectionID
   /// Entries that this node holds.
   var announcements: [UInt64]
   /// Pushed entries that were known already.

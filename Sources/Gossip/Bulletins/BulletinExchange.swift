@@ -1,6 +1,7 @@
 import DequeModule
 import Market
 import NodeCrypto
+import Wire
 
 /// The state of exchanging bulletins with the peers.
 ///
@@ -52,9 +53,9 @@ struct BulletinExchange: Sendable {
   private(set) var board: BulletinBoard
   private(set) var parked = ParkedBulletins()
   /// By connection, for the peers that have announced the feature.
-  private(set) var links: [UInt64: Link] = [:]
+  private(set) var links: [ConnectionID: Link] = [:]
   /// For each bulletin that is requested or being verified, the connections of the other peers that hold it.
-  private(set) var holders: [Bulletin.Name: [UInt64]] = [:]
+  private(set) var holders: [Bulletin.Name: [ConnectionID]] = [:]
   /// The nodes whose profiles the owner has asked for, and until when.
   private var searches: [NodeID: Timestamp] = [:]
   private var unfetchedGoodbye: Bulletin.Name?
@@ -78,7 +79,7 @@ struct BulletinExchange: Sendable {
   }
 
   /// Notes that a peer holds a bulletin.
-  mutating func note(_ name: Bulletin.Name, heldBy connection: UInt64) {
+  mutating func note(_ name: Bulletin.Name, heldBy connection: ConnectionID) {
     links[connection]?.unannounced.remove(name)
     guard isMissing(name), let wanted = links[connection]?.wanted.count, wanted < Limits.maximumWanted else { return }
     if holders[name] == nil {
@@ -89,7 +90,7 @@ struct BulletinExchange: Sendable {
   }
 
   /// Starts the next request to a peer, and returns its names; none while a request is open or nothing is missing.
-  mutating func nextRequest(to connection: UInt64, now: Timestamp) -> [Bulletin.Name] {
+  mutating func nextRequest(to connection: ConnectionID, now: Timestamp) -> [Bulletin.Name] {
     guard links[connection]?.deadline == nil else { return [] }
     var names: [Bulletin.Name] = []
     while names.count < Limits.bulletinsPerRequest, let name = links[connection]?.wanted.popFirst() {
@@ -110,7 +111,7 @@ struct BulletinExchange: Sendable {
   }
 
   /// Ends the open request to a peer. The names that it has not delivered are wanted from their other holders.
-  mutating func endRequest(to connection: UInt64, delivered: Set<Bulletin.Name> = []) {
+  mutating func endRequest(to connection: ConnectionID, delivered: Set<Bulletin.Name> = []) {
     let requested = links[connection]?.requested ?? []
     links[connection]?.requested = []
     links[connection]?.deadline = nil
@@ -120,14 +121,14 @@ struct BulletinExchange: Sendable {
   }
 
   /// Schedules the announcement of a new bulletin to the peers that are not known to hold it.
-  private mutating func announce(_ name: Bulletin.Name, except holders: [UInt64], by latest: Timestamp) {
+  private mutating func announce(_ name: Bulletin.Name, except holders: [ConnectionID], by latest: Timestamp) {
     for connection in links.keys where !holders.contains(connection) { links[connection]?.unannounced.insert(name) }
     nextAnnouncement = min(nextAnnouncement ?? latest, latest)
   }
 
   private func isMissing(_ name: Bulletin.Name) -> Bool { board[name] == nil && !parked.contains(name) }
 
-  private mutating func addHolder(_ connection: UInt64, of name: Bulletin.Name) {
+  private mutating func addHolder(_ connection: ConnectionID, of name: Bulletin.Name) {
     guard let known = holders[name], known.count < Limits.maximumHolders, !known.contains(connection) else { return }
     holders[name]?.append(connection)
   }
@@ -136,7 +137,7 @@ struct BulletinExchange: Sendable {
 
   /// Starts the exchange with a peer that has none yet.
   mutating func start(
-    on connection: UInt64, asksForHeartbeats: Bool, now: Timestamp, into effects: inout [GossipEffect]
+    on connection: ConnectionID, asksForHeartbeats: Bool, now: Timestamp, into effects: inout [GossipEffect]
   ) {
     links[connection] = Link(now: now)
     if board.byteCount > 0 { effects.send(.digest(board.digest), to: connection) }
@@ -145,13 +146,13 @@ struct BulletinExchange: Sendable {
   }
 
   /// Forgets a connection. What it has not delivered is requested from others at the next timer.
-  mutating func disconnected(_ connection: UInt64) {
+  mutating func disconnected(_ connection: ConnectionID) {
     if links[connection]?.deadline != nil { nextAnnouncement = .zero }
     endRequest(to: connection)
     links[connection] = nil
   }
 
-  mutating func pauseComparisons(on connection: UInt64, now: Timestamp) {
+  mutating func pauseComparisons(on connection: ConnectionID, now: Timestamp) {
     guard let until = links[connection]?.pausedUntil else { return }
     let paused = max(until, now) + Limits.pauseMillisecondsPerUnwanted
     links[connection]?.pausedUntil = min(paused, now + GossipParameters.Comparing.longestPauseMilliseconds)
@@ -195,8 +196,8 @@ struct BulletinExchange: Sendable {
 
   /// Takes the result of a verification. Returns the bulletin and the connections of the peers that hold it; nil when it
   /// is early or has expired.
-  mutating func accept(_ result: Result<Bulletin, BulletinFault>, from connection: UInt64, now: Timestamp)
-    throws(Misbehaviour) -> (bulletin: Bulletin, holders: [UInt64])?
+  mutating func accept(_ result: Result<Bulletin, BulletinFault>, from connection: ConnectionID, now: Timestamp)
+    throws(Misbehaviour) -> (bulletin: Bulletin, holders: [ConnectionID])?
   {
     switch result {
     case .failure(let fault):
@@ -222,7 +223,7 @@ struct BulletinExchange: Sendable {
 
   /// Offers a bulletin to the board. One that is kept is stored, and announced to all peers but its holders.
   mutating func admit(
-    _ bulletin: Bulletin, isExempt: Bool, holders: [UInt64], now: Timestamp, into effects: inout [GossipEffect]
+    _ bulletin: Bulletin, isExempt: Bool, holders: [ConnectionID], now: Timestamp, into effects: inout [GossipEffect]
   ) -> BulletinBoard.Admission {
     let admission = board.admit(bulletin, isExempt: isExempt, now: now)
     guard case .kept(let displaced) = admission else { return admission }
@@ -270,7 +271,7 @@ struct BulletinExchange: Sendable {
 
   /// Takes a peer's message. Unless it is ignored, the caller continues with ``requestBulletins(now:into:)``.
   mutating func receive(
-    _ message: BulletinMessage, on connection: UInt64, feeds: Feeds, newKeys: NewKeyPool, now: Timestamp,
+    _ message: BulletinMessage, on connection: ConnectionID, feeds: Feeds, newKeys: NewKeyPool, now: Timestamp,
     into effects: inout [GossipEffect]
   ) -> Outcome {
     guard links[connection] != nil else { return .ignored }
@@ -299,7 +300,9 @@ struct BulletinExchange: Sendable {
   }
 
   /// Has the requested bulletins verified. Others are ignored, so a peer cannot push work onto this node.
-  private mutating func receivedAnswer(_ answer: [[UInt8]], on connection: UInt64, into effects: inout [GossipEffect]) {
+  private mutating func receivedAnswer(
+    _ answer: [[UInt8]], on connection: ConnectionID, into effects: inout [GossipEffect]
+  ) {
     let requested = links[connection]?.requested ?? []
     var delivered: Set<Bulletin.Name> = []
     for bytes in answer {
@@ -311,7 +314,7 @@ struct BulletinExchange: Sendable {
   }
 
   private mutating func receivedSums(
-    _ sums: [UInt64], on connection: UInt64, now: Timestamp, into effects: inout [GossipEffect]
+    _ sums: [UInt64], on connection: ConnectionID, now: Timestamp, into effects: inout [GossipEffect]
   ) {
     var names: [Bulletin.Name] = []
     for bucket in sums.indices where sums[bucket] != board.sums[bucket] {
@@ -322,7 +325,7 @@ struct BulletinExchange: Sendable {
     announce(names, to: connection, into: &effects)
   }
 
-  private mutating func mayServe(_ connection: UInt64, tokens: Int, now: Timestamp) -> Bool {
+  private mutating func mayServe(_ connection: ConnectionID, tokens: Int, now: Timestamp) -> Bool {
     links[connection]?.serving.spend(tokens, now: now) ?? false
   }
 
@@ -334,7 +337,7 @@ struct BulletinExchange: Sendable {
     }
   }
 
-  private func announce(_ names: [Bulletin.Name], to connection: UInt64, into effects: inout [GossipEffect]) {
+  private func announce(_ names: [Bulletin.Name], to connection: ConnectionID, into effects: inout [GossipEffect]) {
     let limit = Limits.namesPerMessage
     for start in stride(from: 0, to: names.count, by: limit) {
       effects.send(.announcement(Array(names[start...].prefix(limit))), to: connection)
@@ -343,16 +346,16 @@ struct BulletinExchange: Sendable {
 
   // MARK: Heartbeats
 
-  mutating func askForHeartbeats(on connection: UInt64, into effects: inout [GossipEffect]) {
+  mutating func askForHeartbeats(on connection: ConnectionID, into effects: inout [GossipEffect]) {
     guard links[connection]?.heartbeats.stage == .unasked else { return }
     links[connection]?.heartbeats.stage = .asked
     effects.send(.heartbeatRequest, to: connection)
   }
 
   /// Lets a peer be asked for its heartbeats again.
-  mutating func forgetHeartbeats(from connection: UInt64) { links[connection]?.heartbeats = HeartbeatFetch() }
+  mutating func forgetHeartbeats(from connection: ConnectionID) { links[connection]?.heartbeats = HeartbeatFetch() }
 
-  private mutating func receivedHeartbeatNames(_ names: [Bulletin.Name], on connection: UInt64) {
+  private mutating func receivedHeartbeatNames(_ names: [Bulletin.Name], on connection: ConnectionID) {
     guard let fetch = links[connection]?.heartbeats, fetch.stage == .asked else { return }
     for name in names { note(name, heldBy: connection) }
     let isLast = names.count < Limits.namesPerMessage || fetch.awaited.count + names.count >= Limits.maximumWanted
@@ -361,7 +364,7 @@ struct BulletinExchange: Sendable {
   }
 
   /// Whether all heartbeats that a peer has listed are here, or cannot be had. Amortised O(1).
-  mutating func hasHeartbeats(from connection: UInt64) -> Bool {
+  mutating func hasHeartbeats(from connection: ConnectionID) -> Bool {
     guard let stage = links[connection]?.heartbeats.stage else { return true }
     guard stage == .listed, links[connection]?.wanted.isEmpty == true else { return false }
     while let name = links[connection]?.heartbeats.awaited.last {
@@ -373,7 +376,7 @@ struct BulletinExchange: Sendable {
 
   /// Lists the heartbeats in the order of a comparison, so that a flood of new keys comes last.
   private mutating func listHeartbeats(
-    to connection: UInt64, feeds: Feeds, newKeys: NewKeyPool, now: Timestamp, into effects: inout [GossipEffect]
+    to connection: ConnectionID, feeds: Feeds, newKeys: NewKeyPool, now: Timestamp, into effects: inout [GossipEffect]
   ) {
     guard mayServe(connection, tokens: 1 + feeds.count / Self.namesPerToken, now: now) else { return }
     let ranked = board.heartbeats.map {

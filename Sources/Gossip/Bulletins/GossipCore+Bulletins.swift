@@ -26,7 +26,8 @@ extension GossipCore {
 
   /// Takes the result of ``GossipEffect/verifyBulletin(_:connection:)``.
   public mutating func bulletinVerified(
-    _ result: Result<Bulletin, BulletinFault>, connection: UInt64, now: Timestamp, into effects: inout [GossipEffect]
+    _ result: Result<Bulletin, BulletinFault>, connection: ConnectionID, now: Timestamp,
+    into effects: inout [GossipEffect]
   ) {
     do throws(Misbehaviour) {
       guard let (bulletin, holders) = try bulletins.accept(result, from: connection, now: now) else { return }
@@ -48,7 +49,7 @@ extension GossipCore {
   }
 
   private mutating func keep(
-    _ bulletin: Bulletin, isExempt: Bool, holders: [UInt64], now: Timestamp, into effects: inout [GossipEffect]
+    _ bulletin: Bulletin, isExempt: Bool, holders: [ConnectionID], now: Timestamp, into effects: inout [GossipEffect]
   ) {
     let subject = bulletin.subject
     if isExempt {

@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import Wire
 
 /// How far a node that has started, or has been cut off, is from knowing the market.
 public enum CatchUp: Equatable, Sendable {
@@ -78,7 +79,7 @@ struct CatchUpTracker: Sendable {
 
   private(set) var isBehind = true
   /// By connection.
-  private(set) var rounds: [UInt64: Round] = [:]
+  private(set) var rounds: [ConnectionID: Round] = [:]
   /// Whether the node had missed so much when its first round began; nil until then.
   private(set) var isFarBehind: Bool?
   private var completedRounds = 0
@@ -89,7 +90,7 @@ struct CatchUpTracker: Sendable {
   var isPartial: Bool { rounds.values.contains { $0.targets.count > Self.partialFeeds } }
 
   /// How far the largest round is; nil when the node has caught up. O(missing feeds).
-  func progress(state: (UInt64, Target) -> TargetState) -> CatchUp? {
+  func progress(state: (ConnectionID, Target) -> TargetState) -> CatchUp? {
     guard isBehind else { return nil }
     let largest = rounds.max { ($0.value.total, $0.key) < ($1.value.total, $1.key) }
     guard let (connection, round) = largest, round.total > 0 else { return .waitingForPeers }
@@ -113,20 +114,20 @@ struct CatchUpTracker: Sendable {
   }
 
   /// - Parameter gap: the milliseconds since the latest entry that this node holds.
-  mutating func add(_ connection: UInt64, isDialled: Bool, gap: TimeSpan) {
+  mutating func add(_ connection: ConnectionID, isDialled: Bool, gap: TimeSpan) {
     isFarBehind = isFarBehind ?? (gap > Self.farBehindMilliseconds)
     rounds[connection] = Round(isDialled: isDialled)
   }
 
-  mutating func remove(_ connection: UInt64) { rounds[connection] = nil }
+  mutating func remove(_ connection: ConnectionID) { rounds[connection] = nil }
 
-  mutating func beganComparison(with connection: UInt64, isOrdered: Bool, now: Timestamp) {
+  mutating func beganComparison(with connection: ConnectionID, isOrdered: Bool, now: Timestamp) {
     rounds[connection]?.checkAt = now + Self.checkMilliseconds
     rounds[connection]?.isOrdered = isOrdered
   }
 
   /// Notes a part of the peer's answer.
-  mutating func heard(_ targets: [Target], on connection: UInt64, isPartial: Bool, isLast: Bool, now: Timestamp) {
+  mutating func heard(_ targets: [Target], on connection: ConnectionID, isPartial: Bool, isLast: Bool, now: Timestamp) {
     guard var round = rounds.removeValue(forKey: connection) else { return }
     // The end of a long ordered list is history or a flood. It is fetched too, but nothing waits for it.
     let limit =
@@ -140,20 +141,22 @@ struct CatchUpTracker: Sendable {
     rounds[connection] = round
   }
 
-  mutating func noteEntry(from connection: UInt64) {
+  mutating func noteEntry(from connection: ConnectionID) {
     entries += 1
     rounds[connection]?.recentEntries += 1
   }
 
-  mutating func noteHeartbeats(from connection: UInt64) { rounds[connection]?.areHeartbeatsFetched = true }
+  mutating func noteHeartbeats(from connection: ConnectionID) { rounds[connection]?.areHeartbeatsFetched = true }
 
-  mutating func noteTimeout(on connection: UInt64) { rounds[connection]?.hasTimedOut = true }
+  mutating func noteTimeout(on connection: ConnectionID) { rounds[connection]?.hasTimedOut = true }
 
   /// Moves the rounds on. Amortised O(1) for each round.
   ///
   /// - Returns: the connections whose rounds begin again, and need another comparison.
-  mutating func advance(now: Timestamp, isDialling: Bool, state: (UInt64, Target) -> TargetState) -> [UInt64] {
-    var repeated: [UInt64] = []
+  mutating func advance(now: Timestamp, isDialling: Bool, state: (ConnectionID, Target) -> TargetState)
+    -> [ConnectionID]
+  {
+    var repeated: [ConnectionID] = []
     for connection in rounds.keys.sorted() {
       guard var round = rounds.removeValue(forKey: connection) else { continue }
       while let target = round.targets.last {

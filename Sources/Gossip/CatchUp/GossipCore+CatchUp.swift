@@ -1,5 +1,6 @@
 import Market
 import NodeCrypto
+import Wire
 
 /// Knowing whether this node holds the feeds that its peers have.
 extension GossipCore {
@@ -67,7 +68,9 @@ extension GossipCore {
     }
   }
 
-  private func state(of target: CatchUpTracker.Target, advertisedOn connection: UInt64?) -> CatchUpTracker.TargetState {
+  private func state(of target: CatchUpTracker.Target, advertisedOn connection: ConnectionID?)
+    -> CatchUpTracker.TargetState
+  {
     target.state(
       advertisedBy: connection.flatMap { peers[$0]?.node },
       isArchived: isArchived(target.author, through: target.sequence), feeds: feeds,

@@ -1,12 +1,15 @@
 import NodeCrypto
+import Wire
 
 /// Chooses the entries to fetch where a feed may have forked: two entries at one position are a proof.
 struct ForkSearch: Sendable {
   /// By connection, the authors whose suspected forks the peer was asked about, so that each costs one request.
-  private var suspected: [UInt64: Set<NodeID>] = [:]
+  private var suspected: [ConnectionID: Set<NodeID>] = [:]
 
   /// What to ask a peer for, of the positions at which it holds another entry than this node.
-  mutating func ranges(toCheck positions: [(author: NodeID, sequence: UInt64)], on connection: UInt64, feeds: Feeds)
+  mutating func ranges(
+    toCheck positions: [(author: NodeID, sequence: UInt64)], on connection: ConnectionID, feeds: Feeds
+  )
     -> [AntiEntropy.Range]
   {
     var ranges: [AntiEntropy.Range] = []
@@ -19,14 +22,14 @@ struct ForkSearch: Sendable {
   }
 
   /// Lets one peer be asked about these authors again.
-  mutating func forget(_ authors: [NodeID], on connection: UInt64) { suspected[connection]?.subtract(authors) }
+  mutating func forget(_ authors: [NodeID], on connection: ConnectionID) { suspected[connection]?.subtract(authors) }
 
   /// Lets every peer be asked about an author again.
   mutating func forget(_ author: NodeID) {
     for connection in suspected.keys.sorted() { suspected[connection]?.remove(author) }
   }
 
-  mutating func disconnected(_ connection: UInt64) { suspected[connection] = nil }
+  mutating func disconnected(_ connection: ConnectionID) { suspected[connection] = nil }
 
   /// If the two entries have different predecessors, the feed forked earlier, and peers may hold the other branch. They
   /// are asked for the entries before, each time for twice as many as the last, so that the fork is found in few steps.

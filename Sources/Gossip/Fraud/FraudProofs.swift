@@ -8,16 +8,16 @@ struct FraudProofs: Sendable {
 
   private var byAuthor: [NodeID: FraudProof] = [:]
   /// By connection.
-  private var exchanges: [UInt64: ProofExchange] = [:]
+  private var exchanges: [ConnectionID: ProofExchange] = [:]
 
   subscript(author: NodeID) -> FraudProof? { byAuthor[author] }
 
   /// Ascending by author.
   var sorted: [FraudProof] { byAuthor.keys.sorted().compactMap { byAuthor[$0] } }
 
-  mutating func connected(_ connection: UInt64) { exchanges[connection] = ProofExchange() }
+  mutating func connected(_ connection: ConnectionID) { exchanges[connection] = ProofExchange() }
 
-  mutating func disconnected(_ connection: UInt64) { exchanges[connection] = nil }
+  mutating func disconnected(_ connection: ConnectionID) { exchanges[connection] = nil }
 
   /// Keeps a proof from the store.
   mutating func restore(_ proof: FraudProof) { byAuthor[proof.author] = proof }
@@ -42,7 +42,7 @@ struct FraudProofs: Sendable {
   // MARK: Telling
 
   /// Tells a new peer of which authors this node has proofs of fraud.
-  mutating func announceAll(to connection: UInt64, into effects: inout [GossipEffect]) {
+  mutating func announceAll(to connection: ConnectionID, into effects: inout [GossipEffect]) {
     let known = sorted
     for start in stride(from: 0, to: known.count, by: Limits.maximumAuthors) {
       announce(known[start..<min(start + Limits.maximumAuthors, known.count)], to: connection, into: &effects)
@@ -50,7 +50,7 @@ struct FraudProofs: Sendable {
   }
 
   private mutating func announce(
-    _ proofs: ArraySlice<FraudProof>, to connection: UInt64, into effects: inout [GossipEffect]
+    _ proofs: ArraySlice<FraudProof>, to connection: ConnectionID, into effects: inout [GossipEffect]
   ) {
     for proof in proofs { exchanges[connection]?.announced.insert(proof.author) }
     var notice = WireFraudNotice()
@@ -60,7 +60,7 @@ struct FraudProofs: Sendable {
   }
 
   /// Sends the proof to a peer that sent an entry of a frozen feed, and so does not have it.
-  mutating func tellOfFreeze(_ author: NodeID, to connection: UInt64, into effects: inout [GossipEffect]) {
+  mutating func tellOfFreeze(_ author: NodeID, to connection: ConnectionID, into effects: inout [GossipEffect]) {
     guard let proof = byAuthor[author], let exchange = exchanges[connection],
       !exchange.told.contains(author), !exchange.announced.contains(author)
     else { return }
@@ -68,7 +68,7 @@ struct FraudProofs: Sendable {
   }
 
   /// Sends a proof that fits one message; announces a longer one.
-  mutating func tell(_ proof: FraudProof, to connection: UInt64, into effects: inout [GossipEffect]) {
+  mutating func tell(_ proof: FraudProof, to connection: ConnectionID, into effects: inout [GossipEffect]) {
     let bytes = proof.encoded()
     if bytes.count <= Limits.chunkBytes {
       sendProof(bytes, of: proof.author, to: connection, into: &effects)
@@ -78,7 +78,7 @@ struct FraudProofs: Sendable {
   }
 
   private mutating func sendProof(
-    _ bytes: [UInt8], of author: NodeID, to connection: UInt64, into effects: inout [GossipEffect]
+    _ bytes: [UInt8], of author: NodeID, to connection: ConnectionID, into effects: inout [GossipEffect]
   ) {
     exchanges[connection]?.told.insert(author)
     let count = (bytes.count + Limits.chunkBytes - 1) / Limits.chunkBytes
@@ -93,7 +93,7 @@ struct FraudProofs: Sendable {
 
   /// Each proof is sent once over a connection, however often it is asked for.
   mutating func answer(
-    _ request: WireFraudRequest, on connection: UInt64, into effects: inout [GossipEffect]
+    _ request: WireFraudRequest, on connection: ConnectionID, into effects: inout [GossipEffect]
   ) throws(Misbehaviour) {
     guard let authors = Self.nodes(in: Array(request.authors)) else {
       throw Misbehaviour("an invalid request for proofs")
@@ -116,11 +116,11 @@ struct FraudProofs: Sendable {
     return zip(authors, notice.sequences)
   }
 
-  mutating func want(_ author: NodeID, from sequence: UInt64, on connection: UInt64) {
+  mutating func want(_ author: NodeID, from sequence: UInt64, on connection: ConnectionID) {
     exchanges[connection]?.want(author, from: sequence)
   }
 
-  mutating func ask(on connection: UInt64, feeds: Feeds, into effects: inout [GossipEffect]) {
+  mutating func ask(on connection: ConnectionID, feeds: Feeds, into effects: inout [GossipEffect]) {
     let next = exchanges[connection]?.ask(unless: { feeds.isFrozen($0, at: $1) }) ?? []
     guard !next.isEmpty else { return }
     var request = WireFraudRequest()
@@ -131,7 +131,7 @@ struct FraudProofs: Sendable {
   /// Takes a piece of a proof, and returns the proof, not yet verified, when it is complete. After one of a kind that
   /// only a later version knows, the peer is asked for the next.
   mutating func assemble(
-    _ part: WireFraudProofPart, on connection: UInt64, feeds: Feeds, into effects: inout [GossipEffect]
+    _ part: WireFraudProofPart, on connection: ConnectionID, feeds: Feeds, into effects: inout [GossipEffect]
   ) throws(Misbehaviour) -> FraudProof? {
     let maximumCount = (FraudProof.maximumBytes + Limits.chunkBytes - 1) / Limits.chunkBytes
     guard part.index < part.count, part.count <= maximumCount, !part.chunk.isEmpty,

@@ -77,7 +77,7 @@ extension GossipCore {
   // MARK: Connections
 
   /// Ends a connection for which there is no room, and says where else to try.
-  mutating func turnAway(_ connection: UInt64, now: Timestamp, into effects: inout [GossipEffect]) {
+  mutating func turnAway(_ connection: ConnectionID, now: Timestamp, into effects: inout [GossipEffect]) {
     let addresses = membership.giveAway(
       parameters.walks.maximumAddresses, to: own, isNewcomer: true, now: now)
     greet(connection, into: &effects)

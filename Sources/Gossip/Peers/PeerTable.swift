@@ -1,28 +1,29 @@
 import Market
 import NodeCrypto
+import Wire
 
 /// The connected peers, by connection and by node, and the pings that keep their connections alive.
 public struct PeerTable: Sendable {
-  private var byConnection: [UInt64: Peer] = [:]
-  private var connectionByNode: [NodeID: UInt64] = [:]
+  private var byConnection: [ConnectionID: Peer] = [:]
+  private var connectionByNode: [NodeID: ConnectionID] = [:]
   private var nextPingID: UInt64 = 1
 
   /// The connected peer with this id. O(1).
   public subscript(node: NodeID) -> Peer? { connectionByNode[node].flatMap { byConnection[$0] } }
 
-  subscript(connection: UInt64) -> Peer? { byConnection[connection] }
+  subscript(connection: ConnectionID) -> Peer? { byConnection[connection] }
 
-  func connection(to node: NodeID) -> UInt64? { connectionByNode[node] }
+  func connection(to node: NodeID) -> ConnectionID? { connectionByNode[node] }
 
   var count: Int { byConnection.count }
 
   var isEmpty: Bool { byConnection.isEmpty }
 
   /// In an order that differs from process to process.
-  var unordered: [UInt64: Peer].Values { byConnection.values }
+  var unordered: [ConnectionID: Peer].Values { byConnection.values }
 
   /// Ascending.
-  var connections: [UInt64] { byConnection.keys.sorted() }
+  var connections: [ConnectionID] { byConnection.keys.sorted() }
 
   /// Ascending by node.
   var sorted: [Peer] { connectionByNode.keys.sorted().compactMap { self[$0] } }
@@ -49,7 +50,7 @@ public struct PeerTable: Sendable {
   }
 
   mutating func add(
-    _ connection: UInt64, node: NodeID, address: PeerAddress, direction: Direction, relay: NodeID?, now: Timestamp
+    _ connection: ConnectionID, node: NodeID, address: PeerAddress, direction: Direction, relay: NodeID?, now: Timestamp
   ) {
     let isDialled = direction == .outbound && relay == nil
     byConnection[connection] = Peer(
@@ -58,7 +59,7 @@ public struct PeerTable: Sendable {
     connectionByNode[node] = connection
   }
 
-  mutating func remove(_ connection: UInt64) -> Peer? {
+  mutating func remove(_ connection: ConnectionID) -> Peer? {
     guard let peer = byConnection.removeValue(forKey: connection) else { return nil }
     connectionByNode[peer.node] = nil
     return peer
@@ -66,11 +67,11 @@ public struct PeerTable: Sendable {
 
   // MARK: What peers say
 
-  mutating func noteMessage(on connection: UInt64, now: Timestamp) { byConnection[connection]?.lastHeard = now }
+  mutating func noteMessage(on connection: ConnectionID, now: Timestamp) { byConnection[connection]?.lastHeard = now }
 
-  mutating func noteGreeting(on connection: UInt64) { byConnection[connection]?.hasGreeted = true }
+  mutating func noteGreeting(on connection: ConnectionID) { byConnection[connection]?.hasGreeted = true }
 
-  mutating func note(_ hello: Hello, on connection: UInt64) {
+  mutating func note(_ hello: Hello, on connection: ConnectionID) {
     byConnection[connection]?.agent = hello.agent
     byConnection[connection]?.delivery = hello.delivery
     byConnection[connection]?.features = hello.features
@@ -81,13 +82,13 @@ public struct PeerTable: Sendable {
     byConnection[peer.connection]?.sureSince = peer.sureSince ?? time
   }
 
-  mutating func note(listens address: PeerAddress, on connection: UInt64) {
+  mutating func note(listens address: PeerAddress, on connection: ConnectionID) {
     byConnection[connection]?.listens = address
   }
 
-  mutating func note(summary: Summary?, on connection: UInt64) { byConnection[connection]?.summary = summary }
+  mutating func note(summary: Summary?, on connection: ConnectionID) { byConnection[connection]?.summary = summary }
 
-  mutating func note(link: LinkKind, on connection: UInt64) { byConnection[connection]?.link = link }
+  mutating func note(link: LinkKind, on connection: ConnectionID) { byConnection[connection]?.link = link }
 
   // MARK: Keepalive
 
@@ -101,7 +102,8 @@ public struct PeerTable: Sendable {
   }
 
   mutating func ping(
-    _ connection: UInt64, keepalive: GossipParameters.Keepalive, now: Timestamp, into effects: inout [GossipEffect]
+    _ connection: ConnectionID, keepalive: GossipParameters.Keepalive, now: Timestamp,
+    into effects: inout [GossipEffect]
   ) {
     byConnection[connection]?.nextPing = now + max(keepalive.pingMilliseconds, keepalive.busyPingMilliseconds)
     byConnection[connection]?.lastPing = now
@@ -117,7 +119,7 @@ public struct PeerTable: Sendable {
   }
 
   /// Notes the round trip that a pong shows, and returns when its ping was sent; nil unless it answers the last ping.
-  mutating func notePong(id: UInt64, on connection: UInt64, now: Timestamp) -> Timestamp? {
+  mutating func notePong(id: UInt64, on connection: ConnectionID, now: Timestamp) -> Timestamp? {
     guard let sent = byConnection[connection]?.pingSent, sent.id == id else { return nil }
     byConnection[connection]?.pingSent = nil
     byConnection[connection]?.roundTripMilliseconds = now - sent.at

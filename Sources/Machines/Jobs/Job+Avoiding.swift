@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 import Purchasing
 
 /// Which providers a job stays away from, and for how long.
@@ -13,7 +14,7 @@ extension Job {
   private static let mostPardons: Int = 3
 
   /// The providers that have failed it, or keep interrupting it.
-  package var avoided: Set<String> {
+  package var avoided: Set<NodeID> {
     let failed = machines.filter { machine in
       let neverRan = !machine.hasRun && !machine.wasRenterAbsent && machine.interruptionMs == nil
       return !machine.isPardoned && (machine.problem != nil || neverRan)
@@ -27,7 +28,7 @@ extension Job {
   }
 
   /// The next provider that gets another try after a missed speed test; nil if none will.
-  var nextPardon: (index: Int, provider: String, timeMs: Timestamp)? {
+  var nextPardon: (index: Int, provider: NodeID, timeMs: Timestamp)? {
     guard machines.count(where: { $0.isPardoned }) < Self.mostPardons else { return nil }
     for (index, machine) in machines.enumerated() where !machine.isPardoned {
       let slow = machine.members.flatMap(\.leases).first { $0.speed?.verdict == .missed }

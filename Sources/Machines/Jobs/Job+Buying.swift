@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 import Purchasing
 
 /// What a job buys, and when.
@@ -135,7 +136,7 @@ extension Job {
       // Another version has other files. A group's machines could not tell their disks apart.
       request.keptDisk = task.machineCount == 1 ? "version \(replica.version)" : nil
     }
-    request.avoidedProviders = avoided.sorted()
+    request.avoidedProviders = avoided.sorted().map(\.hex)
     // The job authorizes that itself, after its trial period.
     request.unattended = false
     request.savesFiles = false
@@ -146,7 +147,7 @@ extension Job {
   package func request(like plan: PurchasePlan, for spanMs: TimeSpan) -> PurchaseRequest {
     var request = machineRequest
     request.durationMs = spanMs
-    request.provider = plan.terms.provider
+    request.provider = plan.terms.provider.hex
     for index in task.resources.indices {
       request.machines?[index].gpuClasses = index == plan.terms.choice ? [plan.terms.gpuClass] : []
     }

@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 
 extension Job {
   /// One machine of a group: leases that follow each other.
@@ -125,7 +126,7 @@ extension Job {
     /// Adds the leases of one step, one for each machine.
     ///
     /// - Parameter successors: for each lease that is extended, the id of its extension.
-    package mutating func add(_ step: [LeaseDocument], successors: [String: String]) {
+    package mutating func add(_ step: [LeaseDocument], successors: [TradeID: TradeID]) {
       var all = leases.isEmpty ? step.map { _ in Member() } : members
       let ranks = all.map { $0.leases.last.flatMap { successors[$0.id] } }
       var others = step.filter { !ranks.contains($0.id) }.sorted { $0.id < $1.id }[...]

@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 import Purchasing
 
 /// Keeping a machine after its job, so that the next launch needs no purchase, no download and no full upload.
@@ -16,7 +17,7 @@ extension Job {
     /// How many of each member's leases the earlier job had bought.
     let leaseCount: Int
     /// What earlier jobs have paid for each of those leases, by its id; nil if the ledger has not stated it.
-    let paidMicrosByLease: [String: Int64]?
+    let paidMicrosByLease: [TradeID: Int64]?
     /// Earlier versions stored only the sum.
     private(set) var paidMicros: Int64?
     /// What to delete first, relative to the working directory. An old checkpoint must not pass for this job's.

@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 
 /// How a job gets a machine, leaves it and gives it back.
 extension Job {
@@ -43,7 +44,7 @@ extension Job {
   /// Takes the outcome of the purchase. A job whose first purchase has failed is queued again.
   ///
   /// - Parameter successors: for each lease that is extended, the id of its extension.
-  package mutating func concludePurchase(with leases: [LeaseDocument], successors: [String: String] = [:]) {
+  package mutating func concludePurchase(with leases: [LeaseDocument], successors: [TradeID: TradeID] = [:]) {
     purchase = nil
     bid = nil
     guard leases.isEmpty else {

@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 import Purchasing
 
 /// A task on its way to a result.
@@ -25,7 +26,7 @@ package struct Job: Codable, Hashable, Sendable {
   /// If it was launched from another computer, how much of this one's disk its token could fill then.
   package var diskLimitBytes: Int64?
   /// The provider that the renter was shown.
-  package var firstProvider: String?
+  package var firstProvider: NodeID?
   /// The earlier job whose machine it takes over, if that is still there.
   package var predecessor: String?
   /// Whether it takes over no machine at all.
@@ -79,7 +80,7 @@ package struct Job: Codable, Hashable, Sendable {
   package var outbox: String { results + ".buckets" }
 
   /// The provider of its last machine.
-  package var provider: String? { machines.last?.leases.first?.counterparty }
+  package var provider: NodeID? { machines.last?.leases.first?.counterparty }
 
   /// For how long the task has run on the machines that it has left.
   var workDoneMs: TimeSpan { machines.filter(\.hasRun).map(\.usedMs).reduce(0, +) }

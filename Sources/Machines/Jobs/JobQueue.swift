@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 
 /// Decides which of a renter's queued jobs may get a machine.
 ///
@@ -51,7 +52,7 @@ package struct JobQueue: Sendable {
   package func awaitsMachine(of job: Job) -> Bool { queued.contains { $0.resources(onMachineOf: job) != nil } }
 
   /// The provider of each other replica of a job's version of its service.
-  package func providers(besides job: Job) -> [String] {
+  package func providers(besides job: Job) -> [NodeID] {
     let others = active.filter { $0.id != job.id && $0.replica == job.replica && $0.token == job.token }
     return others.compactMap(\.provider)
   }

@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 
 /// What a job has to know as a replica of a service. Such a job keeps to one machine, since its service replaces it.
 package struct ReplicaRole: Codable, Hashable, Sendable {
@@ -29,7 +30,7 @@ package struct ReplicaRole: Codable, Hashable, Sendable {
   /// - Parameters:
   ///   - roundTrips: in milliseconds, by provider. Those that have not answered are left out.
   ///   - taken: the provider of each other replica.
-  package func ranking(_ plans: [PurchasePlan], roundTrips: [String: TimeSpan], taken: [String]) -> [PurchasePlan] {
+  package func ranking(_ plans: [PurchasePlan], roundTrips: [NodeID: TimeSpan], taken: [NodeID]) -> [PurchasePlan] {
     let shortestMs = roundTrips.values.min() ?? 0
     let ranked = plans.enumerated().compactMap { rank, plan -> (key: (Int, Int, Int64, Int), plan: PurchasePlan)? in
       let provider = plan.terms.provider

@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 import Running
 
 /// What the owner asks of a keeper. Each is a file, which the keeper removes when it has finished or failed.
@@ -48,7 +49,7 @@ package struct SaveOmissions: Sendable {
 package enum KeeperEvent: RunnerEvent {
   case tick
   /// The latest rental and the status are nil if their files cannot be read.
-  case folder(latestRental: String?, status: WorkspaceStatus?, requests: Set<KeeperRequest>)
+  case folder(latestRental: TradeID?, status: WorkspaceStatus?, requests: Set<KeeperRequest>)
   /// The lease that has the machine now; nil if the node does not know it.
   case lease(LeaseDocument?)
   case nodeStopped
@@ -62,9 +63,9 @@ package enum KeeperEvent: RunnerEvent {
 /// What a ``KeeperCore`` has done for it, in order.
 package enum KeeperEffect: Equatable, RunnerEffect {
   case readFolder
-  case readLease(String)
+  case readLease(TradeID)
   case store(WorkspaceStatus)
   case transfer(WorkspaceTransfer, LeaseDocument)
-  case endLease(String)
+  case endLease(TradeID)
   case forget(KeeperRequest)
 }

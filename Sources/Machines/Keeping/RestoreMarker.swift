@@ -1,3 +1,4 @@
+import NodeCrypto
 import WorkerProtocol
 
 /// The files by which a machine shows that a rental's workspace has been restored to it. Either of them will do.
@@ -14,8 +15,8 @@ package struct RestoreMarker: Sendable {
   package let sparePath: String
 
   /// - Parameter rental: the id of the rental's first lease.
-  package init(rental: String) {
-    name = KeptDisk.restoreMarkerPrefix + rental.prefix(16)
+  package init(rental: TradeID) {
+    name = KeptDisk.restoreMarkerPrefix + rental.short(16)
     path = "/workspace/\(name)"
     sparePath = "/\(name)"
   }

@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 import Running
 import WorkerProtocol
 
@@ -22,9 +23,9 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
   static let alarmingFailures = 2
 
   /// The id of the rental's first lease.
-  package let rental: String
+  package let rental: TradeID
   /// The id of the lease that has the machine now.
-  package var lease: String
+  package var lease: TradeID
   package var state = WorkspaceDocument.State.waiting
   package var isRestored = false
   /// `true` if the machine was in use before it got the workspace, so that it is saved before anything is restored.
@@ -51,13 +52,13 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
   /// `true` from a loss of the machine's files until they are known to be back.
   @OmittedIfFalse var isEmptied: Bool = false
 
-  package init(rental: String) {
+  package init(rental: TradeID) {
     self.rental = rental
     lease = rental
   }
 
   /// The status of the latest rental. What is stored may still be about the one before.
-  package init(rental: String, isAdopted: Bool = false, isAutomatic: Bool = false, stored: WorkspaceStatus?) {
+  package init(rental: TradeID, isAdopted: Bool = false, isAutomatic: Bool = false, stored: WorkspaceStatus?) {
     self.init(rental: rental)
     self.isAdopted = isAdopted
     self.isAutomatic = isAutomatic

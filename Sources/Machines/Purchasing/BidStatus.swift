@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 import Settlement
 
 /// What has become of a purchase's bid.
@@ -18,7 +19,7 @@ package struct BidStatus: Sendable {
   }
 
   var placedMs: Timestamp { bid.placedMs }
-  package var provider: String? { bid.requirements?.providers?.first }
+  package var provider: NodeID? { bid.requirements?.providers?.first.flatMap { NodeID(hex: $0) } }
 
   /// Adds what this node's account with the provider says about a refusal.
   package mutating func note(_ account: AccountDocument?) { isBarred = account?.buys == false }

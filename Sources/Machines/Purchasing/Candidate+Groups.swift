@@ -1,9 +1,10 @@
 import Market
 import NodeAPI
+import NodeCrypto
 
 /// Machines that can be in one group.
 private struct Kind: Hashable {
-  let provider: String
+  let provider: NodeID
   let gpuClass: String
   let choice: Int
   let noticeMs: TimeSpan?

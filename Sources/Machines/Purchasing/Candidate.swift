@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 
 /// An offer that could satisfy a purchase.
 package struct Candidate: Sendable {
@@ -65,7 +66,7 @@ package struct Candidate: Sendable {
   }
 
   /// How often a provider has interrupted this node's own leases.
-  private static func interruptionsPerHour(of provider: String, among leases: [LeaseDocument], now: Timestamp) -> Double
+  private static func interruptionsPerHour(of provider: NodeID, among leases: [LeaseDocument], now: Timestamp) -> Double
   {
     let rented = leases.filter { $0.counterparty == provider && $0.role == .renter && $0.interruptionNoticeMs != nil }
     let used = rented.filter { $0.readyMs != nil }

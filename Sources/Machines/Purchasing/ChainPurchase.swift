@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 
 /// Buys the parts of a confirmed chain one after the other, each as an extension of the one before. If a part cannot be
 /// had, it ends the others, which is free so soon after their sale.
@@ -53,12 +54,12 @@ struct ChainPurchase: Sendable {
     var bid = OrderRequest(side: .bid, gpuClasses: [terms.gpuClass], gpus: terms.gpus, priceMicros: part.priceMicros)
     bid.timeInForce = "fok"
     bid.requirements = terms.requirements ?? RequirementsDocument()
-    bid.requirements?.providers = [terms.provider]
+    bid.requirements?.providers = [terms.provider.hex]
     bid.requirements?.interruptible = nil
     bid.requirements?.minimumNoticeMs = nil
     if let region = order.request.region { bid.requirements?.regions = [region] }
     bid.partialMarket = order.request.partialMarket
-    let continued = bought.last?.id ?? order.request.extends
+    let continued = bought.last?.id.hex ?? order.request.extends
     bid.extends = continued ?? OrderRequest.newMachine
     // A new machine for now starts as soon as it can, since its planned start may have passed.
     bid.startMs = continued == nil && part.startMs < now + leadMs ? nil : part.startMs

@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 
 /// Takes one confirmed purchase as far as it gets within a request.
 ///
@@ -31,7 +32,7 @@ package struct PurchaseCore: Sendable {
     /// Stores what a new machine is to run, and then places the bid and follows it.
     case placeBid(OrderRequest, PurchaseTerms, attempt: Int)
     /// Ends the parts of a chain that has failed.
-    case cancel(leases: [String], thenReply: PurchaseOutcome)
+    case cancel(leases: [TradeID], thenReply: PurchaseOutcome)
     case reply(PurchaseOutcome)
   }
 
@@ -52,7 +53,7 @@ package struct PurchaseCore: Sendable {
   /// Whether the offer that the last bid has missed may still be in the book.
   private var mustPause = false
   /// The providers that are not asked again.
-  private var refusals: [(provider: String, reason: String)] = []
+  private var refusals: [(provider: NodeID, reason: String)] = []
   /// What the present attempt has yet to plan, and why its first request has found nothing.
   private var requests: ArraySlice<PurchaseRequest> = []
   private var shortage: String?
@@ -101,13 +102,13 @@ package struct PurchaseCore: Sendable {
   private var freshRequests: [PurchaseRequest] {
     var anywhere = order.request
     anywhere.chains = false
-    anywhere.avoidedProviders = (anywhere.avoidedProviders ?? []) + refusals.map(\.provider)
+    anywhere.avoidedProviders = (anywhere.avoidedProviders ?? []) + refusals.map(\.provider.hex)
     // More cover than at the time of the plan must not make the lease longer than was confirmed.
     if anywhere.atMostMicros != nil { anywhere.atMostMicros = order.terms.totalMicros }
     let isPinned = order.request.extends != nil || order.request.provider != nil
     guard !isPinned else { return refusals.isEmpty ? [anywhere] : [] }
     var confirmed = anywhere
-    confirmed.provider = order.terms.provider
+    confirmed.provider = order.terms.provider.hex
     return [confirmed, anywhere]
   }
 

@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 
 /// Which offers a purchase considers, and in which order.
 extension PurchaseRequest {
@@ -25,7 +26,7 @@ extension PurchaseRequest {
     var seen: Set<[String]> = []
     let timely = single.filter { $0.machine.waitMs <= withinMs }
     return sorted(timely.groups(of: Int(machineCount), now: now)).filter {
-      seen.insert([$0.offer.owner, "\($0.offer.tier)"] + $0.offer.gpuClasses).inserted
+      seen.insert([$0.offer.owner.hex, "\($0.offer.tier)"] + $0.offer.gpuClasses).inserted
     }
   }
 

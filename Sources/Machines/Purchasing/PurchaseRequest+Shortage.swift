@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 
 /// Why no offer suits a request.
 extension PurchaseRequest {
@@ -67,8 +68,8 @@ extension PurchaseRequest {
 
   func accepts(sourceOf offer: OrderDocument) -> Bool {
     let isInRegion = region == nil || offer.attributes?.region == region
-    let isAvoided = avoidedProviders?.contains(offer.owner) == true
-    return isInRegion && !isAvoided && offer.owner.hasPrefix(provider?.lowercased() ?? "")
+    let isAvoided = avoidedProviders?.contains(offer.owner.hex) == true
+    return isInRegion && !isAvoided && offer.owner.hex.hasPrefix(provider?.lowercased() ?? "")
   }
 
   func accepts(priceOf offer: OrderDocument, for kind: MachineRequest) -> Bool {

@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 
 /// How confirmed terms limit a purchase.
 extension PurchaseTerms {
@@ -44,9 +45,9 @@ extension PurchaseTerms {
 }
 
 extension RequirementsDocument {
-  init(provider: String, region: String? = nil, noticeMs: TimeSpan?) {
+  init(provider: NodeID, region: String? = nil, noticeMs: TimeSpan?) {
     self.init()
-    providers = [provider]
+    providers = [provider.hex]
     regions = region.map { [$0] }
     interruptible = noticeMs != nil
     minimumNoticeMs = noticeMs

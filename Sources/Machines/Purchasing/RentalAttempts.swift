@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 
 /// What a renter does after a purchase has failed. It keeps trying for as long as there is supply.
 package struct RentalAttempts: Sendable {
@@ -11,7 +12,7 @@ package struct RentalAttempts: Sendable {
 
   /// What to plan next.
   package private(set) var request: PurchaseRequest
-  private var failures: [String: Int] = [:]
+  private var failures: [NodeID: Int] = [:]
   private var lostRaces: Int64 = 0
 
   package init(_ request: PurchaseRequest) { self.request = request }
@@ -19,7 +20,7 @@ package struct RentalAttempts: Sendable {
   /// - Parameter elapsedMs: how long the attempt has taken.
   /// - Returns: the range from which to draw a pause in milliseconds, so that the losers of a race do not all meet again
   ///   at the next machine.
-  package mutating func noteFailure(_ outcome: PurchaseOutcome, at provider: String, elapsedMs: TimeSpan)
+  package mutating func noteFailure(_ outcome: PurchaseOutcome, at provider: NodeID, elapsedMs: TimeSpan)
     -> ClosedRange<
       TimeSpan
     >
@@ -33,7 +34,7 @@ package struct RentalAttempts: Sendable {
     return outcome.wasTooEarly && failures[provider, default: 0] < Self.mostFailures ? Self.startingMs : 0...0
   }
 
-  package mutating func avoid(_ provider: String) {
-    request.avoidedProviders = (request.avoidedProviders ?? []) + [provider]
+  package mutating func avoid(_ provider: NodeID) {
+    request.avoidedProviders = (request.avoidedProviders ?? []) + [provider.hex]
   }
 }

@@ -58,7 +58,7 @@ package struct SearchCore: Sendable {
   private var ranked: [Candidate] = []
   private var untried: [Candidate] = []
   private var quoted: [Candidate] = []
-  private var quotedOffers: Set<String> = []
+  private var quotedOffers: Set<OrderID> = []
   /// The providers that this search has found to be unusable.
   private var passedOver: Set<NodeID> = []
   private var plans: [PurchasePlan] = []
@@ -84,7 +84,7 @@ package struct SearchCore: Sendable {
       let unusable = facts.unusableProviders.intersection(untried.compactMap(\.provider))
       guard !unusable.isEmpty else { return quote(batchSize) }
       passedOver.formUnion(unusable)
-      untried.removeAll { $0.provider.map(unusable.contains) == true }
+      untried.removeAll { unusable.contains($0.provider) }
       return advance(facts)
     case .quoted(let candidates):
       quoted += candidates
@@ -134,7 +134,7 @@ package struct SearchCore: Sendable {
     let demanding = (request.machines ?? []).filter { !$0.demand.isEmpty }
     let unknown = offers.filter { offer in offer.machine == nil && demanding.contains { $0.hasGPUs(offer) } }
     let cheapest = unknown.sorted { $0.priceMicros < $1.priceMicros }.prefix(Self.mostFetchedProfiles)
-    return cheapest.compactMap { NodeID(hex: $0.owner) }
+    return cheapest.map(\.owner)
   }
 
   /// Calls the providers of the next batch, or begins the next stage.
@@ -183,5 +183,5 @@ package struct SearchCore: Sendable {
 }
 
 extension Candidate {
-  fileprivate var provider: NodeID? { NodeID(hex: offer.owner) }
+  fileprivate var provider: NodeID { offer.owner }
 }

@@ -1,16 +1,17 @@
 import Jobs
 import Market
+import NodeCrypto
 import Purchasing
 
 /// How long the owner can pay a service's providers, with credit and with a wallet.
 package struct CreditOutlook: Sendable {
   /// By provider, the credit and the deposits that no lease has used or booked.
-  package var spareCoverMicros: [String: Int64] = [:]
+  package var spareCoverMicros: [NodeID: Int64] = [:]
 
   package init() {}
 
   /// The providers that will pause a replica within two hours after the time that is bought.
-  package func providersRunningOut(for jobs: [Job]) -> [String] {
+  package func providersRunningOut(for jobs: [Job]) -> [NodeID] {
     let machines = jobs.compactMap(\.machines.last)
     let paidByWallet = machines.filter { $0.walletMicros != nil }
     // All of those replicas draw on the wallet at the same time.

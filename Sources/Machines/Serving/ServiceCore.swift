@@ -1,5 +1,6 @@
 import Jobs
 import Market
+import NodeCrypto
 import Running
 
 /// Decides what a service's runner does: when it listens, launches and stops jobs, and gives up.
@@ -22,7 +23,7 @@ package struct ServiceCore: RunnerCore {
   private var isListening = false
   /// Nil while the node does not answer.
   private var funds: (timeMs: ComputerTime, funds: ServiceFunds)?
-  private var providers: [String] = []
+  private var providers: [NodeID] = []
   private var samples: [(timeMs: ComputerTime, requests: Int)] = []
   private var finishedUses: Int?
   /// Why effects have failed since the last observation.

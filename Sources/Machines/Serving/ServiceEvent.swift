@@ -1,5 +1,6 @@
 import Jobs
 import Market
+import NodeCrypto
 import Running
 
 /// What a service's folder, its jobs' folders and its proxy say at one moment.
@@ -36,7 +37,7 @@ package enum ServiceEvent: RunnerEvent {
   case observed(ServiceObservation)
   case listening
   /// By provider, in milliseconds.
-  case roundTrips([String: TimeSpan])
+  case roundTrips([NodeID: TimeSpan])
   /// The state is on disk.
   case stored(ServiceState)
   case closed
@@ -45,12 +46,12 @@ package enum ServiceEvent: RunnerEvent {
 
 /// What a ``ServiceCore`` has done for it, in order.
 package enum ServiceEffect: Equatable, RunnerEffect {
-  case readFunds(token: String, providers: [String])
+  case readFunds(token: String, providers: [NodeID])
   case observe(jobs: [String])
   case listen(Service)
   /// The terms are nil for a service that never sleeps.
   case route([ReplicaRoute], ProxyOptions, WakingTerms?)
-  case measureRoundTrips(providers: [String])
+  case measureRoundTrips(providers: [NodeID])
   case store(ServiceState)
   case launch(job: String, Service.Version, of: Service, createdMs: Timestamp)
   case stopJob(String)

@@ -1,11 +1,12 @@
 import Jobs
+import NodeCrypto
 
 /// Decides what a service's log says, so that each change is told once.
 struct ServiceJournal: Sendable {
   private struct Entry: Equatable {
     let text: String
     /// Two purchases in a row have the same text.
-    var lease: String?
+    var lease: TradeID?
   }
 
   /// By job.

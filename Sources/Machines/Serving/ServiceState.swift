@@ -1,4 +1,5 @@
 import Market
+import NodeCrypto
 import Running
 
 /// What has become of a service. Its runner stores this, and commands and the node read it.
@@ -11,7 +12,7 @@ package struct ServiceState: Codable, Hashable, Sendable {
   package var fleet = Fleet()
   package var traffic = Traffic()
   /// By provider, in milliseconds.
-  package var roundTrips: [String: TimeSpan] = [:]
+  package var roundTrips: [NodeID: TimeSpan] = [:]
   /// What the owner should act on while the service runs.
   package var warnings: [String] = []
   /// Why it has ended, unless its owner has stopped it.

@@ -1,18 +1,7 @@
 import NIOCore
 import NodeCrypto
 import Synchronization
-
-/// Names a connection within one process. Ids are given in the order of admission and never again.
-public struct ConnectionID: Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// The id's number, counted from 1.
-  public let rawValue: UInt64
-
-  /// The decimal number.
-  public var description: String { "\(rawValue)" }
-
-  /// The order of admission.
-  public static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
-}
+import Wire
 
 /// What has passed over a connection since its handshake, both ways.
 public struct ConnectionTraffic: Hashable, Sendable {

@@ -1,6 +1,7 @@
 import NIOCore
 import NodeCrypto
 import Synchronization
+import Wire
 
 /// All channels of a transport. It admits new ones, finds established connections, and lists what a shutdown must
 /// close.

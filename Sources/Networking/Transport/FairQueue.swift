@@ -1,4 +1,5 @@
 import NIOCore
+import Wire
 
 /// Elements from several connections, taken out in fair turns: deficit round robin (Shreedhar and Varghese, "Efficient
 /// Fair Queuing using Deficit Round-Robin", SIGCOMM 1995).

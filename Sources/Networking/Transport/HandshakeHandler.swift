@@ -1,5 +1,6 @@
 import NIOCore
 import NodeCrypto
+import Wire
 
 /// The first three frames of a connection. Once both sides have proved their node ids, a `SessionHandler` replaces it, or
 /// on a stream a `StreamHandler`, or on a connection to a relay a `RelayLegHandler`.

@@ -2,6 +2,7 @@ import Logging
 import NIOCore
 import NIOPosix
 import NodeCrypto
+import Wire
 
 /// Encrypted connections to other nodes over TCP, see `FrameFormat` for the bytes.
 ///

@@ -2,8 +2,10 @@ import NodeAPI
 
 /// A route with its arguments, ready to be sent.
 public struct APIRequest: Hashable, Sendable, CustomStringConvertible {
+  /// A value in a path or a query.
+  public typealias Parameter = any CustomStringConvertible & Sendable
   /// Query parameters. Those that are nil are left out.
-  public typealias Query = [String: (any CustomStringConvertible & Sendable)?]
+  public typealias Query = [String: Parameter?]
 
   /// The route's method.
   public let method: API.Method
@@ -21,17 +23,17 @@ public struct APIRequest: Hashable, Sendable, CustomStringConvertible {
   public var prefersProgress: Bool = false
 
   /// A request without a document. Pass `id` exactly when the route's path has a parameter.
-  public init<Body, Answer>(_ route: APIRoute<Body, Answer>, _ id: String? = nil, query: Query = [:]) {
+  public init<Body, Answer>(_ route: APIRoute<Body, Answer>, _ id: Parameter? = nil, query: Query = [:]) {
     precondition(route.path.contains(":") == (id != nil), "wrong number of arguments for \(route.path)")
     method = route.method
     path = route.path
-    self.id = id
+    self.id = id?.description
     self.query = query.compactMapValues { $0?.description }
     if method == .post { body = Array("{}".utf8) }
   }
 
   /// A request that sends a document.
-  public init<Body: Encodable, Answer>(_ route: APIRoute<Body, Answer>, _ id: String? = nil, body: Body) {
+  public init<Body: Encodable, Answer>(_ route: APIRoute<Body, Answer>, _ id: Parameter? = nil, body: Body) {
     self.init(route, id)
     do {
       self.body = Array(try NodeJSON.encode(body))

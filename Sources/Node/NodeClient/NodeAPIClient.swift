@@ -14,21 +14,21 @@ public protocol NodeAPIClient: Sendable {
 extension NodeAPIClient {
   /// Calls a route that takes no body. `id` is the value of its path's parameter.
   public func call<Answer: Decodable>(
-    _ route: APIRoute<NoBody, Answer>, _ id: String? = nil, query: APIRequest.Query = [:]
+    _ route: APIRoute<NoBody, Answer>, _ id: APIRequest.Parameter? = nil, query: APIRequest.Query = [:]
   ) async throws(NodeClientError) -> Answer {
     try await answer(to: APIRequest(route, id, query: query))
   }
 
   /// Sends a document to a route.
   public func call<Body: Encodable, Answer: Decodable>(
-    _ route: APIRoute<Body, Answer>, _ id: String? = nil, body: Body
+    _ route: APIRoute<Body, Answer>, _ id: APIRequest.Parameter? = nil, body: Body
   ) async throws(NodeClientError) -> Answer {
     try await answer(to: APIRequest(route, id, body: body))
   }
 
   /// Calls a route that answers with a log or a file.
   public func text(
-    _ route: APIRoute<NoBody, RawContent>, _ id: String? = nil, query: APIRequest.Query = [:]
+    _ route: APIRoute<NoBody, RawContent>, _ id: APIRequest.Parameter? = nil, query: APIRequest.Query = [:]
   ) async throws(NodeClientError) -> String {
     String(decoding: try await send(APIRequest(route, id, query: query)), as: UTF8.self)
   }
@@ -53,7 +53,7 @@ extension NodeAPIClient {
   }
 
   /// The account with a node, without its history.
-  public func account(with node: String) async throws(NodeClientError) -> AccountDocument {
+  public func account(with node: APIRequest.Parameter) async throws(NodeClientError) -> AccountDocument {
     try await call(API.account, node, query: ["limit": 1]).account
   }
 
@@ -84,7 +84,8 @@ extension NodeAPIClient {
   /// Reads a list that keeps its items and their order, from the last page backwards. A `limit` in `filter`
   /// asks for the last page alone.
   private func allPages<Document: Decodable>(
-    of route: APIRoute<NoBody, [Document]>, scope: ListScope?, filter: [String: String] = [:], id: (Document) -> String
+    of route: APIRoute<NoBody, [Document]>, scope: ListScope?, filter: [String: String] = [:],
+    id: (Document) -> some CustomStringConvertible & Sendable
   ) async throws(NodeClientError) -> [Document] {
     var query: APIRequest.Query = ["scope": scope?.rawValue, "limit": ListPage.defaultLimit]
     for (name, value) in filter { query[name] = value }

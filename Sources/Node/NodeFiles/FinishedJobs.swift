@@ -1,11 +1,12 @@
 import Jobs
 import NodeAPI
+import NodeCrypto
 
 /// Finds the finished jobs that have had a lease, and reads each job only once for that.
 package struct FinishedJobs: Sendable {
   private let directory: DataDirectory
   private var listing: JobListing
-  private var jobsByLease: [String: [String]] = [:]
+  private var jobsByLease: [TradeID: [String]] = [:]
   /// The leases whose cost was not final when their jobs ended.
   private var unsettled: [LeaseDocument] = []
 
@@ -14,7 +15,7 @@ package struct FinishedJobs: Sendable {
     listing = JobListing(in: directory)
   }
 
-  package mutating func holders(of leases: [String]) -> [JobFolder] {
+  package mutating func holders(of leases: [TradeID]) -> [JobFolder] {
     refresh()
     let ids = Set(leases.flatMap { jobsByLease[$0] ?? [] })
     return ids.sorted().map { JobFolder($0, in: directory) }.filter(\.exists)

@@ -1,5 +1,6 @@
 import Jobs
 import NodeAPI
+import NodeCrypto
 
 /// The jobs that are queued, run or keep a machine. Reading them again costs little, since most files do not change.
 package struct OpenJobs: Sendable {
@@ -59,10 +60,12 @@ package struct OpenJobs: Sendable {
   }
 
   /// The id of the unfinished job that has a lease.
-  package func job(on lease: String) -> String? { unfinished.first { JobDocument($0).leases.contains(lease) }?.id }
+  package func job(on lease: TradeID) -> String? { unfinished.first { JobDocument($0).leases.contains(lease) }?.id }
 
   /// Whether a job runs on a lease, or keeps it for the next one.
-  package func holds(_ lease: String) -> Bool { entries.values.contains { JobDocument($0.job).leases.contains(lease) } }
+  package func holds(_ lease: TradeID) -> Bool {
+    entries.values.contains { JobDocument($0.job).leases.contains(lease) }
+  }
 
   /// Starts the runners of the jobs at the front of the queue.
   package func advanceQueue() throws {

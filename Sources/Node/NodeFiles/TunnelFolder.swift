@@ -1,4 +1,5 @@
 import Files
+import NodeCrypto
 
 /// What the process that forwards a port to a lease's server leaves for others, in `tunnels/ID-PORTS` of the node's directory.
 package struct TunnelFolder: Sendable {
@@ -8,10 +9,10 @@ package struct TunnelFolder: Sendable {
   package let process: BackgroundCommand
 
   /// - Parameter lease: the lease's whole id.
-  package init(of lease: String, ports: [Int], in directory: DataDirectory) {
-    let name = ([lease] + ports.map(String.init)).joined(separator: "-")
+  package init(of lease: TradeID, ports: [Int], in directory: DataDirectory) {
+    let name = ([lease.hex] + ports.map(String.init)).joined(separator: "-")
     path = directory.resolve("\(Self.parent)/\(name)")
-    process = BackgroundCommand(["open", lease], lockedIn: path, for: directory)
+    process = BackgroundCommand(["open", lease.hex], lockedIn: path, for: directory)
   }
 
   /// The file that gets the server's address once the tunnel listens.

@@ -15,7 +15,7 @@ package struct WorkspaceFolder: Sendable {
   /// The rental that the workspace belongs on. Only the node writes this.
   package struct Attachment: Codable, Sendable {
     /// The id of its first lease.
-    package let lease: String
+    package let lease: TradeID
     let request: PurchaseRequest
     /// `true` if its machine was in use before.
     @OmittedIfFalse var isAdopted: Bool = false
@@ -49,15 +49,16 @@ package struct WorkspaceFolder: Sendable {
   }
 
   /// The workspace of a rental whose renter has asked for none.
-  package init(automaticFor rental: String, in directory: DataDirectory) {
-    self.init("rental-\(rental.prefix(8))", in: directory)
+  package init(automaticFor rental: TradeID, in directory: DataDirectory) {
+    self.init("rental-\(rental.short(8))", in: directory)
   }
 
   /// The workspaces by the ids of their latest rentals, as far as a caller may see them. One with a name that the owner
   /// has chosen comes before an automatic one.
-  package static func byRental(in directory: DataDirectory, visibleTo token: String? = nil) -> [String: WorkspaceFolder]
+  package static func byRental(in directory: DataDirectory, visibleTo token: String? = nil) -> [TradeID:
+    WorkspaceFolder]
   {
-    var folders: [String: WorkspaceFolder] = [:]
+    var folders: [TradeID: WorkspaceFolder] = [:]
     // The node reports what cannot be read.
     for folder in (try? all(in: directory)) ?? [] {
       guard let attachment = try? folder.attachment(), token == nil || attachment.token == token else { continue }
@@ -96,7 +97,7 @@ package struct WorkspaceFolder: Sendable {
   package var isAutomatic: Bool { (try? attachment())?.isAutomatic == true }
 
   /// The id of the latest rental's first lease; nil if there was none.
-  package func latestRental() throws -> String? { try rentalFile.load()?.lease }
+  package func latestRental() throws -> TradeID? { try rentalFile.load()?.lease }
 
   /// The status of the latest rental; nil if there was none.
   package func status() throws -> WorkspaceStatus? {
@@ -108,7 +109,7 @@ package struct WorkspaceFolder: Sendable {
 
   package func unfinishedStatus() throws -> WorkspaceStatus? { try status()?.unfinished(after: statusFile.load()) }
 
-  package func attach(to lease: String, boughtWith request: PurchaseRequest, isInUse: Bool = false) throws {
+  package func attach(to lease: TradeID, boughtWith request: PurchaseRequest, isInUse: Bool = false) throws {
     try Folder.create(path)
     for stale in KeeperRequest.allCases { try forget(stale) }
     // A new secret costs only the disks that were kept so far.
@@ -119,7 +120,7 @@ package struct WorkspaceFolder: Sendable {
     try resume()
   }
 
-  package func attachAutomatically(to lease: String, boughtWith request: PurchaseRequest, by token: String?) throws {
+  package func attachAutomatically(to lease: TradeID, boughtWith request: PurchaseRequest, by token: String?) throws {
     var resuming = request
     resuming.workspace = name
     try Folder.create(path)

@@ -3,6 +3,7 @@ import Jobs
 import Keeping
 import Market
 import NodeAPI
+import NodeCrypto
 import Programs
 import Running
 import WorkerProtocol
@@ -38,7 +39,7 @@ package struct WorkspaceMachine: Sendable {
   package var remote: RemoteFolder {
     var remote = RemoteFolder(
       shell: RemoteFolder.shell(configuredIn: folder.file("ssh_config")),
-      host: LeaseDocument.hostPrefix + lease.id.prefix(16), rsync: TaskPlaces.rsync, path: "/workspace",
+      host: LeaseDocument.hostPrefix + lease.id.short(16), rsync: TaskPlaces.rsync, path: "/workspace",
       marker: marker.path)
     remote.spareMarker = marker.sparePath
     remote.earlierMarkers = "/workspace/\(RestoreMarker.pattern)"

@@ -3,13 +3,14 @@ import Commands
 import NodeAPI
 import NodeClient
 import NodeConsole
+import NodeCrypto
 
 /// Announces fills, leases and silent owners on the console as they happen, and keeps what is completed up to date.
 actor FillListener {
   private let interpreter: CommandInterpreter
   private let feed: ConsoleFeed
   private var fills: FillNotices?
-  private var expiredBids: Set<String> = []
+  private var expiredBids: Set<OrderID> = []
   private var owners = OwnerNotices()
   private var rentals: RentalNotices = RentalNotices(after: [])
   private var accounts = AccountNotices(after: [])

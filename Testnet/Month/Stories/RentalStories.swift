@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 
 /// A relayed rental keeps its shell and its files for five days.
 struct LongRentalStory: Story {
@@ -201,7 +202,7 @@ extension Computer {
       guard let lease = try await ask([LeaseDocument].self, "leases").first(where: { $0.bid == bid }) else {
         throw MonthError("`\(line)` buys nothing")
       }
-      return lease.id
+      return lease.id.hex
     }
   }
 }

@@ -1,6 +1,7 @@
 import Foundation
 import Market
 import NodeAPI
+import NodeCrypto
 
 /// A renter's node rests for a week, gets an invoice meanwhile, and then rents the cheapest machine that works.
 struct RestStory: Story {
@@ -52,12 +53,12 @@ struct RestStory: Story {
     let gamer = try await town.gamer.id
     try await retrying {
       let quote = try await town.office.ask(QuoteDocument.self, "quote 1 h100-sxm-80g for 1h")
-      try require(quote.soonest.pieces.first?.provider == gamer, "the gamer's machine is not free")
+      try require(quote.soonest.pieces.first?.provider.hex == gamer, "the gamer's machine is not free")
     }
     let student = town.student
     let name = try await town.withCrowd { try await student.type("rent H100 --for 1h --yes --detach") }
     let provider = try await student.ask(LeaseDocument.self, "lease \(name)").counterparty
-    try require(provider == gamer, "the student has not rented the cheapest machine, but that of \(provider)")
+    try require(provider.hex == gamer, "the student has not rented the cheapest machine, but that of \(provider)")
     try await Challenge().solve(in: name, from: student)
     try await student.type("end \(name)")
   }

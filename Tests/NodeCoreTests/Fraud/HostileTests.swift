@@ -16,7 +16,7 @@ struct HostileTests {
   let network: VirtualNetwork
   let nodes: [VirtualNode]
   let hostile: Puppet
-  let link: UInt64
+  let link: ConnectionID
   var feed: HandwrittenFeed
 
   init() throws {

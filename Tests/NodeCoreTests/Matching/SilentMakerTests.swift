@@ -5,6 +5,7 @@ import OrderBook
 import Settlement
 import Simulator
 import Testing
+import Wire
 
 @testable import NodeCore
 
@@ -154,7 +155,7 @@ final class SilentMaker {
   private let puppet: Puppet
   private unowned let network: VirtualNetwork
   private var feed: HandwrittenFeed
-  private var links: [UInt64] = []
+  private var links: [ConnectionID] = []
   private static let offers = 20
 
   var nodeID: NodeID { feed.identity.nodeID }

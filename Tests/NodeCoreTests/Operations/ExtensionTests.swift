@@ -21,7 +21,7 @@ struct ExtensionTests {
   /// It hears everything from `node`.
   let neighbour: VirtualNode
   let later: Puppet
-  let link: UInt64
+  let link: ConnectionID
 
   init() throws {
     network = VirtualNetwork(genesis: genesis, seed: 65)

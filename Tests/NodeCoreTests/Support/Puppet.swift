@@ -16,7 +16,7 @@ final class Puppet: Participant {
 
   /// What came in over each open connection.
   private(set) var received: [WirePeerMessage] = []
-  private(set) var openLinks: Set<UInt64> = []
+  private(set) var openLinks: Set<ConnectionID> = []
   /// Entries with which it answers fetches.
   var holdings: [NodeID: [UInt64: SignedEntry]] = [:]
   var answersFetches = true
@@ -27,11 +27,11 @@ final class Puppet: Participant {
     self.identity = identity
   }
 
-  func opened(_ link: UInt64, peer: NodeID, address: PeerAddress, direction: Direction) { openLinks.insert(link) }
+  func opened(_ link: ConnectionID, peer: NodeID, address: PeerAddress, direction: Direction) { openLinks.insert(link) }
 
-  func closed(_ link: UInt64) { openLinks.remove(link) }
+  func closed(_ link: ConnectionID) { openLinks.remove(link) }
 
-  func received(_ link: UInt64, _ message: [UInt8]) {
+  func received(_ link: ConnectionID, _ message: [UInt8]) {
     guard let message = try? WirePeerMessage.decode(message) else { return }
     received.append(message)
     switch message.message {
@@ -48,7 +48,7 @@ final class Puppet: Participant {
     }
   }
 
-  private func answer(_ fetch: WireFetch, over link: UInt64) {
+  private func answer(_ fetch: WireFetch, over link: ConnectionID) {
     var entries: [SignedEntry] = []
     for range in fetch.ranges {
       guard let author = NodeID(bytes: range.author), let feed = holdings[author] else { continue }
@@ -61,7 +61,7 @@ final class Puppet: Participant {
 
   /// Dials a node, says hello and asks for a link; returns the connection.
   @discardableResult
-  func connect(to node: VirtualNode) -> UInt64 {
+  func connect(to node: VirtualNode) -> ConnectionID {
     let link = network.open(from: index, to: node.index)
     openLinks.insert(link)
     var hello = WireHello()
@@ -74,27 +74,27 @@ final class Puppet: Participant {
     return link
   }
 
-  func send(_ message: WirePeerMessage.OneOf_Message, over link: UInt64) {
+  func send(_ message: WirePeerMessage.OneOf_Message, over link: ConnectionID) {
     var out = WirePeerMessage()
     out.message = message
     send(out.encoded(), over: link)
   }
 
-  func send(_ bytes: [UInt8], over link: UInt64) {
+  func send(_ bytes: [UInt8], over link: ConnectionID) {
     network.send(bytes, priority: .urgent, over: link, from: index)
   }
 
-  func send(_ proof: FraudProof, over link: UInt64) { send(encodedProof: proof.encoded(), over: link) }
+  func send(_ proof: FraudProof, over link: ConnectionID) { send(encodedProof: proof.encoded(), over: link) }
 
   /// Sends bytes as an encoded proof of fraud, in one piece.
-  func send(encodedProof bytes: [UInt8], over link: UInt64) {
+  func send(encodedProof bytes: [UInt8], over link: ConnectionID) {
     var part = WireFraudProofPart()
     part.count = 1
     part.chunk = .init(bytes)
     send(.fraudProofPart(part), over: link)
   }
 
-  func push(_ entries: [SignedEntry], over link: UInt64) {
+  func push(_ entries: [SignedEntry], over link: ConnectionID) {
     var push = WirePush()
     push.entries = entries.map(\.wire)
     send(.push(push), over: link)

@@ -73,7 +73,7 @@ extension VirtualNetwork {
 
 extension Puppet {
   /// Pushes the entries of many feeds, as fast as a peer's budget allows.
-  func pushSlowly(_ entries: [SignedEntry], over link: UInt64) {
+  func pushSlowly(_ entries: [SignedEntry], over link: ConnectionID) {
     for start in stride(from: 0, to: entries.count, by: 50) {
       push(Array(entries[start...].prefix(50)), over: link)
       network.run(for: 300)
@@ -81,13 +81,15 @@ extension Puppet {
   }
 
   /// Answers the latest comparison with claims to feeds of which it will deliver what it holds.
-  func answerComparison(claiming heads: [(author: NodeID, sequence: UInt8)], over link: UInt64) throws {
+  func answerComparison(claiming heads: [(author: NodeID, sequence: UInt8)], over link: ConnectionID) throws {
     let asked = try #require(received.last { $0.message == .compare($0.compare) && !$0.compare.reply })
     var answer = WireCompare()
     answer.salt = asked.compare.salt
     answer.reply = true
     if !heads.isEmpty {
-      answer.parts = .init([0xC0, UInt8(2 * heads.count)] + heads.flatMap { [1] + $0.author.bytes + [$0.sequence] })
+      var parts: [UInt8] = [0xC0, UInt8(2 * heads.count)]
+      for head in heads { parts += [1] + head.author.bytes + [head.sequence] }
+      answer.parts = .init(parts)
     }
     send(.compare(answer), over: link)
   }

@@ -3,6 +3,7 @@ import NodeAPI
 import NodeCrypto
 import Purchasing
 import Synchronization
+import TestIdentifiers
 import WorkerProtocol
 
 @testable import NodeServer
@@ -14,29 +15,29 @@ final class TestDesk: LeaseDesk {
   /// A lease of an hour, `hours` after the epoch.
   static func lease(_ digits: String, _ state: LeaseDocument.State, hours: Int64) -> LeaseDocument {
     LeaseDocument(
-      id: digits + String(repeating: "0", count: 64 - digits.count), host: "lease-\(digits)", role: .renter,
-      counterparty: String(repeating: "1", count: 64), state: state, gpuClass: "h100-sxm-80g", gpus: 1,
+      id: TradeID(digits), host: "lease-\(digits)", role: .renter,
+      counterparty: NodeID(String(repeating: "1", count: 64)), state: state, gpuClass: "h100-sxm-80g", gpus: 1,
       startMs: .zero + .hour * hours, endMs: .zero + .hour * (hours + 1), priceMicros: 1, totalMicros: 1,
       currency: "USD")
   }
 
   func leases(matching digits: String) async -> [LeaseDocument] {
-    all.withLock { $0.filter { $0.id.hasPrefix(digits) } }
+    all.withLock { $0.filter { $0.id.hex.hasPrefix(digits) } }
   }
 
   func leases(_ ids: [TradeID]) async -> [LeaseDocument] {
-    all.withLock { all in ids.compactMap { id in all.first { $0.id == id.hex } } }
+    all.withLock { all in ids.compactMap { id in all.first { $0.id == id } } }
   }
 
   func listedLeases(onlyLive: Bool) async -> [TradeID] {
-    all.withLock { $0.sorted { ($0.startMs, $0.id) < ($1.startMs, $1.id) }.compactMap { TradeID(hex: $0.id) } }
+    all.withLock { $0.sorted { ($0.startMs, $0.id) < ($1.startMs, $1.id) }.map(\.id) }
   }
 
   private func change(
     _ id: TradeID, _ body: (inout LeaseDocument) -> Void
   ) throws(LeaseRefusal) -> LeaseDocument {
     let result = all.withLock { leases -> Result<LeaseDocument, LeaseRefusal> in
-      guard let index = leases.firstIndex(where: { $0.id == id.hex }) else { return .failure(.unknown(id)) }
+      guard let index = leases.firstIndex(where: { $0.id == id }) else { return .failure(.unknown(id)) }
       guard !leases[index].isOver else { return .failure(.over(id)) }
       body(&leases[index])
       return .success(leases[index])
@@ -88,7 +89,7 @@ struct DeskFeature: NodeFeature {
 
   func makeEventSource() async -> (any EventSource)? {
     DocumentEvents<LeaseDocument>(.leases) { _ in
-      Dictionary(uniqueKeysWithValues: await routes.desk.leases(matching: "").map { ($0.id, $0) })
+      Dictionary(uniqueKeysWithValues: await routes.desk.leases(matching: "").map { ($0.id.hex, $0) })
     }
   }
 }

@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 import Testing
 
 extension OrderRequest {
@@ -79,12 +80,12 @@ func checkReceipts(of nodes: [TestNode]) async throws -> [TradeDocument] {
   }
   let trades = try await nodes[0].client.trades(.all).filter { $0.state == .settled }
   for trade in trades {
-    let sold = receipts[trade.provider]?[trade.id]
+    let sold = receipts[trade.provider.hex]?[trade.id.hex]
     #expect(sold != nil, "the provider has no receipt of \(trade.id)")
-    #expect(sold == receipts[trade.buyer]?[trade.id], "the two sides' receipts of \(trade.id) differ")
+    #expect(sold == receipts[trade.buyer.hex]?[trade.id.hex], "the two sides' receipts of \(trade.id) differ")
   }
   for (node, held) in receipts {
-    let named = Set(trades.filter { $0.provider == node || $0.buyer == node }.map(\.id))
+    let named = Set(trades.filter { $0.provider.hex == node || $0.buyer.hex == node }.map(\.id.hex))
     #expect(Set(held.keys) == named, "\(node) has receipts of other trades than its own")
   }
   return trades

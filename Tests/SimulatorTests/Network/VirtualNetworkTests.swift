@@ -2,6 +2,7 @@ import Gossip
 import Market
 import NodeCrypto
 import Testing
+import Wire
 
 @testable import Simulator
 
@@ -76,7 +77,7 @@ private final class Listener: Participant {
     nodeID = VirtualNetwork.identity(index).nodeID
   }
 
-  func opened(_ link: UInt64, peer: NodeID, address: PeerAddress, direction: Direction) {}
-  func received(_ link: UInt64, _ message: [UInt8]) { messages.append(message) }
-  func closed(_ link: UInt64) { isClosed = true }
+  func opened(_ link: ConnectionID, peer: NodeID, address: PeerAddress, direction: Direction) {}
+  func received(_ link: ConnectionID, _ message: [UInt8]) { messages.append(message) }
+  func closed(_ link: ConnectionID) { isClosed = true }
 }

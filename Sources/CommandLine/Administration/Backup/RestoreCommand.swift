@@ -113,7 +113,7 @@ package struct RestoreCommand: ReportingCommand {
       return
     }
     let lease = try await data.client.leaseWithMachine(of: typed)
-    try noteDismissal(of: lease.id)
+    try noteDismissal(of: lease.id.hex)
     try Terminal.say("Lease \(lease.name) stays as it is, and you get no more reminders about its files.")
   }
 

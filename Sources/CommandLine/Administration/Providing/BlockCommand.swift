@@ -34,7 +34,7 @@ package struct BlockCommand: ReportingCommand {
     try await node.reload()
     guard !undo else { return try Terminal.say("\(name) can buy from you again.") }
     try Terminal.say("\(name) can no longer buy from you.")
-    for lease in try await node.client.leases() where lease.role == .provider && lease.counterparty == id {
+    for lease in try await node.client.leases() where lease.role == .provider && lease.counterparty.hex == id {
       if !lease.isOver { try Terminal.say("It still has a lease. To end that: \(node.command("end \(lease.name)"))") }
     }
   }
@@ -47,7 +47,7 @@ package struct BlockCommand: ReportingCommand {
     guard NodeID(hex: typed) != nil else { return try await node.client.account(with: typed).node }
     guard try await node.client.statusIfRunning() != nil else { return typed }
     // A lease's id looks like a node's.
-    if let lease = try await node.client.leases().first(where: { $0.id == typed }) { return lease.counterparty }
+    if let lease = try await node.client.leases().first(where: { $0.id.hex == typed }) { return lease.counterparty.hex }
     if !undo, try await !node.client.call(API.accounts).contains(where: { $0.node == typed }) {
       Terminal.write("warning: you have no account with this id. Check that it is the renter's.", to: .error)
     }

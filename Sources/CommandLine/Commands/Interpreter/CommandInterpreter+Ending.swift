@@ -3,6 +3,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
+import NodeCrypto
 import NodeFiles
 import Renting
 
@@ -84,8 +85,8 @@ extension CommandInterpreter {
     guard let workspace = rental.workspace else {
       return .declined("Lease \(rental.name) has no workspace. A job's files are at: p2pnode job ID results")
     }
-    try User.computer.download(resultsOf: rental.id, from: .rentals)
-    let path = User.computer.session == nil ? workspace.path : "\(JobFolder.results)/\(rental.id.prefix(8))"
+    try User.computer.download(resultsOf: rental.id.hex, from: .rentals)
+    let path = User.computer.session == nil ? workspace.path : "\(JobFolder.results)/\(rental.id.short(8))"
     return show(workspace) { _ in path }.with(labelled([workspace.problem, workspace.warning].compactMap(\.self)))
   }
 

@@ -4,6 +4,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
+import NodeCrypto
 import Purchasing
 import WorkerProtocol
 
@@ -75,7 +76,7 @@ extension CommandInterpreter {
     return login(named)
   }
 
-  private func currentID(_ name: String) async throws -> String { try await client.rental(named: name).current.id }
+  private func currentID(_ name: String) async throws -> TradeID { try await client.rental(named: name).current.id }
 
   private func check(_ name: String, _ text: DocumentText) async throws -> CommandResult {
     let found = try await client.call(API.checkLease, currentID(name))

@@ -4,6 +4,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
+import NodeCrypto
 
 /// Resales, shares, pledges and evidence.
 extension CommandInterpreter {
@@ -71,7 +72,7 @@ extension CommandInterpreter {
     guard let name = asked.lease else { return [asked] }
     let all = try await client.rental(named: name).openLeases(named: name).map { id in
       var request = asked
-      request.lease = id
+      request.lease = id.hex
       return request
     }
     guard all.count > 1 else { return all.isEmpty ? [asked] : all }
@@ -105,7 +106,7 @@ extension CommandInterpreter {
   private func openResales(of name: String) async throws -> [ClaimDocument] {
     let ids = try await client.rental(named: name).leases(from: name)
     return try await client.call(API.claims).filter { claim in
-      claim.hours.map { ids.contains($0.lease) } == true && claim.actions.contains(.reprice)
+      claim.hours.map { ids.map(\.hex).contains($0.lease) } == true && claim.actions.contains(.reprice)
     }
   }
 
@@ -148,11 +149,11 @@ extension CommandInterpreter {
   }
 
   /// The resales of leases' free hours, at the prices that they were bought for.
-  func resales(of ids: [String]) async -> [(request: ClaimRequest, preview: ClaimDocument)] {
+  func resales(of ids: [TradeID]) async -> [(request: ClaimRequest, preview: ClaimDocument)] {
     var requests: [ClaimRequest] = []
     for id in ids {
       var request = ClaimRequest(.resale)
-      request.lease = id
+      request.lease = id.hex
       request.askMicros = try? await client.call(API.lease, id).priceMicros
       requests.append(request)
     }

@@ -11,7 +11,7 @@ extension CommandInterpreter {
     let rental = try await client.rental(named: name)
     guard rental.current.byHand else { return [] }
     let ids = rental.leases(from: name)
-    return try await client.call(API.holdings).filter { ids.contains($0.lease) && $0.subletting != nil }
+    return try await client.call(API.holdings).filter { ids.map(\.hex).contains($0.lease) && $0.subletting != nil }
   }
 
   func sublet(_ holdings: [HoldingDocument], as asked: ClaimRequest, _ text: DocumentText) async throws -> CommandResult

@@ -3,6 +3,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
+import NodeCrypto
 
 /// Places one order for the `bid` and `offer` commands: quotes it, lets a person confirm it, and tells what it has bought.
 struct OrderPlacer {
@@ -86,7 +87,7 @@ struct OrderPlacer {
   /// A script gets one order, as from any bid. It names the others.
   private func placeAfterChains() async throws -> CommandResult {
     var rest = request
-    var ids: [String] = []
+    var ids: [OrderID] = []
     var warnings = doubts
     for chain in chains {
       let outcome = try await client.buy(PurchaseOrder(chain, for: request))
@@ -123,10 +124,10 @@ struct OrderPlacer {
   }
 
   /// The settled trades of some bids, the earliest hours first. JSON does not show them.
-  private func purchases(by bids: [String]) async throws -> [TradeDocument] {
+  private func purchases(by bids: [OrderID]) async throws -> [TradeDocument] {
     guard case .text = interpreter.format else { return [] }
     var trades: [TradeDocument] = []
-    for bid in bids { trades += try await client.trades(.mine, filter: ["order": bid, "state": "settled"]) }
+    for bid in bids { trades += try await client.trades(.mine, filter: ["order": bid.hex, "state": "settled"]) }
     return trades.sorted { $0.startMs < $1.startMs }
   }
 

@@ -4,6 +4,7 @@ import Foundation
 import Jobs
 import Market
 import NodeAPI
+import NodeCrypto
 import NodeFiles
 
 /// Does a job's ``MachineWork``, with a ``JobShell`` for each of its machines.
@@ -72,7 +73,7 @@ actor JobMachines {
     let now = SystemClock.now
     return machine.members.enumerated().map { rank, member in
       // The node follows a lease into its extensions.
-      let lease = member.lease(at: now - Self.leaseMemoryMs)?.id.prefix(16) ?? ""
+      let lease = member.lease(at: now - Self.leaseMemoryMs)?.id.short(16) ?? ""
       let host = connectedHosts[rank] ?? LeaseDocument.hostPrefix + lease
       return JobShell(folder: folder, job: job, machine: machine, rank: rank, host: host)
     }

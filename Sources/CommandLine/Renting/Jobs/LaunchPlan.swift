@@ -4,6 +4,7 @@ import Jobs
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import NodeFiles
 import Programs
 import Purchasing
@@ -241,7 +242,7 @@ extension LaunchPlan.Document {
   fileprivate init(buying step: PurchasePlan, for job: Job) {
     let terms = step.terms
     self.init(
-      provider: terms.provider, gpuClass: terms.gpuClass, gpus: terms.gpus, priceMicros: terms.priceMicros,
+      provider: terms.provider.hex, gpuClass: terms.gpuClass, gpus: terms.gpus, priceMicros: terms.priceMicros,
       stepMs: terms.durationMs, startMs: terms.startMs, endMs: terms.startMs + step.preparationMs + job.task.workMs,
       machine: step.quote.machine, terms: step.quote.terms,
       image: job.task.resources[terms.choice].image ?? step.quote.machine?.images.first,
@@ -280,7 +281,7 @@ extension LaunchPlan.Document {
     let lease = kept.leases[0]
     let paidMs = max(0, kept.endMs - kept.sinceMs)
     self.init(
-      provider: lease.counterparty, gpuClass: lease.gpuClass, gpus: lease.gpus, priceMicros: lease.priceMicros,
+      provider: lease.counterparty.hex, gpuClass: lease.gpuClass, gpus: lease.gpus, priceMicros: lease.priceMicros,
       stepMs: kept.stepMs, startMs: now, endMs: now + job.task.workMs, machine: lease.machine, terms: lease.terms,
       image: kept.resources.image ?? lease.machine?.images.first,
       expectedMicros: job.expectedMicros(onInherited: kept))

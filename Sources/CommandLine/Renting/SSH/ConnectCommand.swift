@@ -4,6 +4,7 @@ import Foundation
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import Programs
 
 /// `p2pnode connect`: what `ssh` runs to reach a lease (its option `ProxyCommand`).
@@ -87,7 +88,7 @@ package struct ConnectCommand: AsyncParsableCommand, AccessDeclaring {
     let client = data.client
     var id = LeaseDocument.digits(of: lease)
     // The socket for streams knows no workspaces.
-    if IdentifierPrefix(id.lowercased()) == nil { id = try await client.leaseWithMachine(of: lease).id }
+    if IdentifierPrefix(id.lowercased()) == nil { id = try await client.leaseWithMachine(of: lease).id.hex }
     var hasWaited = false
     while true {
       do {
@@ -100,7 +101,7 @@ package struct ConnectCommand: AsyncParsableCommand, AccessDeclaring {
         if hasWaited, (try? await client.leaseWithMachine(of: id))?.download == nil { throw error }
       }
       // It may not be ready yet, which the node's API explains. Or it is an extension, and an earlier lease has the machine.
-      id = try await LeaseEntry.wait(for: lease, client).id
+      id = try await LeaseEntry.wait(for: lease, client).id.hex
       hasWaited = true
     }
   }

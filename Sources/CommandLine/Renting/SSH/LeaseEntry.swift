@@ -4,6 +4,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
+import NodeCrypto
 
 /// Whether a shell can be opened in a lease now.
 enum LeaseEntry: Equatable {
@@ -59,18 +60,18 @@ enum LeaseEntry: Equatable {
   ///   - tell: reports progress, by default on standard error.
   /// - Returns: the lease.
   static func wait(
-    for name: String, _ client: any NodeAPIClient, waitsForStart: Bool = false,
+    for name: some CustomStringConvertible, _ client: any NodeAPIClient, waitsForStart: Bool = false,
     tell: (String) -> Void = { Terminal.write(TerminalText.clean($0), to: .error) },
     givesUp: (LeaseDocument) -> Bool = { _ in false }
   ) async throws -> LeaseDocument {
     let network = try await client.call(API.network)
-    var id = LeaseDocument.digits(of: name)
+    var id = LeaseDocument.digits(of: name.description)
     var isTold = false
     var isStartTold = false
     var toldInterval: Int64?
     return try await client.wait(on: [.leases]) { () -> LeaseDocument? in
       let lease = try await client.leaseWithMachine(of: id)
-      id = lease.id
+      id = lease.id.hex
       if givesUp(lease) { return lease }
       let text = DocumentText(network: network, now: SystemClock.now)
       switch LeaseEntry(lease, time: text.time) {

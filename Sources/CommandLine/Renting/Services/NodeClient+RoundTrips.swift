@@ -1,18 +1,21 @@
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
 
 extension NodeClient {
   /// The round trips to some providers, in milliseconds. Those that do not answer are left out.
-  func roundTrips(to providers: [String]) async throws -> [String: TimeSpan] {
-    var seen: Set<String> = []
+  func roundTrips(to providers: [NodeID]) async throws -> [NodeID: TimeSpan] {
+    var seen: Set<NodeID> = []
     let targets = providers.filter { seen.insert($0).inserted }.prefix(PingRequest.maximumTargets)
     guard !targets.isEmpty else { return [:] }
-    let pings = try await call(API.ping, body: PingRequest(targets: Array(targets)))
-    return pings.reduce(into: [:]) { $0[$1.target] = $1.roundTripMs }
+    let pings = try await call(API.ping, body: PingRequest(targets: targets.map(\.hex)))
+    return pings.reduce(into: [:]) { trips, ping in
+      if let node = NodeID(hex: ping.target) { trips[node] = ping.roundTripMs }
+    }
   }
 
-  func roundTrips(toProvidersOf plans: [PurchasePlan]) async throws -> [String: TimeSpan] {
+  func roundTrips(toProvidersOf plans: [PurchasePlan]) async throws -> [NodeID: TimeSpan] {
     try await roundTrips(to: plans.map(\.terms.provider))
   }
 }

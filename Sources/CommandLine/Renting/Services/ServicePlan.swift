@@ -5,6 +5,7 @@ import Jobs
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import NodeFiles
 import Programs
 import Purchasing
@@ -151,7 +152,7 @@ struct ServicePlan {
       waitsForMachine = true
     }
     let roundTrips = try await client.roundTrips(toProvidersOf: found.plans)
-    var providers: Set<String> = []
+    var providers: Set<NodeID> = []
     let ranked = version.role.ranking(found.plans, roundTrips: roundTrips, taken: [])
     let best = ranked.filter { providers.insert($0.terms.provider).inserted }.prefix(version.scaling.minimum)
     guard !best.isEmpty else {

@@ -3,6 +3,7 @@ import Foundation
 import Jobs
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import NodeFiles
 import Programs
 import ServiceProxy
@@ -66,7 +67,7 @@ actor ServiceRunner: Runner {
 
   // MARK: Reading
 
-  private func funds(of tokenName: String, with providers: [String]) async throws -> ServiceFunds {
+  private func funds(of tokenName: String, with providers: [NodeID]) async throws -> ServiceFunds {
     let token = try await owner.call(API.tokens).first { $0.name == tokenName }
     var credit = CreditOutlook()
     for provider in providers {

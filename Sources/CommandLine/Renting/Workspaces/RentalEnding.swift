@@ -2,6 +2,7 @@ import CommandSupport
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
 
 /// What `end` and `workspace stop` share: the choice of when to save, and the wait for the files.
 package enum RentalEnding {
@@ -19,7 +20,7 @@ package enum RentalEnding {
   ///
   /// - Returns: its workspace; nil if it has none, or had nothing to save.
   /// - Throws: if they cannot be saved now.
-  package static func waitForFiles(of id: String, _ client: any NodeAPIClient) async throws -> WorkspaceDocument? {
+  package static func waitForFiles(of id: TradeID, _ client: any NodeAPIClient) async throws -> WorkspaceDocument? {
     var progress = WorkspaceProgress()
     defer { progress.endLine() }
     while case let rental = try await client.rental(named: id), let workspace = rental.workspace {

@@ -5,6 +5,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
+import NodeCrypto
 import NodeFiles
 
 /// `p2pnode workspaces`.
@@ -142,7 +143,7 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
       throw CommandFailure("the workspace", is: name, allowed: WorkspaceFolder.allowedNames)
     }
     let lease = try await data.client.leaseWithMachine(of: typed)
-    _ = try await data.client.call(API.attachWorkspace, name, body: AttachRequest(lease: lease.id))
+    _ = try await data.client.call(API.attachWorkspace, name, body: AttachRequest(lease: lease.id.hex))
   }
 
   private func save(_ folder: WorkspaceFolder) async throws {

@@ -3,6 +3,7 @@ import Keeping
 import Market
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import NodeFiles
 import Workspaces
 
@@ -14,7 +15,7 @@ actor WorkspaceKeeper: Runner {
   private let client: NodeClient
   private let marker: RestoreMarker
 
-  private init(_ folder: WorkspaceFolder, rental: String) {
+  private init(_ folder: WorkspaceFolder, rental: TradeID) {
     self.folder = folder
     client = NodeClient(dataDirectory: folder.directory.path)
     marker = RestoreMarker(rental: rental)
@@ -51,7 +52,7 @@ actor WorkspaceKeeper: Runner {
 
   // MARK: The node
 
-  private func readLease(_ id: String) async throws -> KeeperEvent {
+  private func readLease(_ id: TradeID) async throws -> KeeperEvent {
     do { return .lease(try await client.leaseWithMachine(of: id)) } catch {
       switch error {
       case .problem(let problem) where problem.status == 404: return .lease(nil)
@@ -61,7 +62,7 @@ actor WorkspaceKeeper: Runner {
     }
   }
 
-  private func endLease(_ id: String) async throws -> KeeperEvent? {
+  private func endLease(_ id: TradeID) async throws -> KeeperEvent? {
     do {
       _ = try await client.call(API.endLease, id, body: LeaseNote(savesFirst: false))
       return nil

@@ -3,6 +3,7 @@ import Foundation
 import Keeping
 import NodeAPI
 import NodeClient
+import NodeCrypto
 import NodeFiles
 
 /// What a login has to do with the workspace of its lease: wait for its files, and say when they are at risk.
@@ -17,7 +18,7 @@ struct WorkspaceLogin: Sendable {
   /// Nil if the lease has no workspace.
   ///
   /// - Parameter name: the lease's id, its first digits, or its host.
-  init?(to name: String, in directory: DataDirectory) async throws {
+  init?(to name: some CustomStringConvertible, in directory: DataDirectory) async throws {
     // The node reports a workspace whose files are damaged, and its owner may need a login to rescue the work.
     let active = try WorkspaceFolder.all(in: directory).compactMap { folder in
       (try? folder.status()).flatMap { $0.state == .stopped ? nil : (folder: folder, status: $0) }

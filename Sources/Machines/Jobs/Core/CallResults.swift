@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 
 /// The answers that the present step has got so far.
 ///
@@ -40,7 +41,7 @@ struct CallResults: Sendable {
     return status
   }
 
-  func lease(_ id: String) throws -> LeaseDocument { try lease(after: .lease(id)) }
+  func lease(_ id: TradeID) throws -> LeaseDocument { try lease(after: .lease(id)) }
 
   func lease(after call: JobCall) throws -> LeaseDocument {
     guard case .lease(let lease) = try make(call) else { mismatch() }
@@ -48,7 +49,7 @@ struct CallResults: Sendable {
   }
 
   /// Nil if the node no longer knows it.
-  func knownLease(_ id: String) throws -> LeaseDocument? { try unlessRefused { try lease(id) } }
+  func knownLease(_ id: TradeID) throws -> LeaseDocument? { try unlessRefused { try lease(id) } }
 
   func allLeases() throws -> [LeaseDocument] {
     guard case .leases(let leases) = try make(.allLeases) else { mismatch() }
@@ -56,7 +57,7 @@ struct CallResults: Sendable {
   }
 
   /// Nil until the node has an account with the provider.
-  func account(with provider: String) throws -> AccountDocument? {
+  func account(with provider: NodeID) throws -> AccountDocument? {
     try unlessRefused {
       guard case .account(let account) = try make(.account(provider: provider)) else { mismatch() }
       return account
@@ -67,7 +68,7 @@ struct CallResults: Sendable {
     try account(with: lease.counterparty).map(lease.isOutOfFunds) ?? false
   }
 
-  func roundTrips(to providers: [String]) throws -> [String: TimeSpan] {
+  func roundTrips(to providers: [NodeID]) throws -> [NodeID: TimeSpan] {
     guard case .roundTrips(let roundTrips) = try make(.roundTrips(providers: providers)) else { mismatch() }
     return roundTrips
   }

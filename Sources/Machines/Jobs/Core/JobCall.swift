@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 import WorkerProtocol
 
 /// A request of a job to its folder or its node. Each is safe to repeat.
@@ -17,22 +18,22 @@ package enum JobCall: Hashable, Sendable {
 
   // The node
   case status
-  case lease(String)
+  case lease(TradeID)
   /// The same under the job's token, so that revoking the token ends the job.
-  case leaseInUse(String)
+  case leaseInUse(TradeID)
   case allLeases
-  case account(provider: String)
+  case account(provider: NodeID)
   /// Succeeds only if the provider serves the container, and refreshes what the node knows of killed programs.
-  case load(lease: String)
-  case roundTrips(providers: [String])
+  case load(lease: TradeID)
+  case roundTrips(providers: [NodeID])
   case plans(PurchaseRequest)
   case purchase(PurchaseOrder, key: String)
   /// Follows a bid that an earlier version has written down.
   case formerBid(OrderRequest, key: String)
-  case setUp(lease: String, LeaseSetupDocument)
-  case report(lease: String, problem: String)
+  case setUp(lease: TradeID, LeaseSetupDocument)
+  case report(lease: TradeID, problem: String)
   /// Ends one lease, without its extensions.
-  case end(lease: String)
+  case end(lease: TradeID)
 }
 
 package enum JobAnswer: Sendable {
@@ -46,7 +47,7 @@ package enum JobAnswer: Sendable {
   case leases([LeaseDocument])
   case account(AccountDocument)
   /// By provider, in milliseconds.
-  case roundTrips([String: TimeSpan])
+  case roundTrips([NodeID: TimeSpan])
   case plans(PurchasePlans)
   case outcome(PurchaseOutcome)
 }

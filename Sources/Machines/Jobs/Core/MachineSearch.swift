@@ -1,12 +1,13 @@
 import Market
 import NodeAPI
+import NodeCrypto
 import Running
 
 /// Waits for the job's turn, and then for a machine that another job leaves or that is free on the market.
 struct MachineSearch: Sendable {
   /// What tells the purchases of one search apart.
   private struct Attempt: Equatable {
-    let offer: String
+    let offer: OrderID
     let durationMs: TimeSpan
   }
 

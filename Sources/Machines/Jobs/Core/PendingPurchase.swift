@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 import Running
 import WorkerProtocol
 
@@ -48,7 +49,7 @@ struct PendingPurchase: Sendable {
 
   private func conclude(_ outcome: PurchaseOutcome, _ context: inout JobContext) throws {
     let leases = outcome.leases
-    var successors: [String: String] = [:]
+    var successors: [TradeID: TradeID] = [:]
     for extended in context.machine.members.compactMap(\.leases.last) where leases.count > 1 {
       successors[extended.id] = try context.calls.knownLease(extended.id)?.extendedBy
     }

@@ -1,6 +1,7 @@
 import Gossip
 import Market
 import NodeCrypto
+import Wire
 
 /// The subscriber from which a request comes: an IPv4 address or an IPv6 /64 network. Keys are free and addresses are
 /// not, so limits apply to both.
@@ -35,7 +36,7 @@ public struct RelayPeer: Hashable, Sendable {
   /// The peer's id.
   public let node: NodeID
   /// The connection that carries it.
-  public let connection: UInt64
+  public let connection: ConnectionID
   /// The address at the other end, as this node sees it.
   public let address: PeerAddress
   /// Who opened the connection.
@@ -55,7 +56,8 @@ public struct RelayPeer: Hashable, Sendable {
 
   /// A peer.
   public init(
-    node: NodeID, connection: UInt64, address: PeerAddress, direction: Direction, relay: NodeID?, speaksRelay: Bool,
+    node: NodeID, connection: ConnectionID, address: PeerAddress, direction: Direction, relay: NodeID?,
+    speaksRelay: Bool,
     connectedAt: Timestamp
   ) {
     self.node = node
@@ -86,7 +88,7 @@ public enum RelayEvent: Sendable {
   /// A peer has sent its hello. It replaces an earlier connection to the same node.
   case connected(RelayPeer)
   /// A connection to a peer has ended.
-  case disconnected(connection: UInt64)
+  case disconnected(connection: ConnectionID)
   /// A peer has sent a message.
   case received(RelayMessage, from: NodeID)
   /// A node has opened a connection with a request.

@@ -1,5 +1,6 @@
 import NIOCore
 import NodeCrypto
+import Wire
 
 /// A connection with the purpose "relay". Each side sends at most one encrypted message. The connection then closes, or
 /// carries a circuit: plain bytes, in which the two ends run a handshake of their own.

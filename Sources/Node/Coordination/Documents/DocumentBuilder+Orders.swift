@@ -13,8 +13,8 @@ extension DocumentBuilder {
     let held = core.book.state(of: order.id)
     let staleness = core.staleness(of: order.owner, now: now)
     var document = OrderDocument(
-      id: order.id.hex, side: .init(order.side),
-      state: .init(name: (state ?? bookState(order, held)).rawValue), owner: order.owner.hex,
+      id: order.id, side: .init(order.side),
+      state: .init(name: (state ?? bookState(order, held)).rawValue), owner: order.owner,
       own: order.owner == core.own,
       stale: staleness != nil,
       gpuClasses: order.body.gpuClasses.map { genesis.gpuClass(at: $0).id }, gpus: Int64(order.body.gpus),

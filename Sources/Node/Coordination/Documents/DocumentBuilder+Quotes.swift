@@ -73,7 +73,7 @@ extension DocumentBuilder {
       let total = genesis.total(match.price, gpus: match.gpus, slots: match.slots.count)
     else { return nil }
     var piece = QuoteDocument.Piece(
-      offer: match.offer.hex, provider: provider.hex, providerRecord: record(of: provider),
+      offer: match.offer, provider: provider, providerRecord: record(of: provider),
       gpuClass: genesis.gpuClass(at: match.gpuClass).id, gpus: Int64(match.gpus),
       startMs: start(of: match.slots.start), endMs: start(of: match.slots.end),
       priceMicros: match.price.micros, totalMicros: total.micros)

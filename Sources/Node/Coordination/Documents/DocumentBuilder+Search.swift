@@ -25,7 +25,7 @@ extension DocumentBuilder {
   package func searchedOffers(_ offers: [OrderDocument], for request: PurchaseRequest, without skipped: Set<NodeID>)
     -> [OrderDocument]
   {
-    let chains = chainOffers(for: request.forRanking).filter { NodeID(hex: $0.owner).map(skipped.contains) == false }
+    let chains = chainOffers(for: request.forRanking).filter { !skipped.contains($0.owner) }
     var all = offers + chains
     for index in all.indices { all[index].stale = false }
     return all

@@ -14,14 +14,14 @@ extension LeaseDocument {
     let terms = sale.terms
     let state = State(of: sale, in: ledger, now: now)
     self.init(
-      id: sale.trade.hex, host: host, role: role, counterparty: (role == .provider ? terms.buyer : terms.provider).hex,
+      id: sale.trade, host: host, role: role, counterparty: (role == .provider ? terms.buyer : terms.provider),
       state: state, gpuClass: terms.gpuClass, gpus: Int64(terms.gpus), startMs: terms.start,
       endMs: terms.end, priceMicros: terms.price.micros, totalMicros: terms.total.micros,
       currency: terms.currency)
-    bid = terms.bid.hex
+    bid = terms.bid
     let first = ledger.sales(inRentalOf: sale)[0]
-    rental = first.trade.hex
-    if first.trade != sale.trade { rentalBid = first.terms.bid.hex }
+    rental = first.trade
+    if first.trade != sale.trade { rentalBid = first.terms.bid }
     predatesRestore = ledger.predatesRestore(sale)
     interruptionNoticeMs = terms.notice?.duration
     let profile = ledger.profile(of: sale.trade)?.profile
@@ -56,7 +56,7 @@ extension LeaseDocument {
       terms?.earlyEnd = .timeUsed
     }
     isEarlyEndAssumed = lease.isEarlyEndAssumed
-    extendedBy = ledger.leases.successor(of: lease.sale)?.sale.trade.hex
+    extendedBy = ledger.leases.successor(of: lease.sale)?.sale.trade
     reading = ReadingDocument(lease, claimedMicros: ledger.unconfirmedMicros(of: lease), isOver: isOver)
     setup = lease.record.setup.map { LeaseSetupDocument($0.setup) }
     if ledger.leases.keepsFiles(of: lease, now: now) {

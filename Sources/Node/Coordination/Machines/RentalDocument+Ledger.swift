@@ -11,9 +11,9 @@ extension RentalDocument {
   {
     self.init(of: document(rental.current.sale))
     self.host = host
-    id = rental.first.trade.hex
-    leases = rental.parts.filter { ledger.sales[$0.trade] != nil }.map(\.trade.hex)
-    upcoming = rental.upcoming.map(\.trade.hex)
+    id = rental.first.trade
+    leases = rental.parts.filter { ledger.sales[$0.trade] != nil }.map(\.trade)
+    upcoming = rental.upcoming.map(\.trade)
     extensions = rental.parts.dropFirst().count { !$0.hasFailed }
     startMs = rental.first.sale.terms.start
     endMs = rental.end

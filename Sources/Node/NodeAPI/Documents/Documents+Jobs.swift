@@ -1,4 +1,5 @@
 import Market
+import NodeCrypto
 
 /// The jobs in the node's data directory.
 public struct JobsDocument: Codable, Hashable, Sendable {
@@ -74,9 +75,9 @@ public struct JobDocument: Codable, Hashable, Sendable {
   /// The most that it may spend.
   public var budgetMicros: Int64 = 0
   /// The providers of its machines, in order of use.
-  public var providers: [String] = []
+  public var providers: [NodeID] = []
   /// The ids of its leases.
-  public var leases: [String] = []
+  public var leases: [TradeID] = []
   /// Until when its machine is rented. Nil without a machine.
   public var boughtUntilMs: Timestamp?
   /// Until when the job runs while the node is off. Nil while it needs the node.

@@ -1,4 +1,5 @@
 import Market
+import NodeCrypto
 import WorkerProtocol
 
 /// A lease, which results from a settled trade. Every settled trade creates one.
@@ -50,21 +51,21 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   }
 
   /// The trade's id, which is also the lease's.
-  public var id: String
+  public var id: TradeID
   /// The lease's ssh host name, such as `lease-52c1`.
   public var host: String
   /// The id of the bid that bought the lease.
-  public var bid: String?
+  public var bid: OrderID?
   /// The id of its rental, which is that of the rental's first lease.
-  public var rental: String?
+  public var rental: TradeID?
   /// For an extension: the id of the bid that began its rental.
-  public var rentalBid: String?
+  public var rentalBid: OrderID?
   /// The API token that bought the lease. Only `GET /v1/leases` and `GET /v1/leases/{id}` include it.
   public var token: String?
   /// This node's role.
   public var role: Role
   /// The other party's node id.
-  public var counterparty: String
+  public var counterparty: NodeID
   /// The lease's state. `preparing`: the machine is being started or checked. `withheld`: all its GPUs are currently
   /// resold or pledged. `failed`: it is over without ever having become usable.
   public var state: State
@@ -105,7 +106,7 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   /// Until when /workspace can be downloaded. Present only after the lease ends.
   public var fetchEndMs: Timestamp?
   /// The id of the lease that continues on the same machine.
-  public var extendedBy: String?
+  public var extendedBy: TradeID?
   /// The renter's GPUs over time, if some hours are resold or pledged. Nil if the renter has all of them.
   public var stages: [GPUBlockDocument]?
   /// The GPUs as their driver reports them. Empty until the provider has sent them.
@@ -178,7 +179,7 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
 
   /// A lease with the given facts.
   public init(
-    id: String, host: String, role: Role, counterparty: String, state: State, gpuClass: String, gpus: Int64,
+    id: TradeID, host: String, role: Role, counterparty: NodeID, state: State, gpuClass: String, gpus: Int64,
     startMs: Timestamp, endMs: Timestamp, priceMicros: Int64, totalMicros: Int64, currency: String
   ) {
     self.id = id

@@ -1,4 +1,5 @@
 import Market
+import NodeCrypto
 
 /// A bid to price without placing it. It has the fields of an `OrderRequest`, and the price limit is optional.
 public struct QuoteRequest: Codable, Hashable, Sendable {
@@ -44,7 +45,7 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
   /// The hours that a chain takes from one offer.
   public struct Part: Codable, Hashable, Sendable {
     /// The offer's id.
-    public var offer: String
+    public var offer: OrderID
     /// When the part starts.
     public var startMs: Timestamp
     /// When it ends.
@@ -67,9 +68,9 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
   /// The GPUs of a plan that come from one offer, or from one chain.
   public struct Piece: Codable, Hashable, Sendable {
     /// The offer's id.
-    public var offer: String
+    public var offer: OrderID
     /// The offer's owner.
-    public var provider: String
+    public var provider: NodeID
     /// The provider's public record.
     public var providerRecord: RecordDocument
     /// The resources that come with the GPUs of this piece. Nil if unknown.
@@ -119,7 +120,7 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
 
     /// A piece with the given terms.
     public init(
-      offer: String, provider: String, providerRecord: RecordDocument, gpuClass: String, gpus: Int64,
+      offer: OrderID, provider: NodeID, providerRecord: RecordDocument, gpuClass: String, gpus: Int64,
       startMs: Timestamp,
       endMs: Timestamp, priceMicros: Int64, totalMicros: Int64
     ) {

@@ -1,4 +1,5 @@
 import Market
+import NodeCrypto
 
 /// The services in the node's data directory.
 public struct ServicesDocument: Codable, Hashable, Sendable {
@@ -70,7 +71,7 @@ public struct ReplicaDocument: Codable, Hashable, Sendable {
   /// Only a replica that is `ready` gets requests. One that is `failing` gets an occasional one.
   public var state: State
   /// Its provider's id. Absent until it has a machine.
-  public var provider: String?
+  public var provider: NodeID?
   /// The round trip to its provider when it became ready.
   public var roundTripMs: TimeSpan?
   /// A moving average of the time until its answers begin. Absent before the first.

@@ -1,4 +1,5 @@
 import Market
+import NodeCrypto
 
 /// A trade, as listed by `GET /v1/trades`.
 public struct TradeDocument: Codable, Hashable, Sendable {
@@ -13,7 +14,7 @@ public struct TradeDocument: Codable, Hashable, Sendable {
   }
 
   /// The trade's id: BLAKE2b-256 of the terms, in hexadecimal.
-  public var id: String
+  public var id: TradeID
   /// `proposed`, `held`, `settled`, `disputed`, `rejected` or `released`. A `disputed` trade is a settled trade that
   /// oversold an order whose owner has a proof of fraud against it.
   public var state: State
@@ -26,13 +27,13 @@ public struct TradeDocument: Codable, Hashable, Sendable {
   /// This node's role: `provider`, `buyer` or `observer`.
   public var role: Role
   /// The offer's id.
-  public var offer: String
+  public var offer: OrderID
   /// The bid's id.
-  public var bid: String
+  public var bid: OrderID
   /// The provider's node id.
-  public var provider: String
+  public var provider: NodeID
   /// The buyer's node id.
-  public var buyer: String
+  public var buyer: NodeID
   /// The name in the provider's profile. Anybody can take any name, so show it only with the id.
   public var providerName: String?
   /// The same for the buyer.
@@ -61,7 +62,7 @@ public struct TradeDocument: Codable, Hashable, Sendable {
   /// is settled.
   public var settledMs: Timestamp?
   /// For a leg of a purchase, the purchase that it is part of: all of its legs are settled, or none.
-  public var purchase: String?
+  public var purchase: PurchaseID?
   /// For a leg of a purchase, the deadline for confirming it.
   public var confirmMs: Timestamp?
   /// The notice before an interruption. Nil for a firm lease.
@@ -74,7 +75,7 @@ public struct TradeDocument: Codable, Hashable, Sendable {
 
   /// A trade with the given facts.
   public init(
-    id: String, state: State, role: Role, offer: String, bid: String, provider: String, buyer: String,
+    id: TradeID, state: State, role: Role, offer: OrderID, bid: OrderID, provider: NodeID, buyer: NodeID,
     taker: String, gpuClass: String, gpus: Int64, startMs: Timestamp, endMs: Timestamp, priceMicros: Int64,
     totalMicros: Int64, currency: String, deadlineMs: Timestamp, settledMs: Timestamp?
   ) {

@@ -1,4 +1,5 @@
 import Market
+import NodeCrypto
 
 /// The JSON documents of the node's API, field for field. On the wire the names are in snake case (``NodeJSON``).
 /// Money is in micro-units of the market's currency, times are milliseconds since the Unix epoch.
@@ -262,14 +263,14 @@ public struct OrderDocument: Codable, Hashable, Sendable {
   }
 
   /// The order's id in hexadecimal.
-  public var id: String
+  public var id: OrderID
   /// `offer` or `bid`.
   public var side: Side
   /// `open`, `reserved` (the whole remainder is in pending trades), `filled`, `cancelled`, `suspended` (withdrawn until
   /// the machine can deliver) or `expired`. `filled` is final.
   public var state: State
   /// The owner's node id.
-  public var owner: String
+  public var owner: NodeID
   /// Whether this node is the owner.
   public var own: Bool
   /// Whether this node currently avoids the order because of its owner. Stale orders are excluded from best prices and
@@ -288,7 +289,7 @@ public struct OrderDocument: Codable, Hashable, Sendable {
   /// Of an own bid: the traded GPUs whose bookings have lapsed. Nil without any.
   public var gpusLapsed: Int64?
   /// Only from the `bid` command: the ids of the other bids that it has placed to buy chains.
-  public var placedWith: [String]?
+  public var placedWith: [OrderID]?
   /// The number of pending trades. Nil for other nodes' orders.
   public var undecided: Int?
   /// Start of the window, rounded to slots.
@@ -353,7 +354,7 @@ public struct OrderDocument: Codable, Hashable, Sendable {
 
   /// An order with the given facts.
   public init(
-    id: String, side: Side, state: State, owner: String, own: Bool, stale: Bool, gpuClasses: [String],
+    id: OrderID, side: Side, state: State, owner: NodeID, own: Bool, stale: Bool, gpuClasses: [String],
     gpus: Int64, gpusLeft: Int64, startMs: Timestamp, endMs: Timestamp, durationMs: TimeSpan?, priceMicros: Int64,
     minimumGpus: Int64, minimumMs: TimeSpan?, attributes: AttributesDocument?, requirements: RequirementsDocument?,
     placedMs: Timestamp, expiryMs: Timestamp, calendar: [CalendarRunDocument]?

@@ -1,4 +1,5 @@
 import Market
+import NodeCrypto
 
 /// What ending a lease and its extensions now would cost and affect.
 public struct EndingPlan: Codable, Hashable, Sendable {
@@ -27,9 +28,9 @@ public struct EndingPlan: Codable, Hashable, Sendable {
   /// The cheaper ways, the best first.
   public var alternatives: [Alternative] = []
   /// The ids of the extensions that end too.
-  public var extensions: [String] = []
+  public var extensions: [TradeID] = []
   /// The ids of the leases whose remaining hours are owed, and can be resold before the end.
-  public var resalable: [String]?
+  public var resalable: [TradeID]?
   /// The workspace that gets the files.
   public var workspace: String?
   /// `true` if it is saved before the end, on billed time, because the provider's next renter could evict the files.

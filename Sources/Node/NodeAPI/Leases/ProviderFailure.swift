@@ -1,4 +1,5 @@
 import Market
+import NodeCrypto
 
 /// How a provider has failed this node's last lease with it, within the last day.
 public enum ProviderFailure: String, OpenEnum {
@@ -7,7 +8,7 @@ public enum ProviderFailure: String, OpenEnum {
   case endedEarly = "ended_early"
   case unknown
 
-  func warning(about provider: String) -> String {
+  func warning(about provider: NodeID) -> String {
     let what =
       switch self {
       case .neverReady: "never became ready"

@@ -1,10 +1,11 @@
 import Market
+import NodeCrypto
 import WorkerProtocol
 
 /// A lease and its extensions, which are one machine with one name, one end and one bill.
 public struct RentalDocument: Codable, Hashable, Sendable {
   /// The id of its first lease.
-  public var id: String
+  public var id: TradeID
   /// Its ssh host name, which is that of its first lease.
   public var host: String
   /// The name of the API token that has begun it.
@@ -14,9 +15,9 @@ public struct RentalDocument: Codable, Hashable, Sendable {
   /// The lease that has the machine, will have it next, or had it last. It has the rental's setup.
   public var current: LeaseDocument
   /// The ids of its leases that the node still lists, in the order of their starts.
-  public var leases: [String]
+  public var leases: [TradeID]
   /// The ids of the open leases after the current one.
-  public var upcoming: [String] = []
+  public var upcoming: [TradeID] = []
   /// How often it has been extended, without extensions that have failed or were cancelled.
   public var extensions: Int = 0
   /// The start of its first lease.
@@ -76,15 +77,15 @@ public struct RentalDocument: Codable, Hashable, Sendable {
   public var warningLeadMs: TimeSpan { min(LeaseDocument.noticeMs, (endMs - startMs) / 2) }
 
   /// The ids of the listed leases from the one with a name on. So an extension's name leaves earlier leases alone.
-  public func leases(from name: String) -> [String] {
-    let digits = LeaseDocument.digits(of: name).lowercased()
+  public func leases(from name: String) -> [TradeID] {
+    let digits = LeaseDocument.digits(of: name)
     // A workspace's name stands for the whole rental.
-    let index = IdentifierPrefix(digits).flatMap { _ in leases.firstIndex { $0.hasPrefix(digits) } }
+    let index = IdentifierPrefix(digits).flatMap { leases.firstIndex(where: $0.matches) }
     return Array(leases[(index ?? 0)...])
   }
 
   /// Those of them that are open, which a command under that name affects.
-  public func openLeases(named name: String) -> [String] {
+  public func openLeases(named name: String) -> [TradeID] {
     isOver ? [] : ([current.id] + upcoming).filter(leases(from: name).contains)
   }
 

@@ -1,4 +1,5 @@
 import Market
+import NodeCrypto
 
 /// Files on a machine that its workspace does not save.
 public struct LeftOutDocument: Codable, Hashable, Sendable {
@@ -59,7 +60,7 @@ extension WorkspaceDocument {
 package struct Resumption: Hashable, Sendable {
   /// A disk that a provider may still have.
   package struct Disk: Hashable, Sendable {
-    package let provider: String
+    package let provider: NodeID
     package let gpus: Int64
     package let keptUntilMs: Timestamp
     /// Whether the workspace was last saved from it.

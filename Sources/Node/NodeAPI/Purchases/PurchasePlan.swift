@@ -1,9 +1,10 @@
 import Market
+import NodeCrypto
 
 /// What a renter agrees to by confirming a plan. No purchase costs or locks more.
 public struct PurchaseTerms: Codable, Hashable, Sendable {
   /// The provider's id.
-  public var provider: String
+  public var provider: NodeID
   /// The index of the machine in the request's `machines`; 0 for an extension.
   public var choice: Int
   /// The class's id.

@@ -1,4 +1,5 @@
 import Market
+import NodeCrypto
 import WorkerProtocol
 
 /// What a renter wants to buy. Set either `machines` or `extends`.
@@ -65,8 +66,8 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   }
 
   /// A request for the time right after a lease.
-  public init(extending lease: String, durationMs: TimeSpan) {
-    extends = lease
+  public init(extending lease: TradeID, durationMs: TimeSpan) {
+    extends = lease.hex
     self.durationMs = durationMs
   }
 }

@@ -1,4 +1,5 @@
 import Market
+import NodeCrypto
 import WorkerProtocol
 
 /// Files that follow their owner from rental to rental.
@@ -22,7 +23,7 @@ public struct WorkspaceDocument: Codable, Hashable, Sendable {
   /// `true` if it was made for a rental that named none.
   @OmittedIfFalse public var isAutomatic: Bool = false
   /// The id of the lease that has it, or had it last.
-  public var lease: String?
+  public var lease: TradeID?
   /// When it was last saved. Nil if it never was.
   public var savedMs: Timestamp?
   /// The size of its files at that time.

@@ -6,10 +6,12 @@ public struct IdentifierPrefix: Hashable, Sendable {
   public static let shortest = 4
 
   /// The first digits of an id, as a table or a sentence shows them.
-  public static func short(_ id: String) -> String { String(id.prefix(10)) }
+  public static func short(_ id: some CustomStringConvertible) -> String { String(id.description.prefix(10)) }
 
   /// The same with a node's name. The id comes first, so that a narrow column never leaves only the name.
-  public static func short(_ id: String, named name: String?) -> String { short(id) + (name.map { " (\($0))" } ?? "") }
+  public static func short(_ id: some CustomStringConvertible, named name: String?) -> String {
+    short(id) + (name.map { " (\($0))" } ?? "")
+  }
 
   private let digests: ClosedRange<Digest>
 

@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 
 /// What the desk shows.
 package struct DeskContents: Sendable {
@@ -166,7 +167,7 @@ package struct DeskPanes {
 
   private func line(_ order: OrderDocument) -> StyledLine {
     let isBid = order.side == .bid
-    return StyledLine(String(order.id.prefix(IdentifierPrefix.shortest)), .cyan)
+    return StyledLine(order.id.short(IdentifierPrefix.shortest), .cyan)
       + StyledLine(isBid ? " buy " : " sell ", text.side(order.side))
       + StyledLine(
         terms(

@@ -1,4 +1,5 @@
 import NodeAPI
+import NodeCrypto
 
 /// What the Tab key offers for the line up to the cursor.
 public struct CommandCompletion: Sendable {
@@ -38,7 +39,7 @@ public struct CommandCompletion: Sendable {
 
   /// Adds one of our orders while it is open, and removes it afterwards.
   public mutating func note(_ order: OrderDocument) {
-    let id = String(order.id.prefix(Self.orderDigits))
+    let id = order.id.short(Self.orderDigits)
     guard [.open, .suspended].contains(order.state) else { return ownOrders.removeAll { $0 == id } }
     if !ownOrders.contains(id) { ownOrders.append(id) }
   }

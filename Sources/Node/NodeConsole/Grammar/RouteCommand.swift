@@ -44,7 +44,8 @@ extension Command {
   ///
   /// `succeeds` decides the exit status. `watch` repeats the command after each event of `topics`.
   static func call<Answer: Codable & Sendable>(
-    _ route: APIRoute<NoBody, Answer>, _ id: String? = nil, query: APIRequest.Query = [:], topics: [EventTopic]? = nil,
+    _ route: APIRoute<NoBody, Answer>, _ id: APIRequest.Parameter? = nil, query: APIRequest.Query = [:],
+    topics: [EventTopic]? = nil,
     showsMarket: Bool = false, succeeds: @escaping @Sendable (Answer) -> Bool = { _ in true },
     render: @escaping @Sendable (DocumentText, Answer) -> String
   ) -> Command {
@@ -61,7 +62,7 @@ extension Command {
 
   /// Sends a document to a route, and prints the answer with `render` or as JSON.
   static func call<Body: Encodable, Answer: Codable & Sendable>(
-    _ route: APIRoute<Body, Answer>, _ id: String? = nil, body: Body, showsMarket: Bool = false,
+    _ route: APIRoute<Body, Answer>, _ id: APIRequest.Parameter? = nil, body: Body, showsMarket: Bool = false,
     succeeds: @escaping @Sendable (Answer) -> Bool = { _ in true },
     render: @escaping @Sendable (DocumentText, Answer) -> String
   ) -> Command {

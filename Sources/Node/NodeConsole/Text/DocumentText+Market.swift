@@ -128,7 +128,7 @@ extension DocumentText {
         .init(time.short(trade.endMs)),
         .init(span(trade.startMs, trade.endMs)),
       ]
-      table.append(cells + (parties + [trade.purchase.map(Self.short) ?? ""]).map { TextTable.Cell($0) })
+      table.append(cells + (parties + [trade.purchase?.short() ?? ""]).map { TextTable.Cell($0) })
     }
     let notes = held(trades) + ["Money in \(currency), prices per GPU-hour."]
     return render(table, notes: notes)

@@ -34,10 +34,12 @@ public struct DocumentText: Sendable {
     self.colours = colours
   }
 
-  static func short(_ id: String) -> String { IdentifierPrefix.short(id) }
+  static func short(_ id: some CustomStringConvertible) -> String { IdentifierPrefix.short(id) }
 
   /// A node's short id, with its name if it has one.
-  func node(_ id: String, named name: String?) -> String { TerminalText.field(IdentifierPrefix.short(id, named: name)) }
+  func node(_ id: some CustomStringConvertible, named name: String?) -> String {
+    TerminalText.field(IdentifierPrefix.short(id, named: name))
+  }
 
   /// Delivery hours with their dates, such as `Tue 12 Jan 00:00 to Sat 16 Jan 00:00`.
   func period(_ startMs: Timestamp, _ endMs: Timestamp) -> String {

@@ -1,11 +1,12 @@
 import Market
 import NodeAPI
+import NodeCrypto
 
 /// Decides which fills to tell a person of: each own trade once, when it is settled.
 public struct FillNotices: Sendable {
   /// What became final before this time is no news.
   public let sinceMs: Timestamp
-  private var known: Set<String> = []
+  private var known: Set<TradeID> = []
 
   /// The settled ones of `trades` are already known.
   public init(after trades: [TradeDocument], sinceMs: Timestamp = 0) {

@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 
 /// Decides what to tell a person of a rental: that it is ready and that it is over, each once, and each new warning or
 /// problem. A machine that passes to an extension is no news.
@@ -11,8 +12,8 @@ public struct RentalNotices: Sendable {
   /// The kinds whose texts change all the time, or that come and go with a poor connection.
   private static let restlessKinds: Set<RentalCondition.Kind> = [.download, .path, .silent]
 
-  private var steps: [String: Step] = [:]
-  private var warnings: [String: Set<RentalCondition>] = [:]
+  private var steps: [TradeID: Step] = [:]
+  private var warnings: [TradeID: Set<RentalCondition>] = [:]
 
   private let sinceMs: Timestamp
 

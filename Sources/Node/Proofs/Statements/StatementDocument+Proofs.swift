@@ -46,11 +46,10 @@ extension StatementDocument {
       let postings = journal.postingsOfClaims.filter {
         month.times.contains($0.statement.time) && ($0.statement.micros > 0 || lenderMicros($0) > 0)
       }
-      let keys = Set(
-        postings.flatMap { [$0.signer, $0.statement.party] }
-          + charges.flatMap { [$0.sale.terms.provider, $0.sale.terms.buyer] }
-          + payments.flatMap { [$0.payment.payer, $0.payment.payee] }
-          + vouchers.flatMap { [$0.voucher.signer, $0.voucher.statement.provider] })
+      var keys = Set(postings.flatMap { [$0.signer, $0.statement.party] })
+      keys.formUnion(charges.flatMap { [$0.sale.terms.provider, $0.sale.terms.buyer] })
+      keys.formUnion(payments.flatMap { [$0.payment.payer, $0.payment.payee] })
+      keys.formUnion(vouchers.flatMap { [$0.voucher.signer, $0.voucher.statement.provider] })
       guard !keys.isEmpty else { continue }
       parties.append(
         StatementPartyDocument(

@@ -45,7 +45,7 @@ final class JobAudit {
   }
 
   private func isListed(_ deal: Deal, by id: String) -> Bool {
-    host.files.jobs[id]?.job.machines.flatMap(\.leases).contains { $0.id == deal.trade.hex } == true
+    host.files.jobs[id]?.job.machines.flatMap(\.leases).contains { $0.id == deal.trade } == true
   }
 
   // MARK: As things happen
@@ -115,7 +115,7 @@ final class JobAudit {
   private func disputedMicros(of job: Job) -> Int64 {
     let reported = Set(job.machines.filter { $0.problem != nil }.flatMap(\.leases).map(\.id))
     let papers = renter.papers
-    return purchases.map(\.deal).filter { reported.contains($0.trade.hex) }.sum { deal in
+    return purchases.map(\.deal).filter { reported.contains($0.trade) }.sum { deal in
       guard let end = papers.endTime(of: deal), let reading = papers.leases[deal.trade]?.reading else { return 0 }
       return deal.micros(for: deal.sale.hours.part(from: end, to: reading.time))
     }
@@ -123,7 +123,7 @@ final class JobAudit {
 
   /// The bills that the owner has signed by hand for machines that the job had reported and left.
   private func admittedMicros(of job: Job) -> Int64 {
-    let signed = Set(purchases.filter { $0.job == job.id && $0.deal.isSignedByHand }.map(\.deal.trade.hex))
+    let signed = Set(purchases.filter { $0.job == job.id && $0.deal.isSignedByHand }.map(\.deal.trade))
     let reported = job.machines.filter { $0.problem != nil }.flatMap(\.leases)
     return reported.filter { signed.contains($0.id) }.sum { $0.costMicros ?? 0 }
   }
@@ -165,7 +165,7 @@ final class JobAudit {
       if deal.isSignedByHand, deal.soldAt < renter.rotationTime { return true }
       let journal = accounts.journal(of: deal.provider.key)
       let isDisputed = journal.charges[deal.trade].map { journal.unconfirmedMicros(of: $0) > 0 } ?? false
-      return reported > billed && (isDisputed || unbilled.contains(deal.trade.hex) || deal.soldAt < renter.rotationTime)
+      return reported > billed && (isDisputed || unbilled.contains(deal.trade) || deal.soldAt < renter.rotationTime)
     }
     world.require(
       abs(reported - billed), atMost: 0, allowing: [(.uncertainJobCost, uncertain.sum(\.terms.total.micros))], .jobCost,

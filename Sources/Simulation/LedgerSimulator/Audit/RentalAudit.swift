@@ -40,7 +40,7 @@ struct RentalAudit {
           let rental = node.purchases.rental(of: deal)
           // Without a worker there are no setups, and adjacent trades are one rental.
           let members = zip(deals, firsts).filter {
-            provider.machine == nil ? $0 === deal || rental.leases.contains($0.trade.hex) : $1 === first
+            provider.machine == nil ? $0 === deal || rental.leases.contains($0.trade) : $1 === first
           }.map(\.0)
           checkBill(of: rental, as: members, papers, shownBy: owner)
         }

@@ -43,7 +43,7 @@ final class WorkspaceAudit {
     let keptLease = status.flatMap {
       $0.looksAfterLease ? host.owner.node?.purchases.leaseWithMachine(of: $0.lease) : nil
     }
-    if keptLease?.id != deal.trade.hex {
+    if keptLease?.id != deal.trade {
       let isNamed = RestoreReview(of: ledger, now: world.time).rentals.contains { $0.lease.sale.trade == deal.trade }
       world.require(isNamed, .lossReported, "nothing tells \(host.owner) of its work in \(deal)")
       guard keptLease?.isOver != false else { return }
@@ -55,7 +55,7 @@ final class WorkspaceAudit {
   private func attach(_ deal: Deal) {
     world.log("\(host.owner) attaches its workspace to \(deal)")
     world.count(.workspaceAttached)
-    host.files.workspace.rental = deal.trade.hex
+    host.files.workspace.rental = deal.trade
     host.files.workspace.isAdopted = true
     host.files.workspace.isAutomatic = false
     host.files.workspace.requests = []
@@ -67,7 +67,7 @@ final class WorkspaceAudit {
     if status.trouble(now: world.computerTime) != nil { unsaved = [] }
     // It stays in the status, but says nothing about what is written later.
     if status.warnsOfRefill, readRefillWarnings.insert(status.refillWarning).inserted { unsaved = [] }
-    if status.warning != nil, let rental = world.deal(named: status.rental) {
+    if status.warning != nil, let rental = world.deal(status.rental) {
       unsaved.removeAll { $0.time <= rental.soldAt + .minute }
     }
   }
@@ -92,7 +92,7 @@ final class WorkspaceAudit {
   }
 
   private func work(under status: WorkspaceStatus) {
-    guard status.state != .stopped, let deal = world.deal(named: status.lease),
+    guard status.state != .stopped, let deal = world.deal(status.lease),
       let container = deal.provider.machine?.container(of: deal.trade), container.isRunning, !container.isPaused
     else { return }
     let hasMarker = container.restoredRental == status.rental

@@ -102,10 +102,10 @@ struct ForwardMoves {
       if outcome.state == .waiting, world.time < world.horizon {
         return world.after(20_000) { buy(order, key: key, by: renter) }
       }
-      guard let later = outcome.laterLeases, let first = world.deal(named: outcome.leases[0].id) else { return }
+      guard let later = outcome.laterLeases, let first = world.deal(outcome.leases[0].id) else { return }
       world.count(.chainBought)
       // Another move may end a part while the later ones are being bought.
-      let isKept = (outcome.leases + later).allSatisfy { world.deal(named: $0.id)?.givenBackAt == nil }
+      let isKept = (outcome.leases + later).allSatisfy { world.deal($0.id)?.givenBackAt == nil }
       guard renter.isUndisturbed(since: min(time, first.soldAt)), isKept,
         let rental = renter.node?.purchases.rental(of: first), !rental.isOver
       else { return }

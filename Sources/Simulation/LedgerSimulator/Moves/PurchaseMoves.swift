@@ -27,7 +27,7 @@ struct PurchaseMoves {
     request.provider = provider.key.hex
     request.byHand = true
     request.machines?[0].interruptible = world.drawInterruptible()
-    if let extended { request = PurchaseRequest(extending: extended.trade.hex, durationMs: durationMs) }
+    if let extended { request = PurchaseRequest(extending: extended.trade, durationMs: durationMs) }
     renter.market.post(.fetchProfile(provider.key))
     renter.node?.ask(provider.key)
     world.after(2000) {

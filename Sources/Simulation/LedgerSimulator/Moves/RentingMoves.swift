@@ -4,6 +4,7 @@ import Leases
 import Market
 import NodeAPI
 import NodeCore
+import NodeCrypto
 
 /// What honest renters do.
 struct RentingMoves {
@@ -71,7 +72,7 @@ struct RentingMoves {
   private func end() {
     guard let deal = world.pickLease() else { return }
     guard !world.happens(oneIn: 3) else { return deal.provider.end(deal) }
-    let names = deal.renter.node?.purchases.rental(of: deal).leases.compactMap(world.deal(named:)) ?? []
+    let names = deal.renter.node?.purchases.rental(of: deal).leases.compactMap(world.deal) ?? []
     // A job ends its leases one by one, and a person ends a whole rental under any of its names.
     guard names.count > 1, !world.happens(oneIn: 4), let named = world.pick(names) else { return deal.renter.end(deal) }
     endRental(named: named)
@@ -81,7 +82,7 @@ struct RentingMoves {
     let renter = named.renter
     guard let node = renter.node else { return }
     let open = world.deals.filter { $0.renter === renter && renter.openLease($0) != nil }
-    let affected = node.purchases.rental(of: named).openLeases(named: named.trade.hex).compactMap(world.deal(named:))
+    let affected = node.purchases.rental(of: named).openLeases(named: named.trade.hex).compactMap(world.deal)
     let isPledged = affected.compactMap(renter.openLease).contains { node.ledger.pledge(blockingEndOf: $0) != nil }
     guard !isPledged else { return }
     affected.reversed().forEach(renter.end)

@@ -130,7 +130,7 @@ struct RunnerMoves {
     world.did(nil, by: host.owner, "stops its workspace")
     // Usually the lease ends first. Where files could be evicted, the keeper ends it after a save.
     let savesFirst = world.actionCount.isMultiple(of: 4)
-    if !savesFirst, let deal = world.deal(named: status.lease) { host.owner.end(deal) }
+    if !savesFirst, let deal = world.deal(status.lease) { host.owner.end(deal) }
     host.files.workspace.requests.insert(.stop)
   }
 

@@ -84,8 +84,8 @@ final class LeaseDriver {
   }
 
   /// What ssh reaches of a rented lease.
-  func container(of lease: String) -> ModelContainer? {
-    guard let deal = world.deal(named: lease), let host = deal.provider.node, deal.provider.machine?.isRunning == true,
+  func container(of lease: TradeID) -> ModelContainer? {
+    guard let deal = world.deal(lease), let host = deal.provider.node, deal.provider.machine?.isRunning == true,
       [deal.provider, node.owner].allSatisfy({ $0.isUndisturbed(since: world.time) || world.time < $0.diskFullUntil }),
       [.shell, .fetch].contains(host.ledger.leases.access(to: deal.trade, now: world.time))
     else { return nil }

@@ -56,8 +56,8 @@ final class PurchaseDriver {
 
   // MARK: Leases
 
-  func lease(_ id: String) -> LeaseDocument? {
-    guard let deal = world.deal(named: id), deal.terms.buyer == owner.key, node.ledger.sales[deal.trade] != nil else {
+  func lease(_ id: TradeID) -> LeaseDocument? {
+    guard let deal = world.deal(id), deal.terms.buyer == owner.key, node.ledger.sales[deal.trade] != nil else {
       return nil
     }
     let host = LeaseDocument.hostPrefix + deal.trade.short()
@@ -72,9 +72,9 @@ final class PurchaseDriver {
     }
   }
 
-  func leaseWithMachine(of id: String) -> LeaseDocument? {
-    guard let sale = world.deal(named: id)?.sale else { return nil }
-    return lease(node.ledger.rental(of: sale, now: world.time).lease(reachedAs: sale.trade).trade.hex)
+  func leaseWithMachine(of id: TradeID) -> LeaseDocument? {
+    guard let sale = world.deal(id)?.sale else { return nil }
+    return lease(node.ledger.rental(of: sale, now: world.time).lease(reachedAs: sale.trade).trade)
   }
 
   /// The first setup of a new lease. It also attaches the lease's workspace.
@@ -84,14 +84,14 @@ final class PurchaseDriver {
     else { return Setup(trade: trade, revision: 1) }
     var setup = order.request.setup(ofChoice: order.terms.choice)
     if order.request.workspace != nil {
-      setup.command = setup.command.map(RestoreMarker(rental: trade.hex).gated)
+      setup.command = setup.command.map(RestoreMarker(rental: trade).gated)
       // All owners have the same key, as if they had guessed each other's.
       setup.diskKey = order.request.workspace
     }
     // An owner has one folder, so a plain rental gets it only while it is unused.
     let isAutomatic = order.request.savesFiles == true && owner.disk.runners.workspace.rental == nil
     if order.request.workspace != nil || isAutomatic {
-      owner.disk.runners.workspace.rental = trade.hex
+      owner.disk.runners.workspace.rental = trade
       owner.disk.runners.workspace.isAdopted = false
       owner.disk.runners.workspace.isAutomatic = isAutomatic
       owner.disk.runners.workspace.requests = []
@@ -148,7 +148,8 @@ final class PurchaseDriver {
 
   private func extensionPlans(for request: PurchaseRequest) -> PurchasePlans {
     var answer = PurchasePlans()
-    guard let lease = request.extends.flatMap(lease), lease.obstacleToExtending == nil else { return answer }
+    guard let lease = request.extends.flatMap({ TradeID(hex: $0) }).flatMap(lease), lease.obstacleToExtending == nil
+    else { return answer }
     let question = request.question(after: lease, slotMs: .slot)
     guard var plan = plan(question, for: request, isUnattended: lease.setup?.unattended == true) else { return answer }
     // The simulation's prices have nothing to do with those of real GPUs.
@@ -160,9 +161,9 @@ final class PurchaseDriver {
   private func plan(_ question: QuoteRequest, for request: PurchaseRequest, isUnattended: Bool = false) -> PurchasePlan?
   {
     guard let bid = try? OrderResolver(genesis: world.genesis, now: world.time).resolve(question) else { return nil }
-    guard var piece = document({ $0.quote(bid, QuoteOptions(question)) }).document.soonest.pieces.first,
-      let provider = NodeID(hex: piece.provider)
+    guard var piece = document({ $0.quote(bid, QuoteOptions(question)) }).document.soonest.pieces.first
     else { return nil }
+    let provider = piece.provider
     piece.account = node.accounts.document(of: provider)
     if piece.terms == nil { node.market.post(.fetchProfile(provider)) }
     if piece.account?.credit == nil { node.ask(provider) }
@@ -196,7 +197,7 @@ final class PurchaseDriver {
     case .pause(let milliseconds): pause(request, for: milliseconds)
     case .placeBid(let bid, _, let attempt): place(bid, under: "\(request.key)-\(attempt)", for: request)
     case .cancel(let leases, let outcome):
-      for deal in leases.compactMap(world.deal(named:)) { owner.cancel(part: deal) }
+      for deal in leases.compactMap(world.deal) { owner.cancel(part: deal) }
       reply(to: request.number, .success(outcome))
     case .reply(let outcome): reply(to: request.number, .success(outcome))
     }
@@ -259,9 +260,8 @@ final class PurchaseDriver {
       }
       let trades = node.market.ask { $0.tradeTable.trades(of: bid) }
       let rejections = node.market.ask { core in trades.map { core.tradeTable[$0]?.rejection?.reason } }
-      var status = BidStatus(placed, leases: trades.compactMap { lease($0.hex) }, rejections: rejections)
-      let provider = status.provider.flatMap { NodeID(hex: $0) }
-      status.note(provider.map(node.accounts.document(of:)))
+      var status = BidStatus(placed, leases: trades.compactMap { lease($0) }, rejections: rejections)
+      status.note(status.provider.map(node.accounts.document(of:)))
       handle(.bid(status), of: request)
     }
   }

@@ -27,7 +27,7 @@ struct DeadDisk {
     let running = world.deals.filter {
       $0.renter.role == .customer && $0.renter.openLease($0)?.record.isAccepted == true
     }
-    let withWorkspace = running.first { $0.renter.disk.runners.workspace.rental == $0.trade.hex }
+    let withWorkspace = running.first { $0.renter.disk.runners.workspace.rental == $0.trade }
     let victim = provider ?? (withWorkspace ?? world.pick(running))?.renter ?? world.customers[0]
     let isLate = world.time > world.start + 100 * .minute
     if isLate || running.contains(where: { $0.involves(victim) }) { FaultMoves(world: world).restore(victim) }

@@ -100,8 +100,8 @@ final class JobDriver {
     case .emptyOutbox: return .done
     case .status: return .status(status(of: try node()))
     case .lease(let lease), .leaseInUse(let lease): return .lease(try document(of: lease))
-    case .allLeases: return .leases(world.deals.map(\.trade.hex).compactMap(try node().purchases.lease))
-    case .account(let provider): return .account(try node().accounts.document(of: NodeID(hex: provider)!))
+    case .allLeases: return .leases(world.deals.map(\.trade).compactMap(try node().purchases.lease))
+    case .account(let provider): return .account(try node().accounts.document(of: provider))
     case .load(let lease):
       guard try node().leases.container(of: lease)?.isRunning == true else {
         throw CallFailure(.unavailable, "no load")
@@ -110,7 +110,7 @@ final class JobDriver {
     case .roundTrips(let providers): return .roundTrips(Dictionary(providers.map { ($0, 10) }) { $1 })
     case .plans(let request): return .plans(try plans(for: request))
     case .setUp(let lease, let setup):
-      for id in try node().purchases.rental(of: openDeal(lease)).openLeases(named: lease) {
+      for id in try node().purchases.rental(of: openDeal(lease)).openLeases(named: lease.hex) {
         try node().post(.lease(.setUp(Setup(openDeal(id).trade, setup, problem: ""))))
       }
       return .lease(try document(of: lease))
@@ -150,14 +150,14 @@ final class JobDriver {
       isRecovering: node.market.ask { $0.state == .recovering }, restoredMs: node.accounts.restoreTime)
   }
 
-  private func document(of lease: String) throws(CallFailure) -> LeaseDocument {
+  private func document(of lease: TradeID) throws(CallFailure) -> LeaseDocument {
     guard let document = try node().purchases.lease(lease) else { throw CallFailure(.refused(status: 404), "no lease") }
     return document
   }
 
-  private func openDeal(_ lease: String) throws(CallFailure) -> Deal {
+  private func openDeal(_ lease: TradeID) throws(CallFailure) -> Deal {
     _ = try document(of: lease)
-    guard let deal = world.deal(named: lease), owner.openLease(deal) != nil else {
+    guard let deal = world.deal(lease), owner.openLease(deal) != nil else {
       throw CallFailure(.refused(status: 409), "the lease is over, or is delivered by hand")
     }
     return deal

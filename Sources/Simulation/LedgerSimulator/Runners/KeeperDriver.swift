@@ -1,9 +1,10 @@
 import Keeping
 import NodeAPI
+import NodeCrypto
 
 /// Carries out the effects of a workspace's keeper.
 struct KeeperDriver {
-  let rental: String
+  let rental: TradeID
   unowned let host: RunnerHost
 
   private var world: World { host.world }
@@ -36,7 +37,7 @@ struct KeeperDriver {
       world.log("  the keeper of \(host.owner): \(transfer) with lease \(lease.name): \(outcome)")
       return .transferred(transfer, lease, outcome, durationMs: 0)
     case .endLease(let id):
-      guard let deal = world.deal(named: id) else { return nil }
+      guard let deal = world.deal(id) else { return nil }
       host.owner.end(deal)
       if host.owner.openLease(deal) != nil { return .endRefused("its hours are pledged") }
     case .forget(let request): host.files.workspace.requests.remove(request)

@@ -1,6 +1,7 @@
 import Jobs
 import Keeping
 import Market
+import NodeCrypto
 import Serving
 
 /// The folders of an owner's jobs, its service and its workspace. They are backed up and restored with its disk.
@@ -27,7 +28,7 @@ struct RunnerFiles {
   }
 
   struct WorkspaceFolder {
-    var rental: String?
+    var rental: TradeID?
     var isAdopted: Bool = false
     var isAutomatic: Bool = false
     var status: WorkspaceStatus?

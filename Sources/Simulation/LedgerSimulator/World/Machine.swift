@@ -187,7 +187,7 @@ final class Machine {
 
   /// Only the same workspace may get a disk, and only once the rental before is over.
   private func handOverDisk(from former: HeldLease, to held: HeldLease) {
-    let deals = [former, held].map { world.deal(named: $0.lease.lease) }
+    let deals = [former, held].map { TradeID(hex: $0.lease.lease).flatMap(world.deal) }
     let isSameWorkspace =
       deals[0]?.renter === deals[1]?.renter && held.lease.setup.diskKey != nil
       && former.lease.setup.diskKey == held.lease.setup.diskKey
@@ -203,7 +203,7 @@ final class Machine {
   /// Now and then, a new disk needs the room of one that a workspace has left.
   private func shortage(for held: HeldLease) -> DiskShortage? {
     let left = records.values.filter { record in
-      let isOver = world.deal(named: record.lease.lease).map { owner.openLease($0) == nil } == true
+      let isOver = TradeID(hex: record.lease.lease).flatMap(world.deal).map { owner.openLease($0) == nil } == true
       return record.fetchEndMs != nil && record.lease.setup.diskKey != nil && owner.node != nil && isOver
     }
     guard contents[held.id] == nil, let victim = left.map(\.id).min(), world.happens(oneIn: 8) else { return nil }

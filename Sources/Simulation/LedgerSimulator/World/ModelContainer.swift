@@ -1,5 +1,6 @@
 import Jobs
 import Market
+import NodeCrypto
 
 /// What a renter has inside a lease's container. The files outlive the container, until the worker wipes them.
 final class ModelContainer {
@@ -15,7 +16,7 @@ final class ModelContainer {
   var tasks: [String: Process] = [:]
   var files: Set<Int> = []
   /// The rental whose restore marker it has.
-  var restoredRental: String?
+  var restoredRental: TradeID?
   /// Whether it has served an earlier rental.
   var isKept: Bool = false
   private(set) var command: String?

@@ -86,7 +86,6 @@ final class World {
 
   func owner(of key: NodeID) -> Owner? { owners.first { $0.has(key) } }
   func deal(_ trade: TradeID) -> Deal? { deals.first { $0.trade == trade } }
-  func deal(named lease: String) -> Deal? { TradeID(hex: lease).flatMap(deal) }
 
   @discardableResult
   func add(_ role: Owner.Role, _ settings: Settings, gpus: Int = 0) -> Owner {

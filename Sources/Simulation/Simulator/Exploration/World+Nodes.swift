@@ -7,7 +7,7 @@ import Wire
 /// Carries out transitions on single nodes, with the core's real events.
 extension World {
   /// The connection over which a node receives messages from a peer.
-  private func link(_ peer: Int) -> UInt64 { UInt64(peer + 1) }
+  private func link(_ peer: Int) -> ConnectionID { ConnectionID(rawValue: UInt64(peer + 1)) }
 
   /// Gossip parameters without timers.
   private static let quiet: GossipParameters = {

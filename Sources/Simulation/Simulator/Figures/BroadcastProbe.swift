@@ -1,6 +1,7 @@
 import Gossip
 import Market
 import NodeCrypto
+import Wire
 
 /// Measures when each entry reaches each node, and counts the messages.
 public final class BroadcastProbe: Observer {
@@ -55,7 +56,7 @@ public final class BroadcastProbe: Observer {
   public var expected: Int64 { due }
 
   /// Counts a message.
-  public func sends(_ message: [UInt8], from node: VirtualNode, over link: UInt64) {
+  public func sends(_ message: [UInt8], from node: VirtualNode, over link: ConnectionID) {
     if node.isHonest { messages.count(message) }
   }
 

@@ -4,6 +4,7 @@ import NodeCore
 import NodeCrypto
 import OrderBook
 import Settlement
+import Wire
 
 /// A hostile buyer with a handwritten feed that never closes its purchases properly. It sees the market through the
 /// core of an otherwise honest node and uses that node's connections.
@@ -40,7 +41,7 @@ final class CrookedBuyer {
   /// Called a few times a second while the node runs.
   ///
   /// - Parameter isEnding: whether to start no new purchases.
-  func act(at node: VirtualNode, over links: [UInt64], isEnding: Bool) {
+  func act(at node: VirtualNode, over links: [ConnectionID], isEnding: Bool) {
     guard let core = node.core, !links.isEmpty else { return }
     if let identity = draft?.identity, core.feeds.feed(of: identity.nodeID)?.frozenFrom != nil {
       (draft, attempt) = (nil, nil)
@@ -54,7 +55,7 @@ final class CrookedBuyer {
 
   // MARK: Proposing
 
-  private func begin(_ core: NodeCore, at node: VirtualNode, over links: [UInt64]) {
+  private func begin(_ core: NodeCore, at node: VirtualNode, over links: [ConnectionID]) {
     let network = node.network
     if draft == nil {
       names += 1
@@ -136,7 +137,7 @@ final class CrookedBuyer {
 
   // MARK: Closing
 
-  private func goOn(with attempt: Attempt, _ core: NodeCore, at node: VirtualNode, over links: [UInt64]) {
+  private func goOn(with attempt: Attempt, _ core: NodeCore, at node: VirtualNode, over links: [ConnectionID]) {
     let time = node.network.time
     guard time <= attempt.confirmBy else {
       // Any entry after the last moment to confirm makes the purchase lapse.
@@ -171,12 +172,12 @@ final class CrookedBuyer {
 
   // MARK: Telling
 
-  private func push(_ entry: SignedEntry, at node: VirtualNode, over links: [UInt64]) {
+  private func push(_ entry: SignedEntry, at node: VirtualNode, over links: [ConnectionID]) {
     for link in links { node.network.push(entry, over: link, from: node.index) }
   }
 
   /// Sends one entry to every second peer and the other entry to the rest.
-  private func fork(_ one: SignedEntry, _ other: SignedEntry, at node: VirtualNode, over links: [UInt64]) {
+  private func fork(_ one: SignedEntry, _ other: SignedEntry, at node: VirtualNode, over links: [ConnectionID]) {
     var peers: [Int] = []
     var told: Set<EntryID> = []
     for link in links {

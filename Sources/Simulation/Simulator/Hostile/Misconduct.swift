@@ -15,7 +15,7 @@ public final class Misconduct {
   private var chance: SplitMix64
   /// Received messages, for the replayer.
   private var memory: [[UInt8]] = []
-  private var links: [UInt64] = []
+  private var links: [ConnectionID] = []
   private static let remembered = 64
   /// The hostile buyer, for behaviours that need one.
   private(set) var buyer: CrookedBuyer?
@@ -71,9 +71,9 @@ public final class Misconduct {
 
   // MARK: On its own
 
-  func opened(_ link: UInt64) { links.append(link) }
+  func opened(_ link: ConnectionID) { links.append(link) }
 
-  func closed(_ link: UInt64) { links.removeAll { $0 == link } }
+  func closed(_ link: ConnectionID) { links.removeAll { $0 == link } }
 
   func received(_ message: [UInt8]) {
     guard behaviour == .replayer else { return }
@@ -102,7 +102,7 @@ public final class Misconduct {
     }
   }
 
-  private func send(_ message: [UInt8], over link: UInt64, at node: VirtualNode) {
+  private func send(_ message: [UInt8], over link: ConnectionID, at node: VirtualNode) {
     node.network.send(message, priority: .urgent, over: link, from: node.index)
   }
 
@@ -138,7 +138,7 @@ public final class Misconduct {
   }
 
   /// Announces a new profile, whatever the rate allows, and answers the request for it in advance.
-  private func pushProfile(by author: Identity, over link: UInt64, at node: VirtualNode) {
+  private func pushProfile(by author: Identity, over link: ConnectionID, at node: VirtualNode) {
     var profile = Profile.sample(version: 0)
     profile.time = node.time
     let bulletin = profile.signed(by: author, network: node.network.genesis.networkID).bulletin
@@ -201,7 +201,7 @@ final class Sybil: Participant {
     nodeID = identity.nodeID
   }
 
-  func opened(_ link: UInt64, peer: NodeID, address: PeerAddress, direction: Direction) {}
-  func received(_ link: UInt64, _ message: [UInt8]) {}
-  func closed(_ link: UInt64) {}
+  func opened(_ link: ConnectionID, peer: NodeID, address: PeerAddress, direction: Direction) {}
+  func received(_ link: ConnectionID, _ message: [UInt8]) {}
+  func closed(_ link: ConnectionID) {}
 }

@@ -2,6 +2,7 @@ import Gossip
 import Market
 import NodeCore
 import NodeCrypto
+import Wire
 
 /// A provider with a handwritten feed and no core. It undercuts all other offers, replaces its own from time to time
 /// and answers no proposals.
@@ -12,7 +13,7 @@ final class SilentMaker: Participant {
 
   private unowned let network: VirtualNetwork
   private var draft: Draft
-  private var links: [Int: UInt64] = [:]
+  private var links: [Int: ConnectionID] = [:]
   private var offers: [OrderID] = []
   private var writesNext = Timestamp.zero
 
@@ -67,7 +68,7 @@ final class SilentMaker: Participant {
     for (_, link) in links.sorted(by: { $0.key < $1.key }) { network.push(entry, over: link, from: index) }
   }
 
-  func opened(_ link: UInt64, peer: NodeID, address: PeerAddress, direction: Direction) {}
-  func received(_ link: UInt64, _ message: [UInt8]) {}
-  func closed(_ link: UInt64) { links = links.filter { $0.value != link } }
+  func opened(_ link: ConnectionID, peer: NodeID, address: PeerAddress, direction: Direction) {}
+  func received(_ link: ConnectionID, _ message: [UInt8]) {}
+  func closed(_ link: ConnectionID) { links = links.filter { $0.value != link } }
 }

@@ -2,6 +2,7 @@ import Gossip
 import Market
 import NodeCore
 import NodeCrypto
+import Wire
 
 /// A provider and a renter with handwritten feeds that contain a fraud, and no core. It connects to one node after
 /// another and pushes the entries of both feeds in random order.
@@ -83,7 +84,7 @@ final class Swindler: Participant {
     for entry in entries.shuffled(using: &chance) { network.push(entry, over: link, from: index) }
   }
 
-  func opened(_ link: UInt64, peer: NodeID, address: PeerAddress, direction: Direction) {}
-  func received(_ link: UInt64, _ message: [UInt8]) {}
-  func closed(_ link: UInt64) {}
+  func opened(_ link: ConnectionID, peer: NodeID, address: PeerAddress, direction: Direction) {}
+  func received(_ link: ConnectionID, _ message: [UInt8]) {}
+  func closed(_ link: ConnectionID) {}
 }

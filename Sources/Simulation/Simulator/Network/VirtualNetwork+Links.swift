@@ -1,6 +1,7 @@
 import DequeModule
 import Gossip
 import Market
+import Wire
 
 /// A connection between two participants. The link at index `i` has the lanes `2 × i` (from the caller) and `2 × i +
 /// 1`.
@@ -112,7 +113,7 @@ extension VirtualNetwork {
 
   /// Opens a connection. The caller has it at once, the callee when the last handshake message arrives.
   @discardableResult
-  public func open(from caller: Int, to callee: Int) -> UInt64 {
+  public func open(from caller: Int, to callee: Int) -> ConnectionID {
     let index = links.count
     let isSlow = Int64(draw(caller, callee, salt: 2) % 100) < conditions.slowLinkPercent
     links.append(
@@ -122,13 +123,15 @@ extension VirtualNetwork {
     lanes.append(Lane(isOpen: true))
     lanes.append(Lane())
     carry(.opened, 2 * index, bytes: 0)
-    return UInt64(index + 1)
+    return Self.connection(of: 2 * index)
   }
 
   // MARK: Sending
 
-  private func lane(of link: UInt64, from participant: Int) -> Int? {
-    let index = Int(link) - 1
+  private static func connection(of lane: Int) -> ConnectionID { ConnectionID(rawValue: UInt64(lane >> 1 + 1)) }
+
+  private func lane(of link: ConnectionID, from participant: Int) -> Int? {
+    let index = Int(link.rawValue) - 1
     guard links.indices.contains(index) else { return nil }
     if links[index].caller == Int32(participant) { return 2 * index }
     return links[index].callee == Int32(participant) ? 2 * index + 1 : nil
@@ -141,7 +144,7 @@ extension VirtualNetwork {
   func receiver(of lane: Int) -> Int { sender(of: lane ^ 1) }
 
   /// Sends a message. While the lane is congested, messages queue and the most urgent one is sent first.
-  public func send(_ message: [UInt8], priority: SendPriority, over link: UInt64, from participant: Int) {
+  public func send(_ message: [UInt8], priority: SendPriority, over link: ConnectionID, from participant: Int) {
     guard let lane = lane(of: link, from: participant), lanes[lane].isOpen else { return }
     guard lanes[lane].isTransmitting || isBacklogged(lane) else {
       carry(.message(message), lane, bytes: message.count + frameOverheadBytes)
@@ -150,7 +153,7 @@ extension VirtualNetwork {
     if lanes[lane].queues.isEmpty { lanes[lane].queues = Array(repeating: [], count: SendPriority.allCases.count) }
     lanes[lane].queues[Int(priority.rawValue)].append(message)
     lanes[lane].queuedBytes += message.count
-    if lanes[lane].queuedBytes > queueLimitBytes { return breakLink(Int(link) - 1) }
+    if lanes[lane].queuedBytes > queueLimitBytes { return breakLink(Int(link.rawValue) - 1) }
     guard !lanes[lane].isTransmitting else { return }
     lanes[lane].isTransmitting = true
     events.insert(.transmit, at: lanes[lane].freeAt, subject: Int32(lane))
@@ -241,13 +244,13 @@ extension VirtualNetwork {
       lanes[far].isOpen = true
       let caller = participants[sender(of: lane)]
       receiver.opened(
-        UInt64(lane >> 1 + 1), peer: caller.nodeID,
+        Self.connection(of: lane), peer: caller.nodeID,
         address: PeerAddress(host: Self.host(of: caller.index), port: 50_000), direction: .inbound)
     case .message(let bytes):
       note(.arrive, lane)
       trace.mix(bytes)
       if lanes[far].isOpen {
-        receiver.received(UInt64(lane >> 1 + 1), bytes)
+        receiver.received(Self.connection(of: lane), bytes)
       } else if receiver.isListening, lanes[lane].isOpen {
         // A restarted machine does not know the connection and answers with a reset.
         carry(.closed, far, bytes: 0)
@@ -263,7 +266,7 @@ extension VirtualNetwork {
     guard lanes[lane].isOpen else { return }
     forget(lane)
     note(.closed, lane)
-    participants[sender(of: lane)].closed(UInt64(lane >> 1 + 1))
+    participants[sender(of: lane)].closed(Self.connection(of: lane))
   }
 
   private func forget(_ lane: Int) {
@@ -279,7 +282,7 @@ extension VirtualNetwork {
   }
 
   /// Closes a connection at one end. The other end learns of it when the message arrives. Queued messages may be lost.
-  public func close(_ link: UInt64, from participant: Int, isSilent: Bool = false) {
+  public func close(_ link: ConnectionID, from participant: Int, isSilent: Bool = false) {
     guard let lane = lane(of: link, from: participant), lanes[lane].isOpen else { return }
     note(.closed, lane, 1)
     if networkChance.next() & 1 == 0 {
@@ -304,8 +307,8 @@ extension VirtualNetwork {
   /// system closes them and peers notice at once; when the machine died (`isSilent`), peers notice only the silence.
   func dropLinks(of participant: Int, isSilent: Bool) {
     for index in links.indices {
-      guard let lane = lane(of: UInt64(index + 1), from: participant), lanes[lane].isOpen else { continue }
-      if isSilent { forget(lane) } else { close(UInt64(index + 1), from: participant, isSilent: true) }
+      guard let lane = lane(of: Self.connection(of: 2 * index), from: participant), lanes[lane].isOpen else { continue }
+      if isSilent { forget(lane) } else { close(Self.connection(of: 2 * index), from: participant, isSilent: true) }
     }
   }
 }

@@ -4,7 +4,7 @@ import Wire
 /// Messages of participants without a core, whose feeds are written by hand.
 extension VirtualNetwork {
   /// Opens a connection and asks for a link.
-  public func connect(_ caller: Int, to callee: Int, agent: String, as kind: WireLinkKind = .random) -> UInt64 {
+  public func connect(_ caller: Int, to callee: Int, agent: String, as kind: WireLinkKind = .random) -> ConnectionID {
     let link = open(from: caller, to: callee)
     var hello = WireHello()
     hello.protocol = GossipCore.protocolVersion
@@ -17,13 +17,13 @@ extension VirtualNetwork {
   }
 
   /// Pushes an entry without regard to what the peer already has.
-  public func push(_ entry: SignedEntry, over link: UInt64, from participant: Int) {
+  public func push(_ entry: SignedEntry, over link: ConnectionID, from participant: Int) {
     var push = WirePush()
     push.entries = [entry.wire]
     send(.push(push), over: link, from: participant)
   }
 
-  private func send(_ message: WirePeerMessage.OneOf_Message, over link: UInt64, from participant: Int) {
+  private func send(_ message: WirePeerMessage.OneOf_Message, over link: ConnectionID, from participant: Int) {
     var out = WirePeerMessage()
     out.message = message
     send(out.encoded(), priority: .urgent, over: link, from: participant)

@@ -2,6 +2,7 @@ import Gossip
 import Market
 import NodeCore
 import NodeCrypto
+import Wire
 
 /// An endpoint of connections.
 public protocol Participant: AnyObject {
@@ -12,11 +13,11 @@ public protocol Participant: AnyObject {
   /// Whether it accepts connections.
   var isListening: Bool { get }
   /// A connection has been opened.
-  func opened(_ link: UInt64, peer: NodeID, address: PeerAddress, direction: Direction)
+  func opened(_ link: ConnectionID, peer: NodeID, address: PeerAddress, direction: Direction)
   /// A message has come in.
-  func received(_ link: UInt64, _ message: [UInt8])
+  func received(_ link: ConnectionID, _ message: [UInt8])
   /// A connection has ended.
-  func closed(_ link: UInt64)
+  func closed(_ link: ConnectionID)
 }
 
 /// Real node cores on a virtual clock, with virtual connections and disks. The same seed gives the same run.
@@ -224,7 +225,7 @@ public final class VirtualNetwork {
 /// Observes a run, to count messages, measure deliveries or check rules.
 public protocol Observer: AnyObject {
   /// A node sends a message.
-  func sends(_ message: [UInt8], from node: VirtualNode, over link: UInt64)
+  func sends(_ message: [UInt8], from node: VirtualNode, over link: ConnectionID)
   /// A node hands an entry to its disk.
   func persists(_ entry: SignedEntry, number: Int32, at node: VirtualNode)
   /// A node's own entry is durable and may be seen by others from now on.

@@ -2,10 +2,11 @@ import Gossip
 import NodeCore
 import NodeCrypto
 import Settlement
+import Wire
 
 /// A history request that a node is answering from its store, a few entries at a time.
 struct Service {
-  let link: UInt64
+  let link: ConnectionID
   let request: UInt64
   var ranges: ArraySlice<FeedRange>
   /// The next sequence of the first range.
@@ -95,7 +96,7 @@ extension VirtualNode {
     }
   }
 
-  func send(_ message: [UInt8], priority: SendPriority, over link: UInt64) {
+  func send(_ message: [UInt8], priority: SendPriority, over link: ConnectionID) {
     precondition(message.count <= GossipParameters.maximumMessageBytes, "a message that no connection carries")
     if keepsSent { sent.append(message) }
     network.observer?.sends(message, from: self, over: link)
@@ -221,8 +222,8 @@ extension VirtualNode {
 
 extension VirtualNetwork {
   /// The participant at the other end of a connection.
-  func peer(of participant: Int, over link: UInt64) -> (any Participant)? {
-    let index = Int(link) - 1
+  func peer(of participant: Int, over link: ConnectionID) -> (any Participant)? {
+    let index = Int(link.rawValue) - 1
     guard links.indices.contains(index) else { return nil }
     let (caller, callee) = (Int(links[index].caller), Int(links[index].callee))
     return participants[caller == participant ? callee : caller]

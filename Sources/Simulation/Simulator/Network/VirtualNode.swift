@@ -4,6 +4,7 @@ import NodeCore
 import NodeCrypto
 import Profiles
 import Settlement
+import Wire
 
 /// A real node core with a virtual disk. It carries out the core's effects in the virtual network.
 public final class VirtualNode: Participant {
@@ -319,19 +320,19 @@ public final class VirtualNode: Participant {
   // MARK: Connections
 
   /// A connection has been opened.
-  public func opened(_ link: UInt64, peer: NodeID, address: PeerAddress, direction: Direction) {
+  public func opened(_ link: ConnectionID, peer: NodeID, address: PeerAddress, direction: Direction) {
     misconduct?.opened(link)
     post(.connected(link, node: peer, address: address, direction: direction))
   }
 
   /// A message has come in.
-  public func received(_ link: UInt64, _ message: [UInt8]) {
+  public func received(_ link: ConnectionID, _ message: [UInt8]) {
     misconduct?.received(message)
     post(.received(link, PeerMessage(message)))
   }
 
   /// A connection has ended.
-  public func closed(_ link: UInt64) {
+  public func closed(_ link: ConnectionID) {
     misconduct?.closed(link)
     post(.disconnected(link))
   }

@@ -3,6 +3,7 @@ import Market
 import NodeCore
 import NodeCrypto
 import Settlement
+import Wire
 
 /// Checks the rules that must hold at every step. It judges by the published entries alone and does not trust any
 /// node's own view of them.
@@ -48,7 +49,7 @@ final class Inspector: Observer {
 
   // MARK: Steps
 
-  func sends(_ message: [UInt8], from node: VirtualNode, over link: UInt64) {
+  func sends(_ message: [UInt8], from node: VirtualNode, over link: ConnectionID) {
     guard let entry = undurable[node.index] else { return }
     if message.contains(entry.id) || message.containsSignature(entry.signature) {
       report(.sentBeforeDurable, "entry \(entry.sequence) of node \(node.index)")

@@ -3,6 +3,7 @@ import Market
 import MarketData
 import NodeCrypto
 import Settlement
+import Wire
 
 /// A change of what the store keeps besides the live feeds. It follows all entries that were handed over before it.
 public enum HistoryChange: Sendable {
@@ -29,7 +30,7 @@ public enum HistoryQuery: Sendable {
   /// Read a feed, after taking it out of the archive if it is there. Comes back as ``NodeEvent/loaded(_:)``.
   case load(NodeID)
   /// Send a peer the page that it has asked for: see ``ReceiptRequest/page(of:)``.
-  case serveReceipts(ReceiptRequest, to: NodeID, connection: UInt64)
+  case serveReceipts(ReceiptRequest, to: NodeID, connection: ConnectionID)
 }
 
 /// A feed that has left the live market.

@@ -3,6 +3,7 @@ import Market
 import MarketData
 import NodeCrypto
 import Settlement
+import Wire
 
 /// Catching up with the market, and with the prices and receipts that were missed.
 extension NodeCore {
@@ -32,7 +33,7 @@ extension NodeCore {
 
   /// Takes the trades of a page of receipts; nil if one was invalid.
   mutating func receiptsVerified(
-    _ trades: [Trade]?, connection: UInt64, now: Timestamp, into effects: inout [NodeEffect]
+    _ trades: [Trade]?, connection: ConnectionID, now: Timestamp, into effects: inout [NodeEffect]
   ) {
     var afterwards: [NodeEffect] = []
     for trade in receipts.verified(trades, on: connection, gossip: gossip, now: now, into: &afterwards) {

@@ -3,6 +3,7 @@ import Market
 import MarketData
 import NodeCrypto
 import Settlement
+import Wire
 
 /// Which receipts a node is still missing, and whom it is asking for them. It asks one peer at a time.
 ///
@@ -12,7 +13,7 @@ struct ReceiptFetcher: Sendable {
   /// The pages that one peer is being asked for.
   struct Transfer: Sendable {
     let peer: NodeID
-    let connection: UInt64
+    let connection: ConnectionID
     var request: ReceiptRequest
     /// Later receipts are not needed.
     let end: Timestamp
@@ -169,7 +170,7 @@ struct ReceiptFetcher: Sendable {
 
   /// Takes a request for receipts, or a page of them.
   mutating func heard(
-    _ bytes: [UInt8], on connection: UInt64, from node: NodeID, into effects: inout [NodeEffect]
+    _ bytes: [UInt8], on connection: ConnectionID, from node: NodeID, into effects: inout [NodeEffect]
   ) {
     switch ReceiptMessage(decoding: bytes) {
     case .request(let request)?:
@@ -186,7 +187,7 @@ struct ReceiptFetcher: Sendable {
   /// - Parameter trades: nil if a receipt was invalid.
   /// - Returns: the trades that were asked for. They must be stored before the effects are carried out.
   mutating func verified(
-    _ trades: [Trade]?, on connection: UInt64, gossip: some ReceiptSources, now: Timestamp,
+    _ trades: [Trade]?, on connection: ConnectionID, gossip: some ReceiptSources, now: Timestamp,
     into effects: inout [NodeEffect]
   ) -> [Trade] {
     guard let transfer, transfer.connection == connection, let peer = gossip.peer(transfer.peer) else { return [] }

@@ -1,6 +1,7 @@
 import Gossip
 import Market
 import NodeCrypto
+import Wire
 
 /// What the node wants done.
 public enum NodeEffect: Sendable {
@@ -8,7 +9,7 @@ public enum NodeEffect: Sendable {
   public static let holdMilliseconds: TimeSpan = 30_000
 
   /// Send a message over a connection.
-  case send(connection: UInt64, message: [UInt8], priority: SendPriority)
+  case send(connection: ConnectionID, message: [UInt8], priority: SendPriority)
   /// Read the operations of an entry and check its signatures; comes back as ``NodeEvent/verified(_:_:)``.
   case verify(SignedEntry)
   /// Check a proof: ``OperationCodec/verdict(on:)`` and ``OperationCodec/signatureChecks(of:)``; comes back as
@@ -39,15 +40,15 @@ public enum NodeEffect: Sendable {
   /// Ask the store about that.
   indirect case queryHistory(HistoryQuery)
   /// Check encoded receipts with `Trade(verifying:network:)`; comes back as ``NodeEvent/receiptsVerified(_:connection:)``.
-  case verifyReceipts([[UInt8]], connection: UInt64)
+  case verifyReceipts([[UInt8]], connection: ConnectionID)
   /// Answer a peer's request with entries from the store.
-  case serve(connection: UInt64, request: UInt64, ranges: [FeedRange])
+  case serve(connection: ConnectionID, request: UInt64, ranges: [FeedRange])
   /// A peer is connected that takes messages about leases.
   case greeted(NodeID, Delivery)
   /// A peer has sent a message about a lease.
   case heard(CounterpartyMessage, from: NodeID)
   /// Check a bulletin with `Bulletin.verifying`; comes back as ``NodeEvent/bulletinVerified(_:connection:)``.
-  case verifyBulletin([UInt8], connection: UInt64)
+  case verifyBulletin([UInt8], connection: ConnectionID)
   /// Store a bulletin.
   case keepBulletin(Bulletin)
   /// Delete a stored bulletin.
@@ -61,7 +62,7 @@ public enum NodeEffect: Sendable {
   /// Open a connection.
   case dial(PeerAddress)
   /// End a connection.
-  case disconnect(connection: UInt64, cause: DisconnectCause)
+  case disconnect(connection: ConnectionID, cause: DisconnectCause)
   /// Answer a command: its order, or why it is refused.
   case reply(CommandID, Result<OrderID, CommandRefusal>)
   /// Answer a handover: the sequence of our feed's last entry, which is on disk, or why it is refused.

@@ -2,6 +2,7 @@ import Gossip
 import NodeCrypto
 import Profiles
 import Settlement
+import Wire
 
 /// What the node is doing.
 public enum NodeState: String, Sendable {
@@ -22,15 +23,15 @@ public enum NodeState: String, Sendable {
 /// What happens to the node.
 public enum NodeEvent: Sendable {
   /// A connection has been opened, and the peer has proved its id.
-  case connected(UInt64, node: NodeID, address: PeerAddress, direction: Direction)
+  case connected(ConnectionID, node: NodeID, address: PeerAddress, direction: Direction)
   /// A connection through a relay has been opened, and the peer has proved its id.
-  case relayed(UInt64, node: NodeID, relay: NodeAddress, direction: Direction)
+  case relayed(ConnectionID, node: NodeID, relay: NodeAddress, direction: Direction)
   /// A connection has ended.
-  case disconnected(UInt64)
+  case disconnected(ConnectionID)
   /// A connection takes messages again, after some were shed because the peer read too slowly.
-  case drained(UInt64)
+  case drained(ConnectionID)
   /// A message has come in.
-  case received(UInt64, PeerMessage)
+  case received(ConnectionID, PeerMessage)
   /// An attempt to connect has succeeded. The connection was reported before.
   case dialed(PeerAddress, node: NodeID)
   /// An attempt to connect has failed; `isOwn` if the address is this node's own.
@@ -79,7 +80,7 @@ public enum NodeEvent: Sendable {
   /// Send a message about a lease to its other party. It may be lost.
   case tell(NodeID, CounterpartyMessage)
   /// A bulletin that came over a connection has been checked.
-  case bulletinVerified(Result<Bulletin, BulletinFault>, connection: UInt64)
+  case bulletinVerified(Result<Bulletin, BulletinFault>, connection: ConnectionID)
   /// Change a part of what our profile says.
   case changeProfile(@Sendable (inout Profile) -> Void)
   /// Ask for a node's profile, and dial the node if the peers lack it.
@@ -93,7 +94,7 @@ public enum NodeEvent: Sendable {
   /// Bring a feed back from the archive for a moment, so that its author's record can be read.
   case recall(NodeID)
   /// A page of receipts has been checked: their trades, or nil if one is invalid.
-  case receiptsVerified([Trade]?, connection: UInt64)
+  case receiptsVerified([Trade]?, connection: ConnectionID)
   /// The moment of ``NodeCore/nextWake`` has come.
   case timer
   /// Close all links until ``wake``, unless there is a ``NodeCore/wakeReason``. Only the nodes of

@@ -151,6 +151,6 @@ struct RestoreFeature: NodeFeature, NoticeSource {
     let statuses = try WorkspaceFolder.all(in: context.directory).compactMap { try $0.status() }
     let saved = statuses.filter(\.looksAfterLease).map(\.lease)
     let ofJobs = OpenJobs(in: context.directory).unfinished.flatMap { JobDocument($0).leases }
-    return Set(try (saved + ofJobs + dismissedReminders()).compactMap { TradeID(hex: $0) })
+    return Set(try saved + ofJobs + dismissedReminders().compactMap { TradeID(hex: $0) })
   }
 }

@@ -91,7 +91,7 @@ struct DeskFeature: NodeFeature {
     let bookings = ledger.core.liveSales.filter { ledger.core.leases.lease($0.trade)?.coverDeadline != nil }
     let leases = bookings.map { portfolio.leases.document($0, now: now) }.filter { $0.role == .renter && !$0.isOver }
     return Dictionary(
-      leases.compactMap { lease in lease.coverDeadlineMs.map { (lease.counterparty, $0) } }, uniquingKeysWith: min)
+      leases.compactMap { lease in lease.coverDeadlineMs.map { (lease.counterparty.hex, $0) } }, uniquingKeysWith: min)
   }
 }
 

@@ -46,16 +46,16 @@ final class JobBills {
     }
     let unsettled = isRecorded ? documents.filter { !$0.isCostFinal } : documents
     recorded = isRecorded ? Set(unsettled) : []
-    watched.formUnion(unsettled.compactMap { TradeID(hex: $0.id) })
+    watched.formUnion(unsettled.map(\.id))
   }
 
   /// A lease that the node has forgotten while it was off, with the bill that its account has; nil for any other.
   private func settled(_ lease: LeaseDocument) -> LeaseDocument? {
-    guard let trade = TradeID(hex: lease.id), let provider = NodeID(hex: lease.counterparty),
+    guard
       lease.endMs + leases.core.rules.memoryMilliseconds < leases.clock.now
     else { return nil }
-    let journal = leases.ledger.core.accounts.journal(of: provider)
-    guard let charge = journal.charges[trade] else { return nil }
+    let journal = leases.ledger.core.accounts.journal(of: lease.counterparty)
+    guard let charge = journal.charges[lease.id] else { return nil }
     var settled = lease
     if !lease.isOver { settled.state = .ended }
     settled.costMicros = journal.bill(for: charge)

@@ -30,10 +30,10 @@ final class BookingNotices: NoticeSource {
       guard let lease, lease.record.hasLapsed || (lease.coverDeadline != nil && !lease.record.hasEnd) else { continue }
       let rental = RentalDocument(of: leases.document(sale, now: now), nowMs: now)
       if lease.record.hasLapsed, let lapse = rental[.ended] {
-        let notice = rental.notice(.bookingLapsed, subject: rental.current.id, about: lapse)
+        let notice = rental.notice(.bookingLapsed, subject: rental.current.id.hex, about: lapse)
         findings.events.append((notice, lease.endTime ?? now))
       } else if let dueMicros = rental.current.coverDueMicros, let warning = rental[.paused] {
-        var notice = rental.notice(.bookingUnpaid, subject: rental.current.id, about: warning)
+        var notice = rental.notice(.bookingUnpaid, subject: rental.current.id.hex, about: warning)
         notice.amountMicros = dueMicros
         notice.revision = "\(dueMicros)"
         findings.problems.append(notice)

@@ -84,7 +84,7 @@ final class IdleStopper {
       (try? await leases.ask(.done, of: lease.sale, for: Bool.self)) == true
     else { return false }
     let isJobs = try? await NIOThreadPool.singleton.runIfActive { [directory = leases.context.directory] in
-      OpenJobs(in: directory).holds(lease.sale.trade.hex)
+      OpenJobs(in: directory).holds(lease.sale.trade)
     }
     return isJobs == false
   }

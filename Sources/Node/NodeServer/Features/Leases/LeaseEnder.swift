@@ -74,7 +74,7 @@ final class LeaseEnder {
 
   /// Nil for an extension, whose cancellation stops nothing, and if the workspace is stopping already.
   private func workspace(on trade: TradeID) async -> WorkspaceFolder? {
-    guard let rental = leases.sales[trade].map(leases.rentalDocument), rental.current.id == trade.hex,
+    guard let rental = leases.sales[trade].map(leases.rentalDocument), rental.current.id == trade,
       rental.current.role == .renter
     else { return nil }
     return try? await NIOThreadPool.singleton.runIfActive { [directory = leases.context.directory] in
@@ -94,7 +94,7 @@ final class LeaseEnder {
 
   /// The request would end a newer rental of the workspace too.
   private func askToStop(_ workspace: WorkspaceFolder, on trade: TradeID) async throws {
-    let rental = document(of: trade)?.rental ?? trade.hex
+    let rental = document(of: trade)?.rental ?? trade
     try await NIOThreadPool.singleton.runIfActive {
       if try workspace.latestRental() == rental { try workspace.ask(to: .stop) }
     }

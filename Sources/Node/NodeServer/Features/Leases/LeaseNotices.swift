@@ -90,7 +90,7 @@ final class LeaseNotices: NoticeSource {
       guard let path = leases.paths.document(of: node), let problem = path.problem,
         core.hasOpenLease(with: node, now: now)
       else { return nil }
-      let rental = rentals.first { $0.current.counterparty == node.hex }
+      let rental = rentals.first { $0.current.counterparty == node }
       let silence = rental?[.silent].flatMap { rental?.message(about: $0) }
       var notice = Notice(.path, subject: node.hex, silence ?? problem, counterparty: node)
       notice.revision = path.kind.rawValue
@@ -131,7 +131,7 @@ extension RentalDocument {
       .idle: .leaseIdle, .filesLost: .filesLost, .offline: .path, .diskFull: .leaseDisk,
     ]
     guard let kind = kinds[condition.kind] else { return nil }
-    var notice = notice(kind, subject: current.id, about: condition)
+    var notice = notice(kind, subject: current.id.hex, about: condition)
     if condition.kind == .filesLost { notice.revision = "\(condition.timeMs ?? 0)" }
     return notice
   }
@@ -148,8 +148,8 @@ extension RentalDocument {
 
   func notice(_ kind: Notice.Kind, subject: String, about condition: RentalCondition) -> Notice {
     Notice(
-      kind, subject: subject, message(about: condition), lease: TradeID(hex: current.id),
-      counterparty: NodeID(hex: current.counterparty))
+      kind, subject: subject, message(about: condition), lease: current.id,
+      counterparty: current.counterparty)
   }
 }
 

@@ -84,7 +84,7 @@ struct LeaseRoutes: Sendable {
     if let workspace = folder?.document, workspace.state != .stopped, workspace.problem == nil, lease.isOver {
       throw LeaseRefusal.notNow("the files of lease \(lease.name) are still being saved; try again afterwards")
     }
-    let erased = try await desk.erase(identifier(lease.id, among: [lease]))
+    let erased = try await desk.erase(identifier(lease.id.hex, among: [lease]))
     try await NIOThreadPool.singleton.runIfActive { try folder?.dismissTrouble() }
     return erased
   }
@@ -123,7 +123,7 @@ struct LeaseRoutes: Sendable {
     let leases = await desk.leases(matching: digits).map { $0.markedIfEndingSoon(atMs: clock.now) }
     if leases.isEmpty, let forgotten = await desk.forgottenLease(named: digits) { return tokens.marked(forgotten) }
     let id = try identifier(digits, among: leases)
-    guard let lease = leases.first(where: { $0.id == id.hex }) else { throw LeaseRefusal.unknown(id) }
+    guard let lease = leases.first(where: { $0.id == id }) else { throw LeaseRefusal.unknown(id) }
     return tokens.marked(lease)
   }
 
@@ -140,7 +140,7 @@ struct LeaseRoutes: Sendable {
     guard Caller.token == nil, WorkspaceDocument.isName(name) else { return digits }
     if IdentifierPrefix(digits) != nil, await !desk.leases(matching: digits).isEmpty { return digits }
     let folder = WorkspaceFolder(name, in: directory)
-    if let rental = try await NIOThreadPool.singleton.runIfActive({ try? folder.latestRental() }) { return rental }
+    if let rental = try await NIOThreadPool.singleton.runIfActive({ try? folder.latestRental() }) { return rental.hex }
     guard IdentifierPrefix(digits) == nil else { return digits }
     throw Problem.badRequest(
       "lease is \"\(name)\"; allowed: an id, or its first \(IdentifierPrefix.shortest) or more hexadecimal digits, "
@@ -150,7 +150,7 @@ struct LeaseRoutes: Sendable {
   /// The lease with an id or the beginning of it.
   private func identifier(_ text: String, among leases: [LeaseDocument]) throws -> TradeID {
     if let id = TradeID(hex: text), Caller.token == nil { return id }
-    let visible = leases.filter(tokens.isVisible).compactMap { TradeID(hex: $0.id) }
+    let visible = leases.filter(tokens.isVisible).map(\.id)
     return try IdentifierQuery("lease", text).only(among: visible, hint: "`leases` lists them")
   }
 

@@ -17,7 +17,7 @@ extension LeaseRuntime {
     var document = RentalDocument(rental, host: host(of: rental.first.trade), in: ledger.core, now: now) {
       tokens.marked(self.document($0, now: now).markedIfEndingSoon(atMs: now))
     }
-    document.token = tokens.name(ofBid: rental.first.sale.terms.bid.hex)
+    document.token = tokens.name(ofBid: rental.first.sale.terms.bid)
     return document
   }
 
@@ -31,7 +31,7 @@ extension LeaseRuntime {
   /// The leases that ending or changing a rental under a lease's name affects.
   func openLeases(from trade: TradeID) -> [LeaseView] {
     guard let sale = sales[trade] else { return [] }
-    return rentalDocument(of: sale).openLeases(named: trade.hex).compactMap { TradeID(hex: $0).flatMap(core.lease) }
+    return rentalDocument(of: sale).openLeases(named: trade.hex).compactMap(core.lease)
   }
 
   func endingPlan(from trade: TradeID, countsEarlierLeases: Bool) async -> EndingPlan? {

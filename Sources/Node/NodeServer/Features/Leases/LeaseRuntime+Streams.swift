@@ -153,7 +153,7 @@ extension LeaseRuntime: LeaseLocator {
     if isNearEnd || core.lease(sale.trade)?.endTime != nil { return true }
     // The workspaces report a folder that cannot be read.
     let isStopping = try? await NIOThreadPool.singleton.runIfActive { [directory = context.directory] in
-      try WorkspaceFolder.all(in: directory).contains { $0.isAsked(to: .stop) && $0.document.lease == sale.trade.hex }
+      try WorkspaceFolder.all(in: directory).contains { $0.isAsked(to: .stop) && $0.document.lease == sale.trade }
     }
     return isStopping == true
   }

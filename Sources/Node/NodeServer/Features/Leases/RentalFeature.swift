@@ -54,7 +54,9 @@ struct RentalFeature: NodeFeature {
       let trades = watch.take().union(isTick ? ledger.core.liveSales.map(\.trade) : [])
       // A lease that is forgotten, or has turned out to be an extension, no longer names a rental of its own.
       var documents = Dictionary(uniqueKeysWithValues: trades.map { ($0.hex, RentalDocument?.none) })
-      for rental in leases.rentalDocuments(of: trades.compactMap { leases.sales[$0] }) { documents[rental.id] = rental }
+      for rental in leases.rentalDocuments(of: trades.compactMap { leases.sales[$0] }) {
+        documents[rental.id.hex] = rental
+      }
       return documents
     }
   }
@@ -122,7 +124,7 @@ struct RentalFeature: NodeFeature {
   }
 
   @LedgerActor private func isVisible(_ sale: Sale) -> Bool {
-    leases.tokens.isVisible(order: leases.ledger.core.sales(inRentalOf: sale)[0].terms.bid.hex)
+    leases.tokens.isVisible(order: leases.ledger.core.sales(inRentalOf: sale)[0].terms.bid)
   }
 
   /// The lease with a name. One that is long over and was never extended is known only by its charge.
@@ -144,7 +146,7 @@ struct RentalFeature: NodeFeature {
   /// The first lease that a request under a lease's name affects.
   @LedgerActor private func openLease(from named: Sale) throws(LeaseRefusal) -> TradeID {
     let open = leases.rentalDocument(of: named).openLeases(named: named.trade.hex)
-    guard let trade = open.first.flatMap({ TradeID(hex: $0) }) else { throw .over(named.trade) }
+    guard let trade = open.first else { throw .over(named.trade) }
     return trade
   }
 }

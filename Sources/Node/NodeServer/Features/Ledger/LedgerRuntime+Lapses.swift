@@ -10,8 +10,8 @@ import Settlement
 extension LedgerRuntime {
   func markingLapses(in trades: [TradeDocument]) -> [TradeDocument] {
     trades.map { trade in
-      guard trade.role != .observer, let id = TradeID(hex: trade.id), let provider = NodeID(hex: trade.provider),
-        let buyer = NodeID(hex: trade.buyer), hasLapsed(id, between: provider, and: buyer)
+      guard trade.role != .observer,
+        hasLapsed(trade.id, between: trade.provider, and: trade.buyer)
       else { return trade }
       var marked = trade
       marked.lapsed = true
@@ -20,13 +20,13 @@ extension LedgerRuntime {
   }
 
   func markingLapses(in orders: [OrderDocument]) async -> [OrderDocument] {
-    let bids = orders.filter { $0.side == .bid && $0.gpusTraded ?? 0 > 0 }.compactMap { OrderID(hex: $0.id) }
+    let bids = orders.filter { $0.side == .bid && $0.gpusTraded ?? 0 > 0 }.map(\.id)
     guard !bids.isEmpty else { return orders }
     let trades = await node.read { core, _ in
       bids.flatMap(core.tradeTable.trades(of:)).compactMap { core.tradeTable[$0] }
     }
     let lapsed = trades.filter { hasLapsed($0.id, between: $0.terms.provider, and: $0.terms.buyer) }
-    let gpus = Dictionary(lapsed.map { ($0.terms.bid.hex, Int64($0.terms.gpus)) }, uniquingKeysWith: +)
+    let gpus = Dictionary(lapsed.map { ($0.terms.bid, Int64($0.terms.gpus)) }, uniquingKeysWith: +)
     return orders.map { order in
       var marked = order
       marked.gpusLapsed = gpus[order.id]

@@ -13,8 +13,8 @@ extension DocumentBuilder {
     let (state, heldBecause) = state(of: trade)
     let isSettled = state == .settled || state == .disputed
     var document = TradeDocument(
-      id: trade.id.hex, state: state, role: role, offer: terms.offer.hex, bid: terms.bid.hex,
-      provider: terms.provider.hex, buyer: terms.buyer.hex,
+      id: trade.id, state: state, role: role, offer: terms.offer, bid: terms.bid,
+      provider: terms.provider, buyer: terms.buyer,
       taker: terms.takerSide == .offer ? "provider" : "buyer", gpuClass: terms.gpuClass, gpus: Int64(terms.gpus),
       startMs: terms.start, endMs: terms.end, priceMicros: terms.price.micros,
       totalMicros: terms.total.micros, currency: terms.currency, deadlineMs: terms.deadline,
@@ -25,7 +25,7 @@ extension DocumentBuilder {
     document.heldBecause = heldBecause
     document.interruptionNoticeMs = terms.notice?.duration
     if let leg = terms.leg {
-      document.purchase = leg.purchase.hex
+      document.purchase = leg.purchase
       document.confirmMs = leg.confirmBy
     }
     return document

@@ -231,13 +231,13 @@ struct OrderFeature: NodeFeature {
   /// The lease that a bid extends; nil for none.
   private func extendedLease(of request: OrderRequest) async throws -> TradeID? {
     guard let text = request.extends, text != OrderRequest.newMachine else { return nil }
-    let lease = await leases.leases(matching: text).first { $0.id == text && tokens.isVisible($0) }
+    let lease = await leases.leases(matching: text).first { $0.id.hex == text && tokens.isVisible($0) }
     guard let lease, lease.role == .renter, request.side == .bid else {
       throw Problem.badRequest(
         "extends is \"\(text.excerpt)\", but it must be the id of a lease that this node rents, and only a bid can "
           + "have it")
     }
-    return TradeID(hex: lease.id)
+    return lease.id
   }
 
   /// What looks like a mistake in an order. It is worked out before the order is in the book, where it would be compared
@@ -316,7 +316,7 @@ struct OrderFeature: NodeFeature {
 
   private func refuseUnlessChangeable(_ id: OrderID) async throws {
     try tokens.requireTrading()
-    guard tokens.isVisible(order: id.hex) else { throw Problem(CommandRefusal.noSuchOrder(id)) }
+    guard tokens.isVisible(order: id) else { throw Problem(CommandRefusal.noSuchOrder(id)) }
     guard await node.read({ core, _ in core.ownOffers.isResale(id) }) else { return }
     throw Problem.notNow("The offer is a resale", Self.resaleNote(id))
   }

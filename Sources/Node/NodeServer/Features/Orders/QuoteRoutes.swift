@@ -41,7 +41,7 @@ struct QuoteRoutes: Sendable {
   /// What a bid would buy now, and how its providers deliver.
   func quote(_ bid: Bid, _ options: QuoteOptions) async -> QuoteDocument {
     var quote = await quoteAmongPresent(bid, options)
-    let providers = (quote.cheapest.pieces + quote.soonest.pieces).compactMap { NodeID(hex: $0.provider) }
+    let providers = (quote.cheapest.pieces + quote.soonest.pieces).map(\.provider)
     await node.fetchProfiles(of: providers)
     await paths.prepare(for: Set(providers))
     let outlooks = await ledger.outlooks(of: Set(providers))
@@ -53,7 +53,7 @@ struct QuoteRoutes: Sendable {
     func complete(_ pieces: inout [QuoteDocument.Piece]) async {
       let deposits = await payments.deposits(for: pieces)
       for index in pieces.indices {
-        guard let provider = NodeID(hex: pieces[index].provider) else { continue }
+        let provider = pieces[index].provider
         pieces[index].delivery = outlooks[provider]
         pieces[index].path = pathOutlooks[provider]
         pieces[index].deposit = deposits[provider]

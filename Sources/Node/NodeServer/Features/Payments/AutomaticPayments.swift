@@ -143,8 +143,7 @@ final class AutomaticPayments: NodeFeature {
     guard isOn else { return [:] }
     var wanted: WantedTime = [:]
     for piece in pieces {
-      guard let provider = NodeID(hex: piece.provider) else { continue }
-      wanted[provider, default: []].append(UnbilledTime(piece))
+      wanted[piece.provider, default: []].append(UnbilledTime(piece))
     }
     await node.waitForTerms(of: Array(wanted.keys))
     let found = await documents(for: wanted)

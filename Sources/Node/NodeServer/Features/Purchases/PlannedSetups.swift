@@ -60,7 +60,7 @@ final class PlannedSetups {
       setup.keys = ((try? leases.keys.authorized()) ?? []) + ((try? callersKeys()) ?? [])
       if request.workspace != nil {
         setup.diskKey = String(repeating: "0", count: 32)
-        setup.command = setup.command.map(RestoreMarker(rental: String(repeating: "0", count: 64)).gated)
+        setup.command = setup.command.map(RestoreMarker(rental: TradeID(word0: 0, word1: 0, word2: 0, word3: 0)).gated)
         do { try setup.check() } catch { throw .notNow("\(error), including the wait for its workspace") }
       }
       try LeaseRuntime.checkSize(of: setup)
@@ -68,8 +68,7 @@ final class PlannedSetups {
   }
 
   func add(for request: PurchaseRequest, _ terms: PurchaseTerms, under key: IdempotencyKey) async throws {
-    let provider = NodeID(hex: terms.provider)
-    let offered = await leases.node.read { core, _ in provider.flatMap { core.profile(of: $0)?.profile.terms } }
+    let offered = await leases.node.read { core, _ in core.profile(of: terms.provider)?.profile.terms }
     var setup = Self.setup(for: request, choice: terms.choice)
     setup.keys = try callersKeys()
     if request.allowsUnattended, offered?.unattendedKeepMilliseconds != nil { setup.unattended = true }
@@ -121,17 +120,17 @@ final class PlannedSetups {
     let ownKeys = attempting("a lease starts without ssh keys, so you cannot log in", trade, leases.keys.authorized)
     setup.keys = (ownKeys ?? []).prefix(LeaseSetupDocument.maximumKeys - setup.keys.count) + setup.keys
     if let request = entry?.workspaceRequest, let name = request.workspace {
-      setup.command = setup.command.map(RestoreMarker(rental: trade.hex).gated)
+      setup.command = setup.command.map(RestoreMarker(rental: trade).gated)
       attempting("a lease starts without its workspace", trade) {
         let folder = WorkspaceFolder(name, in: leases.context.directory)
-        try folder.attach(to: trade.hex, boughtWith: request)
+        try folder.attach(to: trade, boughtWith: request)
         setup.diskKey = try leases.sales[trade].flatMap { try folder.diskKey(at: $0.terms.provider.hex) }
       }
     }
     if let entry, entry.isAutomatic, let request = entry.workspaceRequest {
       attempting("a lease's files are not saved", trade) {
-        try WorkspaceFolder(automaticFor: trade.hex, in: leases.context.directory)
-          .attachAutomatically(to: trade.hex, boughtWith: request, by: entry.token)
+        try WorkspaceFolder(automaticFor: trade, in: leases.context.directory)
+          .attachAutomatically(to: trade, boughtWith: request, by: entry.token)
       }
     }
     if let limitMs = entry?.stopIdleMs { leases.handle(.limitedIdleTime(trade, milliseconds: limitMs)) }

@@ -115,8 +115,8 @@ struct PurchasePlanner: Sendable {
     return try PlannedWorkspace(folder, document: workspace, leases: await leases.leases(matching: ""))
   }
 
-  @LedgerActor private func rental(withLease id: String?) -> RentalDocument? {
-    id.flatMap { leases.ledger.core.sales(named: $0).first }.map(leases.rentalDocument)
+  @LedgerActor private func rental(withLease id: TradeID?) -> RentalDocument? {
+    id.flatMap { leases.ledger.core.sales[$0] }.map(leases.rentalDocument)
   }
 
   /// A quote for one machine as a plan for all of them.
@@ -177,8 +177,8 @@ struct PurchasePlanner: Sendable {
   }
 
   private func quote(_ candidate: Candidate, for request: PurchaseRequest) async -> Candidate? {
-    if candidate.offer.terms == nil, let provider = NodeID(hex: candidate.offer.owner) {
-      await node.waitForTerms(of: [provider])
+    if candidate.offer.terms == nil {
+      await node.waitForTerms(of: [candidate.offer.owner])
     }
     // The question is invalid only if it reaches beyond the market's horizon, where nothing is for sale.
     guard var piece = try? await quotes.quote(candidate.question).soonest.pieces.first else { return nil }
@@ -205,23 +205,22 @@ struct PurchasePlanner: Sendable {
   }
 
   /// Buying those hours would only pay the provider's fee.
-  @LedgerActor private func isOwnResale(_ offer: String) -> Bool {
+  @LedgerActor private func isOwnResale(_ offer: OrderID) -> Bool {
     let accounts = leases.ledger.core.accounts
-    guard let claim = OrderID(hex: offer).flatMap(accounts.claims.claim(selling:))?.claim else { return false }
+    guard let claim = accounts.claims.claim(selling: offer)?.claim else { return false }
     return claim.kind == .resale && accounts.ownKeys.contains(claim.grantor)
   }
 
   /// Whether a provider has not answered the quote's call. Its last heartbeat can be minutes old, and so proves little.
-  private func mayHaveDied(_ provider: String) async -> Bool {
-    guard let id = NodeID(hex: provider) else { return false }
-    return await node.read { core, _ in core.peer(id)?.hasGreeted != true }
+  private func mayHaveDied(_ provider: NodeID) async -> Bool {
+    await node.read { core, _ in core.peer(provider)?.hasGreeted != true }
   }
 
   // MARK: Extensions
 
   private func extensionPlans(for request: PurchaseRequest) async throws -> PurchasePlans {
     let id = request.extends ?? ""
-    let found = await leases.leases(matching: id).first { $0.id == id && leases.tokens.isVisible($0) }
+    let found = await leases.leases(matching: id).first { $0.id.hex == id && leases.tokens.isVisible($0) }
     guard let lease = found, lease.role == .renter else {
       throw Problem.badRequest("extends is \"\(id.excerpt)\"; allowed: the id of a lease that this node rents")
     }

@@ -15,9 +15,10 @@ extension PurchaseRequest {
 
 extension Resumption {
   /// - Parameter key: the key that the disk would have at a provider.
-  mutating func addDisks(of leases: [LeaseDocument], current: String?, key: (String) throws -> String?) rethrows {
+  mutating func addDisks(of leases: [LeaseDocument], current: TradeID?, key: (String) throws -> String?) rethrows {
     for lease in leases where lease.terms?.keepsDisks == true {
-      guard let untilMs = lease.fetchEndMs, let own = lease.setup?.diskKey, try own == key(lease.counterparty) else {
+      guard let untilMs = lease.fetchEndMs, let own = lease.setup?.diskKey, try own == key(lease.counterparty.hex)
+      else {
         continue
       }
       disks.append(Disk(of: lease, keptUntilMs: untilMs, isCurrent: lease.id == current))

@@ -44,7 +44,7 @@ struct PurchaseRun: Sendable {
     let isNewFirmLease = order.request.extends == nil && terms.interruptionNoticeMs == nil && terms.parts == nil
     let isSold = await node.read { core, now in
       let sales = core.tradeTable.tape.trades(of: terms.gpuClass, from: now - Self.raceMilliseconds, until: .maximum)
-      return sales.contains { $0.buyer != core.own && $0.provider.hex == terms.provider }
+      return sales.contains { $0.buyer != core.own && $0.provider == terms.provider }
     }
     if isNewFirmLease, isSold { return .soldToRival }
     try await Task.sleep(for: duration)
@@ -60,9 +60,9 @@ struct PurchaseRun: Sendable {
     return .bid(try await follow(earlier))
   }
 
-  private func cancel(_ parts: [String], after outcome: PurchaseOutcome) async -> PurchaseOutcome {
+  private func cancel(_ parts: [TradeID], after outcome: PurchaseOutcome) async -> PurchaseOutcome {
     var explained = outcome
-    for part in parts.compactMap({ TradeID(hex: $0) }) {
+    for part in parts {
       do {
         _ = try await planner.leases.end(part, as: LeaseNote(note: "a later part could not be bought"))
       } catch {
@@ -99,7 +99,7 @@ struct PurchaseRun: Sendable {
       core.tradeTable.trades(of: bid).map { core.tradeTable[$0]?.rejection?.reason }
     }
     var status = BidStatus(document, leases: [], rejections: rejections)
-    let provider = status.provider.flatMap { NodeID(hex: $0) }
+    let provider = status.provider
     let account = await planner.leases.ledger.read { accounts in provider.map(accounts.document(of:)) }
     status.note(account)
     return status

@@ -76,7 +76,7 @@ extension TokenBook {
       var generous = try rules(of: name)
       generous.spendMicros += 1
       guard store.withLock({ $0.remaining(of: generous, nowMs: now) }).micros == 0 else { return }
-      let bids = standings.filter { $1.isOpen && $1.body.side == .bid && self.name(ofBid: $0.hex) == name }
+      let bids = standings.filter { $1.isOpen && $1.body.side == .bid && self.name(ofBid: $0) == name }
       await runtime.withdraw(Array(bids.keys))
     }
   }

@@ -162,8 +162,8 @@ final class TokenBook: TokenAuthority {
   }
 
   /// The token that has placed a bid; nil for the owner.
-  func name(ofBid bid: String?) -> String? {
-    store.withLock { $0.owners[bid ?? ""] } ?? bid.flatMap { OrderID(hex: $0) }.flatMap { runtime.labels[$0]?.token }
+  func name(ofBid bid: OrderID?) -> String? {
+    bid.flatMap { bid in store.withLock { $0.owners[bid.hex] } ?? runtime.labels[bid]?.token }
   }
 
   func rules(of name: String) throws(Problem) -> TokenDocument {
@@ -211,7 +211,7 @@ final class TokenBook: TokenAuthority {
   }
 
   /// Whether the present request may see an order.
-  func isVisible(order: String?) -> Bool { Caller.token.map { name(ofBid: order) == $0 } ?? true }
+  func isVisible(order: OrderID?) -> Bool { Caller.token.map { name(ofBid: order) == $0 } ?? true }
 
   /// A token sees the leases that it has bought, and all leases of the rentals that it has begun.
   func isVisible(_ lease: LeaseDocument) -> Bool { isVisible(order: lease.bid) || isVisible(order: lease.rentalBid) }

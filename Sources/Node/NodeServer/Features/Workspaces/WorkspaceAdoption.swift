@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCrypto
 import NodeFiles
 import WorkerProtocol
 
@@ -9,7 +10,7 @@ struct WorkspaceAdoption: Sendable {
   private let openRentals: [RentalDocument]
 
   init(of id: String, among rentals: [RentalDocument]) throws {
-    guard let named = rentals.first(where: { $0.leases.contains(id) && $0.current.role == .renter }) else {
+    guard let named = rentals.first(where: { $0.leases.map(\.hex).contains(id) && $0.current.role == .renter }) else {
       throw Problem.notFound("you have rented no lease \(id.excerpt); `leases` lists your leases")
     }
     rental = named

@@ -24,7 +24,7 @@ struct WorkspaceFeature: NodeFeature, NoticeSource {
     }
     routes.add(API.stopWorkspace) { request in
       let folder = try await folder(named: request.parameter("name"))
-      if let rental = try folder.latestRental() { try await RentalFeature(leases: leases).end(rentalOf: rental) }
+      if let rental = try folder.latestRental() { try await RentalFeature(leases: leases).end(rentalOf: rental.hex) }
       return try await NIOThreadPool.singleton.runIfActive { folder.document }
     }
     routes.add(API.deleteWorkspace) { request in

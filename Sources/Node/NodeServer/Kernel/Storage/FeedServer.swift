@@ -4,6 +4,7 @@ import Metrics
 import Store
 import Synchronization
 import Transport
+import Wire
 
 /// Answers peers' requests for history from the store, piece by piece and as fast as each peer reads, so that a node
 /// keeps trading while it serves many newcomers.
@@ -25,7 +26,7 @@ final class FeedServer: Sendable {
   private let refusals: Counter
   /// A separate queue, so that reading history does not delay commits; SQLite allows both at once.
   private let queue = DispatchQueue(label: "p2pnode.history")
-  private let jobs = Mutex<[UInt64: [Job]]>([:])
+  private let jobs = Mutex<[ConnectionID: [Job]]>([:])
 
   /// - Parameter refusals: counts requests that are answered without entries.
   init(writer: StoreWriter, refusals: Counter) {
@@ -37,7 +38,7 @@ final class FeedServer: Sendable {
   var waitingCount: Int { jobs.withLock { $0.values.reduce(0) { $0 + $1.count } } }
 
   /// Answers a request. A peer with too many at once gets an answer without entries.
-  func serve(_ connection: Connection, id: UInt64, request: UInt64, ranges: [FeedRange]) {
+  func serve(_ connection: Connection, id: ConnectionID, request: UInt64, ranges: [FeedRange]) {
     let requestCount = jobs.withLock { jobs in
       guard jobs[id, default: []].count < Self.maximumJobs else { return Self.maximumJobs + 1 }
       jobs[id, default: []].append(Job(connection: connection, request: request, ranges: ranges))
@@ -53,15 +54,15 @@ final class FeedServer: Sendable {
   }
 
   /// Entries are queued for the disk before they are announced, so they are stored after these commits.
-  private func begin(_ id: UInt64) { writer.afterCommits { _ in self.step(id) } }
+  private func begin(_ id: ConnectionID) { writer.afterCommits { _ in self.step(id) } }
 
   /// Continues after a connection was full.
-  func writable(_ id: UInt64) { step(id) }
+  func writable(_ id: ConnectionID) { step(id) }
 
   /// Forgets a connection's requests.
-  func disconnected(_ id: UInt64) { jobs.withLock { $0[id] = nil } }
+  func disconnected(_ id: ConnectionID) { jobs.withLock { $0[id] = nil } }
 
-  private func step(_ id: UInt64) {
+  private func step(_ id: ConnectionID) {
     queue.async {
       guard var job = self.jobs.withLock({ $0[id]?.first }) else { return }
       let isDone: Bool

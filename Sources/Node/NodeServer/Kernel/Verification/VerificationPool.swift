@@ -7,6 +7,7 @@ import Profiles
 import Settlement
 import Synchronization
 import Transport
+import Wire
 
 import class Foundation.ProcessInfo
 import var Glibc.PRIO_PROCESS

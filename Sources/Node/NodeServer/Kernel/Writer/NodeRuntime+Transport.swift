@@ -22,7 +22,7 @@ nonisolated extension NodeRuntime: TransportDelegate {
   }
 
   func writable(_ connection: Connection) {
-    server.writable(connection.id.rawValue)
+    server.writable(connection.id)
     post([.writable(connection)])
   }
 
@@ -73,8 +73,8 @@ extension Connection {
     guard let port = UInt16(exactly: remote.port) else { return nil }
     let address = PeerAddress(host: remote.host, port: port)
     let side: Direction = direction == .inbound ? .inbound : .outbound
-    guard let relay else { return .connected(id.rawValue, node: remoteNode, address: address, direction: side) }
-    return .relayed(id.rawValue, node: remoteNode, relay: NodeAddress(node: relay, address: address), direction: side)
+    guard let relay else { return .connected(id, node: remoteNode, address: address, direction: side) }
+    return .relayed(id, node: remoteNode, relay: NodeAddress(node: relay, address: address), direction: side)
   }
 }
 

@@ -14,6 +14,7 @@ import Records
 import Store
 import Synchronization
 import Transport
+import Wire
 
 /// The core with its I/O around it: one writer takes events and carries out effects; everything slow happens elsewhere.
 ///
@@ -45,12 +46,12 @@ final class NodeRuntime {
   private(set) var core: NodeCore
   private var observers: [@WriterActor (NodeUpdate) -> Void] = []
   private var effects: [NodeEffect] = []
-  private(set) var connections: [UInt64: Connection] = [:]
+  private(set) var connections: [ConnectionID: Connection] = [:]
   /// The traffic of connections that have ended.
   private(set) var formerTraffic = ConnectionTraffic()
   /// Connections to which messages were not sent because their queues were full; each is removed when it has room
   /// again.
-  private var shedding: Set<UInt64> = []
+  private var shedding: Set<ConnectionID> = []
   private var timer: (any DispatchSourceTimer)?
   private var timerDeadline: Timestamp?
   /// Entries to hand to the disk after the present events, or earlier when something else must follow them.
@@ -259,27 +260,27 @@ final class NodeRuntime {
       core.handle(outcome.event, now: now, into: &effects)
       outcome.credit.release()
     case .connected(let connection):
-      connections[connection.id.rawValue] = connection
+      connections[connection.id] = connection
       if let event = connection.openingEvent { core.handle(event, now: now, into: &effects) }
     case .dialed(let connection, let address):
       core.handle(.dialed(address, node: connection.remoteNode), now: now, into: &effects)
     case .message(let message, _, let credit):
       if let time = message.clock { clock.hear(time) }
-      core.handle(.received(credit.connection.id.rawValue, message), now: now, into: &effects)
+      core.handle(.received(credit.connection.id, message), now: now, into: &effects)
       self.credit = credit
       performEffects()
       self.credit = nil
       if writer.isOverBound { parked.append(credit) } else { credit.release() }
     case .writable(let connection):
-      guard shedding.remove(connection.id.rawValue) != nil else { return }
-      core.handle(.drained(connection.id.rawValue), now: now, into: &effects)
+      guard shedding.remove(connection.id) != nil else { return }
+      core.handle(.drained(connection.id), now: now, into: &effects)
     case .disconnected(let connection):
-      connections[connection.id.rawValue] = nil
+      connections[connection.id] = nil
       formerTraffic = formerTraffic + connection.traffic
-      shedding.remove(connection.id.rawValue)
-      server.disconnected(connection.id.rawValue)
-      announce(.disconnected(connection: connection.id.rawValue))
-      core.handle(.disconnected(connection.id.rawValue), now: now, into: &effects)
+      shedding.remove(connection.id)
+      server.disconnected(connection.id)
+      announce(.disconnected(connection: connection.id))
+      core.handle(.disconnected(connection.id), now: now, into: &effects)
     }
   }
 

@@ -5,6 +5,7 @@ import NodeCrypto
 import Profiles
 import Records
 import Settlement
+import Wire
 
 /// What the writer tells its observers.
 enum NodeUpdate {
@@ -12,7 +13,7 @@ enum NodeUpdate {
   case beginning
   case greeted(NodeID, Delivery)
   case heard(CounterpartyMessage, from: NodeID)
-  case disconnected(connection: UInt64)
+  case disconnected(connection: ConnectionID)
   case profile(SignedProfile)
   /// An entry of this node's feed is on its way to the disk.
   case wrote(SignedEntry, [Operation])
