@@ -335,10 +335,11 @@ let tests: [Target] = [
     name: "Regressions",
     dependencies: ["CCounters", "Gossip", "Market", "NodeCore", "NodeCrypto", "OrderBook", "Wire"],
     path: "Tests/Regressions", exclude: ["thresholds.json"]),
+  .target(name: "RepositoryRoot", path: "Tests/RepositoryRoot"),
   .target(name: "TestLength", path: "Tests/TestLength"),
   .target(name: "TestIdentifiers", dependencies: ["NodeCrypto", "Wire"], path: "Tests/TestIdentifiers"),
   .testTarget(name: "CryptoTests", dependencies: ["NodeCrypto"]),
-  .testTarget(name: "MarketTests", dependencies: ["Market", "NodeCrypto"]),
+  .testTarget(name: "MarketTests", dependencies: ["Market", "NodeCrypto", "RepositoryRoot"]),
   // The plain reference that the order book is checked against, and a program that does it at length.
   .target(name: "BookChecking", dependencies: ["Market", "NodeCrypto", "OrderBook"], path: "Tests/BookChecking"),
   .executableTarget(name: "BookCheck", dependencies: ["BookChecking", "OrderBook"], path: "Tests/BookCheck"),
@@ -358,8 +359,8 @@ let tests: [Target] = [
     name: "FuzzTests",
     dependencies: [
       "Accounts", "Channels", "Claims", "EVM", "FuzzTargets", "Gossip", "Invoicing", "Leases", "Lightning", "Market",
-      "NodeAPI", "NodeCrypto", "Payments", "Profiles", "ProviderTerms", "Records", "Relaying", "Settlement",
-      "WalletKeys", "Wire",
+      "NodeAPI", "NodeCrypto", "Payments", "Profiles", "ProviderTerms", "Records", "Relaying", "RepositoryRoot",
+      "Settlement", "WalletKeys", "Wire",
     ]),
   .testTarget(
     name: "GossipTests", dependencies: ["Gossip", "Market", "NodeCrypto", "TestIdentifiers", "TestLength", "Wire"]),
@@ -369,23 +370,27 @@ let tests: [Target] = [
   .testTarget(name: "MarketDataTests", dependencies: ["Market", "MarketData", "NodeCrypto"]),
   .testTarget(name: "SettlementTests", dependencies: ["Market", "NodeCrypto", "Settlement", "Wire"]),
   .testTarget(
-    name: "InvoicingTests", dependencies: ["Invoicing", "Market", "NodeCrypto", "Records", "Wire"],
+    name: "InvoicingTests", dependencies: ["Invoicing", "Market", "NodeCrypto", "Records", "RepositoryRoot", "Wire"],
     exclude: ["Validator"]),
   .testTarget(
     name: "ChannelsTests",
     dependencies: [
-      "ChainClient", "Channels", "EVM", "Market", "NodeCrypto", "NodeProcesses", "ProviderTerms", "WalletKeys",
+      "ChainClient", "Channels", "EVM", "Market", "NodeCrypto", "NodeProcesses", "ProviderTerms", "RepositoryRoot",
+      "WalletKeys",
     ],
     exclude: ["x402_opinion.py"]),
   .testTarget(
     name: "LightningTests",
-    dependencies: ["Lightning", "LightningClient", "Market", "NodeCrypto", "Records", "WalletConnect", "WalletKeys"]),
+    dependencies: [
+      "Lightning", "LightningClient", "Market", "NodeCrypto", "Records", "RepositoryRoot", "WalletConnect",
+      "WalletKeys",
+    ]),
   .testTarget(
     name: "LeasesTests",
     dependencies: [
       "Accounts", "Channels", "Claims", "EVM", "GPUChecks", "Gossip", "Invoicing", "Leases", "LedgerSimulator",
       "Lightning", "LightningPayments", "Market", "NodeCore", "NodeCrypto", "Payments", "Profiles", "ProviderTerms",
-      "Records", "Settlement", "Simulator", "TestLength", "WalletKeys", "Wire",
+      "Records", "RepositoryRoot", "Settlement", "Simulator", "TestLength", "WalletKeys", "Wire",
     ]),
   .testTarget(
     name: "NodeCoreTests",
@@ -404,17 +409,20 @@ let tests: [Target] = [
   .testTarget(
     name: "NodeAPITests",
     dependencies: [
-      "Market", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "Settlement", "TestIdentifiers", "WorkerProtocol",
+      "Market", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "RepositoryRoot", "Settlement", "TestIdentifiers",
+      "WorkerProtocol",
     ]),
   .testTarget(
     name: "StandingTests",
     dependencies: [
-      "Market", "MarketData", "MarketFiles", "NodeAPI", "NodeCrypto", "PriceFiles", "Standing", "WorkerProtocol",
+      "Market", "MarketData", "MarketFiles", "NodeAPI", "NodeCrypto", "PriceFiles", "RepositoryRoot", "Standing",
+      "WorkerProtocol",
     ]),
   .testTarget(
     name: "ServingTests",
     dependencies: [
-      "Jobs", "Market", "NIOCore", "NIOPosix", "NodeAPI", "NodeCrypto", "ServiceProxy", "Serving", "TestIdentifiers",
+      "Jobs", "Market", "NIOCore", "NIOPosix", "NodeAPI", "NodeCrypto", "RepositoryRoot", "ServiceProxy", "Serving",
+      "TestIdentifiers",
     ]),
   .testTarget(name: "JobsTests", dependencies: ["Jobs", "Market", "NodeAPI", "NodeCrypto", "TestIdentifiers"]),
   .testTarget(name: "KeepingTests", dependencies: ["Keeping", "Market", "NodeAPI", "NodeCrypto", "TestIdentifiers"]),
@@ -423,8 +431,8 @@ let tests: [Target] = [
   .testTarget(
     name: "WorkerTests",
     dependencies: [
-      "Files", "GPUChecks", "Hardware", "Market", "NodeAPI", "NodeProcesses", "Programs", "TestLength", "Worker",
-      "WorkerCore", "WorkerProtocol",
+      "Files", "GPUChecks", "Hardware", "Market", "NodeAPI", "NodeProcesses", "Programs", "RepositoryRoot",
+      "TestLength", "Worker", "WorkerCore", "WorkerProtocol",
     ],
     exclude: ["Client"]),
   .testTarget(
@@ -432,7 +440,7 @@ let tests: [Target] = [
     dependencies: [
       "Administration", "ArgumentParser", "CommandSupport", "Commands", "Files", "Jobs", "Keeping", "Market", "NIOCore",
       "NIOHTTP1", "NIOPosix", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "NodeFiles", "P2PNode", "Programs",
-      "Purchasing", "Renting", "TaskFiles", "TestIdentifiers", "WorkerProtocol", "Workspaces",
+      "Purchasing", "Renting", "RepositoryRoot", "TaskFiles", "TestIdentifiers", "WorkerProtocol", "Workspaces",
     ]),
   .testTarget(
     name: "NodeServerTests",
@@ -440,34 +448,36 @@ let tests: [Target] = [
       "Accounts", "Claims", "Coordination", "Files", "Gossip", "HTTPTypes", "Hummingbird", "Invoicing", "Leases",
       "Logging", "Market", "Metrics", "NIOCore", "NIOPosix", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto",
       "NodeFiles", "NodeMetrics", "NodeServer", "Payments", "Profiles", "Proofs", "ProviderTerms", "Purchasing",
-      "Records", "Relaying", "Settlement", "Store", "TestIdentifiers", "Transport", "WorkerProtocol",
+      "Records", "Relaying", "RepositoryRoot", "Settlement", "Store", "TestIdentifiers", "Transport", "WorkerProtocol",
     ]),
-  .testTarget(name: "DashboardTests", dependencies: ["Dashboard"], exclude: ["Browser", "Modules"]),
+  .testTarget(name: "DashboardTests", dependencies: ["Dashboard", "RepositoryRoot"], exclude: ["Browser", "Modules"]),
   .testTarget(
     name: "TestnetTests",
     dependencies: [
-      "ArgumentParser", "Market", "MarketFiles", "NodeAPI", "NodeClient", "NodeProcesses", "Testnet", "WorkerProtocol",
+      "ArgumentParser", "Market", "MarketFiles", "NodeAPI", "NodeClient", "NodeProcesses", "RepositoryRoot", "Testnet",
+      "WorkerProtocol",
     ]),
   .testTarget(
     name: "TortureTests",
     dependencies: ["ArgumentParser", "Market", "NodeAPI", "NodeCrypto", "NodeProcesses", "TestIdentifiers", "Torture"]),
   .testTarget(
-    name: "BenchmarksTests", dependencies: ["Benchmarks", "Market", "MarketFiles", "NodeCrypto", "NodeProcesses"]),
+    name: "BenchmarksTests",
+    dependencies: ["Benchmarks", "Market", "MarketFiles", "NodeCrypto", "NodeProcesses", "RepositoryRoot"]),
   .testTarget(
     name: "DocsTests",
     dependencies: [
       "Gossip", "Leases", "Market", "MarketData", "NodeAPI", "NodeConsole", "NodeCore", "NodeCrypto", "OrderBook",
-      "Profiles", "ProviderTerms", "Records", "Settlement", "Wire",
+      "Profiles", "ProviderTerms", "Records", "RepositoryRoot", "Settlement", "Wire",
     ],
     exclude: ["vectors"]),
-  .testTarget(name: "StyleTests"),
+  .testTarget(name: "StyleTests", dependencies: ["RepositoryRoot"]),
   .testTarget(
     name: "ProcessTests",
     dependencies: [
       "Accounts", "Files", "Gossip", "Jobs", "Leases", "Logging", "Market", "NIOCore", "NIOPosix", "NodeAPI",
       "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles", "NodeProcesses", "NodeServer", "Payments", "PlayedMembers",
-      "Profiles", "Programs", "Proofs", "Records", "Relaying", "Settlement", "Store", "TestLength", "Transport", "Wire",
-      "Worker", "WorkerProtocol",
+      "Profiles", "Programs", "Proofs", "Records", "Relaying", "RepositoryRoot", "Settlement", "Store", "TestLength",
+      "Transport", "Wire", "Worker", "WorkerProtocol",
     ],
     exclude: ["API", "Client", "Tools"]),
 ]

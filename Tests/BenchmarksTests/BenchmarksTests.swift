@@ -2,6 +2,7 @@ import Foundation
 import Market
 import NodeCrypto
 import NodeProcesses
+import RepositoryRoot
 import Testing
 
 @testable import Benchmarks
@@ -23,7 +24,7 @@ private func report(_ arguments: String...) async throws -> Report {
   var options = try Options(arguments: arguments)
   options.scale = tiny
   options.runs = 2
-  let tests = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
+  let tests = repositoryRoot.appending(path: "Tests")
   options.testnetDirectory = tests.deletingLastPathComponent().appendingPathComponent("Testnet").path
   return try await BenchmarksCommand.report(options, progress: Progress(isOn: false))
 }

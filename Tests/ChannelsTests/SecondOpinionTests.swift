@@ -4,6 +4,7 @@ import Market
 import NodeCrypto
 import NodeProcesses
 import ProviderTerms
+import RepositoryRoot
 import Testing
 import WalletKeys
 
@@ -11,7 +12,7 @@ import WalletKeys
 
 @Suite("Ids, signatures and calls beside x402's library")
 struct SecondOpinionTests {
-  private static let root = URL(fileURLWithPath: #filePath + "/../../..").standardized.path
+  private static let root = repositoryRoot.path
   private static let python = root + "/.build-python"
 
   @Test(

@@ -1,6 +1,7 @@
 import Foundation
 import Keeping
 import NodeAPI
+import RepositoryRoot
 import Testing
 import WorkerProtocol
 
@@ -23,7 +24,7 @@ struct DownloadTests {
       let server = Process()
       let output = Pipe()
       server.executableURL = URL(fileURLWithPath: "/usr/bin/python3")
-      server.arguments = [URL(fileURLWithPath: #filePath + "/../../Support/hub.py").standardized.path, programs.path]
+      server.arguments = [repositoryRoot.appending(path: "Tests/Support/hub.py").path, programs.path]
       server.environment = ["PATH": "/usr/bin:/bin", "HUB_BYTES": "\(fileBytes)"]
       server.standardInput = input
       server.standardOutput = output

@@ -1,5 +1,6 @@
 import Foundation
 import Programs
+import RepositoryRoot
 import Testing
 import Workspaces
 
@@ -17,7 +18,7 @@ struct SecretFileTests {
   init() throws { folder = try TemporaryDirectory() }
 
   private static func examples() throws -> [Example] {
-    let file = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../Fixtures/secrets.json")
+    let file = repositoryRoot.appending(path: "Tests/Fixtures/secrets.json")
     return try JSONDecoder().decode([Example].self, from: Data(contentsOf: file))
   }
 

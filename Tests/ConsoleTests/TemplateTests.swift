@@ -3,6 +3,7 @@ import NodeAPI
 import NodeConsole
 import Programs
 import Purchasing
+import RepositoryRoot
 import Testing
 import WorkerProtocol
 
@@ -126,7 +127,7 @@ struct TemplateTests {
     _ = try directory.write("#!/bin/sh\ngrep -oh 'v0[0-9.]*' $TEMPLATE | sed s,^,refs/tags/,", to: "git")
     var table = SoftwareTable()
     table.torchBuilds = []
-    let root = #filePath.split(separator: "/").dropLast(3).map { "/\($0)" }.joined()
+    let root = repositoryRoot.path
     let script = """
       cd \(directory.path); chmod +x *
       TEMPLATE=\(root)/Sources/Machines/TaskFiles/Templates/comfyui.yaml PATH=$PWD:$PATH \(root)/scripts/check-software uv

@@ -1,4 +1,5 @@
 import Foundation
+import RepositoryRoot
 import Testing
 
 /// One run of all scenarios, in a Python process with Playwright that starts the nodes and drives Chromium.
@@ -31,8 +32,7 @@ struct BrowserRun: Sendable {
     && getuid() == 0 && FileManager.default.isExecutableFile(atPath: "/usr/bin/podman")
 
   private static let environment = ProcessInfo.processInfo.environment
-  private static let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
-    .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
+  private static let root = repositoryRoot
   private static let chromium = environment["P2PNODE_CHROMIUM"] ?? "/usr/bin/chromium-headless-shell"
   private static let python = root.appendingPathComponent(".build-python/bin/python3").path
 

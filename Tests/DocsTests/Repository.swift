@@ -1,10 +1,10 @@
 import Foundation
+import RepositoryRoot
 
 /// The checkout that these tests were built from.
 enum Repository {
   /// The path of the directory that holds `Package.swift`, with symbolic links resolved.
-  static let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
-    .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
+  static let root = repositoryRoot
 
   /// Where the protocol has a page for each layer.
   static let protocolFolder = "docs/internals/protocol/"

@@ -3,6 +3,7 @@ import FuzzTargets
 import Market
 import NodeAPI
 import NodeCrypto
+import RepositoryRoot
 import Settlement
 import Wire
 
@@ -12,8 +13,7 @@ struct GoldenInputs {
   private let vectors: [String: [UInt8]]
 
   init() throws {
-    let file = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
-      .deletingLastPathComponent().deletingLastPathComponent().appendingPathComponent("DocsTests/vectors/protocol.json")
+    let file = repositoryRoot.appending(path: "Tests/DocsTests/vectors/protocol.json")
     vectors = try JSONDecoder().decode([String: String].self, from: Data(contentsOf: file)).compactMapValues {
       Hex.decode($0)
     }

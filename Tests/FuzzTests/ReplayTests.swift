@@ -1,13 +1,13 @@
 import Foundation
 import FuzzTargets
+import RepositoryRoot
 import Testing
 import Wire
 
 /// Runs the fuzzer's starting inputs and its findings through the same checks; see docs/internals/TESTING.md.
 @Suite("The kept inputs of the fuzzer")
 struct ReplayTests {
-  private static let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
-    .deletingLastPathComponent().deletingLastPathComponent().appendingPathComponent("Fixtures/fuzz")
+  private static let root = repositoryRoot.appending(path: "Tests/Fixtures/fuzz")
 
   /// The inputs of a target, by their files' names.
   private static func inputs(of target: FuzzTarget) throws -> [(name: String, bytes: [UInt8])] {

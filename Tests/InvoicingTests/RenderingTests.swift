@@ -1,12 +1,13 @@
 import Foundation
 import Invoicing
 import Market
+import RepositoryRoot
 import Testing
 
 @Suite("HTML and XML of invoices")
 struct RenderingTests {
   private static let folder = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath().deletingLastPathComponent()
-  private static let python = folder.appendingPathComponent("../../.build-python/bin/python3").standardized
+  private static let python = repositoryRoot.appending(path: ".build-python/bin/python3")
   private static let hasPython = FileManager.default.isExecutableFile(atPath: python.path)
   private static let hostileText = "</p><script>alert(\"1\")</script> &amp; ]]> \u{FFFF}"
 

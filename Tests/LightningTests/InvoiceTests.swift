@@ -3,6 +3,7 @@ import Lightning
 import Market
 import NodeCrypto
 import Records
+import RepositoryRoot
 import Testing
 
 struct Bolt11Examples: Decodable {
@@ -20,7 +21,7 @@ struct Bolt11Examples: Decodable {
   let invalid: [Invalid]
 
   static func load() throws -> Bolt11Examples {
-    let file = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../Fixtures/lightning/bolt11.json")
+    let file = repositoryRoot.appending(path: "Tests/Fixtures/lightning/bolt11.json")
     return try JSONDecoder().decode(Self.self, from: Data(contentsOf: file))
   }
 }

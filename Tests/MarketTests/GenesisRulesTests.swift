@@ -1,6 +1,7 @@
 import Foundation
 import Market
 import NodeCrypto
+import RepositoryRoot
 import Testing
 
 @Suite("The second network format")
@@ -91,7 +92,7 @@ struct GenesisRulesTests {
 
   @Test("published classes keep their number, id and memory")
   func pinned() throws {
-    let tests = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
+    let tests = repositoryRoot.appending(path: "Tests")
     let text = try String(contentsOf: tests.appendingPathComponent("Fixtures/gpu-catalogue.txt"), encoding: .utf8)
     let published = text.split(separator: "\n").filter { !$0.hasPrefix("#") }.map(String.init)
     #expect(GPUCatalogue.classes.enumerated().map { "\($0) \($1.id) \($1.vramMiB)" } == published)

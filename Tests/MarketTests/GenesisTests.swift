@@ -1,6 +1,7 @@
 import Foundation
 import Market
 import NodeCrypto
+import RepositoryRoot
 import Testing
 
 @Suite("genesis files")
@@ -22,8 +23,7 @@ struct GenesisTests {
 
   @Test("the local testnet's genesis file is valid")
   func testnet() throws {
-    let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent()
+    let root = repositoryRoot
     let genesis = try Genesis(file: Array(try Data(contentsOf: root.appendingPathComponent("Testnet/network.json"))))
     #expect(genesis.slotMilliseconds == 10_000 && genesis.currency == "USD")
     #expect(genesis.gpuClass(named: "h100-sxm-80g") != nil)

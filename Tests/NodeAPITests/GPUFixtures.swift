@@ -1,9 +1,9 @@
 import Foundation
 import Market
 import NodeAPI
+import RepositoryRoot
 
-private let repository = URL(fileURLWithPath: #filePath)
-  .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
+private let repository = repositoryRoot
 
 /// The classes of the local testnet.
 func testnetClasses() throws -> [NetworkDocument.GPUClassDocument] {

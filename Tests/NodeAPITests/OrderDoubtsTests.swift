@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import RepositoryRoot
 import Testing
 
 @Suite("What looks like a mistake in an order")
@@ -21,8 +22,7 @@ struct OrderDoubtsTests {
     let prices: [PriceCase]
 
     static func read() throws -> Table {
-      let file = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath().deletingLastPathComponent()
-        .deletingLastPathComponent().appendingPathComponent("Fixtures/order-doubts.json")
+      let file = repositoryRoot.appending(path: "Tests/Fixtures/order-doubts.json")
       return try JSONDecoder().decode(Table.self, from: Data(contentsOf: file))
     }
   }

@@ -2,11 +2,11 @@ import Foundation
 import Market
 import NodeAPI
 import NodeCrypto
+import RepositoryRoot
 
 /// The network of the local testnet, whose slots are 10 s.
 let genesis: Genesis = {
-  let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
-    .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
+  let root = repositoryRoot
   do {
     return try Genesis(file: Array(Data(contentsOf: root.appendingPathComponent("Testnet/network.json"))))
   } catch {

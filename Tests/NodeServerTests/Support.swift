@@ -2,14 +2,14 @@ import Foundation
 import Market
 import NodeCore
 import Relaying
+import RepositoryRoot
 
 @testable import Coordination
 @testable import NodeServer
 
 /// The checkout that contains these tests.
 enum Repository {
-  private static let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
-    .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
+  private static let root = repositoryRoot
 
   /// The file at `path`, relative to the root.
   static func data(_ path: String) throws -> Data { try Data(contentsOf: root.appendingPathComponent(path)) }

@@ -1,13 +1,13 @@
 import Foundation
 import NodeAPI
+import RepositoryRoot
 import TestLength
 import Testing
 
 extension NodeProcessTests {
   @Suite("The API and its description", .serialized, .timeLimit(.minutes(45)))
   struct OpenAPITests {
-    private static let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
-      .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
+    private static let root = repositoryRoot
     private static let description = root.appendingPathComponent("docs/openapi.json")
     private static let tools = root.appendingPathComponent("Tests/ProcessTests/API")
     /// The programs that `scripts/setup --tests` installs from PyPI.

@@ -1,6 +1,7 @@
 import Foundation
 import NodeAPI
 import NodeProcesses
+import RepositoryRoot
 import Testing
 import WorkerProtocol
 
@@ -12,7 +13,7 @@ extension ContainerTests {
     @Test("its commands work when a newcomer types them on terminals of 80 columns")
     func commands() async throws {
       let readme = try String(
-        contentsOf: URL(filePath: #filePath + "/../../../README.md").standardized, encoding: .utf8)
+        contentsOf: repositoryRoot.appending(path: "README.md"), encoding: .utf8)
       func lines(for host: String) -> [String] {
         readme.split(separator: "\n").filter { $0.hasPrefix("\(host)$ ") }.map { String($0.dropFirst(host.count + 2)) }
       }

@@ -1,6 +1,7 @@
 import Foundation
 import NodeAPI
 import NodeClient
+import RepositoryRoot
 import Testing
 
 extension NodeProcessTests {
@@ -8,8 +9,7 @@ extension NodeProcessTests {
   /// others. Its identity and network file are beside them. `version-9` is a provider's, with leases and payments.
   @Suite("Stores of earlier versions", .serialized, .timeLimit(.minutes(5)))
   struct UpgradeTests {
-    private static let fixtures = URL(fileURLWithPath: #filePath)
-      .deletingLastPathComponent().deletingLastPathComponent().appendingPathComponent("Fixtures/stores")
+    private static let fixtures = repositoryRoot.appending(path: "Tests/Fixtures/stores")
 
     private static func node(in market: TestMarket, folder: String, store: String) throws -> TestNode {
       let node = market.uncreatedNode("node")

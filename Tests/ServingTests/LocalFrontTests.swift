@@ -1,6 +1,7 @@
 import Foundation
 import NIOCore
 import NIOPosix
+import RepositoryRoot
 import ServiceProxy
 import Testing
 
@@ -13,7 +14,7 @@ struct LocalFrontTests {
   private static let ordinary = "GET / HTTP/1.1\r\nhost: localhost\r\n\r\n"
 
   private static func examples() throws -> [Example] {
-    let file = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../Fixtures/front-requests.json")
+    let file = repositoryRoot.appending(path: "Tests/Fixtures/front-requests.json")
     return try JSONDecoder().decode([Example].self, from: Data(contentsOf: file))
   }
 

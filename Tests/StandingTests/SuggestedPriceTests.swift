@@ -3,6 +3,7 @@ import Market
 import MarketFiles
 import NodeAPI
 import NodeCrypto
+import RepositoryRoot
 import Testing
 
 @testable import MarketData
@@ -10,9 +11,7 @@ import Testing
 
 @Suite("Suggested prices")
 struct SuggestedPriceTests {
-  private static let testnet = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
-    .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-    .appendingPathComponent("Testnet")
+  private static let testnet = repositoryRoot.appending(path: "Testnet")
   /// Its reference price is 0.3713 USD.
   private static let known = "rtx4090-24g"
   private static let unknown = "a100-sxm-80g"

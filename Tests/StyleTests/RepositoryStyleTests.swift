@@ -1,4 +1,5 @@
 import Foundation
+import RepositoryRoot
 import Testing
 
 @Suite("The style rules, on this repository")
@@ -8,8 +9,7 @@ struct RepositoryStyleTests {
   private let files: [(path: String, source: String)]
 
   init() throws {
-    let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
-      .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
+    let root = repositoryRoot
     self.root = root
     manifest = Manifest(try String(contentsOf: root.appendingPathComponent("Package.swift"), encoding: .utf8))
     files = try ["Benchmarks", "Sources", "Testnet", "Tests"].flatMap { folder in

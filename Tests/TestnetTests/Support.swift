@@ -2,13 +2,12 @@ import Foundation
 import Market
 import MarketFiles
 import NodeAPI
+import RepositoryRoot
 
 @testable import Testnet
 
 /// The project's own `Testnet` directory.
-let testnetDirectory = URL(fileURLWithPath: #filePath)
-  .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-  .appendingPathComponent("Testnet")
+let testnetDirectory = repositoryRoot.appending(path: "Testnet")
 
 /// The testnet's genesis.
 func testnetGenesis() throws -> Genesis {

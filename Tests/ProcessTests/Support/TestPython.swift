@@ -1,11 +1,11 @@
 import Foundation
 import NodeProcesses
+import RepositoryRoot
 
 /// The Python environment in which `scripts/setup --tests` installs packages from PyPI.
 enum TestPython {
   /// The repository.
-  static let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
-    .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
+  static let root = repositoryRoot
     .path
   static let path = root + "/.build-python/bin/python3"
 

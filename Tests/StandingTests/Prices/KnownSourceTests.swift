@@ -1,5 +1,6 @@
 import Foundation
 import PriceFiles
+import RepositoryRoot
 import Standing
 import Testing
 
@@ -169,8 +170,7 @@ struct KnownSourceTests {
 
   /// The rows of the manual's table: each source with its settings.
   private static func documented() throws -> [String: [String]] {
-    let manual = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../../docs/reference/PRICE_FILES.md")
-      .standardized
+    let manual = repositoryRoot.appending(path: "docs/reference/PRICE_FILES.md")
     let lines = try String(contentsOf: manual, encoding: .utf8).components(separatedBy: "\n")
     let rows = lines.drop { $0 != "| source | settings |" }.dropFirst(2).prefix { $0.hasPrefix("|") }
     return rows.reduce(into: [:]) { settings, row in

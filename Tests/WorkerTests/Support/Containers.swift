@@ -1,5 +1,6 @@
 import Foundation
 import NodeProcesses
+import RepositoryRoot
 import TestLength
 
 @testable import Worker
@@ -18,8 +19,7 @@ enum Containers {
   /// The engines that are tried. Docker needs a daemon, so it is among those that take longer.
   static let engines: [EngineKind] = TestLength.isFull ? EngineKind.allCases : [.podman]
 
-  private static let root = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
-    .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
+  private static let root = repositoryRoot
     .path
   /// The program that joins `ssh` to a lease.
   static let stream = root + "/Tests/WorkerTests/Client/stream"
