@@ -19,6 +19,12 @@ func group(_ folder: String, _ targets: [Target]) -> [Target] {
   return targets
 }
 
+/// Places the tests of a group in the folder of `Tests` that has its name.
+func testGroup(_ folder: String, _ targets: [Target]) -> [Target] {
+  for target in targets { target.path = "Tests/\(folder)/\(target.name)" }
+  return targets
+}
+
 // A dependency is the name of a module. `make test` checks that each target lists what it imports.
 
 /// The program, and the three modules that the exchange is built on.
@@ -326,7 +332,8 @@ let tools: [Target] = [
     path: "Benchmarks", exclude: ["Rival", "Serving/token_streams.py", "Year"]),
 ]
 
-let tests: [Target] = [
+/// What tests share, and the tests of the top level and of whole programs.
+let topLevelTests: [Target] = [
   // Loaded by a command of a test in the place of NVIDIA's library, never linked.
   .target(name: "CFakeNVML", path: "Tests/FakeNVML"),
   // Stands in front of the C library's allocator in the program that it is linked into.
@@ -339,7 +346,6 @@ let tests: [Target] = [
   .target(name: "TestLength", path: "Tests/TestLength"),
   .target(name: "TestIdentifiers", dependencies: ["NodeCrypto", "Wire"], path: "Tests/TestIdentifiers"),
   .testTarget(name: "CryptoTests", dependencies: ["NodeCrypto"]),
-  .testTarget(name: "MarketTests", dependencies: ["Market", "NodeCrypto", "RepositoryRoot"]),
   // The plain reference that the order book is checked against, and a program that does it at length.
   .target(name: "BookChecking", dependencies: ["Market", "NodeCrypto", "OrderBook"], path: "Tests/BookChecking"),
   .executableTarget(name: "BookCheck", dependencies: ["BookChecking", "OrderBook"], path: "Tests/BookCheck"),
@@ -364,93 +370,6 @@ let tests: [Target] = [
     ]),
   .testTarget(
     name: "GossipTests", dependencies: ["Gossip", "Market", "NodeCrypto", "TestIdentifiers", "TestLength", "Wire"]),
-  .testTarget(
-    name: "RelayingTests",
-    dependencies: ["Gossip", "Market", "NodeCrypto", "Relaying", "Settlement", "TestIdentifiers", "TestLength", "Wire"]),
-  .testTarget(name: "MarketDataTests", dependencies: ["Market", "MarketData", "NodeCrypto"]),
-  .testTarget(name: "SettlementTests", dependencies: ["Market", "NodeCrypto", "Settlement", "Wire"]),
-  .testTarget(
-    name: "InvoicingTests", dependencies: ["Invoicing", "Market", "NodeCrypto", "Records", "RepositoryRoot", "Wire"],
-    exclude: ["Validator"]),
-  .testTarget(
-    name: "ChannelsTests",
-    dependencies: [
-      "ChainClient", "Channels", "EVM", "Market", "NodeCrypto", "NodeProcesses", "ProviderTerms", "RepositoryRoot",
-      "WalletKeys",
-    ],
-    exclude: ["x402_opinion.py"]),
-  .testTarget(
-    name: "LightningTests",
-    dependencies: [
-      "Lightning", "LightningClient", "Market", "NodeCrypto", "Records", "RepositoryRoot", "WalletConnect",
-      "WalletKeys",
-    ]),
-  .testTarget(
-    name: "LeasesTests",
-    dependencies: [
-      "Accounts", "Channels", "Claims", "EVM", "GPUChecks", "Gossip", "Invoicing", "Leases", "LedgerSimulator",
-      "Lightning", "LightningPayments", "Market", "NodeCore", "NodeCrypto", "Payments", "Profiles", "ProviderTerms",
-      "Records", "RepositoryRoot", "Settlement", "Simulator", "TestLength", "WalletKeys", "Wire",
-    ]),
-  .testTarget(
-    name: "NodeCoreTests",
-    dependencies: [
-      "Accounts", "Claims", "Coordination", "Gossip", "Leases", "Market", "NodeAPI", "NodeCore", "NodeCrypto",
-      "OrderBook", "Profiles", "ProviderTerms", "Records", "Settlement", "Simulator", "Standing", "Supplying",
-      "TestLength", "Wire",
-    ]),
-  .testTarget(
-    name: "SimulatorTests",
-    dependencies: ["Gossip", "Market", "NodeCore", "NodeCrypto", "Settlement", "Simulator", "TestLength", "Wire"]),
-  .testTarget(name: "StoreTests", dependencies: ["Files", "GRDB", "Market", "MarketData", "NodeCrypto", "Store"]),
-  .testTarget(
-    name: "TransportTests",
-    dependencies: ["Logging", "NIOCore", "NIOEmbedded", "NIOPosix", "NodeCrypto", "Transport", "Wire"]),
-  .testTarget(
-    name: "NodeAPITests",
-    dependencies: [
-      "Market", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "RepositoryRoot", "Settlement", "TestIdentifiers",
-      "WorkerProtocol",
-    ]),
-  .testTarget(
-    name: "StandingTests",
-    dependencies: [
-      "Market", "MarketData", "MarketFiles", "NodeAPI", "NodeCrypto", "PriceFiles", "RepositoryRoot", "Standing",
-      "WorkerProtocol",
-    ]),
-  .testTarget(
-    name: "ServingTests",
-    dependencies: [
-      "Jobs", "Market", "NIOCore", "NIOPosix", "NodeAPI", "NodeCrypto", "RepositoryRoot", "ServiceProxy", "Serving",
-      "TestIdentifiers",
-    ]),
-  .testTarget(name: "JobsTests", dependencies: ["Jobs", "Market", "NodeAPI", "NodeCrypto", "TestIdentifiers"]),
-  .testTarget(name: "KeepingTests", dependencies: ["Keeping", "Market", "NodeAPI", "NodeCrypto", "TestIdentifiers"]),
-  .testTarget(name: "ProgramsTests", dependencies: ["Programs"]),
-  .testTarget(name: "HardwareTests", dependencies: ["Hardware"]),
-  .testTarget(
-    name: "WorkerTests",
-    dependencies: [
-      "Files", "GPUChecks", "Hardware", "Market", "NodeAPI", "NodeProcesses", "Programs", "RepositoryRoot",
-      "TestLength", "Worker", "WorkerCore", "WorkerProtocol",
-    ],
-    exclude: ["Client"]),
-  .testTarget(
-    name: "ConsoleTests",
-    dependencies: [
-      "Administration", "ArgumentParser", "CommandSupport", "Commands", "Files", "Jobs", "Keeping", "Market", "NIOCore",
-      "NIOHTTP1", "NIOPosix", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "NodeFiles", "P2PNode", "Programs",
-      "Purchasing", "Renting", "RepositoryRoot", "TaskFiles", "TestIdentifiers", "WorkerProtocol", "Workspaces",
-    ]),
-  .testTarget(
-    name: "NodeServerTests",
-    dependencies: [
-      "Accounts", "Claims", "Coordination", "Files", "Gossip", "HTTPTypes", "Hummingbird", "Invoicing", "Leases",
-      "Logging", "Market", "Metrics", "NIOCore", "NIOPosix", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto",
-      "NodeFiles", "NodeMetrics", "NodeServer", "Payments", "Profiles", "Proofs", "ProviderTerms", "Purchasing",
-      "Records", "Relaying", "RepositoryRoot", "Settlement", "Store", "TestIdentifiers", "Transport", "WorkerProtocol",
-    ]),
-  .testTarget(name: "DashboardTests", dependencies: ["Dashboard", "RepositoryRoot"], exclude: ["Browser", "Modules"]),
   .testTarget(
     name: "TestnetTests",
     dependencies: [
@@ -481,6 +400,146 @@ let tests: [Target] = [
     ],
     exclude: ["API", "Client", "Tools"]),
 ]
+
+let tradingTests = testGroup(
+  "Trading",
+  [
+    .testTarget(name: "MarketTests", dependencies: ["Market", "NodeCrypto", "RepositoryRoot"]),
+    .testTarget(name: "MarketDataTests", dependencies: ["Market", "MarketData", "NodeCrypto"]),
+    .testTarget(name: "SettlementTests", dependencies: ["Market", "NodeCrypto", "Settlement", "Wire"]),
+    .testTarget(
+      name: "NodeCoreTests",
+      dependencies: [
+        "Accounts", "Claims", "Coordination", "Gossip", "Leases", "Market", "NodeAPI", "NodeCore", "NodeCrypto",
+        "OrderBook", "Profiles", "ProviderTerms", "Records", "Settlement", "Simulator", "Standing", "Supplying",
+        "TestLength", "Wire",
+      ]),
+    .testTarget(
+      name: "StandingTests",
+      dependencies: [
+        "Market", "MarketData", "MarketFiles", "NodeAPI", "NodeCrypto", "PriceFiles", "RepositoryRoot", "Standing",
+        "WorkerProtocol",
+      ]),
+  ])
+
+let networkingTests = testGroup(
+  "Networking",
+  [
+    .testTarget(
+      name: "RelayingTests",
+      dependencies: [
+        "Gossip", "Market", "NodeCrypto", "Relaying", "Settlement", "TestIdentifiers", "TestLength", "Wire",
+      ]),
+    .testTarget(
+      name: "TransportTests",
+      dependencies: ["Logging", "NIOCore", "NIOEmbedded", "NIOPosix", "NodeCrypto", "Transport", "Wire"]),
+  ])
+
+let moneyTests = testGroup(
+  "Money",
+  [
+    .testTarget(
+      name: "ChannelsTests",
+      dependencies: [
+        "ChainClient", "Channels", "EVM", "Market", "NodeCrypto", "NodeProcesses", "ProviderTerms", "RepositoryRoot",
+        "WalletKeys",
+      ],
+      exclude: ["x402_opinion.py"]),
+    .testTarget(
+      name: "InvoicingTests", dependencies: ["Invoicing", "Market", "NodeCrypto", "Records", "RepositoryRoot", "Wire"],
+      exclude: ["Validator"]),
+    .testTarget(
+      name: "LightningTests",
+      dependencies: [
+        "Lightning", "LightningClient", "Market", "NodeCrypto", "Records", "RepositoryRoot", "WalletConnect",
+        "WalletKeys",
+      ]),
+  ])
+
+let machinesTests = testGroup(
+  "Machines",
+  [
+    .testTarget(name: "HardwareTests", dependencies: ["Hardware"]),
+    .testTarget(name: "JobsTests", dependencies: ["Jobs", "Market", "NodeAPI", "NodeCrypto", "TestIdentifiers"]),
+    .testTarget(name: "KeepingTests", dependencies: ["Keeping", "Market", "NodeAPI", "NodeCrypto", "TestIdentifiers"]),
+    .testTarget(
+      name: "LeasesTests",
+      dependencies: [
+        "Accounts", "Channels", "Claims", "EVM", "GPUChecks", "Gossip", "Invoicing", "Leases", "LedgerSimulator",
+        "Lightning", "LightningPayments", "Market", "NodeCore", "NodeCrypto", "Payments", "Profiles", "ProviderTerms",
+        "Records", "RepositoryRoot", "Settlement", "Simulator", "TestLength", "WalletKeys", "Wire",
+      ]),
+    .testTarget(
+      name: "ServingTests",
+      dependencies: [
+        "Jobs", "Market", "NIOCore", "NIOPosix", "NodeAPI", "NodeCrypto", "RepositoryRoot", "ServiceProxy", "Serving",
+        "TestIdentifiers",
+      ]),
+    .testTarget(
+      name: "WorkerTests",
+      dependencies: [
+        "Files", "GPUChecks", "Hardware", "Market", "NodeAPI", "NodeProcesses", "Programs", "RepositoryRoot",
+        "TestLength", "Worker", "WorkerCore", "WorkerProtocol",
+      ],
+      exclude: ["Client"]),
+  ])
+
+let nodeTests = testGroup(
+  "Node",
+  [
+    .testTarget(
+      name: "DashboardTests", dependencies: ["Dashboard", "RepositoryRoot"], exclude: ["Browser", "Modules"]),
+    .testTarget(
+      name: "NodeAPITests",
+      dependencies: [
+        "Market", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "RepositoryRoot", "Settlement",
+        "TestIdentifiers",
+        "WorkerProtocol",
+      ]),
+    .testTarget(
+      name: "NodeServerTests",
+      dependencies: [
+        "Accounts", "Claims", "Coordination", "Files", "Gossip", "HTTPTypes", "Hummingbird", "Invoicing", "Leases",
+        "Logging", "Market", "Metrics", "NIOCore", "NIOPosix", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto",
+        "NodeFiles", "NodeMetrics", "NodeServer", "Payments", "Profiles", "Proofs", "ProviderTerms", "Purchasing",
+        "Records", "Relaying", "RepositoryRoot", "Settlement", "Store", "TestIdentifiers", "Transport",
+        "WorkerProtocol",
+      ]),
+    .testTarget(name: "StoreTests", dependencies: ["Files", "GRDB", "Market", "MarketData", "NodeCrypto", "Store"]),
+  ])
+
+let commandLineTests = testGroup(
+  "CommandLine",
+  [
+    .testTarget(
+      name: "ConsoleTests",
+      dependencies: [
+        "Administration", "ArgumentParser", "CommandSupport", "Commands", "Files", "Jobs", "Keeping", "Market",
+        "NIOCore",
+        "NIOHTTP1", "NIOPosix", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "NodeFiles", "P2PNode",
+        "Programs",
+        "Purchasing", "Renting", "RepositoryRoot", "TaskFiles", "TestIdentifiers", "WorkerProtocol", "Workspaces",
+      ])
+  ])
+
+let simulationTests = testGroup(
+  "Simulation",
+  [
+    .testTarget(
+      name: "SimulatorTests",
+      dependencies: ["Gossip", "Market", "NodeCore", "NodeCrypto", "Settlement", "Simulator", "TestLength", "Wire"])
+  ])
+
+let systemTests = testGroup(
+  "System",
+  [
+    .testTarget(name: "ProgramsTests", dependencies: ["Programs"])
+  ])
+
+let tests = [
+  topLevelTests, tradingTests, networkingTests, moneyTests, machinesTests, nodeTests, commandLineTests, simulationTests,
+  systemTests,
+].flatMap(\.self)
 
 let package = Package(
   name: "p2pnode",

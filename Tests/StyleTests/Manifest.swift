@@ -13,8 +13,7 @@ struct Manifest {
   init(_ source: String) {
     let lines = source.split(separator: "\n").filter { !$0.drop { $0.isWhitespace }.hasPrefix("//") }
     for declaration in lines.joined(separator: "\n").split(separator: "\nlet ") {
-      let group = declaration.firstMatch(of: /= group\(\s*"(\w+)"/)
-      let sources = group.map { "Sources/\($0.1)" } ?? "Sources"
+      let group = declaration.firstMatch(of: /= (?:group|testGroup)\(\s*"(\w+)"/).map { "\($0.1)/" } ?? ""
       let calls = declaration.matches(of: /\.(target|executableTarget|testTarget|systemLibrary)\(\s*name: "(\w+)"/)
       for call in calls {
         let name = String(call.2)
@@ -24,7 +23,7 @@ struct Manifest {
         let list = arguments.firstMatch(of: /dependencies: \[([^\]]*)/)?.1 ?? ""
         let dependencies = list.matches(of: /\w+/).map { String($0.0) }
         let statedPath = arguments.firstMatch(of: /path: "([^"]+)/).map { String($0.1) }
-        let path = statedPath ?? "\(isTest ? "Tests" : sources)/\(name)"
+        let path = statedPath ?? "\(isTest ? "Tests" : "Sources")/\(group)\(name)"
         targets.append(Target(name: name, path: path, dependencies: dependencies, isTest: isTest))
       }
     }

@@ -46,7 +46,7 @@ struct BrowserRun: Sendable {
 
   /// Runs all scenarios.
   init() throws {
-    let script = Self.root.appendingPathComponent("Tests/DashboardTests/Browser/run.py").path
+    let script = Self.root.appendingPathComponent("Tests/Node/DashboardTests/Browser/run.py").path
     let run = try Self.execute(["-B", script, Self.binary] + (Self.hasContainers ? [] : ["--no-containers"]))
     let decoder = JSONDecoder()
     let lines = run.output.split(separator: "\n").compactMap { try? decoder.decode(Result.self, from: Data($0.utf8)) }

@@ -15,7 +15,7 @@ from browser import NOTIFICATIONS, Visitor, panel
 from nodes import GENESIS, Node, eventually, market
 from playwright.sync_api import Page, expect
 
-ROOT = Path(__file__).resolve().parents[3]
+ROOT = Path(__file__).resolve().parents[4]
 IBAN = "DE89370400440532013000"
 # A provider syncs before it answers, and creating or removing a lease's disk can hold up a sync for seconds.
 NETWORK = {**GENESIS, "limits": {**GENESIS["limits"], "proposal_ms": 10_000}}

@@ -42,7 +42,7 @@ struct LedgerSimulationTests {
   ]
 
   private static func file(_ path: String) throws -> Data {
-    try Data(contentsOf: repositoryRoot.appending(path: "\(path)"))
+    try Data(contentsOf: repositoryRoot.appending(path: path))
   }
 
   /// The console, the dashboard and jobs change a node only through these routes.

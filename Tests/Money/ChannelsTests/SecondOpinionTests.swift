@@ -70,7 +70,7 @@ struct SecondOpinionTests {
     let file = FileManager.default.temporaryDirectory.appendingPathComponent("p2pnode-x402-\(UUID().uuidString)")
     try JSONSerialization.data(withJSONObject: questions).write(to: file)
     defer { try? FileManager.default.removeItem(at: file) }
-    let program = Self.root + "/Tests/ChannelsTests/x402_opinion.py"
+    let program = Self.root + "/Tests/Money/ChannelsTests/x402_opinion.py"
     let output = try await ChildProcess.run([Self.python + "/bin/python3", program, file.path], within: .seconds(300))
     let theirs = try JSONDecoder().decode([[String: String]].self, from: Data(output.utf8))
     try #require(theirs.count == ours.count)

@@ -22,11 +22,11 @@ enum Containers {
   private static let root = repositoryRoot
     .path
   /// The program that joins `ssh` to a lease.
-  static let stream = root + "/Tests/WorkerTests/Client/stream"
+  static let stream = root + "/Tests/Machines/WorkerTests/Client/stream"
   /// A registry that holds back the end of its image.
-  static let registry = root + "/Tests/WorkerTests/Client/registry"
+  static let registry = root + "/Tests/Machines/WorkerTests/Client/registry"
   /// Servers with public addresses, in a network of their own.
-  static let internet = root + "/Tests/WorkerTests/Client/internet"
+  static let internet = root + "/Tests/Machines/WorkerTests/Client/internet"
   static let fixtures = root + "/Tests/Fixtures/worker"
 
   /// The OpenCL loader of NVIDIA's CUDA toolkit, which scripts/setup installs where NVIDIA offers it.
