@@ -533,7 +533,7 @@ let simulationTests = testGroup(
 let systemTests = testGroup(
   "System",
   [
-    .testTarget(name: "ProgramsTests", dependencies: ["Programs"])
+    .testTarget(name: "ProgramsTests", dependencies: ["Files", "Programs"])
   ])
 
 let tests = [

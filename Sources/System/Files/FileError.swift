@@ -5,6 +5,8 @@ package enum FileError: Error, Equatable, CustomStringConvertible {
   /// A system call failed, which says nothing about the file's contents.
   case unreadable(path: String, errno: Int32)
   case unwritable(path: String, errno: Int32)
+  /// The path names a device, a pipe or a socket.
+  case special(path: String)
   case tooLong(path: String, limit: Int)
   case damaged(path: String, why: String, advice: String?)
   /// A later release wrote the file.
@@ -14,6 +16,7 @@ package enum FileError: Error, Equatable, CustomStringConvertible {
     switch self {
     case .unreadable(let path, let number): "could not read \(path): \(String(cString: strerror(number)))"
     case .unwritable(let path, let number): "cannot write \(path): \(String(cString: strerror(number)))"
+    case .special(let path): "cannot write \(path): it is a device, a pipe or a socket"
     case .tooLong(let path, let limit): "\(path) is too large: the limit is \(limit) bytes"
     case .damaged(let path, let why, nil): "\(path) is damaged: \(why)"
     case .damaged(let path, let why, let advice?): "\(path) is damaged: \(why). \(advice)"

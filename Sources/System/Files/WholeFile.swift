@@ -52,6 +52,11 @@ package enum WholeFile {
 
   /// The same for bytes.
   package static func replace(_ path: String, with bytes: [UInt8], mode: mode_t = 0o600) throws(FileError) {
+    // Renaming would replace even a device such as /dev/null, for the whole machine.
+    var present = stat()
+    if lstat(path, &present) == 0, [S_IFCHR, S_IFBLK, S_IFIFO, S_IFSOCK].contains(present.st_mode & S_IFMT) {
+      throw .special(path: path)
+    }
     let unfinished = path + ".new"
     unlink(unfinished)
     let file = open(unfinished, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, mode)
