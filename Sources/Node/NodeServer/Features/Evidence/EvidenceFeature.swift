@@ -80,7 +80,7 @@ struct EvidenceFeature: NodeFeature {
   }
 
   private func subject(named text: String) async throws -> EvidenceWriter.Subject {
-    let query = try IdentifierQuery("lease or claim", text)
+    let query = try IdentifierQuery("lease or claim", plural: "leases or claims", text)
     let files = await portfolio.files(matching: query)
     let charges = await ledger.read { $0.charges(in: query.range()) }
     let ids = files.map(\.id) + charges.map { Digest(retagging: $0.sale.trade) }

@@ -5,11 +5,13 @@ import NodeCrypto
 struct IdentifierQuery: Sendable {
   let text: String
   private let what: String
+  private let plural: String
   private let prefix: IdentifierPrefix
 
-  /// - Parameter what: the kind of thing, for messages; its plural ends in s.
-  init(_ what: String, _ digits: String) throws {
+  /// - Parameter what: the kind of thing, for messages.
+  init(_ what: String, plural: String? = nil, _ digits: String) throws {
     self.what = what
+    self.plural = plural ?? what + "s"
     text = digits.lowercased()
     guard let prefix = IdentifierPrefix(text) else {
       throw Problem.badRequest(
@@ -35,7 +37,6 @@ struct IdentifierQuery: Sendable {
   }
 
   func ambiguity<Tag>(among found: [Identifier<Tag>]) -> Problem {
-    let plural = what.replacing(" or ", with: "s or ") + "s"
     let examples = found.prefix(3).map { $0.short(16) }.joined(separator: ", ")
     return .badRequest("\(found.count) \(plural) start with \(text): \(examples); type more digits")
   }
