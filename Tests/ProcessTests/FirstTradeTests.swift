@@ -39,7 +39,7 @@ extension NodeProcessTests.TradeMade {
       #expect(offer.side == .offer && offer.state == .open && offer.own)
       #expect(offer.gpuClasses == ["h100-sxm-80g"])
       #expect([offer.gpus, offer.gpusLeft, offer.priceMicros] == [8, 8, 2_100_000])
-      #expect(offer.endMs - offer.startMs == 12 * 3_600_000)
+      #expect(offer.endMs - offer.startMs == TimeSpan.hour * 12)
       let bid = trade.bid
       #expect(bid.side == .bid && bid.owner.hex == trade.created[1].node && bid.own)
       #expect([bid.gpus, bid.minimumGpus, bid.priceMicros] == [4, 4, 2_400_000])
@@ -56,7 +56,7 @@ extension NodeProcessTests.TradeMade {
       #expect([lease.offer, lease.bid] == [trade.offer.id, trade.bid.id].map(\.hex))
       #expect([lease.provider, lease.buyer] == trade.created.map(\.node))
       #expect(lease.gpus == 4 && lease.priceMicros == 2_100_000 && lease.totalMicros == 25_200_000)
-      #expect(lease.endMs - lease.startMs == 3 * 3_600_000)
+      #expect(lease.endMs - lease.startMs == TimeSpan.hour * 3)
     }
 
     @Test("both nodes list the trade, each with its own role")

@@ -156,7 +156,7 @@ extension NodeProcessTests {
       // The first row is the rest of the present hour.
       let hour = try #require(depth.hours.dropFirst().first)
       #expect(hour.endMs - hour.startMs == 3_600_000)
-      #expect(hour.gpusOffered == 12 && hour.bestOfferMicros == 2_000_000 && hour.costMicros == 18_000_000)
+      #expect(hour.gpusOffered == 12 && hour.bestOfferMicros == 2_000_000 && hour.costMicros == 18_000_000, "\(depth)")
       #expect(hour.offers.map(\.gpus) == [6, 6] && hour.offers.map(\.orders) == [1, 1])
       #expect(hour.gpusWanted == 3 && hour.bestBidMicros == 1_500_000)
       let text = try await renter.command("depth", "h100-sxm-80g", "for", "6h", "gpus", "12")

@@ -23,7 +23,7 @@ struct JudgementTests {
 
   private func trade(_ id: TradeID, _ state: TradeDocument.State = .settled, gpus: Int64 = 3) -> TradeDocument {
     TradeDocument(
-      id: id, state: state, role: .provider, offer: "offer", bid: "bid", provider: "p", buyer: "b", taker: "buyer",
+      id: id, state: state, role: .provider, offer: "0ff", bid: "b1d", provider: "p", buyer: "b", taker: "buyer",
       gpuClass: "h100-sxm-80g", gpus: gpus, startMs: 10_000, endMs: 30_000, priceMicros: 1, totalMicros: 1,
       currency: "USD", deadlineMs: 0, settledMs: 0)
   }
@@ -34,21 +34,21 @@ struct JudgementTests {
 
   @Test("orders whose trades account for all that is not free are in order")
   func accounted() {
-    var offer = order("offer", side: .offer)
+    var offer = order("0ff", side: .offer)
     offer.calendar = [CalendarRunDocument(startMs: 10_000, endMs: 30_000, usedGpus: 3)]
-    #expect(find([offer, order("bid", side: .bid, left: 5)], [trade("t")]) == [])
-    #expect(find([order("bid", side: .bid, state: .filled, left: 0)], [trade("t", .released)]) == [])
+    #expect(find([offer, order("b1d", side: .bid, left: 5)], [trade("7")]) == [])
+    #expect(find([order("b1d", side: .bid, state: .filled, left: 0)], [trade("7", .released)]) == [])
   }
 
   @Test("what is held, reserved, oversold, or missing from a remainder without a trade is found")
   func unaccounted() {
-    #expect(find([], [trade("t", .held)]) == ["the trade t is held"])
-    #expect(find([order("bid", side: .bid, state: .reserved)], []) == ["the bid bid is reserved"])
-    #expect(find([order("bid", side: .bid, left: 5)], []) == ["the bid bid has 5 GPUs left; its trades leave 8"])
-    var offer = order("offer", side: .offer, gpus: 2)
+    #expect(find([], [trade("7", .held)]) == ["the trade 70000000 is held"])
+    #expect(find([order("b1d", side: .bid, state: .reserved)], []) == ["the bid b1d00000 is reserved"])
+    #expect(find([order("b1d", side: .bid, left: 5)], []) == ["the bid b1d00000 has 5 GPUs left; its trades leave 8"])
+    var offer = order("0ff", side: .offer, gpus: 2)
     offer.calendar = [CalendarRunDocument(startMs: 10_000, endMs: 30_000, usedGpus: 3)]
-    #expect(find([offer], [trade("t")]) == ["the offer offer is oversold"])
-    #expect(find([offer], []).first == "the calendar of the offer offer is not what its trades took")
+    #expect(find([offer], [trade("7")]) == ["the offer 0ff00000 is oversold"])
+    #expect(find([offer], []).first == "the calendar of the offer 0ff00000 is not what its trades took")
   }
 
   @Test("of an error it is told whether it says what to do")

@@ -64,7 +64,7 @@ struct ChainPurchaseTests {
   func bought() {
     let run = buy([.accepts, .accepts, .accepts])
     #expect(run.bids.map(\.priceMicros) == [1, 2, 3])
-    #expect(run.bids.map(\.extends) == [OrderRequest.newMachine, "lease 0", "lease 1"])
+    #expect(run.bids.map(\.extends) == [OrderRequest.newMachine, TradeID("lease 0").hex, TradeID("lease 1").hex])
     #expect(run.outcome?.leases.map(\.id) == ["lease 0"] && run.outcome?.laterLeases?.count == 2)
   }
 

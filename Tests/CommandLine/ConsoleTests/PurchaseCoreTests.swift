@@ -99,7 +99,7 @@ struct PurchaseCoreTests {
   func closedOffer() throws {
     #expect(try buy(answers: [.hasClosedOffer, .accepts]).state == .bought)
     #expect(try buy(answers: [.hasClosedOffer, .hasClosedOffer, .accepts]).state == .failed)
-    #expect(try buy(answers: [.declines, .accepts]).reason == "provider aa has declined")
+    #expect(try buy(answers: [.declines, .accepts]).reason == "provider aa00000000 has declined")
   }
 
   @Test("a lost race is told apart from a refusal")

@@ -1,6 +1,8 @@
 import Market
 import NodeAPI
+import NodeCrypto
 import Purchasing
+import TestIdentifiers
 import Testing
 
 @Suite("A rental that does not work out")
@@ -16,7 +18,7 @@ struct RentalRetryTests {
       #expect(attempts.request.avoidedProviders == nil)
       _ = attempts.noteFailure(PurchaseOutcome(.failed), at: "aa", elapsedMs: 100)
     }
-    #expect(attempts.request.avoidedProviders == ["aa"])
+    #expect(attempts.request.avoidedProviders == [NodeID("aa").hex])
   }
 
   @Test("a provider that has just started gets some seconds before it is ruled out")
@@ -25,7 +27,7 @@ struct RentalRetryTests {
     var early = PurchaseOutcome(.failed)
     early.wasTooEarly = true
     let pauses = (0..<3).map { _ in attempts.noteFailure(early, at: "aa", elapsedMs: 100).lowerBound }
-    #expect(pauses == [5000, 5000, 0] && attempts.request.avoidedProviders == ["aa"])
+    #expect(pauses == [5000, 5000, 0] && attempts.request.avoidedProviders == [NodeID("aa").hex])
   }
 
   @Test("a lease is given up two minutes after it was due, not counting delays that are the renter's")

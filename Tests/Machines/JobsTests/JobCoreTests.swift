@@ -131,13 +131,13 @@ struct JobCoreTests {
     rig.prices = ["aaaa": 1_000_000]
     rig.slowProviders = ["aaaa"]
     rig.run(seconds: 240)
-    #expect(rig.leases.count == 1 && rig.stored.note.contains("aaaa was too slow, and gets another try at"))
+    #expect(rig.leases.count == 1 && rig.stored.note.contains("aaaa000000 was too slow, and gets another try at"))
     var recovering = rig
     recovering.slowProviders = []
     recovering.run(seconds: 120)
     #expect(recovering.leases.count == 2 && recovering.stored.state == .running)
     rig.run(seconds: 1800)
-    #expect(rig.leases.count == 4 && rig.stored.note.hasSuffix("It does not return to aaaa"))
+    #expect(rig.leases.count == 4 && rig.stored.note.hasSuffix("It does not return to aaaa000000"))
   }
 
   @Test("no provider is blamed for a sleeping laptop, a stopped node, a pause or resold hours")

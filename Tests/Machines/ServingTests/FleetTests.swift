@@ -132,11 +132,11 @@ struct FleetTests {
     var service = SimulatedService(replicas: 1...3, firmCount: 1)
     service.rate = 3
     service.run(minutes: 20)
-    #expect(service.ready.map(\.isFirm) == [true, nil, nil])
+    #expect(service.ready.map(\.isFirm) == [true, false, false])
 
     service.machines[try #require(service.ready.first).job]?.canExtend = false
     #expect(service.run(minutes: 60) == 3)
-    #expect(service.ready.map(\.isFirm) == [nil, nil, true])
+    #expect(service.ready.map(\.isFirm) == [false, false, true])
 
     service.rate = 0
     service.run(minutes: 60)

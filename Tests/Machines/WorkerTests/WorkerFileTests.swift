@@ -162,7 +162,7 @@ struct WorkerFileTests {
     #expect(
       try window("2027-01-05 08:00", "4h") == MaintenanceWindow(startMs: 1_799_132_400_000, endMs: 1_799_146_800_000))
     let shortDay = try window("2027-03-28")
-    #expect(shortDay.endMs - shortDay.startMs == 23 * 3_600_000)
+    #expect(shortDay.endMs - shortDay.startMs == TimeSpan.hour * 23)
     #expect(MaintenanceText.describe(shortDay, in: berlin) == "2027-03-28 00:00 to 2027-03-29 00:00 (Europe/Berlin)")
     for (start, duration) in [
       ("05/01/2027", nil), ("2027-02-30", nil), ("2027-01-05 08:00", nil), ("2027-03-28 02:30", "1h"),

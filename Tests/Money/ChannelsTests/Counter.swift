@@ -80,7 +80,7 @@ final class Counter {
   /// Moves the clocks of the chain and the wallets forward.
   func skip(_ milliseconds: TimeSpan) throws {
     skipped += milliseconds
-    try chain.call("test_increaseTime", milliseconds / 1000)
+    try chain.call("test_increaseTime", milliseconds.seconds)
   }
 
   /// Runs enough rounds for a few transactions in a row.

@@ -37,7 +37,7 @@ struct InvoiceTests {
       #expect(invoice.description == example.description)
       #expect(invoice.hash.hex == "0001020304050607080900010203040506070809000102030405060708090102")
       #expect(invoice.creationTime == 1_496_314_658_000)
-      #expect(invoice.expiry - invoice.creationTime == example.expirySeconds * 1000)
+      #expect(invoice.expiry - invoice.creationTime == TimeSpan.second * example.expirySeconds)
     }
   }
 

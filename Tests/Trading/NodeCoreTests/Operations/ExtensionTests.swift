@@ -259,6 +259,6 @@ struct ExtensionTests {
         $0.tiers(of: trades[0].terms.provider).wait(for: match, now: genesis.start(of: slots.start))
       }
     }
-    #expect(waits == [60_000 + genesis.limits.proposalMilliseconds, 0])
+    #expect(waits == [TimeSpan.minute + genesis.limits.proposalMilliseconds, 0])
   }
 }

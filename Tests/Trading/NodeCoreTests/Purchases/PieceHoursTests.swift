@@ -39,7 +39,7 @@ struct PieceHoursTests {
   }
 
   /// When the settled pieces start, in seconds from the virtual clock's start.
-  private var starts: [Int64] { nodes[0].settled.map { ($0.terms.start - epoch) / 1000 }.sorted() }
+  private var starts: [Int64] { nodes[0].settled.map { ($0.terms.start - epoch).seconds }.sorted() }
 
   @Test(
     "a purchase has one start, though the cheapest offer could start earlier, unless its pieces may lie apart",
@@ -54,7 +54,7 @@ struct PieceHoursTests {
     network.settleDown()
     #expect(buyer.ownState(whole) == .filled && buyer.core?.mayLieApart(whole) == isApart)
     #expect(starts == (isApart ? [600, 700] : [700, 700]))
-    #expect(quote.cheapest.map { (genesis.start(of: $0.slots.start) - epoch) / 1000 }.sorted() == starts)
+    #expect(quote.cheapest.map { (genesis.start(of: $0.slots.start) - epoch).seconds }.sorted() == starts)
   }
 
   @Test("a bid that waits buys its second piece for the hours of the first, and everybody sees which those are")
