@@ -38,8 +38,8 @@ let topLevel: [Target] = [
   .executableTarget(
     name: "P2PNode",
     dependencies: [
-      "Administration", "ArgumentParser", "CLibedit", "CommandSupport", "Commands", "Logging", "NodeAPI", "NodeClient",
-      "NodeConsole", "NodeCrypto", "NodeFiles", "NodeServer", "Programs", "Renting",
+      "Administration", "ArgumentParser", "CLibedit", "CommandSupport", "Commands", "Files", "Logging", "NodeAPI",
+      "NodeClient", "NodeConsole", "NodeCrypto", "NodeFiles", "NodeServer", "Programs", "Renting", "SystemPackage",
     ], exclude: ["README.md"]),
 ]
 
@@ -63,8 +63,8 @@ let systemLibraries = group(
     .target(name: "CHTTP"),
     .target(name: "CAES", linkerSettings: [unportable("crypto")]),
     .target(name: "CPortMapping", linkerSettings: [unportable("miniupnpc"), unportable("natpmp")]),
-    .target(name: "Files", dependencies: ["Market"]),
-    .target(name: "Programs", dependencies: ["CLinux"]),
+    .target(name: "Files", dependencies: ["Market", "SystemPackage"]),
+    .target(name: "Programs", dependencies: ["CLinux", "SystemPackage"]),
     .target(name: "YAMLErrors", dependencies: ["Yams"]),
   ])
 
@@ -73,7 +73,8 @@ let networking = group(
   "Networking",
   [
     .target(name: "Wire", dependencies: ["SwiftProtobuf"]),
-    .target(name: "Transport", dependencies: ["Logging", "NIOCore", "NIOPosix", "NodeCrypto", "Wire"]),
+    .target(
+      name: "Transport", dependencies: ["Logging", "NIOCore", "NIOPosix", "NodeCrypto", "SystemPackage", "Wire"]),
     .target(name: "Relaying", dependencies: ["Gossip", "Market", "NodeCrypto", "Records", "Settlement", "Wire"]),
   ])
 
@@ -146,7 +147,7 @@ let money = group(
       name: "LightningClient",
       dependencies: [
         "CHTTP", "Lightning", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NIOWebSocket", "NodeCrypto",
-        "WalletConnect", "WalletKeys",
+        "SystemPackage", "WalletConnect", "WalletKeys",
       ]),
   ])
 
@@ -172,15 +173,16 @@ let machines = group(
         .embedInCode("Templates/\($0).yaml")
       }),
     .target(name: "Keeping", dependencies: ["Market", "NodeAPI", "NodeCrypto", "Running", "WorkerProtocol"]),
-    .target(name: "ServiceProxy", dependencies: ["CLinux", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "Serving"]),
-    .target(name: "Workspaces", dependencies: ["Files", "Keeping", "Market", "Programs"]),
+    .target(
+      name: "ServiceProxy",
+      dependencies: ["CLinux", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "Serving", "SystemPackage"]),
+    .target(name: "Workspaces", dependencies: ["Files", "Keeping", "Market", "Programs", "SystemPackage"]),
     .target(name: "Hardware", dependencies: ["CNVML", "COpenCL", "Programs"]),
     .target(
       name: "Worker",
       dependencies: [
         "CHTTP", "CLinux", "Files", "GPUChecks", "Hardware", "Market", "NIOCore", "NIOHTTP1", "NIOPosix",
-        "NIOWebSocket",
-        "Programs", "WorkerCore", "WorkerProtocol", "Yams",
+        "NIOWebSocket", "Programs", "SystemPackage", "WorkerCore", "WorkerProtocol", "Yams",
       ]),
   ])
 
@@ -188,7 +190,9 @@ let machines = group(
 let node = group(
   "Node",
   [
-    .target(name: "Store", dependencies: ["GRDB", "GRDBSQLite", "Market", "MarketData", "NodeCrypto"]),
+    .target(
+      name: "Store",
+      dependencies: ["Files", "GRDB", "GRDBSQLite", "Market", "MarketData", "NodeCrypto", "SystemPackage"]),
     .target(name: "NodeAPI", dependencies: ["Market", "NodeCrypto", "Settlement", "WorkerProtocol"]),
     .target(
       name: "Coordination",
@@ -197,13 +201,15 @@ let node = group(
         "NodeAPI", "NodeCore", "NodeCrypto", "OrderBook", "Payments", "Profiles", "ProviderTerms", "Purchasing",
         "Settlement", "WorkerProtocol",
       ]),
-    .target(name: "NodeClient", dependencies: ["NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "WorkerProtocol"]),
+    .target(
+      name: "NodeClient",
+      dependencies: ["NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "SystemPackage", "WorkerProtocol"]),
     .target(name: "NodeConsole", dependencies: ["Market", "NodeAPI", "NodeClient", "NodeCrypto", "WorkerProtocol"]),
     .target(
       name: "NodeFiles",
       dependencies: [
         "CVersion", "Files", "Gossip", "Jobs", "Keeping", "Market", "NodeAPI", "NodeCrypto", "Programs", "Running",
-        "Serving", "Store", "WorkerProtocol", "Workspaces",
+        "Serving", "Store", "SystemPackage", "WorkerProtocol", "Workspaces",
       ]),
     .target(
       name: "Proofs",
@@ -225,8 +231,8 @@ let node = group(
         "Market", "MarketData", "Metrics", "NIOCore", "NIOHTTP1", "NIOHTTPTypes", "NIOPosix", "NIOWebSocket", "NodeAPI",
         "NodeCore", "NodeCrypto", "NodeFiles", "NodeMetrics", "OrderBook", "Payments", "PriceFiles", "Profiles",
         "Programs", "Proofs", "ProviderTerms", "Purchasing", "Records", "Relaying", "ServiceLifecycle", "Settlement",
-        "Standing", "Store", "Supplying", "TaskFiles", "Transport", "UnixSignals", "WalletConnect", "WalletKeys",
-        "Wire", "WorkerProtocol", "YAMLErrors", "Yams",
+        "Standing", "Store", "Supplying", "SystemPackage", "TaskFiles", "Transport", "UnixSignals", "WalletConnect",
+        "WalletKeys", "Wire", "WorkerProtocol", "YAMLErrors", "Yams",
       ]),
   ])
 
@@ -238,28 +244,28 @@ let commandLine = group(
       name: "CommandSupport",
       dependencies: [
         "ArgumentParser", "Files", "Market", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "NodeFiles",
-        "Programs", "Running",
+        "Programs", "Running", "SystemPackage",
       ]),
     .target(
       name: "Renting",
       dependencies: [
         "ArgumentParser", "CommandSupport", "Files", "Jobs", "Keeping", "Market", "NodeAPI", "NodeClient",
         "NodeConsole", "NodeCrypto", "NodeFiles", "Programs", "Purchasing", "Running", "ServiceProxy", "Serving",
-        "TaskFiles", "WorkerProtocol", "Workspaces",
+        "SystemPackage", "TaskFiles", "WorkerProtocol", "Workspaces",
       ]),
     .target(
       name: "Commands",
       dependencies: [
         "ArgumentParser", "CommandSupport", "Files", "Gossip", "Hardware", "Jobs", "Market", "NodeAPI", "NodeClient",
         "NodeConsole", "NodeCrypto", "NodeFiles", "Programs", "Proofs", "Purchasing", "Renting", "Settlement",
-        "TaskFiles", "WalletConnect", "Worker", "WorkerProtocol",
+        "SystemPackage", "TaskFiles", "WalletConnect", "Worker", "WorkerProtocol",
       ]),
     .target(
       name: "Administration",
       dependencies: [
         "ArgumentParser", "CommandSupport", "Commands", "Files", "Gossip", "Jobs", "Market", "NodeAPI", "NodeClient",
-        "NodeConsole", "NodeCrypto", "NodeFiles", "NodeServer", "Programs", "Renting", "Standing", "Store", "Worker",
-        "WorkerProtocol", "Workspaces",
+        "NodeConsole", "NodeCrypto", "NodeFiles", "NodeServer", "Programs", "Renting", "Standing", "Store",
+        "SystemPackage", "Worker", "WorkerProtocol", "Workspaces",
       ]),
   ])
 
@@ -565,6 +571,7 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
     .package(url: "https://github.com/apple/swift-nio-extras", exact: "1.35.2"),
     .package(url: "https://github.com/apple/swift-protobuf", exact: "1.39.0"),
+    .package(url: "https://github.com/apple/swift-system", exact: "1.8.1"),
     .package(url: "https://github.com/groue/GRDB.swift", exact: "7.10.0"),
     .package(url: "https://github.com/hummingbird-project/hummingbird", exact: "2.28.1"),
     .package(url: "https://github.com/jpsim/Yams", exact: "6.2.2"),
@@ -592,6 +599,7 @@ let libraries: [String: [String]] = [
   "swift-protobuf": ["SwiftProtobuf"],
   "swift-service-lifecycle": ["ServiceLifecycle", "UnixSignals"],
   "swift-subprocess": ["Subprocess"],
+  "swift-system": ["SystemPackage"],
   "Yams": ["Yams"],
 ]
 for target in package.targets {
@@ -616,7 +624,6 @@ let indirectDependencies: [(owner: String, name: String, version: Version, produ
   ("apple", "swift-nio-transport-services", "1.28.0", "NIOTransportServices"),
   ("apple", "swift-numerics", "1.1.1", "RealModule"),
   ("apple", "swift-service-context", "1.5.1", "ServiceContextModule"),
-  ("apple", "swift-system", "1.8.1", "SystemPackage"),
   ("swift-server", "async-http-client", "1.37.0", "AsyncHTTPClient"),
 ]
 for (owner, name, version, product) in indirectDependencies {

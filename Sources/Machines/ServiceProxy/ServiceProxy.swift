@@ -3,6 +3,7 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 import Serving
+import SystemPackage
 
 /// A service's HTTP address. It probes the replicas, and passes each request to the least busy one.
 ///
@@ -65,7 +66,7 @@ package struct ServiceProxy: Sendable {
 
   /// Why it could not listen, in words.
   package static func reason(_ error: any Error) -> String {
-    (error as? IOError).map { String(cString: strerror($0.errnoCode)) } ?? "that is not an IP address"
+    (error as? IOError).map { Errno(rawValue: $0.errnoCode).description } ?? "that is not an IP address"
   }
 
   package var port: Int { listener.localAddress?.port ?? 0 }

@@ -1,4 +1,6 @@
+import Files
 import Foundation
+import SystemPackage
 
 /// Consistent copies of the SQLite databases that are in use during a save. rsync would read them half written.
 ///
@@ -63,22 +65,17 @@ struct DatabaseSnapshots: Sendable {
   /// Puts the copies that have arrived in a folder in the place of their databases.
   func install(in folder: String) throws {
     let snapshots = "\(folder)/\(folderName)"
-    guard Self.type(of: snapshots) != nil else { return }
+    guard let type = Stat(ofEntry: snapshots)?.type else { return }
     let names =
-      Self.type(of: snapshots) == S_IFDIR ? try FileManager.default.subpathsOfDirectory(atPath: snapshots) : []
+      type == .directory ? try FileManager.default.subpathsOfDirectory(atPath: snapshots) : []
     for name in names {
       let snapshot = "\(snapshots)/\(name)"
       let database = "\(folder)/\(name)"
       // A database may have been deleted since. The machine's links lead nowhere here.
-      guard Self.type(of: snapshot) == S_IFREG, Self.type(of: database) == S_IFREG, rename(snapshot, database) == 0
+      guard [snapshot, database].allSatisfy({ Stat(ofEntry: $0)?.type == .regular }), rename(snapshot, database) == 0
       else { continue }
       for suffix in Self.sidecarSuffixes { unlink(database + suffix) }
     }
     try FileManager.default.removeItem(atPath: snapshots)
-  }
-
-  private static func type(of path: String) -> mode_t? {
-    var status = stat()
-    return lstat(path, &status) == 0 ? status.st_mode & S_IFMT : nil
   }
 }

@@ -3,6 +3,7 @@ import Foundation
 import Keeping
 import Market
 import Programs
+import SystemPackage
 
 /// A folder on this computer that is restored to rented machines and saved from them, with its earlier states.
 ///
@@ -233,8 +234,7 @@ package struct Mirror: Sendable {
   func locked<Value>(_ operation: Int32, _ body: () async throws -> Value) async throws -> Value {
     try Folder.create(records)
     let path = records + "/mirror.lock"
-    let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
-    guard descriptor >= 0 else { throw FileError.unwritable(path: path, errno: errno) }
+    let descriptor = try FileDescriptor(opening: path, .readWrite, .create).rawValue
     defer {
       flock(descriptor, LOCK_UN)
       close(descriptor)

@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import SystemPackage
 
 /// The rule for which files are secrets, which no provider gets unless the renter asks for that.
 ///
@@ -37,11 +38,10 @@ package enum SecretFile {
     if hasHiddenPart, loginPaths.contains(where: { parts.contains($0) }) { return true }
 
     let path = "\(folder)/\(name)"
-    var status = stat()
-    guard !downloadFolders.contains(where: name.hasPrefix), lstat(path, &status) == 0,
-      status.st_mode & S_IFMT == S_IFREG, (1...largestBytes).contains(status.st_size)
+    guard !downloadFolders.contains(where: name.hasPrefix), let status = Stat(ofEntry: path),
+      status.type == .regular, (1...largestBytes).contains(Int(status.size))
     else { return false }
-    if isHome, name.hasPrefix("."), status.st_mode & 0o077 == 0 { return true }
+    if isHome, name.hasPrefix("."), status.permissions.rawValue & 0o077 == 0 { return true }
     // A file that cannot be read cannot be sent either.
     guard let content = try? WholeFile.read(path, limit: largestBytes) else { return false }
     let text = String(decoding: content, as: UTF8.self)

@@ -2,6 +2,7 @@ import Files
 import Foundation
 import Keeping
 import Programs
+import SystemPackage
 
 /// Copies files between this computer and a machine that may be hostile, with rsync.
 ///
@@ -204,7 +205,6 @@ package struct Transfer: Sendable {
   private static func leadsUp(_ name: Substring.UTF8View) -> Bool { name.elementsEqual("..".utf8) }
 
   private static func usedBytes(ofFile path: String) -> Int64 {
-    var status = stat()
-    return lstat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG ? Int64(status.st_blocks) * 512 : 0
+    Stat(ofEntry: path).map { $0.type == .regular ? $0.sizeAllocated : 0 } ?? 0
   }
 }

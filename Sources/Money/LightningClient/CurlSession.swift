@@ -1,5 +1,6 @@
 import CHTTP
 import Foundation
+import SystemPackage
 
 /// Why a server could not be used. It never contains the URL, which may hold a key.
 package struct ConnectionFailure: Error, CustomStringConvertible {
@@ -52,7 +53,7 @@ struct CurlSession: ~Copyable {
     if let reason = http_connect(session) { throw ConnectionFailure(description: String(cString: reason)) }
     var ends: [Int32] = [-1, -1]
     guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &ends) == 0 else {
-      throw ConnectionFailure(description: String(cString: strerror(errno)))
+      throw ConnectionFailure(description: Errno(rawValue: errno).description)
     }
     defer { close(ends[1]) }
     connected(ends[0])

@@ -1,5 +1,6 @@
 import Logging
 import NIOCore
+import SystemPackage
 
 #if canImport(Darwin)
   import Darwin
@@ -45,6 +46,6 @@ package final class ListenerRest: ChannelInboundHandler {
     guard budget.admit(at: now).isAllowed else { return }
     logger.warning(
       "cannot accept new connections: out of file descriptors (ulimit -n) or memory",
-      metadata: ["why": "\(String(cString: strerror(failure.errnoCode)))"])
+      metadata: ["why": "\(Errno(rawValue: failure.errnoCode))"])
   }
 }

@@ -1,5 +1,6 @@
 import NIOCore
 import NIOPosix
+import SystemPackage
 
 #if canImport(Darwin)
   import Darwin
@@ -57,7 +58,7 @@ extension TransportError {
       return .dialTimeout(endpoint, limitMilliseconds: limit.milliseconds)
     case let error as NIOConnectionError where !error.connectionErrors.isEmpty:
       let attempts = error.connectionErrors.map { attempt in
-        let why = (attempt.error as? IOError).map { String(cString: strerror($0.errnoCode)) } ?? "\(attempt.error)"
+        let why = (attempt.error as? IOError).map { Errno(rawValue: $0.errnoCode).description } ?? "\(attempt.error)"
         let target = Endpoint(attempt.target)
         return target == endpoint ? why : "\(target?.description ?? "?"): \(why)"
       }

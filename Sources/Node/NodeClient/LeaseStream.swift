@@ -1,5 +1,6 @@
 import Foundation
 import NodeAPI
+import SystemPackage
 import WorkerProtocol
 
 /// A program's way into the container of a lease, through the node that runs on its machine.
@@ -57,7 +58,7 @@ public enum LeaseStream {
     // The path is known to fit, and the rest of the address is zero.
     withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: path.utf8) }
     let socket = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
-    guard socket >= 0 else { throw lost(String(cString: strerror(errno))) }
+    guard socket >= 0 else { throw lost(Errno(rawValue: errno).description) }
     let status = withUnsafePointer(to: &address) { address in
       address.withMemoryRebound(to: sockaddr.self, capacity: 1) {
         Glibc.connect(socket, $0, socklen_t(MemoryLayout<sockaddr_un>.size))
@@ -70,7 +71,7 @@ public enum LeaseStream {
     case ENOENT where access(dataDirectory, F_OK) != 0: throw .noDataDirectory(path: dataDirectory)
     case ENOENT, ECONNREFUSED: throw .noNode(dataDirectory: dataDirectory)
     case EACCES, EPERM: throw .notPermitted(path: path)
-    default: throw lost(String(cString: strerror(code)))
+    default: throw lost(Errno(rawValue: code).description)
     }
   }
 
@@ -86,7 +87,7 @@ public enum LeaseStream {
       case 1: line.append(byte)
       case -1 where errno == EINTR: continue
       case 0: throw lost("it closed the connection")
-      default: throw lost(String(cString: strerror(errno)))
+      default: throw lost(Errno(rawValue: errno).description)
       }
     }
     throw .unexpectedAnswer(request: request, reason: "a line of more than \(line.count) bytes")

@@ -3,6 +3,7 @@ import Foundation
 import Programs
 import Running
 import Store
+import SystemPackage
 
 /// A subcommand of this program that runs detached from the terminal and from the node, at most once for its folder.
 package struct BackgroundCommand: Sendable {
@@ -26,8 +27,7 @@ package struct BackgroundCommand: Sendable {
 
   /// Tells the lock that is at its path now from any that was there before; nil if there is none.
   package var lockIdentity: [UInt64]? {
-    var status = stat()
-    return stat(folder + "/lock", &status) == 0 ? [UInt64(status.st_dev), UInt64(status.st_ino)] : nil
+    Stat(of: folder + "/lock").map { [UInt64($0.deviceID.rawValue), UInt64($0.inode.rawValue)] }
   }
 
   /// Starts the command, unless it is running.

@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import SystemPackage
 
 /// Whether a data directory is on a disk that can keep a database.
 extension DataDirectory {
@@ -10,11 +11,10 @@ extension DataDirectory {
 
   /// What to tell the owner if it is on a network file system; nil if it is not, or if the system does not say.
   package var fileSystemWarning: String? {
-    var status = stat()
-    guard stat(path, &status) == 0, let mounts = try? WholeFile.readIfPresent("/proc/self/mountinfo") else {
+    guard let status = Stat(of: path), let mounts = try? WholeFile.readIfPresent("/proc/self/mountinfo") else {
       return nil
     }
-    return fileSystemWarning(device: status.st_dev, mounts: String(decoding: mounts, as: UTF8.self))
+    return fileSystemWarning(device: status.deviceID.rawValue, mounts: String(decoding: mounts, as: UTF8.self))
   }
 
   /// - Parameter mounts: in the format of `/proc/self/mountinfo`.

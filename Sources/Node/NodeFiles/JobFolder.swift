@@ -3,6 +3,7 @@ import Foundation
 import Jobs
 import NodeAPI
 import Store
+import SystemPackage
 
 /// What is kept of a job, in `jobs/ID` of the node's directory. The job's runner writes there; commands and the node
 /// read it.
@@ -63,8 +64,7 @@ package struct JobFolder: Sendable {
 
   /// Whether the folder has a file or a link of this name.
   package func has(_ name: String) -> Bool {
-    var status = stat()
-    return lstat(file(name), &status) == 0
+    Stat(ofEntry: file(name)) != nil
   }
 
   /// It holds the job's budget and what it has spent, so a job never continues without it.

@@ -3,6 +3,7 @@ import Foundation
 import Jobs
 import Market
 import NodeAPI
+import SystemPackage
 import Workspaces
 
 /// The outputs that a job has fetched, or the files that a workspace has saved.
@@ -26,7 +27,7 @@ package struct ResultFolder: Sendable {
       for entry in try entries(in: folder) where !Self.forbiddenParts.contains(entry) {
         let name = folder + entry
         guard let status = status(of: name) else { continue }
-        if status.st_mode & S_IFMT == S_IFDIR { folders.append(name + [Self.slash]) }
+        if status.type == .directory { folders.append(name + [Self.slash]) }
         if let document = Self.document(ResultName(bytes: name), status) { found.append((name, document)) }
       }
     }
@@ -39,23 +40,23 @@ package struct ResultFolder: Sendable {
     guard !name.bytes.contains(0), Self.forbiddenParts.isDisjoint(with: parts) else { return nil }
     var folder: [UInt8] = []
     for part in parts.dropLast() {
-      guard let status = status(of: folder + part), status.st_mode & S_IFMT == S_IFDIR else { return nil }
+      guard status(of: folder + part)?.type == .directory else { return nil }
       folder += part + [Self.slash]
     }
-    let descriptor = Glibc.open(path(of: name.bytes), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)
-    guard descriptor >= 0 else { return nil }
-    let file = FileHandle(fileDescriptor: descriptor, closeOnDealloc: true)
-    var status = stat()
-    guard fstat(descriptor, &status) == 0, let document = Self.document(name, status) else { return nil }
+    let options: FileDescriptor.OpenOptions = [.noFollow, .nonBlocking, .closeOnExec]
+    guard let descriptor = try? FileDescriptor.open(path(of: name.bytes), .readOnly, options: options) else {
+      return nil
+    }
+    let file = FileHandle(fileDescriptor: descriptor.rawValue, closeOnDealloc: true)
+    guard let status = try? descriptor.stat(), let document = Self.document(name, status) else { return nil }
     return (document, file)
   }
 
-  private static func document(_ name: ResultName, _ status: stat) -> ResultFileDocument? {
-    guard status.st_mode & S_IFMT == S_IFREG else { return nil }
+  private static func document(_ name: ResultName, _ status: Stat) -> ResultFileDocument? {
+    guard status.type == .regular else { return nil }
     // The provider chooses the time.
-    let modifiedMs = Int128(status.st_mtim.tv_sec) * 1000 + Int128(status.st_mtim.tv_nsec / 1_000_000)
-    var document = ResultFileDocument(
-      name: name.text, bytes: Int64(status.st_size), modifiedMs: Timestamp(milliseconds: Int64(clamping: modifiedMs)))
+    let modifiedMs = Timestamp(milliseconds: Int64(clamping: status.modifiedNanoseconds / 1_000_000))
+    var document = ResultFileDocument(name: name.text, bytes: status.size, modifiedMs: modifiedMs)
     document.id = name.id
     return document
   }
@@ -64,10 +65,7 @@ package struct ResultFolder: Sendable {
     (Array(root.utf8) + [Self.slash] + name + [0]).map { CChar(truncatingIfNeeded: $0) }
   }
 
-  private func status(of name: [UInt8]) -> stat? {
-    var status = stat()
-    return lstat(path(of: name), &status) == 0 ? status : nil
-  }
+  private func status(of name: [UInt8]) -> Stat? { try? Stat(path(of: name), followTargetSymlink: false) }
 
   private func entries(in folder: [UInt8]) throws(FileError) -> [[UInt8]] {
     guard let stream = opendir(path(of: folder)) else {

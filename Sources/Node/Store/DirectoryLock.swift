@@ -1,5 +1,6 @@
 import Foundation
 import Market
+import SystemPackage
 
 /// Holds a data directory for one process, as long as the value lives. The lock goes with the process, however it ends.
 public final class DirectoryLock: Sendable {
@@ -11,12 +12,12 @@ public final class DirectoryLock: Sendable {
   public init(directory: String) throws(DirectoryLockError) {
     let path = directory + "/lock"
     let opened = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0o600)
-    guard opened >= 0 else { throw .unusable(path: path, why: String(cString: strerror(errno))) }
+    guard opened >= 0 else { throw .unusable(path: path, why: Errno(rawValue: errno).description) }
     guard flock(opened, LOCK_EX | LOCK_NB) == 0 else {
       let why = errno
       let holder = Self.holder(opened)
       Foundation.close(opened)
-      guard why == EWOULDBLOCK else { throw .unusable(path: path, why: String(cString: strerror(why))) }
+      guard why == EWOULDBLOCK else { throw .unusable(path: path, why: Errno(rawValue: why).description) }
       throw .held(directory: directory, process: holder)
     }
     // For people who read the file; the lock itself is held by the kernel.

@@ -1,8 +1,10 @@
 import CLibedit
 import CommandSupport
+import Files
 import Foundation
 import NodeAPI
 import NodeConsole
+import SystemPackage
 
 /// Edits lines on the terminal with libedit, and stores their history in a file.
 ///
@@ -102,11 +104,10 @@ final class LineEditor {
 
   /// Writes the history. Only its owner may read it, because it contains orders.
   private func save() {
-    let descriptor = open(historyPath, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0o600)
-    guard descriptor >= 0 else { return }
-    defer { close(descriptor) }
+    guard let file = try? FileDescriptor(opening: historyPath, .writeOnly, [.create, .noFollow]) else { return }
+    defer { file.release() }
     // An existing file may have another mode.
-    guard fchmod(descriptor, 0o600) == 0 else { return }
+    guard fchmod(file.rawValue, 0o600) == 0 else { return }
     libedit_history_save(history, historyPath)
   }
 

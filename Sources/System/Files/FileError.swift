@@ -1,4 +1,5 @@
 import Glibc
+import SystemPackage
 
 /// Why a file could not be read or written.
 package enum FileError: Error, Equatable, CustomStringConvertible {
@@ -14,8 +15,8 @@ package enum FileError: Error, Equatable, CustomStringConvertible {
 
   package var description: String {
     switch self {
-    case .unreadable(let path, let number): "could not read \(path): \(String(cString: strerror(number)))"
-    case .unwritable(let path, let number): "cannot write \(path): \(String(cString: strerror(number)))"
+    case .unreadable(let path, let number): "could not read \(path): \(Errno(rawValue: number))"
+    case .unwritable(let path, let number): "cannot write \(path): \(Errno(rawValue: number))"
     case .special(let path): "cannot write \(path): it is a device, a pipe or a socket"
     case .tooLong(let path, let limit): "\(path) is too large: the limit is \(limit) bytes"
     case .damaged(let path, let why, nil): "\(path) is damaged: \(why)"

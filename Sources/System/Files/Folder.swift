@@ -1,4 +1,5 @@
 import Foundation
+import SystemPackage
 
 /// Lists, creates and syncs folders.
 package enum Folder {
@@ -24,10 +25,10 @@ package enum Folder {
 
   /// Makes a file's new name, or its removal, outlive a loss of power.
   package static func sync(containing path: String) {
-    let folder = open(path.lastIndex(of: "/").map { String(path[...$0]) } ?? ".", O_RDONLY | O_CLOEXEC)
-    guard folder >= 0 else { return }
-    fsync(folder)
-    close(folder)
+    let path = path.lastIndex(of: "/").map { String(path[...$0]) } ?? "."
+    guard let folder = try? FileDescriptor(opening: path) else { return }
+    fsync(folder.rawValue)
+    folder.release()
   }
 
   /// The `errno` behind an error of Foundation, whose own text names neither the path nor the cause.

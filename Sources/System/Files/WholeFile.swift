@@ -1,4 +1,5 @@
 import Foundation
+import SystemPackage
 
 /// Reads and replaces whole files.
 package enum WholeFile {
@@ -9,30 +10,30 @@ package enum WholeFile {
 
   /// The bytes of a file that has at most `limit` of them.
   package static func read(_ path: String, limit: Int = defaultLimit) throws(FileError) -> [UInt8] {
-    guard let bytes = try readIfPresent(path, limit: limit) else { throw .unreadable(path: path, errno: ENOENT) }
-    return bytes
+    let file = try FileDescriptor(opening: path)
+    defer { file.release() }
+    return try read(file, path: path, limit: limit)
   }
 
   /// Like ``read(_:limit:)``; nil only when the file does not exist.
   package static func readIfPresent(_ path: String, limit: Int = defaultLimit) throws(FileError) -> [UInt8]? {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else {
-      if errno == ENOENT { return nil }
-      throw .unreadable(path: path, errno: errno)
+    do { return try read(path, limit: limit) } catch {
+      guard error == .unreadable(path: path, errno: ENOENT) else { throw error }
+      return nil
     }
-    defer { close(descriptor) }
-    return try read(descriptor: descriptor, path: path, limit: limit)
   }
 
   /// The bytes up to the end of an open file; an error names `path`.
-  package static func read(descriptor: Int32, path: String, limit: Int) throws(FileError) -> [UInt8] {
+  package static func read(_ file: FileDescriptor, path: String, limit: Int) throws(FileError) -> [UInt8] {
     var bytes: [UInt8] = []
     var buffer = [UInt8](repeating: 0, count: min(65_536, limit + 1))
     while bytes.count <= limit {
-      let count = Glibc.read(descriptor, &buffer, buffer.count)
+      let count: Int
+      do { count = try buffer.withUnsafeMutableBytes { try file.read(into: $0) } } catch {
+        throw .unreadable(path: path, errno: (error as? Errno ?? .ioError).rawValue)
+      }
       if count == 0 { return bytes }
-      guard count > 0 || errno == EINTR else { throw .unreadable(path: path, errno: errno) }
-      bytes += buffer.prefix(max(0, count))
+      bytes += buffer.prefix(count)
     }
     throw .tooLong(path: path, limit: limit)
   }
@@ -53,10 +54,8 @@ package enum WholeFile {
   /// The same for bytes.
   package static func replace(_ path: String, with bytes: [UInt8], mode: mode_t = 0o600) throws(FileError) {
     // Renaming would replace even a device such as /dev/null, for the whole machine.
-    var present = stat()
-    if lstat(path, &present) == 0, [S_IFCHR, S_IFBLK, S_IFIFO, S_IFSOCK].contains(present.st_mode & S_IFMT) {
-      throw .special(path: path)
-    }
+    let special: [FileType?] = [.characterSpecial, .blockSpecial, .fifo, .socket]
+    guard !special.contains(Stat(ofEntry: path)?.type) else { throw .special(path: path) }
     let unfinished = path + ".new"
     unlink(unfinished)
     let file = open(unfinished, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, mode)
@@ -78,11 +77,10 @@ package enum WholeFile {
   /// - Returns: the file's new length.
   @discardableResult
   package static func append(_ bytes: some Collection<UInt8>, to path: String) throws(FileError) -> Int {
-    let descriptor = open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0o600)
-    guard descriptor >= 0 else { throw .unwritable(path: path, errno: errno) }
-    defer { close(descriptor) }
-    if let failure = write(bytes, to: descriptor) { throw .unwritable(path: path, errno: failure) }
-    return lseek(descriptor, 0, SEEK_END)
+    let file = try FileDescriptor(opening: path, .writeOnly, [.append, .create])
+    defer { file.release() }
+    if let failure = write(bytes, to: file.rawValue) { throw .unwritable(path: path, errno: failure) }
+    return lseek(file.rawValue, 0, SEEK_END)
   }
 
   /// Writes all of `bytes`, and waits for a non-blocking descriptor.

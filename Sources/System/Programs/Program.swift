@@ -1,6 +1,7 @@
 import CLinux
 import Foundation
 import Synchronization
+import SystemPackage
 
 /// Runs other programs, without a shell: every argument arrives as it is.
 package enum Program {
@@ -169,7 +170,7 @@ package enum Program {
     guard let path = find(name) else { throw Failure(name, "it is not installed") }
     guard cancellation?.isCancelled != true else { throw Failure(name, "it was stopped") }
     guard let source = UnnamedFile(input), let output = UnnamedFile(), let errors = UnnamedFile() else {
-      throw Failure(name, "there is no place for its output: \(String(cString: strerror(errno)))")
+      throw Failure(name, "there is no place for its output: \(Errno(rawValue: errno))")
     }
     func excess() -> String? {
       max(output.size, errors.size) > maximumBytes ? "it wrote more than \(maximumBytes) bytes" : nil
@@ -180,7 +181,7 @@ package enum Program {
     defer { withExtendedLifetime(source) {} }
     switch spawn(path, arguments, streams: [source.descriptor, output.descriptor, errors.descriptor]) {
     case .success(let process): child = process
-    case .failure(let error): throw Failure(name, "it did not start: \(String(cString: strerror(error.code.rawValue)))")
+    case .failure(let error): throw Failure(name, "it did not start: \(Errno(rawValue: error.code.rawValue))")
     }
     if cancellation?.enter(child) == false { kill(-child, SIGKILL) }
     let obstacle = wait(for: child, within: limit) { excess() ?? problem?() }

@@ -1,5 +1,6 @@
 import CLinux
 import Foundation
+import SystemPackage
 
 /// A file without a name, which is gone when nobody has it open. A program's output goes there and not into a pipe, since
 /// what the program leaves running would keep the pipe open.
@@ -12,12 +13,7 @@ final class UnnamedFile {
     if descriptor < 0 { descriptor = linux_open_unnamed("/dev/shm") }
     guard descriptor >= 0 else { return nil }
     self.descriptor = descriptor
-    var rest = bytes[...]
-    while !rest.isEmpty {
-      let count = rest.withUnsafeBytes { write(descriptor, $0.baseAddress, $0.count) }
-      guard count > 0 else { return nil }
-      rest = rest.dropFirst(count)
-    }
+    guard (try? FileDescriptor(rawValue: descriptor).writeAll(bytes)) != nil else { return nil }
     lseek(descriptor, 0, SEEK_SET)
   }
 
@@ -25,9 +21,7 @@ final class UnnamedFile {
 
   /// Its length in bytes.
   var size: Int {
-    var status = stat()
-    fstat(descriptor, &status)
-    return Int(status.st_size)
+    Int((try? FileDescriptor(rawValue: descriptor).stat().size) ?? 0)
   }
 
   /// Its last bytes, at most `maximumCount` of them.

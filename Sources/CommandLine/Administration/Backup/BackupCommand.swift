@@ -6,6 +6,7 @@ import Market
 import NodeAPI
 import NodeCrypto
 import NodeFiles
+import SystemPackage
 
 /// `p2pnode backup`.
 package struct BackupCommand: ReportingCommand {
@@ -46,8 +47,7 @@ package struct BackupCommand: ReportingCommand {
     guard file != "-" else { throw CommandFailure("a backup cannot go to standard output; name a file") }
     let archive = URL(fileURLWithPath: file)
     guard !archive.hasDirectoryPath else { throw CommandFailure("\(file) names a directory; name a new file") }
-    var status = stat()
-    guard lstat(archive.path, &status) != 0 else {
+    guard Stat(ofEntry: archive.path) == nil else {
       throw CommandFailure("\(archive.path) already exists; name a new file")
     }
     let folder = archive.deletingLastPathComponent().resolvingSymlinksInPath()
@@ -61,13 +61,15 @@ package struct BackupCommand: ReportingCommand {
   /// The archive gets its name only when it is complete and on disk.
   private func write(_ directory: DataDirectory, to archive: String, describedAs backup: BackupDocument) async throws {
     let unfinished = archive + BackupFolder.unfinishedSuffix
-    let descriptor = open(unfinished, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
-    guard descriptor >= 0 else {
-      guard errno == EEXIST else { throw FileError.unwritable(path: archive, errno: errno) }
-      throw CommandFailure("another backup is running or was interrupted; if none is running, remove \(unfinished)")
+    let descriptor: FileDescriptor
+    do { descriptor = try FileDescriptor(opening: unfinished, .writeOnly, [.create, .exclusiveCreate]) } catch {
+      guard case .unwritable(_, let number) = error, number != EEXIST else {
+        throw CommandFailure("another backup is running or was interrupted; if none is running, remove \(unfinished)")
+      }
+      throw FileError.unwritable(path: archive, errno: number)
     }
     defer { unlink(unfinished) }
-    let file = FileHandle(fileDescriptor: descriptor, closeOnDealloc: true)
+    let file = FileHandle(fileDescriptor: descriptor.rawValue, closeOnDealloc: true)
     let writer = try await NodeCopy.with(directory) { copy in
       try copy.backupFile.save(backup)
       let key = try WholeFile.read(copy.identityFile, limit: IdentityFile.byteCount)

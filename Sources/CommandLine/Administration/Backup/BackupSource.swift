@@ -5,6 +5,7 @@ import NodeCrypto
 import NodeFiles
 import NodeServer
 import Programs
+import SystemPackage
 import Workspaces
 
 /// What a node is restored from.
@@ -14,11 +15,11 @@ enum BackupSource {
 
   /// - Parameter path: an archive, a key, or a folder of daily backups.
   init(path: String) throws {
-    var status = stat()
-    guard stat(path, &status) == 0 else { throw FileError.unreadable(path: path, errno: errno) }
-    if status.st_mode & S_IFMT == S_IFDIR {
+    let status: Stat
+    do { status = try Stat(path) } catch { throw FileError.unreadable(path: path, errno: error.rawValue) }
+    if status.type == .directory {
       self = .archive(path: try Self.latestArchive(in: path))
-    } else if status.st_size == IdentityFile.byteCount {
+    } else if status.size == IdentityFile.byteCount {
       self = .key(try WholeFile.read(path, limit: IdentityFile.byteCount))
     } else {
       self = .archive(path: path)

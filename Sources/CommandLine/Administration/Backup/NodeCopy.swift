@@ -5,6 +5,7 @@ import NodeAPI
 import NodeFiles
 import Programs
 import Store
+import SystemPackage
 
 /// Copies a node's directory as it was at one instant, without help from the node.
 ///
@@ -26,10 +27,9 @@ struct NodeCopy {
   /// Gives `body` a copy. That is not encrypted, so it stays within the node's directory and off the backup's disk.
   static func with<Value>(_ source: DataDirectory, _ body: (DataDirectory) throws -> Value) async throws -> Value {
     // A second backup waits for its turn.
-    let lock = open(source.path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-    guard lock >= 0 else { throw FileError.unreadable(path: source.path, errno: errno) }
-    defer { close(lock) }
-    flock(lock, LOCK_EX)
+    let lock = try FileDescriptor(opening: source.path, .readOnly, .directory)
+    defer { lock.release() }
+    flock(lock.rawValue, LOCK_EX)
     let copy = DataDirectory(path: source.resolve("backup.new"))
     try Program.remove(copy.path)
     defer { try? Program.remove(copy.path) }
@@ -99,12 +99,13 @@ struct NodeCopy {
 
   /// Nil for a socket, and for what has just been removed. A link to a file counts as that file.
   private static func item(at path: String, named name: String) throws -> Item? {
-    var status = stat()
-    guard stat(path, &status) == 0 || errno == ENOENT else { throw FileError.unreadable(path: path, errno: errno) }
-    let type = status.st_mode & S_IFMT
-    if type == S_IFREG { return isState(name) ? try WholeFile.readIfPresent(path).map(Item.state) : .otherFile }
+    var type: FileType?
+    do { type = try Stat(path).type } catch {
+      guard error == .noSuchFileOrDirectory else { throw FileError.unreadable(path: path, errno: error.rawValue) }
+    }
+    if type == .regular { return isState(name) ? try WholeFile.readIfPresent(path).map(Item.state) : .otherFile }
     if let target = try? FileManager.default.destinationOfSymbolicLink(atPath: path) { return .link(target: target) }
-    return type == S_IFDIR ? .folder : nil
+    return type == .directory ? .folder : nil
   }
 
   private static func isState(_ name: String) -> Bool {

@@ -7,6 +7,7 @@ import NodeCrypto
 import NodeFiles
 import Programs
 import Store
+import SystemPackage
 
 /// Replaces what a data directory holds, and deletes nothing. It works inside that directory, which may be a mount point.
 final class NodeReplacement {
@@ -25,8 +26,7 @@ final class NodeReplacement {
     self.directory = directory
     staging = DataDirectory(path: directory.resolve(Self.stagingName))
     try Folder.create(directory.path)
-    var status = stat()
-    guard stat(directory.path, &status) == 0, status.st_uid == geteuid() else {
+    guard Stat(of: directory.path)?.userID.rawValue == geteuid() else {
       throw CommandFailure("\(directory.path) belongs to another user; run this command as that user")
     }
     let names = try Folder.names(in: directory.path)

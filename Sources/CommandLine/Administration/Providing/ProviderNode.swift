@@ -6,6 +6,7 @@ import NodeAPI
 import NodeClient
 import NodeFiles
 import NodeServer
+import SystemPackage
 
 /// The node that `provide` or `network serve` sets up. It stays where it was created and keeps its owner, so that all
 /// other commands reach it without `sudo`.
@@ -28,10 +29,9 @@ struct ProviderNode {
     let homes = [SystemAccount.sudoUser?.home, UserHome.path].compactMap { $0 }
     let usual = [packageDirectory] + homes.map(DataDirectory.init(home:))
     for candidate in named.map({ [$0] }) ?? usual {
-      var identity = stat()
-      guard lstat(candidate.identityFile, &identity) == 0 else { continue }
-      guard let owner = SystemAccount(userID: identity.st_uid) else {
-        throw CommandFailure("\(candidate.identityFile) belongs to the user \(identity.st_uid), who does not exist")
+      guard let userID = Stat(ofEntry: candidate.identityFile)?.userID.rawValue else { continue }
+      guard let owner = SystemAccount(userID: userID) else {
+        throw CommandFailure("\(candidate.identityFile) belongs to the user \(userID), who does not exist")
       }
       let directory = DataDirectory(path: URL(fileURLWithPath: candidate.path).standardizedFileURL.path)
       return ProviderNode(directory: directory, owner: owner, genesis: try owner.acting(directory.genesis))

@@ -4,6 +4,7 @@ import Foundation
 import NodeCrypto
 import NodeFiles
 import Programs
+import SystemPackage
 import Worker
 
 /// The node and the worker as the two systemd services of the Debian package.
@@ -114,7 +115,7 @@ struct SystemdServices: ProviderServices {
     try secret.withBytes { try WholeFile.replace(Self.passphraseFile, with: Array($0) + [UInt8(ascii: "\n")]) }
     guard chown(Self.passphraseFile, node.owner.userID, node.owner.groupID) == 0 else {
       throw CommandFailure(
-        "cannot give \(Self.passphraseFile) to \(node.owner.name): \(String(cString: strerror(errno)))")
+        "cannot give \(Self.passphraseFile) to \(node.owner.name): \(Errno(rawValue: errno))")
     }
   }
 

@@ -4,6 +4,7 @@ import Foundation
 import NodeAPI
 import NodeCrypto
 import NodeFiles
+import SystemPackage
 
 /// Where the identity's passphrase comes from: a file, the environment or a prompt. It is never an argument, because
 /// other users of the machine can see those.
@@ -97,20 +98,19 @@ package enum PassphraseSource: Equatable, Sendable {
   }
 
   private static func read(file path: String) throws(PassphraseError) -> [UInt8] {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw .file(.unreadable(path: path, errno: errno)) }
-    defer { close(descriptor) }
-    var status = stat()
-    guard fstat(descriptor, &status) == 0 else { throw .file(.unreadable(path: path, errno: errno)) }
-    let mode = status.st_mode & 0o777
+    let file: FileDescriptor
+    do { file = try FileDescriptor(opening: path) } catch { throw .file(error) }
+    defer { file.release() }
+    guard let status = try? file.stat() else { throw .file(.unreadable(path: path, errno: errno)) }
+    let mode = status.permissions.rawValue & 0o777
     // A pipe may have any mode, because only the processes that have it open can read it.
-    guard status.st_mode & S_IFMT != S_IFREG || mode & 0o077 == 0 else { throw .tooPermissive(path: path, mode: mode) }
+    guard status.type != .regular || mode & 0o077 == 0 else { throw .tooPermissive(path: path, mode: mode) }
 
     do {
       // In UTF-16, with a byte-order mark and a line break, the longest passphrase takes six bytes more than twice its
       // length.
       return try WholeFile.read(
-        descriptor: descriptor, path: path, limit: 2 * IdentityFile.passphraseByteCounts.upperBound + 6)
+        file, path: path, limit: 2 * IdentityFile.passphraseByteCounts.upperBound + 6)
     } catch {
       throw .file(error)
     }

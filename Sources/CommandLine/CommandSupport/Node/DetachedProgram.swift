@@ -1,7 +1,9 @@
+import Files
 import Foundation
 import NodeCrypto
 import NodeFiles
 import Programs
+import SystemPackage
 
 /// Another `p2pnode` process, which belongs to no terminal and outlives this one.
 package struct DetachedProgram {
@@ -46,8 +48,6 @@ package struct DetachedProgram {
   }
 
   private static func streams(log: String) throws -> (input: Pipe, output: Int32) {
-    let output = open(log, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0o600)
-    guard output >= 0 else { throw CommandFailure("cannot write \(log): \(String(cString: strerror(errno)))") }
-    return (Pipe(), output)
+    return (Pipe(), try FileDescriptor(opening: log, .writeOnly, [.create, .truncate, .append]).rawValue)
   }
 }

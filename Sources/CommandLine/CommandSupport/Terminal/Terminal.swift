@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import NodeConsole
+import SystemPackage
 
 /// The process's standard streams.
 package enum Terminal {
@@ -85,5 +86,5 @@ package enum Terminal {
 package struct OutputError: Error, CustomStringConvertible {
   let errno: Int32
 
-  package var description: String { "the output is incomplete: \(String(cString: strerror(errno)))" }
+  package var description: String { "the output is incomplete: \(Errno(rawValue: errno))" }
 }

@@ -1,4 +1,5 @@
 import Foundation
+import SystemPackage
 
 /// A user of this machine.
 package struct SystemAccount: Equatable {
@@ -32,7 +33,7 @@ package struct SystemAccount: Equatable {
     guard formerUser != userID else { return try body() }
     defer { precondition(seteuid(formerUser) == 0 && setegid(formerGroup) == 0, "root's rights are not restored") }
     guard setegid(groupID) == 0, seteuid(userID) == 0 else {
-      throw CommandFailure("cannot act as the user \(name): \(String(cString: strerror(errno)))")
+      throw CommandFailure("cannot act as the user \(name): \(Errno(rawValue: errno))")
     }
     return try body()
   }

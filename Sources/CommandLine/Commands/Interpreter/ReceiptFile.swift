@@ -18,7 +18,7 @@ enum ReceiptFile {
     guard path == "-" || !isDirectory(path) else { return try checkDirectory(path) }
     let bytes =
       path == "-"
-      ? try WholeFile.read(descriptor: STDIN_FILENO, path: "standard input", limit: maximumBytes)
+      ? try WholeFile.read(.standardInput, path: "standard input", limit: maximumBytes)
       : try WholeFile.read(path, limit: maximumBytes)
     if let verdict = ReceiptChecks.verdict(ofReport: bytes) { return [verdict] }
     return ReceiptChecks.verdicts(of: [(nil, try documents(in: bytes, of: path))])

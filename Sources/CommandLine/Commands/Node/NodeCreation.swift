@@ -5,6 +5,7 @@ import Market
 import NodeAPI
 import NodeCrypto
 import NodeFiles
+import SystemPackage
 
 /// Creates a node: a private directory with a copy of the network file and a new, encrypted identity, or with the one
 /// whose file is there already. A failure leaves nothing behind.
@@ -91,14 +92,11 @@ package enum NodeCreation {
 
   /// Whether the directory has to be created; an existing one must be empty.
   private static func check(_ directory: DataDirectory) throws(NodeCreationError) -> Bool {
-    var status = stat()
-    guard lstat(directory.path, &status) == 0 else {
-      guard errno == ENOENT else { throw .system("stat", path: directory.path, errno: errno) }
+    do { _ = try Stat(directory.path, followTargetSymlink: false) } catch {
+      guard error == .noSuchFileOrDirectory else { throw .system("stat", path: directory.path, errno: error.rawValue) }
       return true
     }
-    guard stat(directory.path, &status) == 0, status.st_mode & S_IFMT == S_IFDIR else {
-      throw .notDirectory(path: directory.path)
-    }
+    guard Stat(of: directory.path)?.type == .directory else { throw .notDirectory(path: directory.path) }
     guard access(directory.identityFile, F_OK) != 0 else { throw .holdsNode(path: directory.path) }
     let content: [String]
     do { content = try Folder.names(in: directory.path) } catch { throw .unreadable(error) }
@@ -151,7 +149,7 @@ package enum NodeCreationError: Error, Equatable, CustomStringConvertible {
     case .passphrase(let error): error.description
     case .identity(let error): error.description
     case .addresses(let why): why
-    case .system(let call, let path, let number): "\(call) failed on \(path): \(String(cString: strerror(number)))"
+    case .system(let call, let path, let number): "\(call) failed on \(path): \(Errno(rawValue: number))"
     }
   }
 }

@@ -6,6 +6,7 @@ import Market
 import NodeAPI
 import NodeCrypto
 import NodeFiles
+import SystemPackage
 
 /// Does a job's ``MachineWork``, with a ``JobShell`` for each of its machines.
 actor JobMachines {
@@ -20,10 +21,8 @@ actor JobMachines {
   private var connectedHosts: [Int: String] = [:]
 
   init(_ folder: JobFolder) throws {
-    let descriptor = open(folder.file(""), O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw FileError.unreadable(path: folder.file(""), errno: errno) }
     self.folder = folder
-    folderDescriptor = descriptor
+    folderDescriptor = try FileDescriptor(opening: folder.file(""), .readOnly, .directory).rawValue
   }
 
   deinit { close(folderDescriptor) }

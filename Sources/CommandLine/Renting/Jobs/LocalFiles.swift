@@ -2,6 +2,7 @@ import CommandSupport
 import Files
 import Foundation
 import NodeFiles
+import SystemPackage
 import Workspaces
 
 /// What is sent of a local file or folder.
@@ -105,8 +106,7 @@ struct LocalFiles {
   }
 
   static func status(_ path: String) -> (isFolder: Bool, bytes: Int64)? {
-    var status = stat()
-    return lstat(path, &status) == 0 ? (status.st_mode & S_IFMT == S_IFDIR, Int64(status.st_size)) : nil
+    Stat(ofEntry: path).map { ($0.type == .directory, $0.size) }
   }
 
   /// The absolute path without links; nil when there is nothing.

@@ -1,4 +1,6 @@
+import Files
 import Foundation
+import SystemPackage
 
 /// Finds the other file systems below a folder, such as a cloud drive, which an upload must not enter.
 struct MountPoints {
@@ -24,7 +26,6 @@ struct MountPoints {
   }
 
   private static func device(ofFolder path: String) -> dev_t? {
-    var status = stat()
-    return lstat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR ? status.st_dev : nil
+    Stat(ofEntry: path).flatMap { $0.type == .directory ? $0.deviceID.rawValue : nil }
   }
 }

@@ -9,6 +9,7 @@ import NodeCrypto
 import NodeFiles
 import Programs
 import Serving
+import SystemPackage
 import TaskFiles
 import Workspaces
 
@@ -114,8 +115,7 @@ struct TaskDraft {
   var inputsHash: String? {
     guard task.buckets == nil else { return nil }
     let files = paths.sorted().map { path in
-      var status = stat()
-      lstat(path, &status)
+      let status = Stat(ofEntry: path)?.rawValue ?? stat()
       return "\(path) \(status.st_size) \(status.st_mode) \(status.st_mtim.tv_sec) \(status.st_mtim.tv_nsec)"
     }
     let entries = variables.map { "\($0)=\($1)" }.sorted() + files

@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import SystemPackage
 
 /// Scripts and commands that were written on Windows, and that a Linux shell would fail on after the purchase.
 enum WindowsScripts {
@@ -9,12 +10,9 @@ enum WindowsScripts {
 
   /// A script's text with Linux's line ends; nil unless it is a script whose first line has those of Windows.
   static func converted(_ path: String) throws(FileError) -> [UInt8]? {
-    var status = stat()
-    guard lstat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG, status.st_size <= maximumBytes else {
-      return nil
-    }
+    guard let status = Stat(ofEntry: path), status.type == .regular, status.size <= maximumBytes else { return nil }
     let isShellScript = path.hasSuffix(".sh") || path.hasSuffix(".bash")
-    guard isShellScript || status.st_mode & S_IXUSR != 0, access(path, R_OK) == 0 else { return nil }
+    guard isShellScript || status.permissions.contains(.ownerExecute), access(path, R_OK) == 0 else { return nil }
     let text = try WholeFile.read(path, limit: maximumBytes).trimmingPrefix(byteOrderMark)
     let hasWindowsLines = text.prefix { $0 != 0x0A }.last == 0x0D && !text.contains(0)
     guard hasWindowsLines, isShellScript || text.starts(with: "#!".utf8) else { return nil }

@@ -2,6 +2,7 @@ import CommandSupport
 import Files
 import Foundation
 import ServiceProxy
+import SystemPackage
 
 /// Ports of a lease on this computer. Each has a ``LocalFront``, behind which `ssh` listens on a private socket.
 struct PortForwards {
@@ -29,12 +30,13 @@ struct PortForwards {
     async throws -> Value
   {
     // A socket's path is limited to 107 bytes, so the folder is named by a descriptor of this process.
-    let descriptor = Glibc.open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw FileError.unreadable(path: folder, errno: errno) }
-    defer { Glibc.close(descriptor) }
+    let descriptor = try FileDescriptor(opening: folder, .readOnly, .directory)
+    defer { descriptor.release() }
     var forwards = PortForwards()
     do {
-      for request in requests { try await forwards.add(request, socketFolder: "/proc/\(getpid())/fd/\(descriptor)") }
+      for request in requests {
+        try await forwards.add(request, socketFolder: "/proc/\(getpid())/fd/\(descriptor.rawValue)")
+      }
       let value = try await body(forwards)
       await forwards.close()
       return value

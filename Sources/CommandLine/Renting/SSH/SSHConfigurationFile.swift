@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import SystemPackage
 
 /// A user's `ssh_config`, to which a line can be added. The file is replaced as a whole or not at all, and keeps its
 /// mode, its line ends and its place when it is a link.
@@ -11,14 +12,12 @@ struct SSHConfigurationFile {
   /// - Parameter names: the ways to name the included file; nothing is changed if one of them is included already.
   /// - Returns: why nothing was added; nil when the file has the line.
   func add(_ line: String, unless names: [String]) -> String? {
-    var status = stat()
-    guard lstat(path, &status) == 0 else {
-      guard errno == ENOENT else { return reason(errno) }
+    do { _ = try Stat(path, followTargetSymlink: false) } catch {
+      guard error == .noSuchFileOrDirectory else { return error.description }
       return replace(path, by: Array("\(line)\n".utf8), like: nil)
     }
     // A link stays, and the file that it leads to is replaced.
-    guard let target = LocalFiles.realPath(path) else { return reason(errno) }
-    guard stat(target, &status) == 0 else { return reason(errno) }
+    guard let target = LocalFiles.realPath(path), let status = Stat(of: target) else { return reason(errno) }
     if let obstacle = obstacle(status) { return obstacle }
     let bytes: [UInt8]
     do { bytes = try WholeFile.read(target, limit: SSHUserFiles.maximumBytes) } catch { return error.description }
@@ -29,14 +28,14 @@ struct SSHConfigurationFile {
     return replace(target, by: Array("\(line)\(lineEnd)".utf8) + bytes, like: status)
   }
 
-  private func reason(_ number: Int32) -> String { String(cString: strerror(number)) }
+  private func reason(_ number: Int32) -> String { Errno(rawValue: number).description }
 
   /// Why a file is better left alone.
-  private func obstacle(_ status: stat) -> String? {
-    if status.st_mode & S_IFMT != S_IFREG { return "it is not a file" }
-    if status.st_uid != geteuid() { return "it belongs to another user" }
-    if status.st_mode & S_IWUSR == 0 { return "it is read-only" }
-    if status.st_nlink > 1 { return "it has several hard links" }
+  private func obstacle(_ status: Stat) -> String? {
+    if status.type != .regular { return "it is not a file" }
+    if status.userID.rawValue != geteuid() { return "it belongs to another user" }
+    if !status.permissions.contains(.ownerWrite) { return "it is read-only" }
+    if status.linkCount > 1 { return "it has several hard links" }
     return nil
   }
 
@@ -56,14 +55,14 @@ struct SSHConfigurationFile {
   /// Writes a file under another name and puts it in the place of the old one.
   ///
   /// - Parameter before: the file that is replaced, as it was when it was read; nil for a new one.
-  private func replace(_ target: String, by bytes: [UInt8], like before: stat?) -> String? {
+  private func replace(_ target: String, by bytes: [UInt8], like before: Stat?) -> String? {
     let temporary = "\(target).p2pnode"
     unlink(temporary)
     let file = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0o600)
     guard file >= 0 else { return "\(temporary): \(reason(errno))" }
     defer { close(file) }
     var failure = WholeFile.write(bytes, to: file)
-    if failure == nil, let before {
+    if failure == nil, let before = before?.rawValue {
       // The group may be one that this user cannot give; it decides nothing while the mode is private.
       if fchown(file, before.st_uid, before.st_gid) != 0, before.st_mode & 0o077 != 0 { failure = errno }
       if failure == nil, fchmod(file, before.st_mode & 0o7777) != 0 { failure = errno }
@@ -79,9 +78,10 @@ struct SSHConfigurationFile {
     return reason(failure)
   }
 
-  private func isUnchanged(_ target: String, since before: stat) -> Bool {
-    var status = stat()
-    return stat(target, &status) == 0 && status.st_ino == before.st_ino && status.st_size == before.st_size
-      && status.st_mtim.tv_sec == before.st_mtim.tv_sec && status.st_mtim.tv_nsec == before.st_mtim.tv_nsec
+  private func isUnchanged(_ target: String, since before: Stat) -> Bool {
+    guard let status = Stat(of: target) else { return false }
+    return (status.inode, status.size, status.modifiedNanoseconds) == (
+      before.inode, before.size, before.modifiedNanoseconds
+    )
   }
 }

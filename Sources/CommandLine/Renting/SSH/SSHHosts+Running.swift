@@ -5,6 +5,7 @@ import NodeAPI
 import NodeConsole
 import NodeFiles
 import Programs
+import SystemPackage
 
 /// Running `ssh` for the person at the terminal.
 extension SSHHosts {
@@ -18,7 +19,7 @@ extension SSHHosts {
     let onlyForwards = words.contains("-N")
     guard LastingConnection.isRepeatable(words), !lease.isOver, onlyForwards || Terminal.isInteractive else {
       let number = Program.become("ssh", arguments + [lease.host] + words)
-      throw CommandFailure("ssh did not start: \(String(cString: strerror(number)))")
+      throw CommandFailure("ssh did not start: \(Errno(rawValue: number))")
     }
     let connection =
       onlyForwards

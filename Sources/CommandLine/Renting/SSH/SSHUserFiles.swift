@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import NodeAPI
+import SystemPackage
 import WorkerProtocol
 
 /// The user's own files for `ssh`, in `~/.ssh`.
@@ -40,7 +41,7 @@ package struct SSHUserFiles {
   /// Writes the hosts to their file.
   func write(_ hosts: SSHHosts) throws(SSHSetupError) {
     guard mkdir(directory, 0o700) == 0 || errno == EEXIST else {
-      throw .file("cannot create \(directory): \(String(cString: strerror(errno)))")
+      throw .file("cannot create \(directory): \(Errno(rawValue: errno))")
     }
     if access(self.hosts, F_OK) == 0 {
       let bytes: [UInt8]

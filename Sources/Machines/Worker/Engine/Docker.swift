@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Programs
+import SystemPackage
 import WorkerProtocol
 
 /// Docker, which lacks two things that a lease needs.
@@ -111,11 +112,10 @@ struct Docker: ContainerEngine {
     var folders: [String] = []
     var others: [String] = []
     for name in try FileManager.default.contentsOfDirectory(atPath: root).sorted() {
-      var status = stat()
       guard !["dev", "proc", "sys", "workspace"].contains(name), !name.utf8.contains(UInt8(ascii: ":")),
-        lstat("\(root)/\(name)", &status) == 0
+        let status = Stat(ofEntry: "\(root)/\(name)")
       else { continue }
-      if status.st_mode & S_IFMT == S_IFDIR { folders.append(name) } else { others.append(name) }
+      if status.type == .directory { folders.append(name) } else { others.append(name) }
     }
     return (folders, others)
   }

@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import SystemPackage
 import WorkerProtocol
 
 /// What an engine says about an image. A renter can choose all of it.
@@ -77,9 +78,8 @@ struct ImageDetails: Decodable, Equatable {
     guard let user = configuration?.user?.split(separator: ":").first, Self.isPlainFolder("/etc", in: files) else {
       return nil
     }
-    var status = stat()
     let path = files + "/etc/passwd"
-    guard lstat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG, status.st_size < 1 << 20,
+    guard let status = Stat(ofEntry: path), status.type == .regular, status.size < 1 << 20,
       let bytes = try? WholeFile.read(path)
     else { return nil }
     let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n")
@@ -94,8 +94,7 @@ struct ImageDetails: Decodable, Equatable {
     var current = files
     for name in path.split(separator: "/") {
       current += "/\(name)"
-      var status = stat()
-      guard lstat(current, &status) == 0, status.st_mode & S_IFMT == S_IFDIR else { return false }
+      guard Stat(ofEntry: current)?.type == .directory else { return false }
     }
     return true
   }

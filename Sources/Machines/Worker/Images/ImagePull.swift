@@ -2,6 +2,7 @@ import Files
 import Foundation
 import Programs
 import Synchronization
+import SystemPackage
 import WorkerProtocol
 
 /// One download of an image. It runs for as long as it makes progress.
@@ -94,9 +95,8 @@ final class ImagePull: Sendable {
     var sizes: [String: Int64] = [:]
     for folder in folders {
       for name in (try? FileManager.default.subpathsOfDirectory(atPath: folder)) ?? [] {
-        var status = stat()
-        guard lstat("\(folder)/\(name)", &status) == 0, status.st_mode & S_IFMT == S_IFREG else { continue }
-        sizes["\(folder)/\(name)"] = Int64(status.st_size)
+        guard let status = Stat(ofEntry: "\(folder)/\(name)"), status.type == .regular else { continue }
+        sizes["\(folder)/\(name)"] = status.size
       }
     }
     return state.withLock { state in

@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import SystemPackage
 
 /// A folder that only one lease's root can enter, with everything that its container mounts.
 ///
@@ -42,7 +43,7 @@ struct MountStage {
 
   private func bind(_ source: String, as name: String) throws -> String {
     let target = "\(path)/\(name)"
-    let isFolder = try status(of: source).st_mode & S_IFMT == S_IFDIR
+    let isFolder = try status(of: source).type == .directory
     let created = isFolder ? mkdir(target, 0o700) : mknod(target, S_IFREG | 0o600, 0)
     guard created == 0, mount(source, target, nil, UInt(MS_BIND), nil) == 0 else {
       throw StorageError(errno: errno, source)
@@ -53,15 +54,13 @@ struct MountStage {
   /// AMD's devices are open only to a group of the host, to which nobody in the container belongs.
   private func copy(_ device: String, as name: String, for ids: IDRange) throws -> ContainerPlan.DeviceCopy {
     let target = "\(path)/\(name)"
-    let number = try status(of: device).st_rdev
+    let number = try status(of: device).specialDeviceID.rawValue
     guard mknod(target, S_IFCHR | 0o600, number) == 0 else { throw StorageError(errno: errno, device) }
     try ids.own(target)
     return ContainerPlan.DeviceCopy(path: target, numbers: DeviceLinks.name(of: number))
   }
 
-  private func status(of file: String) throws -> stat {
-    var status = stat()
-    guard stat(file, &status) == 0 else { throw StorageError(errno: errno, file) }
-    return status
+  private func status(of file: String) throws -> Stat {
+    do { return try Stat(file) } catch { throw StorageError(errno: error.rawValue, file) }
   }
 }

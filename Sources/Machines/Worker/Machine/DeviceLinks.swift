@@ -1,4 +1,6 @@
+import Files
 import Glibc
+import SystemPackage
 
 /// The links in `/dev/char`, which udev makes for all devices but NVIDIA's.
 ///
@@ -10,9 +12,8 @@ enum DeviceLinks {
     // Without the folder there is no udev, and so no systemd.
     guard access(folder, F_OK) == 0 else { return }
     for file in files {
-      var status = stat()
-      guard stat(file, &status) == 0, status.st_mode & S_IFMT == S_IFCHR else { continue }
-      let link = "\(folder)/\(name(of: status.st_rdev))"
+      guard let status = Stat(of: file), status.type == .characterSpecial else { continue }
+      let link = "\(folder)/\(name(of: status.specialDeviceID.rawValue))"
       guard symlink(file, link) == 0 || errno == EEXIST else { throw StorageError(errno: errno, link) }
     }
   }

@@ -1,6 +1,8 @@
 import CLinux
+import Files
 import Foundation
 import Programs
+import SystemPackage
 import WorkerCore
 import WorkerProtocol
 
@@ -95,8 +97,7 @@ struct LeaseServices {
   /// A link is not followed, since the renter could point it at a file of the machine.
   private func serveDone() {
     connection.put(WorkerAnswer())
-    var status = stat()
-    connection.put(lstat("\(runner.folder.workspace)/\(WorkerStream.doneMarker)", &status) == 0)
+    connection.put(Stat(ofEntry: "\(runner.folder.workspace)/\(WorkerStream.doneMarker)") != nil)
   }
 
   private func serveLog() {

@@ -1,4 +1,6 @@
+import Files
 import Glibc
+import SystemPackage
 
 /// Short names that change when their input does (FNV-1a). They are not proof against an attacker.
 enum Fingerprint {
@@ -10,8 +12,7 @@ enum Fingerprint {
 
   /// A text that changes when the file is replaced or removed.
   static func stamp(ofFile path: String) -> String {
-    var status = stat()
-    guard stat(path, &status) == 0 else { return path }
-    return "\(path) \(status.st_size) \(status.st_mtim.tv_sec) \(status.st_mtim.tv_nsec)"
+    guard let status = Stat(of: path) else { return path }
+    return "\(path) \(status.size) \(status.st_mtim.tv_sec) \(status.st_mtim.tv_nsec)"
   }
 }

@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Programs
+import SystemPackage
 import WorkerCore
 import WorkerProtocol
 
@@ -18,13 +19,13 @@ struct KeptFiles {
   private var reducedMark: String { folder.path + "/reduced" }
 
   /// Whether only the listed paths are left.
-  var isReduced: Bool { Self.type(of: reducedMark) != nil }
+  var isReduced: Bool { Stat(ofEntry: reducedMark) != nil }
 
   /// Removes the largest files and folders that are not listed, until so much is free. No container of the lease may be
   /// running.
   func reduce(byBytes bytes: Int64) throws {
     // Packages can be installed again, so they go first. The caller asks again if that was not enough.
-    guard Self.type(of: folder.changes + "/upper") == nil else { return try KeptLayer(folder: folder).remove() }
+    guard Stat(ofEntry: folder.changes + "/upper") == nil else { return try KeptLayer(folder: folder).remove() }
     // First, so that a lease whose files cannot be reduced is wiped the next time.
     try WholeFile.replace(reducedMark, with: [])
     let paths = (try listedPaths() + [".ssh", WorkerStream.keepList]).map {
@@ -47,7 +48,7 @@ struct KeptFiles {
   }
 
   private func listedPaths() throws -> [String] {
-    guard Self.type(of: list) == S_IFREG else { return [] }
+    guard Stat(ofEntry: list)?.type == .regular else { return [] }
     let text = String(decoding: try WholeFile.read(list, limit: Self.maximumListBytes), as: UTF8.self)
     return text.split(separator: "\n").map(String.init)
   }
@@ -70,7 +71,7 @@ struct KeptFiles {
 
   /// The largest parts of a folder that contain none of the paths.
   private static func entries(in folder: String, allBut paths: [ArraySlice<Substring>]) throws -> [String] {
-    guard !paths.contains(where: \.isEmpty), type(of: folder) == S_IFDIR else { return [] }
+    guard !paths.contains(where: \.isEmpty), Stat(ofEntry: folder)?.type == .directory else { return [] }
     return try Folder.names(in: folder).flatMap { name in
       let path = "\(folder)/\(name)"
       let inside = paths.filter { fnmatch(String($0[$0.startIndex]), name, 0) == 0 }.map { $0.dropFirst() }
@@ -83,14 +84,8 @@ struct KeptFiles {
   }
 
   private static func usedBytes(at path: String) -> Int64 {
-    var status = stat()
-    guard lstat(path, &status) == 0 else { return 0 }
-    return status.st_mode & S_IFMT == S_IFDIR ? Program.usedBytes(in: path) : Int64(status.st_blocks) * 512
-  }
-
-  static func type(of path: String) -> mode_t? {
-    var status = stat()
-    return lstat(path, &status) == 0 ? status.st_mode & S_IFMT : nil
+    guard let status = Stat(ofEntry: path) else { return 0 }
+    return status.type == .directory ? Program.usedBytes(in: path) : status.sizeAllocated
   }
 }
 

@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Programs
+import SystemPackage
 import WorkerProtocol
 
 /// What the container of an ended lease has changed of its image. The renter has written it, so no link in it is followed.
@@ -31,7 +32,7 @@ struct KeptLayer {
       for name in stale { try Program.remove("\(files)/\(name)") }
       try WholeFile.replace(mark, with: image)
     }
-    if KeptFiles.type(of: mark) == nil { try remove() }
+    if Stat(ofEntry: mark) == nil { try remove() }
   }
 
   /// Leaves the layer for a new container if that has the same image. A start that fails gets no second try with it.
@@ -47,12 +48,12 @@ struct KeptLayer {
 
   /// Gives plain files a second name. On a full disk some may get none, which must not keep the lease from closing.
   private func link(_ source: String, as target: String) {
-    switch KeptFiles.type(of: source) {
-    case S_IFREG?: linkFile(source, as: target)
-    case S_IFDIR? where !source.hasSuffix("/__pycache__"):
+    switch Stat(ofEntry: source)?.type {
+    case .regular?: linkFile(source, as: target)
+    case .directory? where !source.hasSuffix("/__pycache__"):
       let isNew = mkdir(target, 0o755) == 0
       if isNew { try? folder.ids?.own(target) }
-      guard KeptFiles.type(of: target) == S_IFDIR else { return }
+      guard Stat(ofEntry: target)?.type == .directory else { return }
       for name in (try? Folder.names(in: source)) ?? [] { link("\(source)/\(name)", as: "\(target)/\(name)") }
       // This removes only a folder that has stayed empty.
       if isNew { rmdir(target) }
@@ -62,11 +63,11 @@ struct KeptLayer {
 
   /// A copy from an earlier rental is replaced, unless the renter has edited it on this disk. Then the older one is renamed.
   private func linkFile(_ source: String, as target: String) {
-    guard let written = Self.status(of: source) else { return }
+    guard let written = Stat(ofEntry: source) else { return }
     var name = target
-    if let present = Self.status(of: target) {
-      guard present.st_ino != written.st_ino else { return }
-      let diskStart = Self.status(of: folder.files + "/host-key")?.st_mtim.tv_sec ?? 0
+    if let present = Stat(ofEntry: target) {
+      guard present.inode != written.inode else { return }
+      let diskStart = Stat(ofEntry: folder.files + "/host-key")?.st_mtim.tv_sec ?? 0
       if present.st_mtim.tv_sec > written.st_mtim.tv_sec {
         name += Self.olderSuffix
       } else if present.st_mtim.tv_sec >= diskStart {
@@ -75,10 +76,5 @@ struct KeptLayer {
     }
     unlink(name)
     Glibc.link(source, name)
-  }
-
-  private static func status(of path: String) -> stat? {
-    var status = stat()
-    return lstat(path, &status) == 0 ? status : nil
   }
 }

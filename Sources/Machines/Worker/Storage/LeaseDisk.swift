@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Programs
+import SystemPackage
 import WorkerCore
 
 /// A lease's own file system, in a file: everything that the lease writes is on it, and when it is full it is full.
@@ -27,34 +28,32 @@ struct LeaseDisk: Sendable {
   func reserveBlocks() throws {
     guard let bytes, folder.allocatedBytes < bytes else { return }
     let missingBytes = bytes - folder.allocatedBytes
-    let file = open(folder.diskImage, O_RDWR | O_CLOEXEC)
-    guard file >= 0 else { throw StorageError(errno: errno, folder.diskImage) }
-    defer { close(file) }
+    let file = try FileDescriptor(opening: folder.diskImage, .readWrite)
+    defer { file.release() }
     // A failed attempt keeps what it has taken, and would leave the machine without any free space.
     let problem =
-      try DiskSpace(at: folder.storage).freeBytes < missingBytes ? ENOSPC : posix_fallocate(file, 0, off_t(bytes))
+      try DiskSpace(at: folder.storage).freeBytes < missingBytes
+      ? ENOSPC : posix_fallocate(file.rawValue, 0, off_t(bytes))
     if problem == ENOSPC { throw StartFailure.noDiskSpace(try DiskShortage(of: missingBytes, in: folder.storage)) }
     guard problem == 0 else { throw StorageError(errno: problem, folder.diskImage) }
   }
 
   /// The size of the file that holds the file system; nil when there is none.
   var bytes: Int64? {
-    var status = stat()
-    return stat(folder.diskImage, &status) == 0 ? Int64(status.st_size) : nil
+    Stat(of: folder.diskImage)?.size
   }
 
   private static let flags = UInt(MS_NODEV | MS_NOSUID | MS_NOATIME)
 
   private func format(bytes: Int64) throws {
     let unfinished = folder.diskImage + ".new"
-    let file = open(unfinished, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
-    guard file >= 0 else { throw StorageError(errno: errno, unfinished) }
-    let problem = posix_fallocate(file, 0, off_t(bytes))
-    close(file)
+    let file = try FileDescriptor(opening: unfinished, .readWrite, [.create, .truncate])
+    let problem = posix_fallocate(file.rawValue, 0, off_t(bytes))
+    file.release()
     guard problem == 0 else {
       unlink(unfinished)
       if problem == ENOSPC { throw StartFailure.noDiskSpace(try DiskShortage(of: bytes, in: folder.storage)) }
-      throw StorageError("the lease's disk of \(bytes >> 20) MiB: \(String(cString: strerror(problem)))")
+      throw StorageError("the lease's disk of \(bytes >> 20) MiB: \(Errno(rawValue: problem))")
     }
     try Program.run(
       "mkfs.ext4",
@@ -72,10 +71,9 @@ struct LeaseDisk: Sendable {
   /// Takes the space for the next start. Where the renter was faster there is none, and nothing is lost but the way back
   /// into a container that starts again with a full disk.
   func reserve() {
-    let file = open(reserved, O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
-    guard file >= 0 else { return }
-    _ = posix_fallocate(file, 0, 8 << 20)
-    close(file)
+    guard let file = try? FileDescriptor(opening: reserved, .writeOnly, .create) else { return }
+    _ = posix_fallocate(file.rawValue, 0, 8 << 20)
+    file.release()
   }
 
   /// Takes the container's root away from its image, which can then be removed.
@@ -162,8 +160,7 @@ struct LeaseDisk: Sendable {
 
   /// Whether something is mounted at `path`.
   static func isMounted(_ path: String) -> Bool {
-    var own = stat()
-    var parent = stat()
-    return stat(path, &own) == 0 && stat(path + "/..", &parent) == 0 && own.st_dev != parent.st_dev
+    guard let own = Stat(of: path), let parent = Stat(of: path + "/..") else { return false }
+    return own.deviceID != parent.deviceID
   }
 }

@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import SystemPackage
 import WorkerCore
 
 /// What a lease has on the machine's disk: one folder, from before its GPUs are used until all else of it is gone.
@@ -51,8 +52,7 @@ struct LeaseFolder: Sendable {
 
   /// What its disk takes of the machine's.
   var allocatedBytes: Int64 {
-    var status = stat()
-    return stat(diskImage, &status) == 0 ? Int64(status.st_blocks) * 512 : 0
+    Stat(of: diskImage)?.sizeAllocated ?? 0
   }
 
   var exists: Bool { access(path, F_OK) == 0 }
@@ -60,9 +60,7 @@ struct LeaseFolder: Sendable {
   /// The ids of the lease's user namespace; nil if it has none. They are stored as the folder's group, which has no
   /// rights to it, so no damaged file can separate a lease from the ids that own its disk.
   var ids: IDRange? {
-    var status = stat()
-    guard stat(path, &status) == 0 else { return nil }
-    return IDRange.all.first { $0.root == status.st_gid }
+    Stat(of: path).flatMap { status in IDRange.all.first { $0.root == status.groupID.rawValue } }
   }
 
   func setIDs(_ ids: IDRange?) throws {
@@ -104,11 +102,10 @@ struct LeaseFolder: Sendable {
   /// Changes a file that is mounted by itself. The container would not see a replacement.
   func overwrite(_ name: String, with text: String) throws {
     let path = "\(files)/\(name)"
-    let file = open(path, O_WRONLY | O_CLOEXEC)
-    guard file >= 0 else { throw StorageError(errno: errno, path) }
-    defer { close(file) }
-    if let problem = WholeFile.write(text.utf8, to: file) { throw StorageError(errno: problem, path) }
-    guard ftruncate(file, off_t(text.utf8.count)) == 0 else { throw StorageError(errno: errno, path) }
+    let file = try FileDescriptor(opening: path, .writeOnly)
+    defer { file.release() }
+    if let problem = WholeFile.write(text.utf8, to: file.rawValue) { throw StorageError(errno: problem, path) }
+    guard ftruncate(file.rawValue, off_t(text.utf8.count)) == 0 else { throw StorageError(errno: errno, path) }
   }
 
   /// Writes a file that the container reads, or with nil removes it.

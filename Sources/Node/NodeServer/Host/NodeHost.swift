@@ -10,6 +10,7 @@ import NodeCrypto
 import NodeFiles
 import ServiceLifecycle
 import Store
+import SystemPackage
 import Transport
 import UnixSignals
 
@@ -240,7 +241,7 @@ package struct NodeHost {
   /// Removes the socket that a killed process may have left. The directory's lock shows that nobody uses it.
   private func prepareSocket(_ path: String) throws {
     guard unlink(path) == 0 || errno == ENOENT else {
-      throw NodeStartError.socket(path: path, why: String(cString: strerror(errno)))
+      throw NodeStartError.socket(path: path, why: Errno(rawValue: errno).description)
     }
   }
 

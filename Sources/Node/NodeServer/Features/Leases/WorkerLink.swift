@@ -4,6 +4,7 @@ import Logging
 import NIOCore
 import NIOPosix
 import Synchronization
+import SystemPackage
 import WorkerProtocol
 
 /// The node's control connection to its worker. It is opened again whenever it ends.
@@ -74,7 +75,7 @@ final class WorkerLink: Sendable {
   private static func problem(_ error: any Error) -> MachineHealth.Problem {
     switch error {
     case StreamError.refused(let reason): .refused(reason: reason)
-    case let failure as IOError: .unreachable(cause: String(cString: strerror(failure.errnoCode)))
+    case let failure as IOError: .unreachable(cause: Errno(rawValue: failure.errnoCode).description)
     default: .unreachable(cause: "\(error)")
     }
   }

@@ -5,6 +5,7 @@ import NodeAPI
 import NodeFiles
 import ServiceLifecycle
 import Synchronization
+import SystemPackage
 
 /// A command that runs for an API token, as numbered steps. A client that has lost its connection asks for the same
 /// number again, so it misses no output and answers no question twice.
@@ -103,7 +104,7 @@ actor RemoteCommand {
       }
       try file.seek(toOffset: UInt64(offset))
       if let failure = bytes.withUnsafeReadableBytes({ WholeFile.write($0, to: file.fileDescriptor) }) {
-        throw Problem.notNow("The upload was not stored", "the node's disk says: \(String(cString: strerror(failure)))")
+        throw Problem.notNow("The upload was not stored", "the node's disk says: \(Errno(rawValue: failure))")
       }
     }
   }

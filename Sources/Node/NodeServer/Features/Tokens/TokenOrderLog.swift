@@ -1,6 +1,7 @@
 import Files
 import Glibc
 import NodeAPI
+import SystemPackage
 
 /// The orders of all API tokens, in `token-bids.jsonl`: one line of JSON for each change to an order, appended and synced.
 /// A later line about the same order replaces an earlier one.
@@ -59,19 +60,18 @@ struct TokenOrderLog: Sendable {
     if length == 0 {
       // This also syncs the directory, so that the new file outlives a loss of power.
       try WholeFile.replace(path, with: bytes)
-    } else if let failure = write(bytes) {
-      throw FileError.unwritable(path: path, errno: failure)
+    } else {
+      let file = try FileDescriptor(opening: path, .writeOnly, [.append, .noFollow])
+      defer { file.release() }
+      do {
+        // A line that an earlier write has left incomplete is cut off.
+        try file.resize(to: Int64(length))
+        try file.writeAll(bytes)
+        guard fdatasync(file.rawValue) == 0 else { throw Errno(rawValue: errno) }
+      } catch let failure as Errno {
+        throw FileError.unwritable(path: path, errno: failure.rawValue)
+      }
     }
     length += bytes.count
-  }
-
-  /// Writes after the complete lines and syncs; returns the `errno` of a failure.
-  private func write(_ bytes: [UInt8]) -> Int32? {
-    let file = open(path, O_WRONLY | O_APPEND | O_NOFOLLOW | O_CLOEXEC)
-    guard file >= 0 else { return errno }
-    defer { close(file) }
-    guard ftruncate(file, off_t(length)) == 0 else { return errno }
-    if let failure = WholeFile.write(bytes, to: file) { return failure }
-    return fdatasync(file) == 0 ? nil : errno
   }
 }

@@ -4,6 +4,7 @@ import HTTPTypes
 import NodeCrypto
 import NodeFiles
 import Synchronization
+import SystemPackage
 
 /// Who may use the API over TCP: clients with the token, or with the cookie that a browser gets for the token, under
 /// one of the listener's host names. The token is new at each start of the node; the cookie outlives a restart.
@@ -39,8 +40,7 @@ final class HTTPAccess: Sendable {
 
   /// The secret in a file. A new one takes its place when it is missing, or older than `days`.
   private static func secret(in path: String, days: Int?) throws -> String {
-    var status = stat()
-    if stat(path, &status) == 0, (time(nil) - status.st_mtim.tv_sec) / 86_400 < days ?? .max {
+    if let status = Stat(of: path), (time(nil) - status.st_mtim.tv_sec) / 86_400 < days ?? .max {
       let kept = String(decoding: try WholeFile.read(path, limit: 4096), as: UTF8.self).filter { !$0.isWhitespace }
       if Hex.decode(kept)?.count == secretBytes { return kept }
     }

@@ -3,6 +3,7 @@ import Logging
 import NIOCore
 import NodeFiles
 import ServiceLifecycle
+import SystemPackage
 
 /// Serves the API and the dashboard over TCP: from the start if the settings name an address, and otherwise on loopback
 /// from the first `POST /v1/dashboard` on.
@@ -51,7 +52,7 @@ struct HTTPService: Service {
         return try await serve(at: address, access: access)
       } catch let error as IOError {
         if error.errnoCode == EADDRINUSE, address != addresses.last { continue }
-        throw ListenError(address: address, reason: String(cString: strerror(error.errnoCode)))
+        throw ListenError(address: address, reason: Errno(rawValue: error.errnoCode).description)
       } catch let error as SocketAddressError {
         throw ListenError(address: address, reason: "\(error)")
       }

@@ -1,7 +1,9 @@
+import Files
 import Foundation
 import NodeAPI
 import NodeFiles
 import NodeMetrics
+import SystemPackage
 
 /// The operating system's figures of the process and of the disk that holds its data.
 struct MachineFigures: Sendable {
@@ -52,8 +54,7 @@ struct MachineFigures: Sendable {
   }()
 
   private static func size(_ path: String) -> Int64 {
-    var status = stat()
-    return stat(path, &status) == 0 ? Int64(status.st_size) : 0
+    Stat(of: path)?.size ?? 0
   }
 
   /// The words of a file in `/proc` after the last `mark`.

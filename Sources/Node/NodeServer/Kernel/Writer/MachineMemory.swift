@@ -1,6 +1,8 @@
+import Files
 import Glibc
 import NodeCrypto
 import Synchronization
+import SystemPackage
 
 /// What this machine remembers of a key until it is switched off: where its feed ends, and in which file.
 ///
@@ -46,8 +48,8 @@ final class MachineMemory: Sendable {
   /// - Throws: ``NodeStartError/keyInUse(path:)`` when another node on this machine runs with the key.
   init(of node: NodeID) throws(NodeStartError) {
     mkdir(Self.folder, 0o700)
-    var status = stat()
-    guard lstat(Self.folder, &status) == 0, status.st_uid == geteuid(), status.st_mode == S_IFDIR | 0o700
+    guard let status = Stat(ofEntry: Self.folder), status.userID.rawValue == geteuid(),
+      status.mode.rawValue == S_IFDIR | 0o700
     else {
       descriptor = -1
       return
@@ -101,12 +103,7 @@ final class MachineMemory: Sendable {
   }
 
   private static var boot: String? {
-    let descriptor = open("/proc/sys/kernel/random/boot_id", O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { return nil }
-    defer { Glibc.close(descriptor) }
-    var bytes = [UInt8](repeating: 0, count: 64)
-    let count = Glibc.read(descriptor, &bytes, bytes.count)
-    return count > 0 ? String(decoding: bytes.prefix(count).prefix { $0 > 0x20 }, as: UTF8.self) : nil
+    WholeFile.kernelText("/proc/sys/kernel/random/boot_id")
   }
 
   /// Deletes the notes about stores that are gone.
