@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// What is wrong with a task or a template, in words for its author.
@@ -7,6 +8,6 @@ package struct TaskFileError: Error, CustomStringConvertible {
   init(_ description: String) { self.description = description }
 
   init(_ name: String, is value: String, allowed: String) {
-    description = ValueError(name, value, allowed: allowed).description
+    description = InvalidValue(name, value, allowed: allowed).description
   }
 }

@@ -16,12 +16,12 @@ extension FraudProofDocument {
   /// Checks the document by its own content alone: that the genesis is the network's, that all signatures are valid,
   /// that the signed entries show a fraud of the stated kind, and that `decoded` matches them.
   func verify() throws(FraudFileError) -> Decoded {
-    guard format == Self.format else { throw .field("format", value: format, allowed: Self.format) }
+    guard format == Self.format else { throw .field("format", value: format.excerpt, allowed: Self.format) }
     let file = try Self.base64(self.genesis, "genesis")
     let genesis: Genesis
     do { genesis = try Genesis(file: file) } catch { throw .genesis(error) }
     guard genesis.networkID.hex == network else {
-      throw .field("network", value: network, allowed: "\(genesis.networkID), the hash of the genesis")
+      throw .field("network", value: network.excerpt, allowed: "\(genesis.networkID), the hash of the genesis")
     }
     let proof: FraudProof
     let bytes = try Self.base64(self.proof, "proof")
@@ -39,7 +39,9 @@ extension FraudProofDocument {
     case .unknown: throw .laterVersion
     }
     let signed = Decoded(proof)
-    guard decoded == signed else { throw .field("decoded", value: "\(decoded)", allowed: "\(signed), as signed") }
+    guard decoded == signed else {
+      throw .field("decoded", value: "\(decoded)".excerpt, allowed: "\(signed), as signed")
+    }
     return signed
   }
 
@@ -60,9 +62,9 @@ extension FraudProofDocument.Decoded {
 }
 
 /// Why a document is not a valid proof of fraud.
-enum FraudFileError: Error, Equatable, CustomStringConvertible {
+enum FraudFileError: FieldError, Equatable, CustomStringConvertible {
   /// A field has a value that is not allowed.
-  case field(String, value: String, allowed: String)
+  case invalidValue(InvalidValue)
   /// Invalid genesis.
   case genesis(GenesisError)
   /// Invalid bytes in `proof`.
@@ -76,7 +78,7 @@ enum FraudFileError: Error, Equatable, CustomStringConvertible {
 
   var description: String {
     switch self {
-    case .field(let name, let value, let allowed): "\(name) is \(value.excerpt); allowed: \(allowed)"
+    case .invalidValue(let value): value.description
     case .genesis(let error): "genesis: \(error)"
     case .proof(let error): error.description
     case .signature(let node): "a signature is not valid for node \(node) in this market"

@@ -185,17 +185,17 @@ public struct Genesis: Sendable {
 }
 
 /// Why a genesis file is refused.
-public enum GenesisError: Error, Equatable, CustomStringConvertible {
+public enum GenesisError: FieldError, Equatable, CustomStringConvertible {
   /// It is not a JSON document of the expected shape.
   case malformed(String)
   /// A field has a value that is not allowed.
-  case field(String, value: String, allowed: String)
+  case invalidValue(InvalidValue)
 
   /// What was wrong, with what value, and what is allowed.
   public var description: String {
     switch self {
     case .malformed(let why): "network file: \(why)"
-    case .field(let name, let value, let allowed): "network file: \(name) is \(value); allowed: \(allowed)"
+    case .invalidValue(let value): "network file: \(value)"
     }
   }
 

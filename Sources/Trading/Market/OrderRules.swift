@@ -1,14 +1,14 @@
 /// Why an order is refused.
-public enum OrderError: Error, Equatable, CustomStringConvertible {
+public enum OrderError: FieldError, Equatable, CustomStringConvertible {
   /// A part of the order has a value that is not allowed.
-  case field(String, value: String, allowed: String)
+  case invalidValue(InvalidValue)
   /// The order breaks a rule, which the sentence explains.
   case invalid(String)
 
   /// What was wrong, with what value, and what is allowed.
   public var description: String {
     switch self {
-    case .field(let name, let value, let allowed): "\(name) is \(value); allowed: \(allowed)"
+    case .invalidValue(let value): value.description
     case .invalid(let explanation): explanation
     }
   }

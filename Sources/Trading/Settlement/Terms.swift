@@ -193,13 +193,13 @@ public struct Terms: Signable {
 }
 
 /// Why the encoding of terms, an acceptance or a confirmation is invalid.
-public enum TermsError: Error, Equatable, CustomStringConvertible {
+public enum TermsError: FieldError, Equatable, CustomStringConvertible {
   /// More bytes than any honest encoding has.
   case tooLong(Int, maximum: Int)
   /// Not a canonical encoding.
   case malformed(WireError)
   /// A field has a value that is not allowed.
-  case field(String, value: String, allowed: String)
+  case invalidValue(InvalidValue)
   /// The terms have a field that this version does not know.
   case laterVersion(field: UInt32)
 
@@ -208,7 +208,7 @@ public enum TermsError: Error, Equatable, CustomStringConvertible {
     switch self {
     case .tooLong(let count, let maximum): "\(count) bytes; allowed: at most \(maximum)"
     case .malformed(let error): error.description
-    case .field(let name, let value, let allowed): "\(name) is \(value); allowed: \(allowed)"
+    case .invalidValue(let value): value.description
     case .laterVersion(let field): "field \(field) is unknown to this version; update p2pnode to read these terms"
     }
   }

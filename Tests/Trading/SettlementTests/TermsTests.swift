@@ -44,8 +44,8 @@ struct TermsTests {
       _ = try Terms(decoding: wire.encoded())
       return nil
     } catch {
-      guard case .field(let name, _, _) = error else { return error.description }
-      return name
+      guard case .invalidValue(let value) = error else { return error.description }
+      return value.name
     }
   }
 
@@ -99,8 +99,8 @@ struct TermsTests {
         _ = try Acceptance(decoding: wire.encoded())
         return nil
       } catch {
-        guard case .field(let name, _, _) = error else { return error.description }
-        return name
+        guard case .invalidValue(let value) = error else { return error.description }
+        return value.name
       }
     }
     #expect(refused { _ in } == nil)

@@ -52,6 +52,6 @@ struct ClusterPlanTests {
       seller.situation.troubles(at: seller.time) == [
         "Standing offer 1 is not selling anything: none of its machines is selling such GPUs right now."
       ])
-    #expect(throws: ValueError.self) { try seller.go(by: ["all at 2 on ../a"]) }
+    #expect(throws: InvalidValue.self) { try seller.go(by: ["all at 2 on ../a"]) }
   }
 }

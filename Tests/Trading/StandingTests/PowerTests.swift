@@ -30,7 +30,7 @@ struct PowerTests {
       ("at 2 in Mars", "region"), ("at 2 at 3", "line"),
     ])
   func refused(line: String, name: String) {
-    let error = #expect(throws: ValueError.self) { try Seller(line) }
+    let error = #expect(throws: InvalidValue.self) { try Seller(line) }
     #expect(error?.name == name)
   }
 

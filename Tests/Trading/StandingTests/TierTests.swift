@@ -48,7 +48,7 @@ struct TierTests {
       "all at 2 notice 1m", "all at 2 interruptible 1 notice 29s", "all at 2 interruptible 1 notice 11m",
     ])
   func refusals(line: String) {
-    #expect(throws: ValueError.self) { try makeSeller(line) }
+    #expect(throws: InvalidValue.self) { try makeSeller(line) }
   }
 
   @Test("the latest leases make way, and none that could stay")

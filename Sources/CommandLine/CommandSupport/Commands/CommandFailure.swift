@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// Why a command or a job cannot continue, in words for the user.
@@ -9,7 +10,7 @@ package struct CommandFailure: Error, CustomStringConvertible {
   package init(_ description: String) { self.description = description }
 
   package init(_ name: String, is value: String, allowed: String) {
-    description = ValueError(name, value, allowed: allowed).description
+    description = InvalidValue(name, value, allowed: allowed).description
   }
 
   package static func rentersFault(_ description: String) -> CommandFailure {

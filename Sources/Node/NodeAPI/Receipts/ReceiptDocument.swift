@@ -131,23 +131,23 @@ public struct ReceiptDocument: Codable, Hashable, Sendable {
   ///
   /// - Returns: the trade and the terms.
   public func verify() throws(ReceiptFileError) -> (trade: TradeID, terms: Terms) {
-    guard format == Self.format else { throw .field("format", value: format, allowed: Self.format) }
+    guard format == Self.format else { throw .field("format", value: format.excerpt, allowed: Self.format) }
     guard let network = NetworkID(hex: network) else {
-      throw .field("network", value: network, allowed: "64 hexadecimal digits")
+      throw .field("network", value: network.excerpt, allowed: "64 hexadecimal digits")
     }
     let receipt = try receipt()
     let parts: (terms: Terms, acceptance: Acceptance, confirmation: Confirmation?)
     do { parts = try receipt.verify(network: network) } catch { throw .receipt(error) }
     guard taker == parts.terms.taker.hex else {
-      throw .field("taker", value: taker, allowed: "\(parts.terms.taker), who signed the terms")
+      throw .field("taker", value: taker.excerpt, allowed: "\(parts.terms.taker), who signed the terms")
     }
     guard maker == parts.terms.maker.hex else {
-      throw .field("maker", value: maker, allowed: "\(parts.terms.maker), who signed the acceptance")
+      throw .field("maker", value: maker.excerpt, allowed: "\(parts.terms.maker), who signed the acceptance")
     }
     let signed = Decoded(terms: parts.terms, acceptance: parts.acceptance, confirmation: parts.confirmation)
     guard decoded == signed else {
       let (name, shown, allowed) = Self.difference(decoded, signed)
-      throw .field("decoded.\(name)", value: shown, allowed: "\(allowed), as signed")
+      throw .field("decoded.\(name)", value: shown.excerpt, allowed: "\(allowed), as signed")
     }
     return (parts.acceptance.trade, parts.terms)
   }
@@ -197,9 +197,9 @@ public struct ReceiptDocument: Codable, Hashable, Sendable {
 }
 
 /// Why a receipt file is refused.
-public enum ReceiptFileError: Error, Equatable, CustomStringConvertible {
+public enum ReceiptFileError: FieldError, Equatable, CustomStringConvertible {
   /// A field has a value that is not allowed.
-  case field(String, value: String, allowed: String)
+  case invalidValue(InvalidValue)
   /// The named field is absent, although the field that goes with it is there.
   case missing(String)
   /// The signed parts are not a receipt.
@@ -208,7 +208,7 @@ public enum ReceiptFileError: Error, Equatable, CustomStringConvertible {
   /// What was wrong, with what value, and what is allowed.
   public var description: String {
     switch self {
-    case .field(let name, let value, let allowed): "\(name) is \(value.excerpt); allowed: \(allowed)"
+    case .invalidValue(let value): value.description
     case .missing(let name): "the field \(name) is missing"
     case .receipt(let error): error.description
     }

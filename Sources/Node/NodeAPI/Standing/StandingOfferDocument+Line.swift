@@ -1,4 +1,5 @@
 import Foundation
+import Market
 
 extension StandingOfferDocument {
   /// The keys in `config.yaml`, each with the word that begins its part of a line.
@@ -9,9 +10,9 @@ extension StandingOfferDocument {
   ]
 
   /// One from its values by their keys.
-  package init(_ values: [String: String]) throws(ValueError) {
+  package init(_ values: [String: String]) throws(InvalidValue) {
     if let key = values.keys.sorted().first(where: { !Self.parts.map(\.key).contains($0) }) {
-      throw ValueError("key", key, allowed: Self.parts.map(\.key).joined(separator: ", "))
+      throw InvalidValue("key", key, allowed: Self.parts.map(\.key).joined(separator: ", "))
     }
     let missingPrice = values["interruptible"] == nil ? "" : Self.noPrice
     self.init(gpus: values["gpus"] ?? "all", price: values["price"] ?? missingPrice)
@@ -24,13 +25,13 @@ extension StandingOfferDocument {
   }
 
   /// One from a line such as `all at 2.10 ahead 7d`.
-  package init(line: String) throws(ValueError) {
+  package init(line: String) throws(InvalidValue) {
     var (key, values) = ("gpus", [String: [Substring]]())
     for word in line.replacing("at least ", with: "least ").split(whereSeparator: \.isWhitespace) {
       if let part = Self.parts.first(where: { [$0.key, $0.word].contains(word.lowercased()) }) {
         key = part.key
         guard values.updateValue([], forKey: key) == nil else {
-          throw ValueError("line", line, allowed: "\"\(word)\" only once")
+          throw InvalidValue("line", line, allowed: "\"\(word)\" only once")
         }
       } else {
         values[key, default: []].append(word)

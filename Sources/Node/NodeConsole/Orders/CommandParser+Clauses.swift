@@ -96,8 +96,8 @@ extension CommandParser {
       return try attribute.value(named: word)
     } catch {
       switch error {
-      case .field(let name, _, let allowed):
-        throw reader.failure(.notAllowed(name: name, value: word, allowed: allowed))
+      case .invalidValue(let invalid):
+        throw reader.failure(.notAllowed(name: invalid.name, value: word, allowed: invalid.allowed))
       case .invalid(let explanation):
         throw reader.failure(.invalid(explanation))
       }

@@ -11,7 +11,7 @@ public enum OperationError: Error, Equatable, CustomStringConvertible {
   /// More operations than the genesis allows.
   case tooMany(count: Int, maximum: Int)
   /// An operation of an unknown kind, or a field with a value that is not allowed.
-  case field(index: Int, name: String, value: String, allowed: String)
+  case invalidValue(index: Int, InvalidValue)
   /// An order that breaks a rule.
   case order(index: Int, OrderError)
   /// Invalid terms, an invalid acceptance or confirmation.
@@ -22,11 +22,14 @@ public enum OperationError: Error, Equatable, CustomStringConvertible {
     switch self {
     case .malformed(let error): "payload: \(error)"
     case .tooMany(let count, let maximum): "\(count) operations in one entry; allowed: at most \(maximum)"
-    case .field(let index, let name, let value, let allowed):
-      "operation \(index): \(name) is \(value); allowed: \(allowed)"
+    case .invalidValue(let index, let value): "operation \(index): \(value)"
     case .order(let index, let error): "operation \(index): \(error)"
     case .trade(let index, let error): "operation \(index): \(error)"
     }
+  }
+
+  static func field(index: Int, name: String, value: String, allowed: String) -> Self {
+    .invalidValue(index: index, InvalidValue(name, value: value, allowed: allowed))
   }
 }
 

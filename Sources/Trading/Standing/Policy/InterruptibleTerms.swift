@@ -13,10 +13,10 @@ struct InterruptibleTerms: Equatable, Sendable {
   let notice: InterruptionNotice
 
   /// Nil if the standing offer sells only firm hours.
-  init?(_ document: StandingOfferDocument, firmBasis: StandingOffer.Basis?, genesis: Genesis) throws(ValueError) {
+  init?(_ document: StandingOfferDocument, firmBasis: StandingOffer.Basis?, genesis: Genesis) throws(InvalidValue) {
     guard let text = document.interruptible else {
       if let notice = document.notice {
-        throw ValueError("notice", notice, allowed: "only with an interruptible price")
+        throw InvalidValue("notice", notice, allowed: "only with an interruptible price")
       }
       return nil
     }

@@ -29,7 +29,7 @@ package struct StandingOffer: Equatable, Sendable {
   /// The machines of the cluster that it sells; nil for all.
   let machines: Set<MachineName>?
 
-  package init(_ document: StandingOfferDocument, genesis: Genesis) throws(ValueError) {
+  package init(_ document: StandingOfferDocument, genesis: Genesis) throws(InvalidValue) {
     self.document = document
     for word in document.gpus.lowercased().split(separator: " ") where !["all", "x"].contains(word) {
       if gpus == nil, let number = Int32(word.hasSuffix("x") ? word.dropLast() : word),
@@ -40,7 +40,7 @@ package struct StandingOffer: Equatable, Sendable {
         gpuClass = known
       } else {
         let near = NearestWord.question(for: String(word), among: genesis.gpuClasses.map(\.id)).map { "; \($0)" } ?? ""
-        throw ValueError(
+        throw InvalidValue(
           "gpus", document.gpus,
           allowed: "all, 1 to \(genesis.limits.gpusPerOrder), a class, or a number and a class\(near)")
       }
@@ -71,10 +71,10 @@ package struct StandingOffer: Equatable, Sendable {
       Int64(text).flatMap { counts.contains($0) && $0.isMultiple(of: lot) ? $0 : nil }
     }
     hours = try Self.read("hours", document.hours ?? "always", allowed: WeeklyHours.allowed) { WeeklyHours($0) }
-    machines = try document.machines.map { text throws(ValueError) in
+    machines = try document.machines.map { text throws(InvalidValue) in
       try Self.read("machines", text, allowed: MachineName.allowedList) { MachineName.list($0).map(Set.init) }
     }
-    region = try document.region.map { text throws(ValueError) in
+    region = try document.region.map { text throws(InvalidValue) in
       try Self.read("region", text, allowed: "a continent or a country, such as EU or EU-FR") {
         try? Attribute.region.value(named: $0.uppercased())
       }
@@ -90,13 +90,14 @@ package struct StandingOffer: Equatable, Sendable {
   }
 
   static func read<Value>(_ name: String, _ text: String, allowed: String, _ read: (String) -> Value?)
-    throws(ValueError) -> Value
+    throws(InvalidValue) -> Value
   {
-    guard let value = read(text.lowercased()) else { throw ValueError(name, text, allowed: allowed) }
+    guard let value = read(text.lowercased()) else { throw InvalidValue(name, text, allowed: allowed) }
     return value
   }
 
-  private static func span(_ name: String, _ text: String?, from least: TimeSpan, to most: TimeSpan) throws(ValueError)
+  private static func span(_ name: String, _ text: String?, from least: TimeSpan, to most: TimeSpan)
+    throws(InvalidValue)
     -> TimeSpan?
   {
     guard let text else { return nil }

@@ -1,4 +1,5 @@
 import Accounts
+import Market
 import NodeAPI
 import Payments
 import Records
@@ -63,7 +64,7 @@ struct PaymentMethodsDraft {
     var pairs: [(Node, Node)] = []
     for case (let key, let text?) in texts {
       guard Field.isLine(text, atMost: PaymentMethod.longestAddress) else {
-        throw Refusal.invalid(ValueError(key.name, text, allowed: key.allowed).description)
+        throw Refusal.invalid(InvalidValue(key.name, text, allowed: key.allowed).description)
       }
       pairs.append((Node(key.name), quoted(text)))
     }
@@ -79,7 +80,7 @@ struct PaymentMethodsDraft {
       // Without the line number, since the value is not in the file.
       switch error {
       case .value(let name, _, let value, let allowed):
-        throw Refusal.invalid(ValueError(name, value, allowed: allowed).description)
+        throw Refusal.invalid(InvalidValue(name, value, allowed: allowed).description)
       case .unusable(_, let reason): throw Refusal.invalid(reason)
       default: throw Refusal.invalid(error.description)
       }

@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 import Standing
 import Yams
@@ -29,7 +30,7 @@ struct ConfigurationDraft {
     do { settings = try StandingSettings(source.layers(draft: file.text), genesis: source.genesis) } catch {
       // Its line is not in the file.
       guard case .value(let name, _, let value, let allowed) = error else { throw error }
-      throw ValueError(name, value, allowed: allowed)
+      throw InvalidValue(name, value, allowed: allowed)
     }
   }
 
@@ -44,14 +45,14 @@ struct ConfigurationDraft {
       guard !offers.isEmpty else {
         throw ConfigurationError.unusable(location: nil, reason: "there are no standing offers to remove")
       }
-      throw ValueError("remove", "\(number)", allowed: "1 to \(offers.count)")
+      throw InvalidValue("remove", "\(number)", allowed: "1 to \(offers.count)")
     }
     let new = try change.set.map(checked)
     let index = change.remove.map { $0 - 1 } ?? new.flatMap { offers.firstIndex(where: $0.sellsTheSame) }
     if let index { offers.remove(at: index) }
     if let new { offers.insert(new, at: index ?? offers.count) }
     guard offers.count <= Self.mostOffers else {
-      throw ValueError("the number of standing offers", "\(offers.count)", allowed: "at most \(Self.mostOffers)")
+      throw InvalidValue("the number of standing offers", "\(offers.count)", allowed: "at most \(Self.mostOffers)")
     }
     return offers
   }

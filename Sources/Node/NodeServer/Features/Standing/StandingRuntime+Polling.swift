@@ -1,5 +1,6 @@
 import Dispatch
 import Files
+import Market
 import NodeAPI
 import NodeFiles
 import PriceFiles
@@ -75,7 +76,7 @@ extension StandingRuntime {
       [genesis] bytes, former in
       let text = PlainText.string(bytes)
       guard let new = IdleEarnings(text, genesis: genesis) else {
-        throw ValueError("the output", text, allowed: IdleEarnings.allowed)
+        throw InvalidValue("the output", text, allowed: IdleEarnings.allowed)
       }
       var earnings = former ?? new
       earnings.follow(new)

@@ -87,7 +87,7 @@ extension StandingSettings {
 }
 
 extension ConfigurationError {
-  init(_ error: ValueError, ofOffer index: Int, location: String?) {
+  init(_ error: InvalidValue, ofOffer index: Int, location: String?) {
     self = .value(
       name: "\(error.name) of standing offer \(index + 1)", location: location, value: error.value,
       allowed: error.allowed)
@@ -110,7 +110,7 @@ extension StandingSettings {
         let values = mapping.map { key, value in
           (key.string ?? "", value.scalar?.string ?? value.array().compactMap(\.string).joined(separator: ", "))
         }
-        do throws(ValueError) { return Node(try StandingOfferDocument(Dictionary(values) { $1 }).line) } catch {
+        do throws(InvalidValue) { return Node(try StandingOfferDocument(Dictionary(values) { $1 }).line) } catch {
           throw ConfigurationError(error, ofOffer: index, location: ConfigurationFile.location(path, offer.mark?.line))
         }
       })

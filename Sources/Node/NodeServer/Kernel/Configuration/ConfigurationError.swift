@@ -25,7 +25,7 @@ package enum ConfigurationError: Error, Equatable, CustomStringConvertible {
       return near.isEmpty ? "\(brief) Allowed: \(sections.joined(separator: ", "))" : brief
     case .shape(let key, let location, let expected): return "\(prefix(location))\(key) must be \(expected)"
     case .value(let name, let location, let value, let allowed):
-      return prefix(location) + ValueError(name, value, allowed: allowed).description
+      return prefix(location) + InvalidValue(name, value, allowed: allowed).description
     case .unusable(let location, let reason): return prefix(location) + reason
     }
   }
