@@ -43,10 +43,10 @@ extension LaunchPlan {
     let queued = "when its turn comes and a machine is free; until then it costs nothing, and your node has to run"
     return [
       plan.reusedJob.map { ("reuses", "the machine of job \($0): \(what)") } ?? ("buys", what),
-      ("machine", plan.machine.map { words.machine($0) } ?? "unknown"),
+      ("machine", plan.machine?.summary ?? "unknown"),
       ("speed", plan.machine?.speedText ?? "unknown"),
       ("image", image),
-      ("terms", plan.terms.map { words.terms($0) } ?? "unknown"),
+      ("terms", plan.terms?.summary(currency: network.currency) ?? "unknown"),
       ("starts", plan.isQueued ? queued : "by \(start), and should end \(words.time.short(plan.endMs))"),
       ("costs", "about \(words.cost(plan.expectedMicros)), at most \(words.cost(plan.budgetMicros)); \(billing)"),
       ("steps", "of \(span(plan.stepMs)) for \(words.cost(stepMicros))"),

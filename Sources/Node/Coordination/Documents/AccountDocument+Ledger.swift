@@ -35,7 +35,7 @@ extension AccountCore {
     document.returningMicros = returning > 0 ? returning : nil
     document.invoiceCount = journal.invoices.count
     document.doubt = doubt(about: node)?.text(about: node)
-    guard let stated = conditions(of: node) else { return document }
+    guard let stated = conditions(of: node) else { return document.worded }
     document.ways = stated.methods.map { "\($0.kind)" }
     document.methods = PaymentChoices(stated.methods, currency: currency).names
     let name = business(of: node).name
@@ -47,7 +47,7 @@ extension AccountCore {
     credit.admission = stated.terms.map { AdmissionDocument($0.admission) }
     credit.coverWithinMs = stated.terms?.coverWithinMilliseconds
     document.credit = credit
-    return document
+    return document.worded
   }
 }
 

@@ -44,8 +44,10 @@ extension DocumentBuilder {
     var document = ProfileDocument(node: node.hex, own: node == core.own)
     guard let profile = profile(of: node) else { return document }
     document.signedMs = profile.time
-    document.machines = profile.machines.map { .init(gpuClass: $0.gpuClass, machine: MachineDocument($0, gpus: 1)) }
-    document.terms = terms(of: node)
+    document.machines = profile.machines.map {
+      .init(gpuClass: $0.gpuClass, machine: MachineDocument($0, gpus: 1).worded)
+    }
+    document.terms = terms(of: node)?.worded(currency: genesis.currency)
     document.name = profile.name
     document.claims = profile.claims?.count
     document.promisedBasisPoints = profile.claims?.promisedBasisPoints

@@ -77,9 +77,9 @@ extension DocumentBuilder {
       gpuClass: genesis.gpuClass(at: match.gpuClass).id, gpus: Int64(match.gpus),
       startMs: start(of: match.slots.start), endMs: start(of: match.slots.end),
       priceMicros: match.price.micros, totalMicros: total.micros)
-    piece.machine = machine(of: provider, gpuClass: match.gpuClass, gpus: match.gpus)
+    piece.machine = machine(of: provider, gpuClass: match.gpuClass, gpus: match.gpus)?.worded
     if piece.machine?.speed != nil { piece.machine?.medianSpeed = medianSpeed(of: match.gpuClass) }
-    piece.terms = terms(of: provider)
+    piece.terms = terms(of: provider)?.worded(currency: genesis.currency)
     piece.providerName = profile(of: provider)?.name
     piece.providerFailure = recentFailure(of: provider)
     piece.interruptible = interruptible(match, of: provider)

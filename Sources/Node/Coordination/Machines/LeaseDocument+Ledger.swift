@@ -25,10 +25,11 @@ extension LeaseDocument {
     predatesRestore = ledger.predatesRestore(sale)
     interruptionNoticeMs = terms.notice?.duration
     let profile = ledger.profile(of: sale.trade)?.profile
-    machine = profile?.machine(of: terms.gpuClass).map { MachineDocument($0, gpus: terms.gpus) }
+    machine = profile?.machine(of: terms.gpuClass).map { MachineDocument($0, gpus: terms.gpus).worded }
     if role == .renter { providerName = profile?.name }
     self.terms = profile?.terms.map(ProviderTermsDocument.init)
     if terms.tier == .interruptible { self.terms?.restrictToInterruptibleHours() }
+    self.terms = self.terms?.worded(currency: terms.currency)
     if let lease = ledger.leases.lease(sale.trade) {
       addStatus(of: lease, in: ledger, now: now)
     } else if state == .failed {

@@ -60,6 +60,8 @@ public struct AccountDocument: Codable, Hashable, Sendable {
   public var doubt: String?
   /// How many invoices and credit notes the two nodes have issued to each other.
   public var invoiceCount: Int?
+  /// The account in sentences, for a person.
+  public var text: AccountTextDocument?
 
   /// One with the fields that are always there.
   public init(

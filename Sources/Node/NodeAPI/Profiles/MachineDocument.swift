@@ -57,6 +57,8 @@ public struct MachineDocument: Codable, Hashable, Sendable {
   public var speed: MachineSpeed?
   /// In a quote or a plan: the median promise for the class.
   public var medianSpeed: MachineSpeed?
+  /// The figures in one line, for a person. An order does not have it.
+  public var text: String?
 
   /// A document without figures.
   public init(gpus: Int64) { self.gpus = gpus }
@@ -96,6 +98,8 @@ public struct ProviderTermsDocument: Codable, Hashable, Sendable {
   @OmittedIfFalse public var keepsDisks: Bool = false
   /// For how long it keeps `/workspace` after the end of an unattended lease; missing if it runs no lease unattended.
   public var unattendedKeepMs: TimeSpan?
+  /// The terms in one line, for a person. An order does not have it.
+  public var text: String?
 
   /// A provider's terms.
   public init(requiresCover: Bool, creditMicros: Int64, earlyEnd: EarlyEnd?, payments: [String]) {

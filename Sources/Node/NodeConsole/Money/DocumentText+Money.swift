@@ -50,26 +50,7 @@ extension DocumentText {
 
   /// What an account waits for.
   public func tasks(_ account: AccountDocument) -> [String] {
-    let node = Self.short(account.node)
-    let claimed = account.claimed.receivedMicros - (account.arrivingMicros ?? 0)
-    let hasRented = account.agreed.soldMicros + account.claimed.soldMicros > 0
-    // A renter that gets no credit and owes nothing pays ahead again with its next purchase.
-    let paysAhead = account.limitMicros == 0 && account.agreed.netMicros + account.claimed.netMicros <= 0
-    let remedy = account.sendingMicros.map { "A Lightning payment of \(money($0)) is under way, so do not pay again." }
-    let hasBought = account.agreed.boughtMicros + account.claimed.boughtMicros > 0
-    let owesOnlyAdvance = account.receivedAheadMicros != nil && !hasBought
-    let allowing = "To buy more, it has to confirm and pay, or you add it to credit.nodes in config.yaml."
-    return [
-      account.toConfirmMicros.map {
-        "\(node) has billed \(cost($0)) for hours that it delivered by hand. To confirm and pay: pay \(node)"
-      },
-      account.doubt.map { "\(node): \($0). To accept the balance as it is: accept \(node)" },
-      claimed > 0 ? "\(node) says it has paid \(money(claimed)). To review the payment: accounts \(node)" : nil,
-      account.sells || !hasRented || paysAhead
-        ? nil : "\(node) has no credit left or is not allowed to rent. \(allowing)",
-      account.buys || owesOnlyAdvance
-        ? nil : "You have used up your credit with \(node). \(remedy ?? "To pay: pay \(node)")",
-    ].compactMap { $0 }
+    account.tasks.map { [$0.problem, $0.remedy].compactMap(\.self).joined(separator: " ") }
   }
 
   /// An account with its lines.
@@ -79,7 +60,7 @@ extension DocumentText {
     let hasBought = account.agreed.boughtMicros + account.claimed.boughtMicros + (account.bookedMicros ?? 0) > 0
     let isCustomer = !hasBought && history.lines.contains { $0.kind == .lease || $0.kind == .correction }
     var lines = [balance(account), "Its credit limit with you is \(money(account.limitMicros))."]
-    lines += (isCustomer ? [] : credit(account)) + [conduct(account), ""]
+    lines += (isCustomer ? [] : account.creditText) + [account.conductText, ""]
     if let micros = account.openSalesMicros { lines.insert("It has booked hours for \(cost(micros)).", at: 1) }
     if let micros = account.openPurchasesMicros { lines.insert("You have booked hours for \(cost(micros)).", at: 1) }
     if let deposit = account.depositMicros, deposit > 0 {
@@ -113,25 +94,7 @@ extension DocumentText {
 
   /// Who owes whom, in a sentence.
   public func balance(_ account: AccountDocument) -> String {
-    let node = TerminalText.clean(Self.short(account.node) + (account.name.map { " (\($0))" } ?? ""))
-    let net = account.agreed.netMicros
-    if account.paidAheadMicros == net { return "You have paid \(node) \(cost(net)) ahead." }
-    if account.receivedAheadMicros == -net { return "\(node) has paid you \(cost(-net)) ahead." }
-    return net == 0
-      ? "You are even with \(node)." : net > 0 ? "\(node) owes you \(cost(net))." : "You owe \(node) \(cost(-net))."
-  }
-
-  func conduct(_ account: AccountDocument) -> String {
-    "Leases with you: \(account.leasesKept) kept, \(account.leasesBroken) broken"
-      + (account.leasesAccused > 0 ? ", \(account.leasesAccused) more that only one side reports as broken." : ".")
-  }
-
-  private func credit(_ account: AccountDocument) -> [String] {
-    guard let credit = account.credit else { return [] }
-    return [
-      "Your credit limit with \(Self.short(account.node)) is \(money(credit.limitMicros)).",
-      "At that limit it pauses leases, with \(DurationText.format(credit.pauseAfterMs)) notice, and ends them \(DurationText.format(credit.endAfterMs)) later.",
-    ] + [credit.earlyEnd?.text].compactMap { $0 }
+    account.balanceText(naming: TerminalText.clean(IdentifierPrefix.short(account.node, named: account.name)))
   }
 
   /// What a buyer should know of the providers in a quote.
@@ -140,7 +103,7 @@ extension DocumentText {
     return pieces.compactMap(\.account).filter { seen.insert($0.node).inserted }.flatMap { account in
       let hasHistory =
         account.agreed.netMicros != 0 || account.leasesKept + account.leasesBroken + account.leasesAccused > 0
-      return credit(account) + (hasHistory ? ["\(balance(account)) \(conduct(account))"] : [])
+      return account.creditText + (hasHistory ? ["\(balance(account)) \(account.conductText)"] : [])
     }
   }
 

@@ -40,8 +40,8 @@ extension DocumentText {
   /// The machine and the terms of another node's offer, a line each.
   func offerFacts(of offer: OrderDocument) -> [String] {
     let figures =
-      offer.machine.map { "Per GPU: \(machine($0))." } ?? "The provider has not published details of its machine."
-    let conditions = offer.terms.map { ["Terms for new renters: \(terms($0))."] } ?? []
+      offer.machine.map { "Per GPU: \($0.summary)." } ?? "The provider has not published details of its machine."
+    let conditions = offer.terms.map { ["Terms for new renters: \($0.summary(currency: currency))."] } ?? []
     let limits = offer.machine?.limits?.summary.map { ["Limits: \($0)."] } ?? []
     return ([figures] + conditions + limits).map(TerminalText.clean)
   }
@@ -58,7 +58,7 @@ extension DocumentText {
     table.append("node", profile.node + (profile.own ? " (own)" : ""))
     if let name = profile.name { table.append("name", name) }
     table.append("signed", time.short(signed))
-    table.append("terms", profile.terms.map(terms) ?? "not stated")
+    table.append("terms", profile.terms?.summary(currency: currency) ?? "not stated")
     for limits in Self.distinct(profile.machines.compactMap { $0.machine.limits?.summary }) {
       table.append("limits", limits)
     }

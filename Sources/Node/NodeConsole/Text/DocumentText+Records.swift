@@ -43,7 +43,7 @@ extension DocumentText {
     if record.sinceMs == nil, !document.own {
       lines.append("Your node does not have this node's feed, so it does not know whether it has traded.")
     }
-    return (lines + (document.account.map { [balance($0), conduct($0)] } ?? [])).joined(separator: "\n")
+    return (lines + (document.account.map { [balance($0), $0.conductText] } ?? [])).joined(separator: "\n")
   }
 
   private func share(_ percent: Int?, _ whole: String) -> String { percent.map { ", \($0)% \(whole)" } ?? "" }

@@ -14,7 +14,7 @@ def money(stage):
     stage.renter.post(f"accounts/{payee}/payments", {"kind": "correction", "amount_micros": 10_000_000})
     visitors = [Visitor(stage.browser, 1280, 720, theme) for theme in ("dark", "light")]
     renter, provider = visitors[0].page(stage.renter.link), visitors[1].page(stage.provider.link)
-    for page, text in (renter, "you owe 10.00 USD"), (provider, "owes you 10.00 USD"):
+    for page, text in (renter, f"You owe {payee[:10]} 10.00 USD"), (provider, "owes you 10.00 USD"):
         show(page, "money")
         expect(panel(page, "Accounts")).to_contain_text(text)
     renter.get_by_role("button", name=f"Pay {payee[:8]}").click()
@@ -28,7 +28,7 @@ def money(stage):
     renter.get_by_role("button", name="Close").click()
     provider.get_by_role("button", name=f"Confirm {code[10]}").click()
     provider.get_by_role("dialog").get_by_role("button", name="Confirm").click()
-    expect(panel(renter, "Accounts")).to_contain_text("settled")
+    expect(panel(renter, "Accounts")).to_contain_text("You are even with")
     with provider.expect_download() as download:
         panel(provider, "History").get_by_role("button", name="Statement as html").click()
     verdict = subprocess.check_output([stage.provider.binary, "verify", download.value.path()], text=True)

@@ -1,6 +1,4 @@
-import { creditNotes, taskText } from "/js/lib/accounts.js";
 import { accountDepositText, depositNotes, depositProblems, depositSummary } from "/js/lib/deposits.js";
-import { providerTermsText } from "/js/lib/profiles.js";
 import { quoteDetails } from "/js/ticket/quote.js";
 import { equal, holds, test } from "./harness.js";
 
@@ -34,14 +32,6 @@ test("a deposit with a problem is not mistaken for one that is large enough", ()
 test("a purchase without a deposit says nothing about one", () => {
   const pieces = [{ provider: needsDeposit.provider, account }];
   equal([depositSummary(pieces, "USD"), depositNotes(pieces, "USD"), depositProblems(pieces)], ["", [], []]);
-  holds(creditNotes(pieces)[0].includes("lets you owe up to 0.00 USD. Above that"), creditNotes(pieces)[0]);
-});
-
-test("a deposit counts as cover in the note on a provider's credit", () => {
-  const [existing] = creditNotes([{ account: { ...account, deposit_micros: 3_000_000 } }]);
-  holds(existing.includes("0.00 USD beyond your deposit of 3.00 USD. Above that"), existing);
-  const [planned] = creditNotes([{ account, deposit }]);
-  holds(planned.includes("0.00 USD beyond your deposit. Above that"), planned);
 });
 
 test("a quote shows deposits and their problems as text", () => {
@@ -53,22 +43,8 @@ test("a quote shows deposits and their problems as text", () => {
   holds(element.querySelector(".problem").textContent.endsWith("<b>No</b> gas."), element.textContent);
 });
 
-test("an account shows its deposit and vouchers, which leave nothing to do", () => {
+test("an account shows its deposit and vouchers", () => {
   const paid = { ...account, deposit_micros: 3_000_000, voucher_micros: 1_250_000 };
   equal(accountDepositText(paid), "3.00 unspent, 1.25 paid by vouchers");
-  equal([accountDepositText(account), taskText(paid)], ["", ""]);
-});
-
-test("an account asks nobody to pay who pays ahead, or whose payment is under way", () => {
-  const claimed = { received_micros: 0, net_micros: 0 };
-  const prepaying = { ...account, sells: false, limit_micros: 0, agreed: { net_micros: 0, sold_micros: 5 }, claimed };
-  equal(taskText(prepaying), "");
-  equal(taskText({ ...prepaying, agreed: { net_micros: 1, sold_micros: 5 } }), "It has reached its credit limit");
-  const paying = taskText({ ...account, buys: false, sending_micros: 7 });
-  equal(paying, "You have reached your credit limit. A Lightning payment is under way, so do not pay again");
-});
-
-test("a provider's terms name the chain on which it takes deposits", () => {
-  const terms = { requires_cover: false, credit_micros: 0, payments: [], deposit_chain: "chain 31337" };
-  equal(providerTermsText(terms, "USD"), "no credit; takes deposits on chain 31337");
+  equal(accountDepositText(account), "");
 });

@@ -1,22 +1,18 @@
-import { machineText, mebibytesOf, offerFacts, providerTermsText, recordText, sizeText } from "/js/lib/profiles.js";
+import { machineOf, mebibytesOf, offerFacts, recordText, sizeText } from "/js/lib/profiles.js";
 import { termsOf } from "/js/lib/terms.js";
 import { blank, toRequest } from "/js/ticket/draft.js";
 import { quoteDetails } from "/js/ticket/quote.js";
 import { equal, holds, test } from "./harness.js";
 
-const machine = {
-  gpus: 2, millicores: 15_500, memory_mib: 122_071, download_mbps: 1000, cuda: "12.8", images: [],
-  measured: ["cores", "memory", "cuda"],
-};
-const terms = { requires_cover: true, credit_micros: 0, early_end: "time_used", payments: ["bank", "token"] };
+const machine = { gpus: 2, images: [], text: "128 GB RAM, driver <img src=x> (measured)" };
+const terms = { text: "no credit; accepts bank" };
 const network = { lot_gpus: 1, price_tick_micros: 10_000, slot_ms: 3_600_000, currency: "USD" };
 const draft = { ...blank, gpuClass: "h100", gpus: "2", price: "2", length: "1" };
 
-test("a machine says which figures are measured, and a missing one is unknown", () => {
-  equal(machineText(machine), "15.5 cores, 128 GB RAM, CUDA 12.8 (measured); 1000 Mbit/s down (declared)");
-  equal(offerFacts({}, "USD"), [["Per GPU", "unknown"], ["Terms", "unknown"]]);
-  equal(providerTermsText(terms, "USD"),
-    "no credit; the whole lease must be covered by credit or paid in advance; billed by use if ended early; accepts bank, token");
+test("an offer shows the machine of its class as the node words it, or that none is stated", () => {
+  const profile = { machines: [{ gpu_class: "a100", machine: {} }, { gpu_class: "h100", machine }] };
+  equal(offerFacts(machineOf({ gpu_classes: ["h100"] }, profile), terms), [["Per GPU", machine.text], ["Terms", terms.text]]);
+  equal(offerFacts(), [["Per GPU", "not stated"], ["Terms", "not stated"]]);
 });
 
 test("requiring the size that is shown finds the machine", () => {
@@ -42,11 +38,12 @@ test("the ticket requires figures, and says that the list of providers is fixed"
 test("a quote shows each piece's machine and terms as text", () => {
   const piece = {
     provider: "ab".repeat(32), gpus: 2, start_ms: 0, end_ms: 1, price_micros: 1, total_micros: 1, terms,
-    machine: { ...machine, driver: "<img src=x>" }, provider_record: { settled: 1, broken_leases: 1 },
+    machine, provider_record: { settled: 1, broken_leases: 1 },
+    account: { credit: {}, text: { credit: ["Your limit is 5."], balance: "You are even.", conduct: "1 kept." } },
   };
   const element = document.createElement("div");
   element.append(...quoteDetails({ available: "all", gpus: 2, currency: "USD", cheapest: { ...piece, pieces: [piece] } }));
-  for (const words of ["128 GB RAM", "driver <img src=x>", "no credit", "failed to deliver 1 lease"]) {
+  for (const words of ["128 GB RAM", "driver <img src=x>", "no credit", "failed to deliver 1 lease", "is 5. You are even. 1 kept."]) {
     holds(element.textContent.includes(words), `${words} is missing in: ${element.textContent}`);
   }
   equal(element.querySelectorAll("img").length, 0, "the number of images");

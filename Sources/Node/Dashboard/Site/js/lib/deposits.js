@@ -53,14 +53,6 @@ export function depositSummary(pieces, currency) {
   return [locking, ...notes].join(" ");
 }
 
-/** The words that add a deposit to a provider's credit limit, with a leading space; "" if no deposit covers a piece. */
-export function depositCoverText({ account, deposit }) {
-  const isToppedUp = deposit && micros(deposit.amount_micros) > 0n;
-  if (isToppedUp) return deposit.lightning ? " beyond your prepayment" : " beyond your deposit";
-  const unspent = micros(account.deposit_micros ?? 0);
-  return unspent > 0n ? ` beyond your deposit of ${roundMicros(unspent)} ${account.currency}` : "";
-}
-
 /** An account's unspent deposit and what has been paid automatically; "" without either. */
 export function accountDepositText({ deposit_micros: unspent = 0, voucher_micros: paid = 0, lightning_micros: moved = 0 }) {
   return [

@@ -1,6 +1,5 @@
 // What a provider's overview says: which GPUs are not on sale, and what needs the owner's attention.
 
-import { awaitsConfirmation } from "./accounts.js";
 import { isOver } from "./leases.js";
 import { nodeTroubles } from "./reasons.js";
 import { isInterruptible } from "./terms.js";
@@ -86,7 +85,7 @@ export function tasksOf({ status, standing, leases, accounts, isPayable }) {
     ...summarized(leasesWhere((lease) => lease.problem), "lease", "with a problem reported by the renter", "leases"),
     ...summarized(leasesWhere((lease) => lease.state === "paused"), "lease", "paused", "leases"),
     ...summarized(leasesWhere((lease) => lease.by_hand), "lease", "to hand over manually", "leases"),
-    ...summarized(accountsWhere(awaitsConfirmation), "renter",
+    ...summarized(accountsWhere(({ claimed, arriving_micros: arriving = 0 }) => claimed.received_micros > arriving), "renter",
       "waiting for you to confirm a payment", "money"),
   ].filter(Boolean);
 }

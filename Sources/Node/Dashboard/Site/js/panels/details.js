@@ -4,11 +4,10 @@ import { get } from "../core/api.js";
 import { h, setChildren } from "../core/dom.js";
 import { link } from "../core/router.js";
 import { currency, now, rentalOf, state } from "../core/state.js";
-import { balanceText } from "../lib/accounts.js";
 import { activityText } from "../lib/activity.js";
 import { rentalText } from "../lib/leases.js";
 import { roundMicros } from "../lib/money.js";
-import { RECORD_CAUTION, machineText, offerFacts, providerTermsText, recordText } from "../lib/profiles.js";
+import { RECORD_CAUTION, machineOf, offerFacts, recordText, statedText } from "../lib/profiles.js";
 import { gpuHours, shortID, words } from "../lib/text.js";
 import { duration, moment, span } from "../lib/time.js";
 import { ask, explainQuestion, facts } from "../ticket/dialog.js";
@@ -31,13 +30,14 @@ const kinds = {
     const [order, activity, trades] = await Promise.all([
       get(`orders/${id}`), get("activity", { order: id }), get("trades", { scope: "all", order: id, limit: LISTED_TRADES }),
     ]);
+    const profile = (order.machine || order.terms) && await get(`profiles/${order.owner}`);
     return [
       ["Summary", `${order.side} of ${order.gpus} × ${order.gpu_classes.join(", ")}, ${order.state}`, "strong"],
       ["Price", `${price(order.price_micros)} ${currency()} per GPU-hour`], ["Hours", hoursText(order)],
       [order.side === "offer" ? "Provider" : "Buyer", idButton("node", order.owner)], ["Record", recordText(order.owner_record)],
       ...Object.entries(order.attributes ?? order.requirements ?? {})
         .filter(([name]) => !(name === "driver" && order.machine?.driver)).map(([name, value]) => [words(name), `${value}`]),
-      ...(order.side === "offer" ? offerFacts(order, currency()) : []),
+      ...(order.side === "offer" ? offerFacts(profile && machineOf(order, profile), profile?.terms) : []),
       tradeLinks(trades),
       ...activity.map((item) => [moment(item.time_ms, now()), activityText(item, currency(), now())]),
     ];
@@ -53,20 +53,20 @@ const kinds = {
       ["Provider", idButton("node", trade.provider)], ["Offer", idButton("order", trade.offer)],
       ["Buyer", idButton("node", trade.buyer)], ["Bid", idButton("order", trade.bid)],
       lease && ["Lease", h("a", { href: link("leases"), text: rentalText(rental, now()) })],
-      lease && ["Machine", machineText(lease.machine)], lease && ["Terms", providerTermsText(lease.terms, currency())],
+      lease && ["Machine", statedText(lease.machine)], lease && ["Terms", statedText(lease.terms)],
       receipt && ["Receipt", button("Download", null, () => download(`receipt-${shortID(id, 12)}.json`, receipt))],
     ];
   },
   async node(id) {
     const [{ record, account, own }, profile] = await Promise.all([get(`records/${id}`), get(`profiles/${id}`)]);
-    const machines = profile.machines.map(({ gpu_class: name, machine }) => [`Per ${name}`, machineText(machine)]);
+    const machines = profile.machines.map(({ gpu_class: name, machine }) => [`Per ${name}`, statedText(machine)]);
     return [
       profile.name && ["Calls itself", profile.name],
       [own ? "Your record" : "Record", recordText(record), "strong"], ["", h("small", { text: RECORD_CAUTION })],
       record.since_ms && ["Known since", moment(record.since_ms, now())],
       ["GPU-hours", `${gpuHours(record.sold_gpu_seconds)} sold, ${gpuHours(record.bought_gpu_seconds)} bought`],
-      ...(machines.length > 0 ? machines : [["Machines", "unknown"]]), ["Terms", providerTermsText(profile.terms, currency())],
-      account && ["Account", h("a", { href: link("money"), text: balanceText(account) })],
+      ...(machines.length > 0 ? machines : [["Machines", "not stated"]]), ["Terms", statedText(profile.terms)],
+      account && ["Account", h("a", { href: link("money"), text: account.text.balance })],
       tradeLinks([...state.trades.values()].filter((trade) => [trade.provider, trade.buyer].includes(id))),
     ];
   },
@@ -90,12 +90,21 @@ export function showBookOrders() {
     .sort((a, b) => b.side.localeCompare(a.side) || (a.side === "bid" ? -1 : 1) * (Number(a.price_micros) - Number(b.price_micros)));
   const headings = ["Order", "Side", "Price", "GPUs left", "Hours", "Region", "Per GPU", "Owner", "Record"];
   const list = table("Orders in the book", headings.map((text) => [text]));
+  // The book's events carry no sentences, so each provider's profile is read once.
+  const profiles = new Map();
+  function perGPU(offer) {
+    const cell = h("span", { text: offer.machine ? "" : statedText() });
+    if (!offer.machine) return cell;
+    if (!profiles.has(offer.owner)) profiles.set(offer.owner, get(`profiles/${offer.owner}`));
+    profiles.get(offer.owner).then((profile) => cell.append(statedText(machineOf(offer, profile))), () => cell.append("unknown"));
+    return cell;
+  }
   const draw = () => setChildren(list.body, find.page(orders).map((order) => {
     const row = list.row(headings.map((heading) => (["Per GPU", "Record"].includes(heading) ? "prose" : "")));
     [
       idButton("order", order.id), order.side, price(order.price_micros), order.gpus_left, hoursText(order),
       order.attributes?.region ?? order.requirements?.regions?.join(", ") ?? "",
-      order.side === "offer" ? machineText(order.machine) : "", idButton("node", order.owner),
+      order.side === "offer" ? perGPU(order) : "", idButton("node", order.owner),
       recordText(order.owner_record),
     ].forEach((content, index) => row.cells[index].append(content));
     return row;

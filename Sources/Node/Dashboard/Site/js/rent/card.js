@@ -5,7 +5,7 @@ import { now, state } from "../core/state.js";
 import { blockText } from "../lib/claims.js";
 import { billOf, conditionOf, deviceNames, isOver, namedLease, stateName, timeLeft } from "../lib/leases.js";
 import { hourlyText, micros } from "../lib/money.js";
-import { machineText } from "../lib/profiles.js";
+import { statedText } from "../lib/profiles.js";
 import { verdictText } from "../lib/speeds.js";
 import { duration, span } from "../lib/time.js";
 import { showLog } from "../panels/log.js";
@@ -133,7 +133,7 @@ export function rentalCard() {
     setText(cost.value, lease.by_hand ? "Not metered" : amount);
     setText(cost.detail, isOver(rental) ? hourly : outlook);
     setText(image.value, imageText(lease.image_problem ? undefined : lease.setup));
-    setText(machine.value, machineText(lease.machine));
+    setText(machine.value, statedText(lease.machine));
     setText(machine.detail, [deviceNames(lease.devices), verdictText(lease)].filter(Boolean).join("; "));
     setAttribute(machine.detail, "title", lease.devices?.map(({ id }) => id).join("\n") || null);
     showLoad(lease);

@@ -4,7 +4,7 @@ import { post } from "../core/api.js";
 import { h } from "../core/dom.js";
 import { currency, now } from "../core/state.js";
 import { centsText, hourlyText } from "../lib/money.js";
-import { machineText, providerText } from "../lib/profiles.js";
+import { providerText, statedText } from "../lib/profiles.js";
 import { sentence } from "../lib/text.js";
 import { DAY, HOUR, MINUTE, duration, moment, span } from "../lib/time.js";
 import { button } from "../panels/ui.js";
@@ -68,7 +68,7 @@ function summaryOf({ plan, skipped, warnings, problem }) {
   return [
     facts([
       ["GPUs", `${gpusText(terms.gpus, terms.gpu_class)} from ${providerText(terms.provider, quote.provider_name)}`],
-      quote.machine && ["Machine", machineText(quote.machine)],
+      quote.machine && ["Machine", statedText(quote.machine)],
       ["Runs", `${runs} (${duration(terms.duration_ms)})`],
       ["Price", `${hourlyText(plan.hourly_micros)} ${currency()} per hour`],
       [terms.is_open_ended ? "At most" : "Total", `${centsText(terms.total_micros)} ${currency()}`, "total"],

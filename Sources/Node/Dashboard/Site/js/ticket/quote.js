@@ -3,11 +3,10 @@
 import { h } from "../core/dom.js";
 import { post } from "../core/api.js";
 import { currency, now, state } from "../core/state.js";
-import { creditNotes } from "../lib/accounts.js";
 import { depositNotes, depositProblems } from "../lib/deposits.js";
 import { deliveryWarnings } from "../lib/leases.js";
 import { centsText, decimalsOf, formatMicros, roundMicros } from "../lib/money.js";
-import { machineText, providerTermsText, recordText } from "../lib/profiles.js";
+import { recordText, statedText } from "../lib/profiles.js";
 import { plural, shortID } from "../lib/text.js";
 import { duration, span, utc } from "../lib/time.js";
 import { atOnce } from "../lib/worth.js";
@@ -42,18 +41,22 @@ export function waitingSentence(quote) {
 /** What comes with the GPUs of a quote that has one piece, or "". */
 export function machineSentence(quote) {
   const all = quote.cheapest?.pieces ?? [];
-  return all.length === 1 ? `Machine: ${machineText(all[0].machine)}.` : "";
+  return all.length === 1 ? `Machine: ${statedText(all[0].machine)}.` : "";
 }
 
 /** How many pieces of a quote are shown. */
 const SHOWN_PIECES = 12;
 
 /** What a piece gets, on which terms, and from whom. */
-const pieceFacts = (piece, currencyCode) => facts([
-  [`${plural(piece.gpus, "GPU")} from ${shortID(piece.provider)}`, `Machine: ${machineText(piece.machine)}`],
-  ["", `Terms for new renters: ${providerTermsText(piece.terms, currencyCode)}`],
+const pieceFacts = (piece) => facts([
+  [`${plural(piece.gpus, "GPU")} from ${shortID(piece.provider)}`, `Machine: ${statedText(piece.machine)}`],
+  ["", `Terms for new renters: ${statedText(piece.terms)}`],
   ["", `Record: ${recordText(piece.provider_record)}`],
 ]);
+
+/** A note on each provider that has stated its credit. */
+const creditNotes = (parts) => [...new Set(parts.filter(({ account }) => account?.credit)
+  .map(({ account: { text } }) => [...text.credit, text.balance, text.conduct].join(" ")))];
 
 /** A quote in full: the sentence, the totals and the pieces. */
 export function quoteDetails(quote) {
@@ -71,7 +74,7 @@ export function quoteDetails(quote) {
     ...depositNotes(cheapest.pieces, quote.currency).map((text) => h("p", { text })),
     ...depositProblems(cheapest.pieces).map((text) => h("p", { class: "problem", text })),
     pieces(cheapest),
-    ...cheapest.pieces.slice(0, SHOWN_PIECES).map((piece) => pieceFacts(piece, quote.currency)),
+    ...cheapest.pieces.slice(0, SHOWN_PIECES).map(pieceFacts),
     ...creditNotes(cheapest.pieces).map((text) => h("p", { class: "note", text })),
     ...deliveryWarnings(cheapest.pieces).map((text) => h("p", { class: "doubts", text })),
   ];

@@ -5,7 +5,6 @@ import { h, setAttribute, setText } from "../core/dom.js";
 import { mark } from "../core/frames.js";
 import { currency, now, state } from "../core/state.js";
 import { RECENT_ROWS } from "../core/sync.js";
-import { balanceText, conductText, taskText } from "../lib/accounts.js";
 import { accountDepositText } from "../lib/deposits.js";
 import { micros, roundMicros } from "../lib/money.js";
 import { gpuHours, shortID } from "../lib/text.js";
@@ -28,13 +27,13 @@ export const moneyView = () => h("div", { class: "stack" },
 function accountsPanel() {
   const rows = list("Accounts", ({ node }) => node, [
     ["Node", "what", ({ name = "" }) => ` ${name}`, ({ node }) => idButton("node", node)],
-    ["Balance", "strong", balanceText],
+    ["Balance", "strong", ({ text }) => text.balance],
     ["Unconfirmed", "number", ({ claimed }) => roundMicros(claimed.net_micros)],
     ["Booked", "number", ({ open_sales_micros: sold = 0, open_purchases_micros: bought = 0 }) => roundMicros(micros(sold) - micros(bought))],
     ["Received", "number", ({ agreed }) => roundMicros(agreed.received_micros)],
     ["Paid", "number", ({ agreed }) => roundMicros(agreed.paid_micros)],
     ["Deposit", "what", accountDepositText],
-    ["Leases", "", conductText], ["To do", "what", taskText],
+    ["Leases", "", ({ text }) => text.conduct], ["To do", "what", ({ text }) => text.tasks.join(" ")],
   ], ({ node }) => [
     button("History", `History with ${shortID(node)}`, () => {
       chosen = node;
