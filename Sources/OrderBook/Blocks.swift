@@ -14,13 +14,15 @@ struct LadderKey: BitwiseCopyable, Equatable, Sendable {
 }
 
 /// Up to 32 consecutive members of a ladder. The members of a *leaf* are orders, those of a *shelf* are leaves.
-struct Block: BitwiseCopyable, Sendable {
+struct Block: TableRow, Sendable {
+  typealias Table = Block
+
   /// The number of members.
   var count: Int32 = 0
   /// The ladder that the block is part of.
   var ladder: Int32 = -1
-  /// Of a leaf: its shelf. Of a shelf: -1. Of a vacant block: the next vacant one, or -1.
-  var shelf: Int32 = -1
+  /// Of a leaf: its shelf. Of a shelf: absent. Of a vacant block: the next vacant one, if any.
+  var shelf: BlockIndex = .absent
   /// What a search may hope to find in the block.
   var hints = Hints()
 }
@@ -36,9 +38,9 @@ struct Blocks: ~Copyable, Sendable {
   private var blocks = Slab<Block>()
   /// By block and position.
   private var keys = Slab<LadderKey>()
-  /// By block and position: an order's slot or a leaf.
+  /// By block and position: an order's index or a leaf.
   private var members = Slab<Int32>()
-  private var vacant: Int32 = -1
+  private var vacant: BlockIndex = .absent
 
   init() {}
 
@@ -51,40 +53,48 @@ struct Blocks: ~Copyable, Sendable {
   }
 
   /// The block with the given index.
-  subscript(block: Int32) -> Block {
+  subscript(block: BlockIndex) -> Block {
     @inline(__always)
     get { blocks[block] }
     @inline(__always)
     set { blocks[block] = newValue }
   }
 
-  /// The member at `position` of a block.
+  /// The order at `position` of a leaf.
   @inline(__always)
-  func member(_ block: Int32, _ position: Int32) -> Int32 { members[block &* Self.capacity &+ position] }
+  func order(in leaf: BlockIndex, at position: Int32) -> RecordIndex {
+    RecordIndex(members[leaf.rawValue &* Self.capacity &+ position])
+  }
+
+  /// The leaf at `position` of a shelf.
+  @inline(__always)
+  func leaf(on shelf: BlockIndex, at position: Int32) -> BlockIndex {
+    BlockIndex(members[shelf.rawValue &* Self.capacity &+ position])
+  }
 
   /// The key of the member at `position` of a block.
   @inline(__always)
-  func key(_ block: Int32, _ position: Int32) -> LadderKey { keys[block &* Self.capacity &+ position] }
+  func key(_ block: BlockIndex, _ position: Int32) -> LadderKey { keys[block.rawValue &* Self.capacity &+ position] }
 
   /// The position of a member of a block.
   @inline(__always)
-  func position(of member: Int32, in block: Int32) -> Int32 {
-    let (first, count) = (block &* Self.capacity, blocks[block].count)
+  func position(of member: TableIndex<some Any>, in block: BlockIndex) -> Int32 {
+    let (first, count) = (block.rawValue &* Self.capacity, blocks[block].count)
     var position: Int32 = 0
-    while position < count, members[first &+ position] != member { position &+= 1 }
+    while position < count, members[first &+ position] != member.rawValue { position &+= 1 }
     precondition(position < count, "a block does not have this member")
     return position
   }
 
   /// An empty block of a ladder.
-  mutating func make(of ladder: Int32) -> Int32 {
+  mutating func make(of ladder: Int32) -> BlockIndex {
     var block = Block()
     block.ladder = ladder
     let reused = vacant
-    guard reused >= 0 else {
+    guard reused.isPresent else {
       _ = keys.appendRun(Self.capacity, repeating: LadderKey())
       _ = members.appendRun(Self.capacity, repeating: -1)
-      return blocks.append(block)
+      return BlockIndex(blocks.append(block))
     }
     vacant = blocks[reused].shelf
     blocks[reused] = block
@@ -92,42 +102,42 @@ struct Blocks: ~Copyable, Sendable {
   }
 
   /// Lets a block be reused.
-  mutating func vacate(_ block: Int32) {
+  mutating func vacate(_ block: BlockIndex) {
     blocks[block].shelf = vacant
     vacant = block
   }
 
   /// Puts a member into a block, which has room for it, at `position`.
   @inline(__always)
-  mutating func insert(_ member: Int32, _ key: LadderKey, into block: Int32, at position: Int32) {
-    let (first, count) = (block &* Self.capacity, blocks[block].count)
+  mutating func insert(_ member: TableIndex<some Any>, _ key: LadderKey, into block: BlockIndex, at position: Int32) {
+    let (first, count) = (block.rawValue &* Self.capacity, blocks[block].count)
     precondition(count < Self.capacity, "a block is full")
     keys.moveUp(from: first &+ position, to: first &+ count &+ 1)
     members.moveUp(from: first &+ position, to: first &+ count &+ 1)
     keys[first &+ position] = key
-    members[first &+ position] = member
+    members[first &+ position] = member.rawValue
     blocks[block].count = count &+ 1
   }
 
   /// Takes the member at `position` out of a block.
   @inline(__always)
-  mutating func remove(at position: Int32, from block: Int32) {
-    let (first, count) = (block &* Self.capacity, blocks[block].count)
+  mutating func remove(at position: Int32, from block: BlockIndex) {
+    let (first, count) = (block.rawValue &* Self.capacity, blocks[block].count)
     keys.moveDown(from: first &+ position, to: first &+ count)
     members.moveDown(from: first &+ position, to: first &+ count)
     blocks[block].count = count &- 1
   }
 
   /// Replaces the key of the member at `position` of a block.
-  mutating func setKey(_ key: LadderKey, of block: Int32, at position: Int32) {
-    keys[block &* Self.capacity &+ position] = key
+  mutating func setKey(_ key: LadderKey, of block: BlockIndex, at position: Int32) {
+    keys[block.rawValue &* Self.capacity &+ position] = key
   }
 
   /// Moves the members of a block from `position` on behind those of `target`, which has room for them.
-  mutating func move(from position: Int32, of block: Int32, to target: Int32) {
+  mutating func move(from position: Int32, of block: BlockIndex, to target: BlockIndex) {
     let moved = blocks[block].count - position
-    let source = block * Self.capacity + position
-    let destination = target * Self.capacity + blocks[target].count
+    let source = block.rawValue * Self.capacity + position
+    let destination = target.rawValue * Self.capacity + blocks[target].count
     precondition(blocks[target].count + moved <= Self.capacity, "a block is full")
     for offset in 0..<moved {
       keys[destination + offset] = keys[source + offset]

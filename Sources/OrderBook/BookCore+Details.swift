@@ -3,10 +3,10 @@ import NodeCrypto
 
 /// What few orders have, and the orders of the listed owner.
 extension BookCore {
-  /// The index of the extra of the order in `slot`, which gets one if it has none.
+  /// The index of the extra of the order at `index`, which gets one if it has none.
   @inline(__always)
-  mutating func ensureExtra(_ slot: Int32) -> Int32 {
-    let extra = records[slot].extra
+  mutating func ensureExtra(_ index: RecordIndex) -> Int32 {
+    let extra = records[index].extra
     if extra >= 0 { return extra }
     var made = vacantExtra
     if made >= 0 {
@@ -15,45 +15,45 @@ extension BookCore {
     } else {
       made = extras.append(OrderExtra())
     }
-    records[slot].extra = made
+    records[index].extra = made
     return made
   }
 
-  /// Gives back the extra of the order in `slot`, which has one.
+  /// Gives back the extra of the order at `index`, which has one.
   @inline(__always)
-  mutating func releaseExtra(_ slot: Int32) {
-    let extra = records[slot].extra
-    if extras[extra].details >= 0 { detachDetails(slot) }
+  mutating func releaseExtra(_ index: RecordIndex) {
+    let extra = records[index].extra
+    if extras[extra].details >= 0 { detachDetails(index) }
     extras[extra].taken = 0
     calendars.release(&extras[extra].calendar)
     extras[extra].details = vacantExtra
     vacantExtra = extra
-    records[slot].extra = -1
+    records[index].extra = -1
   }
 
   /// Keeps what of `order` does not fit its record.
   @inline(never)
-  mutating func attachDetails(_ slot: Int32, _ order: borrowing Order) {
-    if order.body.tier == .interruptible { records[slot].flags.insert(.interruptible) }
+  mutating func attachDetails(_ index: RecordIndex, _ order: borrowing Order) {
+    if order.body.tier == .interruptible { records[index].flags.insert(.interruptible) }
     switch order.body {
     case .offer(let offer):
-      attach(slot, OrderDetails(attributes: offer.attributes, outOfRange: outOfRangeOrder(slot, order)))
+      attach(index, OrderDetails(attributes: offer.attributes, outOfRange: outOfRangeOrder(index, order)))
     case .bid(let bid):
-      var details = OrderDetails(requirements: bid.requirements, outOfRange: outOfRangeOrder(slot, order))
+      var details = OrderDetails(requirements: bid.requirements, outOfRange: outOfRangeOrder(index, order))
       if bid.gpuClasses.count > 1 {
         details.classes = bid.gpuClasses
-        details.leaves = [Int32](repeating: -1, count: bid.gpuClasses.count)
+        details.leaves = [BlockIndex](repeating: .absent, count: bid.gpuClasses.count)
       }
-      attach(slot, details)
+      attach(index, details)
     }
   }
 
-  private func outOfRangeOrder(_ slot: Int32, _ order: borrowing Order) -> Order? {
-    records[slot].flags.contains(.outOfRange) ? copy order : nil
+  private func outOfRangeOrder(_ index: RecordIndex, _ order: borrowing Order) -> Order? {
+    records[index].flags.contains(.outOfRange) ? copy order : nil
   }
 
-  private mutating func attach(_ slot: Int32, _ new: OrderDetails) {
-    let extra = ensureExtra(slot)
+  private mutating func attach(_ index: RecordIndex, _ new: OrderDetails) {
+    let extra = ensureExtra(index)
     if let reused = vacantDetails.popLast() {
       details[Int(reused)] = new
       extras[extra].details = reused
@@ -63,9 +63,9 @@ extension BookCore {
     }
   }
 
-  /// Forgets the details of the order in `slot`; what is taken stays.
-  mutating func detachDetails(_ slot: Int32) {
-    let extra = records[slot].extra
+  /// Forgets the details of the order at `index`; what is taken stays.
+  mutating func detachDetails(_ index: RecordIndex) {
+    let extra = records[index].extra
     guard extra >= 0, extras[extra].details >= 0 else { return }
     details[Int(extras[extra].details)] = OrderDetails()
     vacantDetails.append(extras[extra].details)
@@ -80,25 +80,25 @@ extension BookCore {
 
   // MARK: Values
 
-  /// When the order in `slot` expires.
-  func expiry(_ slot: Int32) -> Timestamp {
-    outOfRangeOrder(slot)?.body.expiry ?? Timestamp(milliseconds: Int64(records[slot].expiry))
+  /// When the order at `index` expires.
+  func expiry(_ index: RecordIndex) -> Timestamp {
+    outOfRangeOrder(index)?.body.expiry ?? Timestamp(milliseconds: Int64(records[index].expiry))
   }
 
-  /// The priority of the order in `slot`.
-  func priority(_ slot: Int32) -> OrderPriority {
-    if let outOfRange = outOfRangeOrder(slot) { return outOfRange.priority }
-    let record = records[slot]
+  /// The priority of the order at `index`.
+  func priority(_ index: RecordIndex) -> OrderPriority {
+    if let outOfRange = outOfRangeOrder(index) { return outOfRange.priority }
+    let record = records[index]
     return OrderPriority(
       time: Timestamp(milliseconds: Int64(record.time)), owner: owners[record.owner], sequence: record.position >> 12,
       index: UInt32(record.position & 0xFFF))
   }
 
-  /// The order in `slot`, as it was inserted or amended.
-  func order(_ slot: Int32) -> Order {
-    if let outOfRange = outOfRangeOrder(slot) { return outOfRange }
-    let record = records[slot]
-    let index = detailsIndex(record)
+  /// The order at `index`, as it was inserted or amended.
+  func order(_ index: RecordIndex) -> Order {
+    if let outOfRange = outOfRangeOrder(index) { return outOfRange }
+    let record = records[index]
+    let detail = detailsIndex(record)
     let window = SlotRange(start: Slot(Int64(record.start)), end: Slot(Int64(record.end)))
     let expiry = Timestamp(milliseconds: Int64(record.expiry))
     let isPostOnly = record.flags.contains(.postOnly)
@@ -108,23 +108,23 @@ extension BookCore {
           Bid(
             gpuClasses: classes(record), gpus: record.gpus, durationSlots: Int64(record.slots), window: window,
             price: Price(micros: record.price), minimumGPUs: record.minimumGPUs,
-            requirements: index < 0 ? Requirements() : details[index].requirements, expiry: expiry,
+            requirements: detail < 0 ? Requirements() : details[detail].requirements, expiry: expiry,
             timeInForce: record.timeInForce, isPostOnly: isPostOnly, isWhole: record.flags.contains(.whole)))
       } else {
         .offer(
           Offer(
             gpuClass: record.gpuClass, gpus: record.gpus, window: window, price: Price(micros: record.price),
             minimumGPUs: record.minimumGPUs, minimumSlots: Int64(record.slots),
-            attributes: index < 0 ? Attributes() : details[index].attributes, expiry: expiry,
+            attributes: detail < 0 ? Attributes() : details[detail].attributes, expiry: expiry,
             timeInForce: record.timeInForce, isPostOnly: isPostOnly))
       }
-    return Order(id: orders[slot], priority: priority(slot), body: body)
+    return Order(id: orders[index], priority: priority(index), body: body)
   }
 
-  /// The order in `slot` and what is taken of it.
-  func state(_ slot: Int32) -> OrderState {
-    let record = records[slot]
-    let order = order(slot)
+  /// The order at `index` and what is taken of it.
+  func state(_ index: RecordIndex) -> OrderState {
+    let record = records[index]
+    let order = order(index)
     let extra = record.extra < 0 ? OrderExtra() : extras[record.extra]
     var calendar: CapacityCalendar?
     if !record.isBid {
@@ -142,23 +142,23 @@ extension BookCore {
     return details[detailsIndex(record)].classes
   }
 
-  private func outOfRangeOrder(_ slot: Int32) -> Order? {
-    guard records[slot].flags.contains(.outOfRange) else { return nil }
-    return details[detailsIndex(records[slot])].outOfRange
+  private func outOfRangeOrder(_ index: RecordIndex) -> Order? {
+    guard records[index].flags.contains(.outOfRange) else { return nil }
+    return details[detailsIndex(records[index])].outOfRange
   }
 
   // MARK: The listed owner
 
-  mutating func listOwn(_ slot: Int32) {
-    let position = ownPosition(of: slot)
-    if records[slot].isBid { ownBids.insert(slot, at: position) } else { ownOffers.insert(slot, at: position) }
-    countOwn(records[slot], times: 1)
+  mutating func listOwn(_ index: RecordIndex) {
+    let position = ownPosition(of: index)
+    if records[index].isBid { ownBids.insert(index, at: position) } else { ownOffers.insert(index, at: position) }
+    countOwn(records[index], times: 1)
   }
 
-  mutating func unlistOwn(_ slot: Int32) {
-    let position = ownPosition(of: slot)
-    if records[slot].isBid { ownBids.remove(at: position) } else { ownOffers.remove(at: position) }
-    countOwn(records[slot], times: -1)
+  mutating func unlistOwn(_ index: RecordIndex) {
+    let position = ownPosition(of: index)
+    if records[index].isBid { ownBids.remove(at: position) } else { ownOffers.remove(at: position) }
+    countOwn(records[index], times: -1)
   }
 
   private mutating func countOwn(_ record: OrderRecord, times: Int64) {
@@ -167,10 +167,10 @@ extension BookCore {
     ownFirmOffers[record.gpuClass, default: StepCalendar()].add(times * Int64(record.gpus), window)
   }
 
-  /// Where the order in `slot` stands, or belongs, among the listed owner's.
-  private func ownPosition(of slot: Int32) -> Int {
-    let list = records[slot].isBid ? ownBids : ownOffers
-    let priority = priority(slot)
+  /// Where the order at `index` stands, or belongs, among the listed owner's.
+  private func ownPosition(of index: RecordIndex) -> Int {
+    let list = records[index].isBid ? ownBids : ownOffers
+    let priority = priority(index)
     var low = 0
     var high = list.count
     while low < high {
@@ -181,14 +181,14 @@ extension BookCore {
   }
 
   /// The orders of `owner` in the book, the earliest first. O(its orders) for the listed owner, O(all) for others.
-  func slots(ownedBy owner: NodeID) -> [Int32] {
-    guard let slot = owners.slot(of: owner), ownerCounts[slot].present > 0 else { return [] }
-    var found: [Int32] = []
+  func indices(ownedBy owner: NodeID) -> [RecordIndex] {
+    guard let index = owners.index(of: owner), ownerCounts[index].present > 0 else { return [] }
+    var found: [RecordIndex] = []
     if owner == own {
       found = ownOffers + ownBids
     } else {
-      for order in 0..<records.count
-      where records[order].owner == slot && records[order].flags.contains(.present) {
+      for order in records.indices
+      where records[order].owner == index && records[order].flags.contains(.present) {
         found.append(order)
       }
     }

@@ -1,16 +1,16 @@
 /// What a search may hope to find: kept no smaller than the truth by every change, and brought back to it where a search
 /// went in vain.
 extension BookCore {
-  /// Adds what the order in `slot` offers or needs to the hints of its leaves and their shelves.
-  mutating func widenHints(_ slot: Int32) {
-    let record = records[slot]
+  /// Adds what the order at `index` offers or needs to the hints of its leaves and their shelves.
+  mutating func widenHints(_ index: RecordIndex) {
+    let record = records[index]
     widenHints(of: record.leaf, by: record)
     guard record.flags.contains(.severalClasses) else { return }
-    for leaf in details[detailsIndex(record)].leaves where leaf >= 0 { widenHints(of: leaf, by: record) }
+    for leaf in details[detailsIndex(record)].leaves where leaf.isPresent { widenHints(of: leaf, by: record) }
   }
 
   /// Adds what an order offers or needs to the hints of a leaf and of its shelf, which are never less than its leaves'.
-  mutating func widenHints(of leaf: Int32, by record: OrderRecord) {
+  mutating func widenHints(of leaf: BlockIndex, by record: OrderRecord) {
     let shelf = blocks[leaf].shelf
     if record.isBid {
       let least = max(1, min(record.minimumGPUs, remaining(record)))
@@ -32,9 +32,9 @@ extension BookCore {
   }
 
   /// Gives a leaf rows.
-  private mutating func makeRows(of leaf: Int32) {
+  private mutating func makeRows(of leaf: BlockIndex) {
     for position in 0..<blocks[leaf].count {
-      let offer = records[blocks.member(leaf, position)]
+      let offer = records[blocks.order(in: leaf, at: position)]
       newRow.clear()
       newRow.add(start: Int64(offer.start), end: Int64(offer.end), scale)
       blocks[leaf].hints.rows = widened(blocks[leaf].hints.rows, by: offer)
@@ -98,7 +98,7 @@ extension BookCore {
   }
 
   /// Adds the hints of a block to those of `target`, before its members move there.
-  mutating func joinHints(of block: Int32, to target: Int32) {
+  mutating func joinHints(of block: BlockIndex, to target: BlockIndex) {
     if blocks[block].hints.rows.first < 0, blocks[target].hints.rows.first >= 0 { makeRows(of: block) }
     if blocks[target].hints.rows.first < 0, blocks[block].hints.rows.first >= 0 { makeRows(of: target) }
     var (joined, added) = (blocks[target].hints, blocks[block].hints)
@@ -129,10 +129,10 @@ extension BookCore {
 
   /// Starts loading what ``mayServe(_:_:)`` will read of a shelf's leaves.
   @inline(__always)
-  func prefetchRows(ofLeavesOn shelf: Int32, for bid: borrowing Need) {
+  func prefetchRows(ofLeavesOn shelf: BlockIndex, for bid: borrowing Need) {
     let word = bid.gpuRow &* StartSummary.rowWords &+ Int32(truncatingIfNeeded: bid.firstBucket &>> 3 & 31)
     for position in 0..<blocks[shelf].count {
-      rows.prefetch(blocks[blocks.member(shelf, position)].hints.rows.first &+ word)
+      rows.prefetch(blocks[blocks.leaf(on: shelf, at: position)].hints.rows.first &+ word)
     }
   }
 
@@ -140,12 +140,12 @@ extension BookCore {
 
   /// Brings a row of a block of offers, and with it those of more GPUs, back to what its offers have free: of a leaf
   /// exactly, of a shelf as its leaves' rows say.
-  mutating func refreshRow(_ gpuRow: Int32, of block: Int32) {
+  mutating func refreshRow(_ gpuRow: Int32, of block: BlockIndex) {
     guard blocks[block].hints.rows.row(gpuRow) >= 0 else { return }
     newRow.clear()
     if isShelf(block) {
       for position in 0..<blocks[block].count {
-        let leaf = blocks.member(block, position)
+        let leaf = blocks.leaf(on: block, at: position)
         let summary = blocks[leaf].hints.rows
         let row = summary.row(gpuRow)
         if row >= 0 { rows.raise(&newRow, to: row) } else if summary.first < 0 { add(gpuRow, ofLeaf: leaf) }

@@ -5,18 +5,18 @@ extension BookCore {
   /// The match of `taker` with the counter-order that a search found.
   @inline(__always)
   func match(_ taker: borrowing Taker, id: OrderID, _ candidate: Candidate) -> Match {
-    let counter = records[candidate.slot]
+    let counter = records[candidate.index]
     let slots = taker.isBid ? taker.slots : counter.slots
     let start = Slot(candidate.start)
     return Match(
-      offer: taker.isBid ? orders[candidate.slot] : id, bid: taker.isBid ? id : orders[candidate.slot],
+      offer: taker.isBid ? orders[candidate.index] : id, bid: taker.isBid ? id : orders[candidate.index],
       takerSide: taker.isBid ? .bid : .offer, gpus: candidate.gpus,
       slots: SlotRange(start: start, end: start + Int64(slots)), price: Price(micros: counter.price),
       gpuClass: taker.isBid ? counter.gpuClass : taker.classes[0])
   }
 
   mutating func match(_ id: OrderID, _ context: MatchContext) -> Match? {
-    guard let slot = orders.slot(of: id), var taker = taker(slot, earliestStart: context.earliestStart) else {
+    guard let index = orders.index(of: id), var taker = taker(index, earliestStart: context.earliestStart) else {
       return nil
     }
     if context.hours != .apart { gather(&taker, id, context) }
@@ -28,12 +28,12 @@ extension BookCore {
   }
 
   /// The calendars that offers would have if `pending` were taken of them, by the offers' slots.
-  private func plannedCalendars(with pending: [SoldGPUs]) -> [Int32: CapacityCalendar] {
-    var planned: [Int32: CapacityCalendar] = [:]
+  private func plannedCalendars(with pending: [SoldGPUs]) -> [RecordIndex: CapacityCalendar] {
+    var planned: [RecordIndex: CapacityCalendar] = [:]
     for piece in pending {
-      guard let slot = orders.slot(of: piece.offer) else { continue }
-      if planned[slot] == nil { planned[slot] = state(slot).calendar }
-      planned[slot]?.add(Int32(clamping: piece.gpus), piece.slots)
+      guard let index = orders.index(of: piece.offer) else { continue }
+      if planned[index] == nil { planned[index] = state(index).calendar }
+      planned[index]?.add(Int32(clamping: piece.gpus), piece.slots)
     }
     return planned
   }
@@ -65,7 +65,7 @@ extension BookCore {
       }
       taker = inPieces(taker, minimumGPUs: bid.body.minimumGPUs)
     }
-    var planned: [Int32: CapacityCalendar] = [:]
+    var planned: [RecordIndex: CapacityCalendar] = [:]
     var matches: [Match] = []
     while taker.gpus > 0 {
       var stale = StaleHints()
@@ -74,11 +74,11 @@ extension BookCore {
       guard let candidate else { break }
       let match = match(taker, id: bid.id, candidate)
       matches.append(match)
-      guard var calendar = planned[candidate.slot] ?? state(candidate.slot).calendar else {
+      guard var calendar = planned[candidate.index] ?? state(candidate.index).calendar else {
         preconditionFailure("a bid is planned with a bid")
       }
       calendar.add(match.gpus, match.slots)
-      planned[candidate.slot] = calendar
+      planned[candidate.index] = calendar
       taker.gpus -= match.gpus
       taker.minimumGPUs = min(taker.minimumGPUs, taker.gpus)
     }
@@ -87,32 +87,32 @@ extension BookCore {
 
   /// Of all offers that `taker` can trade with, the one with the earliest start, then the best price and priority. O(n).
   func soonest(
-    _ taker: borrowing Taker, _ context: MatchContext, _ planned: borrowing [Int32: CapacityCalendar]
+    _ taker: borrowing Taker, _ context: MatchContext, _ planned: borrowing [RecordIndex: CapacityCalendar]
   ) -> Candidate? {
     var best: Candidate?
-    for slot in counterOrders(of: taker) {
-      let rank = records[slot].rank
-      guard rank <= taker.limit, came(slot, before: taker), let piece = piece(of: slot, for: taker, planned),
-        isEligible(slot, for: taker, context)
+    for index in counterOrders(of: taker) {
+      let rank = records[index].rank
+      guard rank <= taker.limit, came(index, before: taker), let piece = piece(of: index, for: taker, planned),
+        isEligible(index, for: taker, context)
       else { continue }
       if let best {
         guard piece.start <= best.start else { continue }
         if piece.start == best.start {
-          guard rank < best.rank || (rank == best.rank && precedes(slot, best.slot)) else { continue }
+          guard rank < best.rank || (rank == best.rank && precedes(index, best.index)) else { continue }
         }
       }
-      best = Candidate(slot: slot, rank: rank, start: piece.start, gpus: piece.gpus)
+      best = Candidate(index: index, rank: rank, start: piece.start, gpus: piece.gpus)
     }
     return best
   }
 
   // MARK: Explaining
 
-  func explain(_ slot: Int32, _ context: MatchContext) -> MatchExplanation? {
-    guard var whole = taker(slot, earliestStart: context.earliestStart) else { return nil }
+  func explain(_ index: RecordIndex, _ context: MatchContext) -> MatchExplanation? {
+    guard var whole = taker(index, earliestStart: context.earliestStart) else { return nil }
     whole.keep(to: context.hours)
-    let taker = whole.isWhole ? inPieces(whole, minimumGPUs: records[slot].minimumGPUs) : whole
-    let isPostOnly = records[slot].flags.contains(.postOnly)
+    let taker = whole.isWhole ? inPieces(whole, minimumGPUs: records[index].minimumGPUs) : whole
+    let isPostOnly = records[index].flags.contains(.postOnly)
     var orders: [MatchCondition: Int] = [:]
     var best: (rank: Int64, price: Price)?
     var ofAcceptableClass = 0
@@ -130,7 +130,7 @@ extension BookCore {
         if isForItsOwner(counter, of: whole) {
           failed = .later
         } else {
-          let suffices = sufficesTogether ?? canTakeWhole(whole, in: slot, context)
+          let suffices = sufficesTogether ?? canTakeWhole(whole, in: index, context)
           sufficesTogether = suffices
           if !suffices { failed = .together }
         }
@@ -144,36 +144,36 @@ extension BookCore {
   }
 
   /// Whether an all-or-none bid can have all that it wants now, of one offer or of several.
-  private func canTakeWhole(_ whole: borrowing Taker, in slot: Int32, _ context: MatchContext) -> Bool {
+  private func canTakeWhole(_ whole: borrowing Taker, in index: RecordIndex, _ context: MatchContext) -> Bool {
     var stale = StaleHints()
     if search(whole, context, planned: [:], stale: &stale) != nil { return true }
-    guard let buyer = taker(slot, earliestStart: context.earliestPurchaseStart) else { return false }
-    return !purchase(buyer, orders[slot], minimumGPUs: records[slot].minimumGPUs, context).isEmpty
+    guard let buyer = taker(index, earliestStart: context.earliestPurchaseStart) else { return false }
+    return !purchase(buyer, orders[index], minimumGPUs: records[index].minimumGPUs, context).isEmpty
   }
 
-  /// The first condition of matching that the order in `slot`, of a class that the two share, fails.
+  /// The first condition of matching that the order at `index`, of a class that the two share, fails.
   private func failedCondition(
-    _ slot: Int32, _ taker: borrowing Taker, _ context: MatchContext
+    _ index: RecordIndex, _ taker: borrowing Taker, _ context: MatchContext
   ) -> MatchCondition? {
-    let counter = records[slot]
+    let counter = records[index]
     let owner = owners[counter.owner]
     if owner == taker.owner { return .ownOrder }
     if counter.rank > taker.limit { return .price }
-    if let demand = unmetDemand(slot, taker, context) { return .demand(demand) }
+    if let demand = unmetDemand(index, taker, context) { return .demand(demand) }
     let (duration, minimum) = taker.isBid ? (taker.slots, counter.slots) : (counter.slots, taker.slots)
     let shared = min(taker.end, Int64(counter.end)) - max(taker.start, Int64(counter.start))
     if duration < minimum || shared < Int64(duration) || duration < 1 { return .window }
-    let piece = taker.isBid ? piece(of: slot, for: taker, [:]) : pieceOfTaker(taker, for: slot)
+    let piece = taker.isBid ? piece(of: index, for: taker, [:]) : pieceOfTaker(taker, for: index)
     guard let piece else { return .gpus }
     if context.staleOwners.contains(owner) { return .staleOwner }
-    if !taker.isBid, !isAllowed(bid: slot, gpus: piece.gpus, context) { return .staleOwner }
-    if context.triedOrders.contains(orders[slot]) { return .alreadyTried }
-    return came(slot, before: taker) ? nil : .later
+    if !taker.isBid, !isAllowed(bid: index, gpus: piece.gpus, context) { return .staleOwner }
+    if context.triedOrders.contains(orders[index]) { return .alreadyTried }
+    return came(index, before: taker) ? nil : .later
   }
 
   /// The resting orders on the other side that share a class with `taker`, each once, ladder by ladder.
-  private func counterOrders(of taker: borrowing Taker) -> [Int32] {
-    var found: [Int32] = []
+  private func counterOrders(of taker: borrowing Taker) -> [RecordIndex] {
+    var found: [RecordIndex] = []
     for (position, gpuClass) in taker.classes.enumerated()
     where taker.classes.firstIndex(of: gpuClass) == position {
       forEachResting(gpuClass, isBid: !taker.isBid) {
@@ -187,33 +187,34 @@ extension BookCore {
   // MARK: Walking
 
   /// Calls `body` with the slots of a ladder, the best first, until it gives false.
-  func forEachResting(_ gpuClass: GPUClassIndex, isBid: Bool, _ body: (Int32) -> Bool) {
-    forEachLeaf(gpuClass, isBid: isBid) { leaf in (0..<blocks[leaf].count).allSatisfy { body(blocks.member(leaf, $0)) }
+  func forEachResting(_ gpuClass: GPUClassIndex, isBid: Bool, _ body: (RecordIndex) -> Bool) {
+    forEachLeaf(gpuClass, isBid: isBid) { leaf in
+      (0..<blocks[leaf].count).allSatisfy { body(blocks.order(in: leaf, at: $0)) }
     }
   }
 
   /// The same with the ladder's leaves.
   @inline(__always)
-  func forEachLeaf(_ gpuClass: GPUClassIndex, isBid: Bool, _ body: (Int32) -> Bool) {
+  func forEachLeaf(_ gpuClass: GPUClassIndex, isBid: Bool, _ body: (BlockIndex) -> Bool) {
     let ladder = Self.ladderIndex(of: gpuClass, isBid: isBid)
     guard ladder < ladders.count else { return }
     for shelf in ladders[ladder] {
-      for position in 0..<blocks[shelf].count where !body(blocks.member(shelf, position)) { return }
+      for position in 0..<blocks[shelf].count where !body(blocks.leaf(on: shelf, at: position)) { return }
     }
   }
 
-  /// The resting orders of `owner` that might take from the order in `slot`: those that came after it, and bids that are
+  /// The resting orders of `owner` that might take from the order at `index`: those that came after it, and bids that are
   /// all-or-none over several offers.
-  func counterOrders(crossing slot: Int32, ownedBy owner: NodeID) -> [OrderID] {
-    let record = records[slot]
+  func counterOrders(crossing index: RecordIndex, ownedBy owner: NodeID) -> [OrderID] {
+    let record = records[index]
     guard record.flags.contains(.open), !record.isImmediate, owners[record.owner] != owner else { return [] }
     let limit = OrderRecord.rank(of: record.price, isBid: !record.isBid)
     let candidates =
       owner == own
-      ? (record.isBid ? ownOffers : ownBids) : slots(ownedBy: owner).filter { records[$0].isBid != record.isBid }
+      ? (record.isBid ? ownOffers : ownBids) : indices(ownedBy: owner).filter { records[$0].isBid != record.isBid }
     return candidates.filter { candidate in
       let counter = records[candidate]
-      let mayTake = counter.flags.contains(.whole) || precedes(slot, candidate)
+      let mayTake = counter.flags.contains(.whole) || precedes(index, candidate)
       return counter.flags.contains(.open) && !counter.isImmediate && counter.rank <= limit
         && mayTake && sharesClass(record, counter)
     }.map { orders[$0] }

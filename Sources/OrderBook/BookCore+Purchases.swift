@@ -18,10 +18,10 @@ extension BookCore {
   /// The legs of a purchase, the best price first, each from another offer, at most as many as the context allows; none for
   /// a bid that is all-or-none where they do not make up all that is left of it.
   mutating func purchase(_ id: OrderID, _ context: MatchContext) -> [Match] {
-    guard let slot = orders.slot(of: id), let whole = taker(slot, earliestStart: context.earliestPurchaseStart),
+    guard let index = orders.index(of: id), let whole = taker(index, earliestStart: context.earliestPurchaseStart),
       whole.isBid
     else { return [] }
-    var purchase = begin(whole, id, minimumGPUs: records[slot].minimumGPUs, context)
+    var purchase = begin(whole, id, minimumGPUs: records[index].minimumGPUs, context)
     guard gather(&purchase) else { return [] }
     var isGoingOn = true
     while isGoingOn {
@@ -63,7 +63,7 @@ extension BookCore {
     guard purchase.taker.gpus > 0, purchase.legs.count < purchase.context.maximumLegs,
       let candidate = search(purchase.taker, purchase.context, planned: [:], stale: &stale)
     else { return false }
-    purchase.context.triedOrders.insert(orders[candidate.slot])
+    purchase.context.triedOrders.insert(orders[candidate.index])
     purchase.legs.append(match(purchase.taker, id: purchase.bid, candidate))
     purchase.taker.gpus -= candidate.gpus
     purchase.taker.minimumGPUs = min(purchase.taker.minimumGPUs, purchase.taker.gpus)
@@ -78,19 +78,19 @@ extension BookCore {
     return taker
   }
 
-  /// Whether a bid that takes pieces leaves the offer in `slot` to its owner.
-  func leaves(_ slot: Int32, _ taker: borrowing Taker, _ alone: Taker.Alone) -> Bool {
-    guard records[slot].gpus >= alone.gpus, records[slot].time >= alone.time else { return false }
+  /// Whether a bid that takes pieces leaves the offer at `index` to its owner.
+  func leaves(_ index: RecordIndex, _ taker: borrowing Taker, _ alone: Taker.Alone) -> Bool {
+    guard records[index].gpus >= alone.gpus, records[index].time >= alone.time else { return false }
     var whole = copy taker
     whole.time = alone.time
     whole.gpus = alone.gpus
     whole.minimumGPUs = alone.gpus
     (whole.start, whole.end) = (alone.start, alone.end)
-    return isForItsOwner(slot, of: whole)
+    return isForItsOwner(index, of: whole)
   }
 
-  /// Whether the offer in `slot` came after the bid and can fill it alone: then its owner is the taker.
-  func isForItsOwner(_ slot: Int32, of whole: borrowing Taker) -> Bool {
-    !came(slot, before: whole) && piece(of: slot, for: whole, [:]) != nil
+  /// Whether the offer at `index` came after the bid and can fill it alone: then its owner is the taker.
+  func isForItsOwner(_ index: RecordIndex, of whole: borrowing Taker) -> Bool {
+    !came(index, before: whole) && piece(of: index, for: whole, [:]) != nil
   }
 }

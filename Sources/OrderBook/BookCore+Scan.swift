@@ -21,17 +21,17 @@ struct LeafPositions: Sequence, IteratorProtocol {
 extension BookCore {
   /// The offers whose window and size could serve a bid.
   @inline(__always)
-  func offers(in leaf: Int32, fitting need: borrowing Need) -> LeafPositions {
+  func offers(in leaf: BlockIndex, fitting need: borrowing Need) -> LeafPositions {
     var positions = LeafPositions()
     for position in 0..<blocks[leaf].count {
-      let slot = blocks.member(leaf, position)
-      let start = Int64(records[slot].start)
-      let end = start &+ Int64(records[slot].length)
+      let index = blocks.order(in: leaf, at: position)
+      let start = Int64(records[index].start)
+      let end = start &+ Int64(records[index].length)
       // Each of these is negative if the offer fails it.
       let startsInTime = need.lastStart &- start
       let endsLateEnough = end &- need.earliestEnd
-      let isLongEnough = Int64(records[slot].length &- need.slots)
-      let isLargeEnough = Int64(records[slot].gpus &- need.gpus)
+      let isLongEnough = Int64(records[index].length &- need.slots)
+      let isLargeEnough = Int64(records[index].gpus &- need.gpus)
       positions.insert(position, if: startsInTime | endsLateEnough | isLongEnough | isLargeEnough >= 0)
     }
     prefetchCalendars(at: positions, in: leaf)
@@ -40,38 +40,39 @@ extension BookCore {
 
   /// The orders that are firm, expire after a time, and have an owner that is not left out.
   @inline(__always)
-  func firmOrders(in leaf: Int32, expiringAfter time: Timestamp, isLeftOut: borrowing Slab<Bool>) -> LeafPositions {
+  func firmOrders(in leaf: BlockIndex, expiringAfter time: Timestamp, isLeftOut: borrowing Slab<Bool>) -> LeafPositions
+  {
     var positions = LeafPositions()
     for position in 0..<blocks[leaf].count {
-      let slot = blocks.member(leaf, position)
-      let isSkipped = isLeftOut[min(records[slot].owner, isLeftOut.count &- 1)]
-      let isFirm = !records[slot].flags.contains(.interruptible)
-      positions.insert(position, if: !isSkipped && isFirm && expires(slot, after: time))
+      let index = blocks.order(in: leaf, at: position)
+      let isSkipped = isLeftOut[min(records[index].owner.rawValue, isLeftOut.count &- 1)]
+      let isFirm = !records[index].flags.contains(.interruptible)
+      positions.insert(position, if: !isSkipped && isFirm && expires(index, after: time))
     }
     prefetchCalendars(at: positions, in: leaf)
     return positions
   }
 
   @inline(__always)
-  private func prefetchCalendars(at positions: LeafPositions, in leaf: Int32) {
+  private func prefetchCalendars(at positions: LeafPositions, in leaf: BlockIndex) {
     guard extras.count > 0 else { return }
     for position in positions {
       // Any extra will do for an offer without one, and saves a branch.
-      let extra = max(0, records[blocks.member(leaf, position)].extra)
+      let extra = max(0, records[blocks.order(in: leaf, at: position)].extra)
       calendars.prefetch(extras[extra].calendar)
     }
   }
 
   /// Adds what the offers of a leaf have free to the new row.
-  mutating func add(_ gpuRow: Int32, ofLeaf leaf: Int32) {
+  mutating func add(_ gpuRow: Int32, ofLeaf leaf: BlockIndex) {
     let gpus = StartSummary.gpuStep(gpuRow)
     var positions = LeafPositions()
     for position in 0..<blocks[leaf].count {
-      positions.insert(position, if: records[blocks.member(leaf, position)].gpus >= gpus)
+      positions.insert(position, if: records[blocks.order(in: leaf, at: position)].gpus >= gpus)
     }
     prefetchCalendars(at: positions, in: leaf)
     for position in positions {
-      let offer = records[blocks.member(leaf, position)]
+      let offer = records[blocks.order(in: leaf, at: position)]
       guard offer.extra >= 0, extras[offer.extra].calendar.count > 0 else {
         newRow.add(start: Int64(offer.start), end: Int64(offer.end), scale)
         continue

@@ -10,7 +10,7 @@ extension BookCore {
   ///   - planned: offers of which more is to count as taken than is, with their calendars.
   ///   - stale: receives the blocks whose hints were wrong.
   func search(
-    _ taker: borrowing Taker, _ context: borrowing MatchContext, planned: borrowing [Int32: CapacityCalendar],
+    _ taker: borrowing Taker, _ context: borrowing MatchContext, planned: borrowing [RecordIndex: CapacityCalendar],
     stale: inout StaleHints
   ) -> Candidate? {
     guard taker.isBid else {
@@ -34,7 +34,7 @@ extension BookCore {
   private func isBetter(_ one: Candidate, than other: Candidate) -> Bool {
     if one.rank != other.rank { return one.rank < other.rank }
     if one.start != other.start { return one.start < other.start }
-    return precedes(one.slot, other.slot)
+    return precedes(one.index, other.index)
   }
 
   /// Brings the hints that promised `taker` too much back to the truth.
@@ -54,7 +54,7 @@ extension BookCore {
   /// The best offer of a ladder up to a rank. After a find, it continues through that price for an earlier start.
   private func searchOffers(
     _ taker: borrowing Taker, _ context: borrowing MatchContext, ladder: Int, limit: Int64,
-    planned: borrowing [Int32: CapacityCalendar], stale: inout StaleHints
+    planned: borrowing [RecordIndex: CapacityCalendar], stale: inout StaleHints
   ) -> Candidate? {
     guard ladder < ladders.count, taker.slots >= 1, taker.start <= taker.lastStart else { return nil }
     var search = LadderSearch(limit: limit, need: Need(taker, lastStart: taker.lastStart, scale))
@@ -65,7 +65,7 @@ extension BookCore {
       prefetchRows(ofLeavesOn: shelf, for: search.need)
       var isShelfStale = true
       for position in 0..<blocks[shelf].count {
-        let leaf = blocks.member(shelf, position)
+        let leaf = blocks.leaf(on: shelf, at: position)
         if blocks.key(shelf, position).rank > search.limit { return search.best }
         guard mayServe(blocks[leaf].hints, search.need) else { continue }
         switch advance(&search, through: leaf, for: taker, context, planned: planned) {
@@ -101,18 +101,19 @@ extension BookCore {
 
   @inline(__always)
   private func advance(
-    _ search: inout LadderSearch, through leaf: Int32, for taker: borrowing Taker, _ context: borrowing MatchContext,
-    planned: borrowing [Int32: CapacityCalendar]
+    _ search: inout LadderSearch, through leaf: BlockIndex, for taker: borrowing Taker,
+    _ context: borrowing MatchContext,
+    planned: borrowing [RecordIndex: CapacityCalendar]
   ) -> LeafResult {
     var result = LeafResult.stale
     for position in offers(in: leaf, fitting: search.need) {
       let rank = blocks.key(leaf, position).rank
       if rank > search.limit { return .over }
-      let slot = blocks.member(leaf, position)
-      guard let piece = piece(of: slot, for: taker, startingBy: search.need.lastStart, planned) else { continue }
+      let index = blocks.order(in: leaf, at: position)
+      guard let piece = piece(of: index, for: taker, startingBy: search.need.lastStart, planned) else { continue }
       result = .hadRoom
-      guard came(slot, before: taker), isEligible(slot, for: taker, context) else { continue }
-      search.best = Candidate(slot: slot, rank: rank, start: piece.start, gpus: piece.gpus)
+      guard came(index, before: taker), isEligible(index, for: taker, context) else { continue }
+      search.best = Candidate(index: index, rank: rank, start: piece.start, gpus: piece.gpus)
       if piece.start == taker.start { return .over }
       search.limit = rank
       search.need = Need(taker, lastStart: piece.start - 1, scale)
@@ -127,17 +128,17 @@ extension BookCore {
     guard ladder < ladders.count, taker.start < taker.end else { return nil }
     for shelf in ladders[ladder] where blocks[shelf].hints.mayFit(taker) {
       for position in 0..<blocks[shelf].count {
-        let leaf = blocks.member(shelf, position)
+        let leaf = blocks.leaf(on: shelf, at: position)
         if blocks.key(shelf, position).rank > taker.limit { return nil }
         guard blocks[leaf].hints.mayFit(taker) else { continue }
         for index in 0..<blocks[leaf].count {
           let rank = blocks.key(leaf, index).rank
           if rank > taker.limit { return nil }
-          let slot = blocks.member(leaf, index)
-          guard came(slot, before: taker), let piece = pieceOfTaker(taker, for: slot),
-            isEligible(slot, for: taker, context), isAllowed(bid: slot, gpus: piece.gpus, context)
+          let index = blocks.order(in: leaf, at: index)
+          guard came(index, before: taker), let piece = pieceOfTaker(taker, for: index),
+            isEligible(index, for: taker, context), isAllowed(bid: index, gpus: piece.gpus, context)
           else { continue }
-          return Candidate(slot: slot, rank: rank, start: piece.start, gpus: piece.gpus)
+          return Candidate(index: index, rank: rank, start: piece.start, gpus: piece.gpus)
         }
       }
     }
@@ -146,52 +147,52 @@ extension BookCore {
 
   // MARK: One pair
 
-  /// The earliest start at which the offer in `slot` has the smallest piece that both accept, and as many GPUs as are
+  /// The earliest start at which the offer at `index` has the smallest piece that both accept, and as many GPUs as are
   /// free there and wanted; nil when there is none.
   @inline(__always)
   func piece(
-    of slot: Int32, for bid: borrowing Taker, _ planned: borrowing [Int32: CapacityCalendar]
+    of index: RecordIndex, for bid: borrowing Taker, _ planned: borrowing [RecordIndex: CapacityCalendar]
   ) -> (start: Int64, gpus: Int32)? {
-    piece(of: slot, for: bid, startingBy: bid.lastStart, planned)
+    piece(of: index, for: bid, startingBy: bid.lastStart, planned)
   }
 
   /// The same, if that start is no later than `lastStart`, which is within the bid's window.
   @inline(__always)
   private func piece(
-    of slot: Int32, for bid: borrowing Taker, startingBy lastStart: Int64,
-    _ planned: borrowing [Int32: CapacityCalendar]
+    of index: RecordIndex, for bid: borrowing Taker, startingBy lastStart: Int64,
+    _ planned: borrowing [RecordIndex: CapacityCalendar]
   ) -> (start: Int64, gpus: Int32)? {
-    let start = max(bid.start, Int64(records[slot].start))
-    let end = min(lastStart + Int64(bid.slots), Int64(records[slot].end))
+    let start = max(bid.start, Int64(records[index].start))
+    let end = min(lastStart + Int64(bid.slots), Int64(records[index].end))
     let duration = bid.slots
-    let least = max(bid.minimumGPUs, records[slot].minimumGPUs)
-    guard end - start >= Int64(duration), duration >= records[slot].slots, least <= bid.gpus,
-      least <= records[slot].gpus
+    let least = max(bid.minimumGPUs, records[index].minimumGPUs)
+    guard end - start >= Int64(duration), duration >= records[index].slots, least <= bid.gpus,
+      least <= records[index].gpus
     else { return nil }
-    let extra = records[slot].extra
-    if !planned.isEmpty, let calendar = planned[slot] {
+    let extra = records[index].extra
+    if !planned.isEmpty, let calendar = planned[index] {
       let range = SlotRange(start: Slot(start), end: Slot(end))
       guard let first = calendar.earliestStart(gpus: least, slots: Int64(duration), within: range) else { return nil }
       let free = calendar.minimumFree(in: SlotRange(start: first, end: first + Int64(duration)))
       return (first.index, min(free, bid.gpus))
     }
     guard extra >= 0, extras[extra].calendar.count > 0 else {
-      return (start, min(records[slot].gpus, bid.gpus))
+      return (start, min(records[index].gpus, bid.gpus))
     }
     return piece(
-      of: extras[extra].calendar, gpus: records[slot].gpus, least: least, most: bid.gpus, duration: Int64(duration),
+      of: extras[extra].calendar, gpus: records[index].gpus, least: least, most: bid.gpus, duration: Int64(duration),
       start: start, end: end)
   }
 
-  /// The same for an offer as the taker and the bid in `slot`.
+  /// The same for an offer as the taker and the bid at `index`.
   @inline(__always)
-  func pieceOfTaker(_ offer: borrowing Taker, for slot: Int32) -> (start: Int64, gpus: Int32)? {
-    let start = max(offer.start, Int64(records[slot].start))
-    let end = min(offer.end, Int64(records[slot].end))
-    let duration = records[slot].slots
+  func pieceOfTaker(_ offer: borrowing Taker, for index: RecordIndex) -> (start: Int64, gpus: Int32)? {
+    let start = max(offer.start, Int64(records[index].start))
+    let end = min(offer.end, Int64(records[index].end))
+    let duration = records[index].slots
     guard duration >= 1, end - start >= Int64(duration), duration >= offer.slots else { return nil }
-    let wanted = remaining(records[slot])
-    let least = max(records[slot].smallestPiece(remaining: wanted), offer.minimumGPUs)
+    let wanted = remaining(records[index])
+    let least = max(records[index].smallestPiece(remaining: wanted), offer.minimumGPUs)
     guard least <= wanted, least <= offer.gpus else { return nil }
     guard offer.calendar.count > 0 else { return (start, min(offer.gpus, wanted)) }
     return piece(
@@ -214,43 +215,43 @@ extension BookCore {
     }
   }
 
-  /// Whether everything but price, time and capacity lets the order in `slot` be the maker.
+  /// Whether everything but price, time and capacity lets the order at `index` be the maker.
   @inline(__always)
   func isEligible(
-    _ slot: Int32, for taker: borrowing Taker, _ context: borrowing MatchContext
+    _ index: RecordIndex, for taker: borrowing Taker, _ context: borrowing MatchContext
   ) -> Bool {
-    let owner = owners[records[slot].owner]
+    let owner = owners[records[index].owner]
     if owner == taker.owner { return false }
     if !context.staleOwners.isEmpty, context.staleOwners.contains(owner) { return false }
-    if !context.triedOrders.isEmpty, context.triedOrders.contains(orders[slot]) { return false }
-    if let alone = taker.alone, leaves(slot, taker, alone) { return false }
-    return unmetDemand(slot, taker, context) == nil
+    if !context.triedOrders.isEmpty, context.triedOrders.contains(orders[index]) { return false }
+    if let alone = taker.alone, leaves(index, taker, alone) { return false }
+    return unmetDemand(index, taker, context) == nil
   }
 
-  /// Whether the owner of the bid in `slot` may buy so many GPUs at the bid's price.
+  /// Whether the owner of the bid at `index` may buy so many GPUs at the bid's price.
   @inline(__always)
-  func isAllowed(bid slot: Int32, gpus: Int32, _ context: borrowing MatchContext) -> Bool {
+  func isAllowed(bid index: RecordIndex, gpus: Int32, _ context: borrowing MatchContext) -> Bool {
     guard let allowances = context.allowances else { return true }
-    let bid = records[slot]
+    let bid = records[index]
     return allowances.allow(owners[bid.owner], gpus: gpus, slots: Int64(bid.slots), at: Price(micros: bid.price))
   }
 
   /// The first demand of the bid of a pair that its offer does not meet.
   @inline(__always)
   func unmetDemand(
-    _ slot: Int32, _ taker: borrowing Taker, _ context: borrowing MatchContext
+    _ index: RecordIndex, _ taker: borrowing Taker, _ context: borrowing MatchContext
   ) -> Requirements.Demand? {
     if taker.isBid {
-      if taker.requirements.isEmpty { return records[slot].flags.contains(.interruptible) ? .interruptible : nil }
-      let index = detailsIndex(records[slot])
+      if taker.requirements.isEmpty { return records[index].flags.contains(.interruptible) ? .interruptible : nil }
+      let detail = detailsIndex(records[index])
       return unmet(
-        taker.requirements, by: index < 0 ? Attributes() : details[index].attributes, records[slot].gpuClass,
-        provider: owners[records[slot].owner], context)
+        taker.requirements, by: detail < 0 ? Attributes() : details[detail].attributes, records[index].gpuClass,
+        provider: owners[records[index].owner], context)
     }
-    let index = detailsIndex(records[slot])
-    if index < 0 { return taker.attributes.isEmpty || taker.attributes.notice == nil ? nil : .interruptible }
+    let detail = detailsIndex(records[index])
+    if detail < 0 { return taker.attributes.isEmpty || taker.attributes.notice == nil ? nil : .interruptible }
     return unmet(
-      details[index].requirements, by: taker.attributes, taker.classes[0], provider: taker.owner, context)
+      details[detail].requirements, by: taker.attributes, taker.classes[0], provider: taker.owner, context)
   }
 
   private func unmet(

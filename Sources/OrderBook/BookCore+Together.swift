@@ -151,16 +151,16 @@ extension BookCore {
     var walk = OfferWalk(for: bid, in: self)
     var best: Outcome?
     var (lowest, price): (Int64?, Int64) = (nil, .min)
-    while runs.visits < Self.maximumVisits, let slot = walk.next(in: self) {
+    while runs.visits < Self.maximumVisits, let index = walk.next(in: self) {
       runs.visits += 1
-      let offer = records[slot]
+      let offer = records[index]
       if lowest == nil { lowest = offer.price }
       if let best, offer.price > price, !runs.mayBeat(best, choice, price: offer.price) { break }
       price = offer.price
       let first = max(bid.start, Int64(offer.start))
       let last = min(bid.end, Int64(offer.end)) - Int64(bid.slots)
-      guard first <= last, bid.slots >= offer.slots, came(slot, before: bid),
-        isEligible(slot, for: bid, purchase.context)
+      guard first <= last, bid.slots >= offer.slots, came(index, before: bid),
+        isEligible(index, for: bid, purchase.context)
       else { continue }
       var found: Outcome?
       forEachFree(offer, slots: Int64(bid.slots), from: first, through: last) { starts, free in

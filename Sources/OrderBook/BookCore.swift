@@ -7,7 +7,7 @@ struct BookCore: ~Copyable {
   let scale: TimeScale
   var time = Timestamp.zero
 
-  /// By slot.
+  /// By index.
   var records = Slab<OrderRecord>()
   var extras = Slab<OrderExtra>()
   /// The first of the vacant extras, or -1. Each has the index of the next one in `details`.
@@ -15,24 +15,24 @@ struct BookCore: ~Copyable {
   var details: [OrderDetails] = []
   var vacantDetails: [Int32] = []
   var calendars = StepCalendars()
-  /// The orders in the book, by id; their slots are those of `records`.
+  /// The orders in the book, by id; their indices are those of `records`.
   var orders: IdentifierTable<OrderTag>
   /// The owners of the orders in `records`.
   var owners: IdentifierTable<NodeTag>
-  /// By the owner's slot: its orders.
+  /// By the owner's index: its orders.
   var ownerCounts = Slab<OwnerCount>()
   /// The owner whose orders are listed, each side in priority order.
   let own: NodeID?
-  var ownOffers: [Int32] = []
-  var ownBids: [Int32] = []
+  var ownOffers: [RecordIndex] = []
+  var ownBids: [RecordIndex] = []
   /// By class: the GPUs in that owner's firm offers, sold or not. Offers that only take are left out.
   var ownFirmOffers: [GPUClassIndex: StepCalendar] = [:]
   var wheel = ExpiryWheel()
   /// Orders out of range, which are in no wheel and on no ladder.
-  var outOfRange: [Int32] = []
+  var outOfRange: [RecordIndex] = []
 
   /// By class and side: see ``ladderIndex(of:isBid:)``. The shelves of each, the best first.
-  var ladders: [[Int32]] = []
+  var ladders: [[BlockIndex]] = []
   var blocks = Blocks()
   /// The rows of all hints.
   var rows = RunPool(filler: UInt64(0))
@@ -44,7 +44,9 @@ struct BookCore: ~Copyable {
   var digestState = DigestState()
 
   /// How many orders of an owner there are.
-  struct OwnerCount: BitwiseCopyable, Sendable {
+  struct OwnerCount: TableRow, Sendable {
+    typealias Table = NodeTag
+
     /// In `records`, those that left the book included as long as they are in the digest's hash.
     var held: Int32 = 0
     /// In the book.
@@ -96,7 +98,7 @@ struct BookCore: ~Copyable {
 
   /// Whether the order in `left` comes before the one in `right`. Neither is out of range.
   @inline(__always)
-  func precedes(_ left: Int32, _ right: Int32) -> Bool {
+  func precedes(_ left: RecordIndex, _ right: RecordIndex) -> Bool {
     let one = records[left]
     let other = records[right]
     if one.time != other.time { return one.time < other.time }

@@ -5,15 +5,15 @@ import NodeCrypto
 struct DigestState: Sendable {
   var hash = SetHash()
   /// Slots of orders whose elements may have to change, each once, and slots that have become vacant since.
-  var listed: [Int32] = []
+  var listed: [RecordIndex] = []
   /// Whether so many have changed that all slots are looked through as well, which takes no memory.
   var listsAll = false
   /// How many slots have been looked through; what changes in one of these again is listed.
   var looked: Int32 = 0
   /// Orders that left the book while their elements were in the hash.
-  var departed: [Int32] = []
-  /// By slot, of listed orders in the hash: what their elements are made of. For look-up only.
-  var hashed: [Int32: HashedOrder] = [:]
+  var departed: [RecordIndex] = []
+  /// By index, of listed orders in the hash: what their elements are made of. For look-up only.
+  var hashed: [RecordIndex: HashedOrder] = [:]
 
   /// How many orders' elements may have to change, at most.
   func backlog(of slots: Int) -> Int { listsAll ? slots : listed.count + departed.count }
@@ -21,9 +21,9 @@ struct DigestState: Sendable {
   /// Whether the hash is the book's.
   var isUpToDate: Bool { listed.isEmpty && departed.isEmpty && !listsAll }
 
-  /// Whether `slot` is looked at without being listed.
+  /// Whether `index` is looked at without being listed.
   @inline(__always)
-  func willLook(at slot: Int32) -> Bool { listsAll && slot >= looked }
+  func willLook(at index: RecordIndex) -> Bool { listsAll && index.rawValue >= looked }
 }
 
 /// What an order's elements in the hash are made of.
@@ -34,18 +34,18 @@ struct HashedOrder: Sendable {
 }
 
 extension BookCore {
-  /// Notes that the elements of the order in `slot` may have to change.
+  /// Notes that the elements of the order at `index` may have to change.
   @inline(__always)
-  mutating func list(_ slot: Int32) {
-    guard !records[slot].flags.contains(.listed) else { return }
-    records[slot].flags.insert(.listed)
-    if !digestState.willLook(at: slot) { append(slot) }
+  mutating func list(_ index: RecordIndex) {
+    guard !records[index].flags.contains(.listed) else { return }
+    records[index].flags.insert(.listed)
+    if !digestState.willLook(at: index) { append(index) }
   }
 
-  /// Puts a slot on the list of changed orders.
+  /// Puts an index on the list of changed orders.
   @inline(never)
-  mutating func append(_ slot: Int32) {
-    digestState.listed.append(slot)
+  mutating func append(_ index: RecordIndex) {
+    digestState.listed.append(index)
     if digestState.listed.count > 1024 + Int(records.count) / 8 {
       digestState.listed = []
       digestState.listsAll = true
@@ -53,13 +53,13 @@ extension BookCore {
     }
   }
 
-  /// Keeps what the elements of the order in `slot` are made of, before it changes for the first time.
+  /// Keeps what the elements of the order at `index` are made of, before it changes for the first time.
   @inline(__always)
-  mutating func willChange(_ slot: Int32) {
-    if records[slot].flags.contains(.hashed), !records[slot].flags.contains(.listed) {
-      digestState.hashed[slot] = hashedOrder(slot)
+  mutating func willChange(_ index: RecordIndex) {
+    if records[index].flags.contains(.hashed), !records[index].flags.contains(.listed) {
+      digestState.hashed[index] = hashedOrder(index)
     }
-    list(slot)
+    list(index)
   }
 
   mutating func digest() -> Digest {
@@ -71,25 +71,25 @@ extension BookCore {
   @discardableResult
   mutating func advanceDigest(by limit: Int) -> Bool {
     var left = limit
-    // First, so that a slot that is listed as well is vacant when it is its turn.
-    while left > 0, let slot = digestState.departed.popLast() {
-      let old = digestState.hashed.removeValue(forKey: slot) ?? hashedOrder(slot)
-      Self.remove(old, of: orders[slot], from: &digestState.hash)
-      records[slot].flags.remove([.hashed, .listed])
-      vacate(slot)
+    // First, so that an index that is listed as well is vacant when it is its turn.
+    while left > 0, let index = digestState.departed.popLast() {
+      let old = digestState.hashed.removeValue(forKey: index) ?? hashedOrder(index)
+      Self.remove(old, of: orders[index], from: &digestState.hash)
+      records[index].flags.remove([.hashed, .listed])
+      vacate(index)
       left -= 1
     }
     while left > 0, digestState.listsAll {
       if digestState.looked < records.count {
-        if fold(digestState.looked) { left -= 1 }
+        if fold(RecordIndex(digestState.looked)) { left -= 1 }
         digestState.looked += 1
       } else {
         digestState.listsAll = false
         digestState.looked = 0
       }
     }
-    while left > 0, let slot = digestState.listed.popLast() {
-      if fold(slot) { left -= 1 }
+    while left > 0, let index = digestState.listed.popLast() {
+      if fold(index) { left -= 1 }
     }
     guard digestState.isUpToDate else { return false }
     digestState.listed = []
@@ -98,30 +98,30 @@ extension BookCore {
     return true
   }
 
-  /// Brings the elements of the order in `slot`, if it is listed, up to date; whether it was.
-  private mutating func fold(_ slot: Int32) -> Bool {
-    guard records[slot].flags.contains(.listed) else { return false }
-    records[slot].flags.remove(.listed)
-    guard records[slot].flags.contains(.present) else { return false }
-    let old = digestState.hashed.removeValue(forKey: slot)
-    let new = hashedOrder(slot)
-    Self.update(&digestState.hash, orders[slot], from: old, to: new)
-    records[slot].flags.insert(.hashed)
+  /// Brings the elements of the order at `index`, if it is listed, up to date; whether it was.
+  private mutating func fold(_ index: RecordIndex) -> Bool {
+    guard records[index].flags.contains(.listed) else { return false }
+    records[index].flags.remove(.listed)
+    guard records[index].flags.contains(.present) else { return false }
+    let old = digestState.hashed.removeValue(forKey: index)
+    let new = hashedOrder(index)
+    Self.update(&digestState.hash, orders[index], from: old, to: new)
+    records[index].flags.insert(.hashed)
     return true
   }
 
   func digestFromScratch() -> Digest {
     var hash = SetHash()
-    for slot in 0..<records.count where records[slot].flags.contains(.present) {
-      Self.update(&hash, orders[slot], from: nil, to: hashedOrder(slot))
+    for index in records.indices where records[index].flags.contains(.present) {
+      Self.update(&hash, orders[index], from: nil, to: hashedOrder(index))
     }
     return hash.digest
   }
 
-  private func hashedOrder(_ slot: Int32) -> HashedOrder {
-    let extra = records[slot].extra < 0 ? OrderExtra() : extras[records[slot].extra]
+  private func hashedOrder(_ index: RecordIndex) -> HashedOrder {
+    let extra = records[index].extra < 0 ? OrderExtra() : extras[records[index].extra]
     return HashedOrder(
-      content: Blake2b.hash(order(slot).canonicalBytes), taken: records[slot].isBid ? extra.taken : 0,
+      content: Blake2b.hash(order(index).canonicalBytes), taken: records[index].isBid ? extra.taken : 0,
       steps: calendars.steps(extra.calendar))
   }
 

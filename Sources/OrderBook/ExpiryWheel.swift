@@ -15,7 +15,7 @@ struct ExpiryLink: BitwiseCopyable, Sendable {
 struct ExpiryWheel: ~Copyable, Sendable {
   private static var wheelCount: Int { 8 }
 
-  /// By the order's slot.
+  /// By the order's index.
   private var links = Slab<ExpiryLink>()
   /// By wheel and bucket: the first order, or -1.
   private var heads = Slab<Int32>()
@@ -35,28 +35,28 @@ struct ExpiryWheel: ~Copyable, Sendable {
     time = other.time
   }
 
-  /// Makes room for the order of one slot more.
+  /// Makes room for one more order.
   @inline(__always)
-  mutating func addSlot() { _ = links.append(ExpiryLink(previous: -1, next: -1)) }
+  mutating func addRecord() { _ = links.append(ExpiryLink(previous: -1, next: -1)) }
 
-  /// Puts in the order in `slot`, for which there is room and which expires at `expiry`, after the wheel's time.
+  /// Puts in the order at `index`, for which there is room and which expires at `expiry`, after the wheel's time.
   @inline(__always)
-  mutating func insert(_ slot: Int32, expiry: UInt64) {
+  mutating func insert(_ index: RecordIndex, expiry: UInt64) {
     let difference = (expiry ^ time) | 63
     let wheel = (63 - difference.leadingZeroBitCount) / 6
     let position = Int(truncatingIfNeeded: expiry >> UInt64(6 * wheel)) & 63
     let bucket = Int32(truncatingIfNeeded: wheel << 6 | position)
     let head = heads[bucket]
-    links[slot] = ExpiryLink(previous: ~bucket, next: head)
-    if head >= 0 { links[head].previous = slot }
-    heads[bucket] = slot
+    links[index.rawValue] = ExpiryLink(previous: ~bucket, next: head)
+    if head >= 0 { links[head].previous = index.rawValue }
+    heads[bucket] = index.rawValue
     occupied[wheel] |= 1 << UInt64(position)
   }
 
-  /// Takes out the order in `slot`, which is in.
+  /// Takes out the order at `index`, which is in.
   @inline(__always)
-  mutating func remove(_ slot: Int32) {
-    let link = links[slot]
+  mutating func remove(_ index: RecordIndex) {
+    let link = links[index.rawValue]
     if link.next >= 0 { links[link.next].previous = link.previous }
     if link.previous >= 0 {
       links[link.previous].next = link.next
@@ -69,18 +69,18 @@ struct ExpiryWheel: ~Copyable, Sendable {
 
   /// Moves the time forward to `time` and takes out the orders that have expired by then, in no particular order.
   ///
-  /// - Parameter records: by slot, the orders, whose expiries are read.
-  mutating func advance(to time: UInt64, records: borrowing Slab<OrderRecord>, expired: inout [Int32]) {
+  /// - Parameter records: by index, the orders, whose expiries are read.
+  mutating func advance(to time: UInt64, records: borrowing Slab<OrderRecord>, expired: inout [RecordIndex]) {
     while let bucket = firstBucket(upTo: time) {
-      var slot = heads[bucket]
+      var index = RecordIndex(heads[bucket])
       heads[bucket] = -1
       occupied[Int(bucket >> 6)] &= ~(1 << UInt64(bucket & 63))
       self.time = max(self.time, start(of: bucket))
-      while slot >= 0 {
-        let next = links[slot].next
-        let due = records[slot].expiry
-        if due <= time { expired.append(slot) } else { insert(slot, expiry: due) }
-        slot = next
+      while index.isPresent {
+        let next = RecordIndex(links[index.rawValue].next)
+        let due = records[index].expiry
+        if due <= time { expired.append(index) } else { insert(index, expiry: due) }
+        index = next
       }
     }
     self.time = max(self.time, time)

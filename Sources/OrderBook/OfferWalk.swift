@@ -8,8 +8,8 @@ struct OfferWalk {
     var leaf: Int32 = 0
     /// The position in the leaf behind the present offer.
     var next: Int32 = 0
-    /// The present offer; -1 behind the last one.
-    var offer: Int32 = -1
+    /// The present offer; absent behind the last one.
+    var offer: RecordIndex = .absent
   }
 
   private var places: [Place]
@@ -30,10 +30,10 @@ struct OfferWalk {
     for index in places.indices { advance(index, in: core) }
   }
 
-  /// The next offer's slot; nil when there is none at a price that crosses.
-  mutating func next(in core: borrowing BookCore) -> Int32? {
+  /// The next offer's index; nil when there is none at a price that crosses.
+  mutating func next(in core: borrowing BookCore) -> RecordIndex? {
     var best: Int?
-    for index in places.indices where places[index].offer >= 0 {
+    for index in places.indices where places[index].offer.isPresent {
       if let best, !isBefore(places[index].offer, places[best].offer, in: core) { continue }
       best = index
     }
@@ -43,7 +43,7 @@ struct OfferWalk {
     return offer
   }
 
-  private func isBefore(_ one: Int32, _ other: Int32, in core: borrowing BookCore) -> Bool {
+  private func isBefore(_ one: RecordIndex, _ other: RecordIndex, in core: borrowing BookCore) -> Bool {
     let (rank, otherRank) = (core.records[one].rank, core.records[other].rank)
     return rank != otherRank ? rank < otherRank : core.precedes(one, other)
   }
@@ -52,19 +52,19 @@ struct OfferWalk {
   private mutating func advance(_ index: Int, in core: borrowing BookCore) {
     var place = places[index]
     defer { places[index] = place }
-    place.offer = -1
+    place.offer = .absent
     while place.shelf < core.ladders[place.ladder].count {
       let shelf = core.ladders[place.ladder][place.shelf]
       let isPassed = place.leaf == 0 && place.next == 0 && !core.mayServe(core.blocks[shelf].hints, need)
       while !isPassed, place.leaf < core.blocks[shelf].count {
-        let leaf = core.blocks.member(shelf, place.leaf)
+        let leaf = core.blocks.leaf(on: shelf, at: place.leaf)
         let isIdle = place.next == 0 && !core.mayServe(core.blocks[leaf].hints, need)
         if !isIdle, place.next < core.blocks[leaf].count {
           if core.blocks.key(leaf, place.next).rank > limit {
             place.shelf = .max
             return
           }
-          place.offer = core.blocks.member(leaf, place.next)
+          place.offer = core.blocks.order(in: leaf, at: place.next)
           place.next += 1
           return
         }

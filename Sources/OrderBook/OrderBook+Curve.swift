@@ -56,15 +56,15 @@ extension OrderBook {
     without owners: Set<NodeID>
   ) -> [CurvePoint] {
     read { core in
-      let leftOut = core.slots(of: owners)
-      // The last element stands for all higher slots.
+      let leftOut = core.indices(of: owners)
+      // The last element stands for all higher indices.
       var isLeftOut = Slab<Bool>()
-      _ = isLeftOut.appendRun((leftOut.max() ?? -1) + 2, repeating: false)
-      for owner in leftOut { isLeftOut[owner] = true }
+      _ = isLeftOut.appendRun((leftOut.map(\.rawValue).max() ?? -1) + 2, repeating: false)
+      for owner in leftOut { isLeftOut[owner.rawValue] = true }
       var sums = CurveSums(count: Int32(grid.count), size: gpus)
       core.forEachLeaf(gpuClass, isBid: side == .bid) { leaf in
         for position in core.firmOrders(in: leaf, expiringAfter: time, isLeftOut: isLeftOut) {
-          let record = core.records[core.blocks.member(leaf, position)]
+          let record = core.records[core.blocks.order(in: leaf, at: position)]
           core.forEachRun(of: record) { start, end, gpus in
             sums.add(
               Int64(gpus), at: Price(micros: record.price), from: grid.point(from: start), to: grid.point(from: end))

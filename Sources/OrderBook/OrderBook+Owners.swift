@@ -14,7 +14,7 @@ extension OrderBook {
     gpuClass: GPUClassIndex, side: Side, expiringAfter time: Timestamp, from slot: Slot, without owners: Set<NodeID>
   ) -> LadderTotal {
     read { core in
-      let leftOut = core.slots(of: owners)
+      let leftOut = core.indices(of: owners)
       var total = LadderTotal()
       var offered = OverlappingWindows()
       core.forEachResting(gpuClass, isBid: side == .bid) { order in
@@ -72,7 +72,7 @@ extension OrderBook {
     during slots: SlotRange? = nil
   ) -> [OrderID] {
     read { core in
-      let skipped = core.slots(of: owners)
+      let skipped = core.indices(of: owners)
       var found: [OrderID] = []
       guard limit > 0 else { return found }
       core.forEachResting(gpuClass, isBid: side == .bid) { order in
@@ -96,7 +96,7 @@ extension OrderBook {
   ) -> [DepthHour] {
     guard hours > 0, slotsPerHour > 0 else { return [] }
     return read { core in
-      let leftOut = core.slots(of: owners)
+      let leftOut = core.indices(of: owners)
       return (0..<Int64(hours)).map { hour in
         let slots = SlotRange(start: first + hour * slotsPerHour, end: first + (hour + 1) * slotsPerHour)
         var offers = PriceLevels(limit: limit)
@@ -125,10 +125,10 @@ extension OrderBook {
   /// - Complexity: O(orders in the book).
   public func openOrders(of owners: Set<NodeID>, expiringAfter time: Timestamp) -> [NodeID: OpenOrders] {
     read { core in
-      let wanted = core.slots(of: owners)
+      let wanted = core.indices(of: owners)
       var found: [NodeID: OpenOrders] = [:]
       guard !wanted.isEmpty else { return found }
-      for order in 0..<core.records.count {
+      for order in core.records.indices {
         let record = core.records[order]
         guard record.flags.isSuperset(of: [.present, .open]), !record.isImmediate, wanted.contains(record.owner),
           core.expires(order, after: time)
@@ -166,6 +166,6 @@ public struct OpenOrders: Hashable, Sendable {
 }
 
 extension BookCore {
-  /// The slots of those of `owners` that the book knows.
-  func slots(of owners: Set<NodeID>) -> Set<Int32> { Set(owners.compactMap { self.owners.slot(of: $0) }) }
+  /// The indices of those of `owners` that the book knows.
+  func indices(of owners: Set<NodeID>) -> Set<OwnerIndex> { Set(owners.compactMap { self.owners.index(of: $0) }) }
 }

@@ -12,18 +12,18 @@ extension OrderBook {
 
   /// The order named `id`, or nil when it is not in the book.
   public func order(_ id: OrderID) -> Order? {
-    read { core in core.orders.slot(of: id).map { core.order($0) } }
+    read { core in core.orders.index(of: id).map { core.order($0) } }
   }
 
   /// The order named `id` and what is taken of it, or nil when it is not in the book.
   public func state(of id: OrderID) -> OrderState? {
-    read { core in core.orders.slot(of: id).map { core.state($0) } }
+    read { core in core.orders.index(of: id).map { core.state($0) } }
   }
 
   /// The orders of `owner` in the book, open or not, the earliest first. O(its orders) for the book's own owner, O(n)
   /// for others.
   public func orders(ownedBy owner: NodeID) -> [OrderState] {
-    read { core in core.slots(ownedBy: owner).map { core.state($0) } }
+    read { core in core.indices(ownedBy: owner).map { core.state($0) } }
   }
 
   /// The offers of the book's own owner, open or not, the earliest first. O(those offers).
@@ -35,7 +35,7 @@ extension OrderBook {
 
   /// Whether any order of `owner` is in the book, open or not. O(1).
   public func hasOrders(ownedBy owner: NodeID) -> Bool {
-    read { core in core.owners.slot(of: owner).map { core.ownerCounts[$0].present > 0 } ?? false }
+    read { core in core.owners.index(of: owner).map { core.ownerCounts[$0].present > 0 } ?? false }
   }
 
   /// The first `limit` resting orders of a class and side in price-time priority: the lowest ask or the highest bid
@@ -168,8 +168,8 @@ struct PriceLevels {
 
 extension BookCore {
   /// Whether a resting order expires after `time`.
-  func expires(_ slot: Int32, after time: Timestamp) -> Bool {
-    records[slot].expiry > UInt64(clamping: time)
+  func expires(_ index: RecordIndex, after time: Timestamp) -> Bool {
+    records[index].expiry > UInt64(clamping: time)
   }
 
   /// The GPUs of an offer that are free in the slot from `slot` on that has most of them; none when its window is over.

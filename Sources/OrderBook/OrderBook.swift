@@ -148,7 +148,7 @@ public struct OrderBook: Sendable {
     guard self.time < time else { return [] }
     makeUnique()
     let slots = storage.core.advance(to: time)
-    for slot in slots { keep(storage.core.order(slot)) }
+    for index in slots { keep(storage.core.order(index)) }
     return storage.core.removeExpired(slots)
   }
 
@@ -209,8 +209,8 @@ public struct OrderBook: Sendable {
   ///
   /// - Complexity: O(counter-orders of an acceptable class x calendar steps).
   public func explain(_ id: OrderID, context: MatchContext) -> MatchExplanation? {
-    guard let slot = storage.core.orders.slot(of: id) else { return nil }
-    return storage.core.explain(slot, context)
+    guard let index = storage.core.orders.index(of: id) else { return nil }
+    return storage.core.explain(index, context)
   }
 
   /// The open orders of `owner` that came after `id` and might take from it: on the other side, of an acceptable class,
@@ -219,8 +219,8 @@ public struct OrderBook: Sendable {
   ///
   /// - Complexity: O(orders of `owner`) for the book's own owner, O(n) for others.
   public func counterOrders(crossing id: OrderID, ownedBy owner: NodeID) -> [OrderID] {
-    guard let slot = storage.core.orders.slot(of: id) else { return [] }
-    return storage.core.counterOrders(crossing: slot, ownedBy: owner)
+    guard let index = storage.core.orders.index(of: id) else { return [] }
+    return storage.core.counterOrders(crossing: index, ownedBy: owner)
   }
 
   /// Whether less is left of an open bid than the fewest GPUs that it takes in one trade, so that it takes those. O(1).

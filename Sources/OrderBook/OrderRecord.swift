@@ -1,10 +1,13 @@
 import Market
+import NodeCrypto
 
 /// What matching reads of an order: one cache line.
 ///
 /// The widths are those of any market: see ``of(_:owner:)``. An order that does not fit is *out of range*: kept with all its
 /// values in its ``OrderDetails``, never open.
-struct OrderRecord: BitwiseCopyable, Sendable {
+struct OrderRecord: TableRow, Sendable {
+  typealias Table = OrderTag
+
   /// Micro-units per GPU-hour.
   var price: Int64 = 0
   /// Milliseconds in the upper 48 bits, the class's position in the lower 16: of several classes the first.
@@ -13,8 +16,8 @@ struct OrderRecord: BitwiseCopyable, Sendable {
   private var expiryAndFlags: UInt64 = 0
   /// The order's position in its owner's feed: the sequence in the upper 52 bits, the index in the lower 12.
   private(set) var position: UInt64 = 0
-  /// The owner's slot in the owners' table; in a vacant record without meaning.
-  var owner: Int32 = -1
+  /// Its owner; in a vacant record without meaning.
+  var owner: OwnerIndex = .absent
   /// The window's first slot.
   private(set) var start: UInt32 = 0
   /// The window's length in slots.
@@ -25,8 +28,8 @@ struct OrderRecord: BitwiseCopyable, Sendable {
   private(set) var minimumGPUs: Int32 = 0
   /// The slots that a bid wants, or the fewest that an offer sells.
   private(set) var slots: Int32 = 0
-  /// The leaf of the ladder in which the order rests, or -1. Of several classes: that of the first.
-  var leaf: Int32 = -1
+  /// The leaf of the ladder in which the order rests, if any. Of several classes: that of the first.
+  var leaf: BlockIndex = .absent
   /// Where the rest of its state is, or -1 while there is none: see ``OrderExtra``.
   var extra: Int32 = -1
 
@@ -68,7 +71,7 @@ struct OrderRecord: BitwiseCopyable, Sendable {
 
   /// The record of `order`, whose owner has the slot `owner`: out of range where a number does not fit.
   @inline(never)
-  static func of(_ order: borrowing Order, owner: Int32) -> OrderRecord {
+  static func of(_ order: borrowing Order, owner: OwnerIndex) -> OrderRecord {
     var record = OrderRecord()
     switch order.body {
     case .offer(let offer):
@@ -91,7 +94,7 @@ struct OrderRecord: BitwiseCopyable, Sendable {
 
   @inline(__always)
   private mutating func fill(
-    _ priority: OrderPriority, _ owner: Int32, flags known: Flags, _ gpuClass: GPUClassIndex?, gpus: Int32,
+    _ priority: OrderPriority, _ owner: OwnerIndex, flags known: Flags, _ gpuClass: GPUClassIndex?, gpus: Int32,
     minimumGPUs: Int32, slots duration: Int64, window: SlotRange, price: Price, expiry: Timestamp,
     _ timeInForce: TimeInForce, isPostOnly: Bool
   ) {
@@ -182,7 +185,7 @@ struct OrderExtra: BitwiseCopyable, Sendable {
   var taken: Int64 = 0
   /// Of an offer: where its calendar's steps are.
   var calendar = StepRun()
-  /// The slot of its ``OrderDetails``, or -1.
+  /// The index of its ``OrderDetails``, or -1.
   var details: Int32 = -1
 }
 
@@ -194,8 +197,8 @@ struct OrderDetails: Sendable {
   var requirements = Requirements()
   /// Of a bid that names several: the classes.
   var classes: GPUClassList = []
-  /// By position in `classes`: the leaf in which the bid rests, or -1. The first is in the record.
-  var leaves: [Int32] = []
+  /// By position in `classes`: the leaf in which the bid rests, if any. The first is in the record.
+  var leaves: [BlockIndex] = []
   /// The whole order, when it is out of range.
   var outOfRange: Order?
 }

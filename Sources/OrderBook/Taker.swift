@@ -11,8 +11,8 @@ struct Taker {
     var end: Int64
   }
 
-  /// Its slot, or -1 when it is not in the book.
-  var slot: Int32 = -1
+  /// Its index; absent when it is not in the book.
+  var index: RecordIndex = .absent
   var isBid: Bool
   var owner: NodeID
   /// When it came, and its position in its owner's feed: counter-orders must come before it.
@@ -64,7 +64,7 @@ extension Taker {
 
 /// A counter-order with which a trade is possible, and the earliest piece of it.
 struct Candidate: BitwiseCopyable {
-  var slot: Int32
+  var index: RecordIndex
   var rank: Int64
   var start: Int64
   var gpus: Int32
@@ -72,12 +72,12 @@ struct Candidate: BitwiseCopyable {
 
 /// Blocks whose hints promised what they did not have. So many are remembered in one search, the rest in the next ones.
 struct StaleHints: ~Copyable {
-  private var blocks = InlineArray<48, Int32>(repeating: 0)
+  private var blocks = InlineArray<48, BlockIndex>(repeating: .absent)
   private(set) var count = 0
 
-  subscript(index: Int) -> Int32 { blocks[index] }
+  subscript(index: Int) -> BlockIndex { blocks[index] }
 
-  mutating func add(_ block: Int32) {
+  mutating func add(_ block: BlockIndex) {
     guard count < blocks.count else { return }
     blocks[count] = block
     count += 1
@@ -85,25 +85,25 @@ struct StaleHints: ~Copyable {
 }
 
 extension BookCore {
-  /// The order in `slot` as a taker; nil when it is not open.
-  func taker(_ slot: Int32, earliestStart: Slot) -> Taker? {
-    let record = records[slot]
+  /// The order at `index` as a taker; nil when it is not open.
+  func taker(_ index: RecordIndex, earliestStart: Slot) -> Taker? {
+    let record = records[index]
     guard record.flags.contains(.open) else { return nil }
-    let index = detailsIndex(record)
+    let detail = detailsIndex(record)
     let gpus = record.isBid ? remaining(record) : record.gpus
     return Taker(
-      slot: slot, isBid: record.isBid, owner: owners[record.owner], time: record.time, position: record.position,
+      index: index, isBid: record.isBid, owner: owners[record.owner], time: record.time, position: record.position,
       limit: Self.limit(record.price, isBid: record.isBid),
       start: max(Int64(record.start), earliestStart.index), end: Int64(record.end), gpus: gpus,
       minimumGPUs: record.smallestPiece(remaining: gpus), isWhole: record.flags.contains(.whole), slots: record.slots,
       calendar: record.extra < 0 || record.isBid ? StepRun() : extras[record.extra].calendar,
-      classes: classes(record), attributes: index < 0 ? Attributes() : details[index].attributes,
-      requirements: index < 0 ? Requirements() : details[index].requirements)
+      classes: classes(record), attributes: detail < 0 ? Attributes() : details[detail].attributes,
+      requirements: detail < 0 ? Requirements() : details[detail].requirements)
   }
 
   /// An order that is not in the book as a taker of which nothing is taken; nil when it could never be open.
   func taker(_ order: Order, earliestStart: Slot) -> Taker? {
-    let record = OrderRecord.of(order, owner: -1)
+    let record = OrderRecord.of(order, owner: .absent)
     guard !record.flags.contains(.outOfRange), record.gpus >= 1, record.isBid || record.gpus >= record.minimumGPUs,
       record.isBid || (record.minimumGPUs >= 1 && record.slots >= 1 && record.length >= record.slots)
     else { return nil }
@@ -123,13 +123,13 @@ extension BookCore {
   /// The rank, among counter-orders, of an order's own price.
   private static func limit(_ price: Int64, isBid: Bool) -> Int64 { OrderRecord.rank(of: price, isBid: !isBid) }
 
-  /// Whether the order in `slot` came before `taker`.
+  /// Whether the order at `index` came before `taker`.
   @inline(__always)
-  func came(_ slot: Int32, before taker: borrowing Taker) -> Bool {
-    let time = records[slot].time
+  func came(_ index: RecordIndex, before taker: borrowing Taker) -> Bool {
+    let time = records[index].time
     if time != taker.time { return time < taker.time }
-    let owner = owners[records[slot].owner]
+    let owner = owners[records[index].owner]
     if owner != taker.owner { return owner < taker.owner }
-    return records[slot].position < taker.position
+    return records[index].position < taker.position
   }
 }

@@ -8,11 +8,11 @@ import Testing
 struct BlocksTests {
   private struct Member: Equatable {
     var key: LadderKey
-    var index: Int32
+    var index: RecordIndex
   }
 
-  private static func members(of block: Int32, in blocks: borrowing Blocks) -> [Member] {
-    (0..<blocks[block].count).map { Member(key: blocks.key(block, $0), index: blocks.member(block, $0)) }
+  private static func members(of block: BlockIndex, in blocks: borrowing Blocks) -> [Member] {
+    (0..<blocks[block].count).map { Member(key: blocks.key(block, $0), index: blocks.order(in: block, at: $0)) }
   }
 
   @Test("a block keeps its members where they are put", arguments: 0..<8 as Range<UInt64>)
@@ -23,7 +23,7 @@ struct BlocksTests {
     var expected: [Member] = []
     for index in 0..<2000 as Range<Int32> {
       if expected.count < Int(Blocks.capacity), expected.isEmpty || draw.below(100) < 55 {
-        let member = Member(key: LadderKey(rank: Int64(draw.below(5)), time: UInt64(index)), index: index)
+        let member = Member(key: LadderKey(rank: Int64(draw.below(5)), time: UInt64(index)), index: RecordIndex(index))
         let position = draw.below(expected.count + 1)
         blocks.insert(member.index, member.key, into: block, at: Int32(position))
         expected.insert(member, at: position)
@@ -47,12 +47,12 @@ struct BlocksTests {
   func reuse() {
     var blocks = Blocks()
     let (first, second) = (blocks.make(of: 0), blocks.make(of: 0))
-    blocks.insert(9, LadderKey(rank: 1, time: 1), into: first, at: 0)
+    blocks.insert(RecordIndex(9), LadderKey(rank: 1, time: 1), into: first, at: 0)
     blocks.vacate(first)
     blocks.vacate(second)
     #expect(blocks.make(of: 1) == second)
     #expect(blocks.make(of: 2) == first)
-    #expect(blocks[first].count == 0 && blocks[first].ladder == 2 && blocks[first].shelf == -1)
-    #expect(blocks.make(of: 0) == 2)
+    #expect(blocks[first].count == 0 && blocks[first].ladder == 2 && blocks[first].shelf == .absent)
+    #expect(blocks.make(of: 0) == BlockIndex(2))
   }
 }

@@ -183,29 +183,29 @@ struct StorageTests {
   func table(_ seed: UInt64) {
     var generator = SplitMix64(seed: seed)
     var table = IdentifierTable<OrderTag>(key: (seed, 2, 3, 4))
-    var slots: [OrderID: Int32] = [:]
+    var indices: [OrderID: RecordIndex] = [:]
     var names: [OrderID] = []
     for step in 0..<4000 {
       if names.isEmpty || generator.next() % 100 < (step < 2000 ? 60 : 40) {
         // Few first words, so that many identifiers are alike.
         let id = OrderID(word0: generator.next() % 4, word1: 0, word2: generator.next() % 300, word3: 0)
-        let (slot, isNew) = table.insert(id)
-        #expect(isNew == (slots[id] == nil))
-        #expect(slots[id] ?? slot == slot && table[slot] == id)
+        let (index, isNew) = table.insert(id)
+        #expect(isNew == (indices[id] == nil))
+        #expect(indices[id] ?? index == index && table[index] == id)
         if isNew { names.append(id) }
-        slots[id] = slot
+        indices[id] = index
       } else {
         let id = names.remove(at: Int(generator.next() % UInt64(names.count)))
-        guard let slot = slots.removeValue(forKey: id) else { continue }
-        table.remove(slot)
-        #expect(table[slot] == id, "the slot stays readable")
-        table.vacate(slot)
-        #expect(table.slot(of: id) == nil)
+        guard let index = indices.removeValue(forKey: id) else { continue }
+        table.remove(index)
+        #expect(table[index] == id, "the index stays readable")
+        table.vacate(index)
+        #expect(table.index(of: id) == nil)
       }
-      #expect(Int(table.count) == slots.count)
+      #expect(Int(table.count) == indices.count)
     }
-    for (id, slot) in slots { #expect(table.slot(of: id) == slot) }
-    #expect(Set(slots.values).count == slots.count)
+    for (id, index) in indices { #expect(table.index(of: id) == index) }
+    #expect(Set(indices.values).count == indices.count)
   }
 
   @Test("ids with equal fingerprints keep apart while the table grows")
@@ -217,21 +217,21 @@ struct StorageTests {
     let ids = (0..<3000 as Range<UInt64>).map { number in
       OrderID(word0: key.0, word1: number, word2: number % 3 == 0 ? key.2 : number / 64, word3: 5)
     }
-    var slots: [OrderID: Int32] = [:]
+    var indices: [OrderID: RecordIndex] = [:]
     for (number, id) in ids.enumerated() {
-      slots[id] = table.insert(id).slot
+      indices[id] = table.insert(id).index
       if number % 5 == 4 {
         let gone = ids[number / 2]
-        let (slot, expected) = (table.slot(of: gone), slots.removeValue(forKey: gone))
-        #expect(slot == expected)
-        if let slot {
-          table.remove(slot)
-          table.vacate(slot)
+        let (index, expected) = (table.index(of: gone), indices.removeValue(forKey: gone))
+        #expect(index == expected)
+        if let index {
+          table.remove(index)
+          table.vacate(index)
         }
       }
     }
-    for id in ids { #expect(table.slot(of: id) == slots[id]) }
-    #expect(Int(table.count) == slots.count)
+    for id in ids { #expect(table.index(of: id) == indices[id]) }
+    #expect(Int(table.count) == indices.count)
   }
 
   @Test("the wheel lets go of exactly what has expired", arguments: 0..<8 as Range<UInt64>)
@@ -239,7 +239,7 @@ struct StorageTests {
     var generator = SplitMix64(seed: seed)
     var wheel = ExpiryWheel()
     var records = Slab<OrderRecord>()
-    var waiting: [Int32: UInt64] = [:]
+    var waiting: [RecordIndex: UInt64] = [:]
     var time: UInt64 = 0
     for _ in 0..<300 {
       for _ in 0..<generator.next() % 20 {
@@ -248,20 +248,20 @@ struct StorageTests {
         let offer = Offer(
           gpuClass: GPUClassIndex(0), gpus: 1, window: slots(0, 1), price: Price(micros: 1),
           expiry: at(TimeSpan(expiry)))
-        let slot = records.append(.of(Order.make(1, time: 0, .offer(offer)), owner: 0))
-        wheel.addSlot()
-        wheel.insert(slot, expiry: expiry)
-        waiting[slot] = expiry
+        let index = RecordIndex(records.append(.of(Order.make(1, time: 0, .offer(offer)), owner: OwnerIndex(0))))
+        wheel.addRecord()
+        wheel.insert(index, expiry: expiry)
+        waiting[index] = expiry
       }
-      if let slot = waiting.keys.min(), generator.next() % 4 == 0 {
-        wheel.remove(slot)
-        waiting[slot] = nil
+      if let index = waiting.keys.min(by: { $0.rawValue < $1.rawValue }), generator.next() % 4 == 0 {
+        wheel.remove(index)
+        waiting[index] = nil
       }
       time = min(time + generator.next() % (1 << (generator.next() % 40)), 1 << 48 - 1)
-      var expired: [Int32] = []
+      var expired: [RecordIndex] = []
       wheel.advance(to: time, records: records, expired: &expired)
-      #expect(expired.sorted() == waiting.filter { $0.value <= time }.keys.sorted())
-      for slot in expired { waiting[slot] = nil }
+      #expect(expired.map(\.rawValue).sorted() == waiting.filter { $0.value <= time }.map(\.key.rawValue).sorted())
+      for index in expired { waiting[index] = nil }
     }
   }
 }
