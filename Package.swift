@@ -175,7 +175,7 @@ let machines = group(
     .target(name: "Keeping", dependencies: ["Market", "NodeAPI", "NodeCrypto", "Running", "WorkerProtocol"]),
     .target(
       name: "ServiceProxy",
-      dependencies: ["CLinux", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "Serving", "SystemPackage"]),
+      dependencies: ["CLinux", "Market", "NIOCore", "NIOHTTP1", "NIOPosix", "NodeAPI", "Serving", "SystemPackage"]),
     .target(name: "Workspaces", dependencies: ["Files", "Keeping", "Market", "Programs", "SystemPackage"]),
     .target(name: "Hardware", dependencies: ["CNVML", "COpenCL", "Programs"]),
     .target(

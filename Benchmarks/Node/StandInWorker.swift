@@ -30,7 +30,7 @@ final class StandInWorker: Sendable {
 /// The GPUs and the leases that run on them.
 private final class Machine {
   let gpus: [LeasedGPUDocument]
-  private(set) var leases: [String: (gpus: [LeasedGPUDocument], sinceMs: Timestamp)] = [:]
+  private(set) var leases: [WorkerLeaseID: (gpus: [LeasedGPUDocument], sinceMs: Timestamp)] = [:]
 
   init(gpus: [LeasedGPUDocument]) { self.gpus = gpus }
 

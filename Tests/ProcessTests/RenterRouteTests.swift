@@ -13,7 +13,7 @@ extension NodeProcessTests {
     private func addJob(_ id: String, createdMs: Timestamp, log: String, to node: TestNode) throws {
       var task = JobTask()
       task.run = "python train.py"
-      var job = Job(id: id, task: task, createdMs: createdMs, results: node.file("results"))
+      var job = Job(id: JobID(id), task: task, createdMs: createdMs, results: node.file("results"))
       job.state = .succeeded
       let folder = node.file("jobs/\(id)")
       try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)

@@ -73,7 +73,7 @@ extension NodeProcessTests {
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         try NodeJSON.encode(job).write(to: URL(fileURLWithPath: folder + "/job.json"))
         let scratch = try TemporaryDirectory()
-        try await run("result_names.py", [link, job.id, job.results, scratch.path])
+        try await run("result_names.py", [link, job.id.text, job.results, scratch.path])
       }
     }
 

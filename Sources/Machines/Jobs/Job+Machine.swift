@@ -168,7 +168,7 @@ extension Job {
   }
 
   /// Tells the present start of the task from its earlier ones on the same machine.
-  package func attempt(on machine: Machine) -> String { id + (machine.restarts.map { "-\($0)" } ?? "") }
+  package func attempt(on machine: Machine) -> String { id.text + (machine.restarts.map { "-\($0)" } ?? "") }
 
   /// The value by which a container shows that it has the job's setup; nil if the provider's own container will do.
   package func mark(on machine: Machine) -> String? {

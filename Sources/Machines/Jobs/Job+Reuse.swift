@@ -8,7 +8,7 @@ extension Job {
   /// What a job has taken over with an earlier job's machine.
   package struct Inheritance: Codable, Hashable, Sendable {
     /// The earlier job's id; nil in the files of earlier versions.
-    package let job: String?
+    package let job: JobID?
     /// The image that the container runs, and its ``Job/mark(on:)``.
     let image: String?
     let mark: String?

@@ -14,7 +14,7 @@ package struct Job: Codable, Hashable, Sendable {
   /// So many machines may fail before the task has started on them.
   package static let mostFalseStarts = 3
 
-  package let id: String
+  package let id: JobID
   package var task: JobTask
   package let createdMs: Timestamp
   /// The folder for the outputs.
@@ -28,7 +28,7 @@ package struct Job: Codable, Hashable, Sendable {
   /// The provider that the renter was shown.
   package var firstProvider: NodeID?
   /// The earlier job whose machine it takes over, if that is still there.
-  package var predecessor: String?
+  package var predecessor: JobID?
   /// Whether it takes over no machine at all.
   @OmittedIfFalse package var wantsNewMachine: Bool = false
   /// The name under which it is listed, limited and stopped with other jobs.
@@ -63,7 +63,7 @@ package struct Job: Codable, Hashable, Sendable {
   /// How many purchases it has begun.
   package var bids = 0
 
-  package init(id: String, task: JobTask, createdMs: Timestamp, results: String) {
+  package init(id: JobID, task: JobTask, createdMs: Timestamp, results: String) {
     self.id = id
     self.task = task
     self.createdMs = createdMs

@@ -20,7 +20,7 @@ package struct JobQueue: Sendable {
   private let active: [Job]
 
   /// - Parameter stopping: the ids of the jobs that have been told to stop.
-  package init(_ jobs: [Job], stopping: Set<String> = []) {
+  package init(_ jobs: [Job], stopping: Set<JobID> = []) {
     let unfinished = jobs.filter { !$0.state.isOver }.sorted { ($0.createdMs, $0.id) < ($1.createdMs, $1.id) }
     queued = unfinished.filter { $0.isQueued && !stopping.contains($0.id) }
     active = unfinished.filter { !$0.isQueued }

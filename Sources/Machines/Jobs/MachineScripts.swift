@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 import WorkerProtocol
 
 /// The commands by which a job's runner prepares, starts, follows and stops a task over ssh.
@@ -17,14 +18,14 @@ package struct MachineScripts: Sendable {
     """
 
   private let places: TaskPlaces
-  private let jobID: String
+  private let jobID: JobID
   private let mark: String?
   private let known: TaskStart?
 
   /// - Parameters:
   ///   - mark: see ``Job/mark(on:)``.
   ///   - known: what the renter has noted of the task's start.
-  package init(places: TaskPlaces, jobID: String, mark: String?, known: TaskStart?) {
+  package init(places: TaskPlaces, jobID: JobID, mark: String?, known: TaskStart?) {
     self.places = places
     self.jobID = jobID
     self.mark = mark

@@ -1,3 +1,4 @@
+import NodeAPI
 import WorkerProtocol
 
 /// Where one attempt of a task has its files on the machine.
@@ -44,7 +45,7 @@ package struct TaskPlaces: Sendable {
   var doneMarker: String { "\(workspace)/\(WorkerStream.doneMarker)" }
 
   /// Where the files that a job has written outside of its outputs are kept from the next job.
-  package func strayFiles(ofJob id: String) -> String { "\(workspace)/job-\(id)" }
+  package func strayFiles(ofJob id: JobID) -> String { "\(workspace)/job-\(id)" }
 
   /// The folder that stands for a bucket. It is in the workspace, so that it can be read after the end of the lease.
   package func folder(of bucket: Bucket) -> String { "\(workspace)/.buckets/\(bucket.key)" }

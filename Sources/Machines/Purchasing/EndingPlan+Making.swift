@@ -65,7 +65,7 @@ extension EndingPlan {
   /// Adds the work that is on the lease.
   ///
   /// - Parameter damaged: the workspaces that do not know where they are.
-  package mutating func addWork(workspace: String?, damaged: [WorkspaceDocument], job: String?) {
+  package mutating func addWork(workspace: String?, damaged: [WorkspaceDocument], job: JobID?) {
     self.workspace = workspace
     self.job = job
     if let job { notes.append("Job \(job) loses its machine. Stopping the job instead lets its task save its work.") }

@@ -1,5 +1,6 @@
 import Market
 import NIOCore
+import NodeAPI
 import Serving
 
 /// One replica behind the proxy: its health, and the requests that it is serving.
@@ -20,7 +21,7 @@ final class Upstream {
   init(_ route: ServiceProxy.Route, pool: ReplicaPool) {
     self.route = route
     self.pool = pool
-    counts = Traffic.Share(job: route.name)
+    counts = Traffic.Share(job: JobID(route.name))
     keepProbing()
   }
 

@@ -1,5 +1,6 @@
 import Jobs
 import Market
+import NodeAPI
 import Purchasing
 import Running
 
@@ -9,7 +10,7 @@ package struct Fleet: Codable, Hashable, Sendable {
   /// What is known at one moment.
   package struct Situation: Sendable {
     /// By job.
-    package var observations: [String: Replica.Observation] = [:]
+    package var observations: [JobID: Replica.Observation] = [:]
     /// The requests per second.
     package var rate = 0.0
     /// Whether a request that needs a replica is open, or has been since the last step.
@@ -30,7 +31,7 @@ package struct Fleet: Codable, Hashable, Sendable {
   package struct Rejection: Codable, Hashable, Sendable {
     package let version: Int
     /// The job whose log says why.
-    package let job: String
+    package let job: JobID
   }
 
   /// After so long without an answer, a replica is replaced.
@@ -64,7 +65,7 @@ package struct Fleet: Codable, Hashable, Sendable {
   package var wantedCount: Int { dormancy?.isAsleep == true ? 0 : autoscaler.count }
 
   /// Whether a job still serves, or has requests to finish.
-  package func needs(job: String) -> Bool { replicas.contains { $0.job == job && $0.phase != .stopping } }
+  package func needs(job: JobID) -> Bool { replicas.contains { $0.job == job && $0.phase != .stopping } }
 
   /// Whether a replica has been waiting for a machine for longer than a purchase takes.
   package func lacksMachine(now: ComputerTime) -> Bool {
@@ -90,7 +91,7 @@ package struct Fleet: Codable, Hashable, Sendable {
   }
 
   /// - Parameter newJob: the id for a replica, if one is added.
-  package mutating func step(_ service: Service, in situation: Situation, newJob: String) {
+  package mutating func step(_ service: Service, in situation: Situation, newJob: JobID) {
     let now = situation.timeMs
     advanceAll(of: service, in: situation)
     guard let target = target(of: service) else { return retireAll(now: now) }

@@ -1,5 +1,6 @@
 import Jobs
 import Market
+import NodeAPI
 import Running
 
 /// One job that runs a service's server.
@@ -49,7 +50,7 @@ package struct Replica: Codable, Hashable, Sendable {
     case market
   }
 
-  package let job: String
+  package let job: JobID
   package let version: Int
   package private(set) var phase = Phase.waiting
   /// When that phase began.
@@ -61,7 +62,7 @@ package struct Replica: Codable, Hashable, Sendable {
   /// True if it has to get firm hours although its task accepts others.
   @OmittedIfFalse var isFirm: Bool = false
 
-  init(job: String, version: Int, now: ComputerTime) {
+  init(job: JobID, version: Int, now: ComputerTime) {
     self.job = job
     self.version = version
     sinceMs = now

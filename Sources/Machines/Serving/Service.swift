@@ -1,5 +1,6 @@
 import Jobs
 import Market
+import NodeAPI
 import Purchasing
 
 /// A service as its owner has asked for it.
@@ -94,7 +95,7 @@ package struct Service: Codable, Hashable, Sendable {
   package func version(_ number: Int) -> Version? { versions.first { $0.number == number } }
 
   /// The job for a new replica.
-  package func job(_ id: String, of version: Version, results: String, now: Timestamp) -> Job {
+  package func job(_ id: JobID, of version: Version, results: String, now: Timestamp) -> Job {
     var job = Job(id: id, task: version.limitedTask, createdMs: now, results: results)
     job.replica = version.role
     job.token = token

@@ -1,5 +1,6 @@
 import Jobs
 import Market
+import NodeAPI
 import NodeCrypto
 import Running
 
@@ -184,7 +185,7 @@ package struct ServiceCore: RunnerCore {
 }
 
 extension ServiceObservation {
-  fileprivate func job(_ id: String) -> Job? {
+  fileprivate func job(_ id: JobID) -> Job? {
     if case .found(let job, _)? = jobs[id] { job } else { nil }
   }
 }

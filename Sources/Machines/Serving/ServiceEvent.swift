@@ -1,5 +1,6 @@
 import Jobs
 import Market
+import NodeAPI
 import NodeCrypto
 import Running
 
@@ -15,17 +16,17 @@ package struct ServiceObservation: Sendable {
   package var service: Service?
   package var isStopRequested = false
   /// By id.
-  package var jobs: [String: JobRecord] = [:]
+  package var jobs: [JobID: JobRecord] = [:]
   package var traffic = Traffic()
   /// The id for a replica, if one is added.
-  package let unusedJobID: String
+  package let unusedJobID: JobID
 
-  package init(unusedJobID: String) { self.unusedJobID = unusedJobID }
+  package init(unusedJobID: JobID) { self.unusedJobID = unusedJobID }
 }
 
 /// A replica that the proxy should probe and, unless it is draining, send requests to.
 package struct ReplicaRoute: Equatable, Sendable {
-  package let job: String
+  package let job: JobID
   package let probe: ReadinessProbe
   package let isDraining: Bool
 }
@@ -47,14 +48,14 @@ package enum ServiceEvent: RunnerEvent {
 /// What a ``ServiceCore`` has done for it, in order.
 package enum ServiceEffect: Equatable, RunnerEffect {
   case readFunds(token: String, providers: [NodeID])
-  case observe(jobs: [String])
+  case observe(jobs: [JobID])
   case listen(Service)
   /// The terms are nil for a service that never sleeps.
   case route([ReplicaRoute], ProxyOptions, WakingTerms?)
   case measureRoundTrips(providers: [NodeID])
   case store(ServiceState)
-  case launch(job: String, Service.Version, of: Service, createdMs: Timestamp)
-  case stopJob(String)
+  case launch(job: JobID, Service.Version, of: Service, createdMs: Timestamp)
+  case stopJob(JobID)
   /// Marks the service as stopped. From then on, none of its jobs buys anything.
   case requestStop
   case log(String)

@@ -1,4 +1,5 @@
 import Jobs
+import NodeAPI
 import NodeCrypto
 
 /// Decides what a service's log says, so that each change is told once.
@@ -10,8 +11,8 @@ struct ServiceJournal: Sendable {
   }
 
   /// By job.
-  private var notes: [String: Entry] = [:]
-  private var probeProblems: [String: String] = [:]
+  private var notes: [JobID: Entry] = [:]
+  private var probeProblems: [JobID: String] = [:]
 
   mutating func lines(from former: ServiceState, to state: ServiceState, seen: ServiceObservation, rate: Double)
     -> [String]
@@ -35,7 +36,7 @@ struct ServiceJournal: Sendable {
     return lines + state.warnings.filter { !former.warnings.contains($0) }
   }
 
-  private mutating func newNotes(of jobs: [String: ServiceObservation.JobRecord]) -> [String] {
+  private mutating func newNotes(of jobs: [JobID: ServiceObservation.JobRecord]) -> [String] {
     let present = jobs.compactMapValues { record -> Entry? in
       switch record {
       case .missing: nil
@@ -49,7 +50,7 @@ struct ServiceJournal: Sendable {
 
   /// A server that is not listening yet is no news.
   private mutating func newProbeProblems(in traffic: Traffic) -> [String] {
-    var present: [String: String] = [:]
+    var present: [JobID: String] = [:]
     for share in traffic.replicas where share.probeProblem != Traffic.Share.noConnection {
       present[share.job] = share.probeProblem
     }

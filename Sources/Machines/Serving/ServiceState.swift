@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 import NodeCrypto
 import Running
 
@@ -18,7 +19,7 @@ package struct ServiceState: Codable, Hashable, Sendable {
   /// Why it has ended, unless its owner has stopped it.
   package var failure: String?
   /// The jobs of all replicas that it has had; nil if an earlier version started it.
-  package var jobs: [String]? = []
+  package var jobs: [JobID]? = []
   /// When it was last refreshed; nil if an earlier version runs it.
   var updatedMs: ComputerTime?
 

@@ -1,4 +1,5 @@
 import Market
+import NodeAPI
 
 /// What a service's proxy has seen since it started.
 package struct Traffic: Codable, Hashable, Sendable {
@@ -7,7 +8,7 @@ package struct Traffic: Codable, Hashable, Sendable {
     /// The ``probeProblem`` of a server that does not listen.
     package static let noConnection = "the probe cannot connect to the server"
 
-    package let job: String
+    package let job: JobID
     package var passesProbe = false
     package var openRequests = 0
     package var requests = 0
@@ -22,7 +23,7 @@ package struct Traffic: Codable, Hashable, Sendable {
     /// True while it is left out of the rotation because its requests fail.
     @OmittedIfFalse package var isEjected: Bool = false
 
-    package init(job: String) { self.job = job }
+    package init(job: JobID) { self.job = job }
   }
 
   package var replicas: [Share] = []
@@ -38,5 +39,5 @@ package struct Traffic: Codable, Hashable, Sendable {
 
   package init() {}
 
-  package func share(of job: String) -> Share { replicas.first { $0.job == job } ?? Share(job: job) }
+  package func share(of job: JobID) -> Share { replicas.first { $0.job == job } ?? Share(job: job) }
 }

@@ -1,3 +1,5 @@
+import WorkerProtocol
+
 /// How much room a new lease's disk lacks, and what other leases hold.
 package struct DiskShortage: Equatable, Sendable {
   package struct Holding: Equatable, Sendable {
@@ -13,9 +15,9 @@ package struct DiskShortage: Equatable, Sendable {
 
   let missingBytes: Int64
   /// By folder.
-  private let holdings: [String: Holding]
+  private let holdings: [WorkerLeaseID: Holding]
 
-  package init(missingBytes: Int64, holdings: [String: Holding]) {
+  package init(missingBytes: Int64, holdings: [WorkerLeaseID: Holding]) {
     self.missingBytes = missingBytes
     self.holdings = holdings
   }
@@ -23,7 +25,7 @@ package struct DiskShortage: Equatable, Sendable {
   /// The next lease to give up files; nil if nothing is missing, or if all of them together would not free enough.
   ///
   /// Of the oldest that suffice, it takes the largest, because that may spare the others.
-  func victim(amongOldestFirst ids: [String]) -> (id: String, isReduced: Bool)? {
+  func victim(amongOldestFirst ids: [WorkerLeaseID]) -> (id: WorkerLeaseID, isReduced: Bool)? {
     guard missingBytes > 0 else { return nil }
     let known = ids.compactMap { id in holdings[id].map { (id: id, holding: $0) } }
     let whole = known.filter { !$0.holding.isReduced }

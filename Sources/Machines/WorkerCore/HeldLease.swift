@@ -9,7 +9,7 @@ package struct HeldLease: Codable, Hashable, Sendable {
   /// The GPUs that it holds.
   package var gpus: [LeasedGPUDocument]
   /// The folder and container of the first lease in a chain of extensions; nil when this is the first.
-  package var folder: String?
+  package var folder: WorkerLeaseID?
   /// The lease that takes over the container when this one is over.
   package var next: WorkerLease?
   /// For a lease that is over: until when its `/workspace` can be fetched.
@@ -27,7 +27,7 @@ package struct HeldLease: Codable, Hashable, Sendable {
   func hasRoom(for later: WorkerLease) -> Bool { promisedDiskBytes ?? 0 >= (later.minimumDiskBytes ?? 0) / 50 * 49 }
 
   /// The name of its folder and its container.
-  package var id: String { folder ?? lease.lease }
+  package var id: WorkerLeaseID { folder ?? lease.lease }
 
   /// Whether a container that suits this lease also suits `other` as it is.
   func runsLike(_ other: HeldLease) -> Bool {

@@ -28,21 +28,21 @@ package struct LeaseMeters: Codable, Equatable, Sendable {
   /// A sample says nothing of a longer time than this.
   private static let longestSample: TimeSpan = 60_000
 
-  package private(set) var meters: [String: LeaseMeter] = [:]
+  package private(set) var meters: [WorkerLeaseID: LeaseMeter] = [:]
   /// The leases whose meters run, with their ends.
-  private var running: [String: Timestamp] = [:]
+  private var running: [WorkerLeaseID: Timestamp] = [:]
 
   package init() {}
 
   /// Stops the meters of leases whose containers did not outlive the last worker.
-  package mutating func stop(except alive: Set<String>) { running = running.filter { alive.contains($0.key) } }
+  package mutating func stop(except alive: Set<WorkerLeaseID>) { running = running.filter { alive.contains($0.key) } }
 
   /// Lets the meters run up to now.
   ///
   /// - Parameter leases: all leases that are there for their renters from now on.
   /// - Returns: the meters that have changed, and whether one has started or stopped.
   package mutating func advance(_ leases: [WorkerCore.Entry], samples: [String: GPUSample], now: Timestamp) -> (
-    changed: [String: LeaseMeter], hasSwitched: Bool
+    changed: [WorkerLeaseID: LeaseMeter], hasSwitched: Bool
   ) {
     let before = running
     running = [:]

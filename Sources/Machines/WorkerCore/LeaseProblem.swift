@@ -29,10 +29,10 @@ extension WorkerLease {
 
   /// Checks what the worker does not know by itself. The id becomes a part of paths and of a container's name.
   package func check(now: Timestamp) throws(LeaseProblem) {
-    let digits = lease.utf8
+    let digits = lease.text.utf8
     guard (8...64).contains(digits.count),
       digits.allSatisfy({ (0x30...0x39).contains($0) || (0x61...0x66).contains($0) })
-    else { throw .id(lease) }
+    else { throw .id(lease.text) }
     guard (1...Self.mostGPUs).contains(gpus) else { throw .gpus(gpus) }
     guard endMs > now else { throw .over }
     do throws(LeaseSetupError) { try setup.check() } catch { throw .setup(error) }

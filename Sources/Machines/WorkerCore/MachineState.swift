@@ -68,10 +68,10 @@ package struct MachineState: Sendable {
   /// Why a GPU cannot go to a new lease; nil when it can.
   ///
   /// - Parameter folder: the lease's folder. A lease may take back the GPUs of its own unreadable record.
-  func obstacle(to gpu: ObservedGPU, for folder: String? = nil) -> String? {
+  func obstacle(to gpu: ObservedGPU, for folder: WorkerLeaseID? = nil) -> String? {
     let holders = unreadable.filter { $0.gpus?.contains(gpu.id) ?? true }
     if holders.contains(where: { $0.id == folder }) { return nil }
-    if let holder = holders.first { return "lease \(holder.id.prefix(8)), whose record is unreadable, may be using it" }
+    if let holder = holders.first { return "lease \(holder.id.short()), whose record is unreadable, may be using it" }
     guard gpu.isForRent else { return "it is no longer for rent" }
     return otherUses[gpu.id].map {
       "another program is using it (\($0)); it will be offered again when that program exits"
@@ -103,7 +103,7 @@ package struct MachineState: Sendable {
     status.warnings = health.warnings + [internetWarning].compactMap(\.self)
     for lease in unreadable {
       status.warnings.append(
-        "lease \(lease.id.prefix(8)) is left untouched: \(lease.problem). To fix it: restore the file, or wipe the "
+        "lease \(lease.id.short()) is left untouched: \(lease.problem). To fix it: restore the file, or wipe the "
           + "lease with sudo p2pnode worker --discard \(lease.id)")
     }
     return status

@@ -89,13 +89,13 @@ extension WorkerCore {
   }
 
   /// A renter can end the container from inside, and the kernel does when its memory is used up. It starts again.
-  package mutating func exited(_ id: String, now: Timestamp) {
+  package mutating func exited(_ id: WorkerLeaseID, now: Timestamp) {
     guard let entry = leases[id], entry.phase == .running else { return }
     let hasRunLong = now - entry.runsSince > Self.longestWait
     startLater(id, exits: hasRunLong ? 0 : entry.exits, now: now)
   }
 
-  private mutating func startLater(_ id: String, exits: Int, now: Timestamp) {
+  private mutating func startLater(_ id: WorkerLeaseID, exits: Int, now: Timestamp) {
     let wait = Backoff(first: Self.firstWait, longest: Self.longestWait).pause(doubled: Int(exits))
     leases[id]?.exits = exits + 1
     leases[id]?.phase = .starting(notBefore: now + wait)
@@ -153,8 +153,9 @@ extension WorkerCore {
     }
   }
 
-  package mutating func end(_ id: String, as outcome: LeaseOutcome, now: Timestamp, into effects: inout [WorkerEffect])
-  {
+  package mutating func end(
+    _ id: WorkerLeaseID, as outcome: LeaseOutcome, now: Timestamp, into effects: inout [WorkerEffect]
+  ) {
     leases[id]?.phase = .wiping(outcome)
     guard var held = leases[id]?.held, let span = held.lease.fetchMs else { return effects.append(.wipe(id)) }
     // The record outlives the lease by days, and variables are often secrets. The disk's key is one of them.
@@ -166,21 +167,21 @@ extension WorkerCore {
     effects += [.keep(held), .close(id)]
   }
 
-  mutating func discard(_ id: String, into effects: inout [WorkerEffect]) {
+  mutating func discard(_ id: WorkerLeaseID, into effects: inout [WorkerEffect]) {
     leases[id]?.held.fetchEndMs = nil
     leases[id]?.phase = .wiping(.stopped(reason: "its /workspace is wiped"))
     effects.append(.wipe(id))
   }
 
   /// The next lease must not wait while this one's files are deleted, which can take minutes.
-  mutating func releaseGPUs(of id: String) {
+  mutating func releaseGPUs(of id: WorkerLeaseID) {
     guard let entry = leases[id], case .wiping = entry.phase else { return }
     // Only this field records that the lease is over. Without it, a restarted worker would run the lease again.
     guard entry.held.fetchEndMs != nil else { return }
     leases[id]?.held.gpus = []
   }
 
-  package mutating func wiped(_ id: String, into effects: inout [WorkerEffect]) {
+  package mutating func wiped(_ id: WorkerLeaseID, into effects: inout [WorkerEffect]) {
     guard var entry = leases[id], case .wiping(let outcome) = entry.phase else { return }
     effects.append(.report(.lease(entry.lease, outcome)))
     // The node asks for the successor again, which then gets GPUs of its own.

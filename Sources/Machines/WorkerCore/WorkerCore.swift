@@ -55,7 +55,7 @@ package struct WorkerCore: Sendable {
   private static let maximumPrefetchImages = 16
 
   /// By the names of their folders.
-  package var leases: [String: Entry] = [:]
+  package var leases: [WorkerLeaseID: Entry] = [:]
   package var machine = MachineState()
   private(set) var idleAllowed: Set<String> = []
   private(set) var idleUntilMs: Timestamp = 0
@@ -118,7 +118,7 @@ package struct WorkerCore: Sendable {
   }
 
   /// What the machine has of a lease.
-  package func entry(of lease: String) -> Entry? { leases.values.first { $0.lease == lease } }
+  package func entry(of lease: WorkerLeaseID) -> Entry? { leases.values.first { $0.lease == lease } }
 
   private mutating func takeUp(_ kept: [HeldLease], now: Timestamp, into effects: inout [WorkerEffect]) {
     for held in kept {
@@ -201,7 +201,7 @@ package struct WorkerCore: Sendable {
 
   /// Chooses GPUs for a lease that has none, and starts it.
   private mutating func place(
-    _ lease: WorkerLease, inFolder folder: String?, now: Timestamp, into effects: inout [WorkerEffect]
+    _ lease: WorkerLease, inFolder folder: WorkerLeaseID?, now: Timestamp, into effects: inout [WorkerEffect]
   ) -> LeaseOutcome? {
     guard let gpus = machine.gpus else { return .busy(reason: "the worker is still looking for the machine's GPUs") }
     let suitable = gpus.filter { lease.among.contains($0.id) }
@@ -247,7 +247,7 @@ package struct WorkerCore: Sendable {
     if needsStart { effects.append(.start(held)) }
   }
 
-  private mutating func stop(_ lease: String, now: Timestamp, into effects: inout [WorkerEffect]) {
+  private mutating func stop(_ lease: WorkerLeaseID, now: Timestamp, into effects: inout [WorkerEffect]) {
     guard let entry = entry(of: lease) else {
       let former = leases.first { $0.value.held.next?.lease == lease }?.key
       if let former { keep(nil, after: former, into: &effects) }
@@ -269,7 +269,7 @@ package struct WorkerCore: Sendable {
 
   // MARK: Successors
 
-  private mutating func keep(_ next: WorkerLease?, after id: String, into effects: inout [WorkerEffect]) {
+  private mutating func keep(_ next: WorkerLease?, after id: WorkerLeaseID, into effects: inout [WorkerEffect]) {
     guard var held = leases[id]?.held else { return }
     held.next = next
     leases[id]?.held = held
@@ -277,7 +277,7 @@ package struct WorkerCore: Sendable {
   }
 
   /// Ends a lease and gives its container to its successor.
-  mutating func handOver(_ id: String, into effects: inout [WorkerEffect]) {
+  mutating func handOver(_ id: WorkerLeaseID, into effects: inout [WorkerEffect]) {
     guard var entry = leases[id], let next = entry.held.next else { return }
     effects.append(.report(.lease(entry.lease, .stopped(reason: "it continues in the next lease"))))
     // The entry describes the container as it runs, so that `change` sees what differs.
@@ -295,7 +295,7 @@ package struct WorkerCore: Sendable {
 
 extension WorkerCore.Entry {
   /// The id of the lease that has the container now.
-  package var lease: String { held.lease.lease }
+  package var lease: WorkerLeaseID { held.lease.lease }
   package var isStarting: Bool {
     if case .starting = phase { true } else { false }
   }

@@ -27,15 +27,15 @@ package enum WorkerEvent: Sendable {
   /// The lease's container has not started.
   case startFailed(HeldLease, StartFailure)
   /// The lease's container has ended without being told to.
-  case exited(String)
+  case exited(WorkerLeaseID)
   /// The lease with this folder cannot go on, for a reason outside of its own machine's worker.
-  case aborted(String, LeaseOutcome)
+  case aborted(WorkerLeaseID, LeaseOutcome)
   /// The container of a lease that is over is gone. Its disk may take much longer to clean.
-  case containerRemoved(String)
+  case containerRemoved(WorkerLeaseID)
   /// Nothing of the lease is left on the machine, or after ``WorkerEffect/close(_:)`` only its `/workspace`.
-  case wiped(String)
+  case wiped(WorkerLeaseID)
   /// The renter no longer wants the files in this folder of a closed lease.
-  case erasureRequested(String)
+  case erasureRequested(WorkerLeaseID)
   /// Time has passed; due once a second.
   case timer
 }
@@ -65,12 +65,12 @@ package enum StartFailure: Error, Equatable, Sendable, CustomStringConvertible {
 /// A lease's folder whose record the worker cannot read. The worker leaves its container and files alone.
 package struct UnreadableLease: Equatable, Sendable {
   /// The folder's name.
-  package var id: String
+  package var id: WorkerLeaseID
   /// The GPUs that its container may be using; nil if that could be any.
   package var gpus: [String]?
   package var problem: String
 
-  package init(id: String, gpus: [String]?, problem: String) {
+  package init(id: WorkerLeaseID, gpus: [String]?, problem: String) {
     self.id = id
     self.gpus = gpus
     self.problem = problem
@@ -103,13 +103,13 @@ package enum WorkerEffect: Equatable, Sendable {
   /// for the lease overtakes it.
   case start(HeldLease)
   /// Put the file into a lease's container.
-  case announce(NoticeFile, to: String)
+  case announce(NoticeFile, to: WorkerLeaseID)
   /// Kill everything of the lease and wipe it, also while it is being started. Comes back as ``WorkerEvent/wiped(_:)``.
-  case wipe(String)
+  case wipe(WorkerLeaseID)
   /// The same, but `/workspace` stays.
-  case close(String)
+  case close(WorkerLeaseID)
   /// The same, but `/workspace` loses so much of the files that the renter has not listed.
-  case reduce(String, byBytes: Int64)
+  case reduce(WorkerLeaseID, byBytes: Int64)
   /// Check the machine. Comes back as ``WorkerEvent/checked(_:)``.
   case check(CheckScope)
   /// Give these findings to the owners who have asked for a trial.

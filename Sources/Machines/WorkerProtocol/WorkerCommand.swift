@@ -5,9 +5,9 @@ public enum WorkerCommand: Hashable, Sendable {
   /// Run a lease. If it already runs with another setup, restart it with this one.
   case prepare(WorkerLease)
   /// Stop and wipe the lease with this id.
-  case stop(lease: String)
+  case stop(lease: WorkerLeaseID)
   /// Warn a running lease that it is interrupted, and stop it at this time. A restored node may not know its setup.
-  case interrupt(lease: String, endMs: Timestamp)
+  case interrupt(lease: WorkerLeaseID, endMs: Timestamp)
   /// Allow idle work on these GPUs while no lease has them. The work ends unless the node repeats this.
   case allowIdleWork(gpus: [String])
   /// Download these images for leases that start later, in this order, and keep them. Replaces the previous list.
@@ -45,9 +45,9 @@ extension TimedCommand: Codable {
     nowMs = try fields.decodeIfPresent(Timestamp.self, forKey: .nowMs)
     if let lease = try fields.decodeIfPresent(WorkerLease.self, forKey: .prepare) {
       command = .prepare(lease)
-    } else if let lease = try fields.decodeIfPresent(String.self, forKey: .stop) {
+    } else if let lease = try fields.decodeIfPresent(WorkerLeaseID.self, forKey: .stop) {
       command = .stop(lease: lease)
-    } else if let lease = try fields.decodeIfPresent(String.self, forKey: .interrupt) {
+    } else if let lease = try fields.decodeIfPresent(WorkerLeaseID.self, forKey: .interrupt) {
       command = .interrupt(lease: lease, endMs: try fields.decode(Timestamp.self, forKey: .endMs))
     } else if let gpus = try fields.decodeIfPresent([String].self, forKey: .idle) {
       command = .allowIdleWork(gpus: gpus)
@@ -84,7 +84,7 @@ extension TimedCommand: Codable {
 /// A lease as its worker knows it.
 public struct WorkerLease: Codable, Hashable, Sendable {
   /// The lease's id in hexadecimal.
-  public var lease: String
+  public var lease: WorkerLeaseID
   /// The renter's id in hexadecimal, for the worker's history.
   public var renter: String?
   /// How many GPUs it gets.
@@ -98,9 +98,9 @@ public struct WorkerLease: Codable, Hashable, Sendable {
   /// What the renter wants to run.
   public var setup: LeaseSetupDocument
   /// The id of the lease whose container and files this one takes over; nil for a new start.
-  public var after: String?
+  public var after: WorkerLeaseID?
   /// The ended leases whose ``KeptDisk`` it may get, the best first; nil once its renter has accepted the machine.
-  public var resumes: [String]?
+  public var resumes: [WorkerLeaseID]?
   /// For how many milliseconds after its end the renter can fetch `/workspace`; nil when it is wiped at once.
   public var fetchMs: TimeSpan?
   /// `true` while its processes are to be frozen.
@@ -114,7 +114,8 @@ public struct WorkerLease: Codable, Hashable, Sendable {
 
   /// A lease on `gpus` of the GPUs with the ids `among`.
   public init(
-    lease: String, gpus: Int64, among: [String], endMs: Timestamp, setup: LeaseSetupDocument, after: String? = nil
+    lease: WorkerLeaseID, gpus: Int64, among: [String], endMs: Timestamp, setup: LeaseSetupDocument,
+    after: WorkerLeaseID? = nil
   ) {
     self.lease = lease
     self.gpus = gpus
@@ -130,3 +131,8 @@ public struct WorkerLease: Codable, Hashable, Sendable {
     endMs = min(endMs, noticeEndMs)
   }
 }
+
+/// Marks what a worker knows a lease by.
+public enum WorkerLeaseTag {}
+/// The digits by which a worker knows a lease or its folder. A node gives it those of the trade's id.
+public typealias WorkerLeaseID = TextID<WorkerLeaseTag>

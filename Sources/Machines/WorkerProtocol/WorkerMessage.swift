@@ -5,7 +5,7 @@ public enum WorkerMessage: Hashable, Sendable {
   /// Sent every second (by a large cluster less often), before the first report about the machine, and before a lease is reported as over.
   case meters(MeterReport)
   /// What became of the lease with this id.
-  case lease(String, LeaseOutcome)
+  case lease(WorkerLeaseID, LeaseOutcome)
   /// A message from a newer worker.
   case unknown
 }
@@ -15,14 +15,14 @@ public struct MachineReport: Hashable, Sendable {
   /// The GPUs that the owner rents out or that leases hold. ``status`` says which of them can be sold now.
   public var gpus: [LeasedGPUDocument]
   /// The leases that run, with the ids of their GPUs.
-  public var running: [String: [String]]
+  public var running: [WorkerLeaseID: [String]]
   /// What the machine can sell.
   public var status: MachineStatus
   /// The machines, if the worker runs a cluster. ``status`` is then about the cluster as a whole.
   public var cluster: [ClusterMachineReport]?
 
   /// A report.
-  public init(gpus: [LeasedGPUDocument], running: [String: [String]], status: MachineStatus) {
+  public init(gpus: [LeasedGPUDocument], running: [WorkerLeaseID: [String]], status: MachineStatus) {
     self.gpus = gpus
     self.running = running
     self.status = status
@@ -32,14 +32,14 @@ public struct MachineReport: Hashable, Sendable {
 /// What leases and GPUs have done.
 public struct MeterReport: Hashable, Sendable {
   /// The meters of the leases, by their ids.
-  public var meters: [String: LeaseMeter]
+  public var meters: [WorkerLeaseID: LeaseMeter]
   /// The machine's name; empty for a cluster.
   public var machine: String
   /// What each GPU does; nil if that is as in the last report.
   public var uses: [GPUUseDocument]?
 
   /// A report.
-  public init(meters: [String: LeaseMeter], machine: String, uses: [GPUUseDocument]?) {
+  public init(meters: [WorkerLeaseID: LeaseMeter], machine: String, uses: [GPUUseDocument]?) {
     self.meters = meters
     self.machine = machine
     self.uses = uses
@@ -75,17 +75,17 @@ extension WorkerMessage: Codable {
   /// Tells the kind of message by the fields that it has.
   public init(from decoder: any Decoder) throws {
     let fields = try decoder.container(keyedBy: CodingKeys.self)
-    if let meters = try fields.decodeIfPresent([String: LeaseMeter].self, forKey: .meters) {
+    if let meters = try fields.decodeIfPresent([WorkerLeaseID: LeaseMeter].self, forKey: .meters) {
       let machine = try fields.decodeIfPresent(String.self, forKey: .machine) ?? ""
       let uses = try fields.decodeIfPresent([GPUUseDocument].self, forKey: .uses)
       self = .meters(MeterReport(meters: meters, machine: machine, uses: uses))
-    } else if let running = try fields.decodeIfPresent([String: [String]].self, forKey: .running) {
+    } else if let running = try fields.decodeIfPresent([WorkerLeaseID: [String]].self, forKey: .running) {
       let gpus = try fields.decode([LeasedGPUDocument].self, forKey: .gpus)
       let status = try fields.decodeIfPresent(MachineStatus.self, forKey: .status) ?? Self.tooOld
       var report = MachineReport(gpus: gpus, running: running, status: status)
       report.cluster = try fields.decodeIfPresent([ClusterMachineReport].self, forKey: .cluster)
       self = .machine(report)
-    } else if let lease = try fields.decodeIfPresent(String.self, forKey: .lease) {
+    } else if let lease = try fields.decodeIfPresent(WorkerLeaseID.self, forKey: .lease) {
       self = try Self.outcome(in: fields).map { .lease(lease, $0) } ?? .unknown
     } else {
       self = .unknown

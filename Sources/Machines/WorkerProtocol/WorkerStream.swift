@@ -32,14 +32,14 @@ public struct WorkerStream: Codable, Hashable, Sendable {
   public static let sshPort: UInt16 = 2222
 
   /// The lease's id in hexadecimal.
-  public var lease: String
+  public var lease: WorkerLeaseID
   /// The service.
   public var service: Service
   /// `true` tells the renter's own node that this stream does not count as using the machine.
   @OmittedIfFalse public var isBackground: Bool = false
 
   /// A service of a lease.
-  public init(lease: String, service: Service) {
+  public init(lease: WorkerLeaseID, service: Service) {
     self.lease = lease
     self.service = service
   }

@@ -37,7 +37,7 @@ public enum LeaseStream {
   ) throws(NodeClientError) -> Int32 {
     let socket = try connect(dataDirectory)
     do {
-      var stream = WorkerStream(lease: lease, service: service)
+      var stream = WorkerStream(lease: WorkerLeaseID(lease), service: service)
       stream.isBackground = isBackground
       let question = try NodeJSON.encode(stream)
       guard sendAll(question + [UInt8(ascii: "\n")], to: socket) else { throw lost("it closed the connection") }

@@ -6,7 +6,7 @@ import NodeCrypto
 package struct FinishedJobs: Sendable {
   private let directory: DataDirectory
   private var listing: JobListing
-  private var jobsByLease: [TradeID: [String]] = [:]
+  private var jobsByLease: [TradeID: [JobID]] = [:]
   /// The leases whose cost was not final when their jobs ended.
   private var unsettled: [LeaseDocument] = []
 

@@ -5,7 +5,7 @@ import NodeAPI
 /// Lists the jobs of a node. A finished job is read again only if its file has changed.
 package struct JobCatalog: Sendable {
   private let directory: DataDirectory
-  private var finished: [String: (path: String, version: FileVersion, document: JobDocument)] = [:]
+  private var finished: [JobID: (path: String, version: FileVersion, document: JobDocument)] = [:]
 
   package init(in directory: DataDirectory) { self.directory = directory }
 
@@ -23,7 +23,7 @@ package struct JobCatalog: Sendable {
     return listing
   }
 
-  private mutating func document(of id: String) throws(FileError) -> JobDocument? {
+  private mutating func document(of id: JobID) throws(FileError) -> JobDocument? {
     if let known = finished[id], FileVersion(of: known.path) == known.version { return known.document }
     let folder = JobFolder(id, in: directory)
     let isDone = folder.isDone

@@ -28,10 +28,10 @@ package struct JobFolder: Sendable {
   package static let results: String = "p2pnode-results"
   package static let outdatedNote = "its folder cannot be written, so it buys nothing; check your disk"
 
-  package let id: String
+  package let id: JobID
   package let directory: DataDirectory
 
-  package init(_ id: String, in directory: DataDirectory) {
+  package init(_ id: JobID, in directory: DataDirectory) {
     self.id = id
     self.directory = DataDirectory(path: URL(fileURLWithPath: directory.path).path)
   }
@@ -41,8 +41,9 @@ package struct JobFolder: Sendable {
   package static func all(in directory: DataDirectory, beginningWith digits: String = "") throws(FileError)
     -> [JobFolder]
   {
-    try names(in: directory).filter { $0.hasPrefix(digits.lowercased()) }.map { JobFolder($0, in: directory) }.filter(
-      \.exists)
+    try names(in: directory).filter { $0.text.hasPrefix(digits.lowercased()) }.map { JobFolder($0, in: directory) }
+      .filter(
+        \.exists)
   }
 
   /// Those of them that an API token has launched; all of them for nil.
@@ -53,8 +54,8 @@ package struct JobFolder: Sendable {
     try all(in: directory, beginningWith: digits).filter { token == nil || (try? $0.job())?.token == token }
   }
 
-  static func names(in directory: DataDirectory) throws(FileError) -> [String] {
-    try Folder.names(in: directory.resolve(parent))
+  static func names(in directory: DataDirectory) throws(FileError) -> [JobID] {
+    try Folder.names(in: directory.resolve(parent)).map { JobID($0) }
   }
 
   package func file(_ name: String) -> String { "\(directory.path)/\(Self.parent)/\(id)/\(name)" }
@@ -100,10 +101,12 @@ package struct JobFolder: Sendable {
   /// Whether that machine has passed to another job.
   package var wasMachineTakenOver: Bool {
     let claimant = try? FileManager.default.destinationOfSymbolicLink(atPath: file("claim"))
-    return claimant != nil && claimant != id
+    return claimant != nil && claimant != id.text
   }
 
-  package var runner: BackgroundCommand { BackgroundCommand(["job", id, "run"], lockedIn: file(""), for: directory) }
+  package var runner: BackgroundCommand {
+    BackgroundCommand(["job", id.text, "run"], lockedIn: file(""), for: directory)
+  }
 
   /// Starts the runner, unless one runs or none is needed.
   ///

@@ -1,4 +1,5 @@
 import Foundation
+import NodeAPI
 
 /// Keeps track of which jobs are unfinished. A finished job is looked at only once, however many there are.
 package struct JobListing: Sendable {
@@ -6,9 +7,9 @@ package struct JobListing: Sendable {
   private static let settlingSeconds: Int64 = 2
 
   private let directory: DataDirectory
-  private var finished: Set<String> = []
+  private var finished: Set<JobID> = []
   /// Including the folders of jobs that are being created.
-  private var others: Set<String> = []
+  private var others: Set<JobID> = []
   /// The identity and the time of `jobs/` when it was listed; nil if it has to be listed again.
   private var listedVersion: FileVersion?
 

@@ -11,7 +11,7 @@ package struct OpenJobs: Sendable {
   }
 
   private var listing: JobListing
-  private var entries: [String: Entry] = [:]
+  private var entries: [JobID: Entry] = [:]
 
   package init(in directory: DataDirectory) {
     listing = JobListing(in: directory)
@@ -21,7 +21,7 @@ package struct OpenJobs: Sendable {
   /// A job that cannot be read is left out. `p2pnode jobs` reports it.
   package mutating func refresh() {
     listing.refresh()
-    var present: [String: Entry] = [:]
+    var present: [JobID: Entry] = [:]
     for folder in folders {
       guard let version = FileVersion(of: folder.record.path) else { continue }
       if let known = entries[folder.id], known.version == version {
@@ -60,7 +60,7 @@ package struct OpenJobs: Sendable {
   }
 
   /// The id of the unfinished job that has a lease.
-  package func job(on lease: TradeID) -> String? { unfinished.first { JobDocument($0).leases.contains(lease) }?.id }
+  package func job(on lease: TradeID) -> JobID? { unfinished.first { JobDocument($0).leases.contains(lease) }?.id }
 
   /// Whether a job runs on a lease, or keeps it for the next one.
   package func holds(_ lease: TradeID) -> Bool {

@@ -59,7 +59,7 @@ extension ServiceDocument {
   }
 
   /// - Parameter ids: nil if its jobs have to be found among all.
-  private mutating func countSpending(of ids: [String]?, under token: String, in directory: DataDirectory)
+  private mutating func countSpending(of ids: [JobID]?, under token: String, in directory: DataDirectory)
     throws(FileError)
   {
     let folders = if let ids { ids.map { JobFolder($0, in: directory) } } else { try JobFolder.all(in: directory) }

@@ -1,6 +1,7 @@
 import Files
 import Foundation
 import Market
+import NodeAPI
 import Programs
 import WorkerProtocol
 
@@ -32,7 +33,7 @@ package struct TeamFolder: Sendable {
 
   /// The jobs whose outputs are here.
   private func jobs() throws(FileError) -> [JobFolder] {
-    try Folder.names(in: results).filter { !$0.hasPrefix(".") }.map { JobFolder($0, in: directory) }
+    try Folder.names(in: results).filter { !$0.hasPrefix(".") }.map { JobFolder(JobID($0), in: directory) }
   }
 
   /// Deletes the outputs and the log of a job that is done.

@@ -179,10 +179,10 @@ struct JobMachineTests {
     let temporary = try TemporaryDirectory()
     let directory = DataDirectory(path: temporary.file("node"))
     let folders = try ["ab", "cd"].map { id in
-      var job = Job(id: id, task: JobTask(), createdMs: 0, results: temporary.file("results"))
+      var job = Job(id: JobID(id), task: JobTask(), createdMs: 0, results: temporary.file("results"))
       job.machines = [Job.Machine(resources: JobTask.Resources(), stepMs: hour)]
       job.concludePurchase(with: [FakeNode.lease(.ended)])
-      let folder = JobFolder(id, in: directory)
+      let folder = JobFolder(JobID(id), in: directory)
       try folder.create(job, secrets: JobFolder.Secrets(token: nil, variables: []))
       return folder
     }

@@ -17,7 +17,7 @@ extension JobTests {
     task.resources[0].gpus = 4
     task.workMs = plannedHours * hour
     task.unattendedMs = task.workMs
-    var job = Job(id: id, task: task, createdMs: 0, results: "")
+    var job = Job(id: JobID(id), task: task, createdMs: 0, results: "")
     var machine = Job.Machine(resources: task.resources[0], stepMs: hour / 2)
     machine.leases = [FakeNode.lease(.ready) { $0.earlyEnd = earlyEnd }]
     machine.plannedMs = job.plannedMs(stepMs: hour / 2, preparationMs: 0)

@@ -1,5 +1,6 @@
 import Foundation
 import Jobs
+import NodeAPI
 import Programs
 import Testing
 
@@ -41,7 +42,7 @@ final class LocalMachine {
     _ = try? Program.run("sh", ["-c", command])
   }
 
-  var scripts: MachineScripts { MachineScripts(places: places, jobID: attempt, mark: nil, known: start) }
+  var scripts: MachineScripts { MachineScripts(places: places, jobID: JobID(attempt), mark: nil, known: start) }
 
   @discardableResult
   func run(_ script: String) throws -> [UInt8] {

@@ -22,7 +22,7 @@ struct ReplicaMoneyTests {
       lease.costMicros = 0
       return lease
     }
-    var job = Job(id: provider.hex, task: JobTask(), createdMs: 0, results: "")
+    var job = Job(id: JobID(provider.hex), task: JobTask(), createdMs: 0, results: "")
     job.machines = [machine]
     return job
   }

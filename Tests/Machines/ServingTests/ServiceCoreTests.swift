@@ -8,7 +8,7 @@ import Testing
 
 /// A service's core with its folder and its jobs' folders, in virtual time. A launched job has a ready server at once.
 private struct ServiceStage {
-  var jobs: [String: ServiceObservation.JobRecord] = [:]
+  var jobs: [JobID: ServiceObservation.JobRecord] = [:]
   var isStopRequested = false
   var isDiskFull = false
   var isNodeOn = true
@@ -36,7 +36,7 @@ private struct ServiceStage {
     core = ServiceCore(service, state: stored, now: .zero)
   }
 
-  var running: [String] {
+  var running: [JobID] {
     jobs.filter { if case .found(let job, _) = $1 { !job.state.isOver } else { false } }.keys.sorted()
   }
 
@@ -91,7 +91,7 @@ private struct ServiceStage {
     return nil
   }
 
-  private func observe(_ ids: [String]) -> ServiceObservation {
+  private func observe(_ ids: [JobID]) -> ServiceObservation {
     var seen = ServiceObservation(unusedJobID: "\(time)")
     seen.service = service
     seen.isStopRequested = isStopRequested
@@ -111,7 +111,8 @@ private struct ServiceStage {
     var machine = Job.Machine(resources: job.task.resources[0], stepMs: 3_600_000)
     machine.leases = [
       LeaseDocument(
-        id: TradeID(job.id), host: "lease", role: .renter, counterparty: "provider", state: .ready, gpuClass: "h100",
+        id: TradeID(job.id.text), host: "lease", role: .renter, counterparty: "provider", state: .ready,
+        gpuClass: "h100",
         gpus: 1,
         startMs: time, endMs: time + 86_400_000, priceMicros: 1_000_000, totalMicros: 24_000_000, currency: "USD")
     ]

@@ -1,5 +1,6 @@
 import Jobs
 import Market
+import NodeAPI
 import Serving
 
 /// A fleet with jobs and a budget that follow the rules of the real ones, in virtual time.
@@ -29,7 +30,7 @@ struct SimulatedService {
   private(set) var time: Timestamp = 0
   private(set) var purchases: [Timestamp] = []
   private(set) var launchCount = 0
-  var machines: [String: Machine] = [:]
+  var machines: [JobID: Machine] = [:]
   var rate = 0.0
   private var service: Service
   private var servers: [Int: Server] = [:]
@@ -84,7 +85,7 @@ struct SimulatedService {
 
   mutating func tick() {
     time += Self.tickMs
-    var observations: [String: Replica.Observation] = [:]
+    var observations: [JobID: Replica.Observation] = [:]
     for replica in fleet.replicas { observations[replica.job] = observe(replica) }
     var situation = Fleet.Situation(leftMicros: leftMicros, timeMs: .init(time))
     situation.observations = observations

@@ -36,7 +36,7 @@ struct ClusterCoreTests {
     return effects
   }
 
-  private func lease(_ id: String, on name: MachineName, gpus: Int64 = 2, group: String? = nil) -> WorkerLease {
+  private func lease(_ id: WorkerLeaseID, on name: MachineName, gpus: Int64 = 2, group: String? = nil) -> WorkerLease {
     var lease = WorkerLease(
       lease: id, gpus: gpus, among: Self.facts(name).gpus.map(\.id), endMs: 90_000_000, setup: LeaseSetupDocument())
     lease.machine = name.description
@@ -51,7 +51,7 @@ struct ClusterCoreTests {
     handle(.signOfLife(name))
   }
 
-  private func phase(of lease: String) -> WorkerCore.Phase? { core.entry(of: lease)?.entry.phase }
+  private func phase(of lease: WorkerLeaseID) -> WorkerCore.Phase? { core.entry(of: lease)?.entry.phase }
 
   private var report: MachineReport { core.machineReport(outage: nil, now: now) }
 

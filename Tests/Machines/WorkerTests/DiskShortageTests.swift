@@ -10,7 +10,7 @@ import WorkerProtocol
 struct DiskShortageTests {
   @Test("nothing is removed in vain, and what was spared goes last")
   func victims() {
-    let holdings: [String: DiskShortage.Holding] = [
+    let holdings: [WorkerLeaseID: DiskShortage.Holding] = [
       "spared": .init(bytes: 9, isReduced: true), "small": .init(bytes: 1, isReduced: false),
       "job": .init(bytes: 6, isReduced: false), "running": .init(bytes: 99, isReduced: false),
     ]

@@ -38,7 +38,7 @@ extension LeaseTests {
       """
     private static let hostID = "read inside outside count < /proc/self/uid_map; echo $outside"
 
-    private func abilities(of lease: String, on worker: TestWorker) async throws -> String {
+    private func abilities(of lease: WorkerLeaseID, on worker: TestWorker) async throws -> String {
       try await worker.shell(lease, Self.attempts).split(separator: "\n").joined(separator: " ")
     }
 
@@ -51,7 +51,7 @@ extension LeaseTests {
     }
 
     @discardableResult
-    private func outcome(of command: WorkerCommand, _ id: String, _ node: ControlConnection) async throws
+    private func outcome(of command: WorkerCommand, _ id: WorkerLeaseID, _ node: ControlConnection) async throws
       -> WorkerMessage
     {
       node.post(command)

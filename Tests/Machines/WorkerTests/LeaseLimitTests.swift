@@ -2,6 +2,7 @@ import Foundation
 import NodeAPI
 import Programs
 import Testing
+import WorkerProtocol
 
 @testable import Worker
 
@@ -42,7 +43,7 @@ extension LeaseTests {
       let worker = try await TestWorker(gpus: 1, engine: engine)
       let node = try await worker.connect()
       try await node.testedMachine()
-      let id = "cccccccc"
+      let id: WorkerLeaseID = "cccccccc"
       #expect(try await node.send(.prepare(try worker.lease(id))).outcome == .prepared)
       let fill = "cat /dev/zero > full; head -c 1000000 /dev/zero > /var/more; echo $?; stat -c %s full"
       let words = try await worker.shell(id, "exec 2> /dev/null; \(fill)").split(separator: "\n")
@@ -61,7 +62,7 @@ extension LeaseTests {
       let worker = try await TestWorker(gpus: 1, engine: engine)
       let node = try await worker.connect()
       try await node.testedMachine()
-      let id = "dddddddd"
+      let id: WorkerLeaseID = "dddddddd"
       #expect(try await node.send(.prepare(try worker.lease(id))).outcome == .prepared)
 
       let status = try await worker.shell(id, "grep -E '^(CapBnd|CapAmb|NoNewPrivs|Seccomp):' /proc/1/status")

@@ -7,7 +7,9 @@ import WorkerProtocol
 
 @Suite("The worker's meters")
 struct LeaseMetersTests {
-  private func entry(_ id: String, _ phase: WorkerCore.Phase = .running, after: String? = nil) -> WorkerCore.Entry {
+  private func entry(_ id: WorkerLeaseID, _ phase: WorkerCore.Phase = .running, after: WorkerLeaseID? = nil)
+    -> WorkerCore.Entry
+  {
     let lease = WorkerLease(
       lease: id, gpus: 1, among: [], endMs: after == nil ? 100_000 : 200_000, setup: LeaseSetupDocument(), after: after)
     return WorkerCore.Entry(

@@ -49,7 +49,7 @@ extension LeaseTests {
     defer { image.registry.closeInput() }
     let node = try await worker.connect()
     try await node.testedMachine()
-    let id = "abcdef01"
+    let id: WorkerLeaseID = "abcdef01"
     #expect(try await node.send(.prepare(try worker.lease(id))).outcome == .prepared)
     _ = try await worker.shell(id, "mkdir ~/.cache; echo mine > ~/.cache/own")
 
@@ -112,12 +112,12 @@ extension LeaseTests {
 
   private static let memoryGiB = ProcessInfo.processInfo.physicalMemory >> 30
 
-  private static func progress(of lease: String, on worker: TestWorker) async throws -> LeaseProgress {
+  private static func progress(of lease: WorkerLeaseID, on worker: TestWorker) async throws -> LeaseProgress {
     try WorkerJSON.decode(from: try await worker.read(.progress, of: lease).utf8)
   }
 
   /// Programs see the lease's own processors and memory, and a kill for lack of memory is explained.
-  private func expectOwnShare(of id: String, on worker: TestWorker) async throws {
+  private func expectOwnShare(of id: WorkerLeaseID, on worker: TestWorker) async throws {
     let limit = try #require(try await Self.progress(of: id, on: worker).memoryLimitBytes)
     let processors = (MachineResources.read().cpus.count + 1) / 2
     let look = "nproc; python3 -c 'import os; print(os.cpu_count())'; awk '/MemTotal/ { print $2 }' /proc/meminfo"

@@ -18,7 +18,7 @@ struct LeaseTests {
     arguments: Containers.engines)
   func course(engine: EngineKind) async throws {
     let worker = try await TestWorker(gpus: 2, engine: engine)
-    let id = "0123456789abcdef"
+    let id: WorkerLeaseID = "0123456789abcdef"
     var node = try await worker.connect()
     let machine = try await node.testedMachine()
     #expect(machine.gpus == worker.gpus)
@@ -159,7 +159,7 @@ struct LeaseTests {
   }
 
   /// The container sees what the worker gave it, within the tolerances of a renter's check.
-  private static func expectAllocation(of lease: String, on worker: TestWorker, matches found: GPUCheckDocument)
+  private static func expectAllocation(of lease: WorkerLeaseID, on worker: TestWorker, matches found: GPUCheckDocument)
     async throws
   {
     let progress = try WorkerJSON.decode(LeaseProgress.self, from: await worker.read(.progress, of: lease).utf8)

@@ -11,7 +11,7 @@ struct MachineHealthTests {
   private static let failure = CheckFinding("trial container", .failed, "no runtime", fix: "install it")
   private static let broken = MachineStatus.Condition.broken(cause: "trial container: no runtime", fix: "install it")
 
-  private static func lease(_ id: String = "aaaaaaaa", gpus: Int64 = 1) -> WorkerLease {
+  private static func lease(_ id: WorkerLeaseID = "aaaaaaaa", gpus: Int64 = 1) -> WorkerLease {
     WorkerLease(lease: id, gpus: gpus, among: all, endMs: 900_000_000, setup: LeaseSetupDocument())
   }
 

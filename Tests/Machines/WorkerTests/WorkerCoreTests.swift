@@ -12,7 +12,7 @@ struct WorkerCoreTests {
   private static let gpus = TestMachine.gpus
 
   private static func lease(
-    _ id: String = "aaaaaaaa", gpus: Int64 = 1, among: [String] = gpus.map(\.id), image: String? = nil
+    _ id: WorkerLeaseID = "aaaaaaaa", gpus: Int64 = 1, among: [String] = gpus.map(\.id), image: String? = nil
   )
     -> WorkerLease
   {
@@ -132,13 +132,13 @@ struct WorkerCoreTests {
 
   @Test("a lease gets the kept disk that it names, unless that is gone or smaller than its promise")
   func resuming() throws {
-    func folder(resuming former: String, minimumDiskBytes: Int64? = nil) throws -> String? {
+    func folder(resuming former: WorkerLeaseID, minimumDiskBytes: Int64? = nil) throws -> String? {
       var machine = try Self.closed()
       var lease = Self.lease("bbbbbbbb", gpus: 4)
       lease.resumes = [former]
       lease.minimumDiskBytes = minimumDiskBytes
       guard case .start(let held) = machine(.command(.prepare(lease))).last else { return nil }
-      return held.id
+      return held.id.text
     }
     #expect(try folder(resuming: "aaaaaaaa") == "aaaaaaaa")
     #expect(try folder(resuming: "cccccccc") == "bbbbbbbb")

@@ -31,10 +31,10 @@ extension JobFolder {
   /// Takes the right to the machine that the job has kept.
   ///
   /// - Returns: whether the job with this id has that right.
-  func claimMachine(for id: String) throws -> Bool {
+  func claimMachine(for id: JobID) throws -> Bool {
     // A link is created with its content in one step, or not at all.
-    if symlink(id, file("claim")) != 0, errno == ENOENT { return false }
-    return try FileManager.default.destinationOfSymbolicLink(atPath: file("claim")) == id
+    if symlink(id.text, file("claim")) != 0, errno == ENOENT { return false }
+    return try FileManager.default.destinationOfSymbolicLink(atPath: file("claim")) == id.text
   }
 
   func append(toLog entries: [LogEntry]) throws {

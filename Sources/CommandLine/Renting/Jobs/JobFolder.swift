@@ -22,7 +22,7 @@ extension JobFolder {
   /// How long a runner may take to stop a job, beyond the task's grace period.
   private static let stopSeconds = 45
 
-  static func newID() -> String { Hex.encode(Sodium.randomBytes(count: 4)) }
+  static func newID() -> JobID { JobID(Hex.encode(Sodium.randomBytes(count: 4))) }
 
   /// The job whose id begins with some digits.
   ///

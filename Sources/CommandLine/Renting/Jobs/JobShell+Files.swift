@@ -126,7 +126,7 @@ extension JobShell {
     let shared = [
       "NUM_GPUS_PER_NODE": "\(resources.gpus)", "NODE_RANK": "\(rank)", "NODE_IPS": addresses.joined(separator: "\n"),
     ]
-    var own = shared.merging(["TASK_ID": job.id, "NUM_NODES": "\(addresses.count)"]) { $1 }
+    var own = shared.merging(["TASK_ID": job.id.text, "NUM_NODES": "\(addresses.count)"]) { $1 }
     for (name, value) in shared { own["SETUP_" + name] = value }
     own["CLUSTER_INFO"] = #"{"cluster_name": "job-\#(job.id)", "cloud": "p2pnode", "region": null, "zone": null}"#
     // SkyPilot's tasks do not run as root, so they do not tell Open MPI to allow that.

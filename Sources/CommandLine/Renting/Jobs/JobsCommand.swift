@@ -95,7 +95,7 @@ package struct JobsCommand: ReportingCommand, AccessDeclaring {
       sweep == nil && token == nil ? OpenJobs(in: data.directory).folders.filter { (try? $0.job()) == nil } : []
     let results = (folders + damaged).map { folder in Result { try folder.requestStop() } }
     for result in results { try result.get() }
-    if !jobs.isEmpty, !json { Terminal.write("Stopping \(jobs.map(\.id).joined(separator: ", ")).", to: .error) }
+    if !jobs.isEmpty, !json { Terminal.write("Stopping \(jobs.map(\.id.text).joined(separator: ", ")).", to: .error) }
     for folder in folders { try await folder.waitUntilStopped() }
   }
 
@@ -136,7 +136,7 @@ package struct JobsCommand: ReportingCommand, AccessDeclaring {
       let budget = job.service == nil ? CostText.format(micros: job.budgetMicros) : ""
       let amounts = [job.usedMicros, job.reservedMicros ?? 0].map(CostText.format) + [budget]
       let names = (hasSweeps ? [job.sweep ?? ""] : []) + [String(job.name.prefix(24))]
-      let cells = [job.id, job.stateText] + amounts + [job.host ?? "", job.token ?? ""] + names
+      let cells = [job.id.text, job.stateText] + amounts + [job.host ?? "", job.token ?? ""] + names
       table.append(cells.map { .init($0) })
     }
     return table.render(colours: Terminal.showsColours(.output), width: Terminal.width)

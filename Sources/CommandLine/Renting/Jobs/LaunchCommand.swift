@@ -57,8 +57,8 @@ package struct LaunchCommand: ReportingCommand, AccessDeclaring {
       try await json ? folder.wait(seconds: 10) : log.show(follows: true)
     }
     let job = try folder.job()
-    try show(JobDocument(job), asJSON: json, detach ? job.id : "")
-    if !detach { try User.computer.download(resultsOf: job.id, from: .jobs) }
+    try show(JobDocument(job), asJSON: json, detach ? job.id.text : "")
+    if !detach { try User.computer.download(resultsOf: job.id.text, from: .jobs) }
     if !detach, job.state != .succeeded { throw ExitCode(job.status ?? 1) }
   }
 }
@@ -155,7 +155,7 @@ package struct JobCommand: ReportingCommand, AccessDeclaring {
     let loss = job.missingOutputs.map { CommandFailure("the outputs of job \(job.id) are incomplete: \($0)") }
     guard job.hasResults else { throw loss ?? CommandFailure("the node has no outputs of job \(job.id)") }
     try Terminal.put(job.results, to: .output)
-    try User.computer.download(resultsOf: folder.id, from: .jobs)
+    try User.computer.download(resultsOf: folder.id.text, from: .jobs)
     if let loss { throw loss }
   }
 

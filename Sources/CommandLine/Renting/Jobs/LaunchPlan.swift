@@ -131,7 +131,7 @@ struct LaunchPlan {
       if atMost == nil { job.budgetMicros = min(limit, nextStep?.quote.atFirmPrice(usualMicros) ?? usualMicros) }
       reusing.budgetMicros = job.budgetMicros
       isPaidByDeposit = nextStep?.quote.isPaidByDeposit == true
-      document = Document(reusing: machine, of: earlier, for: reusing, nextStep: nextStep, now: now)
+      document = Document(reusing: machine, of: earlier.text, for: reusing, nextStep: nextStep, now: now)
       let missingMs = now + document.unattendedMs - machine.endMs
       if isPaidByDeposit, missingMs > 0, let request = reusing.extending(by: missingMs) {
         document.lockedMicros = try await client.plans(for: request).lockedMicros ?? 0

@@ -173,7 +173,7 @@ enum MCPTool: String, CaseIterable {
     if self == .status, arguments["job"] == nil {
       return try NodeJSON.text(Overview(token: token, jobs: own, unreadableJobs: listing.unreadable?.count))
     }
-    guard let id = arguments["job"], own.contains(where: { $0.id == id }) else {
+    guard let id = arguments["job"].map({ JobID($0) }), own.contains(where: { $0.id == id }) else {
       throw CommandFailure("there is no job \"\((arguments["job"] ?? "").excerpt)\"; call status to list the jobs")
     }
     let folder = JobFolder(id, in: directory)

@@ -31,7 +31,7 @@ extension ServiceDocument {
     for replica in replicas {
       let times = [replica.roundTripMs, replica.latencyMs].map { $0.map { "\($0) ms" } ?? "" }
       let provider = replica.provider.map { IdentifierPrefix.short($0) } ?? ""
-      let names = [replica.job, "\(replica.version)", replica.state.rawValue, provider]
+      let names = [replica.job.text, "\(replica.version)", replica.state.rawValue, provider]
       let counts = [replica.openRequests, replica.requests, replica.errors ?? 0].map(String.init)
       table.append((names + times + counts).map { .init($0) })
     }

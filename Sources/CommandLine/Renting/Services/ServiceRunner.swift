@@ -63,7 +63,7 @@ actor ServiceRunner: Runner {
     return nil
   }
 
-  private func job(_ id: String) -> JobFolder { JobFolder(id, in: folder.directory) }
+  private func job(_ id: JobID) -> JobFolder { JobFolder(id, in: folder.directory) }
 
   // MARK: Reading
 
@@ -78,7 +78,7 @@ actor ServiceRunner: Runner {
     return ServiceFunds(token: token, credit: credit)
   }
 
-  private func observe(_ jobs: [String]) async throws -> ServiceObservation {
+  private func observe(_ jobs: [JobID]) async throws -> ServiceObservation {
     var seen = ServiceObservation(unusedJobID: JobFolder.newID())
     seen.service = try? folder.service()
     seen.isStopRequested = folder.isToStop
@@ -105,7 +105,7 @@ actor ServiceRunner: Runner {
 
   private func route(_ replica: ReplicaRoute) -> ServiceProxy.Route {
     ServiceProxy.Route(
-      name: replica.job, socket: job(replica.job).serverSocket, machineSocket: job(replica.job).machineSocket,
+      name: replica.job.text, socket: job(replica.job).serverSocket, machineSocket: job(replica.job).machineSocket,
       probe: replica.probe, isDraining: replica.isDraining)
   }
 

@@ -11,7 +11,7 @@ package enum JobCall: Hashable, Sendable {
   /// Whether a running service still needs this replica.
   case isServing
   /// Takes the right to the machine that a job has kept. Its own runner and a new job may both want it.
-  case claimMachine(ofJob: String)
+  case claimMachine(ofJob: JobID)
   case hasResults
   /// Deletes the local copies of what has been passed on to buckets.
   case emptyOutbox

@@ -48,7 +48,7 @@ extension Job {
 private struct TaskLifeCycle: JobLifeCycle {
   static let lookTimeoutMs: TimeSpan = 60_000
 
-  let id: String
+  let id: JobID
   let graceMs: TimeSpan
 
   var changesMachines: Bool { true }

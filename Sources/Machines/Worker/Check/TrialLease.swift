@@ -28,7 +28,7 @@ struct TrialLease {
   init(_ shared: WorkerContext, isMapped: Bool) {
     self.isMapped = isMapped
     self.shared = shared
-    runner = LeaseRunner(Self.idPrefix + String(UInt32.random(in: .min ... .max), radix: 16), shared)
+    runner = LeaseRunner(WorkerLeaseID(Self.idPrefix + String(UInt32.random(in: .min ... .max), radix: 16)), shared)
   }
 
   private var settings: WorkerSettings { shared.settings }
@@ -65,7 +65,7 @@ struct TrialLease {
 
   /// Also removes earlier trials, which a crash or a broken engine may have left.
   private func wipeTrials() throws {
-    let folders = try LeaseFolder.all(in: settings.storage).map(\.id).filter { $0.hasPrefix(Self.idPrefix) }
+    let folders = try LeaseFolder.all(in: settings.storage).map(\.id).filter(\.isTrial)
     for id in folders { try LeaseRunner(id, shared).wipeNow(keepsWorkspace: false) }
     if try LeaseFolder.all(in: settings.storage).isEmpty { try shared.tools.removeFormer() }
   }
@@ -231,4 +231,9 @@ struct TrialLease {
     return unknown.map { warning("DNS", "\($0) has no IPv4 address", fix: "check the names after --only-to") }
   }
 
+}
+
+extension WorkerLeaseID {
+  /// Whether the worker has made it up for a trial of its machine.
+  var isTrial: Bool { text.hasPrefix(TrialLease.idPrefix) }
 }

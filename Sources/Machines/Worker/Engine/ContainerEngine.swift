@@ -124,9 +124,9 @@ extension ContainerEngine {
   }
 
   /// The leases with containers that belong to a worker's storage.
-  func leases(of storage: String) throws(Program.Failure) -> [String] {
+  func leases(of storage: String) throws(Program.Failure) -> [WorkerLeaseID] {
     let names = try containers(matching: ["label=\(ContainerPlan.storageLabel)=\(storage)"])
-    return names.map { String($0.dropFirst(ContainerPlan.name(of: "").count)) }
+    return names.map { WorkerLeaseID(String($0.dropFirst(ContainerPlan.name(of: "").count))) }
   }
 
   /// An image of this machine; nil when the engine answers and does not have it.

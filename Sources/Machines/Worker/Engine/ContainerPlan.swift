@@ -1,3 +1,5 @@
+import WorkerProtocol
+
 /// Everything that the container engine is told of a lease's container.
 struct ContainerPlan: Equatable {
   /// A file or folder of the machine that the container sees.
@@ -17,7 +19,7 @@ struct ContainerPlan: Equatable {
   }
 
   /// The lease's id.
-  var lease: String
+  var lease: WorkerLeaseID
   /// The worker's storage, by which it finds its own containers.
   var storage: String
   /// The folder with the container's root.
@@ -40,10 +42,10 @@ struct ContainerPlan: Equatable {
   static let storageLabel = "p2pnode.storage"
 
   /// The container's name.
-  static func name(of lease: String) -> String { "p2pnode-\(lease)" }
+  static func name(of lease: WorkerLeaseID) -> String { "p2pnode-\(lease)" }
 
   /// What the container's prompt shows.
-  static func hostname(of lease: String) -> String { "lease-\(lease.prefix(4))" }
+  static func hostname(of lease: WorkerLeaseID) -> String { "lease-\(lease.short(4))" }
 
   /// What dropbear and package managers need of root's powers; all of them end at the container's own files and processes.
   static let capabilities = [

@@ -30,7 +30,7 @@ final class UserNamespaces: Sendable {
       let others = try LeaseFolder.all(in: storage).filter { $0.id != folder.id }
       let taken = Set(others.compactMap(\.ids))
       // If renters could take all ranges, they could fail the trial, and the next lease would have no namespace.
-      let ranges = IDRange.all.dropLast(folder.id.hasPrefix(TrialLease.idPrefix) ? 0 : 1)
+      let ranges = IDRange.all.dropLast(folder.id.isTrial ? 0 : 1)
       // The files of ended leases then make way, as they do on a full disk.
       guard let free = ranges.first(where: { !taken.contains($0) }) else { throw StartFailure.noRoom }
       try folder.setIDs(free)

@@ -112,9 +112,10 @@ public struct WorkerControl {
     let unreadable = try LeaseFolder.all(in: storage).filter {
       if case .unreadable = $0.contents { true } else { false }
     }
-    guard let folder = unreadable.first(where: { $0.id == id }) else {
+    guard let folder = unreadable.first(where: { $0.id.text == id }) else {
       let allowed =
-        unreadable.isEmpty ? "there are no such leases" : "allowed: " + unreadable.map(\.id).joined(separator: ", ")
+        unreadable.isEmpty
+        ? "there are no such leases" : "allowed: " + unreadable.map(\.id.text).joined(separator: ", ")
       throw StorageError("\(id) is not a lease with an unreadable record; \(allowed)")
     }
     try folder.markDiscarded()

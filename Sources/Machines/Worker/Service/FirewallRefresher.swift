@@ -28,7 +28,7 @@ struct FirewallRefresher: Sendable {
   private func refresh(_ runner: LeaseRunner) {
     queue.async {
       do { try runner.refreshFirewall() } catch {
-        shared.log("the firewall of lease \(runner.lease.prefix(8)) cannot be updated: \(error)")
+        shared.log("the firewall of lease \(runner.lease.short()) cannot be updated: \(error)")
       }
     }
   }

@@ -21,7 +21,7 @@ struct InternetWatch: Sendable {
     guard let probe = InternetProbe(shared.settings) else { return }
     let runners = runners()
     for runner in runners { runner.noteOffline(!reconnect(runner, probe)) }
-    let offline = runners.filter { $0.progress.isOffline }.map { $0.lease.prefix(8) }.sorted()
+    let offline = runners.filter { $0.progress.isOffline }.map { $0.lease.short() }.sorted()
     let warning =
       "these leases have no internet: \(offline.joined(separator: ", ")). If the machine itself is online, "
       + TrialAdvice.forwarding(shared.settings)
@@ -39,11 +39,11 @@ struct InternetWatch: Sendable {
     do {
       try runner.engine.restoreNetwork(of: runner.name)
     } catch {
-      if !runner.progress.isOffline { shared.log("lease \(runner.lease.prefix(8)) is offline: \(error)") }
+      if !runner.progress.isOffline { shared.log("lease \(runner.lease.short()) is offline: \(error)") }
       return false
     }
     guard live.network.passes(probe.isAnswered) else { return false }
-    shared.log("restored the firewall rules of lease \(runner.lease.prefix(8)), which had lost the internet")
+    shared.log("restored the firewall rules of lease \(runner.lease.short()), which had lost the internet")
     return true
   }
 }

@@ -26,13 +26,13 @@ final class LeaseRunner: Sendable {
     var isOffline: Bool = false
   }
 
-  let lease: String
+  let lease: WorkerLeaseID
   let shared: WorkerContext
   let folder: LeaseFolder
   private let queue = DispatchQueue(label: "p2pnode.worker.lease")
   private let state = Mutex(State())
 
-  init(_ lease: String, _ shared: WorkerContext) {
+  init(_ lease: WorkerLeaseID, _ shared: WorkerContext) {
     self.lease = lease
     self.shared = shared
     folder = LeaseFolder(of: lease, in: shared.settings.storage)
@@ -180,7 +180,7 @@ final class LeaseRunner: Sendable {
           break
         } catch {
           if "\(error)" != lastProblem {
-            self.shared.log("lease \(self.lease.prefix(8)) is not wiped yet: \(error)")
+            self.shared.log("lease \(self.lease.short()) is not wiped yet: \(error)")
           }
           lastProblem = "\(error)"
           poll(nil, 0, 1000)
@@ -199,7 +199,7 @@ final class LeaseRunner: Sendable {
         try LeaseDisk(folder: self.folder).detachRoot()
         try KeptFiles(folder: self.folder).reduce(byBytes: bytes)
       } catch {
-        self.shared.log("the files of lease \(self.lease.prefix(8)) were not reduced: \(error)")
+        self.shared.log("the files of lease \(self.lease.short()) were not reduced: \(error)")
       }
     }
   }

@@ -11,7 +11,7 @@ extension WorkerHost {
       switch folder.contents {
       case .lease(let held): kept.append(held)
       // The next trial removes earlier ones.
-      case .leftover: if !folder.id.hasPrefix(TrialLease.idPrefix) { wipe(folder.id, keepsWorkspace: false) }
+      case .leftover: if !folder.id.isTrial { wipe(folder.id, keepsWorkspace: false) }
       case .unreadable(let problem):
         let isGone = engine.state(of: ContainerPlan.name(of: folder.id)) == .gone
         unreadable.append(UnreadableLease(id: folder.id, gpus: isGone ? [] : folder.containerGPUs, problem: problem))

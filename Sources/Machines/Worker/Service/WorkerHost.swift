@@ -12,7 +12,7 @@ public final class WorkerHost: Sendable {
   struct State {
     var meters: MeterFile
     var core = WorkerCore()
-    var runners: [String: LeaseRunner] = [:]
+    var runners: [WorkerLeaseID: LeaseRunner] = [:]
     /// Those who wait for the result of a trial.
     var owners: [@Sendable ([CheckFinding]) -> Void] = []
     /// What the log has last said about the machine.
@@ -142,22 +142,22 @@ public final class WorkerHost: Sendable {
   private func carryOut(_ effect: WorkerEffect) {
     switch effect {
     case .report(let message):
-      if case .lease(let lease, let outcome) = message { log("lease \(lease.prefix(8)): \(outcome)") }
+      if case .lease(let lease, let outcome) = message { log("lease \(lease.short()): \(outcome)") }
       gateway.send(message)
     case .keep(let held):
       do { try LeaseFolder(of: held.id, in: settings.storage).keep(held, log: log) } catch {
         // A running lease continues. A new one finds no room for its disk either, and fails for that.
-        log("the record of lease \(held.id.prefix(8)) cannot be saved: \(error)")
+        log("the record of lease \(held.id.short()) cannot be saved: \(error)")
       }
     case .start(let held):
       runner(held.id).start(held, results: queue) { failure in
-        if let failure { self.log("lease \(held.id.prefix(8)) failed to start: \(failure)") }
+        if let failure { self.log("lease \(held.id.short()) failed to start: \(failure)") }
         self.handle(failure.map { .startFailed(held, $0) } ?? .started(held))
         self.firewalls.noteStart(of: self.runner(held.id))
       }
     case .announce(let file, let lease):
       do { try LeaseFolder(of: lease, in: settings.storage).put("", as: file.rawValue) } catch {
-        log("lease \(lease.prefix(8)) cannot be told that it ends: \(error)")
+        log("lease \(lease.short()) cannot be told that it ends: \(error)")
       }
     case .close(let lease): wipe(lease, keepsWorkspace: true)
     case .reduce(let lease, let bytes):
@@ -174,7 +174,7 @@ public final class WorkerHost: Sendable {
     }
   }
 
-  func wipe(_ lease: String, keepsWorkspace: Bool) {
+  func wipe(_ lease: WorkerLeaseID, keepsWorkspace: Bool) {
     runner(lease).wipe(keepsWorkspace: keepsWorkspace) {
       self.queue.async { self.handle(.containerRemoved(lease)) }
     } done: {
@@ -187,7 +187,7 @@ public final class WorkerHost: Sendable {
     }
   }
 
-  private func runner(_ lease: String) -> LeaseRunner {
+  private func runner(_ lease: WorkerLeaseID) -> LeaseRunner {
     state.withLock { state in
       if let runner = state.runners[lease] { return runner }
       let runner = LeaseRunner(lease, shared)
@@ -210,7 +210,7 @@ public final class WorkerHost: Sendable {
     var samples: [String: GPUSample] = [:]
     for gpu in shared.machine.gpus { samples[gpu.id] = gpu.sample }
     let now = gateway.nowMs
-    let meters: [String: LeaseMeter]? = state.withLock { state in
+    let meters: [WorkerLeaseID: LeaseMeter]? = state.withLock { state in
       let (changed, hasSwitched) = state.meters.meters.advance(state.core.delivered, samples: samples, now: now)
       if !changed.isEmpty { state.meters.write(atOnce: hasSwitched, now: now) }
       switch event {

@@ -2,6 +2,7 @@ import Files
 import Foundation
 import SystemPackage
 import WorkerCore
+import WorkerProtocol
 
 /// What a lease has on the machine's disk: one folder, from before its GPUs are used until all else of it is gone.
 struct LeaseFolder: Sendable {
@@ -14,7 +15,7 @@ struct LeaseFolder: Sendable {
   }
 
   /// The folder's name, which is the id of the first lease that used it.
-  let id: String
+  let id: WorkerLeaseID
   let path: String
   let storage: String
 
@@ -41,10 +42,10 @@ struct LeaseFolder: Sendable {
 
   /// The folders of all leases in a worker's storage.
   static func all(in storage: String) throws -> [LeaseFolder] {
-    try Folder.names(in: storage + "/leases").map { LeaseFolder(of: $0, in: storage) }
+    try Folder.names(in: storage + "/leases").map { LeaseFolder(of: WorkerLeaseID($0), in: storage) }
   }
 
-  init(of id: String, in storage: String) {
+  init(of id: WorkerLeaseID, in storage: String) {
     self.id = id
     self.storage = storage
     path = "\(storage)/leases/\(id)"
@@ -69,7 +70,7 @@ struct LeaseFolder: Sendable {
   }
 
   var contents: Contents {
-    if id.hasPrefix(TrialLease.idPrefix) || access(discardMark, F_OK) == 0 { return .leftover }
+    if id.isTrial || access(discardMark, F_OK) == 0 { return .leftover }
     do {
       if let held = try record.load() { return .lease(held) }
     } catch {

@@ -8,7 +8,7 @@ public struct LeaseHistory: Sendable {
   /// A time in which a lease had a container.
   public struct Stay: Equatable, Sendable {
     /// The lease's id.
-    public let lease: String
+    public let lease: WorkerLeaseID
     /// The renter's id; nil if the node was too old to name it.
     public var renter: String?
     /// When the worker began to start it, in milliseconds since 1970.
@@ -19,8 +19,8 @@ public struct LeaseHistory: Sendable {
 
   /// One line of the file.
   private enum Event: Codable {
-    case holds(lease: String, renter: String?, timeMs: Timestamp, untilMs: Timestamp)
-    case left(lease: String, timeMs: Timestamp)
+    case holds(lease: WorkerLeaseID, renter: String?, timeMs: Timestamp, untilMs: Timestamp)
+    case left(lease: WorkerLeaseID, timeMs: Timestamp)
   }
 
   private let path: String
@@ -31,7 +31,7 @@ public struct LeaseHistory: Sendable {
     try append(.holds(lease: lease.lease, renter: lease.renter, timeMs: nowMs, untilMs: lease.endMs))
   }
 
-  func noteLeaving(_ lease: String, nowMs: Timestamp) throws { try append(.left(lease: lease, timeMs: nowMs)) }
+  func noteLeaving(_ lease: WorkerLeaseID, nowMs: Timestamp) throws { try append(.left(lease: lease, timeMs: nowMs)) }
 
   private func append(_ event: Event) throws {
     // With the line break first, a line that a crash has cut short does not spoil the next one.
@@ -43,7 +43,7 @@ public struct LeaseHistory: Sendable {
     let lines = (try WholeFile.readIfPresent(path) ?? []).split(separator: UInt8(ascii: "\n"))
     let events = lines.compactMap { try? WorkerJSON.decode(Event.self, from: $0) }
     var stays: [Stay] = []
-    var openStays: [String: Int] = [:]
+    var openStays: [WorkerLeaseID: Int] = [:]
     for event in events {
       switch event {
       case .holds(let lease, let renter, let timeMs, let untilMs):

@@ -105,8 +105,8 @@ extension LeaseCore {
     let view = lease(sale.trade)
     let stage = stageToRun(of: sale, now: now)
     var lease = WorkerLease(
-      lease: sale.trade.hex, gpus: stage.gpus, among: ids, endMs: stage.end,
-      setup: LeaseSetupDocument(setup).scoped(to: sale.terms.buyer), after: former?.hex)
+      lease: WorkerLeaseID(sale.trade), gpus: stage.gpus, among: ids, endMs: stage.end,
+      setup: LeaseSetupDocument(setup).scoped(to: sale.terms.buyer), after: former.map { WorkerLeaseID($0) })
     // The files wait for the lease's next stage.
     lease.fetchMs = sale.terms.end - stage.end + (view?.fetchMilliseconds ?? rules.fetchMilliseconds)
     lease.isPaused = isPaused
@@ -118,8 +118,15 @@ extension LeaseCore {
     if let key = lease.setup.diskKey, !hasRun, setup.continues == nil {
       let formers = formerLeases(withDisksFor: sale, now: now)
       let matching = formers.filter { $0.record.setup.flatMap { LeaseSetupDocument($0.setup).diskKey } == key }
-      lease.resumes = matching.isEmpty ? nil : matching.map(\.sale.trade.hex)
+      lease.resumes = matching.isEmpty ? nil : matching.map { WorkerLeaseID($0.sale.trade) }
     }
     return lease
   }
+}
+
+extension WorkerLeaseID {
+  package init(_ trade: TradeID) { self.init(trade.hex) }
+
+  /// Nil for a lease that no node has asked for.
+  package var trade: TradeID? { TradeID(hex: text) }
 }

@@ -41,7 +41,7 @@ public struct JobDocument: Codable, Hashable, Sendable {
   }
 
   /// The job's id.
-  public var id: String
+  public var id: JobID
   /// The task's name, or its last command if it has none.
   public var name: String
   /// The job's state. It is `unknown` while the job's folder cannot be written.
@@ -86,7 +86,7 @@ public struct JobDocument: Codable, Hashable, Sendable {
   public var service: String?
 
   /// A job that has rented nothing yet.
-  public init(id: String, name: String, state: State, createdMs: Timestamp) {
+  public init(id: JobID, name: String, state: State, createdMs: Timestamp) {
     self.id = id
     self.name = name
     self.state = state
@@ -127,3 +127,8 @@ extension API {
   /// The content of one of them, from an offset on.
   public static let jobResult = APIRoute<NoBody, RawContent>(.get, "jobs/:id/result", access: .token)
 }
+
+/// Marks a job's id.
+public enum JobTag {}
+/// A job's id, which is also the name of its folder.
+public typealias JobID = TextID<JobTag>

@@ -65,7 +65,7 @@ public struct ReplicaDocument: Codable, Hashable, Sendable {
   }
 
   /// The id of its job.
-  public var job: String
+  public var job: JobID
   /// The version of the service that it runs.
   public var version: Int
   /// Only a replica that is `ready` gets requests. One that is `failing` gets an occasional one.
@@ -90,7 +90,7 @@ public struct ReplicaDocument: Codable, Hashable, Sendable {
   public var note = ""
 
   /// A replica without a machine.
-  public init(job: String, version: Int, state: State) {
+  public init(job: JobID, version: Int, state: State) {
     self.job = job
     self.version = version
     self.state = state

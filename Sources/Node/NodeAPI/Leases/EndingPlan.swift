@@ -38,7 +38,7 @@ public struct EndingPlan: Codable, Hashable, Sendable {
   /// How long that should take; nil if it is not known.
   public var savingMs: TimeSpan?
   /// The job that loses its machine.
-  public var job: String?
+  public var job: JobID?
   /// What happens, in sentences.
   public var notes: [String] = []
   /// What is owed for unused time, or may be lost, in sentences.

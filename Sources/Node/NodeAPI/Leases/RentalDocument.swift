@@ -39,7 +39,7 @@ public struct RentalDocument: Codable, Hashable, Sendable {
   /// Where its files are saved. Only `GET /v1/rentals` and `GET /v1/rentals/{id}` include it.
   public var workspace: WorkspaceDocument?
   /// The id of the job that runs on it. Only the same two include it.
-  public var job: String?
+  public var job: JobID?
   /// What there is to know about it now, the most urgent first.
   public var conditions: [RentalCondition] = []
 

@@ -120,9 +120,9 @@ extension DocumentText {
 
   private func machineRows(_ lease: LeaseDocument) -> [(String, String)] {
     var rows = lease.devices.map { ("GPU", Self.words($0)) }
-    if let promised = lease.machine { rows.append(("machine", machine(promised))) }
+    if let promised = lease.machine { rows.append(("machine", promised.summary)) }
     if let limits = lease.machine?.limits?.summary { rows.append(("limits", limits)) }
-    if let stated = lease.terms { rows.append(("terms", terms(stated))) }
+    if let stated = lease.terms { rows.append(("terms", stated.summary(currency: currency))) }
     if lease.machine?.memoryMib == nil, let limit = lease.memoryLimitText { rows.append(("RAM", limit)) }
     if let use = lease.useText { rows.append(("in use", use)) }
     if let milliseconds = lease.checkMs { rows.append(("check", "passed in \(milliseconds) ms, at the start")) }

@@ -25,7 +25,8 @@ extension DocumentText {
     for stated in Self.distinct(offers.compactMap(\.terms)) {
       let providers = Self.distinct(offers.filter { $0.terms == stated }.map(\.provider))
       lines.append(
-        TerminalText.clean("Terms for new renters at \(providers.joined(separator: ", ")): \(terms(stated))."))
+        TerminalText.clean(
+          "Terms for new renters at \(providers.joined(separator: ", ")): \(stated.summary(currency: currency))."))
     }
     for row in Self.distinct(known) where row.machine.speed != nil {
       lines.append(TerminalText.clean("Speed per GPU at \(row.name): \(row.machine.speedText)."))

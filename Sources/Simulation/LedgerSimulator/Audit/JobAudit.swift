@@ -13,25 +13,25 @@ final class JobAudit {
   private unowned let host: RunnerHost
   /// The jobs' ids and the services' names.
   private var stopped: Set<String> = []
-  private var damaged: Set<String> = []
-  private var finishedTasks: Set<String> = []
-  private var lastAnswers: [String: Timestamp] = [:]
-  private var purchases: [(job: String, deal: Deal)] = []
+  private var damaged: Set<JobID> = []
+  private var finishedTasks: Set<JobID> = []
+  private var lastAnswers: [JobID: Timestamp] = [:]
+  private var purchases: [(job: JobID, deal: Deal)] = []
   /// The jobs that have downloaded their results after their task's end.
-  private var fetchedJobs: Set<String> = []
-  private var forgottenPurchases: [(job: String, deal: Deal)] = []
+  private var fetchedJobs: Set<JobID> = []
+  private var forgottenPurchases: [(job: JobID, deal: Deal)] = []
 
   init(host: RunnerHost) { self.host = host }
 
   private var world: World { host.world }
   private var renter: Owner { host.owner }
 
-  func isStopped(_ job: Job) -> Bool { stopped.contains(job.replica?.service ?? job.id) }
+  func isStopped(_ job: Job) -> Bool { stopped.contains(job.replica?.service ?? job.id.text) }
   func noteStop(of name: String) { stopped.insert(name) }
-  func noteDamage(to job: String) { damaged.insert(job) }
-  func noteTaskFinished(of job: String) { finishedTasks.insert(job) }
-  func noteResultsFetched(of job: String) { fetchedJobs.insert(job) }
-  func noteAnswer(of replica: String) { lastAnswers[replica] = world.time }
+  func noteDamage(to job: JobID) { damaged.insert(job) }
+  func noteTaskFinished(of job: JobID) { finishedTasks.insert(job) }
+  func noteResultsFetched(of job: JobID) { fetchedJobs.insert(job) }
+  func noteAnswer(of replica: JobID) { lastAnswers[replica] = world.time }
 
   /// A backup lacks the leases that were bought after it.
   func noteRestore() {
@@ -39,24 +39,24 @@ final class JobAudit {
     purchases.removeAll { !isListed($0.deal, by: $0.job) }
   }
 
-  private func forget(_ deal: Deal, of job: String) {
+  private func forget(_ deal: Deal, of job: JobID) {
     forgottenPurchases.append((job, deal))
     if deal.terms.end > world.time { world.allow(.forgottenPurchase) }
   }
 
-  private func isListed(_ deal: Deal, by id: String) -> Bool {
+  private func isListed(_ deal: Deal, by id: JobID) -> Bool {
     host.files.jobs[id]?.job.machines.flatMap(\.leases).contains { $0.id == deal.trade } == true
   }
 
   // MARK: As things happen
 
-  func checkRequest(_ order: PurchaseOrder, by id: String) {
+  func checkRequest(_ order: PurchaseOrder, by id: JobID) {
     guard !order.isWithdrawn, let job = host.files.jobs[id]?.job else { return }
     world.require(!isStopped(job), .stopStops, "job \(id) buys")
     world.require(job.purchase?.terms == order.terms, .purchaseRecorded, "job \(id) buys what is not in its file")
   }
 
-  func noteBought(_ deal: Deal, by id: String, requestedAt: Timestamp) {
+  func noteBought(_ deal: Deal, by id: JobID, requestedAt: Timestamp) {
     guard let job = host.files.jobs[id]?.job else { return }
     if let restoredAt = renter.restoredAt, requestedAt <= restoredAt {
       forget(deal, of: id)
@@ -69,14 +69,14 @@ final class JobAudit {
   }
 
   /// A machine that stands still for lack of credit, while all else works, is no reason for a report.
-  func checkReport(of deal: Deal, by id: String) {
+  func checkReport(of deal: Deal, by id: JobID) {
     let since = world.time - 2 * .slot
     guard let machine = deal.provider.machine, machine.container(of: deal.trade)?.isPaused == true else { return }
     let hasFault = machine.changedAt > since || ![deal.provider, renter].allSatisfy { $0.isUndisturbed(since: since) }
     world.require(hasFault, .pauseBlamed, "job \(id) reports \(deal)")
   }
 
-  func checkClosed(_ id: String) {
+  func checkClosed(_ id: JobID) {
     guard let folder = host.files.jobs[id] else { return }
     if folder.job.state == .succeeded {
       world.count(.jobSucceeded)
@@ -173,7 +173,7 @@ final class JobAudit {
   }
 
   /// The damaged jobs, and those that have split a lease with one by handing a machine on.
-  private var jobsWithUnreadableCosts: Set<String> {
+  private var jobsWithUnreadableCosts: Set<JobID> {
     let folders = host.files.allJobs
     let handovers = folders.compactMap { folder in folder.claimant.map { Set([folder.job.id, $0]) } }
     var jobs = Set(folders.filter(\.isDamaged).map(\.job.id))

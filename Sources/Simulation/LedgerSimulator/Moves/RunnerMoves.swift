@@ -114,7 +114,7 @@ struct RunnerMoves {
     for folder in host.files.allJobs where folder.job.sweep != nil && !folder.isStopRequested && !folder.isDone {
       world.did(nil, by: host.owner, "stops job \(folder.job.id)")
       host.files.jobs[folder.job.id]?.isStopRequested = true
-      host.jobAudit.noteStop(of: folder.job.id)
+      host.jobAudit.noteStop(of: folder.job.id.text)
     }
   }
 

@@ -34,8 +34,8 @@ final class LeaseDriver {
         .prepare(
           node.ledger.leases.workerLease(
             for: sale, on: among, setup, after: former, isPaused: isPaused, now: world.time)))
-    case .stop(let trade): send(.stop(lease: trade.hex))
-    case .interrupt(let trade, let time): send(.interrupt(lease: trade.hex, endMs: time))
+    case .stop(let trade): send(.stop(lease: WorkerLeaseID(trade)))
+    case .interrupt(let trade, let time): send(.interrupt(lease: WorkerLeaseID(trade), endMs: time))
     case .prefetch(let images): send(.prefetch(images: images))
     case .check(let ready, _):
       visit(ready.trade) { outcome, gpus in .checked(ready, outcome == .succeeded ? .found(gpus) : .unreachable) }
@@ -119,15 +119,15 @@ final class LeaseDriver {
     case .meters(let report):
       if link == .awaitingReport { node.post(.lease(.workerReturned)) }
       for (id, meter) in report.meters.sorted(by: { $0.key < $1.key }) {
-        if let trade = TradeID(hex: id) { node.post(.lease(.metered(trade, Usage(meter)))) }
+        if let trade = id.trade { node.post(.lease(.metered(trade, Usage(meter)))) }
       }
     case .machine(let report) where link != .closed:
       changeMachine { $0.update(report, now: world.time) }
       guard exchange(&link, with: .open) == .awaitingReport else { return }
-      let running = report.running.compactMap { id, gpus in TradeID(hex: id).map { ($0, machine.leased(gpus)) } }
+      let running = report.running.compactMap { id, gpus in id.trade.map { ($0, machine.leased(gpus)) } }
       node.post(.lease(.workerConnected(running: Dictionary(uniqueKeysWithValues: running))))
     case .lease(let id, let outcome):
-      if let trade = TradeID(hex: id) { node.post(.lease(.worker(trade, WorkerReport(outcome)))) }
+      if let trade = id.trade { node.post(.lease(.worker(trade, WorkerReport(outcome)))) }
     case .machine, .unknown: break
     }
   }

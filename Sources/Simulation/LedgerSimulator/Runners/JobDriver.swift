@@ -10,12 +10,12 @@ final class JobDriver {
   private static let noNode = CallFailure(.unavailable, "no node is running")
   private static let unreachable = WorkFailure("the connection has failed")
 
-  private let id: String
+  private let id: JobID
   private unowned let host: RunnerHost
   /// Planning would take most of a run, so a job that keeps asking sees the market with a delay.
   private var lastPlans: (request: PurchaseRequest, plans: PurchasePlans, expiry: Timestamp)?
 
-  init(id: String, host: RunnerHost) {
+  init(id: JobID, host: RunnerHost) {
     self.id = id
     self.host = host
   }

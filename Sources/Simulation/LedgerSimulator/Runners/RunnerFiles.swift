@@ -1,6 +1,7 @@
 import Jobs
 import Keeping
 import Market
+import NodeAPI
 import NodeCrypto
 import Serving
 
@@ -12,7 +13,7 @@ struct RunnerFiles {
     var isDamaged = false
     var isStopRequested = false
     var isReleaseRequested = false
-    var claimant: String?
+    var claimant: JobID?
     var isDone = false
 
     var wasMachineTakenOver: Bool { claimant != nil && claimant != job.id }
@@ -43,7 +44,7 @@ struct RunnerFiles {
     }
   }
 
-  var jobs: [String: JobFolder] = [:]
+  var jobs: [JobID: JobFolder] = [:]
   var service: ServiceFolder?
   var workspace = WorkspaceFolder()
 

@@ -7,7 +7,7 @@ import Serving
 /// An owner's computer as its runners see it. It starts those that have work to do, while the node is running.
 final class RunnerHost {
   enum Name: Hashable {
-    case job(String)
+    case job(JobID)
     case service, keeper
   }
 

@@ -56,7 +56,7 @@ final class ServiceDriver {
     return ServiceFunds(token: document, credit: CreditOutlook())
   }
 
-  private func observe(_ jobs: [String]) -> ServiceObservation {
+  private func observe(_ jobs: [JobID]) -> ServiceObservation {
     var seen = ServiceObservation(unusedJobID: "\(host.owner)-replica-\(world.time - world.start)")
     seen.service = host.files.service.flatMap { $0.isDamaged ? nil : $0.service }
     seen.isStopRequested = host.files.service?.isStopRequested == true
@@ -75,7 +75,7 @@ final class ServiceDriver {
 }
 
 extension RunnerHost {
-  func answersRequests(_ id: String) -> Bool {
+  func answersRequests(_ id: JobID) -> Bool {
     guard let job = files.jobs[id]?.job, let machine = job.machines.last,
       let lease = machine.members[0].lease(at: world.time),
       owner.node?.leases.container(of: lease.id)?.phase(of: job.attempt(on: machine)) == .running

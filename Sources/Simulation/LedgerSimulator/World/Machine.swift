@@ -29,11 +29,11 @@ final class Machine {
   /// After a failure it takes a free GPU to show that the machine works again.
   private var awaitsTrial = false
   private var meters = LeaseMeters()
-  private var records: [String: HeldLease] = [:]
-  private var containers: [String: HeldLease] = [:]
+  private var records: [WorkerLeaseID: HeldLease] = [:]
+  private var containers: [WorkerLeaseID: HeldLease] = [:]
   /// By the worker's id, and that id for each lease.
-  private var contents: [String: ModelContainer] = [:]
-  private var workerIDs: [TradeID: String] = [:]
+  private var contents: [WorkerLeaseID: ModelContainer] = [:]
+  private var workerIDs: [TradeID: WorkerLeaseID] = [:]
   private var computedUntil = Timestamp.zero
   private var accountedUntil = Timestamp.zero
 
@@ -60,7 +60,7 @@ final class Machine {
 
   /// The GPUs that a lease's container finds; nil if it cannot be reached.
   func visibleGPUs(of trade: TradeID) -> [LeasedGPUDocument]? {
-    let id = trade.hex
+    let id = WorkerLeaseID(trade)
     guard isRunning, let held = containers.values.first(where: { $0.lease.lease == id }) else { return nil }
     return held.gpus.filter { !condition.lostGPUs.contains($0.id) }
   }
@@ -146,7 +146,7 @@ final class Machine {
     for effect in effects { carryOut(effect) }
   }
 
-  private func report(_ meters: [String: LeaseMeter]) {
+  private func report(_ meters: [WorkerLeaseID: LeaseMeter]) {
     owner.node?.leases.receive(.meters(MeterReport(meters: meters, machine: "", uses: nil)))
   }
 
@@ -160,7 +160,7 @@ final class Machine {
         handOverDisk(from: former, to: held)
       }
       records[held.id] = held
-      if let trade = TradeID(hex: held.lease.lease) { workerIDs[trade] = held.id }
+      if let trade = held.lease.lease.trade { workerIDs[trade] = held.id }
       handOverContainer(to: held)
     case .start(let held): after(300) { self.startContainer(held) }
     case .wipe(let id):
@@ -178,8 +178,8 @@ final class Machine {
   private func handOverContainer(to held: HeldLease) {
     guard let formerLease = containers[held.id]?.lease.lease, formerLease != held.lease.lease else { return }
     containers[held.id]?.lease.lease = held.lease.lease
-    guard let former = TradeID(hex: formerLease).flatMap(world.deal),
-      let next = TradeID(hex: held.lease.lease).flatMap(world.deal)
+    guard let former = formerLease.trade.flatMap(world.deal),
+      let next = held.lease.lease.trade.flatMap(world.deal)
     else { return }
     next.computed = next.computed.union(former.computed.part(from: next.terms.start))
     former.computed = former.computed.part(to: next.terms.start)
@@ -187,14 +187,14 @@ final class Machine {
 
   /// Only the same workspace may get a disk, and only once the rental before is over.
   private func handOverDisk(from former: HeldLease, to held: HeldLease) {
-    let deals = [former, held].map { TradeID(hex: $0.lease.lease).flatMap(world.deal) }
+    let deals = [former, held].map { $0.lease.lease.trade.flatMap(world.deal) }
     let isSameWorkspace =
       deals[0]?.renter === deals[1]?.renter && held.lease.setup.diskKey != nil
       && former.lease.setup.diskKey == held.lease.setup.diskKey
     let isOver = deals[0].map { owner.openLease($0) == nil } == true
     world.require(
       isSameWorkspace && isOver, .ownDisk,
-      "lease \(held.lease.lease.prefix(10)) gets the disk of \(former.lease.lease.prefix(10))")
+      "lease \(held.lease.lease.short(10)) gets the disk of \(former.lease.lease.short(10))")
     world.count(.keptDiskResumed)
     contents[held.id]?.isKept = true
     workerIDs = workerIDs.filter { $0.value != held.id }
@@ -203,7 +203,7 @@ final class Machine {
   /// Now and then, a new disk needs the room of one that a workspace has left.
   private func shortage(for held: HeldLease) -> DiskShortage? {
     let left = records.values.filter { record in
-      let isOver = TradeID(hex: record.lease.lease).flatMap(world.deal).map { owner.openLease($0) == nil } == true
+      let isOver = record.lease.lease.trade.flatMap(world.deal).map { owner.openLease($0) == nil } == true
       return record.fetchEndMs != nil && record.lease.setup.diskKey != nil && owner.node != nil && isOver
     }
     guard contents[held.id] == nil, let victim = left.map(\.id).min(), world.happens(oneIn: 8) else { return nil }
@@ -223,23 +223,23 @@ final class Machine {
     }
     account()
     let isResumed = containers[held.id]?.lease.isPaused == true && !held.lease.isPaused
-    if isResumed { TradeID(hex: held.lease.lease).flatMap(world.deal)?.resumptions += 1 }
+    if isResumed { held.lease.lease.trade.flatMap(world.deal)?.resumptions += 1 }
     containers[held.id] = held
     contents[held.id] = contents[held.id] ?? ModelContainer()
     contents[held.id]?.start(command: held.lease.setup.command, isPaused: held.lease.isPaused)
     if held.lease.isPaused { world.count(.pause) }
     world.log(
-      "  \(owner) \(held.lease.isPaused ? "pauses" : "runs") lease \(held.lease.lease.prefix(12)) on \(held.gpus.count) GPUs"
+      "  \(owner) \(held.lease.isPaused ? "pauses" : "runs") lease \(held.lease.lease.short(12)) on \(held.gpus.count) GPUs"
     )
     handle(.started(held))
   }
 
-  private func removeContainer(_ id: String) {
+  private func removeContainer(_ id: WorkerLeaseID) {
     after(300) { [self] in
       account()
       contents[id]?.stop()
       if let held = containers.removeValue(forKey: id) {
-        world.log("  \(owner) removes lease \(held.lease.lease.prefix(12))")
+        world.log("  \(owner) removes lease \(held.lease.lease.short(12))")
       }
       handle(.containerRemoved(id))
       handle(.wiped(id))
@@ -271,7 +271,7 @@ final class Machine {
     for held in containers.values where since < world.time && !held.lease.isPaused {
       let working = held.gpus.count { !condition.lostGPUs.contains($0.id) }
       let block = GPUBlock(gpus: Int64(working), start: since, end: world.time)
-      TradeID(hex: held.lease.lease).flatMap(world.deal)?.computed.append(block)
+      held.lease.lease.trade.flatMap(world.deal)?.computed.append(block)
     }
   }
 }

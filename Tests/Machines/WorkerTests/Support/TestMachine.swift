@@ -67,6 +67,6 @@ extension WorkerCore {
   var running: [String] {
     var machine = TestMachine(core: self)
     _ = machine(.nodeConnected)
-    return (machine.report?.running ?? [:]).keys.sorted()
+    return (machine.report?.running ?? [:]).keys.sorted().map(\.text)
   }
 }

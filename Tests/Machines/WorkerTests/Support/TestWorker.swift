@@ -226,7 +226,8 @@ final class TestWorker: Sendable {
 
   /// A lease that ends in an hour, to which the test has the key.
   func lease(
-    _ id: String, gpus: Int64 = 1, command: String? = nil, environment: [String: String]? = nil, image: String? = nil,
+    _ id: WorkerLeaseID, gpus: Int64 = 1, command: String? = nil, environment: [String: String]? = nil,
+    image: String? = nil,
     milliseconds: TimeSpan = 3_600_000
   ) throws -> WorkerLease {
     let line = try String(contentsOfFile: key + ".pub", encoding: .utf8).trimmingCharacters(in: .newlines)
@@ -248,7 +249,7 @@ final class TestWorker: Sendable {
   // MARK: As the renter does
 
   /// Runs a command in a lease over ssh.
-  func shell(_ lease: String, _ command: String) async throws -> String {
+  func shell(_ lease: WorkerLeaseID, _ command: String) async throws -> String {
     let proxy = "\(Containers.stream) \(socket) \(lease) ssh"
     let options = [
       "StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "LogLevel=ERROR", "BatchMode=yes",
@@ -259,12 +260,14 @@ final class TestWorker: Sendable {
   }
 
   /// What a lease's start command has written, up to a line with `end` in it.
-  func log(of lease: String, until end: String) async throws -> String { try await follow(lease, until: end).text }
+  func log(of lease: WorkerLeaseID, until end: String) async throws -> String {
+    try await follow(lease, until: end).text
+  }
 
   /// Kills the process while a lease's log is read.
   ///
   /// - Returns: whether the log's stream ends with it.
-  func kill(following lease: String, after line: String) async throws -> Bool {
+  func kill(following lease: WorkerLeaseID, after line: String) async throws -> Bool {
     let connection = try await follow(lease, until: line).connection
     try await kill()
     return try await blocking {
@@ -273,7 +276,9 @@ final class TestWorker: Sendable {
     }
   }
 
-  private func follow(_ lease: String, until end: String) async throws -> (text: String, connection: NodeConnection) {
+  private func follow(_ lease: WorkerLeaseID, until end: String) async throws -> (
+    text: String, connection: NodeConnection
+  ) {
     let socket = socket
     return try await blocking {
       guard let descriptor = try SocketFile.connection(to: socket) else { throw Failure(description: "nobody listens") }
@@ -292,8 +297,8 @@ final class TestWorker: Sendable {
   }
 
   /// What the check finds in a lease of one GPU, and whether that computes the right product.
-  func check(_ lease: String) async throws -> (found: GPUCheckDocument, isRight: Bool) {
-    let arguments = [socket, lease, "check"]
+  func check(_ lease: WorkerLeaseID) async throws -> (found: GPUCheckDocument, isRight: Bool) {
+    let arguments = [socket, lease.text, "check"]
     let bytes = try await blocking {
       try Program.output(of: Containers.stream, arguments, input: Array("{\"seed\":7}\n".utf8), within: .seconds(120))
     }
@@ -305,8 +310,8 @@ final class TestWorker: Sendable {
   }
 
   /// Everything that a service sends until it ends.
-  func read(_ service: WorkerStream.Service, of lease: String) async throws -> String {
-    let arguments = [socket, lease, service.rawValue]
+  func read(_ service: WorkerStream.Service, of lease: WorkerLeaseID) async throws -> String {
+    let arguments = [socket, lease.text, service.rawValue]
     return try await blocking { try Program.run(Containers.stream, arguments, within: .seconds(60)) }
   }
 }

@@ -33,5 +33,5 @@ extension WorkerMessage {
     if case .lease(_, .prepared(let gpus)) = self { gpus } else { machine?.gpus }
   }
 
-  var running: [String: [String]]? { machine?.running }
+  var running: [WorkerLeaseID: [String]]? { machine?.running }
 }

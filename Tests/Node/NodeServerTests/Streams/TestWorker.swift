@@ -54,7 +54,7 @@ final class TestWorker: Sendable {
           WorkerGreeting.self, from: line.readBytes(length: length) ?? [])
       else { return }
       #expect(line.readableBytes == 1, "nothing is sent before the answer")
-      #expect(stream.lease == lease)
+      #expect(stream.lease.text == lease)
       service = stream.service
       switch manner {
       case .answers: answer(nil, context: context)

@@ -13,7 +13,7 @@ extension ClusterCore {
   /// - Parameter outage: why the cluster cannot be reached; nil when it can.
   func machineReport(outage: CheckFinding?, now: Timestamp) -> MachineReport {
     let listed = listedMembers
-    var running: [String: [String]] = [:]
+    var running: [WorkerLeaseID: [String]] = [:]
     for entry in listed.flatMap(\.member.core.leases.values) where entry.phase == .running {
       running[entry.lease] = entry.held.gpus.map(\.id)
     }
@@ -49,7 +49,7 @@ extension ClusterCore {
   }
 
   /// The meters of all leases that are remembered.
-  var allMeters: [String: LeaseMeter] {
+  var allMeters: [WorkerLeaseID: LeaseMeter] {
     members.values.reduce(into: [:]) { all, member in
       // A lease that was moved before it could start has a meter only on its last machine.
       all.merge(member.meters.meters) { $0.untilMs > $1.untilMs ? $0 : $1 }

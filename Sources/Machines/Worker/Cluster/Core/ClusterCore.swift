@@ -28,7 +28,7 @@ enum ClusterEvent: Sendable {
 /// What the worker of a cluster wants done.
 enum ClusterEffect: Equatable, Sendable {
   /// Tell the node, after the meters that have changed.
-  case report(lease: String, LeaseOutcome)
+  case report(lease: WorkerLeaseID, LeaseOutcome)
   /// Keep, start, close or wipe a lease, as on a single machine.
   case lease(MachineName, WorkerEffect)
   /// Run a trial lease. Comes back as ``ClusterEvent/tried(_:_:gpus:)``.
@@ -51,12 +51,12 @@ struct ClusterCore: Sendable {
   var wishes = OwnerWishes()
   var trials = TrialQueue()
   /// The meters that the node has not been told of.
-  var changedMeters: [String: LeaseMeter] = [:]
+  var changedMeters: [WorkerLeaseID: LeaseMeter] = [:]
   /// Whether what the machines can sell, or what their GPUs do, has changed since the node was told.
   var hasNewStatus = true
   var hasNewUses = true
   /// The machine of each lease that the node has asked for.
-  private var homes: [String: MachineName] = [:]
+  private var homes: [WorkerLeaseID: MachineName] = [:]
 
   init(_ settings: ClusterSettings) { self.settings = settings }
 
@@ -91,7 +91,8 @@ struct ClusterCore: Sendable {
   ///
   /// - Parameter alive: the leases whose pods have outlived that worker. Only those have earned the time in between.
   mutating func restore(
-    _ name: MachineName, _ kept: KeptMachine, alive: Set<String>, now: Timestamp, into effects: inout [ClusterEffect]
+    _ name: MachineName, _ kept: KeptMachine, alive: Set<WorkerLeaseID>, now: Timestamp,
+    into effects: inout [ClusterEffect]
   ) {
     var member = ClusterMember(meters: kept.meters, formerTrial: kept.trial)
     member.meters.stop(except: alive)
@@ -105,7 +106,7 @@ struct ClusterCore: Sendable {
   }
 
   /// Where a lease is.
-  func entry(of lease: String) -> (machine: MachineName, entry: WorkerCore.Entry)? {
+  func entry(of lease: WorkerLeaseID) -> (machine: MachineName, entry: WorkerCore.Entry)? {
     guard let name = homes[lease], let entry = members[name]?.core.entry(of: lease) else { return nil }
     return (name, entry)
   }
@@ -170,7 +171,7 @@ struct ClusterCore: Sendable {
 
   /// A renter has no use for part of a group. If the provider ends the rest, the renter owes nothing more for it.
   private mutating func failGroup(
-    with id: String, on name: MachineName, now: Timestamp, into effects: inout [ClusterEffect]
+    with id: WorkerLeaseID, on name: MachineName, now: Timestamp, into effects: inout [ClusterEffect]
   ) {
     guard let entry = members[name]?.core.leases[id], case .wiping(.failed) = entry.phase,
       let group = entry.held.lease.setup.group

@@ -2,6 +2,7 @@ import Files
 import Market
 import Programs
 import WorkerCore
+import WorkerProtocol
 
 /// What a cluster's worker keeps on disk: a folder for each machine, with its leases, its meters, its last trial and its
 /// owner's files.
@@ -44,7 +45,7 @@ struct ClusterStorage: Sendable {
     try record(held.id, on: name).save(held)
   }
 
-  func remove(lease id: String, on name: MachineName) throws { try record(id, on: name).remove() }
+  func remove(lease id: WorkerLeaseID, on name: MachineName) throws { try record(id, on: name).remove() }
 
   func save(_ meters: LeaseMeters, of name: MachineName) throws {
     try Folder.create(folder(of: name))
@@ -68,7 +69,7 @@ struct ClusterStorage: Sendable {
     try Folder.names(in: leasesFolder(of: name)).filter { $0.hasSuffix(".json") }
   }
 
-  private func record(_ id: String, on name: MachineName) -> StateFile<HeldLease> {
+  private func record(_ id: WorkerLeaseID, on name: MachineName) -> StateFile<HeldLease> {
     file("leases/\(id).json", of: name)
   }
 

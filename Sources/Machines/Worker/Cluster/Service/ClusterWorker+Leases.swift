@@ -6,7 +6,7 @@ import WorkerProtocol
 extension ClusterWorker {
   func carryOut(_ effect: WorkerEffect, on name: MachineName) {
     switch effect {
-    case .keep(let held): write("the record of lease \(held.id.prefix(8))") { try $0.save(held, on: name) }
+    case .keep(let held): write("the record of lease \(held.id.short())") { try $0.save(held, on: name) }
     case .start(let held):
       runners.replaceWork(for: PodPlan.name(of: held.id, on: name)) { await self.run(held, on: name) }
     case .announce(let file, let id): Task { await announce(file, to: id, on: name) }
@@ -32,10 +32,10 @@ extension ClusterWorker {
 
   func isLost(_ name: MachineName) -> Bool { state.withLock { $0.core.members[name]?.isLost } ?? true }
 
-  private func announce(_ file: NoticeFile, to id: String, on name: MachineName) async {
+  private func announce(_ file: NoticeFile, to id: WorkerLeaseID, on name: MachineName) async {
     let command = ["/bin/sh", "-c", ": > \(file.path)"]
     do { try await api.run(command, in: PodPlan.name(of: id, on: name)) } catch {
-      log("lease \(id.prefix(8)) cannot be told that it ends: \(error)")
+      log("lease \(id.short()) cannot be told that it ends: \(error)")
     }
   }
 
@@ -62,7 +62,7 @@ extension ClusterWorker {
     } catch {
       guard !Task.isCancelled else { return }
       let failure = Self.startFailure(for: error)
-      log("lease \(held.id.prefix(8)) failed to start: \(failure)")
+      log("lease \(held.id.short()) failed to start: \(failure)")
       post(.lease(name, .startFailed(held, failure)))
     }
   }
@@ -88,7 +88,7 @@ extension ClusterWorker {
   }
 
   /// Starts the pod from which the renter fetches the `/workspace` of a closed lease, unless there is one.
-  func openForFetching(_ lease: String) {
+  func openForFetching(_ lease: WorkerLeaseID) {
     gateway.queue.async {
       guard let (name, entry) = self.state.withLock({ $0.core.entry(of: lease) }), entry.phase == .closed,
         let facts = self.state.withLock({ $0.core.members[name]?.facts })
@@ -119,7 +119,7 @@ extension ClusterWorker {
   }
 
   /// Removes what there is of a lease; tries again until that succeeds.
-  private func wipe(_ id: String, on name: MachineName, keepsWorkspace: Bool) {
+  private func wipe(_ id: WorkerLeaseID, on name: MachineName, keepsWorkspace: Bool) {
     let pod = PodPlan.name(of: id, on: name)
     runners.replaceWork(for: pod) { [self] in
       var lastProblem = ""
@@ -129,12 +129,12 @@ extension ClusterWorker {
           if try await launcher.removePod(pod, isMachineLost: { self.isLost(name) }) { post(.signOfLife(name)) }
           if !keepsWorkspace {
             try await api.delete(.volumeClaims, named: pod)
-            write("the end of lease \(id.prefix(8))") { try $0.remove(lease: id, on: name) }
+            write("the end of lease \(id.short())") { try $0.remove(lease: id, on: name) }
             runners.forget(pod)
           }
           return post(.lease(name, .wiped(id)))
         } catch {
-          if "\(error)" != lastProblem { log("lease \(id.prefix(8)) is not wiped yet: \(error)") }
+          if "\(error)" != lastProblem { log("lease \(id.short()) is not wiped yet: \(error)") }
           lastProblem = "\(error)"
           try? await Task.sleep(for: .seconds(2))
         }

@@ -29,7 +29,7 @@ extension ClusterWorker {
   }
 
   /// - Returns: false while the lease is not closed yet.
-  func erase(_ lease: String) -> Bool {
+  func erase(_ lease: WorkerLeaseID) -> Bool {
     guard let (name, entry) = state.withLock({ $0.core.entry(of: lease) }), entry.phase == .closed else { return false }
     handle(.lease(name, .erasureRequested(entry.held.id)))
     return true

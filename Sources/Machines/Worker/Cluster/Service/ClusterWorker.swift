@@ -128,7 +128,7 @@ public final class ClusterWorker: Sendable {
     for effect in effects {
       switch effect {
       case .report(let lease, let outcome):
-        log("lease \(lease.prefix(8)): \(outcome)")
+        log("lease \(lease.short()): \(outcome)")
         if case .prepared = outcome {} else { sendChangedMeters() }
         gateway.send(.lease(lease, outcome))
       case .lease(let name, let effect): carryOut(effect, on: name)

@@ -24,7 +24,7 @@ final class JobFeature: NodeFeature, NoticeSource {
   /// A service reports on its own replicas.
   func findings(unknownTo board: NoticeBoard, now: Timestamp) async -> Findings? {
     guard let troubles = await presentJobs()?.troubles.filter({ $0.job.replica == nil }) else { return nil }
-    return Findings(problems: troubles.map { Notice(.job, subject: $0.job.id, "Job \($0.job.id): \($0.reason)") })
+    return Findings(problems: troubles.map { Notice(.job, subject: $0.job.id.text, "Job \($0.job.id): \($0.reason)") })
   }
 
   /// Whether a job is queued or runs.

@@ -97,19 +97,19 @@ extension LeaseRuntime {
       changeMachine { $0.update(report, now: clock.now) }
       if isFirst { workerConnected(running: report.running) }
     case .lease(let id, let outcome):
-      guard let trade = TradeID(hex: id) else { return }
+      guard let trade = id.trade else { return }
       if case .prepared(let gpus) = outcome, let gpu = gpus.first { noteStart(of: trade, on: .init(ofGPU: gpu.id)) }
       handle(.worker(trade, WorkerReport(outcome)))
     case .unknown: break
     }
   }
 
-  private func workerConnected(running: [String: [String]]) {
+  private func workerConnected(running: [WorkerLeaseID: [String]]) {
     reportedRouter = []
     reportRouter()
     var leases: [TradeID: [LeasedGPU]] = [:]
     for (id, gpus) in running {
-      guard let trade = TradeID(hex: id) else { continue }
+      guard let trade = id.trade else { continue }
       leases[trade] = machine.leased(gpus)
       if let gpu = gpus.first { noteStart(of: trade, on: MachineName(ofGPU: gpu)) }
     }
@@ -126,13 +126,13 @@ extension LeaseRuntime {
     reportSupply(.leaseStarted(trade, on: name))
   }
 
-  private func metered(_ meters: [String: LeaseMeter], machine name: String) {
+  private func metered(_ meters: [WorkerLeaseID: LeaseMeter], machine name: String) {
     let now = clock.now
     for time in ledger.service.note(machine.idsByClass, machine: name, nowMs: now) {
       node.writer.keep(.service(time)) {}
     }
     for (id, meter) in meters.sorted(by: { $0.key < $1.key }) {
-      if let trade = TradeID(hex: id) { handle(.metered(trade, Usage(meter))) }
+      if let trade = id.trade { handle(.metered(trade, Usage(meter))) }
     }
   }
 }

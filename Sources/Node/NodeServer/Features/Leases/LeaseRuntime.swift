@@ -164,8 +164,8 @@ final class LeaseRuntime {
     switch effect {
     case .prepare(let sale, let ids, let setup, let former, let isPaused):
       prepare(sale, on: ids, setup, after: former, isPaused: isPaused)
-    case .stop(let trade): sendAfterStart(.stop(lease: trade.hex))
-    case .interrupt(let trade, let time): sendAfterStart(.interrupt(lease: trade.hex, endMs: time))
+    case .stop(let trade): sendAfterStart(.stop(lease: WorkerLeaseID(trade)))
+    case .interrupt(let trade, let time): sendAfterStart(.interrupt(lease: WorkerLeaseID(trade), endMs: time))
     case .prefetch(let images): worker?.send(.prefetch(images: images))
     case .check(let ready, _): check(ready)
     case .look(let trade): look(at: trade)

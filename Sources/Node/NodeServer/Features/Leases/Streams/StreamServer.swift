@@ -114,7 +114,7 @@ struct StreamServer: Sendable {
     }
     let answer: WorkerAnswer
     do {
-      let greeting = WorkerGreeting.stream(WorkerStream(lease: trade.hex, service: service))
+      let greeting = WorkerGreeting.stream(WorkerStream(lease: WorkerLeaseID(trade), service: service))
       answer = try await worker.line(WorkerAnswer.self, within: Self.workerSeconds, after: greeting)
     } catch {
       worker.close(promise: nil)

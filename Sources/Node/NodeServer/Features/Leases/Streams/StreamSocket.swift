@@ -56,8 +56,8 @@ struct StreamSocket: Service {
       let stream: any Channel
       do {
         let question = try await program.line(WorkerStream.self, within: Self.questionSeconds)
-        if question.service == .ssh { await noteConnection(program, question.lease, question.isBackground) }
-        stream = try await opener.open(question.service, of: question.lease, on: program.eventLoop)
+        if question.service == .ssh { await noteConnection(program, question.lease.text, question.isBackground) }
+        stream = try await opener.open(question.service, of: question.lease.text, on: program.eventLoop)
       } catch {
         logger.debug("could not open a stream for a local program", metadata: ["why": "\(error)"])
         try await program.writeLine(WorkerAnswer(error: "\(error)"))
