@@ -348,7 +348,10 @@ let topLevelTests: [Target] = [
     name: "Regressions",
     dependencies: ["CCounters", "Gossip", "Market", "NodeCore", "NodeCrypto", "OrderBook", "Wire"],
     path: "Tests/Regressions", exclude: ["thresholds.json"]),
-  .target(name: "RepositoryRoot", path: "Tests/RepositoryRoot"),
+  .target(
+    name: "SampleDocuments", dependencies: ["Market", "NodeAPI", "NodeCrypto", "TestIdentifiers"],
+    path: "Tests/SampleDocuments"),
+  .target(name: "TestFiles", path: "Tests/TestFiles"),
   .target(name: "TestLength", path: "Tests/TestLength"),
   .target(name: "TestIdentifiers", dependencies: ["NodeCrypto", "Wire"], path: "Tests/TestIdentifiers"),
   .testTarget(name: "CryptoTests", dependencies: ["NodeCrypto"]),
@@ -371,15 +374,15 @@ let topLevelTests: [Target] = [
     name: "FuzzTests",
     dependencies: [
       "Accounts", "Channels", "Claims", "EVM", "FuzzTargets", "Gossip", "Invoicing", "Leases", "Lightning", "Market",
-      "NodeAPI", "NodeCrypto", "Payments", "Profiles", "ProviderTerms", "Records", "Relaying", "RepositoryRoot",
-      "Settlement", "WalletKeys", "Wire",
+      "NodeAPI", "NodeCrypto", "Payments", "Profiles", "ProviderTerms", "Records", "Relaying", "Settlement",
+      "TestFiles", "WalletKeys", "Wire",
     ]),
   .testTarget(
     name: "GossipTests", dependencies: ["Gossip", "Market", "NodeCrypto", "TestIdentifiers", "TestLength", "Wire"]),
   .testTarget(
     name: "TestnetTests",
     dependencies: [
-      "ArgumentParser", "Market", "MarketFiles", "NodeAPI", "NodeClient", "NodeProcesses", "RepositoryRoot", "Testnet",
+      "ArgumentParser", "Market", "MarketFiles", "NodeAPI", "NodeClient", "NodeProcesses", "TestFiles", "Testnet",
       "WorkerProtocol",
     ]),
   .testTarget(
@@ -387,21 +390,21 @@ let topLevelTests: [Target] = [
     dependencies: ["ArgumentParser", "Market", "NodeAPI", "NodeCrypto", "NodeProcesses", "TestIdentifiers", "Torture"]),
   .testTarget(
     name: "BenchmarksTests",
-    dependencies: ["Benchmarks", "Market", "MarketFiles", "NodeCrypto", "NodeProcesses", "RepositoryRoot"]),
+    dependencies: ["Benchmarks", "Market", "MarketFiles", "NodeCrypto", "NodeProcesses", "TestFiles"]),
   .testTarget(
     name: "DocsTests",
     dependencies: [
       "Gossip", "Leases", "Market", "MarketData", "NodeAPI", "NodeConsole", "NodeCore", "NodeCrypto", "OrderBook",
-      "Profiles", "ProviderTerms", "Records", "RepositoryRoot", "Settlement", "Wire",
+      "Profiles", "ProviderTerms", "Records", "Settlement", "TestFiles", "Wire",
     ],
     exclude: ["vectors"]),
-  .testTarget(name: "StyleTests", dependencies: ["RepositoryRoot"]),
+  .testTarget(name: "StyleTests", dependencies: ["TestFiles"]),
   .testTarget(
     name: "ProcessTests",
     dependencies: [
       "Accounts", "Files", "Gossip", "Jobs", "Leases", "Logging", "Market", "NIOCore", "NIOPosix", "NodeAPI",
       "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles", "NodeProcesses", "NodeServer", "Payments", "PlayedMembers",
-      "Profiles", "Programs", "Proofs", "Records", "Relaying", "RepositoryRoot", "Settlement", "Store", "TestLength",
+      "Profiles", "Programs", "Proofs", "Records", "Relaying", "Settlement", "Store", "TestFiles", "TestLength",
       "Transport", "Wire", "Worker", "WorkerProtocol",
     ],
     exclude: ["API", "Client", "Tools"]),
@@ -410,7 +413,7 @@ let topLevelTests: [Target] = [
 let tradingTests = testGroup(
   "Trading",
   [
-    .testTarget(name: "MarketTests", dependencies: ["Market", "NodeCrypto", "RepositoryRoot"]),
+    .testTarget(name: "MarketTests", dependencies: ["Market", "NodeCrypto", "TestFiles"]),
     .testTarget(name: "MarketDataTests", dependencies: ["Market", "MarketData", "NodeCrypto"]),
     .testTarget(name: "SettlementTests", dependencies: ["Market", "NodeCrypto", "Settlement", "Wire"]),
     .testTarget(
@@ -423,7 +426,7 @@ let tradingTests = testGroup(
     .testTarget(
       name: "StandingTests",
       dependencies: [
-        "Market", "MarketData", "MarketFiles", "NodeAPI", "NodeCrypto", "PriceFiles", "RepositoryRoot", "Standing",
+        "Market", "MarketData", "MarketFiles", "NodeAPI", "NodeCrypto", "PriceFiles", "Standing", "TestFiles",
         "WorkerProtocol",
       ]),
   ])
@@ -445,47 +448,66 @@ let moneyTests = testGroup(
   "Money",
   [
     .testTarget(
+      name: "AccountsTests",
+      dependencies: [
+        "Accounts", "Channels", "Claims", "EVM", "Gossip", "Invoicing", "LeaseFixtures", "Leases", "LedgerSimulator",
+        "Lightning", "LightningPayments", "Market", "NodeCore", "NodeCrypto", "Payments", "Profiles", "ProviderTerms",
+        "Records", "Settlement", "WalletKeys", "Wire",
+      ]),
+    .testTarget(
       name: "ChannelsTests",
       dependencies: [
-        "ChainClient", "Channels", "EVM", "Market", "NodeCrypto", "NodeProcesses", "ProviderTerms", "RepositoryRoot",
+        "ChainClient", "Channels", "EVM", "Market", "NodeCrypto", "NodeProcesses", "ProviderTerms", "TestFiles",
         "WalletKeys",
       ],
       exclude: ["x402_opinion.py"]),
     .testTarget(
-      name: "InvoicingTests", dependencies: ["Invoicing", "Market", "NodeCrypto", "Records", "RepositoryRoot", "Wire"],
+      name: "InvoicingTests", dependencies: ["Invoicing", "Market", "NodeCrypto", "Records", "TestFiles", "Wire"],
       exclude: ["Validator"]),
     .testTarget(
       name: "LightningTests",
       dependencies: [
-        "Lightning", "LightningClient", "Market", "NodeCrypto", "Records", "RepositoryRoot", "WalletConnect",
-        "WalletKeys",
+        "Lightning", "LightningClient", "Market", "NodeCrypto", "Records", "TestFiles", "WalletConnect", "WalletKeys",
       ]),
   ])
 
 let machinesTests = testGroup(
   "Machines",
   [
+    .testTarget(name: "GPUChecksTests", dependencies: ["GPUChecks", "Market"]),
+    .testTarget(
+      name: "PurchasingTests",
+      dependencies: [
+        "Market", "NodeAPI", "NodeCrypto", "Purchasing", "SampleDocuments", "TestIdentifiers", "WorkerProtocol",
+      ]),
+    .testTarget(name: "WorkspacesTests", dependencies: ["Keeping", "Market", "Programs", "TestFiles", "Workspaces"]),
+    // What the tests of leases and of accounts share. It reaches into Leases, which only a test target may.
+    .testTarget(
+      name: "LeaseFixtures", dependencies: ["Leases", "Market", "NodeCrypto", "ProviderTerms", "Records", "Settlement"]),
     .testTarget(name: "HardwareTests", dependencies: ["Hardware"]),
-    .testTarget(name: "JobsTests", dependencies: ["Jobs", "Market", "NodeAPI", "NodeCrypto", "TestIdentifiers"]),
-    .testTarget(name: "KeepingTests", dependencies: ["Keeping", "Market", "NodeAPI", "NodeCrypto", "TestIdentifiers"]),
+    .testTarget(
+      name: "JobsTests",
+      dependencies: ["Jobs", "Market", "NodeAPI", "NodeCrypto", "Purchasing", "SampleDocuments", "TestIdentifiers"]),
+    .testTarget(
+      name: "KeepingTests",
+      dependencies: ["Keeping", "Market", "NodeAPI", "NodeCrypto", "TestFiles", "TestIdentifiers", "WorkerProtocol"]),
     .testTarget(
       name: "LeasesTests",
       dependencies: [
-        "Accounts", "Channels", "Claims", "EVM", "GPUChecks", "Gossip", "Invoicing", "Leases", "LedgerSimulator",
-        "Lightning", "LightningPayments", "Market", "NodeCore", "NodeCrypto", "Payments", "Profiles", "ProviderTerms",
-        "Records", "RepositoryRoot", "Settlement", "Simulator", "TestLength", "WalletKeys", "Wire",
+        "LeaseFixtures", "Leases", "Market", "NodeCrypto", "Profiles", "ProviderTerms", "Records", "Settlement",
+        "TestLength", "Wire",
       ]),
     .testTarget(
       name: "ServingTests",
       dependencies: [
-        "Jobs", "Market", "NIOCore", "NIOPosix", "NodeAPI", "NodeCrypto", "RepositoryRoot", "ServiceProxy", "Serving",
+        "Jobs", "Market", "NIOCore", "NIOPosix", "NodeAPI", "NodeCrypto", "ServiceProxy", "Serving", "TestFiles",
         "TestIdentifiers",
       ]),
     .testTarget(
       name: "WorkerTests",
       dependencies: [
-        "Files", "GPUChecks", "Hardware", "Market", "NodeAPI", "NodeProcesses", "Programs", "RepositoryRoot",
-        "TestLength", "Worker", "WorkerCore", "WorkerProtocol",
+        "Files", "GPUChecks", "Hardware", "Market", "NodeAPI", "NodeProcesses", "Programs", "TestFiles", "TestLength",
+        "Worker", "WorkerCore", "WorkerProtocol",
       ],
       exclude: ["Client"]),
   ])
@@ -494,12 +516,11 @@ let nodeTests = testGroup(
   "Node",
   [
     .testTarget(
-      name: "DashboardTests", dependencies: ["Dashboard", "RepositoryRoot"], exclude: ["Browser", "Modules"]),
+      name: "DashboardTests", dependencies: ["Dashboard", "TestFiles"], exclude: ["Browser", "Modules"]),
     .testTarget(
       name: "NodeAPITests",
       dependencies: [
-        "Market", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "RepositoryRoot", "Settlement",
-        "TestIdentifiers",
+        "Market", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "Settlement", "TestFiles", "TestIdentifiers",
         "WorkerProtocol",
       ]),
     .testTarget(
@@ -508,8 +529,7 @@ let nodeTests = testGroup(
         "Accounts", "Claims", "Coordination", "Files", "Gossip", "HTTPTypes", "Hummingbird", "Invoicing", "Leases",
         "Logging", "Market", "Metrics", "NIOCore", "NIOPosix", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto",
         "NodeFiles", "NodeMetrics", "NodeServer", "Payments", "Profiles", "Proofs", "ProviderTerms", "Purchasing",
-        "Records", "Relaying", "RepositoryRoot", "Settlement", "Store", "TestIdentifiers", "Transport",
-        "WorkerProtocol",
+        "Records", "Relaying", "Settlement", "Store", "TestFiles", "TestIdentifiers", "Transport", "WorkerProtocol",
       ]),
     .testTarget(name: "StoreTests", dependencies: ["Files", "GRDB", "Market", "MarketData", "NodeCrypto", "Store"]),
   ])
@@ -520,11 +540,10 @@ let commandLineTests = testGroup(
     .testTarget(
       name: "ConsoleTests",
       dependencies: [
-        "Administration", "ArgumentParser", "CommandSupport", "Commands", "Files", "Jobs", "Keeping", "Market",
-        "NIOCore",
+        "Administration", "ArgumentParser", "CommandSupport", "Commands", "Files", "Jobs", "Market", "NIOCore",
         "NIOHTTP1", "NIOPosix", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "NodeFiles", "P2PNode",
-        "Programs",
-        "Purchasing", "Renting", "RepositoryRoot", "TaskFiles", "TestIdentifiers", "WorkerProtocol", "Workspaces",
+        "Programs", "Purchasing", "Renting", "SampleDocuments", "TaskFiles", "TestFiles", "TestIdentifiers",
+        "WorkerProtocol", "Workspaces",
       ])
   ])
 
@@ -532,8 +551,10 @@ let simulationTests = testGroup(
   "Simulation",
   [
     .testTarget(
+      name: "LedgerSimulatorTests", dependencies: ["LedgerSimulator", "Market", "Simulator", "TestFiles", "TestLength"]),
+    .testTarget(
       name: "SimulatorTests",
-      dependencies: ["Gossip", "Market", "NodeCore", "NodeCrypto", "Settlement", "Simulator", "TestLength", "Wire"])
+      dependencies: ["Gossip", "Market", "NodeCore", "NodeCrypto", "Settlement", "Simulator", "TestLength", "Wire"]),
   ])
 
 let systemTests = testGroup(
@@ -668,11 +689,15 @@ let testsOfTools: Set = ["BenchmarksTests", "TortureTests"]
 let parts: [String: Set<String>] = [
   "testnet": ["CPartition", "P2PNode", "Testnet"],
   "quick": Set(tests.filter(\.isTest).map(\.name) + ["CFakeNVML", "CFaults", "CPartition"]).subtracting(testsOfTools),
-  "simulations": ["GossipTests", "LeasesTests", "NodeCoreTests", "SimulatorTests", "StandingTests"],
+  "simulations": [
+    "AccountsTests", "GossipTests", "LeasesTests", "LedgerSimulatorTests", "NodeCoreTests", "SimulatorTests",
+    "StandingTests",
+  ],
   "book": ["BookCheck", "OrderBookTests"],
   "core": [
     "BookCheck", "Simulate", "Benchmarks", "Regressions", "CryptoTests", "MarketTests", "OrderBookTests", "GossipTests",
-    "MarketDataTests", "SettlementTests", "LeasesTests", "NodeCoreTests", "SimulatorTests",
+    "MarketDataTests", "SettlementTests", "LeasesTests", "AccountsTests", "LedgerSimulatorTests", "NodeCoreTests",
+    "SimulatorTests",
     "StyleTests", "InvoicingTests", "RelayingTests",
   ],
   "fuzz": ["Fuzz", "FuzzTests"],

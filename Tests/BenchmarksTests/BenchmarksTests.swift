@@ -2,7 +2,7 @@ import Foundation
 import Market
 import NodeCrypto
 import NodeProcesses
-import RepositoryRoot
+import TestFiles
 import Testing
 
 @testable import Benchmarks

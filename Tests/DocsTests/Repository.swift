@@ -1,5 +1,5 @@
 import Foundation
-import RepositoryRoot
+import TestFiles
 
 /// The checkout that these tests were built from.
 enum Repository {

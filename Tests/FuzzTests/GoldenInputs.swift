@@ -3,8 +3,8 @@ import FuzzTargets
 import Market
 import NodeAPI
 import NodeCrypto
-import RepositoryRoot
 import Settlement
+import TestFiles
 import Wire
 
 /// The inputs from which the fuzzer starts, made of the vectors of `docs/internals/PROTOCOL.md`, each in the form that its target

@@ -1,6 +1,6 @@
 import Foundation
 import FuzzTargets
-import RepositoryRoot
+import TestFiles
 import Testing
 import Wire
 

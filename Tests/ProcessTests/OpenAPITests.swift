@@ -1,6 +1,6 @@
 import Foundation
 import NodeAPI
-import RepositoryRoot
+import TestFiles
 import TestLength
 import Testing
 

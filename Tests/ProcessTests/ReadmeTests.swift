@@ -1,7 +1,7 @@
 import Foundation
 import NodeAPI
 import NodeProcesses
-import RepositoryRoot
+import TestFiles
 import Testing
 import WorkerProtocol
 

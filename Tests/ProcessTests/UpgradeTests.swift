@@ -1,7 +1,7 @@
 import Foundation
 import NodeAPI
 import NodeClient
-import RepositoryRoot
+import TestFiles
 import Testing
 
 extension NodeProcessTests {

@@ -1,5 +1,5 @@
 import Foundation
-import RepositoryRoot
+import TestFiles
 import Testing
 
 @Suite("The style rules, on this repository")

@@ -2,7 +2,7 @@ import Foundation
 import Market
 import MarketFiles
 import NodeAPI
-import RepositoryRoot
+import TestFiles
 
 @testable import Testnet
 

@@ -12,7 +12,7 @@ class Lane(enum.Enum):
     MEASURED = r"MeasuredNodeTests"
     CONTAINERS = r"^ProcessTests\.ContainerTests|^WorkerTests\.|ReportTests/streams"
     BROWSER = r"BrowserTests"
-    SIMULATIONS = r"^(Gossip|Leases|NodeCore|Simulator|Standing)Tests\."
+    SIMULATIONS = r"^(Accounts|Gossip|Leases|LedgerSimulator|NodeCore|Simulator|Standing)Tests\."
     PROCESSES = r"^ProcessTests\.|ReportTests/(node|year)"
     SMALL = r""
 

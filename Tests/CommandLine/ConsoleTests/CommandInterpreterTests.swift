@@ -3,6 +3,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
+import SampleDocuments
 import TestIdentifiers
 import Testing
 
@@ -61,7 +62,7 @@ struct CommandInterpreterTests {
 
   @Test("a note that many leases share is printed once")
   func sharedNotes() async {
-    node.state.withLock { $0.leases = (0..<5).map { _ in FakeNode.lease(.preparing) { $0.byHand = true } } }
+    node.state.withLock { $0.leases = (0..<5).map { _ in LeaseDocument.sample(.preparing) { $0.byHand = true } } }
     let notes = await run("leases").output.split(separator: "\n").filter { $0.contains("manually") }
     #expect(notes.count == 1 && notes[0].contains(" and 2 more: "))
   }
@@ -126,7 +127,7 @@ struct CommandInterpreterTests {
 
   @Test("cancel with the id of a lease points to end")
   func cancelLease() async {
-    node.state.withLock { $0.leases = [FakeNode.lease(.ready)] }
+    node.state.withLock { $0.leases = [LeaseDocument.sample(.ready)] }
     #expect(await run("cancel abab").failure?.contains("`end abab` ends. You still owe the full price") == true)
     #expect(await run("cancel cdcd").failure?.contains("no order cdcd") == true)
   }

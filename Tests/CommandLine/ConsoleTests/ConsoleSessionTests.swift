@@ -2,6 +2,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
+import SampleDocuments
 import Synchronization
 import Testing
 

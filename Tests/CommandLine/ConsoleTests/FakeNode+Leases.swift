@@ -2,6 +2,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeCrypto
+import SampleDocuments
 import TestIdentifiers
 import WorkerProtocol
 
@@ -55,14 +56,4 @@ extension FakeNode {
 
   static func rental(of lease: LeaseDocument) -> RentalDocument { RentalDocument(of: lease, nowMs: noon) }
 
-  /// A lease of an hour from noon on.
-  static func lease(_ state: LeaseDocument.State, change: (inout LeaseDocument) -> Void = { _ in }) -> LeaseDocument {
-    var lease = LeaseDocument(
-      id: .init(String(repeating: "ab", count: 32)), host: "lease-abab", role: .renter,
-      counterparty: .init(String(repeating: "aa", count: 32)), state: state, gpuClass: "h100-sxm-80g", gpus: 4,
-      startMs: noon, endMs: noon + 3_600_000, priceMicros: 2_100_000,
-      totalMicros: 8_400_000, currency: "USD")
-    change(&lease)
-    return lease
-  }
 }

@@ -2,6 +2,7 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeCrypto
+import SampleDocuments
 import Synchronization
 import TestIdentifiers
 import WorkerProtocol
@@ -162,6 +163,3 @@ final class FakeNode: NodeAPIClient {
       requirements: order.requirements, placedMs: start, expiryMs: start + (order.durationMs ?? 0), calendar: nil)
   }
 }
-
-/// Mon 2026-11-23 12:00:00 UTC.
-let noon = Timestamp(milliseconds: 1_795_435_200_000)

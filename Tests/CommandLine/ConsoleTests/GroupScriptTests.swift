@@ -1,6 +1,7 @@
 import Foundation
 import Jobs
 import Programs
+import TestFiles
 import Testing
 
 @Suite(

@@ -1,5 +1,6 @@
 import NIOCore
 import NIOHTTP1
+import TestFiles
 import Testing
 
 @testable import NodeClient

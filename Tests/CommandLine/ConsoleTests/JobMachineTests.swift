@@ -5,6 +5,8 @@ import NodeAPI
 import NodeCrypto
 import NodeFiles
 import Purchasing
+import SampleDocuments
+import TestFiles
 import TestIdentifiers
 import Testing
 
@@ -159,7 +161,7 @@ struct JobMachineTests {
   func lateBill() throws {
     let temporary = try TemporaryDirectory()
     let folder = JobFolder("ab", in: DataDirectory(path: temporary.file("node")))
-    var lease = FakeNode.lease(.ended)
+    var lease = LeaseDocument.sample(.ended)
     lease.costMicros = 100
     var job = Job(id: "ab", task: JobTask(), createdMs: 0, results: temporary.file("results"))
     job.machines = [Job.Machine(resources: JobTask.Resources(), stepMs: hour)]
@@ -181,7 +183,7 @@ struct JobMachineTests {
     let folders = try ["ab", "cd"].map { id in
       var job = Job(id: JobID(id), task: JobTask(), createdMs: 0, results: temporary.file("results"))
       job.machines = [Job.Machine(resources: JobTask.Resources(), stepMs: hour)]
-      job.concludePurchase(with: [FakeNode.lease(.ended)])
+      job.concludePurchase(with: [LeaseDocument.sample(.ended)])
       let folder = JobFolder(JobID(id), in: directory)
       try folder.create(job, secrets: JobFolder.Secrets(token: nil, variables: []))
       return folder
@@ -192,7 +194,8 @@ struct JobMachineTests {
     #expect(listing.refresh().isEmpty)
     var finished = FinishedJobs(in: directory)
     #expect(
-      finished.holders(of: [FakeNode.lease(.ended).id]).map(\.id) == ["ab"] && finished.holders(of: ["0"]).isEmpty)
+      finished.holders(of: [LeaseDocument.sample(.ended).id]).map(\.id) == ["ab"] && finished.holders(of: ["0"]).isEmpty
+    )
 
     var catalog = JobCatalog(in: directory)
     #expect(try catalog.list().jobs.map(\.state) == [.starting, .starting])

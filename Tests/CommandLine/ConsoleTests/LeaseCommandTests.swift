@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import SampleDocuments
 import Testing
 import WorkerProtocol
 
@@ -23,8 +24,8 @@ struct LeaseCommandTests {
 
   @Test("the list leaves out what is over, and shows what has failed until its window is over")
   func list() async {
-    let past = FakeNode.lease(.ended) { ($0.host, $0.endMs) = ("lease-9999", noon) }
-    give(past, FakeNode.lease(.failed))
+    let past = LeaseDocument.sample(.ended) { ($0.host, $0.endMs) = ("lease-9999", noon) }
+    give(past, LeaseDocument.sample(.failed))
     let short = await interpreter().run(line: "leases").output
     #expect(short.contains("abab") && !short.contains("9999"))
     #expect(await interpreter().run(line: "leases all").output.contains("9999"))
@@ -32,7 +33,10 @@ struct LeaseCommandTests {
 
   @Test("a change of the setup keeps the rest of it")
   func setup() async throws {
-    give(FakeNode.lease(.ready) { $0.setup = LeaseSetupDocument(command: "ls", environment: ["A": "1"], keys: ["k"]) })
+    give(
+      LeaseDocument.sample(.ready) {
+        $0.setup = LeaseSetupDocument(command: "ls", environment: ["A": "1"], keys: ["k"])
+      })
     let result = await interpreter().run(line: "lease abab image debian:12 env B=2")
     #expect(result.isSuccess)
     #expect(
@@ -45,7 +49,7 @@ struct LeaseCommandTests {
   func changes() async {
     var setup = LeaseSetupDocument(command: "serve")
     setup.tool = LeaseTool(ports: [11434])
-    give(FakeNode.lease(.ready) { ($0.setup, $0.readyMs) = (setup, 0) })
+    give(LeaseDocument.sample(.ready) { ($0.setup, $0.readyMs) = (setup, 0) })
     let refusing = interpreter { _ in false }
     var results: [Bool] = []
     for change in ["port 6006", "env A=1", "image debian:12", (1...10).map { "port \($0)" }.joined(separator: " ")] {
@@ -57,7 +61,7 @@ struct LeaseCommandTests {
 
   @Test("a template sets image and command, unless the line states its own")
   func template() async {
-    give(FakeNode.lease(.ready) { $0.setup = LeaseSetupDocument(command: "ls") })
+    give(LeaseDocument.sample(.ready) { $0.setup = LeaseSetupDocument(command: "ls") })
     for words in ["jupyter", "PyTorch", "vllm command serve"] {
       _ = await interpreter().run(line: "lease abab template \(words)")
     }
@@ -69,7 +73,7 @@ struct LeaseCommandTests {
 
   @Test("a check that finds a problem fails, and the load is shown for each GPU")
   func looking() async {
-    give(FakeNode.lease(.ready))
+    give(LeaseDocument.sample(.ready))
     let check = await interpreter().run(line: "lease abab check")
     #expect(!check.isSuccess && check.output.hasSuffix("1 GPUs; bought: 4"))
     #expect(await interpreter().run(line: "lease abab load").output.hasSuffix("GPU-1  87 %"))
@@ -77,17 +81,17 @@ struct LeaseCommandTests {
 
   @Test("a lease is ended only after a yes, where somebody can answer")
   func end() async {
-    give(FakeNode.lease(.ready))
+    give(LeaseDocument.sample(.ready))
     #expect(!(await interpreter { _ in false }.run(line: "end abab")).isSuccess)
     #expect(!node.requests.contains { $0.hasPrefix("end") })
     #expect(await interpreter { $0.contains("End it?") }.run(line: "end abab it broke").output.contains("It broke"))
-    give(FakeNode.lease(.ready))
+    give(LeaseDocument.sample(.ready))
     #expect(await interpreter().run(line: "end abab").isSuccess)
   }
 
   @Test("the question names the price of cancelling a booking, also where the provider bills by use")
   func endBooking() async {
-    var lease = FakeNode.lease(.scheduled)
+    var lease = LeaseDocument.sample(.scheduled)
     lease.earlyEnd = .used
     lease.costMicros = 4_200_000
     let warning = "as you have held it for. Ending it costs 4.20 USD."
@@ -107,13 +111,13 @@ struct LeaseCommandTests {
 
   @Test("the log keeps its lines, and nothing in it moves the cursor")
   func log() async {
-    give(FakeNode.lease(.ready))
+    give(LeaseDocument.sample(.ready))
     #expect(await interpreter().run(line: "lease abab log").output == "epoch  1\n\u{FFFD}[31mred")
   }
 
   @Test("who has bought is told how to use it")
   func bought() async {
-    give(FakeNode.lease(.scheduled))
+    give(LeaseDocument.sample(.scheduled))
     node.state.withLock { $0.sells = true }
     let lines = await interpreter().run(line: "bid 4 h100-sxm-80g at 2.40 for 3h").output.split(separator: "\n")
     #expect(lines.last?.hasPrefix("bought 4 x h100-sxm-80g") == true)
@@ -123,9 +127,10 @@ struct LeaseCommandTests {
   @Test("each point of a lease is announced once")
   func notices() async throws {
     node.state.withLock { state in
-      state.events = [FakeNode.lease(.preparing), FakeNode.lease(.ready), FakeNode.lease(.ready)].flatMap {
-        [NodeEvent(id: "", news: .lease($0)), NodeEvent(id: "", news: .rental(FakeNode.rental(of: $0)))]
-      }
+      state.events = [LeaseDocument.sample(.preparing), LeaseDocument.sample(.ready), LeaseDocument.sample(.ready)]
+        .flatMap {
+          [NodeEvent(id: "", news: .lease($0)), NodeEvent(id: "", news: .rental(FakeNode.rental(of: $0)))]
+        }
     }
     let feed = ConsoleFeed()
     let listener = Task { [interpreter = interpreter()] in
@@ -145,7 +150,9 @@ struct LeaseCommandTests {
 
   @Test("ssh waits for a lease that is being prepared, and says so once")
   func waiting() async throws {
-    give(FakeNode.lease(.preparing), FakeNode.lease(.preparing), FakeNode.lease(.preparing), FakeNode.lease(.ready))
+    give(
+      LeaseDocument.sample(.preparing), LeaseDocument.sample(.preparing), LeaseDocument.sample(.preparing),
+      LeaseDocument.sample(.ready))
     var told: [String] = []
     let lease = try await LeaseEntry.wait(for: "lease-abab", node) { told.append($0) }
     #expect(lease.state == .ready)
@@ -154,8 +161,8 @@ struct LeaseCommandTests {
 
   @Test("rent waits for a lease that begins much later, and ssh does not")
   func waitingForStart() async throws {
-    let booked = FakeNode.lease(.scheduled) { $0.startMs = SystemClock.now + 3_600_000 }
-    give(booked, booked, booked, FakeNode.lease(.ready))
+    let booked = LeaseDocument.sample(.scheduled) { $0.startMs = SystemClock.now + 3_600_000 }
+    give(booked, booked, booked, LeaseDocument.sample(.ready))
     var told: [String] = []
     let lease = try await LeaseEntry.wait(for: "abab", node, waitsForStart: true) { told.append($0) }
     #expect(lease.state == .ready)
@@ -173,12 +180,12 @@ struct LeaseCommandTests {
   @Test("ssh waits for a download and shows its progress, but not for one that is overdue")
   func downloading() async throws {
     func lease(seconds: Int64, isOverdue: Bool = false) -> LeaseDocument {
-      FakeNode.lease(.ready) {
+      LeaseDocument.sample(.ready) {
         $0.download = DownloadDocument(
           image: "big:1", receivedBytes: seconds * 12_500_000, elapsedMs: seconds * 1000, isOverdue: isOverdue)
       }
     }
-    give(lease(seconds: 3), lease(seconds: 6), lease(seconds: 120), FakeNode.lease(.ready))
+    give(lease(seconds: 3), lease(seconds: 6), lease(seconds: 120), LeaseDocument.sample(.ready))
     var told: [String] = []
     _ = try await LeaseEntry.wait(for: "abab", node) { told.append($0) }
     #expect(
@@ -193,7 +200,7 @@ struct LeaseCommandTests {
   @Test("a lease shows its download as text, and explains killed programs")
   func progress() async {
     give(
-      FakeNode.lease(.ready) {
+      LeaseDocument.sample(.ready) {
         $0.download = DownloadDocument(image: "\u{1B}[2Jbig", receivedBytes: 0, elapsedMs: 0)
         $0.outOfMemoryKills = 2
         $0.memoryLimitBytes = 64_000_000_000
@@ -211,7 +218,7 @@ struct LeaseCommandTests {
     var trade = FakeNode.trade("ab", role: .buyer, state: .settled)
     trade.offer = try await node.place(offer).id
     node.state.withLock { [trade] in $0.trades = [trade] }
-    give(FakeNode.lease(.ready))
+    give(LeaseDocument.sample(.ready))
     let result = await interpreter().run(line: "lease abab template vllm")
     #expect(result.isSuccess && result.warnings.count == (driver == "580.65" ? 0 : 1))
     #expect(result.warnings.allSatisfy { $0.contains("driver 580 or later") && $0.contains(driver ?? "is unknown") })
@@ -221,7 +228,7 @@ struct LeaseCommandTests {
   func closed() async throws {
     let time = TimeText(calendar: LocalCalendar(timeZone: .gmt), now: noon, showsSeconds: false)
     func entry(_ state: LeaseDocument.State, _ change: (inout LeaseDocument) -> Void) -> LeaseEntry {
-      LeaseEntry(FakeNode.lease(state, change: change), time: time)
+      LeaseEntry(LeaseDocument.sample(state, change: change), time: time)
     }
     #expect(entry(.failed) { $0.reason = "no such image" } == .closed("lease abab has failed: no such image"))
     #expect(entry(.failed) { $0.isCancelled = true } == .closed("lease abab was cancelled"))

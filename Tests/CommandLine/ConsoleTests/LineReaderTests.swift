@@ -1,6 +1,7 @@
 import Glibc
 import NodeAPI
 import NodeConsole
+import TestFiles
 import Testing
 
 @testable import P2PNode

@@ -1,6 +1,7 @@
 import Market
 import NodeAPI
 import NodeCrypto
+import SampleDocuments
 import Synchronization
 import TestIdentifiers
 import Testing

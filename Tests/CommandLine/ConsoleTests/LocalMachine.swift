@@ -2,6 +2,7 @@ import Foundation
 import Jobs
 import NodeAPI
 import Programs
+import TestFiles
 import Testing
 
 /// A folder in which a task's scripts run as they do on a rented machine.

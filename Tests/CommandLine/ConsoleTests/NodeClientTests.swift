@@ -2,6 +2,7 @@ import Glibc
 import NIOCore
 import NodeAPI
 import NodeClient
+import TestFiles
 import Testing
 
 @Suite("The client of the node's API")

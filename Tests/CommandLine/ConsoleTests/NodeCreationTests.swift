@@ -1,6 +1,7 @@
 import Foundation
 import NodeCrypto
 import NodeFiles
+import TestFiles
 import Testing
 
 @testable import CommandSupport

@@ -3,6 +3,7 @@ import Market
 import NodeAPI
 import NodeCrypto
 import Purchasing
+import SampleDocuments
 import TestIdentifiers
 import Testing
 
@@ -74,7 +75,7 @@ struct PurchaseTests {
 
   @Test("an ending says how much paid time it forfeits, and which leases can be resold first")
   func resaleBeforeEnding() {
-    var first = FakeNode.lease(.ready) { $0.owesRest = true }
+    var first = LeaseDocument.sample(.ready) { $0.owesRest = true }
     first.terms = plan().quote.terms
     let nowMs = first.endMs - 49 * 60_000
     #expect(EndingPlan(for: first, extensions: [], nowMs: nowMs).resalable == nil)
@@ -129,7 +130,7 @@ struct PurchaseTests {
 
   @Test("a shell is warned twice before its rental ends, and again before the end of an extension")
   func endWarning() {
-    var rental = RentalDocument(of: FakeNode.lease(.ready), nowMs: 0)
+    var rental = RentalDocument(of: LeaseDocument.sample(.ready), nowMs: 0)
     var warning = EndWarning { "p2pnode \($0)" }
     let texts = [40, 5, 4, 1, 1].map { warning.take(for: rental, nowMs: rental.endMs - $0 * 60_000) }
     #expect(texts.map { $0 != nil } == [false, true, false, true, false])
@@ -141,7 +142,7 @@ struct PurchaseTests {
 
   @Test("a shell is warned each time that its rental is about to end as idle")
   func idleWarning() {
-    var rental = RentalDocument(of: FakeNode.lease(.ready), nowMs: 0)
+    var rental = RentalDocument(of: LeaseDocument.sample(.ready), nowMs: 0)
     var warning = EndWarning { $0 }
     let nowMs = rental.startMs
     let texts = [nowMs + 60_000, nowMs + 60_000, nil, nowMs + 120_000].map { idleEndMs in
@@ -154,7 +155,9 @@ struct PurchaseTests {
 
   @Test("a shell is warned once of an interruption")
   func interruptionWarning() {
-    let lease = FakeNode.lease(.ready) { ($0.interruptionNoticeMs, $0.interruptionMs) = (60_000, $0.startMs + 60_000) }
+    let lease = LeaseDocument.sample(.ready) {
+      ($0.interruptionNoticeMs, $0.interruptionMs) = (60_000, $0.startMs + 60_000)
+    }
     let rental = RentalDocument(of: lease, nowMs: lease.startMs)
     var warning = EndWarning { $0 }
     #expect(warning.take(for: rental, nowMs: lease.startMs)?.contains("stop in 1m") == true)

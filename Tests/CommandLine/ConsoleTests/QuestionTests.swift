@@ -1,6 +1,7 @@
 import Market
 import NodeAPI
 import NodeClient
+import SampleDocuments
 import Synchronization
 import Testing
 

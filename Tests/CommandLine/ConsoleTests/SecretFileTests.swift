@@ -1,6 +1,6 @@
 import Foundation
 import Programs
-import RepositoryRoot
+import TestFiles
 import Testing
 import Workspaces
 

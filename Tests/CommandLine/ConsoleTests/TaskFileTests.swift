@@ -2,6 +2,7 @@ import Foundation
 import Jobs
 import Market
 import NodeAPI
+import TestFiles
 import Testing
 
 @testable import CommandSupport

@@ -4,6 +4,7 @@ import Market
 import NodeAPI
 import Programs
 import Purchasing
+import SampleDocuments
 import Testing
 
 @testable import CommandSupport
@@ -134,12 +135,12 @@ struct TaskScriptTests {
     func advice(_ status: Int32, in lease: LeaseDocument? = nil, isDiskFull: Bool = false) -> String? {
       FailureAdvice(image: nil, lease: lease, isDiskFull: isDiskFull).advice(forStatus: status)
     }
-    let killed = FakeNode.lease(.ready) { $0.outOfMemoryKills = 1 }
+    let killed = LeaseDocument.sample(.ready) { $0.outOfMemoryKills = 1 }
     #expect(advice(127)?.contains("--image") == true)
     #expect(advice(1, in: killed)?.contains("ran out of RAM") == true)
     #expect(advice(1, isDiskFull: true)?.contains("--disk") == true)
     #expect(advice(0, in: killed) == nil)
-    #expect(advice(137, in: FakeNode.lease(.ready)) == nil)
+    #expect(advice(137, in: LeaseDocument.sample(.ready)) == nil)
   }
 
   @Test("--driver needs an offer that states one; a template leaves out only what is known not to work")

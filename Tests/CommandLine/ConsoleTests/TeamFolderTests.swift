@@ -1,6 +1,7 @@
 import Foundation
 import Jobs
 import NodeFiles
+import TestFiles
 import Testing
 
 @testable import Renting

@@ -3,7 +3,7 @@ import NodeAPI
 import NodeConsole
 import Programs
 import Purchasing
-import RepositoryRoot
+import TestFiles
 import Testing
 import WorkerProtocol
 

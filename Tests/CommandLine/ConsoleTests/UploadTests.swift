@@ -1,5 +1,6 @@
 import Foundation
 import Programs
+import TestFiles
 import Testing
 
 @testable import CommandSupport

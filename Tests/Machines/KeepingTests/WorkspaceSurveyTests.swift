@@ -2,6 +2,7 @@ import Foundation
 import Keeping
 import NodeAPI
 import NodeCrypto
+import TestFiles
 import TestIdentifiers
 import Testing
 

@@ -6,6 +6,7 @@ import Settlement
 import Testing
 import Wire
 
+@testable import LeaseFixtures
 @testable import Leases
 
 @Suite("The documents of a lease")

@@ -3,6 +3,7 @@ import ProviderTerms
 import Records
 import Testing
 
+@testable import LeaseFixtures
 @testable import Leases
 
 @Suite("Ending a lease early")

@@ -4,6 +4,7 @@ import NodeCrypto
 import ProviderTerms
 import Testing
 
+@testable import LeaseFixtures
 @testable import Leases
 
 private let sale = makeSale()

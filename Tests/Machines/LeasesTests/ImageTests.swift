@@ -3,6 +3,7 @@ import NodeCrypto
 import Records
 import Testing
 
+@testable import LeaseFixtures
 @testable import Leases
 
 extension [LeaseEffect] {

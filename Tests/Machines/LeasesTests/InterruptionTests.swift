@@ -2,6 +2,7 @@ import Market
 import Records
 import Testing
 
+@testable import LeaseFixtures
 @testable import Leases
 
 @Suite("Interrupting a lease")

@@ -3,6 +3,7 @@ import Records
 import Settlement
 import Testing
 
+@testable import LeaseFixtures
 @testable import Leases
 
 @Suite("A renter that comes late")

@@ -1,6 +1,7 @@
 import Market
 import Testing
 
+@testable import LeaseFixtures
 @testable import Leases
 
 @Suite("A lease whose machine cannot be reached")

@@ -4,6 +4,7 @@ import Records
 import Settlement
 import Testing
 
+@testable import LeaseFixtures
 @testable import Leases
 
 @Suite("Holding a machine to its provider's profile")

@@ -2,6 +2,7 @@ import Market
 import NodeCrypto
 import Testing
 
+@testable import LeaseFixtures
 @testable import Leases
 
 @Suite("What is known of a lease")

@@ -3,6 +3,7 @@ import NodeCrypto
 import Records
 import Testing
 
+@testable import LeaseFixtures
 @testable import Leases
 
 @Suite("What a renter's node does for a lease")

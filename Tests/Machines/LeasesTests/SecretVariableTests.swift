@@ -1,5 +1,6 @@
 import Testing
 
+@testable import LeaseFixtures
 @testable import Leases
 
 @Suite("A lease's variables")

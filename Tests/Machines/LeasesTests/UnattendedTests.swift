@@ -5,6 +5,7 @@ import Records
 import Settlement
 import Testing
 
+@testable import LeaseFixtures
 @testable import Leases
 
 @Suite("A lease that runs while its renter's node is off")

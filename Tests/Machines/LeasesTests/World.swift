@@ -3,6 +3,7 @@ import NodeCrypto
 import ProviderTerms
 import Records
 
+@testable import LeaseFixtures
 @testable import Leases
 
 /// A provider with a worker and a renter, on a virtual clock. Until `peace` messages are lost, doubled and late, nodes

@@ -2,6 +2,7 @@ import Market
 import TestLength
 import Testing
 
+@testable import LeaseFixtures
 @testable import Leases
 
 @Suite("A provider and a renter")

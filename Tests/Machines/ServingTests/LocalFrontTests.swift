@@ -1,8 +1,8 @@
 import Foundation
 import NIOCore
 import NIOPosix
-import RepositoryRoot
 import ServiceProxy
+import TestFiles
 import Testing
 
 @Suite("A tool's local port", .timeLimit(.minutes(2)))

@@ -4,7 +4,7 @@ import Market
 import NodeCrypto
 import NodeProcesses
 import ProviderTerms
-import RepositoryRoot
+import TestFiles
 import Testing
 import WalletKeys
 

@@ -1,7 +1,7 @@
 import Foundation
 import Invoicing
 import Market
-import RepositoryRoot
+import TestFiles
 import Testing
 
 @Suite("HTML and XML of invoices")

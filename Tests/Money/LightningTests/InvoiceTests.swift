@@ -3,7 +3,7 @@ import Lightning
 import Market
 import NodeCrypto
 import Records
-import RepositoryRoot
+import TestFiles
 import Testing
 
 struct Bolt11Examples: Decodable {

@@ -1,5 +1,5 @@
 import Foundation
-import RepositoryRoot
+import TestFiles
 import Testing
 
 /// One run of all scenarios, in a Python process with Playwright that starts the nodes and drives Chromium.

@@ -1,7 +1,7 @@
 import Foundation
 import Market
 import NodeAPI
-import RepositoryRoot
+import TestFiles
 
 private let repository = repositoryRoot
 

@@ -1,6 +1,6 @@
 import Foundation
 import NodeAPI
-import RepositoryRoot
+import TestFiles
 import Testing
 
 @Suite("What looks like a mistake in an order")

@@ -2,7 +2,7 @@ import Foundation
 import Market
 import NodeAPI
 import NodeCrypto
-import RepositoryRoot
+import TestFiles
 
 /// The network of the local testnet, whose slots are 10 s.
 let genesis: Genesis = {

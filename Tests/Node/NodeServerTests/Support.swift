@@ -2,7 +2,7 @@ import Foundation
 import Market
 import NodeCore
 import Relaying
-import RepositoryRoot
+import TestFiles
 
 @testable import Coordination
 @testable import NodeServer

@@ -1,6 +1,6 @@
 import Foundation
 import NodeProcesses
-import RepositoryRoot
+import TestFiles
 
 /// The Python environment in which `scripts/setup --tests` installs packages from PyPI.
 enum TestPython {

@@ -1,7 +1,7 @@
 import Foundation
 import Market
 import NodeCrypto
-import RepositoryRoot
+import TestFiles
 import Testing
 
 @Suite("The second network format")

@@ -3,7 +3,7 @@ import Market
 import MarketFiles
 import NodeAPI
 import NodeCrypto
-import RepositoryRoot
+import TestFiles
 import Testing
 
 @testable import MarketData

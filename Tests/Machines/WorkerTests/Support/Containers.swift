@@ -1,6 +1,6 @@
 import Foundation
 import NodeProcesses
-import RepositoryRoot
+import TestFiles
 import TestLength
 
 @testable import Worker

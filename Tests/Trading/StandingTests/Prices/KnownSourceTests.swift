@@ -1,7 +1,7 @@
 import Foundation
 import PriceFiles
-import RepositoryRoot
 import Standing
+import TestFiles
 import Testing
 
 /// Every sample has 0.101 and -0.007 per kWh for the two intervals from 2027-06-04 10:00 UTC.
