@@ -122,9 +122,7 @@ let money = group(
     .target(name: "Lightning", dependencies: ["Market", "NodeCrypto", "Records", "Wire"]),
     .target(
       name: "Payments",
-      dependencies: [
-        "Channels", "Leases", "Market", "NodeCrypto", "Profiles", "ProviderTerms", "Records", "Settlement", "Wire",
-      ]),
+      dependencies: ["Leases", "Market", "NodeCrypto", "Profiles", "ProviderTerms", "Records", "Settlement", "Wire"]),
     .target(
       name: "Claims",
       dependencies: [
@@ -132,14 +130,14 @@ let money = group(
       ]),
     .target(
       name: "Deposits",
-      dependencies: ["Channels", "EVM", "Market", "NodeCrypto", "ProviderTerms", "Records", "Settlement"]),
+      dependencies: ["Channels", "Market", "NodeCrypto", "ProviderTerms", "Records", "Settlement"]),
     .target(
-      name: "LightningPayments", dependencies: ["Leases", "Lightning", "Market", "NodeCrypto", "Payments", "Records"]),
+      name: "LightningPayments", dependencies: ["Leases", "Lightning", "Market", "NodeCrypto", "Payments"]),
     .target(
       name: "Accounts",
       dependencies: [
-        "Channels", "Claims", "Deposits", "EVM", "Gossip", "Invoicing", "Leases", "Lightning", "LightningPayments",
-        "Market", "NodeCore", "NodeCrypto", "Payments", "Profiles", "ProviderTerms", "Records", "Settlement", "Wire",
+        "Channels", "Claims", "Deposits", "Gossip", "Invoicing", "Leases", "Lightning", "LightningPayments", "Market",
+        "NodeCore", "NodeCrypto", "Payments", "Profiles", "ProviderTerms", "Records", "Settlement", "Wire",
       ]),
     .target(name: "ChainClient", dependencies: ["CHTTP", "Channels", "EVM", "Market", "NodeCrypto", "ProviderTerms"]),
     .target(name: "WalletConnect", dependencies: ["Lightning", "Market", "NodeCrypto", "Records", "WalletKeys"]),
@@ -256,7 +254,7 @@ let commandLine = group(
     .target(
       name: "Commands",
       dependencies: [
-        "ArgumentParser", "CommandSupport", "Files", "Gossip", "Hardware", "Jobs", "Market", "NodeAPI", "NodeClient",
+        "ArgumentParser", "CommandSupport", "Files", "Gossip", "Hardware", "Market", "NodeAPI", "NodeClient",
         "NodeConsole", "NodeCrypto", "NodeFiles", "Programs", "Proofs", "Purchasing", "Renting", "Settlement",
         "SystemPackage", "TaskFiles", "WalletConnect", "Worker", "WorkerProtocol",
       ]),

@@ -1,5 +1,4 @@
 import Market
-import NodeCrypto
 import Wire
 
 /// Decides when heads are compared and with whom, and sends the messages of comparisons a page at a time.

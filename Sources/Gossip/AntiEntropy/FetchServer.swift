@@ -1,4 +1,3 @@
-import Market
 import NodeCrypto
 import Wire
 

@@ -1,5 +1,4 @@
 import Market
-import NodeCrypto
 import Wire
 
 /// Knowing whether this node holds the feeds that its peers have.

@@ -1,7 +1,6 @@
 import Market
 import NodeAPI
 import NodeCrypto
-import Purchasing
 
 /// A task on its way to a result.
 package struct Job: Codable, Hashable, Sendable {

@@ -1,5 +1,3 @@
-import WorkerProtocol
-
 /// Ollama's models. Their manifests are saved like any file, and their weights count as downloads if a registry has them.
 ///
 /// Asking the registry is right under both of Ollama's layouts, also for a model that was copied or made from a pulled one.

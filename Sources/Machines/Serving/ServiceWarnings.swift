@@ -1,8 +1,6 @@
 import Jobs
 import Market
 import NodeAPI
-import Purchasing
-import Running
 
 /// What a service's owner should act on. The sentences stay the same while their cause lasts, so each is logged once.
 struct ServiceWarnings {

@@ -1,5 +1,4 @@
 import Market
-import NodeAPI
 
 /// What is wrong with a task or a template, in words for its author.
 package struct TaskFileError: Error, CustomStringConvertible {

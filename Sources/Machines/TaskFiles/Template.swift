@@ -1,5 +1,4 @@
 import Jobs
-import Market
 import NodeAPI
 import WorkerProtocol
 import Yams

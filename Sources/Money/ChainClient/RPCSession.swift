@@ -1,6 +1,5 @@
 import CHTTP
 import Channels
-import EVM
 import Foundation
 import NodeCrypto
 

@@ -1,5 +1,4 @@
 import Channels
-import EVM
 import Market
 import NodeCrypto
 import ProviderTerms

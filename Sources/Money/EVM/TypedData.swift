@@ -1,4 +1,3 @@
-import NodeCrypto
 import ProviderTerms
 import WalletKeys
 

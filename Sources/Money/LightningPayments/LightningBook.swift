@@ -1,6 +1,5 @@
 import Lightning
 import Market
-import NodeCrypto
 import Payments
 
 /// The payments of one account that were made by Lightning invoice.

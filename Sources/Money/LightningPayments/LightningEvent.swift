@@ -1,5 +1,4 @@
 import Lightning
-import Market
 import NodeCrypto
 
 /// What happens to a node's Lightning payments.

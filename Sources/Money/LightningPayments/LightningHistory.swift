@@ -1,6 +1,5 @@
 import Lightning
 import Market
-import NodeCrypto
 import Payments
 
 /// Reads the wallet's history: all payments after a restore, and otherwise those about which a look-up says too little.

@@ -1,9 +1,7 @@
 import Leases
 import Lightning
 import Market
-import NodeCrypto
 import Payments
-import Records
 
 /// What the payer or the payee of an account wants done.
 package enum LightningStep {

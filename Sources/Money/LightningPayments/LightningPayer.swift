@@ -1,7 +1,5 @@
 import Lightning
 import Market
-import NodeCrypto
-import Records
 
 /// Pays one other node's invoices, one at a time.
 ///

@@ -1,6 +1,4 @@
 import Lightning
-import Market
-import NodeCrypto
 import Payments
 
 /// The part of an advance that was paid by Lightning, and goes back the same way. Both nodes derive the same.

@@ -1,6 +1,5 @@
 import Lightning
 import Market
-import NodeCrypto
 
 /// The payment of one invoice, and the evidence of what has become of it.
 ///

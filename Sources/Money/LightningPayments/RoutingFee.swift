@@ -1,6 +1,5 @@
 import Lightning
 import Market
-import NodeCrypto
 import Payments
 
 /// What the Lightning network has charged for one of this node's payments. The other node never hears of it.

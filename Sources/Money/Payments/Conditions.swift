@@ -1,4 +1,3 @@
-import Channels
 import Market
 import NodeCrypto
 import ProviderTerms

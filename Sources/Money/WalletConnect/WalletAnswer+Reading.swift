@@ -1,7 +1,5 @@
 import Foundation
 import Lightning
-import Market
-import NodeCrypto
 
 /// Reads the answers of NIP-47.
 extension WalletAnswer {

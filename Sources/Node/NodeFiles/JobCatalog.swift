@@ -1,5 +1,4 @@
 import Files
-import Jobs
 import NodeAPI
 
 /// Lists the jobs of a node. A finished job is read again only if its file has changed.

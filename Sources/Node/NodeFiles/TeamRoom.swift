@@ -1,6 +1,3 @@
-import Market
-import NodeAPI
-
 /// How much of the node's disk a token may fill, and has filled.
 package struct TeamRoom: Sendable {
   package let limitBytes: Int64

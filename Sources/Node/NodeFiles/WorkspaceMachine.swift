@@ -4,7 +4,6 @@ import Keeping
 import Market
 import NodeAPI
 import NodeCrypto
-import Programs
 import Running
 import WorkerProtocol
 import Workspaces

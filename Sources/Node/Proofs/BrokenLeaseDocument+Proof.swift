@@ -1,5 +1,4 @@
 import Foundation
-import Leases
 import Market
 import NodeAPI
 import NodeCrypto

@@ -1,4 +1,3 @@
-import Accounts
 import Claims
 import Foundation
 import Leases

@@ -1,5 +1,4 @@
 import CommandSupport
-import NodeAPI
 import NodeClient
 import NodeConsole
 import Synchronization

@@ -1,6 +1,5 @@
 import CommandSupport
 import Foundation
-import NodeAPI
 import NodeConsole
 import NodeFiles
 import Programs

@@ -1,4 +1,3 @@
-import Market
 import Simulator
 
 /// The moves that a seed draws, which can be played again with some of them left out.

@@ -1,4 +1,3 @@
-import Market
 import Simulator
 
 /// Providers, their customers and dishonest strangers in one market, audited for the eight promises.

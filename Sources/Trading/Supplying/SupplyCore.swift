@@ -1,6 +1,5 @@
 import Market
 import NodeCore
-import NodeCrypto
 import Standing
 
 /// Decides what is on sale, and reconciles the node's offers with that.

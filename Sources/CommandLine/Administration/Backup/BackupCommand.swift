@@ -2,7 +2,6 @@ import ArgumentParser
 import CommandSupport
 import Files
 import Foundation
-import Market
 import NodeAPI
 import NodeCrypto
 import NodeFiles

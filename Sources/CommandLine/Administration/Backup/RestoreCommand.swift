@@ -4,7 +4,6 @@ import Files
 import Foundation
 import Market
 import NodeAPI
-import NodeClient
 import NodeCrypto
 import NodeFiles
 import Renting

@@ -2,7 +2,6 @@ import CommandSupport
 import Files
 import Foundation
 import NodeCrypto
-import NodeFiles
 import Programs
 
 /// A backup: a line with the format's name, the node's key file, and tar archives in a ``SealedStream`` for that key.

@@ -3,7 +3,6 @@ import CommandSupport
 import Commands
 import Market
 import NodeAPI
-import NodeClient
 import NodeConsole
 
 /// `p2pnode export`: the node's settled trades, with their charges and receipts.

@@ -2,7 +2,6 @@ import ArgumentParser
 import CommandSupport
 import Commands
 import NodeAPI
-import NodeClient
 import NodeConsole
 import NodeServer
 

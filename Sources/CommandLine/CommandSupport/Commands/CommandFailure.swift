@@ -1,5 +1,4 @@
 import Market
-import NodeAPI
 
 /// Why a command or a job cannot continue, in words for the user.
 package struct CommandFailure: Error, CustomStringConvertible {

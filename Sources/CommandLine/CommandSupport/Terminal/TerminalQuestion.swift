@@ -1,6 +1,5 @@
 import Dispatch
 import Foundation
-import NodeAPI
 
 /// Asks the person at the terminal a question.
 package enum TerminalQuestion {

@@ -1,5 +1,4 @@
 import Foundation
-import NodeAPI
 import NodeFiles
 
 /// The computer of a user who has the node.

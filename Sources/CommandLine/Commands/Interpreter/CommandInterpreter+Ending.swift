@@ -1,5 +1,4 @@
 import CommandSupport
-import Market
 import NodeAPI
 import NodeClient
 import NodeConsole

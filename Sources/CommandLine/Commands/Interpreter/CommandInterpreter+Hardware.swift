@@ -1,7 +1,6 @@
 import CommandSupport
 import Hardware
 import NodeAPI
-import NodeClient
 import NodeConsole
 
 /// The GPUs of this machine. It is also the node's machine, because a client reaches its node over a Unix socket.

@@ -1,5 +1,4 @@
 import CommandSupport
-import Jobs
 import Market
 import NodeAPI
 import NodeClient

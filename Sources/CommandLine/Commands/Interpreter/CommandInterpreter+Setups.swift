@@ -3,7 +3,6 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
-import Purchasing
 import Renting
 import TaskFiles
 import WorkerProtocol

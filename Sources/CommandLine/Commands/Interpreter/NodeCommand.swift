@@ -1,7 +1,6 @@
 import ArgumentParser
 import CommandSupport
 import NodeAPI
-import NodeClient
 import NodeConsole
 
 /// A command that does one thing on a running node. Its words are those of a line of the console, and

@@ -5,7 +5,6 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeConsole
-import NodeFiles
 import Renting
 
 /// `p2pnode token`: API tokens with a budget.

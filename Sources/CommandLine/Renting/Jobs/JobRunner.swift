@@ -1,5 +1,4 @@
 import CommandSupport
-import Files
 import Foundation
 import Jobs
 import NodeAPI

@@ -5,7 +5,6 @@ import Jobs
 import Market
 import NodeAPI
 import NodeClient
-import NodeConsole
 import NodeFiles
 import TaskFiles
 

@@ -1,7 +1,6 @@
 import ArgumentParser
 import CommandSupport
 import Foundation
-import Jobs
 import NodeAPI
 import NodeClient
 import NodeFiles

@@ -4,7 +4,6 @@ import Foundation
 import Jobs
 import Market
 import NodeAPI
-import Purchasing
 import TaskFiles
 import WorkerProtocol
 

@@ -1,6 +1,5 @@
 import ArgumentParser
 import CommandSupport
-import Market
 import NodeAPI
 import TaskFiles
 import WorkerProtocol

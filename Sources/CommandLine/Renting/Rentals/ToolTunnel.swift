@@ -1,10 +1,8 @@
 import CommandSupport
 import Files
 import Foundation
-import Market
 import NodeAPI
 import NodeFiles
-import Programs
 
 /// Makes a lease's server reachable on the user's computer, for as long as the lease runs.
 struct ToolTunnel {

@@ -1,7 +1,6 @@
 import ArgumentParser
 import CommandSupport
 import Foundation
-import Market
 import NodeAPI
 import NodeClient
 import NodeCrypto

@@ -3,7 +3,6 @@ import CommandSupport
 import Foundation
 import NodeAPI
 import NodeFiles
-import Programs
 
 /// `p2pnode ssh`: a shell in a lease, or one command.
 package struct SSHCommand: AsyncParsableCommand, AccessDeclaring {

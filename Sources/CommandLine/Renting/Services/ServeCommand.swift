@@ -1,7 +1,6 @@
 import ArgumentParser
 import CommandSupport
 import Foundation
-import NodeAPI
 import NodeFiles
 import Serving
 import TaskFiles

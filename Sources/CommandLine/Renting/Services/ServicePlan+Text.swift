@@ -1,6 +1,5 @@
 import Market
 import NodeAPI
-import NodeConsole
 import NodeFiles
 import Purchasing
 

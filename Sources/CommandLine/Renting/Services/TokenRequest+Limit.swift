@@ -1,4 +1,3 @@
-import CommandSupport
 import NodeAPI
 
 extension TokenRequest {

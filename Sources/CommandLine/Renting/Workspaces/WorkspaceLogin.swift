@@ -3,7 +3,6 @@ import Foundation
 import Keeping
 import NodeAPI
 import NodeClient
-import NodeCrypto
 import NodeFiles
 
 /// What a login has to do with the workspace of its lease: wait for its files, and say when they are at risk.

@@ -1,6 +1,5 @@
 import Market
 import NodeAPI
-import Running
 import WorkerProtocol
 
 /// What the stages of a job share: the job itself, what is known of its surroundings, and what they want done.

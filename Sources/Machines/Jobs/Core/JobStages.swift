@@ -1,5 +1,3 @@
-import Running
-
 /// Picks the stage that a job is in, which follows from the job alone.
 ///
 /// | the job | stage |

@@ -1,5 +1,4 @@
 import Market
-import Records
 
 /// How long a node waits in the course of a lease. The two nodes may wait differently.
 public struct LeaseRules: Hashable, Sendable {

@@ -1,5 +1,4 @@
 import Market
-import NodeCrypto
 import ProviderTerms
 import Records
 

@@ -1,6 +1,5 @@
 import Market
 import NodeCrypto
-import Records
 
 /// One notice for the leases that use a container in turn. It is as long as the longest that any of them was sold with.
 struct SharedNotice {

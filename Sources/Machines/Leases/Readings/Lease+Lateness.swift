@@ -1,5 +1,4 @@
 import Market
-import Records
 
 /// A renter whose node was off pays for the time in which the machine has waited for its check.
 ///

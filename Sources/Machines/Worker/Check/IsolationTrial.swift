@@ -1,4 +1,3 @@
-import WorkerCore
 import WorkerProtocol
 
 /// Runs trial leases to find the best isolation in which the machine works. New leases then get that.

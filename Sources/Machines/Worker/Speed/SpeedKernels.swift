@@ -1,6 +1,5 @@
 import GPUChecks
 import Hardware
-import Market
 
 /// Runs ``SpeedWork`` on one GPU.
 package final class SpeedKernels: Sendable {

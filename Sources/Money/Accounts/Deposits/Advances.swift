@@ -1,9 +1,6 @@
 import Channels
 import Deposits
 import Market
-import NodeCrypto
-import Records
-import Settlement
 
 /// What one node of an account has paid the other beyond all that it has been billed, and where that money is.
 ///

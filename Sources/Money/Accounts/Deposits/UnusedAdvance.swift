@@ -3,7 +3,6 @@ import Leases
 import Market
 import NodeCrypto
 import ProviderTerms
-import Settlement
 
 /// Money that a renter has paid and its leases have not used. Both owners are told about it.
 public struct UnusedAdvance: Hashable, Sendable {

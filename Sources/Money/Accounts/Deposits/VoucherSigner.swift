@@ -1,7 +1,6 @@
 import Channels
 import Deposits
 import Market
-import NodeCrypto
 import Records
 
 /// Signs what the two nodes of a channel owe each other: vouchers for what is due, and receipts for what is deposited.

@@ -2,7 +2,6 @@ import Lightning
 import Market
 import NodeCrypto
 import Payments
-import Records
 
 /// Signs the entries for Lightning payments that a wallet has reported.
 extension Account {

@@ -1,7 +1,6 @@
 import Lightning
 import LightningPayments
 import Market
-import NodeCrypto
 import Payments
 
 /// What an account's Lightning payments add up to, counting those that are not in its journal yet.

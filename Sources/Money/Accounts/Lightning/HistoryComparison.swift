@@ -1,6 +1,5 @@
 import Lightning
 import Market
-import NodeCrypto
 import Payments
 
 /// Where the latest part of the wallet's history differs from the accounts.

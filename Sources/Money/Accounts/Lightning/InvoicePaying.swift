@@ -1,7 +1,6 @@
 import Lightning
 import LightningPayments
 import Market
-import NodeCrypto
 
 /// Decides which of the other node's invoices an account's payer pursues. Like ``LightningDues``, it holds copies.
 struct InvoicePaying {

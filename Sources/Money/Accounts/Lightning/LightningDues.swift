@@ -1,8 +1,6 @@
-import Leases
 import Lightning
 import LightningPayments
 import Market
-import NodeCrypto
 
 /// An amount that this node has to pay by Lightning.
 struct DuePayment {

@@ -1,6 +1,5 @@
 import Lightning
 import Market
-import NodeCrypto
 
 /// Whether the wallet may pay the other node of an account, and how much. Like ``LightningDues``, it holds copies.
 struct LightningLimits {

@@ -2,7 +2,6 @@ import Channels
 import Deposits
 import Leases
 import Market
-import NodeCrypto
 import Payments
 import Settlement
 

@@ -1,12 +1,10 @@
 import Channels
 import Deposits
-import Leases
 import Lightning
 import LightningPayments
 import Market
 import NodeCrypto
 import Payments
-import Records
 
 /// Pays an account's ``AccountDues`` without the owner, and decides by which method.
 ///

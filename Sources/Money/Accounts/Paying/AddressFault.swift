@@ -1,5 +1,4 @@
 import Channels
-import EVM
 import Payments
 import ProviderTerms
 

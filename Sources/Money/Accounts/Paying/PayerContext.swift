@@ -1,8 +1,5 @@
-import Leases
-import Market
 import NodeCrypto
 import Payments
-import Records
 
 /// What ``AccountPayer`` may read of a node's accounts.
 ///

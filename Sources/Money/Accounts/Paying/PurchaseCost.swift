@@ -1,6 +1,5 @@
 import Leases
 import Market
-import NodeCrypto
 import Settlement
 
 /// What a trade that this node has bought counts against a budget.

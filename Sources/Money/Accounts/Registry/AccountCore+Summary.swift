@@ -1,7 +1,6 @@
 import Claims
 import Leases
 import Market
-import NodeCrypto
 import Profiles
 
 /// The summaries of a provider's claims that it keeps at hand.

@@ -2,7 +2,6 @@ import Claims
 import Leases
 import Market
 import NodeCrypto
-import Settlement
 
 /// Decides a provider's claims, and remembers what it has observed of them. A restart forgets all but the notes.
 ///

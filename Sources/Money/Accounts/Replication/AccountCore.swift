@@ -1,6 +1,5 @@
 import Claims
 import Leases
-import Lightning
 import Market
 import NodeCrypto
 import Payments

@@ -2,7 +2,6 @@ import Channels
 import Invoicing
 import NodeCrypto
 import Payments
-import Records
 import Settlement
 
 /// All that two owners have signed about money, under any of their keys. Records merge like a maximum.

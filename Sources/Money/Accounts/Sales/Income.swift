@@ -1,7 +1,6 @@
 import Channels
 import Claims
 import Market
-import NodeCrypto
 import Payments
 
 /// What a node has earned in all of its accounts: its sales, and what claims have added to them or taken from them.

@@ -1,6 +1,5 @@
 import EVM
 import Market
-import NodeCrypto
 import ProviderTerms
 import Records
 import WalletKeys

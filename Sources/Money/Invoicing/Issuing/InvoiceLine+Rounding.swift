@@ -1,5 +1,4 @@
 import Market
-import Records
 import Wire
 
 extension InvoiceLine {

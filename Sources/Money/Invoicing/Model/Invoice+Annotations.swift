@@ -1,4 +1,3 @@
-import Market
 import NodeCrypto
 
 // The rounding amount and the bank account are the descriptions of lines that bill nothing. Issued invoices are

@@ -1,5 +1,4 @@
 import Market
-import NodeCrypto
 
 /// A payment as a wallet has recorded it.
 public struct WalletTransfer: Hashable, Sendable {

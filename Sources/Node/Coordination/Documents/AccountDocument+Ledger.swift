@@ -1,5 +1,4 @@
 import Accounts
-import Market
 import NodeAPI
 import NodeCrypto
 import Payments

@@ -1,4 +1,3 @@
-import Leases
 import Market
 import NodeAPI
 import NodeCore

@@ -1,5 +1,4 @@
 import Accounts
-import Channels
 import NodeCore
 import Payments
 import Profiles

@@ -2,7 +2,6 @@ import Accounts
 import Leases
 import Market
 import NodeAPI
-import NodeCrypto
 import Settlement
 
 extension RentalDocument {

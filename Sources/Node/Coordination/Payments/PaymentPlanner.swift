@@ -1,4 +1,3 @@
-import Accounts
 import LightningPayments
 import Market
 import NodeAPI

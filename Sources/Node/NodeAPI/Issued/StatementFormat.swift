@@ -1,5 +1,4 @@
 import Foundation
-import Market
 
 /// The files that a statement of account can be. Each has the whole document in it. `verify` takes that out, writes the file again and
 /// compares the two, so the layouts are part of the format.

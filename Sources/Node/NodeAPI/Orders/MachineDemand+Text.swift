@@ -1,5 +1,3 @@
-import Market
-
 /// Reading a demand as people type it, and explaining it.
 extension MachineDemand {
   /// The demand for one figure; nil unless the text has one of the figure's allowed forms.

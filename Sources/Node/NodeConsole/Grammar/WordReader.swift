@@ -1,5 +1,4 @@
 import Market
-import NodeAPI
 
 /// Reads a command line word by word, and reports errors at the current word.
 package struct WordReader {

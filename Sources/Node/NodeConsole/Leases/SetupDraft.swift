@@ -1,5 +1,4 @@
 import Market
-import NodeAPI
 import WorkerProtocol
 
 /// The changes that a line states for what a lease runs.

@@ -1,4 +1,3 @@
-import Accounts
 import Channels
 import Claims
 import Deposits

@@ -1,8 +1,6 @@
-import Accounts
 import Claims
 import Foundation
 import Invoicing
-import Market
 import NodeAPI
 import NodeCrypto
 import Records

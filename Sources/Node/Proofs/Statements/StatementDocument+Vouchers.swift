@@ -2,7 +2,6 @@ import Accounts
 import Channels
 import Deposits
 import Foundation
-import Market
 import NodeAPI
 import NodeCrypto
 import Records

@@ -2,7 +2,6 @@ import Accounts
 import Jobs
 import Market
 import NodeAPI
-import Purchasing
 import Serving
 
 /// Checks promises 6 and 8 for one owner's jobs and replicas. Unlike their folders, it forgets nothing.

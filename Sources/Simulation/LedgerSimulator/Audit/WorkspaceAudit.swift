@@ -3,7 +3,6 @@ import Keeping
 import Leases
 import Market
 import NodeAPI
-import NodeCrypto
 
 /// Writes files in an owner's workspace, by its start command and by logins, and checks promise 7 for them.
 final class WorkspaceAudit {

@@ -1,4 +1,3 @@
-import Accounts
 import Channels
 import EVM
 import Market

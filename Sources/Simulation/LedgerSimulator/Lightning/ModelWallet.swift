@@ -2,7 +2,6 @@ import Accounts
 import Coordination
 import Lightning
 import Market
-import NodeCrypto
 
 /// An owner's Lightning wallet, behind a relay that drops, repeats and delays messages while the world is faulty.
 final class ModelWallet {

@@ -1,10 +1,8 @@
 import Coordination
-import Leases
 import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto
-import Purchasing
 
 /// Renting and extending by a plan, which the renter confirms after the market may have moved. This is promise 6.
 struct PurchaseMoves {

@@ -2,7 +2,6 @@ import Accounts
 import Channels
 import Leases
 import Market
-import NodeCore
 import ProviderTerms
 
 /// How a node with a fresh key tries to use or block GPUs without paying.

@@ -7,7 +7,6 @@ import Market
 import NodeCore
 import NodeCrypto
 import Profiles
-import Records
 import Settlement
 import Simulator
 

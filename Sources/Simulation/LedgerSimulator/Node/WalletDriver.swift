@@ -3,7 +3,6 @@ import Channels
 import Coordination
 import EVM
 import Market
-import NodeCrypto
 import ProviderTerms
 
 /// Runs the rounds of a node's USDC wallets.

@@ -1,6 +1,5 @@
 import Accounts
 import Channels
-import EVM
 import NodeAPI
 import ProviderTerms
 

@@ -1,5 +1,4 @@
 import Market
-import NodeCrypto
 import Relaying
 
 /// What carries streams between owners whose messages get through: one relay with the real budget, and their routers.

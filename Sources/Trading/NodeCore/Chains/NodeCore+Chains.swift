@@ -1,5 +1,4 @@
 import Market
-import OrderBook
 
 extension NodeCore {
   /// What a bid would get if its buyer also took chains. Places nothing.

@@ -1,7 +1,5 @@
 import Gossip
 import Market
-import NodeCrypto
-import Settlement
 
 /// Writing own checkpoints, and pruning the feeds of others that have written theirs.
 extension NodeCore {

@@ -1,6 +1,5 @@
 import DequeModule
 import Gossip
-import Market
 import NodeCrypto
 import Settlement
 

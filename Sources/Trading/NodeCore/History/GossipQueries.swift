@@ -1,5 +1,4 @@
 import Gossip
-import Market
 import NodeCrypto
 
 // What each part of the history may ask the gossip. Unlike a view, a protocol copies nothing for each event.

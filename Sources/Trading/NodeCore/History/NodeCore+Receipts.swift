@@ -1,7 +1,5 @@
 import Gossip
 import Market
-import MarketData
-import NodeCrypto
 import Settlement
 import Wire
 

@@ -1,7 +1,6 @@
 import Gossip
 import Market
 import MarketData
-import NodeCrypto
 import Settlement
 
 /// Decides which prices and receipts are stored. They outlast the entries that state them.

@@ -1,6 +1,5 @@
 import Gossip
 import Market
-import OrderBook
 
 /// Writing our feed. Every decision of this node is taken while the entry that contains it is being built.
 extension NodeCore {

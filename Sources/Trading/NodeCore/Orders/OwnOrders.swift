@@ -1,7 +1,5 @@
 import Market
 import NodeCrypto
-import OrderBook
-import Settlement
 
 /// What became of one of our orders.
 public enum OwnOrderState: String, Sendable {

@@ -1,6 +1,5 @@
 import Gossip
 import Market
-import NodeCrypto
 import Profiles
 import Settlement
 

@@ -1,5 +1,4 @@
 import Gossip
-import Market
 import NodeCrypto
 import Settlement
 

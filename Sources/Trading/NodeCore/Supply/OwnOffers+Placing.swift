@@ -1,5 +1,4 @@
 import Market
-import NodeCrypto
 import Settlement
 
 /// Choosing the machine of a cluster for an offer, and moving leases that have not started.

@@ -1,6 +1,4 @@
 import Gossip
-import Market
-import NodeCrypto
 import Settlement
 
 /// What the feed of a trade's other party shows.

@@ -1,4 +1,3 @@
-import EVM
 import Market
 import ProviderTerms
 

@@ -8,7 +8,6 @@ import NodeAPI
 import NodeCore
 import NodeCrypto
 import Profiles
-import Settlement
 import Synchronization
 
 /// Puts the ledger's claims and leases together with what the market says about them: prices, profiles and public sales.

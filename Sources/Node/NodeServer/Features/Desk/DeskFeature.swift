@@ -3,7 +3,6 @@ import Coordination
 import Leases
 import Market
 import NodeAPI
-import NodeCore
 import NodeCrypto
 import Store
 

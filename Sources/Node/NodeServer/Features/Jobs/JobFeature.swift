@@ -1,7 +1,6 @@
 import Jobs
 import Market
 import NIOPosix
-import NodeAPI
 import NodeFiles
 import Synchronization
 

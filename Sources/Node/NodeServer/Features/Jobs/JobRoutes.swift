@@ -1,7 +1,5 @@
 import Foundation
 import Hummingbird
-import Jobs
-import Market
 import NIOPosix
 import NodeAPI
 import NodeFiles

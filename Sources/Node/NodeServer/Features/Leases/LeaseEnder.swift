@@ -2,7 +2,6 @@ import Accounts
 import Keeping
 import Leases
 import Logging
-import Market
 import NIOPosix
 import NodeAPI
 import NodeCrypto

@@ -1,7 +1,6 @@
 import Accounts
 import Coordination
 import Leases
-import Market
 import NodeAPI
 import NodeCrypto
 import Purchasing

@@ -1,5 +1,4 @@
 import Market
-import NodeAPI
 import NodeCrypto
 
 /// Decides when renters' misses call for a new measurement, and words what that has changed.

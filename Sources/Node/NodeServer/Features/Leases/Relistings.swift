@@ -1,7 +1,6 @@
 import Leases
 import Market
 import NodeCore
-import NodeCrypto
 import OrderBook
 import Settlement
 import Synchronization

@@ -4,7 +4,6 @@ import Market
 import NodeAPI
 import NodeCrypto
 import Payments
-import Purchasing
 import Records
 
 /// The payer's side: from a request to a payment, and to the bill that shows how to make it.

@@ -2,7 +2,6 @@ import Accounts
 import Invoicing
 import NodeAPI
 import NodeCrypto
-import Proofs
 
 /// An invoice or credit note, with its place in this node's accounts.
 struct FiledInvoice: Sendable {

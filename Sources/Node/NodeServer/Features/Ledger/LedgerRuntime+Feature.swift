@@ -1,4 +1,3 @@
-import Accounts
 import NodeAPI
 import NodeMetrics
 

@@ -1,6 +1,5 @@
 import Accounts
 import Leases
-import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto

@@ -1,5 +1,4 @@
 import Gossip
-import Market
 import NodeAPI
 import NodeCore
 import NodeCrypto

@@ -1,4 +1,3 @@
-import Accounts
 import Market
 import NodeAPI
 import Payments

@@ -2,7 +2,6 @@ import Accounts
 import Lightning
 import LightningClient
 import Market
-import NodeCrypto
 
 /// The wallet's latest payments, which `wallet` compares with the accounts. They are read only when somebody asks.
 @LedgerActor

@@ -1,7 +1,6 @@
 import Lightning
 import LightningClient
 import Market
-import NodeCrypto
 
 /// Tries what the node will rely on before a wallet is connected. It moves no money, so it cannot try paying.
 struct WalletTrial {

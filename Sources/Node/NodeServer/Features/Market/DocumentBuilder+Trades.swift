@@ -2,7 +2,6 @@ import Coordination
 import Market
 import NodeAPI
 import NodeCore
-import NodeCrypto
 import Settlement
 
 /// Trades.

@@ -1,5 +1,4 @@
 import Coordination
-import Gossip
 import Market
 import NodeAPI
 import NodeCore

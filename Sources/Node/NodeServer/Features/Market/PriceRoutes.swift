@@ -3,7 +3,6 @@ import Market
 import MarketData
 import NIOCore
 import NodeAPI
-import NodeCore
 
 /// What receipts say of prices: the spot index and candles.
 struct PriceRoutes: Sendable {

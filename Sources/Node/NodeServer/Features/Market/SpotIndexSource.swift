@@ -1,6 +1,5 @@
 import Market
 import MarketData
-import NodeCrypto
 import Synchronization
 
 /// The values of the spot index. A value is kept until a trade in its window changes.

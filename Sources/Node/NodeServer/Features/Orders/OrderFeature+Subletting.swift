@@ -1,8 +1,6 @@
 import Accounts
 import Coordination
 import Market
-import NodeAPI
-import NodeCore
 import NodeCrypto
 
 extension OrderFeature {

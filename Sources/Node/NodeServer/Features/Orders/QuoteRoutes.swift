@@ -3,7 +3,6 @@ import Coordination
 import Hummingbird
 import Market
 import NodeAPI
-import NodeCore
 import NodeCrypto
 
 /// What could be bought now, and how much is offered at which price.

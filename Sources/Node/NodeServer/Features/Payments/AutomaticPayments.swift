@@ -1,4 +1,3 @@
-import Accounts
 import Coordination
 import LightningPayments
 import Market

@@ -1,5 +1,4 @@
 import Accounts
-import EVM
 import Hummingbird
 import Market
 import NodeAPI

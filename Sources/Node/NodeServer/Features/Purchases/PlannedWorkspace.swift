@@ -1,4 +1,3 @@
-import Market
 import NodeAPI
 import NodeFiles
 import WorkerProtocol

@@ -1,4 +1,3 @@
-import Market
 import NodeAPI
 import NodeCrypto
 import WorkerProtocol

@@ -1,7 +1,6 @@
 import Accounts
 import Gossip
 import Logging
-import Market
 import NIOCore
 import NodeCore
 import NodeCrypto

@@ -1,7 +1,6 @@
 import Coordination
 import Market
 import NodeAPI
-import NodeCore
 import NodeCrypto
 import Synchronization
 

@@ -4,7 +4,6 @@ import Foundation
 import Market
 import NodeAPI
 import Standing
-import Supplying
 import WorkerProtocol
 
 /// Power events and their reports.

@@ -4,7 +4,6 @@ import Market
 import MarketData
 import NodeAPI
 import NodeCore
-import NodeCrypto
 import NodeFiles
 import ServiceLifecycle
 import Standing

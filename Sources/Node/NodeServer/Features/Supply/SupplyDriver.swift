@@ -1,5 +1,4 @@
 import Logging
-import Market
 import NodeCore
 import NodeCrypto
 import Supplying

@@ -1,5 +1,3 @@
-import Accounts
-import Coordination
 import HTTPTypes
 import Logging
 import Market

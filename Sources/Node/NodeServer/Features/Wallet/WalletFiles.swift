@@ -1,5 +1,4 @@
 import Channels
-import EVM
 import Files
 import Logging
 import NodeCrypto

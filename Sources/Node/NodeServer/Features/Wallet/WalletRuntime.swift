@@ -5,15 +5,12 @@ import Coordination
 import Dispatch
 import EVM
 import Files
-import Gossip
 import Leases
 import Logging
 import Market
 import NodeAPI
-import NodeCore
 import NodeCrypto
 import NodeFiles
-import Profiles
 import ProviderTerms
 import ServiceLifecycle
 import Settlement

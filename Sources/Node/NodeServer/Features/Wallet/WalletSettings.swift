@@ -2,7 +2,6 @@ import Accounts
 import ChainClient
 import Channels
 import Coordination
-import EVM
 import Market
 import Payments
 import ProviderTerms

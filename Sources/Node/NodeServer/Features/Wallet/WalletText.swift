@@ -1,6 +1,5 @@
 import Channels
 import Coordination
-import EVM
 import Market
 import NodeCrypto
 import ProviderTerms

@@ -1,4 +1,3 @@
-import Keeping
 import Market
 import NIOPosix
 import NodeAPI

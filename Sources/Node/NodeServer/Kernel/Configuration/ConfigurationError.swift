@@ -1,5 +1,4 @@
 import Market
-import NodeAPI
 
 /// Why a configuration is not valid.
 package enum ConfigurationError: Error, Equatable, CustomStringConvertible {

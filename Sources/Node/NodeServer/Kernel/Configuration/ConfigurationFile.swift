@@ -1,9 +1,7 @@
 import Configuration
 import Files
 import Foundation
-import Market
 import NodeAPI
-import NodeFiles
 import YAMLErrors
 import Yams
 

@@ -1,6 +1,5 @@
 import Configuration
 import NodeAPI
-import NodeFiles
 import YAMLErrors
 
 /// The sources of a value; the first one that has it counts.

@@ -1,6 +1,5 @@
 import Hummingbird
 import NIOCore
-import NodeAPI
 
 /// `/health`, `/ready` and `/metrics`, for monitoring the node.
 struct OperationRoutes: Sendable {

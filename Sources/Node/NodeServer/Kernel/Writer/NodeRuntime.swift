@@ -10,7 +10,6 @@ import NodeCrypto
 import NodeFiles
 import OrderBook
 import Profiles
-import Records
 import Store
 import Synchronization
 import Transport

@@ -3,8 +3,6 @@ import Gossip
 import NodeCore
 import NodeCrypto
 import Profiles
-import Records
-import Settlement
 import Wire
 
 /// What the writer tells its observers.

@@ -1,4 +1,3 @@
-import NodeAPI
 import NodeCrypto
 import Store
 import Synchronization
