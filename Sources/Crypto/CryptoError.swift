@@ -9,7 +9,6 @@ public enum CryptoError: Error, Equatable, Sendable {
 }
 
 extension CryptoError: CustomStringConvertible {
-  /// What was wrong, with what value, and what is allowed.
   public var description: String {
     switch self {
     case .invalidPublicKey(let id):

@@ -8,7 +8,6 @@ public struct FileBirth: Hashable, Sendable {
   /// When the file was made, in nanoseconds since the Unix epoch.
   public let nanoseconds: Int64
 
-  /// A file with the given facts.
   public init(inode: UInt64, nanoseconds: Int64) {
     self.inode = inode
     self.nanoseconds = nanoseconds

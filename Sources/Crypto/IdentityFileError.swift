@@ -31,7 +31,6 @@ public enum IdentityFileError: Error, Equatable, Sendable {
 }
 
 extension IdentityFileError: CustomStringConvertible {
-  /// What was wrong, with what value, and what is allowed.
   public var description: String {
     switch self {
     case .alreadyExists(let path):

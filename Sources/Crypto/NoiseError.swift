@@ -27,7 +27,6 @@ public enum NoiseError: Error, Equatable, Sendable {
 }
 
 extension NoiseError: CustomStringConvertible {
-  /// What was wrong, with what value, and what is allowed.
   public var description: String {
     switch self {
     case .messageTooLong(let byteCount, let limit):

@@ -7,7 +7,6 @@ public struct Gauge: Hashable, Sendable {
   /// The most that there may be.
   public let limit: Int
 
-  /// A gauge.
   public init(_ name: String, _ value: Int, limit: Int) {
     self.name = name
     self.value = value

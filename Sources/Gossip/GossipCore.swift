@@ -19,9 +19,7 @@ public struct GossipCore: Sendable {
   public let parameters: GossipParameters
   /// The lowest protocol version that a peer may have.
   let minimumProtocol: UInt32
-  /// The feeds.
   public internal(set) var feeds: Feeds
-  /// This node.
   public let own: NodeID
   /// The name and version of this node's software, as its peers are told.
   public let agent: String

@@ -47,7 +47,6 @@ extension GossipParameters {
     static let maximumSources = 16
     /// Entries of all feeds that are kept until their turn.
     static let maximumWaiting = 65_536
-    /// Their bytes.
     static let maximumWaitingBytes = 64 << 20
     /// With entries of this many feeds waiting, those of further unknown authors are fetched later instead.
     static let maximumWaitingFeeds = 4096
@@ -85,7 +84,6 @@ extension GossipParameters {
     static let pauseMillisecondsPerFeed: TimeSpan = 50
     /// How many such feeds cause no pause.
     static let freeUnwantedFeeds: Int64 = 1000
-    /// The longest pause.
     static let longestPauseMilliseconds: TimeSpan = 4 * 3_600_000
   }
 

@@ -7,7 +7,6 @@ public struct TokenRate: Hashable, Sendable {
   /// The most tokens that a bucket holds, and what a new one starts with.
   public var burst: Int64
 
-  /// A rate.
   public init(perThousandSeconds: Int64, burst: Int64) {
     self.perThousandSeconds = perThousandSeconds
     self.burst = burst
@@ -84,7 +83,6 @@ public struct GossipParameters: Sendable {
     public var joinMilliseconds: TimeSpan = 3000
     /// The neighbours from which a newcomer's walks start, at most.
     public var joinWalks = 36
-    /// Steps of a shuffle.
     public var shuffleSteps = 6
     /// Addresses of neighbours in a shuffle. [HV] ka.
     public var shuffleActive = 3
@@ -198,11 +196,9 @@ public struct GossipParameters: Sendable {
   public struct Judging: Sendable {
     /// How long the first ban lasts; each further one twice as long.
     public var firstBanMilliseconds: TimeSpan = 60_000
-    /// The longest ban.
     public var longestBanMilliseconds: TimeSpan = 3_600_000
     /// How long a node that breaks its promises gets no link the first time; each further pause is twice as long.
     public var firstPauseMilliseconds: TimeSpan = 300_000
-    /// The longest pause.
     public var longestPauseMilliseconds: TimeSpan = 3_600_000
     /// After this time without an offence a node counts as new.
     public var forgivenMilliseconds: TimeSpan = 86_400_000
@@ -242,7 +238,6 @@ public struct GossipParameters: Sendable {
   public var walks = Walks()
   /// The choice of near links.
   public var nearness = Nearness()
-  /// Dialling.
   public var dialling = Dialling()
   /// The address book.
   public var book = Book()

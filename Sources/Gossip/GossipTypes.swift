@@ -94,7 +94,6 @@ public struct Summary: Hashable, Sendable {
   /// Open orders.
   public var orders: UInt64
 
-  /// A summary with the given facts.
   public init(bookDigest: Digest, bookTime: Timestamp, feeds: UInt64, entries: UInt64, orders: UInt64) {
     self.bookDigest = bookDigest
     self.bookTime = bookTime
@@ -177,7 +176,6 @@ public struct FeedRange: Hashable, Sendable {
   /// The last sequence.
   public let through: UInt64
 
-  /// A part of a feed.
   public init(author: NodeID, from: UInt64, through: UInt64) {
     self.author = author
     self.from = from

@@ -95,7 +95,6 @@ public struct PeerMessage: Sendable {
 
 /// The entries of a message, up to the first invalid one. Their signatures are not checked.
 struct ReadEntries: Sendable {
-  /// The entries.
   private(set) var entries: [SignedEntry] = []
   /// Why the entry after these is invalid; nil when there is none.
   private(set) var fault: EntryError?

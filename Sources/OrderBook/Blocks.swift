@@ -52,7 +52,6 @@ struct Blocks: ~Copyable, Sendable {
     vacant = other.vacant
   }
 
-  /// The block with the given index.
   subscript(block: BlockIndex) -> Block {
     @inline(__always)
     get { blocks[block] }

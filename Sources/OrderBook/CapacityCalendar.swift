@@ -81,7 +81,6 @@ public struct CapacityRun: Hashable, Sendable {
   /// The GPUs free in each, from 0 to the offer's GPUs.
   public let free: Int32
 
-  /// A run with the given numbers.
   public init(slots: SlotRange, used: Int64, free: Int32) {
     self.slots = slots
     self.used = used

@@ -18,7 +18,6 @@ public struct Match: Hashable, Sendable {
   /// The offer's class.
   public let gpuClass: GPUClassIndex
 
-  /// A match with the given terms.
   public init(
     offer: OrderID, bid: OrderID, takerSide: Side, gpus: Int32, slots: SlotRange, price: Price, gpuClass: GPUClassIndex
   ) {

@@ -258,6 +258,5 @@ public struct OrderBook: Sendable {
   /// The same digest, computed from all orders and from nothing that was computed before. O(n).
   public func digestFromScratch() -> Digest { storage.core.digestFromScratch() }
 
-  /// Reads the core.
   func read<Result>(_ body: (borrowing BookCore) -> Result) -> Result { body(storage.core) }
 }

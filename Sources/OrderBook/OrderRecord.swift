@@ -38,9 +38,7 @@ struct OrderRecord: TableRow, Sendable {
     let rawValue: UInt16
     /// A bid, not an offer.
     static let bid = Flags(rawValue: 1)
-    /// Immediate-or-cancel.
     static let immediateOrCancel = Flags(rawValue: 2)
-    /// Fill-or-kill.
     static let fillOrKill = Flags(rawValue: 4)
     /// Never takes.
     static let postOnly = Flags(rawValue: 8)
@@ -58,7 +56,6 @@ struct OrderRecord: TableRow, Sendable {
     static let severalClasses = Flags(rawValue: 512)
     /// In the expiry wheel.
     static let waiting = Flags(rawValue: 1024)
-    /// Has details.
     static let detailed = Flags(rawValue: 2048)
     /// All-or-none over several offers.
     static let whole = Flags(rawValue: 4096)
@@ -138,7 +135,6 @@ struct OrderRecord: TableRow, Sendable {
 
   /// When the order was placed, in milliseconds.
   @inline(__always) var time: UInt64 { timeAndClass >> 16 }
-  /// The class.
   @inline(__always) var gpuClass: GPUClassIndex { GPUClassIndex(UInt16(truncatingIfNeeded: timeAndClass)) }
   /// When the order expires, in milliseconds.
   @inline(__always) var expiry: UInt64 { expiryAndFlags >> 16 }

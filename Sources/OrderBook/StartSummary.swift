@@ -23,7 +23,6 @@ struct StartSummary: BitwiseCopyable, Sendable {
     set { rowCount = Int8(truncatingIfNeeded: newValue) }
   }
 
-  /// The words of a row.
   static var rowWords: Int32 { 32 }
 
   /// The GPUs of a row: 1, 2, 3, 4, 5, 6, 7, 8, 16, 64, 256.

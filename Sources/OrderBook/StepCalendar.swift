@@ -21,7 +21,6 @@ public struct StepCalendar: Hashable, Sendable {
   /// A calendar in which nothing is used.
   public init() { steps = [] }
 
-  /// The calendar with the given steps.
   init(steps: [CalendarStep]) { self.steps = steps }
 
   /// Makes it the calendar with the given steps. Allocates nothing where there is room.

@@ -25,7 +25,6 @@ struct StepCalendars: ~Copyable, Sendable {
     pool.withRun(run.first, count: run.count, body)
   }
 
-  /// The steps of a calendar.
   func steps(_ run: StepRun) -> [CalendarStep] { (0..<run.count).map { pool[run.first + $0] } }
 
   /// Starts loading the first steps of a calendar.

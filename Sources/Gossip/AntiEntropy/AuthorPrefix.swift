@@ -5,7 +5,6 @@ import NodeCrypto
 struct AuthorPrefix: Hashable, Comparable, Sendable {
   /// The most digits.
   static let maximumDepth = 12
-  /// All authors.
   static let all = AuthorPrefix(digits: 0, depth: 0)
 
   /// The digits, the first in the highest bits; zero past ``depth``.
@@ -23,8 +22,6 @@ struct AuthorPrefix: Hashable, Comparable, Sendable {
   func child(_ digit: Int) -> AuthorPrefix {
     AuthorPrefix(digits: digits | UInt64(digit) << UInt64(60 - 4 * depth), depth: depth + 1)
   }
-
-  func contains(_ author: NodeID) -> Bool { AuthorPrefix(digits: author.word0, depth: depth) == self }
 
   /// The largest digits in this part.
   private var last: UInt64 { depth == 0 ? .max : digits | UInt64.max >> UInt64(4 * depth) }

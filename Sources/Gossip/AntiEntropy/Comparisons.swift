@@ -14,7 +14,6 @@ struct Comparisons: Sendable {
   private var open: OpenComparison?
   /// The connections that wait for their turn.
   private(set) var queue: [ConnectionID] = []
-  /// By connection.
   private var pacing: [ConnectionID: ComparisonPacing] = [:]
   /// The heads that may still be hashed for peers that have dialled in.
   private var headBudget: TokenBucket

@@ -37,7 +37,6 @@ public struct BroadcastParameters: Hashable, Sendable {
   public var remembered = 65_536
   /// Bytes of entries that are kept in memory, to be sent on request without reading the disk.
   public var keptBytes = 8 << 20
-  /// Ids in one message.
   public var idsPerMessage = 4000
 
   /// The standard values.

@@ -34,7 +34,6 @@ public struct Bulletin: Hashable, Sendable {
   public let time: Timestamp
   /// The encoding, as it was signed and as it is passed on.
   public let bytes: [UInt8]
-  /// Its name.
   public let name: Name
   /// Whether it is a heartbeat with which its author leaves.
   public var isGoodbye: Bool = false

@@ -108,7 +108,6 @@ public struct BulletinFault: Error, Equatable, Sendable {
   /// What is wrong with them.
   public let reason: String
 
-  /// A fault of these bytes.
   public init(of bytes: [UInt8], reason: String) {
     name = Bulletin.name(of: bytes)
     self.reason = reason

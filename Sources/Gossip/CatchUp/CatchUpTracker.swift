@@ -78,7 +78,6 @@ struct CatchUpTracker: Sendable {
   private static let partialFeeds = 16
 
   private(set) var isBehind = true
-  /// By connection.
   private(set) var rounds: [ConnectionID: Round] = [:]
   /// Whether the node had missed so much when its first round began; nil until then.
   private(set) var isFarBehind: Bool?

@@ -34,7 +34,6 @@ public enum EntryRefusal: Error, Equatable, Sendable, CustomStringConvertible {
   /// It interrupts an unfinished checkpoint, or is a later part of one that the feed is not in.
   case outsideCheckpoint(first: UInt64?)
 
-  /// What was wrong, with what value, and what is allowed.
   public var description: String {
     switch self {
     case .origin(let previous, let expected): "a first entry's previous is \(previous); allowed: \(expected)"
@@ -270,7 +269,6 @@ public struct Feeds: Sendable {
   public let limits: GenesisLimits
   /// Entries of all feeds up to their heads, held or pruned.
   public private(set) var entryCount: Int64 = 0
-  /// Those of them that are pruned.
   public private(set) var prunedCount: Int64 = 0
   /// The latest entry time in any feed. Being a maximum it does not depend on the order of arrival.
   public private(set) var latestTime: Timestamp = .zero

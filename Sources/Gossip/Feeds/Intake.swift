@@ -135,7 +135,6 @@ struct Intake: Sendable {
     return due
   }
 
-  /// The waiting entry at a sequence.
   func waitingEntry(of author: NodeID, at sequence: UInt64) -> SignedEntry? { waiting[author]?[sequence]?.entry }
 
   /// The waiting entry at a sequence, with its role and its senders.

@@ -174,7 +174,6 @@ public enum EntryError: Error, Equatable, CustomStringConvertible {
   /// A sequence of 0 or past 2^53.
   case sequence(UInt64)
 
-  /// What was wrong, with what value, and what is allowed.
   public var description: String {
     switch self {
     case .tooLong(let count, let maximum): "an entry of \(count) bytes; allowed: at most \(maximum)"

@@ -177,7 +177,6 @@ public enum FraudProofError: Error, Equatable, CustomStringConvertible {
   /// The entries or the statement do not fit the kind.
   case shape(FraudKind)
 
-  /// What was wrong, with what value, and what is allowed.
   public var description: String {
     switch self {
     case .tooLong(let count): "a proof of fraud of \(count) bytes; allowed: at most \(FraudProof.maximumBytes)"

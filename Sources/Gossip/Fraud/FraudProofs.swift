@@ -7,7 +7,6 @@ struct FraudProofs: Sendable {
   private typealias Limits = GossipParameters.Proofs
 
   private var byAuthor: [NodeID: FraudProof] = [:]
-  /// By connection.
   private var exchanges: [ConnectionID: ProofExchange] = [:]
 
   subscript(author: NodeID) -> FraudProof? { byAuthor[author] }

@@ -10,7 +10,6 @@ enum MembershipMessageError: Error, Equatable, CustomStringConvertible {
   case linkKind(Int)
   case node(byteCount: Int)
 
-  /// What was wrong, with what value, and what is allowed.
   var description: String {
     switch self {
     case .addressCount(let count, let maximum): "\(count) addresses; allowed: \(maximum)"

@@ -21,12 +21,10 @@ public enum LinkKind: Int, Sendable, Hashable {
 
 /// A node and where it can be dialled.
 public struct NodeAddress: Hashable, Sendable {
-  /// The node.
   public var node: NodeID
   /// Where it can be dialled.
   public var address: PeerAddress
 
-  /// A node at an address.
   public init(node: NodeID, address: PeerAddress) {
     self.node = node
     self.address = address

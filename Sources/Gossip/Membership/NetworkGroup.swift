@@ -8,7 +8,6 @@ package enum NetworkGroup: Hashable, Sendable {
   case ipv6(UInt32)
   case domain(String)
 
-  /// The group of an address.
   package init(_ address: PeerAddress) {
     let host = address.host
     if let ipv4 = Self.ipv4(host) {

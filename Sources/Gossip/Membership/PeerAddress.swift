@@ -5,7 +5,6 @@ public struct PeerAddress: Hashable, Comparable, Sendable, CustomStringConvertib
   /// The TCP port, from 1.
   public let port: UInt16
 
-  /// An address.
   public init(host: String, port: UInt16) {
     self.host = host
     self.port = port

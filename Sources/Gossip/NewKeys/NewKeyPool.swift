@@ -7,7 +7,6 @@ public struct NewKeyUsage: Equatable, Sendable {
   public var keyCount: Int
   /// What they count for.
   public var usedBytes: Int
-  /// The allowance.
   public var allowanceBytes: Int
   /// Whether keys were turned away or dropped within the last hour.
   public var isFull: Bool

@@ -6,7 +6,6 @@ public struct AMDRenderDevice: Hashable, Sendable {
   public let path: String
   /// The board's unchanging id, written as `rocm-smi` does.
   public let id: String
-  /// Its memory in MiB.
   public let memoryMiB: Int64
   /// How busy it is, 0 to 100; nil when the driver does not say.
   public let loadPercent: Int64?

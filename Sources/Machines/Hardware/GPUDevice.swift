@@ -41,7 +41,6 @@ public struct GPUDevice: Codable, Hashable, Sendable {
   public var linkedAddresses: [String] = []
   /// How many programs compute on it; nil when the driver does not report it.
   public var computeProcesses: Int?
-  /// Whether it drives a display.
   public var drivesDisplay = false
   /// Nil when the driver does not report it.
   public var computeMode: ComputeMode?
@@ -81,7 +80,6 @@ public struct SourceReport: Codable, Hashable, Sendable {
     case failed(String)
   }
 
-  /// The source.
   public var source: HardwareSource
   /// Whether it answered.
   public var outcome: Outcome

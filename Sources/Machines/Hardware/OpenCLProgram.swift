@@ -48,7 +48,6 @@ public final class OpenCLProgram: @unchecked Sendable {
     return Buffer(handle, bytes: bytes)
   }
 
-  /// A buffer with these numbers.
   public func buffer<Number: BitwiseCopyable>(copying numbers: [Number]) throws(OpenCLDevice.Failure) -> Buffer {
     try buffer(bytes: numbers.count * MemoryLayout<Number>.stride, copying: numbers)
   }

@@ -8,7 +8,6 @@ package struct BucketAddress: Equatable, Sendable {
 
   /// The kind of storage, which is also the name of the remote that rclone uses for it.
   package let scheme: String
-  /// The bucket and the path in it.
   package let path: String
 
   /// Nil for a URL that names no bucket.

@@ -39,7 +39,6 @@ package struct JobTask: Codable, Hashable, Sendable {
 
     package init() {}
 
-    /// All ports that are forwarded.
     package var forwards: [PortForward] { ports.map { PortForward(local: $0, remote: $0) } + (mappedPorts ?? []) }
   }
 

@@ -9,7 +9,6 @@ import Running
 package struct Fleet: Codable, Hashable, Sendable {
   /// What is known at one moment.
   package struct Situation: Sendable {
-    /// By job.
     package var observations: [JobID: Replica.Observation] = [:]
     /// The requests per second.
     package var rate = 0.0

@@ -15,7 +15,6 @@ package struct ServiceObservation: Sendable {
   /// Nil if its file cannot be read.
   package var service: Service?
   package var isStopRequested = false
-  /// By id.
   package var jobs: [JobID: JobRecord] = [:]
   package var traffic = Traffic()
   /// The id for a replica, if one is added.

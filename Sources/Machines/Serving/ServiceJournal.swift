@@ -10,7 +10,6 @@ struct ServiceJournal: Sendable {
     var lease: TradeID?
   }
 
-  /// By job.
   private var notes: [JobID: Entry] = [:]
   private var probeProblems: [JobID: String] = [:]
 

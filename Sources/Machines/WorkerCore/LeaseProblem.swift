@@ -12,7 +12,6 @@ package enum LeaseProblem: Error, Equatable, CustomStringConvertible {
   /// The renter wants to run what is not allowed.
   case setup(LeaseSetupError)
 
-  /// What was wrong, with what value, and what is allowed.
   package var description: String {
     switch self {
     case .id(let id): "the lease's id is \"\(id.prefix(80))\"; allowed: 8 to 64 digits from 0-9 and a-f"

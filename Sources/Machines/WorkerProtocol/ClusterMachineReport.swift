@@ -5,7 +5,6 @@ public struct ClusterMachineReport: Codable, Hashable, Sendable {
   /// What it can sell.
   public var status: MachineStatus
 
-  /// A report.
   public init(name: String, status: MachineStatus) {
     self.name = name
     self.status = status

@@ -7,7 +7,6 @@ public struct LeasedGPUDocument: Codable, Hashable, Sendable {
   /// Its memory in MiB.
   public var memoryMib: Int64
 
-  /// A GPU.
   public init(id: String, name: String, memoryMib: Int64) {
     self.id = id
     self.name = name
@@ -22,7 +21,6 @@ public struct GPULoadDocument: Codable, Hashable, Sendable {
   /// How busy it is, 0 to 100; nil when the driver does not report it.
   public var loadPercent: Int64?
 
-  /// The load of a GPU.
   public init(id: String, loadPercent: Int64?) {
     self.id = id
     self.loadPercent = loadPercent

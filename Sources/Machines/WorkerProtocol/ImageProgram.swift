@@ -23,7 +23,6 @@ public struct ImageProgram: Codable, Hashable, Sendable {
   public let words: [String]
   private let exposedPorts: [Int]
 
-  /// A program.
   public init(words: [String], exposedPorts: [Int]) {
     self.words = words
     self.exposedPorts = exposedPorts

@@ -69,7 +69,6 @@ public enum LeaseSetupError: Error, Equatable, Sendable {
 }
 
 extension LeaseSetupError: CustomStringConvertible {
-  /// What was wrong, with what value, and what is allowed.
   public var description: String {
     switch self {
     case .image(let name):

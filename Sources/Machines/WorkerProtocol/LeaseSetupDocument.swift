@@ -14,7 +14,6 @@ public struct LeaseSetupDocument: Codable, Hashable, Sendable {
   /// `true` lets the lease run while the renter's node is off. Only a provider whose terms have `unattended_keep_ms` takes it.
   public var unattended: Bool?
 
-  /// A setup.
   public init(image: String? = nil, command: String? = nil, environment: [String: String]? = nil, keys: [String] = []) {
     self.image = image
     self.command = command

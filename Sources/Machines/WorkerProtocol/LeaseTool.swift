@@ -22,7 +22,6 @@ public struct LeaseTool: Codable, Hashable, Sendable {
   /// Where it looks for models, relative to `/workspace`. The first is the usual one.
   public var folders: [String]?
 
-  /// A server on these ports.
   public init(ports: [Int]) { self.ports = ports }
 
   /// Whether a path can be appended to an address, and shown, as it is.

@@ -50,7 +50,6 @@ public struct MachineSpecification: Codable, Hashable, Sendable {
   /// What each measured GPU can promise, by its id.
   public var speeds: [String: MachineSpeed]?
 
-  /// A specification.
   public init(perGpu: ResourcesDocument, maximumDiskBytes: Int64, images: [String] = []) {
     self.perGpu = perGpu
     self.maximumDiskBytes = maximumDiskBytes

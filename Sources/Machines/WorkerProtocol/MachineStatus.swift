@@ -38,7 +38,6 @@ public struct WithheldGPU: Codable, Hashable, Sendable {
   /// Why, and what the owner can do.
   public var reason: String
 
-  /// A withheld GPU.
   public init(id: String, reason: String) {
     self.id = id
     self.reason = reason
@@ -52,7 +51,6 @@ public struct MaintenanceWindow: Codable, Hashable, Sendable {
   /// Its end, in milliseconds since 1970.
   public var endMs: Timestamp
 
-  /// A window.
   public init(startMs: Timestamp, endMs: Timestamp) {
     self.startMs = startMs
     self.endMs = endMs

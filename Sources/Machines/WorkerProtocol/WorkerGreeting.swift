@@ -89,7 +89,6 @@ public struct WorkerSummary: Codable, Hashable, Sendable {
   /// The machines, if it runs a cluster.
   public var cluster: [ClusterMachineReport]?
 
-  /// A summary.
   public init(storage: String, status: MachineStatus) {
     self.storage = storage
     self.status = status
@@ -120,7 +119,6 @@ public struct CheckFinding: Codable, Hashable, Sendable {
   /// The steps that have led to it, for a report.
   public var record: [String]?
 
-  /// A finding.
   public init(_ name: String, _ verdict: Verdict, _ detail: String, fix: String? = nil) {
     self.name = name
     self.verdict = verdict

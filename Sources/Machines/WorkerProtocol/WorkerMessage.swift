@@ -21,7 +21,6 @@ public struct MachineReport: Hashable, Sendable {
   /// The machines, if the worker runs a cluster. ``status`` is then about the cluster as a whole.
   public var cluster: [ClusterMachineReport]?
 
-  /// A report.
   public init(gpus: [LeasedGPUDocument], running: [WorkerLeaseID: [String]], status: MachineStatus) {
     self.gpus = gpus
     self.running = running
@@ -38,7 +37,6 @@ public struct MeterReport: Hashable, Sendable {
   /// What each GPU does; nil if that is as in the last report.
   public var uses: [GPUUseDocument]?
 
-  /// A report.
   public init(meters: [WorkerLeaseID: LeaseMeter], machine: String, uses: [GPUUseDocument]?) {
     self.meters = meters
     self.machine = machine

@@ -38,7 +38,6 @@ public struct WorkerStream: Codable, Hashable, Sendable {
   /// `true` tells the renter's own node that this stream does not count as using the machine.
   @OmittedIfFalse public var isBackground: Bool = false
 
-  /// A service of a lease.
   public init(lease: WorkerLeaseID, service: Service) {
     self.lease = lease
     self.service = service
@@ -50,7 +49,6 @@ public struct GPUCheckRequest: Codable, Hashable, Sendable {
   /// The seed of the capacity check; nil to have the GPUs only named.
   public var seed: UInt64?
 
-  /// A request.
   public init(seed: UInt64?) { self.seed = seed }
 }
 
@@ -66,7 +64,6 @@ public struct GPUCheckDocument: Codable, Hashable, Sendable {
   /// Whether a program was using the GPUs before the check.
   public var isInUse: Bool?
 
-  /// The result of a check.
   public init(gpus: [LeasedGPUDocument], problem: String? = nil, isInUse: Bool? = nil) {
     self.gpus = gpus
     self.isInUse = isInUse
@@ -92,7 +89,6 @@ public struct LeaseProgress: Codable, Hashable, Sendable {
   /// Nil while no container runs.
   public var use: ResourceUse?
 
-  /// The progress of a lease.
   public init(download: ImageDownload? = nil, outOfMemoryKills: Int64 = 0, memoryLimitBytes: Int64? = nil) {
     self.download = download
     self.outOfMemoryKills = outOfMemoryKills
@@ -109,7 +105,6 @@ public struct ImageDownload: Codable, Hashable, Sendable {
   /// For how long the download has run.
   public var seconds: Int64
 
-  /// A download.
   public init(image: String, receivedBytes: Int64, seconds: Int64) {
     self.image = image
     self.receivedBytes = receivedBytes

@@ -7,7 +7,6 @@ public struct Finality: Hashable, Sendable {
   /// How much older than the latest block its own must be. Chains change their pace, so this is the better measure.
   public let duration: TimeSpan
 
-  /// A rule for a chain.
   public init(blocks: Int64 = 1, duration: TimeSpan = 0) {
     self.blocks = blocks
     self.duration = duration

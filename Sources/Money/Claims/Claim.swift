@@ -39,7 +39,6 @@ public struct Claim: Signable {
   public struct LeaseHours: Hashable, Sendable {
     static let maximumBlocks: Int64 = 64
 
-    /// The lease.
     public let lease: TradeID
     /// Its GPUs at each time.
     public let timetable: Timetable
@@ -61,14 +60,12 @@ public struct Claim: Signable {
     /// The longest period in milliseconds: ten years.
     public static let longestMilliseconds: TimeSpan = 3653 * 86_400_000
 
-    /// The period.
     public let period: Period
     /// The class of GPUs; nil for all.
     public let gpuClass: String?
     /// The machine of the provider's cluster; nil for all. Only the provider knows on which machine a sale has run.
     public let machine: MachineName?
 
-    /// The earnings of a period.
     public init(period: Period, gpuClass: String?, machine: MachineName? = nil) {
       self.period = period
       self.gpuClass = gpuClass
@@ -98,7 +95,6 @@ public struct Claim: Signable {
     /// Both parties are warned when the hours are worth less than this part of the debt, in hundredths of a percent.
     public let warningBasisPoints: Int64
 
-    /// A loan's conditions.
     public init(dueTime: Timestamp, warningBasisPoints: Int64) {
       self.dueTime = dueTime
       self.warningBasisPoints = warningBasisPoints

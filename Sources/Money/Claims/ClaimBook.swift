@@ -23,7 +23,6 @@ public struct ClaimBook: Sendable {
 
   package init() {}
 
-  /// The file of a claim.
   public subscript(id: ClaimID) -> ClaimFile? { files[id] }
 
   /// All files, the oldest claim first.
@@ -44,7 +43,6 @@ public struct ClaimBook: Sendable {
   /// The claims in the account with a node, the oldest first.
   package func claims(with node: NodeID) -> [ClaimFile] { sorted(byAccount[node]) }
 
-  /// Those of them that are open.
   package func openClaims(with node: NodeID) -> [ClaimFile] {
     sorted(activity.live.intersection(byAccount[node])).filter(\.isOpen)
   }

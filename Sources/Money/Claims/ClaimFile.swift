@@ -150,7 +150,6 @@ public struct ClaimFile: Sendable {
     signedStatements.values.map(\.statement).sorted { ($0.month, $0.party) < ($1.month, $1.party) }
   }
 
-  /// The statement of a month for a party.
   public func statement(of month: Month, to party: NodeID) -> ShareStatement? {
     signedStatements[StatementKey(party: party, month: month)]?.statement
   }

@@ -32,7 +32,6 @@ public struct ClaimInstruction: Signable {
     case cancel, reprice, repay, foreclose, transfer
   }
 
-  /// The claim.
   public let claim: ClaimID
   /// What is to be done.
   public let action: Action

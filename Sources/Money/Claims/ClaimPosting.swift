@@ -51,7 +51,6 @@ public struct ClaimPosting: Signable {
     }
   }
 
-  /// The claim.
   public let claim: ClaimID
   /// The party, by the key that the claim or its transfer names.
   public let party: NodeID
@@ -91,7 +90,6 @@ public struct ReportedSale: Hashable, Sendable {
     self.passedOnBasisPoints = passedOnBasisPoints
   }
 
-  /// The trade.
   public var trade: TradeID { charge.sale.trade }
 
   /// What was sold.

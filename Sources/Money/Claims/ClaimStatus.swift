@@ -47,13 +47,11 @@ public struct ClaimStatus: Signable {
 
   /// The change of a share's beneficiary. It applies to the leases that end later.
   public struct Transfer: Hashable, Sendable {
-    /// The new beneficiary.
     public let beneficiary: NodeID
     /// When it accepted.
     public let time: Timestamp
   }
 
-  /// The claim.
   public let claim: ClaimID
   /// Counts the claim's statuses, from 1.
   public var revision: Int64 = 0

@@ -9,7 +9,6 @@ public struct ShareStatement: Signable {
   /// The purpose of the provider's signature.
   public static let domain = SigningDomain.shareStatement
 
-  /// The share.
   public let claim: ClaimID
   /// The beneficiary.
   public let party: NodeID

@@ -78,7 +78,6 @@ public struct ChannelLedger: Sendable {
     highest = voucher
   }
 
-  /// The channel.
   public var channel: Channel { highest.channel }
 
   /// What the channel has paid, in micro-units. Both nodes derive it from the highest voucher and the chain.
@@ -143,7 +142,6 @@ public struct ChannelPayment: Sendable {
   /// The amount in micro-units.
   public let micros: Int64
 
-  /// A payment between two vouchers.
   public init(voucher: Signed<Voucher>, previous: Signed<Voucher>?, micros: Int64) {
     self.voucher = voucher
     self.previous = previous

@@ -14,7 +14,6 @@ public enum ABIValue: Sendable {
   /// An unsigned number.
   public static func number(_ number: some BinaryInteger) -> ABIValue { .word(Word(number)) }
 
-  /// An address.
   public static func address(_ address: EVMAddress) -> ABIValue { .word(Word(address)) }
 
   /// The standard encoding.

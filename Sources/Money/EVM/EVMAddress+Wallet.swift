@@ -2,7 +2,6 @@ import ProviderTerms
 import WalletKeys
 
 extension EVMAddress {
-  /// The address of a wallet.
   public init(of key: WalletKey) {
     guard let address = EVMAddress(bytes: key.addressBytes) else { preconditionFailure("a key without an address") }
     self = address

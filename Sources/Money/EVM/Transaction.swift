@@ -12,7 +12,6 @@ public struct GasFees: Hashable, Codable, Sendable {
   /// What it pays on top of the block's base fee.
   public var priority: Int64
 
-  /// An offer.
   public init(maximum: Int64, priority: Int64) {
     self.maximum = maximum
     self.priority = priority
@@ -28,7 +27,6 @@ public struct EVMCall: Hashable, Sendable {
   /// What is sent with it.
   public let value: Wei
 
-  /// A call.
   public init(to: EVMAddress, data: [UInt8] = [], value: Wei = 0) {
     self.to = to
     self.data = data

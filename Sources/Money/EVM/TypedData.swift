@@ -8,7 +8,6 @@ public struct TypedStruct: Sendable {
   /// The type with a declaration such as `Voucher(bytes32 channelId,uint128 maxClaimableAmount)`.
   public init(_ declaration: String) { typeHash = Word(hashing: declaration.utf8) }
 
-  /// The hash of a value.
   public func hash(_ members: [Word]) -> Word { Word(hashing: ([typeHash] + members).flatMap(\.bytes)) }
 }
 
@@ -23,7 +22,6 @@ public struct TypedDataDomain: Hashable, Sendable {
   /// The domain whose separator a contract has reported.
   public init(separator: Word) { self.separator = separator }
 
-  /// The domain with these fields.
   public init(name: String, version: String, chainID: Int64, contract: EVMAddress) {
     separator = Self.type.hash([Word(hashing: name.utf8), Word(hashing: version.utf8), Word(chainID), Word(contract)])
   }
@@ -38,7 +36,6 @@ public struct TypedDataDomain: Hashable, Sendable {
 public enum ContractSignature {
   private static let recoveryOffset: UInt8 = 27
 
-  /// Signs a digest.
   public static func sign(_ digest: Word, with key: WalletKey) -> [UInt8] {
     var signature = key.sign(digest: digest.bytes)
     signature[signature.count - 1] += recoveryOffset

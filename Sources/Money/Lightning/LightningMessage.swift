@@ -15,7 +15,6 @@ public struct LightningTerms: Hashable, Sendable {
   /// Whether the other node can buy more than it has covered, once it has paid ahead.
   public var sellsAsPaid = false
 
-  /// A wallet that can do nothing.
   public init(network: BitcoinNetwork, rate: BitcoinRate) {
     self.network = network
     self.rate = rate

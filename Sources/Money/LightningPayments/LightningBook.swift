@@ -6,7 +6,6 @@ import Payments
 public struct LightningBook: Sendable {
   /// A payment, and its direction.
   public struct Entry: Sendable {
-    /// The payment.
     public let signed: SignedPayment
     /// Whether this node is the payee.
     public let isIncoming: Bool

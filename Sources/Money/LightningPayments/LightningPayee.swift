@@ -32,7 +32,6 @@ package struct LightningPayee: Sendable {
 
   package mutating func load(_ open: OpenInvoice) { invoices.append(open) }
 
-  /// Whether a request needs a new invoice now.
   package func needsInvoice(for request: InvoiceRequest, now: Timestamp) -> Bool {
     issuing.isDue(now: now) && (stated.map { $0.hash == request.replaces && !isSettled } ?? true)
   }

@@ -106,7 +106,6 @@ public struct Business: Hashable, Sendable {
   /// The most bytes of a text.
   public static let longestText = 200
 
-  /// Its name.
   public var name = ""
   /// Its postal address.
   public var address = ""

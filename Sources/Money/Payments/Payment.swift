@@ -33,7 +33,6 @@ public struct Payment: CosignedStatement {
   public private(set) var payer: NodeID
   /// The other node.
   public private(set) var payee: NodeID
-  /// What it is.
   public var kind: Kind
   /// What both know it by.
   public var reference: String
@@ -50,7 +49,6 @@ public struct Payment: CosignedStatement {
   /// For people.
   public var note = ""
 
-  /// A payment that names no method.
   public init(
     _ kind: Kind, payer: NodeID, payee: NodeID, reference: String, time: Timestamp, micros: Int64, currency: String
   ) {

@@ -28,7 +28,6 @@ public struct PaymentMethod: Hashable, Sendable {
   /// Of a token: its decimals.
   public var decimals: Int64 = 0
 
-  /// A way with what all kinds have.
   public init(_ kind: Kind, address: String, currency: String, rate: Rate? = nil) {
     self.kind = kind
     self.address = address

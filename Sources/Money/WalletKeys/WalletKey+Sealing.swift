@@ -2,8 +2,6 @@ import NodeCrypto
 
 /// Passing wallet keys on to the identity that takes over, so that it can move their money.
 extension WalletKey {
-  /// The length of a sealed key.
-  public static let sealedByteCount = byteCount + SealedBox.overhead
 
   /// The key in a sealed box that only the identity `node` can open; nil if `node` is not a public key.
   public func sealed(for node: NodeID) -> [UInt8]? { SealedBox.seal(secret, for: node) }

@@ -89,7 +89,6 @@ extension DisconnectReason {
 }
 
 extension DisconnectReason: CustomStringConvertible {
-  /// What was wrong, with what value, and what is allowed.
   public var description: String {
     switch self {
     case .closedByPeer:

@@ -11,7 +11,6 @@ package struct FrameDecoder {
 
   private var buffer = ByteBuffer()
 
-  /// A decoder at a frame's start.
   package init(maximumBodyByteCount: Int) {
     self.maximumBodyByteCount = maximumBodyByteCount
   }

@@ -4,7 +4,6 @@ public struct ConnectionID: Hashable, Comparable, Sendable, CustomStringConverti
   /// The id's number, counted from 1.
   public let rawValue: UInt64
 
-  /// The connection with that number.
   @_transparent public init(rawValue: UInt64) { self.rawValue = rawValue }
   @_transparent public init(integerLiteral rawValue: UInt64) { self.rawValue = rawValue }
 

@@ -8,7 +8,6 @@ public struct ExtensionField: Hashable, Sendable {
   public static let numbers: ClosedRange<UInt32> = 20...536_870_911
   private static let lengthDelimited: UInt64 = 2
 
-  /// Its field number.
   public let number: UInt32
   /// Its content.
   public let value: [UInt8]

@@ -7,7 +7,6 @@ import NodeAPI
 ///
 /// Requests may be made from any task, several at once.
 public struct NodeClient: NodeAPIClient {
-  /// The directory of the node.
   public let dataDirectory: String
   /// How long the node may send nothing while its answer is waited for, in seconds.
   public static let timeoutSeconds: Int64 = 30

@@ -4,7 +4,6 @@ public struct ServerEvent: Hashable, Sendable {
   public let id: String
   /// The kind of event; `message` when the stream names none.
   public let name: String
-  /// Its data.
   public let data: String
 }
 

@@ -26,7 +26,6 @@ public struct MetricDefinition: Hashable, Sendable {
     /// The values in the order of the output; empty when the samples name them, as for a version.
     public let values: [String]
 
-    /// A label with the given values.
     public init(_ name: String, _ values: [String] = []) {
       self.name = name
       self.values = values
@@ -45,7 +44,6 @@ public struct MetricDefinition: Hashable, Sendable {
   /// The description, in one line.
   public let help: String
 
-  /// A metric.
   public init(_ name: String, _ kind: Kind, labels: [Label] = [], _ help: String) {
     self.name = name
     self.kind = kind

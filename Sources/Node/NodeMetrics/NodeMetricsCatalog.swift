@@ -1,6 +1,5 @@
 /// The kernel's metrics. Each feature declares its own. `docs/reference/METRICS.md` lists them all.
 public enum NodeMetricsCatalog {
-  /// All of them.
   public static let kernel: [MetricDefinition] =
     feeds + settlement + connections + store + queues + api + market + process
 
@@ -64,7 +63,6 @@ public enum NodeMetricsCatalog {
     "stale_handover", "still_open", "recovering", "stopping", "rotated", "frozen", "waiting", "store_failing",
     "not_durable_yet",
   ]
-  /// The commands.
   public static let commands = ["place", "cancel", "amend", "rotate"]
   /// The intervals of a settlement that one node can measure.
   public static let steps = ["answer", "decide", "copy"]

@@ -4,7 +4,6 @@ public struct MetricSample: Hashable, Sendable {
   public let name: String
   /// The labels' values, in the definition's order.
   public let labels: [String]
-  /// The value.
   public let value: MetricValue
 
   /// A whole number of a metric without labels.

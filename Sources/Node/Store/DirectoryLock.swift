@@ -49,7 +49,6 @@ public enum DirectoryLockError: Error, Equatable, CustomStringConvertible {
   /// The lock file cannot be made.
   case unusable(path: String, why: String)
 
-  /// What is wrong, and what to do.
   public var description: String {
     switch self {
     case .held(let directory, let process):

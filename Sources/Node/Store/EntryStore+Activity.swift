@@ -23,7 +23,6 @@ public struct StoredActivity: Sendable {
     /// The window, or the hours that were traded.
     public let hours: Range<Timestamp>
 
-    /// The given terms.
     public init(side: Side, gpuClass: String, gpus: Int64, price: Price, hours: Range<Timestamp>) {
       self.side = side
       self.gpuClass = gpuClass

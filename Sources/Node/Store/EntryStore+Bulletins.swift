@@ -25,7 +25,6 @@ extension EntryStore {
       .execute(arguments: [name, Data(bytes)])
   }
 
-  /// All bulletins.
   public func bulletins() throws(StoreError) -> [StoredBulletin] {
     try using { pool in
       try pool.read { database in

@@ -10,12 +10,10 @@ public struct StoredKey: Hashable, Sendable {
   public var key: Digest
   /// A hash of the request.
   public var request: Digest
-  /// The order.
   public var order: OrderID
   /// When the order was placed, in milliseconds since the Unix epoch.
   public var time: Timestamp
 
-  /// A key to keep.
   public init(key: Digest, request: Digest, order: OrderID, time: Timestamp) {
     self.key = key
     self.request = request

@@ -12,7 +12,6 @@ public struct OrderLabel: Hashable, Sendable {
   /// Of an offer that the node has placed for the hours of another: the one that the user has placed.
   public let original: OrderID?
 
-  /// A label.
   public init(token: String?, tag: String?, original: OrderID? = nil) {
     self.token = token
     self.tag = tag
@@ -28,7 +27,6 @@ extension EntryStore {
       [Data(order.bytes), label.token, label.tag, label.original.map { Data($0.bytes) }])
   }
 
-  /// All labels.
   public func orderLabels() throws(StoreError) -> [(order: OrderID, label: OrderLabel)] {
     try read("SELECT * FROM order_label", []) { row in
       guard let order = OrderID(bytes: try Self.value("order_id", of: row) as Data) else { return nil }

@@ -33,7 +33,6 @@ public struct LedgerRow: Hashable, Sendable {
 public struct GPUService: Hashable, Sendable {
   /// The GPU's id.
   public let gpu: String
-  /// Its class.
   public let gpuClass: String
   /// The name of its machine.
   public let machine: String
@@ -42,7 +41,6 @@ public struct GPUService: Hashable, Sendable {
   /// The end so far.
   public var untilMs: Timestamp
 
-  /// A time of service.
   public init(gpu: String, gpuClass: String, machine: String, sinceMs: Timestamp, untilMs: Timestamp) {
     self.gpu = gpu
     self.gpuClass = gpuClass

@@ -10,7 +10,6 @@ public struct StoredRequest: Hashable, Sendable {
   /// The body of its answer; nil until it has succeeded.
   public let answer: [UInt8]?
 
-  /// A request to keep.
   public init(request: Digest, answer: [UInt8]?) {
     self.request = request
     self.answer = answer

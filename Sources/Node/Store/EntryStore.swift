@@ -15,7 +15,6 @@ public struct StoredEntry: Hashable, Sendable {
   /// The signature, 64 bytes.
   public var signature: [UInt8]
 
-  /// An entry to keep.
   public init(author: NodeID, sequence: UInt64, bytes: [UInt8], signature: [UInt8]) {
     self.author = author
     self.sequence = sequence
@@ -35,7 +34,6 @@ public struct StoredProof: Hashable, Sendable {
   /// The signature over the statement.
   public var statementSignature: [UInt8]
 
-  /// A proof to keep.
   public init(kind: UInt8, entries: [StoredEntry], statement: [UInt8] = [], statementSignature: [UInt8] = []) {
     self.kind = kind
     self.entries = entries
@@ -51,7 +49,6 @@ public struct StoredBase: Hashable, Sendable {
   /// The first sequence that is held.
   public var first: UInt64
 
-  /// A base to keep.
   public init(author: NodeID, first: UInt64) {
     self.author = author
     self.first = first

@@ -32,7 +32,6 @@ public enum StoreError: Error, Equatable, CustomStringConvertible {
     }
   }
 
-  /// What is wrong with which file, and what to do.
   public var description: String {
     switch self {
     case .full(let path): "the disk that holds \(path) is full; free some space"

@@ -140,6 +140,5 @@ public struct AttributeSet: Hashable, Sendable {
 }
 
 extension AttributeSet: ExpressibleByArrayLiteral {
-  /// The attributes in the literal.
   public init(arrayLiteral attributes: Attribute...) { self.init(attributes) }
 }

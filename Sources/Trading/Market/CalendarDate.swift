@@ -1,6 +1,5 @@
 /// A day in UTC, from 1970-01-01 to 9999-12-31.
 public struct CalendarDate: Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// Its month.
   public let month: Month
   /// The day of the month, from 1.
   public let day: Int
@@ -31,8 +30,6 @@ public struct CalendarDate: Hashable, Comparable, Sendable, CustomStringConverti
 }
 
 extension Month {
-  /// Its first day.
   public var firstDay: CalendarDate { CalendarDate(of: times.lowerBound) }
-  /// Its last day.
   public var lastDay: CalendarDate { CalendarDate(of: times.upperBound - 1) }
 }

@@ -38,7 +38,6 @@ public struct GPUClassList: Hashable, Sendable {
 }
 
 extension GPUClassList: RandomAccessCollection, ExpressibleByArrayLiteral {
-  /// A list of the classes in the literal.
   public init(arrayLiteral classes: GPUClassIndex...) { self.init(classes) }
 
   /// The index of the first class.

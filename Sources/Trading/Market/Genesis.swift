@@ -84,7 +84,6 @@ public struct Genesis: Sendable {
   public let currency: String
   /// The length of a slot in milliseconds.
   public let slotMilliseconds: TimeSpan
-  /// The limits.
   public let limits: GenesisLimits
   /// Addresses (`host:port`) of nodes that a newcomer dials first.
   public let bootstrap: [String]
@@ -191,7 +190,6 @@ public enum GenesisError: FieldError, Equatable, CustomStringConvertible {
   /// A field has a value that is not allowed.
   case invalidValue(InvalidValue)
 
-  /// What was wrong, with what value, and what is allowed.
   public var description: String {
     switch self {
     case .malformed(let why): "network file: \(why)"

@@ -8,7 +8,6 @@ public struct MachineName: Hashable, Comparable, Sendable, CustomStringConvertib
   /// The name as the owner types it.
   public let description: String
 
-  /// The machine with a name.
   public init(_ name: String) { description = name }
 
   /// The machine that has a GPU. Only the ids of a cluster's GPUs name their machine.

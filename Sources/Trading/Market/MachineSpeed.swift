@@ -33,7 +33,6 @@ public struct MachineSpeed: Codable, Hashable, Sendable {
   /// How fast a file is written, synced and read.
   public let diskMbPerSecond: UInt32
 
-  /// A speed with the given figures.
   public init(computeMops: UInt32 = 0, vramMb: UInt32 = 0, vramMbPerSecond: UInt32 = 0, diskMbPerSecond: UInt32 = 0) {
     self.computeMops = computeMops
     self.vramMb = vramMb
@@ -57,7 +56,6 @@ public struct MachineSpeed: Codable, Hashable, Sendable {
     diskMbPerSecond = try fields.decodeIfPresent(UInt32.self, forKey: .diskMbPerSecond) ?? 0
   }
 
-  /// One figure.
   public subscript(figure: Figure) -> Int64 {
     get {
       switch figure {

@@ -85,7 +85,6 @@ public struct NumericValues: Hashable, Sendable {
   /// Values that say nothing.
   public init() {}
 
-  /// The value of one attribute.
   public subscript(attribute: NumericAttribute) -> UInt32 {
     get { values[attribute.rawValue] }
     set { values[attribute.rawValue] = newValue }

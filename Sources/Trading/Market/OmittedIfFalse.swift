@@ -4,7 +4,6 @@ public struct OmittedIfFalse: OmissibleField, Hashable, Sendable {
   /// False if the field is missing or null.
   public var wrappedValue: Bool
 
-  /// A flag that is set or not.
   public init(wrappedValue: Bool) { self.wrappedValue = wrappedValue }
   public init(coded: Bool?) { wrappedValue = coded ?? false }
   public var coded: Bool? { wrappedValue ? true : nil }

@@ -177,7 +177,6 @@ public enum TimeInForce: UInt8, Hashable, Sendable, CaseIterable {
 
 /// GPUs of one class, free in every slot of a window.
 public struct Offer: Hashable, Sendable {
-  /// The class.
   public var gpuClass: GPUClassIndex
   /// GPUs in each slot, at least 1.
   public var gpus: Int32
@@ -200,7 +199,6 @@ public struct Offer: Hashable, Sendable {
   /// See ``OrderBody/hasUnknownTerms``.
   public var hasUnknownTerms = false
 
-  /// An offer with the given terms.
   public init(
     gpuClass: GPUClassIndex, gpus: Int32, window: SlotRange, price: Price, minimumGPUs: Int32 = 1,
     minimumSlots: Int64 = 1, attributes: Attributes = Attributes(), expiry: Timestamp,
@@ -247,7 +245,6 @@ public struct Bid: Hashable, Sendable {
   /// See ``OrderBody/hasUnknownTerms``.
   public var hasUnknownTerms = false
 
-  /// A bid with the given terms.
   public init(
     gpuClasses: GPUClassList, gpus: Int32, durationSlots: Int64, window: SlotRange, price: Price,
     minimumGPUs: Int32, requirements: Requirements = Requirements(), expiry: Timestamp,

@@ -5,7 +5,6 @@ public enum OrderError: FieldError, Equatable, CustomStringConvertible {
   /// The order breaks a rule, which the sentence explains.
   case invalid(String)
 
-  /// What was wrong, with what value, and what is allowed.
   public var description: String {
     switch self {
     case .invalidValue(let value): value.description

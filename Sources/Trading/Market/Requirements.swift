@@ -10,7 +10,6 @@ public struct Requirements: Hashable, Sendable {
   public struct Demands: Hashable, Sendable {
     /// Acceptable regions, ascending and distinct; `EU` accepts `EU-FR`.
     public var regions: [String] = []
-    /// The interconnect demanded.
     public var interconnect = ""
     /// The least or the most that a number may be, as its ``NumericDefinition/bound`` says.
     public var numbers = NumericValues()
@@ -44,7 +43,6 @@ public struct Requirements: Hashable, Sendable {
     set { box = newValue == Demands() ? nil : Box(newValue) }
   }
 
-  /// One of the demands.
   public subscript<Value>(dynamicMember path: WritableKeyPath<Demands, Value>) -> Value {
     get { demands[keyPath: path] }
     set { demands[keyPath: path] = newValue }

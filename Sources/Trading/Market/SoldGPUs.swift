@@ -2,9 +2,7 @@ import NodeCrypto
 
 /// GPUs that a trade has taken of an offer.
 public struct SoldGPUs: Hashable, Sendable {
-  /// The offer that sold them.
   public var offer: OrderID
-  /// Their class.
   public var gpuClass: GPUClassIndex
   /// How many there are.
   public var gpus: Int64

@@ -24,7 +24,6 @@ public struct SpeedReport: Codable, Hashable, Sendable {
   /// Why the driver slowed the GPUs during the test, in NVML's bits. It is the machine's word.
   public var throttling: UInt32
 
-  /// A report.
   public init(_ verdict: Verdict, found: MachineSpeed = MachineSpeed(), throttling: UInt32 = 0) {
     self.verdict = verdict
     self.found = found

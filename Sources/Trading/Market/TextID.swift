@@ -3,7 +3,6 @@ public struct TextID<Tag>: Hashable, Comparable, Sendable, ExpressibleByStringIn
   /// The id as it is written.
   public let text: String
 
-  /// The id with that text.
   public init(_ text: String) { self.text = text }
   public init(stringLiteral text: String) { self.text = text }
 

@@ -15,11 +15,8 @@ extension TimeSpan {
   /// Its length in whole seconds, rounded towards zero.
   @inlinable public var seconds: Int64 { count / 1000 }
 
-  /// One second.
   @inlinable public static var second: Self { 1000 }
-  /// One minute.
   @inlinable public static var minute: Self { 60_000 }
-  /// One hour.
   @inlinable public static var hour: Self { 3_600_000 }
   /// 24 hours.
   @inlinable public static var day: Self { 86_400_000 }

@@ -26,7 +26,6 @@ public struct Timestamp: Hashable, Comparable, Sendable {
   /// The value as it stands on the wire.
   @inlinable public var wire: UInt64 { UInt64(clamping: milliseconds) }
 
-  /// By value.
   @inlinable public static func < (left: Self, right: Self) -> Bool { left.milliseconds < right.milliseconds }
 
   /// The moment `span` later.

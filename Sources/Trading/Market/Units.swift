@@ -7,7 +7,6 @@ public struct Slot: Hashable, Comparable, Sendable {
   /// The slot that starts `index` slot lengths after the Unix epoch.
   @inlinable public init(_ index: Int64) { self.index = index }
 
-  /// By value.
   @inlinable public static func < (left: Self, right: Self) -> Bool { left.index < right.index }
   /// The slot `count` later.
   @inlinable public static func + (left: Self, count: Int64) -> Self { Self(left.index + count) }
@@ -51,10 +50,8 @@ public struct Price: Hashable, Comparable, Sendable {
   /// Micro-units per GPU-hour.
   public let micros: Int64
 
-  /// A price in micro-units per GPU-hour.
   @inlinable public init(micros: Int64) { self.micros = micros }
 
-  /// By value.
   @inlinable public static func < (left: Self, right: Self) -> Bool { left.micros < right.micros }
 
   /// What `gpus` GPUs cost for `seconds` seconds: `ceil(price x gpus x seconds / 3600)` in 128-bit arithmetic, so that
@@ -78,10 +75,8 @@ public struct Amount: Hashable, Comparable, Sendable {
   /// Micro-units: millionths of the currency's unit.
   public let micros: Int64
 
-  /// A sum in micro-units.
   @inlinable public init(micros: Int64) { self.micros = micros }
 
-  /// By value.
   @inlinable public static func < (left: Self, right: Self) -> Bool { left.micros < right.micros }
 }
 
@@ -103,6 +98,5 @@ public struct GPUClassIndex: Hashable, Comparable, Sendable {
   /// The class with the number `position`.
   @inlinable public init(_ position: UInt16) { self.position = position }
 
-  /// By value.
   @inlinable public static func < (left: Self, right: Self) -> Bool { left.position < right.position }
 }

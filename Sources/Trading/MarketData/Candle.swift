@@ -14,7 +14,6 @@ public struct Candle: Hashable, Sendable {
   public private(set) var low: Price
   /// The price of the last trade.
   public private(set) var close: Price
-  /// The volume.
   public private(set) var volume: GPUTime
   /// The number of trades.
   public private(set) var trades = 1

@@ -3,7 +3,6 @@ import NodeCrypto
 
 /// A settled trade as market data: who traded how much of what, at which price, and when that became final.
 public struct SettledTrade: Hashable, Sendable {
-  /// The trade.
   public let id: TradeID
   /// The class's id in the genesis file, followed by ``interruptibleSuffix`` for interruptible hours.
   public let gpuClass: String

@@ -17,7 +17,6 @@ public struct BulletinExtension: Signable, WireCoded {
   /// What it says.
   public let content: [UInt8]
 
-  /// A bulletin with the given content.
   public init(time: Timestamp, kind: UInt32, content: [UInt8]) {
     self.time = time
     self.kind = kind

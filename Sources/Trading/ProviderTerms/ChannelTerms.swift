@@ -14,7 +14,6 @@ public struct Asset: Hashable, Codable, Sendable {
   /// The token's contract.
   public let token: EVMAddress
 
-  /// A token on a chain.
   public init(chainID: Int64, token: EVMAddress) {
     self.chainID = chainID
     self.token = token
@@ -35,7 +34,6 @@ public struct ChannelTerms: Hashable, Codable, Sendable {
   /// How long a renter has to wait for a withdrawal, in seconds.
   public let noticeSeconds: Int64
 
-  /// A provider's terms.
   public init(asset: Asset, payout: EVMAddress, claimant: EVMAddress, noticeSeconds: Int64) {
     self.asset = asset
     self.payout = payout

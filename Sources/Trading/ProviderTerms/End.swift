@@ -38,7 +38,6 @@ public struct End: CosignedStatement {
   /// The longest note in bytes.
   public static let maximumNoteBytes = 256
 
-  /// The trade.
   public let trade: TradeID
   /// When it ended.
   public let time: Timestamp

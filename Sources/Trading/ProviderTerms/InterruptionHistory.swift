@@ -5,7 +5,6 @@ public struct InterruptionHistory: Hashable, Sendable {
   /// For how long those leases have run, added up.
   public private(set) var rentedSeconds: Int64
 
-  /// A history with the given figures.
   public init(count: Int64 = 0, rentedSeconds: Int64 = 0) {
     self.count = count
     self.rentedSeconds = rentedSeconds

@@ -19,6 +19,5 @@ extension Cosigned where Statement.Role == Party {
 }
 
 extension Terms {
-  /// The node of a party.
   public func node(_ party: Party) -> NodeID { party == .provider ? provider : buyer }
 }

@@ -57,7 +57,6 @@ public final class Cosigned<Statement: CosignedStatement>: Sendable {
   /// The roles that have signed.
   public var signers: Set<Statement.Role> { Set(signatures.keys) }
 
-  /// Whether a role has signed.
   public func isSigned(by role: Statement.Role) -> Bool { signatures[role] != nil }
 
   /// The same statement with one more signature.

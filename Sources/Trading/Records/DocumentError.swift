@@ -17,7 +17,6 @@ public enum DocumentError: FieldError, Equatable, CustomStringConvertible {
   /// The document is well formed, but this node cannot sign it; the sentence says why.
   case cannotSign(String)
 
-  /// What was wrong, with what value, and what is allowed.
   public var description: String {
     switch self {
     case .tooLong(let count, let maximum): "\(count) bytes; allowed: at most \(maximum)"

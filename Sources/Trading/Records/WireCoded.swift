@@ -8,7 +8,6 @@ public protocol WireCoded {
   /// The longest encoding in bytes.
   static var maximumBytes: Int { get }
 
-  /// The value as a message.
   var wire: Message { get }
 
   /// Reads a message and checks its fields. Signatures are not verified.

@@ -29,7 +29,6 @@ public struct Confirmation: Signable {
   /// The longest encoding in bytes.
   public static let maximumBytes = 2048
 
-  /// The purchase.
   public var purchase: PurchaseID
   /// The time of the entry that carries it.
   public var time: Timestamp
@@ -113,7 +112,6 @@ public struct Confirmation: Signable {
     }
   }
 
-  /// Whether it confirms the leg with these terms and this acceptance.
   public func confirms(_ terms: Terms, acceptanceBytes: [UInt8]) -> Bool {
     guard let leg = terms.leg, leg.purchase == purchase, time <= leg.confirmBy else { return false }
     return legs.contains(Leg(terms: terms.legDigest, acceptance: Blake2b.hash(acceptanceBytes)))

@@ -15,7 +15,6 @@ extension InterruptionNotice {
     fields.removeFirst()
   }
 
-  /// The notice as an extension field.
   public var field: ExtensionField {
     var wire = WireInterruptible()
     wire.noticeMs = UInt64(duration)

@@ -3,7 +3,6 @@ import Wire
 
 /// Receipts as peers exchange them, and as a node stores them once their entries may be pruned.
 extension Receipt {
-  /// The encoding.
   public func encoded() -> [UInt8] {
     var wire = WireWholeReceipt()
     wire.terms = .init(termsBytes)

@@ -39,6 +39,5 @@ public struct Signed<Statement: Signable>: Hashable, Sendable {
 
   /// What was signed.
   @inlinable public var bytes: [UInt8] { raw.bytes }
-  /// The signature.
   @inlinable public var signature: Signature { raw.signature }
 }

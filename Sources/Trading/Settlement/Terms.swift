@@ -7,9 +7,7 @@ public struct Terms: Signable {
   /// The purpose of the taker's signature.
   public static let domain = SigningDomain.terms
 
-  /// The offer.
   public var offer: OrderID
-  /// The bid.
   public var bid: OrderID
   /// The offer's owner.
   public var provider: NodeID
@@ -53,7 +51,6 @@ public struct Terms: Signable {
     /// The latest entry time of the confirm that makes the purchase final; not before the deadline.
     public var confirmBy: Timestamp
 
-    /// A leg of a purchase.
     public init(purchase: PurchaseID, confirmBy: Timestamp) {
       self.purchase = purchase
       self.confirmBy = confirmBy
@@ -67,7 +64,6 @@ public struct Terms: Signable {
     /// Bytes 8 to 15, most significant first.
     public var low: UInt64
 
-    /// A nonce from two words.
     public init(high: UInt64, low: UInt64) {
       self.high = high
       self.low = low
@@ -203,7 +199,6 @@ public enum TermsError: FieldError, Equatable, CustomStringConvertible {
   /// The terms have a field that this version does not know.
   case laterVersion(field: UInt32)
 
-  /// What was wrong, with what value, and what is allowed.
   public var description: String {
     switch self {
     case .tooLong(let count, let maximum): "\(count) bytes; allowed: at most \(maximum)"

@@ -4,7 +4,6 @@ import NodeCrypto
 
 /// What has become known of a trade.
 public struct TradeChange: Sendable {
-  /// The trade.
   public let trade: TradeID
   /// Whether the state changed, or the proposal, a receipt, a settle or a free became known.
   public let isNews: Bool
@@ -14,7 +13,6 @@ public struct TradeChange: Sendable {
 
 /// A trade has become market data, or has ceased to be.
 public struct PriceChange: Sendable {
-  /// The trade.
   public let trade: TradeID
   /// What no longer counts.
   public let removed: SettledTrade?

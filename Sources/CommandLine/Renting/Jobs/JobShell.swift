@@ -35,7 +35,6 @@ struct JobShell: Sendable {
     return snapshot
   }
 
-  /// Starts the task.
   func start(signalInSeconds: Int64) async throws -> TaskStart {
     let (report, _) = try await report(from: scripts.start(signalInSeconds: signalInSeconds), within: Self.answerTime)
     return TaskStart(container: report.container, process: report.process)

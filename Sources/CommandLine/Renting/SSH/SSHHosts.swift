@@ -14,7 +14,6 @@ import WorkerProtocol
 package struct SSHHosts {
   /// The options, by their names in `ssh_config`.
   let options: [(name: String, value: String)]
-  /// A client of their node.
   let client: NodeClient
   let directory: DataDirectory
   private let identity: String

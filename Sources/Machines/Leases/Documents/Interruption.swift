@@ -11,7 +11,6 @@ public struct Interruption: CosignedStatement {
   /// The renter has agreed in the terms.
   public static let roles: [Party] = [.provider]
 
-  /// The trade.
   public let trade: TradeID
   /// From the notice until the machine stops. It is not billed, and may reach into the lease's extensions.
   public let period: Period

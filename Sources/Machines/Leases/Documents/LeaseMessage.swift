@@ -6,7 +6,6 @@ import Wire
 
 /// A record of a lease as it is sent to the other party.
 public struct LeaseMessage: Hashable, Sendable {
-  /// The trade.
   public var trade: TradeID
   /// Whether the receiver has to answer.
   public var asks: Bool

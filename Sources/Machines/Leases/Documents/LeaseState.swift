@@ -44,7 +44,6 @@ public enum LeaseState: Hashable, Sendable {
     }
   }
 
-  /// Whether the lease is over.
   public var isOver: Bool {
     switch self {
     case .scheduled, .preparing, .ready, .paused, .withheld: false

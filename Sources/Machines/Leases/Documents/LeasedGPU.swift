@@ -7,7 +7,6 @@ public struct LeasedGPU: Hashable, Sendable {
   public let id: String
   /// The maker's name for the board, such as `NVIDIA H100 80GB HBM3`.
   public let name: String
-  /// Its memory in MiB.
   public let memoryMiB: UInt32
 
   /// The longest id and the longest name in bytes.

@@ -9,7 +9,6 @@ public struct Period: Hashable, Sendable {
   /// The moment after it.
   public var until: Timestamp
 
-  /// The span between two moments.
   public init(since: Timestamp, until: Timestamp) {
     self.since = since
     self.until = until

@@ -13,7 +13,6 @@ public struct Ready: CosignedStatement {
   /// The longest encoding in bytes, so that the document fits in one message: enough for some 500 GPUs.
   public static let maximumBytes = 45_056
 
-  /// The trade.
   public let trade: TradeID
   /// From when on the machine can be used.
   public let time: Timestamp

@@ -22,7 +22,6 @@ public struct Sale: Hashable, Sendable {
     self.memoryMiB = memoryMiB
   }
 
-  /// The node of a party.
   public func node(_ party: Party) -> NodeID { terms.node(party) }
 
   /// The length of the lease.

@@ -6,14 +6,12 @@ import Wire
 
 /// A lease as it is stored: the documents that both nodes hold, and this node's private notes.
 public struct SavedLease: Hashable, Sendable {
-  /// The trade.
   public let trade: TradeID
   /// The documents.
   public let record: LeaseRecord
   /// Nil in a lease that store version 9 or earlier wrote.
   public let notes: LeaseNotes?
 
-  /// A lease to store.
   public init(trade: TradeID, record: LeaseRecord, notes: LeaseNotes?) {
     self.trade = trade
     self.record = record

@@ -20,17 +20,14 @@ public struct Setup: CosignedStatement {
   public struct Variable: Hashable, Sendable {
     /// Its name: letters, digits and underscores.
     public let name: String
-    /// Its value.
     public let value: String
 
-    /// A variable.
     public init(name: String, value: String) {
       self.name = name
       self.value = value
     }
   }
 
-  /// The trade.
   public let trade: TradeID
   /// Counts the setups of the lease, from 1.
   public let revision: UInt64

@@ -9,7 +9,6 @@ public struct SignedReady: Hashable, Sendable {
   /// What the renter has found; nil while the ready is only the provider's claim.
   public private(set) var countersignature: Cosigned<Check>?
 
-  /// A ready that the provider signs.
   public init(_ ready: Ready, by provider: Identity, network: NetworkID) {
     announcement = Cosigned(ready, by: provider, as: .provider, network: network)
   }

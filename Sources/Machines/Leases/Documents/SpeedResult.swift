@@ -11,7 +11,6 @@ public struct SpeedResult: CosignedStatement {
   /// The provider signs after the renter.
   public static let roles: [Party] = [.renter, .provider]
 
-  /// The trade.
   public let trade: TradeID
   /// When the test ended.
   public let time: Timestamp

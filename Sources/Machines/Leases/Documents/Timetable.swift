@@ -11,7 +11,6 @@ public struct GPUBlock: Hashable, Sendable {
   /// The moment after it.
   public var end: Timestamp
 
-  /// A block.
   public init(gpus: Int64, start: Timestamp, end: Timestamp) {
     self.gpus = gpus
     self.start = start

@@ -15,7 +15,6 @@ public struct Promise: Hashable, Sendable {
   /// What ending early costs.
   public var earlyEnd: EarlyEndTerm?
 
-  /// A promise.
   public init(_ resources: LeaseResources = LeaseResources(), superseded: [LeaseResources] = []) {
     self.resources = resources
     self.superseded = superseded

@@ -13,7 +13,6 @@ public struct Reading: CosignedStatement {
   /// The renter signs after the provider.
   public static let roles: [Party] = [.provider, .renter]
 
-  /// The trade.
   public let trade: TradeID
   /// Counts the readings of the lease, from 1.
   public var number: Int64
@@ -49,7 +48,6 @@ public struct Reading: CosignedStatement {
     return wire
   }
 
-  /// Reads a reading.
   public init(wire: WireReading) throws(DocumentError) {
     trade = try Field.identifier(wire.trade, "trade")
     number = try Field.number(wire.number, "number", 1...1 << 32)

@@ -56,7 +56,6 @@ struct CDISpecification: Codable, Equatable {
   var devices: [Device]
   var containerEdits: Edits?
 
-  /// The version of these fields.
   static let version = "0.5.0"
 
   var isNewer: Bool { ProgramVersion(in: cdiVersion).map { $0 > ProgramVersion(0, 5, 0) } ?? true }

@@ -26,7 +26,6 @@ final class NetworkNamespace: Sendable {
     try? FileManager.default.destinationOfSymbolicLink(atPath: path)
   }
 
-  /// Whether a process is in it.
   func has(_ process: pid_t) -> Bool { Self.identity("/proc/\(process)/ns/net") == identity }
 
   /// Whether a test holds in this network. It runs on a thread of its own, which cannot move back.

@@ -5,7 +5,6 @@ import WorkerProtocol
 struct MadeContainer: Codable, Equatable {
   /// The setup that it was made for.
   var setup: LeaseSetupDocument
-  /// The image that it has.
   var image: String
   /// What the renter should know about it: that it has another image than the setup, for example.
   var notice: String?

@@ -8,7 +8,6 @@ import ProviderTerms
 public struct LedgerChanges: Sendable {
   /// The trades of the leases.
   public let leases: Set<TradeID>
-  /// The claims.
   public let claims: Set<ClaimID>
 
   /// Whether nothing has changed.

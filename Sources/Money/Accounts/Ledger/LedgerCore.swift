@@ -19,7 +19,6 @@ public struct LedgerCore: Sendable {
 
   /// The leases that a worker delivers.
   public internal(set) var leases: LeaseCore
-  /// The accounts.
   public internal(set) var accounts: AccountCore
   /// The trades that are shown as leases, also those that are delivered by hand.
   public internal(set) var sales = RecentSales()

@@ -16,7 +16,6 @@ public struct RecentSales: Sendable {
   /// Their ids, ascending.
   public var trades: [TradeID] { ids.matching("") }
 
-  /// The sale with this id.
   public subscript(trade: TradeID) -> Sale? { sales[trade] }
 
   /// The sales whose ids begin with these hexadecimal digits.

@@ -4,7 +4,6 @@ import Payments
 
 /// A payment that a program may confirm, with what it needs to avoid crediting one transfer twice.
 public struct ExpectedPayment: Hashable, Sendable {
-  /// The payment.
   public let payment: Payment
   /// The method that it names.
   public let method: PaymentMethod

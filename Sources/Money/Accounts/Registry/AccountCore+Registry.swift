@@ -64,7 +64,6 @@ extension AccountCore {
     return queue.sorted { $0.chargedAt < $1.chargedAt }.map(\.id)
   }
 
-  /// Whether the account with a party has a claim.
   func holds(_ file: ClaimFile, with party: NodeID) -> Bool {
     let entry = ClaimEntry(provider: file.claim.provider, party: party, document: .claim(file.signedClaim))
     return accounts[presentKey(of: party)]?.record[entry.key] != nil

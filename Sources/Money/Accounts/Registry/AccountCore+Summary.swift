@@ -7,7 +7,6 @@ import Profiles
 struct ClaimSummaries: Sendable {
   /// The summary in the node's latest profile, which after a restore comes from a peer.
   fileprivate var published: (summary: ClaimSummary, time: Timestamp)?
-  /// The summary of one version of the claims.
   fileprivate var cached: (version: Int, summary: ClaimSummary?) = (0, nil)
 }
 

@@ -24,8 +24,6 @@ public struct Rental: Sendable {
 
     /// The lease's id.
     public var trade: TradeID { sale.trade }
-    /// Whether one of the parties has ended it before its time.
-    public var hasEndedEarly: Bool { end < sale.terms.end }
   }
 
   /// Its leases, in the order of their starts. There is at least one.

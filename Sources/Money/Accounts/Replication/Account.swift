@@ -21,7 +21,6 @@ struct Account: Sendable {
 
   /// The other owner's present key.
   let node: NodeID
-  /// All of its keys.
   var keys: Set<NodeID>
   var journal: Journal
   /// Whether it is stored. The account with a node that has only asked for conditions is not.

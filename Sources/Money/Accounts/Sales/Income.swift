@@ -27,7 +27,6 @@ public struct Income: Sendable {
     public let time: Timestamp
     /// The amount in micro-units, with tax; negative for a cost.
     public let micros: Int64
-    /// The tax in that.
     public internal(set) var taxMicros: Int64 = 0
   }
 

@@ -42,7 +42,6 @@ public struct ChannelSalt: Hashable, Sendable {
   /// A salt that was read from a message or from the chain.
   public init(_ word: Word) { self.word = word }
 
-  /// The salt of a new channel.
   public init(renter: NodeID, provider: NodeID, openedAt: Timestamp) {
     let nodes = Array(renter.bytes.prefix(Self.prefixByteCount)) + provider.bytes.prefix(Self.prefixByteCount)
     let time = Word(openedAt.wire).bytes.dropFirst(nodes.count)

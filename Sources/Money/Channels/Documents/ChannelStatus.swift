@@ -13,7 +13,6 @@ public struct ChannelState: Hashable, Codable, Sendable {
     /// When notice was given, by the chain's clock.
     @StoredTime public private(set) var time: Timestamp
 
-    /// A notice.
     public init(micros: Int64, time: Timestamp) {
       self.micros = micros
       self.time = time
@@ -60,7 +59,6 @@ public struct ChannelStatus: Hashable, Sendable {
   /// How long an empty channel is still watched, in case a reorganisation undoes its end.
   private static let afterlifeMilliseconds: TimeSpan = 86_400_000
 
-  /// The channel.
   public let id: ChannelID
   /// What the contract holds for it.
   public let state: ChannelState

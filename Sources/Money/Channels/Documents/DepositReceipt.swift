@@ -12,14 +12,12 @@ public struct DepositReceipt: Signable {
   /// The purpose of the provider's signature.
   public static let domain = SigningDomain.deposit
 
-  /// The channel.
   public let channel: ChannelID
   /// The renter's key when the receipt was signed.
   public let renter: NodeID
   /// The channel's balance in micro-units. A receipt for more replaces one for less.
   public let micros: Int64
 
-  /// A receipt.
   public init(channel: ChannelID, renter: NodeID, micros: Int64) {
     self.channel = channel
     self.renter = renter

@@ -65,7 +65,6 @@ public struct TransactionOutcome: Sendable {
   /// What it has cost, including a rollup's data fee; nil if the server does not say.
   let cost: Wei?
 
-  /// The outcome in a receipt.
   public init(hasSucceeded: Bool, cost: Wei?) {
     self.hasSucceeded = hasSucceeded
     self.cost = cost
@@ -122,7 +121,6 @@ public struct DepositPage: Sendable {
   /// The time of the range's first block.
   let startTime: Timestamp
 
-  /// The deposits that were found.
   public init(channels: [Channel], startTime: Timestamp) {
     self.channels = channels
     self.startTime = startTime

@@ -52,7 +52,6 @@ public struct WalletDemand: Sendable {
   /// Whether the wallet of a replaced key has more to send to the present one.
   public var awaitsHandover = false
 
-  /// A node that needs nothing.
   public init(node: NodeID) { self.node = node }
 
   /// Adds hours that the node is about to buy.
@@ -112,7 +111,6 @@ public struct ProviderDues: Sendable {
 
   /// The provider's present key.
   public let provider: NodeID
-  /// All of its keys.
   public let keys: Set<NodeID>
   /// The terms in its profile; nil if it takes no deposits.
   public var terms: ChannelTerms?
@@ -133,7 +131,6 @@ public struct ProviderDues: Sendable {
   /// What has to be covered in full before a purchase can be made.
   public var purchaseMicros: Int64 = 0
 
-  /// A provider to which nothing is owed.
   public init(provider: NodeID, keys: Set<NodeID>) {
     self.provider = provider
     self.keys = keys
@@ -168,7 +165,6 @@ public struct ChannelUse: Sendable {
   /// Of a restored renter: what vouchers that it has lost may have paid on top of this one.
   public var possibleDebtMicros: Int64 = 0
 
-  /// A channel that is not in use.
   public init(voucher: Voucher, node: NodeID, isIncoming: Bool) {
     self.voucher = voucher
     self.node = node

@@ -33,7 +33,6 @@ public struct WalletMemory: Equatable, Codable, Sendable {
   /// What the wallet has paid for the deposits of renters without gas, the oldest first.
   var sponsoredChannels: [SponsoredChannel]?
 
-  /// The memory of a new wallet.
   public init() {}
 
   /// Adds one of the wallet's own channels, unless it is known.
@@ -49,7 +48,6 @@ public struct WalletMemory: Equatable, Codable, Sendable {
 
 /// A channel that a wallet watches.
 public struct ChannelRecord: Equatable, Codable, Sendable {
-  /// The channel.
   public let channel: Channel
   /// Whether the wallet is the provider's.
   public let isIncoming: Bool
@@ -109,9 +107,7 @@ public struct TransactionRecord: Equatable, Codable, Sendable {
     case pending, confirmed, failed
   }
 
-  /// Its hash.
   public let hash: Word
-  /// Its nonce.
   public let nonce: Int64
   /// What it is about.
   public let subject: WalletAction.Subject

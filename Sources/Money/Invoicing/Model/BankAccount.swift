@@ -13,7 +13,6 @@ public struct BankAccount: Hashable, Sendable {
   /// Whose it is.
   public let holder: String
 
-  /// An account and its holder.
   public init(_ identifier: Identifier, holder: String) {
     self.identifier = identifier
     self.holder = holder

@@ -100,7 +100,6 @@ public struct Invoice: Signable {
 public struct InvoiceReference: Hashable, Sendable {
   /// Its ``Invoice/id``.
   public let id: Digest
-  /// Its number.
   public let number: InvoiceNumber
   /// The day on which it was issued.
   public let issueDate: CalendarDate

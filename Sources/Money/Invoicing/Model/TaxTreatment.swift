@@ -48,7 +48,6 @@ public struct ExchangeRate: Hashable, Sendable {
   /// Who published the rate.
   public let source: String
 
-  /// A rate and its source.
   public init(currency: String, micros: Int64, source: String) {
     self.currency = currency
     self.micros = micros

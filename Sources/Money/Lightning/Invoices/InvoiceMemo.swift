@@ -18,7 +18,6 @@ public struct InvoiceMemo: Hashable, Sendable {
   private static let sealDigits = 12
   private static let dayMilliseconds: TimeSpan = 86_400_000
 
-  /// What the invoice is for.
   public let purpose: InvoicePurpose
   /// Its amount.
   public let satoshis: Int64

@@ -30,7 +30,6 @@ public struct OpenInvoice: Hashable, Sendable {
   /// How long the Lightning network can hold a payment before it settles or fails: 2,016 blocks, and a margin.
   public static let longestHoldMilliseconds: TimeSpan = 15 * 86_400_000
 
-  /// The invoice.
   public let invoice: LightningInvoice
   /// Its description.
   public let memo: InvoiceMemo

@@ -28,7 +28,6 @@ public struct LightningWallet: Hashable, Sendable {
   /// What it can spend; nil if it does not say.
   public var balanceSatoshis: Int64?
 
-  /// A wallet that has not answered yet.
   public init(policy: LightningPolicy) { self.policy = policy }
 
   /// What it can do for any node; nil while it cannot be used.

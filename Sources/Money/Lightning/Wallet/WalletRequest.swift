@@ -70,7 +70,6 @@ public struct WalletAbilities: Hashable, Sendable {
   /// Whether it may pay invoices and look them up.
   public let canPay: Bool
 
-  /// A connection's permissions.
   public init(network: BitcoinNetwork, canReceive: Bool, canPay: Bool) {
     self.network = network
     self.canReceive = canReceive

@@ -62,7 +62,6 @@ public struct RelayAnswer: Hashable, Sendable, WireCoded {
   /// Of a roll call: one for each node, in the order of the request.
   public let roll: [Attendance]
 
-  /// An answer.
   public init(
     refusal: RelayRefusal? = nil, address: PeerAddress? = nil, terms: RelayTerms? = nil, roll: [Attendance] = []
   ) {

@@ -8,7 +8,6 @@ public struct RequestID: Hashable, Comparable, Sendable {
   /// The number on the wire.
   public let rawValue: UInt64
 
-  /// The id with this number.
   public init(_ rawValue: UInt64) { self.rawValue = rawValue }
 
   /// By number.

@@ -22,13 +22,11 @@ public enum CircuitPurpose: Hashable, Sendable {
 public struct CircuitRequest: Hashable, Sendable {
   /// The node to reach.
   public var target: NodeID
-  /// What the circuit is for.
   public var purpose: CircuitPurpose
   /// The receipt of a trade between the sender and the target; nil if they have not traded. Reading a request does not
   /// verify it.
   public var receipt: Receipt?
 
-  /// A request.
   public init(target: NodeID, purpose: CircuitPurpose, receipt: Receipt?) {
     self.target = target
     self.purpose = purpose

@@ -22,7 +22,6 @@ public struct Requester: Hashable, Sendable {
   public let origin: Origin
   let usesIPv6: Bool
 
-  /// The sender of a request.
   public init(id: RequestID, node: NodeID, origin: Origin, usesIPv6: Bool = false) {
     self.usesIPv6 = usesIPv6
     self.id = id
@@ -54,7 +53,6 @@ public struct RelayPeer: Hashable, Sendable {
   public var listens: PeerAddress?
   let scope: AddressScope
 
-  /// A peer.
   public init(
     node: NodeID, connection: ConnectionID, address: PeerAddress, direction: Direction, relay: NodeID?,
     speaksRelay: Bool,

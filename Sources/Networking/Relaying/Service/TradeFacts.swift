@@ -27,7 +27,6 @@ public struct TradeFacts: Hashable, Sendable {
   /// Whether the relay's feeds show the trade.
   public var listing: Listing
 
-  /// The facts of a trade.
   public init(parties: Set<NodeID>, end: Timestamp, listing: Listing) {
     self.parties = parties
     self.end = end

@@ -51,7 +51,6 @@ extension DocumentBuilder {
     }
   }
 
-  /// A chain as one piece of a quote.
   package func piece(_ chain: Chain) -> QuoteDocument.Piece? {
     let pieces = chain.parts.compactMap(piece)
     return pieces.count == chain.parts.count ? QuoteDocument.Piece(joining: pieces) : nil

@@ -22,7 +22,6 @@ public struct ActivityDocument: Codable, Hashable, Sendable {
     /// Their end.
     public var endMs: Timestamp
 
-    /// The given terms.
     public init(
       side: OrderDocument.Side, gpuClass: String, gpus: Int64, priceMicros: Int64, startMs: Timestamp, endMs: Timestamp
     ) {
@@ -80,7 +79,6 @@ public struct NewsMarkDocument: Codable, Hashable, Sendable {
   /// The number of the last item.
   public var through: Int64
 
-  /// A mark behind an item.
   public init(through: Int64) { self.through = through }
 }
 

@@ -37,7 +37,6 @@ public struct CalendarDocument: Codable, Hashable, Sendable {
   /// The same periods as in the curve.
   public var rows: [Row]
 
-  /// The calendar of a class.
   public init(gpuClass: String, rows: [Row]) {
     self.gpuClass = gpuClass
     self.rows = rows

@@ -42,7 +42,6 @@ public struct CurveDocument: Codable, Hashable, Sendable {
   /// The periods, the earliest first. Those that have passed or that no order may reach are left out.
   public var rows: [Row]
 
-  /// The curve of a class.
   public init(gpuClass: String, gpus: Int64, rows: [Row]) {
     self.gpuClass = gpuClass
     self.gpus = gpus

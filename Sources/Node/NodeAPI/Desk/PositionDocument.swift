@@ -35,7 +35,6 @@ public struct PositionDocument: Codable, Hashable, Sendable {
     /// Their GPU time.
     public var gpuSeconds: Int64
 
-    /// The given hours.
     public init(gpuClass: String, blocks: [GPUBlockDocument], gpuSeconds: Int64) {
       self.gpuClass = gpuClass
       self.blocks = blocks
@@ -60,7 +59,6 @@ public struct PositionDocument: Codable, Hashable, Sendable {
     /// When the first booking would lapse.
     public var deadlineMs: Timestamp?
 
-    /// A provider that gets nothing.
     public init(node: String, name: String?) {
       self.node = node
       self.name = name

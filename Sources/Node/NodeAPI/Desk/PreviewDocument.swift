@@ -19,7 +19,6 @@ public struct PreviewDocument: Codable, Hashable, Sendable {
   /// Whether a person should confirm it: its total exceeds the setting `confirm_above`, or it may book future hours.
   public var needsTicket: Bool = false
 
-  /// An order of which nothing would trade.
   public init(startMs: Timestamp, endMs: Timestamp, durationMs: TimeSpan, totalMicros: Int64) {
     self.startMs = startMs
     self.endMs = endMs
@@ -35,7 +34,6 @@ public struct NodeNameDocument: Codable, Hashable, Sendable {
   /// Its name.
   public var name: String
 
-  /// A node's name.
   public init(node: String, name: String) {
     self.node = node
     self.name = name

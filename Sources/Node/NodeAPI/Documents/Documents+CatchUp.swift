@@ -64,7 +64,6 @@ public struct NewKeysDocument: Codable, Hashable, Sendable {
   /// Whether keys were turned away or dropped within the last hour.
   public var full: Bool
 
-  /// The use of an allowance.
   public init(keys: Int, usedBytes: Int64, allowanceBytes: Int64, full: Bool) {
     self.keys = keys
     self.usedBytes = usedBytes

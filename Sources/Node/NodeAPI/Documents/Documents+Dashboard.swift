@@ -3,7 +3,6 @@ public struct DashboardDocument: Codable, Hashable, Sendable {
   /// The link. It contains the owner's access token.
   public var url: String
 
-  /// A link.
   public init(url: String) { self.url = url }
 }
 
@@ -15,7 +14,6 @@ public struct SSHCommandDocument: Codable, Hashable, Sendable {
   /// Add a lease's name and `--port PORT` to forward a port.
   public var openCommand: String
 
-  /// A command.
   public init(sshCommand: String, openCommand: String) {
     self.sshCommand = sshCommand
     self.openCommand = openCommand

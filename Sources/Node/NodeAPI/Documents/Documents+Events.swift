@@ -9,13 +9,11 @@ public struct BookEventDocument: Codable, Hashable, Sendable {
   /// The id of the order that was removed.
   public var gone: String?
 
-  /// An order that came or changed.
   public init(gpuClass: String, order: OrderDocument) {
     self.gpuClass = gpuClass
     self.order = order
   }
 
-  /// An order that left.
   public init(gpuClass: String, gone: String) {
     self.gpuClass = gpuClass
     self.gone = gone
@@ -27,7 +25,6 @@ public struct PeersEventDocument: Codable, Hashable, Sendable {
   /// The number of connected peers.
   public var peers: Int
 
-  /// An event with the number of peers.
   public init(peers: Int) {
     self.peers = peers
   }

@@ -8,7 +8,6 @@ public struct JobsDocument: Codable, Hashable, Sendable {
   /// Why each of the other jobs cannot be read. Absent if there are none.
   public var unreadable: [String]?
 
-  /// A list of jobs.
   public init(jobs: [JobDocument]) { self.jobs = jobs }
 
   /// The part that an API token may see; all of it for nil.
@@ -85,7 +84,6 @@ public struct JobDocument: Codable, Hashable, Sendable {
   /// The service of which the job is a replica.
   public var service: String?
 
-  /// A job that has rented nothing yet.
   public init(id: JobID, name: String, state: State, createdMs: Timestamp) {
     self.id = id
     self.name = name
@@ -106,7 +104,6 @@ public struct ResultFileDocument: Codable, Hashable, Sendable {
   /// When the task last changed it.
   public var modifiedMs: Timestamp
 
-  /// A file.
   public init(name: String, bytes: Int64, modifiedMs: Timestamp) {
     self.name = name
     self.bytes = bytes

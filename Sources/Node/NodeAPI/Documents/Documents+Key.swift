@@ -13,7 +13,6 @@ public struct KeyDocument: Codable, Hashable, Sendable {
   /// The key that replaced this one. Nil unless the key was rotated.
   public var successor: String?
 
-  /// A key and where its feed stands.
   public init(node: String, state: StatusDocument.State, sequence: UInt64, previous: String, successor: String?) {
     self.node = node
     self.state = state
@@ -64,7 +63,6 @@ public struct RotationDocument: Codable, Hashable, Sendable {
   /// The sequence of the old feed's last entry.
   public var sequence: UInt64
 
-  /// A handover that is on disk.
   public init(node: String, successor: String, sequence: UInt64) {
     self.node = node
     self.successor = successor

@@ -41,7 +41,6 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
     /// `true` if the provider ended it because the two nodes could not connect. Neither is at fault then.
     @OmittedIfFalse public var isPathFailure: Bool = false
 
-    /// An early end.
     public init(timeMs: Timestamp, by: Party, fault: Party, reason: Reason) {
       self.timeMs = timeMs
       self.by = by
@@ -244,7 +243,6 @@ public struct DownloadDocument: Codable, Hashable, Sendable {
   /// Whether the download has stalled or taken too long. If so, the node stops signing for further time.
   public var isOverdue: Bool
 
-  /// A download.
   public init(image: String, receivedBytes: Int64, elapsedMs: TimeSpan, isOverdue: Bool = false) {
     self.image = image
     self.receivedBytes = receivedBytes
@@ -266,7 +264,6 @@ public struct LeaseNote: Codable, Hashable, Sendable {
   /// The longest note in bytes.
   public static let maximumBytes = 256
 
-  /// A note.
   public init(note: String? = nil, savesFirst: Bool? = nil) {
     self.note = note
     self.savesFirst = savesFirst
@@ -286,7 +283,6 @@ public struct LeaseCheckDocument: Codable, Hashable, Sendable {
   /// How the machine differs from what was bought.
   public var problem: String?
 
-  /// The result of a check.
   public init(devices: [LeasedGPUDocument] = [], checkMs: TimeSpan? = nil, problem: String? = nil) {
     self.devices = devices
     self.checkMs = checkMs
@@ -299,7 +295,6 @@ public struct TunnelDocument: Codable, Hashable, Sendable {
   /// The server's address on the node's computer. Nil while the server is starting.
   public var url: String?
 
-  /// A tunnel.
   public init(url: String?) { self.url = url }
 }
 

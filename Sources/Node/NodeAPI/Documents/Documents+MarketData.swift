@@ -19,7 +19,6 @@ public struct IndexDocument: Codable, Hashable, Sendable {
   /// The end of the window: the last whole minute.
   public var timeMs: Timestamp
 
-  /// The index of a class.
   public init(
     gpuClass: String, valueMicros: Int64?, windowMs: TimeSpan, gpuSeconds: Int64, receipts: Int, identities: Int,
     timeMs: Timestamp
@@ -45,7 +44,6 @@ public struct IndexPointDocument: Codable, Hashable, Sendable {
   /// The trades in the window.
   public var receipts: Int
 
-  /// The index at a moment.
   public init(timeMs: Timestamp, valueMicros: Int64?, gpuSeconds: Int64, receipts: Int) {
     self.timeMs = timeMs
     self.valueMicros = valueMicros
@@ -73,7 +71,6 @@ public struct CandleDocument: Codable, Hashable, Sendable {
   /// The trades.
   public var trades: Int
 
-  /// A candle.
   public init(
     startMs: Timestamp, endMs: Timestamp, openMicros: Int64, highMicros: Int64, lowMicros: Int64, closeMicros: Int64,
     gpuSeconds: Int64, trades: Int

@@ -11,7 +11,6 @@ public struct QueueDocument: Codable, Hashable, Sendable {
   /// How much was dropped since the node started. Nil for a queue that never drops anything.
   public var dropped: Int64?
 
-  /// A queue.
   public init(name: String, length: Int64, bound: Int64? = nil, dropped: Int64? = nil) {
     self.name = name
     self.length = length
@@ -27,7 +26,6 @@ public struct UnreachedPeerDocument: Codable, Hashable, Sendable {
   /// Why the last attempt failed.
   public var why: String
 
-  /// A node that is not reached.
   public init(address: String, why: String) {
     self.address = address
     self.why = why
@@ -45,7 +43,6 @@ public struct RatesDocument: Codable, Hashable, Sendable {
   /// Commands answered.
   public var commandsPerSecond: Double
 
-  /// Rates.
   public init(
     entriesPerSecond: Double, operationsPerSecond: Double, verificationsPerSecond: Double, commandsPerSecond: Double
   ) {

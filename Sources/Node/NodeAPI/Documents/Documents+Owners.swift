@@ -21,7 +21,6 @@ public struct AwaitedOwnerDocument: Codable, Hashable, Sendable {
   /// The credit between the two nodes is used up.
   public static let credit = "credit"
 
-  /// An owner with the given facts.
   public init(owner: String, because: String, lastEntryMs: Timestamp, retryMs: Timestamp?, trades: Int) {
     self.owner = owner
     self.because = because

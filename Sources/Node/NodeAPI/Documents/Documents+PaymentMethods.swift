@@ -10,7 +10,6 @@ public struct PaymentMethodsDocument: Codable, Hashable, Sendable {
     /// the market has the same currency.
     public var rate: String?
 
-    /// An account.
     public init(iban: String, holder: String, rate: String? = nil) {
       self.iban = iban
       self.holder = holder
@@ -29,7 +28,6 @@ public struct PaymentMethodsDocument: Codable, Hashable, Sendable {
     /// The rate of that currency. Required unless it is the market's.
     public var rate: String?
 
-    /// An account.
     public init(account: String, holder: String, currency: String? = nil, rate: String? = nil) {
       self.account = account
       self.holder = holder
@@ -48,7 +46,6 @@ public struct PaymentMethodsDocument: Codable, Hashable, Sendable {
     /// if the market has the same currency.
     public var rate: String?
 
-    /// One address or both.
     public init(address: String? = nil, lightning: String? = nil, rate: String? = nil) {
       self.address = address
       self.lightning = lightning
@@ -73,7 +70,6 @@ public struct PaymentMethodsDocument: Codable, Hashable, Sendable {
     /// if the market has the same currency.
     public var rate: String?
 
-    /// An address for a token.
     public init(address: String, contract: String, chain: Int64, rate: String? = nil) {
       self.address = address
       self.contract = contract

@@ -118,7 +118,6 @@ public struct QuoteDocument: Codable, Hashable, Sendable {
     /// The parts of a chain, the earliest first. `offer` is then that of the first, and `price_micros` the highest.
     public var parts: [Part]?
 
-    /// A piece with the given terms.
     public init(
       offer: OrderID, provider: NodeID, providerRecord: RecordDocument, gpuClass: String, gpus: Int64,
       startMs: Timestamp,
@@ -303,7 +302,6 @@ public struct DepthDocument: Codable, Hashable, Sendable {
   /// The rows, from now on.
   public var hours: [Hour]
 
-  /// A class's depth.
   public init(gpuClass: String, rowMs: TimeSpan, gpus: Int64, hours: [Hour]) {
     self.gpuClass = gpuClass
     self.rowMs = rowMs

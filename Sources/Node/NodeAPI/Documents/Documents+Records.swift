@@ -84,7 +84,6 @@ public struct NodeRecordDocument: Codable, Hashable, Sendable {
   /// When the key was replaced.
   public var handedOverMs: Timestamp?
 
-  /// A node's record.
   public init(node: String, own: Bool, record: RecordDocument, newcomer: NewcomerDocument? = nil) {
     self.node = node
     self.own = own

@@ -8,7 +8,6 @@ public struct ServicesDocument: Codable, Hashable, Sendable {
   /// Why each of the other services cannot be read. Absent if there are none.
   public var unreadable: [String]?
 
-  /// A list of services.
   public init(services: [ServiceDocument]) { self.services = services }
 }
 

@@ -3,7 +3,6 @@ public struct SuggestedPricesDocument: Codable, Hashable, Sendable {
   /// One suggestion for each class that has a reference price.
   public var prices: [SuggestedPriceDocument]
 
-  /// A list of suggestions.
   public init(prices: [SuggestedPriceDocument]) { self.prices = prices }
 }
 
@@ -28,7 +27,6 @@ public struct SuggestedPriceDocument: Codable, Hashable, Sendable {
   /// The class's reference price. Market prices count only from half to three times this price.
   public var referenceMicros: Int64?
 
-  /// A suggestion.
   public init(gpuClass: String, priceMicros: Int64, basis: Basis, referenceMicros: Int64? = nil) {
     self.gpuClass = gpuClass
     self.priceMicros = priceMicros

@@ -43,7 +43,6 @@ public struct TemplatesDocument: Codable, Hashable, Sendable {
   /// All templates.
   public var templates: [Template]
 
-  /// A list.
   public init(templates: [Template]) { self.templates = templates }
 }
 

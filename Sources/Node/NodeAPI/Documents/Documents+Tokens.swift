@@ -7,7 +7,6 @@ public struct TokenSellingDocument: Codable, Hashable, Sendable {
   /// The most that it may have sold and on offer, in the period of its budget.
   public var gpuSeconds: Int64
 
-  /// The given limits.
   public init(lowestPriceMicros: Int64, gpuSeconds: Int64) {
     self.lowestPriceMicros = lowestPriceMicros
     self.gpuSeconds = gpuSeconds
@@ -44,7 +43,6 @@ public struct TokenBudgetRequest: Codable, Hashable, Sendable {
   /// The budget applies to any period of this length. If nil, it applies to the token's whole lifetime.
   public var periodMs: TimeSpan?
 
-  /// A budget.
   public init(spendMicros: Int64, periodMs: TimeSpan?) {
     self.spendMicros = spendMicros
     self.periodMs = periodMs
@@ -99,7 +97,6 @@ public struct TokenPurchaseDocument: Codable, Hashable, Sendable {
   /// What it counts for in the token's budget.
   public var costMicros: Int64
 
-  /// A purchase.
   public init(token: String, bid: String, timeMs: Timestamp, costMicros: Int64) {
     self.token = token
     self.bid = bid

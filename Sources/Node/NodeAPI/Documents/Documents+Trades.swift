@@ -73,7 +73,6 @@ public struct TradeDocument: Codable, Hashable, Sendable {
   /// The maker has accepted the trade, which is a leg of a purchase that is not decided yet.
   public static let purchaseUndecided = "purchase_undecided"
 
-  /// A trade with the given facts.
   public init(
     id: TradeID, state: State, role: Role, offer: OrderID, bid: OrderID, provider: NodeID, buyer: NodeID,
     taker: String, gpuClass: String, gpus: Int64, startMs: Timestamp, endMs: Timestamp, priceMicros: Int64,
@@ -110,7 +109,6 @@ public struct PurchaseDocument: Codable, Hashable, Sendable {
   /// The deadline for confirming the purchase. If it passes, nothing is traded.
   public var confirmMs: Timestamp
 
-  /// A purchase with the given facts.
   public init(id: String, legs: Int, accepted: Int, confirmMs: Timestamp) {
     self.id = id
     self.legs = legs
@@ -178,7 +176,6 @@ public struct WhyDocument: Codable, Hashable, Sendable {
   /// The owners for whose return or answer the order waits; nil when it waits for something else.
   public var waitsForOwners: [AwaitedOwnerDocument]?
 
-  /// An explanation.
   public init(
     order: OrderDocument, counterOrders: Int, conditions: [Condition], matching: Int,
     bestCounterPriceMicros: Int64?, undecided: Int
@@ -217,7 +214,6 @@ public struct PeerDocument: Codable, Hashable, Sendable {
   /// The peer's public record.
   public var record = RecordDocument()
 
-  /// A peer with the given facts.
   public init(
     node: String, address: String, direction: String, agent: String, bookDigest: String?, agrees: Bool?,
     entries: Int64?, roundTripMs: TimeSpan?, connectedMs: TimeSpan
@@ -338,7 +334,6 @@ public struct StatusDocument: Codable, Hashable, Sendable {
   /// The resident memory of the process.
   public var residentBytes: Int64?
 
-  /// A node's state.
   public init(
     node: String, network: String, networkName: String, version: String, state: State, trouble: String?,
     listen: String?, timeMs: Timestamp, uptimeMs: TimeSpan, bookDigest: String?, bookTimeMs: Timestamp, orders: Int,
@@ -388,7 +383,6 @@ public struct ProblemDocument: Codable, Hashable, Sendable {
   /// The node's progress, if it refused the request because it is catching up; nil otherwise.
   public var catchUp: CatchUpDocument?
 
-  /// A problem.
   public init(type: String, title: String, status: Int, detail: String) {
     self.type = type
     self.title = title

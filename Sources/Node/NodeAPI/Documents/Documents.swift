@@ -21,7 +21,6 @@ public struct NetworkDocument: Codable, Hashable, Sendable {
     /// The maximum power draw of one board, in watts.
     public var boardPowerWatts: Int64
 
-    /// A class with the given facts.
     public init(
       id: String, vendor: String, model: String, interface: String, vramMib: Int64, boardPowerWatts: Int64
     ) {
@@ -55,7 +54,6 @@ public struct NetworkDocument: Codable, Hashable, Sendable {
   /// How far ahead an order may reach.
   public var horizonMs: TimeSpan?
 
-  /// A network with the given facts.
   public init(
     id: String, name: String, currency: String, slotMs: TimeSpan, gpuClasses: [GPUClassDocument],
     priceTickMicros: Int64 = 1, lotGpus: Int64 = 1
@@ -352,7 +350,6 @@ public struct OrderDocument: Codable, Hashable, Sendable {
   /// For a new or amended order, one sentence for each likely mistake. `POST /v1/check` lists the causes.
   public var warnings: [String]?
 
-  /// An order with the given facts.
   public init(
     id: OrderID, side: Side, state: State, owner: NodeID, own: Bool, stale: Bool, gpuClasses: [String],
     gpus: Int64, gpusLeft: Int64, startMs: Timestamp, endMs: Timestamp, durationMs: TimeSpan?, priceMicros: Int64,
@@ -391,7 +388,6 @@ public struct BookDocument: Codable, Hashable, Sendable {
   /// Bids, highest first.
   public var bids: [OrderDocument]
 
-  /// A class's orders.
   public init(gpuClass: String, offers: [OrderDocument], bids: [OrderDocument]) {
     self.gpuClass = gpuClass
     self.offers = offers
@@ -423,7 +419,6 @@ public struct BookSummaryDocument: Codable, Hashable, Sendable {
   /// Open bids that are stale, if there are any.
   public var staleBids: Int?
 
-  /// A class at a glance.
   public init(
     gpuClass: String, offers: Int, gpusOffered: Int64, bestOfferMicros: Int64?, bids: Int, gpusWanted: Int64,
     bestBidMicros: Int64?

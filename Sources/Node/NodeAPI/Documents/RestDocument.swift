@@ -22,7 +22,6 @@ public struct RestDocument: Codable, Hashable, Sendable {
   /// Whether it has not yet fetched the trades that it missed while it rested.
   public var lacksPrices: Bool
 
-  /// A node's state.
   public init(_ state: State, sinceMs: Timestamp? = nil, awakeFor: Reason? = nil, lacksPrices: Bool) {
     self.state = state
     self.sinceMs = sinceMs

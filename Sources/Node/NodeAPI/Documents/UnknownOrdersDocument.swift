@@ -5,7 +5,6 @@ public struct UnknownOrdersDocument: Codable, Hashable, Sendable {
   /// The nodes that have such orders, or may have placed some in a way that this version cannot read.
   public var owners: Int
 
-  /// The given counts.
   public init(orders: Int, owners: Int) {
     self.orders = orders
     self.owners = owners

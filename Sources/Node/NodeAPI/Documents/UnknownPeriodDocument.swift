@@ -7,7 +7,6 @@ public struct UnknownPeriodDocument: Codable, Hashable, Sendable {
   /// When it ended.
   public var endMs: Timestamp
 
-  /// The document of a period.
   public init(_ period: Range<Timestamp>) {
     startMs = period.lowerBound
     endMs = period.upperBound

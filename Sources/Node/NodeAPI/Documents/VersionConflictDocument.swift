@@ -7,7 +7,6 @@ public struct VersionConflictDocument: Codable, Hashable, Sendable {
   /// Why it has refused this node, in its own words. Nil if this node has refused it, so that it has to be upgraded.
   public var refusal: String?
 
-  /// A conflict with a node.
   public init(node: String, agent: String, refusal: String?) {
     self.node = node
     self.agent = agent

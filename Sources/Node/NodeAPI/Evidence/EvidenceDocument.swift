@@ -29,7 +29,6 @@ public struct EvidenceDocument: Codable, Hashable, Sendable, SignedJSON {
     /// In Base64: the result of its speed test, with both signatures.
     public var speed: String?
 
-    /// A lease.
     public init(receipt: ReceiptDocument, proof: String, paidMicros: Int64?) {
       self.receipt = receipt
       self.proof = proof
@@ -173,7 +172,6 @@ public struct EvidenceSummary: Codable, Hashable, Sendable {
     /// What it has shown.
     public var report: SpeedReport
 
-    /// A test.
     public init(lease: String, renter: String, gpuClass: String, timeMs: Timestamp, report: SpeedReport) {
       self.lease = lease
       self.renter = renter
@@ -196,7 +194,6 @@ public struct EvidenceSummary: Codable, Hashable, Sendable {
     /// The energy.
     public var joules: Int64 = 0
 
-    /// An interval in which nothing has happened.
     public init(startMs: Timestamp) { self.startMs = startMs }
   }
 
@@ -217,7 +214,6 @@ public struct EvidenceSummary: Codable, Hashable, Sendable {
   /// What the reader should know before relying on it, a sentence each.
   public var cautions: [String] = []
 
-  /// A summary of nothing.
   public init(title: String, currency: String) {
     self.title = title
     self.currency = currency
@@ -231,7 +227,6 @@ public struct EvidenceFileDocument: Codable, Hashable, Sendable {
   /// What it shows.
   public var summary: EvidenceSummary?
 
-  /// A file.
   public init(file: String, summary: EvidenceSummary?) {
     self.file = file
     self.summary = summary

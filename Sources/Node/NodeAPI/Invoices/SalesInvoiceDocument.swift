@@ -33,7 +33,6 @@ public struct SalesInvoiceDocument: Codable, Hashable, Sendable {
     /// The part of the account that the document bills, before rounding.
     public var ledgerMicros: Int64
 
-    /// The figures in one currency.
     public init(currency: String, netCents: Int64, taxCents: Int64, totalCents: Int64, ledgerMicros: Int64) {
       self.currency = currency
       self.netCents = netCents
@@ -96,7 +95,6 @@ public struct InvoiceRequest: Codable, Hashable, Sendable {
   /// Whether to issue further documents if the month is already invoiced and has changed since.
   @OmittedIfFalse public var supplement: Bool = false
 
-  /// A request for a month.
   public init(month: String, supplement: Bool = false) {
     self.month = month
     self.supplement = supplement
@@ -112,7 +110,6 @@ public struct InvoicingResultDocument: Codable, Hashable, Sendable {
   /// How much the customer's sales in the month exceed its invoices, with tax. Negative if a credit note is due.
   public var unbilledMicros: Int64
 
-  /// A result with all of its fields.
   public init(invoices: [SalesInvoiceDocument], newIds: [String], unbilledMicros: Int64) {
     self.invoices = invoices
     self.newIds = newIds

@@ -44,7 +44,6 @@ public struct EndingPlan: Codable, Hashable, Sendable {
   /// What is owed for unused time, or may be lost, in sentences.
   public var warnings: [String] = []
 
-  /// A plan that affects nothing else.
   public init(costMicros: Int64, reason: Reason) {
     self.costMicros = costMicros
     self.reason = reason

@@ -12,7 +12,6 @@ public struct DownloadRequest: Codable, Hashable, Sendable {
   /// `true` asks only how far the download has got.
   @OmittedIfFalse public var follows: Bool = false
 
-  /// A request that starts a download.
   public init(link: String) { self.link = link }
 }
 
@@ -23,7 +22,6 @@ public struct DownloadStatusDocument: Codable, Hashable, Sendable {
   /// Where the file is, relative to `/workspace`; nil until it is whole.
   public var path: String?
 
-  /// The status of a download.
   public init(text: String, path: String? = nil) {
     self.text = text
     self.path = path
@@ -39,7 +37,6 @@ public struct MachineFileDocument: Codable, Hashable, Sendable {
   /// When it was last changed.
   public var modifiedMs: Timestamp
 
-  /// An entry of a folder.
   public init(name: String, bytes: Int64?, modifiedMs: Timestamp) {
     self.name = name
     self.bytes = bytes
@@ -52,7 +49,6 @@ public struct UploadStatusDocument: Codable, Hashable, Sendable {
   /// The offset of the next piece. Once that is the file's size, the file has its name.
   public var receivedBytes: Int64
 
-  /// The status after a piece.
   public init(receivedBytes: Int64) { self.receivedBytes = receivedBytes }
 }
 

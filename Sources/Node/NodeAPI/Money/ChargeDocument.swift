@@ -13,7 +13,6 @@ public struct ChargeDocument: Codable, Hashable, Sendable {
   /// When the lease ended. Absent until then.
   public var endedMs: Timestamp?
 
-  /// A charge with all of its fields.
   public init(trade: String, rental: String, chargedMicros: Int64, deliveredGpuSeconds: Int64, endedMs: Timestamp?) {
     self.trade = trade
     self.rental = rental

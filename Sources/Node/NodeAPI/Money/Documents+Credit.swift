@@ -33,7 +33,6 @@ public struct LedgerStatusDocument: Codable, Hashable, Sendable {
   /// What the owner should correct, such as a rate that is out of date.
   public var warnings: [String]?
 
-  /// One with all fields.
   public init(strangerCostMicros: Int64, strangerLimitMicros: Int64, restoredMs: Timestamp?) {
     self.strangerCostMicros = strangerCostMicros
     self.strangerLimitMicros = strangerLimitMicros

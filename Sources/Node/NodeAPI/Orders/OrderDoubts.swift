@@ -15,7 +15,6 @@ public enum OrderDoubts {
     /// The price of the last trade of the last day; nil without one.
     public var lastTrade: Int64?
 
-    /// Prices of a class.
     public init(ask: Int64? = nil, bid: Int64? = nil, lastTrade: Int64? = nil) {
       self.ask = ask
       self.bid = bid

@@ -3,7 +3,6 @@ public struct PauseDocument: Codable, Hashable, Sendable {
   /// `true` while none of its orders trade. They stay in the book, and can be amended and cancelled.
   public var paused: Bool
 
-  /// The state after a change.
   public init(paused: Bool) { self.paused = paused }
 }
 

@@ -91,7 +91,6 @@ public struct ClaimDocument: Codable, Hashable, Sendable {
   /// In `GET /v1/claims/{id}`: the monthly statements of a share.
   public var statements: [ShareStatementDocument]?
 
-  /// A claim between these nodes.
   public init(id: String, kind: Kind, provider: String, grantor: String, beneficiary: String) {
     self.id = id
     self.kind = kind
@@ -110,7 +109,6 @@ public struct GPUBlockDocument: Codable, Hashable, Sendable {
   /// The end of the period, exclusive.
   public var endMs: Timestamp
 
-  /// A block.
   public init(gpus: Int64, startMs: Timestamp, endMs: Timestamp) {
     self.gpus = gpus
     self.startMs = startMs
@@ -145,7 +143,6 @@ public struct ClaimHoursDocument: Codable, Hashable, Sendable {
   /// For an open pledge: how much of the unsold time other nodes' orders put a price on.
   public var pricedGpuSeconds: Int64?
 
-  /// Hours of a lease.
   public init(lease: String, blocks: [GPUBlockDocument]) {
     self.lease = lease
     self.blocks = blocks
@@ -165,7 +162,6 @@ public struct ClaimSaleDocument: Codable, Hashable, Sendable {
   /// What was credited for it.
   public var proceedsMicros: Int64
 
-  /// A sale.
   public init(trade: String, block: GPUBlockDocument, priceMicros: Int64, paidMicros: Int64, proceedsMicros: Int64) {
     self.trade = trade
     self.block = block
@@ -184,7 +180,6 @@ public struct ShareStatementDocument: Codable, Hashable, Sendable {
   /// The share's proceeds from them.
   public var proceedsMicros: Int64
 
-  /// A statement.
   public init(month: String, sales: Int, proceedsMicros: Int64) {
     self.month = month
     self.sales = sales

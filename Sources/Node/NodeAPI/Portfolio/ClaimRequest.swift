@@ -36,7 +36,6 @@ public struct ClaimRequest: Codable, Hashable, Sendable {
   /// The ratio for a warning when a request names none.
   public static let defaultWarningBasisPoints: Int64 = 12_000
 
-  /// A request that states only the kind.
   public init(_ kind: ClaimDocument.Kind) { self.kind = kind }
 }
 
@@ -49,7 +48,6 @@ public struct ClaimInstructionRequest: Codable, Hashable, Sendable {
   /// To transfer: the other node.
   public var node: String?
 
-  /// An instruction.
   public init(_ action: ClaimDocument.Action, askMicros: Int64? = nil, node: String? = nil) {
     self.action = action
     self.askMicros = askMicros

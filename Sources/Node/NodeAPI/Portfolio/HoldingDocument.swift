@@ -34,7 +34,6 @@ public struct HoldingDocument: Codable, Hashable, Sendable {
   /// The past and expected proceeds of its resales after the fee, minus their cost.
   public var soldGainMicros: Int64 = 0
 
-  /// A lease of which nothing is held.
   public init(lease: String, provider: String, gpuClass: String, block: GPUBlockDocument) {
     self.lease = lease
     self.provider = provider
@@ -64,7 +63,6 @@ public struct PortfolioDocument: Codable, Hashable, Sendable {
   /// The claims.
   public var claims: [ClaimDocument]
 
-  /// A portfolio.
   public init(holdings: [HoldingDocument], claims: [ClaimDocument]) {
     self.holdings = holdings
     self.claims = claims

@@ -101,7 +101,6 @@ public struct ProviderTermsDocument: Codable, Hashable, Sendable {
   /// The terms in one line, for a person. An order does not have it.
   public var text: String?
 
-  /// A provider's terms.
   public init(requiresCover: Bool, creditMicros: Int64, earlyEnd: EarlyEnd?, payments: [String]) {
     self.requiresCover = requiresCover
     self.creditMicros = creditMicros

@@ -9,7 +9,6 @@ public struct ProfileDocument: Codable, Hashable, Sendable {
     /// The resources per GPU.
     public var machine: MachineDocument
 
-    /// The machine of a class.
     public init(gpuClass: String, machine: MachineDocument) {
       self.gpuClass = gpuClass
       self.machine = machine

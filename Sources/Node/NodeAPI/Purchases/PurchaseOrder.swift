@@ -9,7 +9,6 @@ public struct PurchaseOrder: Codable, Hashable, Sendable {
   /// `true` only reports what earlier requests with the same key have bought, and places no new bid.
   @OmittedIfFalse public var isWithdrawn: Bool = false
 
-  /// A confirmed plan.
   public init(request: PurchaseRequest, terms: PurchaseTerms) {
     self.request = request
     self.terms = terms
@@ -42,7 +41,6 @@ public struct PurchaseOutcome: Codable, Hashable, Sendable {
   /// `true` if a provider has declined that may accept in a few seconds, as one does whose node has just started.
   @OmittedIfFalse public var wasTooEarly: Bool = false
 
-  /// An outcome.
   public init(_ state: State, leases: [LeaseDocument] = [], reason: String? = nil) {
     self.state = state
     self.leases = leases

@@ -35,7 +35,6 @@ public struct PurchaseTerms: Codable, Hashable, Sendable {
   /// What the offers of those parts have to meet.
   public var requirements: RequirementsDocument?
 
-  /// The terms of a quote.
   public init(_ quote: QuoteDocument.Piece, choice: Int) {
     self.choice = choice
     provider = quote.provider

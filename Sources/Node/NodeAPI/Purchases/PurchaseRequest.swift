@@ -59,7 +59,6 @@ public struct PurchaseRequest: Codable, Hashable, Sendable {
   /// apply with `count` or `at_most_micros`.
   @OmittedIfFalse public var chains: Bool = false
 
-  /// A request for a new machine.
   public init(machines: [MachineRequest], durationMs: TimeSpan) {
     self.machines = machines
     self.durationMs = durationMs

@@ -47,7 +47,6 @@ public struct WorkspaceDocument: Codable, Hashable, Sendable {
   /// The folders with its earlier states, newest first.
   public var history: [String] = []
 
-  /// A workspace that was never saved.
   public init(name: String, state: State, path: String) {
     self.name = name
     self.state = state
@@ -68,7 +67,6 @@ public struct AttachRequest: Codable, Hashable, Sendable {
   /// The id of a rented lease.
   public var lease: String
 
-  /// A request for a lease.
   public init(lease: String) { self.lease = lease }
 }
 

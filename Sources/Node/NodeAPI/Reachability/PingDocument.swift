@@ -8,7 +8,6 @@ public struct PingRequest: Codable, Hashable, Sendable {
   /// Ids of nodes or open offers, or their first digits. An offer stands for its provider.
   public var targets: [String]
 
-  /// A request.
   public init(targets: [String]) { self.targets = targets }
 }
 
@@ -37,7 +36,6 @@ public struct PingDocument: Codable, Hashable, Sendable {
   /// Why the node was not reached.
   public var problem: String?
 
-  /// A measurement.
   public init(
     target: String, node: String, path: Path, roundTripMs: TimeSpan? = nil, relay: String? = nil, problem: String? = nil
   ) {

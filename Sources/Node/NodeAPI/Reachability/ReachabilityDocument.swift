@@ -17,7 +17,6 @@ public struct ReachabilityDocument: Codable, Hashable, Sendable {
     /// Its `host:port`.
     public var address: String
 
-    /// A relay.
     public init(node: String, address: String) {
       self.node = node
       self.address = address
@@ -35,7 +34,6 @@ public struct ReachabilityDocument: Codable, Hashable, Sendable {
   /// The outcome of asking the router to open the port; nil unless `port_mapping` is on.
   public var portMapping: PortMappingDocument?
 
-  /// A node's reachability.
   public init(state: State, address: String? = nil, relays: [Relay] = [], advice: String? = nil) {
     self.state = state
     self.address = address
@@ -90,7 +88,6 @@ public struct RelayingDocument: Codable, Hashable, Sendable {
   /// How many pairs of nodes have used up their share for transfers.
   public var limitedPairs: Int?
 
-  /// A relay's load.
   public init(
     enabled: Bool, circuits: Int, maximumCircuits: Int, monthBytes: Int64, maximumMonthBytes: Int64,
     carriesStreams: Bool

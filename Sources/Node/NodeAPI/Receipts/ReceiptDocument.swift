@@ -205,7 +205,6 @@ public enum ReceiptFileError: FieldError, Equatable, CustomStringConvertible {
   /// The signed parts are not a receipt.
   case receipt(ReceiptError)
 
-  /// What was wrong, with what value, and what is allowed.
   public var description: String {
     switch self {
     case .invalidValue(let value): value.description

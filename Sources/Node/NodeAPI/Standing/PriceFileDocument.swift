@@ -19,7 +19,6 @@ public struct PriceFileDocument: Codable, Hashable, Sendable {
     /// Whether the file states it, a setting names it, or the default applies.
     public var source: Source
 
-    /// A property with its source.
     public init(_ value: String, source: Source) {
       self.value = value
       self.source = source
@@ -35,7 +34,6 @@ public struct PriceFileDocument: Codable, Hashable, Sendable {
     /// Per kWh in the file's currency, before `power.rate` and `power.surcharge`.
     public var priceMicros: Int64
 
-    /// A price with its interval.
     public init(startMs: Timestamp, endMs: Timestamp, priceMicros: Int64) {
       self.startMs = startMs
       self.endMs = endMs

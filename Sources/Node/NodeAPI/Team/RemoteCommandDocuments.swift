@@ -19,7 +19,6 @@ public struct RemoteCommandRequest: Codable, Hashable, Sendable {
     words.first == "end" || (["job", "jobs"].contains(words.first) && words.contains("stop"))
   }
 
-  /// A command that nobody watches.
   public init(words: [String]) { self.words = words }
 }
 
@@ -28,7 +27,6 @@ public struct RemoteCommandDocument: Codable, Hashable, Sendable {
   /// Its id.
   public var id: String
 
-  /// A command.
   public init(id: String) { self.id = id }
 }
 
@@ -39,7 +37,6 @@ public struct RemoteStepRequest: Codable, Hashable, Sendable {
   /// The answer to the `request` of the previous step.
   public var answer: String?
 
-  /// A request.
   public init(number: Int, answer: String? = nil) {
     self.number = number
     self.answer = answer
@@ -70,7 +67,6 @@ public struct UploadRoom: Codable, Hashable, Sendable {
   /// What to tell a user whose files do not fit.
   public var advice: String
 
-  /// The limits.
   public init(bytes: Int64, files: Int, advice: String) {
     self.bytes = bytes
     self.files = files
@@ -115,7 +111,6 @@ public struct ClientRequest: Codable, Hashable, Sendable {
   /// The limits to check before an upload.
   public var room: UploadRoom?
 
-  /// A request.
   public init(_ kind: Kind, _ names: [String] = []) {
     self.kind = kind
     self.names = names

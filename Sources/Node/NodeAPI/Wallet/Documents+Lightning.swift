@@ -119,7 +119,6 @@ public struct LightningPrepaymentDocument: Codable, Hashable, Sendable {
   /// What the USDC wallet, which cannot pay now, may lock instead as soon as it can.
   public var laterDepositMicros: Int64?
 
-  /// A prepayment.
   public init(aheadMs: TimeSpan?, rateMicros: Int64?) {
     self.aheadMs = aheadMs
     self.rateMicros = rateMicros
@@ -133,7 +132,6 @@ public struct LightningSetupRequest: Codable, Hashable, Sendable {
   /// The setting `lightning.rate`. Omit it to leave it as it is.
   public var rate: String?
 
-  /// A request to connect a wallet.
   public init(connection: String, rate: String?) {
     self.connection = connection
     self.rate = rate

@@ -75,7 +75,6 @@ public struct ChainDocument: Codable, Hashable, Sendable {
   /// When the chain was last read.
   public var observedMs: Timestamp?
 
-  /// A chain that has not been read.
   public init(name: String, id: Int64, token: String, tokenSymbol: String, gasSymbol: String) {
     self.name = name
     self.id = id
@@ -237,7 +236,6 @@ public struct DepositDocument: Codable, Hashable, Sendable {
   /// Set if the money is a Lightning prepayment instead of a deposit. The maximum is then what rests on trust.
   public var lightning: LightningPrepaymentDocument?
 
-  /// A purchase that needs no deposit.
   public init(noticeMs: TimeSpan) { self.noticeMs = noticeMs }
 }
 
@@ -246,7 +244,6 @@ public struct WithdrawalRequest: Codable, Hashable, Sendable {
   /// The address that receives all tokens and gas.
   public var address: String
 
-  /// A request for this address.
   public init(address: String) { self.address = address }
 }
 

@@ -56,7 +56,6 @@ public struct CommandError: Error, Equatable, Sendable {
 }
 
 extension CommandError: CustomStringConvertible {
-  /// What was wrong, with what value, and what is allowed.
   public var description: String {
     switch reason {
     case .unknownCommand(let word):

@@ -95,7 +95,6 @@ public struct HardwareOffer: Hashable, Sendable {
 public enum HardwareOfferError: Error, Hashable, Sendable {
   /// The GPUs of one class.
   public struct Group: Hashable, Sendable, CustomStringConvertible {
-    /// The class.
     public let gpuClass: String
     /// How many of them the machine has.
     public let gpus: Int
@@ -119,7 +118,6 @@ public enum HardwareOfferError: Error, Hashable, Sendable {
 }
 
 extension HardwareOfferError: CustomStringConvertible {
-  /// What is wrong, and what to do.
   public var description: String {
     switch self {
     case .noGPUs(let sources):

@@ -91,7 +91,6 @@ extension DocumentText {
     return "\(heading(of: claim)): \(TerminalText.clean(sentences.joined(separator: " ")))"
   }
 
-  /// One claim.
   public func claim(_ claim: ClaimDocument) -> String {
     var lines = [heading(of: claim) + (claim.note.map { ": \(TerminalText.clean($0))" } ?? ""), facts(of: claim)]
     if let sales = claim.sales, !sales.isEmpty { lines += ["", self.sales(sales)] }

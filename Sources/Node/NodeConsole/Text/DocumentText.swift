@@ -73,7 +73,6 @@ public struct DocumentText: Sendable {
   /// The length of a span, such as `3h`.
   func span(_ startMs: Timestamp, _ endMs: Timestamp) -> String { DurationText.format(max(0, endMs - startMs)) }
 
-  /// The classes of the network.
   public static func classes(_ gpuClasses: [NetworkDocument.GPUClassDocument], colours: Bool, width: Int? = nil)
     -> String
   {

@@ -47,7 +47,6 @@ public struct TextTable: Sendable {
     /// A plain cell.
     public init(stringLiteral text: String) { self.init(text) }
 
-    /// A number.
     public init(_ number: some BinaryInteger, _ style: TextStyle = .plain) { self.init(String(number), style) }
   }
 

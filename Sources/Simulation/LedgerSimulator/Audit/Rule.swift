@@ -99,7 +99,6 @@ public enum Rule: String, CaseIterable, Sendable {
 
 /// A rule that a run has broken.
 public struct Violation: Hashable, Sendable {
-  /// The rule.
   public let rule: Rule
   /// When, and what was found.
   public let detail: String

@@ -113,7 +113,6 @@ final class ModelChain {
   private var mempool: [EVMAddress: Submission] = [:]
 
   var latest: ChainState { blocks[blocks.count - 1].state }
-  var hasWaiting: Bool { !mempool.isEmpty }
 
   static func number(at time: Timestamp) -> Int64 { (time - genesis) / blockMilliseconds }
   static func time(of number: Int64) -> Timestamp { genesis + number * blockMilliseconds }

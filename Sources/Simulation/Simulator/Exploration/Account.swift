@@ -145,7 +145,6 @@ struct Account {
     return purchases[index].isConfirmed
   }
 
-  /// The state of a trade.
   func state(of deal: Deal) -> TradeState {
     let isAccepted = deal.isAccepted == true || (deal.isCopied && deal.isAccepted != false)
     if deal.terms.leg == nil {

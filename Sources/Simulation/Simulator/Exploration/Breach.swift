@@ -35,7 +35,6 @@ public struct Breach: Error, Sendable, CustomStringConvertible {
     case notIdempotent
   }
 
-  /// The rule.
   public let rule: Rule
   /// What was found.
   public let details: String

@@ -11,7 +11,6 @@ public enum Transition: Hashable, Sendable, CustomStringConvertible {
   /// A crashed node starts again.
   case start(Int)
 
-  /// A description of the transition.
   public var description: String {
     switch self {
     case .commit(let node): "\(node) commits"

@@ -26,7 +26,6 @@ public struct BroadcastFigures: Sendable {
     /// Nodes that are killed silently halfway through the measurement, in hundredths.
     public var killedPercent: Int64 = 0
 
-    /// Gossip parameters.
     public var gossip = GossipParameters.standard
 
     /// Creates the options of the project's targets.

@@ -9,7 +9,6 @@ public struct Histogram: Sendable, Equatable {
   /// Creates an empty histogram.
   public init() {}
 
-  /// Adds a span.
   public mutating func add(_ milliseconds: TimeSpan) {
     counts[Int(max(0, min(milliseconds.milliseconds, Int64(counts.count - 1))))] += 1
     count += 1

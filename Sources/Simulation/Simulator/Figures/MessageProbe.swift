@@ -7,7 +7,6 @@ public struct MessageProbe: Sendable {
   public struct Count: Sendable, Equatable {
     /// The kind's name in the protocol.
     public var name = ""
-    /// Messages.
     public var messages: Int64 = 0
     /// Bytes, including framing and authentication tags.
     public var bytes: Int64 = 0
@@ -33,7 +32,6 @@ public struct MessageProbe: Sendable {
   /// The kinds with at least one message.
   public var kinds: [Count] { counts.filter { $0.messages > 0 } }
 
-  /// Counts a message.
   public mutating func count(_ message: [UInt8]) {
     guard let first = message.first else { return }
     // From field 16 on, the tag takes two bytes.

@@ -10,7 +10,6 @@ import Wire
 ///
 /// It treats messages as bytes as far as possible, so that it keeps working when the protocol changes.
 public final class Misconduct {
-  /// The behaviour.
   public let behaviour: Behaviour
   private var chance: SplitMix64
   /// Received messages, for the replayer.

@@ -7,7 +7,6 @@ import Wire
 /// A provider and a renter with handwritten feeds that contain a fraud, and no core. It connects to one node after
 /// another and pushes the entries of both feeds in random order.
 final class Swindler: Participant {
-  /// The kind of fraud.
   let kind: FraudKind
   let index: Int
   let nodeID: NodeID

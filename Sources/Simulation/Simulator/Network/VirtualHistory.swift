@@ -18,7 +18,6 @@ public struct VirtualHistory {
   var newKeys: [NodeID: Timestamp] = [:]
   var pricesMissingSince: Timestamp?
   var unknownPeriods: [Range<Timestamp>] = []
-  /// The prices by trade.
   public internal(set) var prices: [TradeID: SettledTrade] = [:]
   var receipts: [TradeID: KeptReceipt] = [:]
 

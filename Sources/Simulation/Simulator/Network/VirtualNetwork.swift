@@ -178,7 +178,6 @@ public final class VirtualNetwork {
     return participant
   }
 
-  /// The identity with the given number.
   public static func identity(_ number: Int) -> Identity {
     var seed = [UInt8](repeating: 0, count: Identity.seedByteCount)
     for byte in 0..<4 { seed[byte] = UInt8(truncatingIfNeeded: number >> (8 * byte)) }
@@ -224,13 +223,11 @@ public final class VirtualNetwork {
 
 /// Observes a run, to count messages, measure deliveries or check rules.
 public protocol Observer: AnyObject {
-  /// A node sends a message.
   func sends(_ message: [UInt8], from node: VirtualNode, over link: ConnectionID)
   /// A node hands an entry to its disk.
   func persists(_ entry: SignedEntry, number: Int32, at node: VirtualNode)
   /// A node's own entry is durable and may be seen by others from now on.
   func isDurable(_ sequence: UInt64, at node: VirtualNode)
-  /// A node dies.
   func died(_ node: VirtualNode)
   /// A node ends a connection.
   func disconnects(_ cause: DisconnectCause, from participant: any Participant, at node: VirtualNode)

@@ -190,7 +190,6 @@ public struct VirtualStore {
   /// The last committed entry of a feed.
   func lastEntry(of author: NodeID) -> SignedEntry? { feeds[author]?.entries.last.map { pool[$0] } }
 
-  /// The committed entry of an author at a sequence.
   func committed(_ author: NodeID, at sequence: UInt64) -> SignedEntry? {
     feeds[author]?[sequence].map { pool[$0] }
   }

@@ -53,7 +53,6 @@ public struct Violation: Sendable, Equatable, CustomStringConvertible {
     case notReproducible = "the same seed gave two different runs"
   }
 
-  /// The rule.
   public let rule: Rule
   /// Who, what and when.
   public let details: String

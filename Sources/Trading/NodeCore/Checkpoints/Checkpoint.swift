@@ -14,7 +14,6 @@ public struct CheckpointPart: Sendable {
   /// Whether the checkpoint is complete with it.
   public var isLast: Bool
 
-  /// A part with the given content.
   public init(first: UInt64, totals: CheckpointTotals?, items: CheckpointItems, isLast: Bool) {
     self.first = first
     self.totals = totals
@@ -50,7 +49,6 @@ public struct CheckpointItems: Sendable {
     /// Its terms.
     public var body: OrderBody
 
-    /// An order with the given content.
     public init(position: FeedPosition, time: Timestamp, priority: FeedPosition, body: OrderBody) {
       self.position = position
       self.time = time

@@ -40,7 +40,6 @@ struct AuthorState: Sendable {
 
   /// A purchase that the author has confirmed. It is kept until its last lease is over.
   struct Confirmed: Equatable, Sendable {
-    /// The digest of the confirmation.
     let confirmation: Digest
     /// The entry time from which on it can be forgotten.
     let until: Timestamp

@@ -58,7 +58,6 @@ extension Exchange {
 }
 
 extension RejectCounts {
-  /// The count of one reason.
   subscript(reason: RejectReason) -> Int {
     get { self[keyPath: Self.path(reason)] }
     set { self[keyPath: Self.path(reason)] = newValue }

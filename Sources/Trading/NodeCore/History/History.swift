@@ -61,7 +61,6 @@ public struct ArchivedFeed: Sendable {
 
 /// All that the store has of one author.
 public struct LoadedFeed: Sendable {
-  /// The author.
   public let author: NodeID
   /// Its intact entries, ascending.
   public var entries: [SignedEntry] = []

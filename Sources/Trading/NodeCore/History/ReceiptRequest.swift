@@ -11,7 +11,6 @@ public struct ReceiptRequest: Hashable, Sendable {
 
   /// The time of the last receipt that is not wanted.
   public var time: Timestamp
-  /// The trade of that receipt.
   public var trade = TradeID(word0: 0, word1: 0, word2: 0, word3: 0)
   /// Whether only the asking node's own trades are wanted.
   public var isOwn: Bool

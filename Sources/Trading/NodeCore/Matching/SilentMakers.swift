@@ -53,7 +53,6 @@ struct SilentMakers: Sendable {
     }
   }
 
-  /// A maker has rejected.
   mutating func rejected(_ maker: NodeID, at time: Timestamp, span: TimeSpan) {
     guard !avoided.contains(maker) else { return }
     if makers[maker]?.rejects == Self.rejectsInARow - 1 { return wasSilent(maker, at: time, span: span) }

@@ -24,7 +24,6 @@ public struct Staleness: Hashable, Sendable {
     case falseCheckpoint = "false_checkpoint"
   }
 
-  /// The reason.
   public let reason: Reason
   /// When this node tries the owner's orders again; nil where that depends on the owner.
   public let until: Timestamp?

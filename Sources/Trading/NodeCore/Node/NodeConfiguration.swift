@@ -38,7 +38,6 @@ public struct NodeConfiguration: Sendable {
     set { gossip.newKeyAllowanceBytes = newValue }
   }
 
-  /// A configuration with the given parts.
   public init(
     genesis: Genesis, identity: Identity, agent: String, listenPort: UInt16, advertisedHost: String?,
     bootstrap: [PeerAddress], seed: UInt64, gossip: GossipParameters = .standard, keepsHistory: Bool = false,

@@ -53,7 +53,6 @@ extension NodeCore {
   /// The digest of the book, however long that takes.
   public mutating func bookDigest() -> Digest { trader.digest() }
 
-  /// The book.
   public var book: OrderBook { exchange.book }
 
   /// The trades.

@@ -78,7 +78,6 @@ public enum TrustRefusal: Error, Equatable, CustomStringConvertible {
   /// The feed ends elsewhere.
   case otherEnd(UInt64)
 
-  /// What was wrong, and what is allowed.
   public var description: String {
     switch self {
     case .notWaiting(let state):

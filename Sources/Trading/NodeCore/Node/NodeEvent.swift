@@ -129,6 +129,5 @@ public struct EntryFault: Error, Equatable, CustomStringConvertible {
   /// What was wrong, with what value, and what is allowed.
   public let description: String
 
-  /// A fault described in words.
   public init(_ description: String) { self.description = description }
 }

@@ -52,7 +52,6 @@ struct WriteGuard: Hashable, Sendable {
     var awaitedUntil: Timestamp?
   }
 
-  /// What the store is.
   private(set) var origin: StoreOrigin
   /// Whether the end of the feed is known.
   private(set) var isEndKnown = false

@@ -46,8 +46,6 @@ public enum Operation: Sendable {
 
 /// Names an entry of another feed.
 public struct EntryReference: Hashable, Sendable {
-  /// Its sequence.
   public let sequence: UInt64
-  /// Its id.
   public let entry: EntryID
 }

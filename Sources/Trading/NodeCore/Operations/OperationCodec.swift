@@ -17,7 +17,6 @@ public enum OperationError: Error, Equatable, CustomStringConvertible {
   /// Invalid terms, an invalid acceptance or confirmation.
   case trade(index: Int, TermsError)
 
-  /// What was wrong, with what value, and what is allowed.
   public var description: String {
     switch self {
     case .malformed(let error): "payload: \(error)"
@@ -38,7 +37,6 @@ public struct OperationCodec: Sendable {
   /// The market.
   public let genesis: Genesis
 
-  /// A codec for one market.
   public init(genesis: Genesis) { self.genesis = genesis }
 
   /// The operations of an entry. O(bytes).

@@ -11,7 +11,6 @@ public enum OperationKind: Int, CaseIterable, Sendable {
 }
 
 extension Operation {
-  /// Its kind.
   public var kind: OperationKind {
     switch self {
     case .place: .place

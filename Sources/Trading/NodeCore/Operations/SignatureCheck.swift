@@ -8,12 +8,10 @@ public struct SignatureCheck: Hashable, Sendable {
   public let node: NodeID
   /// What was signed, without the prefix and the network's id.
   public let message: [UInt8]
-  /// The signature.
   public let signature: Signature
   /// The purpose of the signature.
   public let domain: SigningDomain
 
-  /// A check of one signature.
   public init(node: NodeID, message: [UInt8], signature: Signature, domain: SigningDomain) {
     self.node = node
     self.message = message

@@ -50,7 +50,6 @@ struct LiveOrders: Sendable {
 
   private static func chain(of id: OrderID) -> UInt32 { UInt32(truncatingIfNeeded: id.word0) }
 
-  /// The slot of the order with this id.
   private func find(_ id: OrderID) -> Slot? {
     var slot = chains[Self.chain(of: id)] ?? -1
     while slot >= 0 {
@@ -63,7 +62,6 @@ struct LiveOrders: Sendable {
   /// Whether there is an order with this id.
   func contains(_ id: OrderID) -> Bool { find(id) != nil }
 
-  /// The order with this id.
   subscript(id: OrderID) -> LiveOrder? {
     find(id).map { slot in
       let record = records[Int(slot)]

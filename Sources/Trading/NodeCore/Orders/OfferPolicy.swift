@@ -89,7 +89,6 @@ public struct PolicyViolation: Error, Equatable, Sendable, CustomStringConvertib
   /// A sentence that says how the order breaks it.
   public let reason: String
 
-  /// A rule that is broken.
   public init(rule: String, reason: String) {
     self.rule = rule
     self.reason = reason

@@ -62,7 +62,6 @@ public enum CommandRefusal: Error, Equatable, CustomStringConvertible {
   /// The store fails; the entry with this command stays queued and takes effect if the store recovers.
   case notDurableYet(String)
 
-  /// What was wrong, and what is allowed.
   public var description: String {
     switch self {
     case .order(let error): "\(error)"

@@ -6,7 +6,6 @@ struct Taken: Equatable, Sendable {
   private var gpus: Int64 = 0
   private var calendar = StepCalendar()
 
-  /// Whether nothing is taken.
   var isNothing: Bool { gpus == 0 && calendar.isEmpty }
 
   /// Takes GPUs of a bid, or puts them back if `gpus` is negative.

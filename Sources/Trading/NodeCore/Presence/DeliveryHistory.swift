@@ -15,7 +15,6 @@ public struct DeliveryOutcome: Hashable, Sendable {
   /// Nil if the machine works.
   public let failure: Failure?
 
-  /// An outcome.
   public init(provider: NodeID, time: Timestamp, failure: Failure?) {
     self.provider = provider
     self.time = time

@@ -4,9 +4,7 @@ import OrderBook
 
 /// A lease that gets another machine.
 public struct LeaseMove: Equatable, Sendable {
-  /// The lease.
   public let trade: TradeID
-  /// Its new machine.
   public let machine: MachineName
 }
 

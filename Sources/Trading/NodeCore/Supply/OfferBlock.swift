@@ -6,10 +6,8 @@ import OrderBook
 public struct OfferBlock: Equatable, Sendable {
   /// The GPUs in each slot.
   public var gpus: Int64
-  /// The slots.
   public var slots: SlotRange
 
-  /// A block.
   public init(gpus: Int64, slots: SlotRange) {
     self.gpus = gpus
     self.slots = slots

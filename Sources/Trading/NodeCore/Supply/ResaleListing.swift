@@ -30,7 +30,6 @@ public struct ResaleListing: Sendable {
   /// Whether the claim waits for its offers to leave the book.
   public var isClosing = false
 
-  /// A listing with nothing for sale.
   public init(claim: Digest, lease: TradeID, terms: Terms) {
     self.claim = claim
     self.lease = lease

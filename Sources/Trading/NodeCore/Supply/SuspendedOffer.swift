@@ -10,14 +10,11 @@ import NodeCrypto
 public struct SuspendedOffer: Hashable, Sendable {
   /// An offer that the node has placed for the withdrawn hours, as it was placed.
   public struct Replacement: Hashable, Sendable {
-    /// Its id.
     public let id: OrderID
     /// Its GPUs.
     public let gpus: Int32
-    /// Its slots.
     public let window: SlotRange
 
-    /// A replacement.
     public init(id: OrderID, gpus: Int32, window: SlotRange) {
       self.id = id
       self.gpus = gpus

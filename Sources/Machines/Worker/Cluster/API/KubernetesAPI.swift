@@ -34,7 +34,6 @@ struct KubernetesAPI: Sendable {
     return "\(group)/namespaces/\(namespace)/\(kind.rawValue)" + (name.map { "/" + $0 } ?? "")
   }
 
-  /// A path with a query.
   static func uri(_ path: String, _ query: [(name: String, value: String)]) -> String {
     let unreserved = CharacterSet(charactersIn: "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~")
     let pairs = query.map { "\($0.name)=\($0.value.addingPercentEncoding(withAllowedCharacters: unreserved) ?? "")" }

@@ -12,7 +12,6 @@ struct ConfigurationFile: Sendable {
 
   /// The file's path.
   let path: String
-  /// The values.
   let values: YAMLSnapshot
   /// The line of each key, by its name.
   let lines: [String: Int]

@@ -56,7 +56,6 @@ package struct ConfigurationKey: Hashable, Sendable {
   /// Whether each GPU class has its own value.
   var isPerClass: Bool { name.hasSuffix(".\(Self.classPlaceholder)") }
 
-  /// The key of one class.
   func forClass(_ id: String) -> ConfigurationKey {
     ConfigurationKey(
       name: name.dropLast(Self.classPlaceholder.count) + id, kind: kind, standard: standard, allowed: allowed,

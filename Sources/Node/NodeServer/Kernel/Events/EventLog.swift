@@ -4,7 +4,6 @@ import NodeAPI
 
 /// The events that one client has asked for.
 struct EventFilter: Sendable {
-  /// The topics.
   var topics = Set(EventTopic.allCases)
   /// The only class whose book and trades the client gets; nil for all.
   var gpuClass: String?

@@ -34,7 +34,6 @@ final class LogOutput: Sendable {
     self.notice = notice
   }
 
-  /// The bytes that wait.
   var waitingBytes: Int { state.withLock { $0.bytes.count } }
 
   /// Queues a line, without a line break at its end.

@@ -265,7 +265,6 @@ final class StoreWriter: Sendable {
 }
 
 extension SignedEntry {
-  /// The entry as it is stored.
   var stored: StoredEntry {
     StoredEntry(author: author, sequence: sequence, bytes: bytes, signature: signature.bytes)
   }
@@ -277,7 +276,6 @@ extension SignedEntry {
 }
 
 extension FraudProof {
-  /// The proof as it is stored.
   var stored: StoredProof {
     StoredProof(
       kind: kind.rawValue, entries: entries.map(\.stored), statement: statement?.bytes ?? [],

@@ -30,7 +30,6 @@ protocol LeaseLocator: Sendable {
 
 /// The way to the other party of a lease.
 struct LeaseRoute: Sendable {
-  /// The lease.
   var trade: TradeID
   /// The other party.
   var node: NodeID
