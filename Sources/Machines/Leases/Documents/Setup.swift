@@ -1,3 +1,4 @@
+import Market
 import NodeCrypto
 import ProviderTerms
 import Records
@@ -142,15 +143,8 @@ public struct Setup: CosignedStatement {
   }
 
   private static func isName(_ name: String) -> Bool {
-    guard let first = name.utf8.first, !(UInt8(ascii: "0")...UInt8(ascii: "9")).contains(first) else { return false }
-    return name.utf8.allSatisfy { byte in
-      switch byte {
-      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "_"),
-        UInt8(ascii: "0")...UInt8(ascii: "9"):
-        true
-      default: false
-      }
-    }
+    guard let first = name.first, !first.isNumber else { return false }
+    return name.allSatisfy { $0.isLetterOrDigit || $0 == "_" }
   }
 
   /// A zero byte would end the text for the system.

@@ -90,7 +90,7 @@ public struct Timetable: Hashable, Sendable {
 
   /// The GPUs at a moment that is before the end of the first block, and until when that number holds.
   private static func step(of blocks: ArraySlice<GPUBlock>, at time: Timestamp) -> (gpus: Int64, end: Timestamp) {
-    guard let next = blocks.first else { return (0, Timestamp(milliseconds: .max)) }
+    guard let next = blocks.first else { return (0, .never) }
     return time < next.start ? (0, next.start) : (next.gpus, next.end)
   }
 

@@ -81,7 +81,7 @@ struct Lease: Hashable, Sendable {
   var areFilesGone: Bool = false
 
   /// What the user has been told, in the order in which it can happen.
-  private enum Told: Int { case nothing, ready, endsSoon, failed, ended }
+  private enum Told: Comparable { case nothing, ready, endsSoon, failed, ended }
 
   init(_ sale: Sale, own: Party, record: LeaseRecord, notes: LeaseNotes, origin: LeaseOrigin) {
     self.sale = sale
@@ -312,7 +312,7 @@ struct Lease: Hashable, Sendable {
   }
 
   private mutating func tell(_ notice: LeaseNotice, _ step: Told, into effects: inout [LeaseEffect]) {
-    guard step.rawValue > told.rawValue else { return }
+    guard step > told else { return }
     told = step
     effects.append(.tell(sale.trade, notice))
   }

@@ -262,23 +262,20 @@ public struct LeaseCore: Sendable {
       held[trade] = nil
       return
     }
+    let extended = extended(by: lease)
     let context = Lease.Context(
       availability: availability(for: lease, now: now), isExtension: extendsRunningLease(lease, now: now),
       isDetached: former(of: lease).map { !$0.runsInto(lease, now: now) } ?? false,
       extendsAcceptedLease: extendsAcceptedLease(lease),
-      extendsInterruptedLease: extended(by: lease)?.record.isInterrupted == true,
-      extendsEndedLease: extended(by: lease)?.record.hasEnd == true,
+      extendsInterruptedLease: extended?.record.isInterrupted == true,
+      extendsEndedLease: extended?.record.hasEnd == true,
       isOneOfMany: hasManyLeases(with: lease.counterparty))
-    if let inherited = extended(by: lease)?.notes.idleLimitMilliseconds {
-      lease.notes.idleLimitMilliseconds = inherited
-    }
+    if let inherited = extended?.notes.idleLimitMilliseconds { lease.notes.idleLimitMilliseconds = inherited }
     // An old booking does not shed its commitment by following a rental that was bought later.
-    if let former = extended(by: lease),
-      former.sale.terms.deadline <= lease.sale.terms.deadline + rules.skewMilliseconds
-    {
-      lease.notes.rentalStart = former.notes.rentalStart ?? former.sale.terms.start
+    if let extended, extended.sale.terms.deadline <= lease.sale.terms.deadline + rules.skewMilliseconds {
+      lease.notes.rentalStart = extended.notes.rentalStart ?? extended.sale.terms.start
     }
-    lease.noteLostFiles(at: extended(by: lease)?.notes.filesLostAt, rules)
+    lease.noteLostFiles(at: extended?.notes.filesLostAt, rules)
     lease.proceed(signer, rules, context: context, now: now, into: &effects)
     held[trade] = lease
     index.update(lease, rules, now: now)

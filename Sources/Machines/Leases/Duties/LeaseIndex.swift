@@ -38,32 +38,16 @@ struct LeaseIndex: Sendable {
     let isInUse = hasOpened && now < lease.fetchEnd(rules)
     inUse.set(trade, under: lease.counterparty, isMember: isInUse)
     let isRunning = hasOpened && now < lease.sale.terms.end && !lease.record.hasEnd
-    if isRunning, lease.own == .renter {
-      openRentals.insert(trade)
-    } else {
-      openRentals.remove(trade)
-    }
+    openRentals.set(trade, isMember: isRunning && lease.own == .renter)
     untold.set(trade, under: lease.counterparty, isMember: lease.hasUrgentNews || lease.hasUnsentImage(now: now))
     images[trade] = lease.imageToPrefetch(rules, now: now)
     let isOpen = lease.own == .provider && isRunning
-    if isOpen {
-      open.insert(trade)
-    } else {
-      open.remove(trade)
-    }
-    if isOpen, !lease.work.isRunning {
-      unserved.insert(trade)
-    } else {
-      unserved.remove(trade)
-    }
+    open.set(trade, isMember: isOpen)
+    unserved.set(trade, isMember: isOpen && !lease.work.isRunning)
 
     guard let history = lease.interruptionHistory else { return }
     interruptions.replace(interruptionsByLease.updateValue(history, forKey: trade), with: history)
-    if lease.isInterruptible(now: now) {
-      interruptible.insert(trade)
-    } else {
-      interruptible.remove(trade)
-    }
+    interruptible.set(trade, isMember: lease.isInterruptible(now: now))
   }
 
   /// Drops a lease from the list of a former lease that its setup no longer names.
@@ -83,5 +67,11 @@ struct LeaseIndex: Sendable {
     images[trade] = nil
     interruptible.remove(trade)
     interruptions.replace(interruptionsByLease.removeValue(forKey: trade), with: nil)
+  }
+}
+
+extension Set {
+  fileprivate mutating func set(_ element: Element, isMember: Bool) {
+    if isMember { insert(element) } else { remove(element) }
   }
 }
