@@ -1,7 +1,6 @@
 import Leases
 import Lightning
 import Market
-import Payments
 
 /// What the payer or the payee of an account wants done.
 package enum LightningStep {
@@ -70,10 +69,10 @@ package struct LightningLink: Sendable {
   }
 
   /// Derives the refund again if its basis has changed, since that takes a pass over the account's payments.
-  package mutating func updateRefund(ofAdvance micros: Int64, in history: PaymentHistory, isReceived: Bool) {
-    guard refundBasis?.journalVersion != history.version || refundBasis?.advanceMicros != micros else { return }
-    refundBasis = (history.version, micros)
-    refund = micros > 0 ? LightningRefund(ofAdvance: micros, in: history, isReceived: isReceived) : nil
+  package mutating func updateRefund(ofAdvance micros: Int64, journalVersion: Int, derive: () -> LightningRefund?) {
+    guard refundBasis?.journalVersion != journalVersion || refundBasis?.advanceMicros != micros else { return }
+    refundBasis = (journalVersion, micros)
+    refund = micros > 0 ? derive() : nil
   }
 
   package mutating func hear(_ message: LightningMessage, now: Timestamp) {

@@ -13,6 +13,7 @@ package struct LightningPayee: Sendable {
   private static let pendingPauseMilliseconds: TimeSpan = 5000
   /// For how long a late payment can still keep a lease from being paused.
   private static let urgentMilliseconds: TimeSpan = 600_000
+  private static let urgentPauseMilliseconds: TimeSpan = 15_000
 
   /// The oldest first. At most one is not replaced.
   package private(set) var invoices: [OpenInvoice] = []
@@ -92,9 +93,9 @@ package struct LightningPayee: Sendable {
     if case .transfer(let transfer) = answer { take(transfer, into: &steps) }
   }
 
-  private func longestPause(for hash: PaymentHash, now: Timestamp) -> WalletRetry.Limit {
+  private func longestPause(for hash: PaymentHash, now: Timestamp) -> TimeSpan {
     guard let stated, stated.hash == hash else { return claimed.contains(hash) ? .hour : .day }
-    return now < stated.deadline + Self.urgentMilliseconds ? .seconds : .minute
+    return now < stated.deadline + Self.urgentMilliseconds ? Self.urgentPauseMilliseconds : .minute
   }
 
   /// Takes the wallet's record of a payment that it ``watches(_:)``.

@@ -1,4 +1,5 @@
 import Lightning
+import NodeCrypto
 import Payments
 
 /// The part of an advance that was paid by Lightning, and goes back the same way. Both nodes derive the same.
@@ -11,8 +12,10 @@ package struct LightningRefund: Hashable, Sendable {
   /// Nil for less than a satoshi.
   ///
   /// - Complexity: O(payments log payments).
-  init?(ofAdvance advanceMicros: Int64, in history: PaymentHistory, isReceived: Bool) {
-    let payments = history.payments.filter { $0.state == .agreed && $0.payment.kind != .correction }
+  package init?(
+    ofAdvance advanceMicros: Int64, among signed: some Sequence<SignedPayment>, ownKeys: Set<NodeID>, isReceived: Bool
+  ) {
+    let payments = signed.filter { $0.state == .agreed && $0.payment.kind != .correction }
     var unexplained = advanceMicros
     var refunded: Int64 = 0
     var micros: Int64 = 0
@@ -20,7 +23,7 @@ package struct LightningRefund: Hashable, Sendable {
     // Leases use up the oldest payments, so the advance is in the newest.
     for payment in payments.map(\.payment).sorted(by: { ($0.time, $0.key) > ($1.time, $1.key) }) where unexplained > 0 {
       let isByInvoice = payment.paymentHash != nil
-      guard history.ownKeys.contains(payment.payee) == isReceived else {
+      guard ownKeys.contains(payment.payee) == isReceived else {
         if isByInvoice, payment.kind == .refund { refunded += payment.micros }
         continue
       }

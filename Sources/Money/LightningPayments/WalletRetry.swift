@@ -2,14 +2,6 @@ import Market
 
 /// When a question may be put to the wallet again: one at a time, and after pauses that double.
 struct WalletRetry: Sendable {
-  /// The longest pause, in milliseconds.
-  enum Limit: Int64 {
-    case seconds = 15_000
-    case minute = 60_000
-    case hour = 3_600_000
-    case day = 86_400_000
-  }
-
   private static let firstPauseMilliseconds: TimeSpan = 1000
 
   /// Nil while a call is under way.
@@ -21,7 +13,7 @@ struct WalletRetry: Sendable {
   var isUnderWay: Bool { next == nil }
 
   /// A clock that was set back must not put the call off.
-  func isDue(now: Timestamp) -> Bool { next.map { $0 <= now || $0 > now + TimeSpan(Limit.day.rawValue) } ?? false }
+  func isDue(now: Timestamp) -> Bool { next.map { $0 <= now || $0 > now + .day } ?? false }
 
   /// - Returns: whether the call is due. The caller then has to make it.
   mutating func begin(now: Timestamp) -> Bool {
@@ -30,9 +22,9 @@ struct WalletRetry: Sendable {
     return true
   }
 
-  mutating func end(now: Timestamp, longest: Limit) {
+  mutating func end(now: Timestamp, longest: TimeSpan) {
     next = now + pauseMilliseconds
-    pauseMilliseconds = Backoff(first: 0, longest: TimeSpan(longest.rawValue)).pause(after: pauseMilliseconds)
+    pauseMilliseconds = Backoff(first: 0, longest: longest).pause(after: pauseMilliseconds)
   }
 
   mutating func skipPause() { next = .zero }

@@ -143,6 +143,6 @@ struct Commitments: Sendable {
       let middle = (low + high) / 2
       if isAffordable(untilSecond: middle) { low = middle } else { high = middle }
     }
-    return Timestamp(milliseconds: low * 1000)
+    return Timestamp(seconds: low)
   }
 }

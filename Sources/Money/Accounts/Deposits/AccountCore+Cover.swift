@@ -11,14 +11,14 @@ extension AccountCore {
 
   /// Takes what a wallet has read.
   mutating func take(_ report: WalletReport, now: Timestamp, into effects: inout [AccountEffect]) {
-    let earlier = payer.take(report, now: now)
+    let earlier = payer.wallets.take(report, now: now)
     credit.note(unearnedGasMicros: wallets.reports.values.sum(\.unearnedGasMicros), now: now, into: &effects)
     sendRequests(of: report, after: earlier, now: now, into: &effects)
     guard let channels = report.channels else { return }
     let ledgers = accounts.values.flatMap(\.journal.channels.active)
     let acknowledged = Set(ledgers.filter { $0.acknowledgedMicros > 0 }.map(\.channel.id))
     let changed = channels.compactMap {
-      payer.merge($0.status, isAcknowledged: acknowledged.contains($0.status.id))
+      payer.wallets.merge($0.status, isAcknowledged: acknowledged.contains($0.status.id))
     }
     if !changed.isEmpty { effects.append(.note(changed.map { StoredRow($0) })) }
 
@@ -68,7 +68,7 @@ extension AccountCore {
     noteStatuses(of: ids, in: node)
     let ledgers = ids.compactMap { accounts[node]?.journal.channels.channels[$0] }
     let announced = ledgers.filter { $0.isIncoming && $0.isAwaited }
-    for ledger in announced { payer.noteAnnouncement(of: ledger.channel.id, now: now) }
+    for ledger in announced { payer.wallets.noteAnnouncement(of: ledger.channel.id, now: now) }
     return !announced.isEmpty
   }
 

@@ -104,7 +104,7 @@ extension AccountCore {
   var claimCreditors: [NodeID] {
     guard !wallets.reports.isEmpty else { return [] }
     let creditors = claims.accounts.compactMap { accounts[$0] }.filter { account in
-      account.record.conditions[account.node]?.statement.deposits != nil && dues(in: account).payableMicros > 0
+      account.theirConditions?.deposits != nil && dues(in: account).payableMicros > 0
     }
     return Array(creditors.map(\.node).sorted().prefix(Self.maximumCreditors))
   }
@@ -122,7 +122,7 @@ extension AccountCore {
     rental.claimedMicros = journal.unconfirmed.bought
     rental.bookedMicros = lightningStatus.isPaying(account.node) ? 0 : journal.bookedMicros
     if account.hasClaims {
-      rental.terms = account.record.conditions[account.node]?.statement.deposits
+      rental.terms = account.theirConditions?.deposits
       rental.purpose =
         pendingClaimMicros(with: account.node).outgoing > 0 ? .price : agreed.bought > 0 ? .rent : .payout
     }

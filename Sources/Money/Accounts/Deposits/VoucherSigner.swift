@@ -71,7 +71,7 @@ extension Account {
 
   /// Whether the other node still takes deposits into a channel. If not, it never collects beyond its last receipt.
   func providerAccepts(_ channel: Channel) -> Bool {
-    let presentTerms = record.conditions[node]?.statement.deposits ?? channel.terms
+    let presentTerms = theirConditions?.deposits ?? channel.terms
     return channel.salt.hasProvider(among: [node]) && channel.terms == presentTerms
   }
 }

@@ -26,26 +26,18 @@ public struct Balance: Hashable, Sendable {
   }
 }
 
-/// What one document adds to an account.
-struct Posting {
-  /// The sum of a ``Balance`` to which it belongs.
-  enum Column: Int, CaseIterable { case sold, bought, received, paid, corrected, receivable, payable }
-
-  let column: Column
-  /// Whether both nodes have signed it.
-  let isAgreed: Bool
-  let micros: Int64
-}
-
 /// Running sums of postings. They are wide enough for whatever strangers have signed.
 struct RunningTotals: Sendable {
-  private var sums = [Int128](repeating: 0, count: Posting.Column.allCases.count)
+  /// The sum of a ``Balance`` to which a posting belongs.
+  enum Column: Int, CaseIterable { case sold, bought, received, paid, corrected, receivable, payable }
 
-  mutating func add(_ micros: Int64, to column: Posting.Column) { sums[column.rawValue] += Int128(micros) }
+  private var sums = [Int128](repeating: 0, count: Column.allCases.count)
+
+  mutating func add(_ micros: Int64, to column: Column) { sums[column.rawValue] += Int128(micros) }
 
   /// The sums, with what channels have paid.
   func balance(addingReceived received: Int128 = 0, paid: Int128 = 0) -> Balance {
-    func sum(_ column: Posting.Column, plus added: Int128 = 0) -> Int64 {
+    func sum(_ column: Column, plus added: Int128 = 0) -> Int64 {
       Int64(jsonClamping: sums[column.rawValue] + added)
     }
     return Balance(

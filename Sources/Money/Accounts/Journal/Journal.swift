@@ -262,40 +262,25 @@ public struct Journal: Sendable {
     if let charge = charges[trade] { apply(charge, sign: 1) }
   }
 
-  private func posting(of signed: SignedPayment) -> Posting? {
-    guard signed.state != .declined else { return nil }
-    let payment = signed.payment
-    let isAgreed = signed.state == .agreed
-    guard payment.kind == .correction else {
-      return Posting(column: isIncoming(payment) ? .received : .paid, isAgreed: isAgreed, micros: payment.micros)
-    }
-    let micros = isIncoming(payment) ? -payment.micros : payment.micros
-    return Posting(column: .corrected, isAgreed: isAgreed, micros: micros)
-  }
-
   private mutating func apply(_ signed: SignedPayment, sign: Int64) {
-    guard let posting = posting(of: signed) else { return }
-    apply(posting, sign: sign)
-    if posting.isAgreed, signed.payment.kind == .refund { refundTotals.add(sign * posting.micros, to: posting.column) }
-  }
-
-  private mutating func apply(_ posting: Posting, sign: Int64) {
-    if posting.isAgreed {
-      agreedTotals.add(sign * posting.micros, to: posting.column)
-    } else {
-      unconfirmedTotals.add(sign * posting.micros, to: posting.column)
-    }
+    guard signed.state != .declined else { return }
+    let payment = signed.payment
+    let isCorrection = payment.kind == .correction
+    let column: RunningTotals.Column = isCorrection ? .corrected : isIncoming(payment) ? .received : .paid
+    let micros = isCorrection && isIncoming(payment) ? -payment.micros : payment.micros
+    guard signed.state == .agreed else { return unconfirmedTotals.add(sign * micros, to: column) }
+    agreedTotals.add(sign * micros, to: column)
+    if payment.kind == .refund { refundTotals.add(sign * micros, to: column) }
   }
 
   private mutating func apply(_ charge: Charge, sign: Int64) {
     let isSold = isSold(charge)
-    apply(Posting(column: isSold ? .sold : .bought, isAgreed: true, micros: cost(of: charge)), sign: sign)
-    guard charge.isBilled else {
-      return bookedByHand.add(sign * remainingMicros(of: charge), to: isSold ? .sold : .bought)
-    }
+    let column: RunningTotals.Column = isSold ? .sold : .bought
+    agreedTotals.add(sign * cost(of: charge), to: column)
+    guard charge.isBilled else { return bookedByHand.add(sign * remainingMicros(of: charge), to: column) }
     let unconfirmed = unconfirmedMicros(of: charge)
-    apply(Posting(column: isSold ? .sold : .bought, isAgreed: false, micros: unconfirmed), sign: sign)
-    if charge.isByHand { unconfirmedByHand.add(sign * unconfirmed, to: isSold ? .sold : .bought) }
+    unconfirmedTotals.add(sign * unconfirmed, to: column)
+    if charge.isByHand { unconfirmedByHand.add(sign * unconfirmed, to: column) }
     if isSold { soldMicrosByOffer[charge.sale.terms.offer, default: 0] += sign * charge.agreedMicros }
 
     let withheld = withheldMicros[charge.sale.trade]

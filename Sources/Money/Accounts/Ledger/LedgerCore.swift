@@ -160,7 +160,7 @@ public struct LedgerCore: Sendable {
     case .wallet(let report):
       post(.wallet(report), now: now, into: &effects)
     case .walletsClosed:
-      accounts.payer.closeWallets()
+      accounts.payer.wallets.closeAll()
     case .lightning(let event):
       post(.lightning(event), now: now, into: &effects)
     case .restored:

@@ -58,17 +58,21 @@ public struct StoredRow: Hashable, Sendable {
     self.bytes = bytes
   }
 
-  init(_ restore: Restore) {
+  private init(_ kind: Kind, key: [UInt8], note fill: (inout WireLedgerNote) -> Void) {
     var note = WireLedgerNote()
-    note.timeMs = restore.time.wire
-    note.backupMs = restore.backupTime.wire
-    self.init(.restore, key: [0], bytes: note.encoded())
+    fill(&note)
+    self.init(kind, key: key, bytes: note.encoded())
+  }
+
+  init(_ restore: Restore) {
+    self.init(.restore, key: [0]) {
+      $0.timeMs = restore.time.wire
+      $0.backupMs = restore.backupTime.wire
+    }
   }
 
   init(recoveryOf node: NodeID, stage: Recovery.Stage, after restore: Restore) {
-    var note = WireLedgerNote()
-    note.timeMs = restore.time.wire
-    self.init(.recovery, key: node.bytes + [stage.rawValue], bytes: note.encoded())
+    self.init(.recovery, key: node.bytes + [stage.rawValue]) { $0.timeMs = restore.time.wire }
   }
 
   /// - Parameter signed: nil deletes the row.
@@ -81,40 +85,30 @@ public struct StoredRow: Hashable, Sendable {
   init(_ open: OpenInvoice) { self.init(.openInvoice, key: open.hash.bytes, bytes: open.encoded()) }
 
   init(historyReadAfter restoreTime: Timestamp) {
-    var note = WireLedgerNote()
-    note.timeMs = restoreTime.wire
-    self.init(.lightningHistory, key: [0], bytes: note.encoded())
+    self.init(.lightningHistory, key: [0]) { $0.timeMs = restoreTime.wire }
   }
 
   init(feeOf hash: PaymentHash, millisatoshis: Int64) {
-    var note = WireLedgerNote()
-    note.feeMsat = UInt64(millisatoshis)
-    self.init(.routingFee, key: hash.bytes, bytes: note.encoded())
+    self.init(.routingFee, key: hash.bytes) { $0.feeMsat = UInt64(millisatoshis) }
   }
 
   init(releasedTo node: NodeID, micros: Int64) {
-    var note = WireLedgerNote()
-    note.micros = UInt64(micros)
-    self.init(.releasedPayouts, key: node.bytes, bytes: note.encoded())
+    self.init(.releasedPayouts, key: node.bytes) { $0.micros = UInt64(micros) }
   }
 
   init(lastUnbilledDeadline deadline: Timestamp) {
-    var note = WireLedgerNote()
-    note.timeMs = deadline.wire
-    self.init(.lastUnbilledTrade, key: [0], bytes: note.encoded())
+    self.init(.lastUnbilledTrade, key: [0]) { $0.timeMs = deadline.wire }
   }
 
   init(_ offer: OrderID, subletting trade: TradeID) {
-    var note = WireLedgerNote()
-    note.lease = .init(trade.bytes)
-    self.init(.sublet, key: offer.bytes, bytes: note.encoded())
+    self.init(.sublet, key: offer.bytes) { $0.lease = .init(trade.bytes) }
   }
 
   init(_ bid: OrderID, purpose: BidExtension) {
-    var note = WireLedgerNote()
-    note.timeMs = purpose.expiry.wire
-    note.lease = .init(purpose.lease?.bytes ?? [])
-    self.init(.extendingBid, key: bid.bytes, bytes: note.encoded())
+    self.init(.extendingBid, key: bid.bytes) {
+      $0.timeMs = purpose.expiry.wire
+      $0.lease = .init(purpose.lease?.bytes ?? [])
+    }
   }
 }
 

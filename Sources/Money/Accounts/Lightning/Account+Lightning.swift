@@ -5,8 +5,6 @@ import Payments
 
 /// What an account's Lightning payments add up to, counting those that are not in its journal yet.
 extension Account {
-  private static let dayMilliseconds: TimeSpan = 86_400_000
-
   private var reserved: [InvoiceMemo] { lightning.payer.reserved(besides: journal.lightning) }
 
   /// What this node has paid or may have, and the balances do not show, in micro-units.
@@ -36,7 +34,7 @@ extension Account {
 
   /// - Parameter fees: in millisatoshis.
   func spentSatoshis(on purpose: InvoicePurpose, fees: [PaymentHash: Int64], inDayBefore now: Timestamp) -> Int64 {
-    let recent = journal.lightning.payments(since: now - Self.dayMilliseconds)
+    let recent = journal.lightning.payments(since: now - .day)
     let paid = recent.filter { $0.kind == Payment.Kind(purpose) }
     let feeSatoshis = RoutingFee.satoshis(for: paid.compactMap { RoutingFee(of: $0, in: fees) })
     return paid.sum(\.sent) + feeSatoshis + reserved.filter { $0.purpose == purpose }.sum(\.satoshis)

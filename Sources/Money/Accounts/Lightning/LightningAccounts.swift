@@ -8,7 +8,7 @@ import Records
 
 /// Connects each account's Lightning payer and payee to its record, the wallet and the other node.
 struct LightningAccounts: Sendable {
-  private(set) var wallet: LightningWallet?
+  var wallet: LightningWallet?
   private(set) var planned: [NodeID: [UnbilledTime]] = [:]
   private(set) var history: LightningHistory
   /// The nodes with which a payment is under way.
@@ -20,10 +20,6 @@ struct LightningAccounts: Sendable {
   init(historyReadAfter: Timestamp? = nil, fees: [PaymentHash: Int64] = [:]) {
     history = LightningHistory(readAfter: historyReadAfter)
     self.fees = fees
-  }
-
-  mutating func note(_ new: LightningWallet?) {
-    wallet = new
   }
 
   /// - Returns: the providers whose dues that changes.
@@ -71,8 +67,11 @@ struct LightningAccounts: Sendable {
     if hasLeases || account.lightning.busyAt == nil { account.lightning.busyAt = now }
     let mayRefund = !hasLeases && !journal.lightning.entries.isEmpty
     let advance = mayRefund ? context.dues(in: account).refundableAdvance : (micros: 0, isReceived: false)
-    let history = PaymentHistory(payments: journal.payments, ownKeys: journal.ownKeys, version: journal.version)
-    account.lightning.updateRefund(ofAdvance: advance.micros, in: history, isReceived: advance.isReceived)
+    account.lightning.updateRefund(ofAdvance: advance.micros, journalVersion: journal.version) {
+      LightningRefund(
+        ofAdvance: advance.micros, among: journal.payments.values, ownKeys: journal.ownKeys,
+        isReceived: advance.isReceived)
+    }
   }
 
   private mutating func reviewInvoices(

@@ -47,7 +47,7 @@ struct LightningDues {
   /// What has to be paid now for the account's leases, and for those that are planned.
   func micros(adding planned: [UnbilledTime]) -> Int64 {
     let prepayment = prepayment(adding: planned)
-    let conditions = account.record.conditions[account.node]?.statement
+    let conditions = account.theirConditions
     // Such a provider begins to sell once it has a prepayment.
     let needsPrepayment = !planned.isEmpty && conditions?.terms?.admission == .coveredOnly
     let limitMicros = needsPrepayment ? 0 : conditions?.limitMicros ?? 0

@@ -60,7 +60,7 @@ public struct LightningPlan: Sendable {
 
   /// Checks that a provider without credit would sell once it has the prepayment.
   private func checkAdmission(in account: Account, of core: AccountCore, totalMicros: Int64) throws(LightningProblem) {
-    let conditions = account.record.conditions[account.node]?.statement
+    let conditions = account.theirConditions
     let dues = core.dues(in: account)
     if conditions?.limitMicros == 0, dues.refundUnderWayMicros > 0 { throw .refundUnderWay }
     guard conditions?.terms?.admission == .coveredOnly else { return }

@@ -77,22 +77,22 @@ extension AccountCore {
     var affected: Set<NodeID> = []
     switch event {
     case .wallet(let wallet):
-      payer.note(wallet)
+      payer.lightning.wallet = wallet
       affected = lightningUsers
     case .planned(let purchases):
-      affected = payer.plan(purchases)
+      affected = payer.lightning.plan(purchases)
     case .answered(let call, let answer):
       guard let node = call.node.map(presentKey(of:)) else {
         affected = takeHistory(answer, now: now, into: &effects)
         break
       }
       guard var account = accounts.removeValue(forKey: node) else { break }
-      payer.take(answer, to: call, in: &account, payerContext, now: now, into: &effects)
+      payer.lightning.take(answer, to: call, in: &account, payerContext, now: now, into: &effects)
       accounts[node] = account
       affected = [node]
     }
     for node in affected.sorted() { proceed(node, restating: false, now: now, into: &effects) }
-    payer.readHistory(after: restore, now: now, into: &effects)
+    payer.lightning.readHistory(after: restore, now: now, into: &effects)
   }
 
   /// Takes the owner's word for the outcome of a payment.
@@ -102,7 +102,7 @@ extension AccountCore {
     guard let open = lightningStatus.lapsedInvoices(now: now).first(where: { $0.hash == hash }),
       var account = accounts.removeValue(forKey: presentKey(of: open.node))
     else { throw .cannotSign("payment \(hash.short(16)) is not waiting for your decision") }
-    payer.resolve(hash, wasPaid: wasPaid, in: &account, payerContext, now: now, into: &effects)
+    payer.lightning.resolve(hash, wasPaid: wasPaid, in: &account, payerContext, now: now, into: &effects)
     accounts[account.node] = account
     proceed(account.node, now: now, into: &effects)
   }
@@ -115,10 +115,10 @@ extension AccountCore {
   {
     let wasRead = payer.lightning.history.isRead(after: restore)
     var changed: Set<NodeID> = []
-    for transfer in payer.takePage(answer, now: now) {
+    for transfer in payer.lightning.takePage(answer, now: now) {
       guard let node = payer.lightning.counterparty(of: transfer, payerContext).map(presentKey(of:)) else { continue }
       var account = accounts.removeValue(forKey: node) ?? Account(with: node, ownKeys: ownKeys)
-      payer.take(listed: transfer, in: &account, payerContext, now: now, into: &effects)
+      payer.lightning.take(listed: transfer, in: &account, payerContext, now: now, into: &effects)
       accounts[node] = account
       changed.insert(node)
     }

@@ -70,7 +70,7 @@ struct AccountDues {
     let remaining = account.unattendedLeases.sum { trade, lease in
       lease.micros - (journal.charges[trade]?.agreedMicros ?? 0)
     }
-    let credit = account.record.conditions[account.node]?.statement.limitMicros ?? 0
+    let credit = account.theirConditions?.limitMicros ?? 0
     return max(0, remaining - credit)
   }
 

@@ -49,7 +49,8 @@ public enum BitcoinAddress {
   }
 
   private static func base58Decoded(_ text: String) -> [UInt8]? {
-    guard let values = digits(of: text[...], in: base58Alphabet) else { return nil }
+    let values = text.utf8.compactMap { base58Alphabet.firstIndex(of: $0) }.map { UInt8($0) }
+    guard values.count == text.utf8.count else { return nil }
     var littleEndian: [UInt8] = []
     for value in values {
       var carry = Int(value)
@@ -62,11 +63,5 @@ public enum BitcoinAddress {
     }
     // Each leading zero digit stands for a leading zero byte.
     return Array(values.prefix { $0 == 0 }) + littleEndian.reversed()
-  }
-
-  /// The position of each character in `alphabet`; nil when a character is not in it.
-  private static func digits(of text: Substring, in alphabet: [UInt8]) -> [UInt8]? {
-    let positions = text.utf8.compactMap { alphabet.firstIndex(of: $0) }
-    return positions.count == text.utf8.count ? positions.map { UInt8($0) } : nil
   }
 }

@@ -70,7 +70,7 @@ extension AccountCore {
       guard let account = accounts[node], account.journal.agreed.payable > 0 || account.journal.agreed.sold > 0 else {
         return nil
       }
-      let asset = account.record.conditions[node]?.statement.deposits?.asset
+      let asset = account.theirConditions?.deposits?.asset
       let refundMicros = lightningStatus.automaticRefundMicros(to: account)
       let micros = dues(in: account).owedMicros - refundMicros
       guard micros > 0, !wallets.reports.values.contains(where: { $0.asset == asset }) else { return nil }

@@ -75,6 +75,9 @@ struct Account: Sendable {
 
   var record: AccountRecord { replica.record }
 
+  /// What the other node has stated to this one.
+  var theirConditions: Conditions? { record.conditions[node]?.statement }
+
   /// Whether nothing ties this node to the other: no trade, no final payment, no deposit, no claim on proceeds, and no
   /// wish to pay it.
   var isStranger: Bool {
@@ -101,13 +104,9 @@ struct Account: Sendable {
   }
 
   /// Adds what is already on disk, and counts it.
-  ///
-  /// - Returns: the version that counts now; nil when the entry adds nothing.
-  @discardableResult
-  mutating func absorb(_ entry: AccountEntry) -> AccountEntry? {
-    let merged = replica.absorb { $0.insert(entry) }
+  mutating func absorb(_ entry: AccountEntry) {
+    _ = replica.absorb { $0.insert(entry) }
     journal.post(entry)
-    return merged
   }
 
   mutating func absorb(_ conditions: Signed<Conditions>) { _ = replica.absorb { $0.insert(conditions) } }

@@ -52,10 +52,7 @@ extension AccountCore {
   public var journals: [Journal] { accounts.values.map(\.journal) }
 
   /// What a node has stated to this one.
-  public func conditions(of node: NodeID) -> Conditions? {
-    let key = presentKey(of: node)
-    return accounts[key]?.record.conditions[key]?.statement
-  }
+  public func conditions(of node: NodeID) -> Conditions? { accounts[presentKey(of: node)]?.theirConditions }
 
   /// What a node may owe this one and buy from it.
   public func creditStatus(of node: NodeID) -> CreditStatus { credit.status(of: presentKey(of: node)) }

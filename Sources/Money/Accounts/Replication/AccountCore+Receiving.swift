@@ -29,7 +29,7 @@ extension AccountCore {
     _ message: AccountMessage, from node: NodeID, now: Timestamp, into effects: inout [AccountEffect]
   ) {
     guard var account = accounts.removeValue(forKey: node) else { return }
-    let before = account.record.conditions[node]?.statement
+    let before = account.theirConditions
     do throws(DocumentError) {
       try takeConditions(of: message, into: &account)
       if let error = takeEntries(of: message, into: &account, now: now) { effects.append(.refuse(node, error)) }
@@ -37,7 +37,7 @@ extension AccountCore {
     } catch {
       effects.append(.refuse(node, error))
     }
-    let stated = account.record.conditions[node]?.statement
+    let stated = account.theirConditions
     accounts[node] = account
     guard stated != before else { return }
     reviewCredit(of: node, now: now, into: &effects)

@@ -96,7 +96,7 @@ public struct AccountCore: Sendable {
     case .lightning(let event):
       handle(event, now: now, into: &effects)
     case .timer:
-      payer.readHistory(after: restore, now: now, into: &effects)
+      payer.lightning.readHistory(after: restore, now: now, into: &effects)
       credit.expire(now: now, into: &effects)
       // The accounts that have waited longest get the free calls.
       for (_, node) in accounts.values.map({ ($0.nextCall, $0.node) }).sorted(by: <) {
@@ -226,7 +226,7 @@ public struct AccountCore: Sendable {
   private mutating func noteFunds(of node: NodeID, now: Timestamp) {
     updateCover(of: node, now: now)
     guard let account = accounts[node] else { return }
-    let limit = account.record.conditions[node]?.statement.limitMicros ?? .max
+    let limit = account.theirConditions?.limitMicros ?? .max
     let journal = account.journal
     let pending = pendingClaimMicros(with: node)
     let creditTaken = journal.creditTaken - pending.outgoing - depositMicros(with: node)
@@ -312,7 +312,6 @@ struct AccountNumbers: Sendable {
   /// Marks a number as used.
   ///
   /// - Returns: whether it was free.
-  @discardableResult
   mutating func reserve(_ number: Int64) -> Bool {
     guard Conditions.numbers.contains(number) else { return false }
     last = max(last, number)

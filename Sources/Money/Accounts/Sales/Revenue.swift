@@ -208,15 +208,10 @@ extension Journal {
   /// What the buyer owes a seller; negative if it has paid ahead. What the seller has paid ahead for leases of its own,
   /// or for readings that it has not signed, is left out, because that returns none of the buyer's money.
   fileprivate func debtMicros(to seller: AccountSide) -> Int64 {
-    let sums = agreed
-    switch seller {
-    case .own:
-      let paidAhead = max(0, sums.paid - sums.bought - sums.payable)
-      return sums.net - min(bookedMicros + unconfirmed.bought, paidAhead)
-    case .other:
-      let paidAhead = max(0, sums.received - sums.sold - sums.receivable)
-      return -sums.net - min(soldAheadMicros + unconfirmed.sold, paidAhead)
-    }
+    let sums = seller == .own ? agreed : agreed.mirrored
+    let paidAhead = max(0, sums.paid - sums.bought - sums.payable)
+    let sellersLeases = seller == .own ? bookedMicros + unconfirmed.bought : soldAheadMicros + unconfirmed.sold
+    return sums.net - min(sellersLeases, paidAhead)
   }
 }
 

@@ -43,8 +43,7 @@ public enum Escrow {
     key: WalletKey
   ) -> [UInt8] {
     let nonce = authorizationNonce(of: channel, serial: serial)
-    let expiry = validBefore
-    return Token.authorize(micros, to: collector, expiry: expiry, nonce: nonce, domain: token, key: key)
+    return Token.authorize(micros, to: collector, expiry: validBefore, nonce: nonce, domain: token, key: key)
   }
 
   private static func domain(_ terms: ChannelTerms) -> TypedDataDomain {

@@ -147,7 +147,7 @@ extension WalletCore {
     guard !needsSponsor else { return rental.providerPaysGas ? nil : .gas }
     let today = memory.transactions.filter { record in
       // Otherwise strangers could use up the budget.
-      record.subject.kind != .sponsoredDeposit && record.state != .pending && record.time > now - Self.dayMilliseconds
+      record.subject.kind != .sponsoredDeposit && record.state != .pending && record.time > now - .day
     }
     guard today.reduce(0, { $0 + $1.gasMicros }) <= policy.gasPerDayMicros else { return .gasBudget }
     let obstacle = obstacles[WalletAction.Subject(kind: .deposit, target: Word(terms.claimant))]

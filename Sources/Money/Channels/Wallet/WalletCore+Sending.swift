@@ -34,7 +34,6 @@ extension WalletCore {
   /// How long a transaction may wait before it is replaced by one with higher fees.
   private static let replacementMilliseconds: TimeSpan = 60_000
   private static let weiPerUnit: Wei = 1_000_000_000_000_000_000
-  static let dayMilliseconds: TimeSpan = 86_400_000
 
   // MARK: Costs
 
@@ -109,8 +108,7 @@ extension WalletCore {
     switch action {
     case .deposit(let channel, let micros):
       // Whole days, so that sending the same deposit again gives the same transaction.
-      let expiry =
-        snapshot.time.roundedDown(to: .day) + .day * 2
+      let expiry = snapshot.time.roundedDown(to: .day) + .day * 2
       call = Escrow.deposit(
         micros, into: channel, serial: snapshot.nonce, validBefore: expiry, token: snapshot.tokenDomain, key: key)
     case .sponsoredDeposit(let signed): call = Escrow.deposit(signed)

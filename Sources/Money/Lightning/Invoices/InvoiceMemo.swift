@@ -16,7 +16,6 @@ public struct InvoiceMemo: Hashable, Sendable {
   private static let marketDigits = 4
   private static let payerDigits = 8
   private static let sealDigits = 12
-  private static let dayMilliseconds: TimeSpan = 86_400_000
 
   public let purpose: InvoicePurpose
   /// Its amount.
@@ -80,7 +79,7 @@ public struct InvoiceMemo: Hashable, Sendable {
 
   /// Whether `identity` wrote it for `payer`, within about a day of `time`.
   public func isSealed(by identity: Identity, for payer: NodeID, network: NetworkID, at time: Timestamp) -> Bool {
-    let times = [time, time - Self.dayMilliseconds, time + Self.dayMilliseconds]
+    let times = [time, time - .day, time + .day]
     return times.contains { seal == seal(for: payer, by: identity, network: network, at: $0) }
   }
 
@@ -92,7 +91,7 @@ public struct InvoiceMemo: Hashable, Sendable {
   }
 
   private func seal(for payer: NodeID, by identity: Identity, network: NetworkID, at time: Timestamp) -> String {
-    let statement = "\(unsealedText) \(payer.hex) \(time.sinceEpoch / Self.dayMilliseconds)"
+    let statement = "\(unsealedText) \(payer.hex) \(time.sinceEpoch / TimeSpan.day)"
     let signature = identity.sign(Array(statement.utf8), domain: .lightningInvoice, network: network)
     let digest: Digest = Blake2b.hash(signature.bytes)
     return digest.short(Self.sealDigits)

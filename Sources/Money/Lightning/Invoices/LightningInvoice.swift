@@ -61,7 +61,7 @@ public struct LightningInvoice: Hashable, Sendable {
     millisatoshis = try Self.millisatoshis(encoded.prefix.dropFirst(name.count))
     description = String(decoding: Bech32.bytes(of: fields[.description] ?? []), as: UTF8.self)
     descriptionHash = fields[.description] == nil ? fields[.descriptionHash].map { Bech32.bytes(of: $0) } : nil
-    creationTime = Timestamp(milliseconds: seconds * 1000)
+    creationTime = Timestamp(seconds: seconds)
     expiry = creationTime + (fields[.expiry].map(Self.number) ?? Self.standardExpirySeconds) * 1000
   }
 

@@ -48,7 +48,7 @@ package struct WalletRecord: Decodable {
     return WalletTransfer(
       hash: hash, direction,
       state: direction == .incoming ? incomingState(isListed: isListed) : outgoingState(of: hash),
-      time: invoice?.creationTime ?? Timestamp(milliseconds: seconds * 1000),
+      time: invoice?.creationTime ?? Timestamp(seconds: seconds),
       millisatoshis: Int64(clamping: amount?.magnitude ?? 0), description: invoice?.description ?? description ?? "",
       feeMillisatoshis: fee)
   }
