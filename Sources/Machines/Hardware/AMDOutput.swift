@@ -29,11 +29,8 @@ struct AMDOutput {
       guard String(decoding: output, as: UTF8.self).contains("No JSON data to report") else { throw .noDocument }
       return
     }
-    let document: [String: [String: String]]
-    do {
-      let text = Data(lines[start...].joined(separator: [0x0A]))
-      document = try JSONDecoder().decode([String: [String: String]].self, from: text)
-    } catch {
+    let text = Data(lines[start...].joined(separator: [0x0A]))
+    guard let document = try? JSONDecoder().decode([String: [String: String]].self, from: text) else {
       throw .malformed
     }
     let driver = document["system"].flatMap { Self.value("driver version", in: $0) }

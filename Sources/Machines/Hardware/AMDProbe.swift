@@ -3,13 +3,15 @@ import Programs
 
 /// Reads the AMD GPUs of this machine with `rocm-smi`, or with `amd-smi` where that is missing or fails.
 enum AMDProbe {
+  typealias Finding = HardwareProbe.Finding
+
   /// Where ROCm installs them, for when they are not on the path.
   private static let usualFolder = "/opt/rocm/bin"
   /// The most output that is accepted in bytes; a machine with eight GPUs gives some kilobytes.
   private static let maximumOutputBytes = 1 << 20
 
-  static func read(within limit: Duration) -> HardwareProbe.Finding {
-    var found = failure(.rocmSMI, .absent("rocm-smi and amd-smi were not found in PATH or in \(usualFolder)"))
+  static func read(within limit: Duration) -> Finding {
+    var found = Finding(.rocmSMI, .absent("rocm-smi and amd-smi were not found in PATH or in \(usualFolder)"))
     for source in [HardwareSource.rocmSMI, .amdSMI] where found.report.outcome != .read {
       let path = Program.find(source.rawValue) ?? Program.find("\(usualFolder)/\(source.rawValue)")
       if let path { found = ask(source, at: path, within: limit) }
@@ -17,7 +19,7 @@ enum AMDProbe {
     return found
   }
 
-  private static func ask(_ source: HardwareSource, at path: String, within limit: Duration) -> HardwareProbe.Finding {
+  private static func ask(_ source: HardwareSource, at path: String, within limit: Duration) -> Finding {
     let arguments =
       source == .amdSMI
       ? ["static", "--asic", "--bus", "--vram", "--driver", "--limit"]
@@ -28,7 +30,7 @@ enum AMDProbe {
     let result: Program.Outcome
     do {
       result = try Program.outcome(of: path, arguments + ["--json"], within: limit, maximumBytes: maximumOutputBytes)
-    } catch { return failure(source, .failed("\(path): \(error.reason)")) }
+    } catch { return Finding(source, .failed("\(path): \(error.reason)")) }
     // Depending on the release, messages go to either stream.
     let output = Array(result.errorOutput.utf8) + [0x0A] + result.output
     let succeeded = result.exit == .status(0)
@@ -36,17 +38,15 @@ enum AMDProbe {
     if ["driver not initialized", "driver not loaded", "drivers not loaded", "not found in modules"].contains(
       where: text.contains)
     {
-      return failure(source, .absent("\(path) is installed, but the AMD driver is not loaded"))
+      return Finding(source, .absent("\(path) is installed, but the AMD driver is not loaded"))
     }
     // Without a GPU, rocm-smi prints only a message.
     let document = result.output.contains(UInt8(ascii: "{")) ? result.output : output
     do throws(AMDOutput.OutputError) {
       let reading = try source == .amdSMI ? AMDOutput(amdSMI: document) : AMDOutput(rocmSMI: document)
       guard succeeded || !reading.devices.isEmpty else {
-        return failure(source, .failed("\(path) ended with \(result.exit)"))
+        return Finding(source, .failed("\(path) ended with \(result.exit)"))
       }
-      var report = SourceReport(source, .read)
-      report.problems = reading.problems
       let kernel = AMDRenderDevice.all()
       let devices = reading.devices.map { device in
         var device = device
@@ -57,16 +57,11 @@ enum AMDProbe {
         device.usedMiB = found?.usedMiB
         return device
       }
-      return HardwareProbe.Finding(devices: devices, report: report)
+      return Finding(source, .read, devices: devices, problems: reading.problems)
     } catch {
       let said = AMDOutput.firstLine(of: output).map { ": \($0)" } ?? ""
-      return failure(
-        source,
-        .failed(succeeded ? "\(path) printed \(error)" : "\(path) ended with \(result.exit)\(said)"))
+      return Finding(
+        source, .failed(succeeded ? "\(path) printed \(error)" : "\(path) ended with \(result.exit)\(said)"))
     }
-  }
-
-  private static func failure(_ source: HardwareSource, _ outcome: SourceReport.Outcome) -> HardwareProbe.Finding {
-    HardwareProbe.Finding(report: SourceReport(source, outcome))
   }
 }

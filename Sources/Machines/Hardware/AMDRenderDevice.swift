@@ -22,34 +22,32 @@ public struct AMDRenderDevice: Hashable, Sendable {
   ///
   /// - Parameter root: the folder with `dev` and `sys`.
   public static func all(root: String = "") -> [AMDRenderDevice] {
-    let names = (try? FileManager.default.contentsOfDirectory(atPath: root + "/dev/dri")) ?? []
-    return names.filter { $0.hasPrefix("renderD") }.sorted().compactMap { name in
+    names(in: root + "/dev/dri").filter { $0.hasPrefix("renderD") }.sorted().compactMap { name in
+      let folder = "\(root)/sys/class/drm/\(name)/device"
       func number(_ file: String, radix: Int = 10) -> UInt64? {
-        let text = try? String(contentsOfFile: "\(root)/sys/class/drm/\(name)/device/\(file)", encoding: .utf8)
+        let text = try? String(contentsOfFile: "\(folder)/\(file)", encoding: .utf8)
         return text.flatMap { UInt64($0.trimmingCharacters(in: .whitespacesAndNewlines), radix: radix) }
       }
       guard let id = number("unique_id", radix: 16), let bytes = number("mem_info_vram_total") else { return nil }
-      let sensors =
-        (try? FileManager.default.contentsOfDirectory(atPath: "\(root)/sys/class/drm/\(name)/device/hwmon")) ?? []
-      let microwatts = sensors.first.flatMap {
-        number("hwmon/\($0)/power1_average") ?? number("hwmon/\($0)/power1_input")
-      }
+      let sensor = names(in: folder + "/hwmon").first
+      let microwatts = sensor.flatMap { number("hwmon/\($0)/power1_average") ?? number("hwmon/\($0)/power1_input") }
       return AMDRenderDevice(
         path: "/dev/dri/\(name)", id: "0x" + String(id, radix: 16), memoryMiB: Int64(bytes >> 20),
         loadPercent: number("gpu_busy_percent").map { Int64(min($0, 100)) },
         drawWatts: microwatts.map { Int64($0 / 1_000_000) },
-        celsius: sensors.first.flatMap { number("hwmon/\($0)/temp1_input") }.map { Int64($0 / 1000) },
+        celsius: sensor.flatMap { number("hwmon/\($0)/temp1_input") }.map { Int64($0 / 1000) },
         usedMiB: number("mem_info_vram_used").map { Int64($0 >> 20) },
-        drivesDisplay: hasEnabledOutput(in: "\(root)/sys/class/drm/\(name)/device/drm"))
+        drivesDisplay: hasEnabledOutput(in: folder + "/drm"))
     }
+  }
+
+  private static func names(in folder: String) -> [String] {
+    (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
   }
 
   /// The outputs are folders such as `card1/card1-DP-1`.
   private static func hasEnabledOutput(in folder: String) -> Bool {
-    func cards(in path: String) -> [String] {
-      let names = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
-      return names.filter { $0.hasPrefix("card") }.map { "\(path)/\($0)" }
-    }
+    func cards(in path: String) -> [String] { names(in: path).filter { $0.hasPrefix("card") }.map { "\(path)/\($0)" } }
     return cards(in: folder).flatMap(cards).contains { output in
       (try? String(contentsOfFile: output + "/enabled", encoding: .utf8)) == "enabled\n"
     }

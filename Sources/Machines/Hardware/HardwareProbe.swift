@@ -31,29 +31,21 @@ public enum HardwareProbe {
     _ source: HardwareSource, _ limit: Duration, _ probe: @escaping @Sendable () -> Finding
   ) async -> Finding {
     await withCheckedContinuation { continuation in
-      let waiting = Waiting(continuation)
-      DispatchQueue(label: "p2pnode.hardware.\(source.rawValue)").async { waiting.end(with: probe()) }
-      let milliseconds =
-        Int(limit.components.seconds) * 1000 + Int(limit.components.attoseconds / 1_000_000_000_000_000)
-      DispatchQueue.global().asyncAfter(deadline: .now() + .milliseconds(milliseconds)) {
+      let waiting = Mutex(Optional(continuation))
+      // Whichever comes first resumes the task: the result or the deadline.
+      let end: @Sendable (Finding) -> Void = { finding in waiting.withLock { $0.take() }?.resume(returning: finding) }
+      DispatchQueue(label: "p2pnode.hardware.\(source.rawValue)").async { end(probe()) }
+      DispatchQueue.global().asyncAfter(deadline: .now() + .milliseconds(Int(limit / .milliseconds(1)))) {
         let reason = "it did not respond within \(limit.components.seconds) s; the driver may be hung"
-        waiting.end(with: Finding(report: SourceReport(source, .failed(reason))))
+        end(Finding(source, .failed(reason)))
       }
     }
   }
+}
 
-  /// Resumes a waiting task once, with whichever comes first: the result or the deadline.
-  private final class Waiting: Sendable {
-    private let continuation: Mutex<CheckedContinuation<Finding, Never>?>
-
-    init(_ continuation: CheckedContinuation<Finding, Never>) { self.continuation = Mutex(continuation) }
-
-    func end(with finding: Finding) {
-      let waiting = continuation.withLock { continuation in
-        defer { continuation = nil }
-        return continuation
-      }
-      waiting?.resume(returning: finding)
-    }
+extension HardwareProbe.Finding {
+  init(_ source: HardwareSource, _ outcome: SourceReport.Outcome, devices: [GPUDevice] = [], problems: [String] = []) {
+    self.init(devices: devices, report: SourceReport(source, outcome))
+    report.problems = problems
   }
 }

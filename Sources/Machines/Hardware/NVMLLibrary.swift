@@ -48,41 +48,34 @@ struct NVMLLibrary {
       // Only the loader's text tells whether this file is missing or one that it needs.
       throw reason.hasPrefix("\(path): ") && reason.hasSuffix("No such file or directory") ? .absent : .unusable(reason)
     }
-    func required<Function>(_ symbol: String, as type: Function.Type) throws(LoadError) -> Function {
-      guard let function = Self.function(symbol, of: library, as: type) else {
-        throw .unusable("\(path) has no function \(symbol)")
-      }
+    func optional<Function>(_ symbol: String) -> Function? {
+      dlsym(library, symbol).map { unsafeBitCast($0, to: Function.self) }
+    }
+    func required<Function>(_ symbol: String) throws(LoadError) -> Function {
+      guard let function: Function = optional(symbol) else { throw .unusable("\(path) has no function \(symbol)") }
       return function
     }
-    initialize = try required("nvmlInit_v2", as: p2pnvml_call.self)
-    shutDown = try required("nvmlShutdown", as: p2pnvml_call.self)
-    count = try required("nvmlDeviceGetCount_v2", as: p2pnvml_count.self)
-    handle = try required("nvmlDeviceGetHandleByIndex_v2", as: p2pnvml_handle.self)
-    name = try required("nvmlDeviceGetName", as: p2pnvml_device_text.self)
-    memory = try required("nvmlDeviceGetMemoryInfo", as: p2pnvml_device_memory.self)
-    driverVersion = Self.function("nvmlSystemGetDriverVersion", of: library, as: p2pnvml_system_text.self)
-    cudaVersion = Self.function("nvmlSystemGetCudaDriverVersion", of: library, as: p2pnvml_system_number.self)
-    uuid = Self.function("nvmlDeviceGetUUID", of: library, as: p2pnvml_device_text.self)
-    powerLimit = Self.function("nvmlDeviceGetEnforcedPowerLimit", of: library, as: p2pnvml_device_number.self)
-    power = Self.function("nvmlDeviceGetPowerUsage", of: library, as: p2pnvml_device_number.self)
-    load = Self.function("nvmlDeviceGetUtilizationRates", of: library, as: p2pnvml_device_load.self)
-    temperature = Self.function("nvmlDeviceGetTemperature", of: library, as: p2pnvml_device_sensor.self)
-    throttleReasons = Self.function(
-      "nvmlDeviceGetCurrentClocksThrottleReasons", of: library, as: p2pnvml_device_bits.self)
-    migMode = Self.function("nvmlDeviceGetMigMode", of: library, as: p2pnvml_device_mig.self)
-    linkState = Self.function("nvmlDeviceGetNvLinkState", of: library, as: p2pnvml_device_link.self)
-    linkRemote = Self.function("nvmlDeviceGetNvLinkRemotePciInfo_v2", of: library, as: p2pnvml_link_pci.self)
-    pci = Self.function("nvmlDeviceGetPciInfo_v3", of: library, as: p2pnvml_device_pci.self)
-    displayActive = Self.function("nvmlDeviceGetDisplayActive", of: library, as: p2pnvml_device_number.self)
-    computeMode = Self.function("nvmlDeviceGetComputeMode", of: library, as: p2pnvml_device_number.self)
-    persistenceMode = Self.function("nvmlDeviceGetPersistenceMode", of: library, as: p2pnvml_device_number.self)
-    computeProcesses = Self.function(
-      "nvmlDeviceGetComputeRunningProcesses_v3", of: library, as: p2pnvml_device_processes.self)
-  }
-
-  private static func function<Function>(
-    _ symbol: String, of library: UnsafeMutableRawPointer, as type: Function.Type
-  ) -> Function? {
-    dlsym(library, symbol).map { unsafeBitCast($0, to: type) }
+    initialize = try required("nvmlInit_v2")
+    shutDown = try required("nvmlShutdown")
+    count = try required("nvmlDeviceGetCount_v2")
+    handle = try required("nvmlDeviceGetHandleByIndex_v2")
+    name = try required("nvmlDeviceGetName")
+    memory = try required("nvmlDeviceGetMemoryInfo")
+    driverVersion = optional("nvmlSystemGetDriverVersion")
+    cudaVersion = optional("nvmlSystemGetCudaDriverVersion")
+    uuid = optional("nvmlDeviceGetUUID")
+    powerLimit = optional("nvmlDeviceGetEnforcedPowerLimit")
+    power = optional("nvmlDeviceGetPowerUsage")
+    load = optional("nvmlDeviceGetUtilizationRates")
+    temperature = optional("nvmlDeviceGetTemperature")
+    throttleReasons = optional("nvmlDeviceGetCurrentClocksThrottleReasons")
+    migMode = optional("nvmlDeviceGetMigMode")
+    linkState = optional("nvmlDeviceGetNvLinkState")
+    linkRemote = optional("nvmlDeviceGetNvLinkRemotePciInfo_v2")
+    pci = optional("nvmlDeviceGetPciInfo_v3")
+    displayActive = optional("nvmlDeviceGetDisplayActive")
+    computeMode = optional("nvmlDeviceGetComputeMode")
+    persistenceMode = optional("nvmlDeviceGetPersistenceMode")
+    computeProcesses = optional("nvmlDeviceGetComputeRunningProcesses_v3")
   }
 }

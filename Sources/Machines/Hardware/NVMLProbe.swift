@@ -3,37 +3,34 @@ import Foundation
 
 /// Reads the NVIDIA GPUs of this machine.
 struct NVMLProbe {
+  typealias Finding = HardwareProbe.Finding
+
   private let library: NVMLLibrary
   private var problems: [String] = []
 
   /// The GPUs that the library reports.
-  static func read() -> HardwareProbe.Finding {
+  static func read() -> Finding {
     let library: NVMLLibrary
     do {
       library = try NVMLLibrary()
     } catch {
       switch error {
-      case .absent: return failure(.absent("\(NVMLLibrary.fileName) was not found; it comes with the NVIDIA driver"))
-      case .unusable(let reason): return failure(.failed(reason))
+      case .absent:
+        return Finding(.nvml, .absent("\(NVMLLibrary.fileName) was not found; it comes with the NVIDIA driver"))
+      case .unusable(let reason): return Finding(.nvml, .failed(reason))
       }
     }
     let status = NVMLStatus(rawValue: library.initialize())
-    guard status == .success else { return failure(.failed("nvmlInit_v2: \(status)")) }
+    guard status == .success else { return Finding(.nvml, .failed("nvmlInit_v2: \(status)")) }
     defer { _ = library.shutDown() }
     var probe = NVMLProbe(library: library)
     return probe.readDevices()
   }
 
-  private init(library: NVMLLibrary) { self.library = library }
-
-  private static func failure(_ outcome: SourceReport.Outcome) -> HardwareProbe.Finding {
-    HardwareProbe.Finding(report: SourceReport(.nvml, outcome))
-  }
-
-  private mutating func readDevices() -> HardwareProbe.Finding {
+  private mutating func readDevices() -> Finding {
     var count: UInt32 = 0
     let status = NVMLStatus(rawValue: library.count(&count))
-    guard status == .success else { return Self.failure(.failed("nvmlDeviceGetCount_v2: \(status)")) }
+    guard status == .success else { return Finding(.nvml, .failed("nvmlDeviceGetCount_v2: \(status)")) }
     let driver = driver()
     let cuda = cudaVersion()
     var devices: [GPUDevice] = []
@@ -44,9 +41,7 @@ struct NVMLProbe {
       device.cuda = cuda
       devices.append(device)
     }
-    var report = SourceReport(.nvml, .read)
-    report.problems = problems
-    return HardwareProbe.Finding(devices: devices, report: report)
+    return Finding(.nvml, .read, devices: devices, problems: problems)
   }
 
   private mutating func driver() -> String? {
