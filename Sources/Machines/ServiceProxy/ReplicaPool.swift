@@ -75,10 +75,7 @@ final class ReplicaPool {
     logLines.append("\(client.remoteAddress?.ipAddress ?? "-") \(request.method.rawValue) \(path) \(outcome())")
   }
 
-  func takeLog() -> [String] {
-    defer { logLines = [] }
-    return logLines
-  }
+  func takeLog() -> [String] { exchange(&logLines, with: []) }
 
   func beginUse() { totals.openUses = (totals.openUses ?? 0) + 1 }
 
@@ -98,8 +95,6 @@ final class ReplicaPool {
 
   /// Lets the waiting requests try again, in their order.
   func resumeWaiting() {
-    let resumed = waiting
-    waiting = []
-    for request in resumed { request.dispatch() }
+    for request in exchange(&waiting, with: []) { request.dispatch() }
   }
 }

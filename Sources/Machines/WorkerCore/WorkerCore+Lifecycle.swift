@@ -96,7 +96,7 @@ extension WorkerCore {
   }
 
   private mutating func startLater(_ id: WorkerLeaseID, exits: Int, now: Timestamp) {
-    let wait = Backoff(first: Self.firstWait, longest: Self.longestWait).pause(doubled: Int(exits))
+    let wait = Backoff(first: Self.firstWait, longest: Self.longestWait).pause(doubled: exits)
     leases[id]?.exits = exits + 1
     leases[id]?.phase = .starting(notBefore: now + wait)
   }

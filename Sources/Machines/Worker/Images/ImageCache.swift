@@ -11,10 +11,6 @@ struct ImageCache: Codable, Equatable {
 
   init() {}
 
-  private enum CodingKeys: CodingKey {
-    case images
-  }
-
   init(from decoder: any Decoder) throws {
     // The first format was a list of names.
     if let names = try? decoder.singleValueContainer().decode([String].self) {

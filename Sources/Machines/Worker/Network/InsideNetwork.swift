@@ -13,8 +13,7 @@ public enum InsideNetwork {
   /// Tries a TCP connection to an IP address or a host name.
   public static func probe(_ address: String, port: UInt16) throws -> Probe {
     try withSocket(for: address, port: port) { socket, target in
-      var limit = timeval(tv_sec: timeoutSeconds, tv_usec: 0)
-      setsockopt(socket, SOL_SOCKET, SO_SNDTIMEO, &limit, socklen_t(MemoryLayout<timeval>.size))
+      setTimeout(SO_SNDTIMEO, of: socket, seconds: timeoutSeconds)
       return connect(socket, target.ai_addr, target.ai_addrlen) == 0 ? .open : .closed
     }
   }

@@ -179,8 +179,7 @@ public struct WorkerControl {
     let connection = NodeConnection(descriptor)
     var buffer: [UInt8] = []
     func next<Message: Decodable>(withinSeconds seconds: Int) throws -> Message {
-      var limit = timeval(tv_sec: seconds, tv_usec: 0)
-      setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &limit, socklen_t(MemoryLayout<timeval>.size))
+      setTimeout(SO_RCVTIMEO, of: descriptor, seconds: seconds)
       guard let line = connection.line(isLast: false, from: &buffer) else {
         throw StorageError("the worker at \(socket) is not responding")
       }

@@ -2,13 +2,6 @@ import Foundation
 
 /// The process that listens at a worker's socket.
 public struct WorkerListener {
-  /// Linux's `struct ucred`, which Swift's Glibc module does not export.
-  private struct PeerCredentials {
-    var processID: pid_t = 0
-    var userID: uid_t = 0
-    var groupID: gid_t = 0
-  }
-
   private static let longestStop = Duration.seconds(60)
 
   private let socket: String
@@ -21,14 +14,9 @@ public struct WorkerListener {
     get throws {
       guard let connection = try SocketFile.connection(to: socket) else { return nil }
       defer { close(connection) }
-      var peer = PeerCredentials()
-      var size = socklen_t(MemoryLayout<PeerCredentials>.size)
-      guard getsockopt(connection, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 else {
-        throw StorageError(errno: errno, socket)
-      }
-      // The kernel says 0 for a process in another PID namespace.
-      guard peer.processID > 0 else { throw StorageError("the worker at \(socket) runs in another container") }
-      return peer.processID
+      guard let process = SocketFile.peerProcess(of: connection) else { throw StorageError(errno: errno, socket) }
+      guard process > 0 else { throw StorageError("the worker at \(socket) runs in another container") }
+      return process
     }
   }
 

@@ -2,11 +2,9 @@ import Dispatch
 
 /// Keeps the firewalls of running leases up to date with the router's address and the listed hosts.
 struct FirewallRefresher: Sendable {
-  private let shared: WorkerContext
+  let shared: WorkerContext
   /// Looking up names can take a while, and must not hold up the core.
   private let queue = DispatchQueue(label: "p2pnode.worker.firewalls")
-
-  init(_ shared: WorkerContext) { self.shared = shared }
 
   func refreshEveryMinute(_ runners: @escaping @Sendable () -> [LeaseRunner]) {
     runners().forEach(refresh)

@@ -35,23 +35,21 @@ struct LeaseServices {
     case (.load, _?): serveLoad()
     case (.ssh, let live?): serveShell(live)
     case (.check, let live?): serveCheck(live)
-    case (.speed, _?):
-      connection.put(WorkerAnswer())
-      join(runner.inside("--speed"))
-    case (.activity, _?):
-      connection.put(WorkerAnswer())
-      join(runner.inside("--activity"))
+    case (.speed, _?): serveInside("--speed")
+    case (.activity, _?): serveInside("--activity")
     case (.log, _?): serveLog()
     case (.done, _?): serveDone()
     }
     return true
   }
 
+  private func serveInside(_ option: String) {
+    connection.put(WorkerAnswer())
+    join(runner.inside(option))
+  }
+
   private func serveShell(_ live: LeaseRunner.Live) {
-    if runner.shared.settings.isSandbox {
-      connection.put(WorkerAnswer())
-      return join(runner.inside("--ssh"))
-    }
+    if runner.shared.settings.isSandbox { return serveInside("--ssh") }
     guard let server = live.network.connect(to: ContainerFiles.port) else {
       return connection.put(WorkerAnswer(error: "the container's ssh server does not answer"))
     }

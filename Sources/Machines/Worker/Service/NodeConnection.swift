@@ -4,6 +4,8 @@ import WorkerProtocol
 /// A connection from the node: lines of JSON, and for a stream bytes after them.
 final class NodeConnection: Sendable {
   let descriptor: Int32
+  /// The process at the other end; nil if the kernel does not say, as for one in another namespace.
+  let peerProcess: pid_t?
   private let writer = DispatchQueue(label: "p2pnode.worker.reports")
 
   /// The longest line that the node may send; a setup has at most half of it.
@@ -11,27 +13,15 @@ final class NodeConnection: Sendable {
 
   init(_ descriptor: Int32) {
     self.descriptor = descriptor
+    peerProcess = SocketFile.peerProcess(of: descriptor).flatMap { $0 > 0 ? $0 : nil }
     // A node that does not read its reports loses the connection, and asks again.
-    var limit = timeval(tv_sec: 10, tv_usec: 0)
-    setsockopt(descriptor, SOL_SOCKET, SO_SNDTIMEO, &limit, socklen_t(MemoryLayout<timeval>.size))
+    setTimeout(SO_SNDTIMEO, of: descriptor, seconds: 10)
   }
 
   deinit { close(descriptor) }
 
-  /// The process at the other end; nil if the kernel does not say, as for one in another namespace.
-  var peerProcess: pid_t? {
-    // struct ucred: the process, its user and its group.
-    var credentials: [pid_t] = [0, 0, 0]
-    var length = socklen_t(MemoryLayout<pid_t>.size * credentials.count)
-    guard getsockopt(descriptor, SOL_SOCKET, SO_PEERCRED, &credentials, &length) == 0 else { return nil }
-    return credentials[0] > 0 ? credentials[0] : nil
-  }
-
   /// Lets a program that writes here wait for as long as the node does not read.
-  func waitForReader() {
-    var none = timeval()
-    setsockopt(descriptor, SOL_SOCKET, SO_SNDTIMEO, &none, socklen_t(MemoryLayout<timeval>.size))
-  }
+  func waitForReader() { setTimeout(SO_SNDTIMEO, of: descriptor, seconds: 0) }
 
   /// The next line; nil at the end, and when it is too long.
   ///
@@ -79,8 +69,7 @@ final class NodeConnection: Sendable {
   /// Ends what this side says, and waits until the node has closed: it may lose what it has not read by then.
   func finish() {
     shutdown(descriptor, Int32(SHUT_WR))
-    var limit = timeval(tv_sec: 600, tv_usec: 0)
-    setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &limit, socklen_t(MemoryLayout<timeval>.size))
+    setTimeout(SO_RCVTIMEO, of: descriptor, seconds: 600)
     var rest = [UInt8](repeating: 0, count: 16_384)
     while true {
       let count = recv(descriptor, &rest, rest.count, 0)
@@ -90,4 +79,10 @@ final class NodeConnection: Sendable {
 
   /// Ends the connection; a thread that reads from it returns.
   func end() { shutdown(descriptor, Int32(SHUT_RDWR)) }
+}
+
+/// Sets a socket's `SO_SNDTIMEO` or `SO_RCVTIMEO`. Zero seconds mean no limit.
+func setTimeout(_ option: Int32, of socket: Int32, seconds: Int) {
+  var limit = timeval(tv_sec: seconds, tv_usec: 0)
+  setsockopt(socket, SOL_SOCKET, option, &limit, socklen_t(MemoryLayout<timeval>.size))
 }

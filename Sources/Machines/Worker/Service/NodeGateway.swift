@@ -20,14 +20,9 @@ protocol WorkerBackend: Sendable {
 /// A worker's socket: it admits one node, follows that node's clock, and passes requests on to the backend. Each
 /// connection has a thread of its own.
 final class NodeGateway: Sendable {
-  /// The node that has the control connection.
-  private struct ConnectedNode: Sendable {
-    var connection: NodeConnection
-    var process: pid_t?
-  }
-
   private struct State {
-    var node: ConnectedNode?
+    /// The control connection.
+    var node: NodeConnection?
     var clock = WorkerClock()
   }
 
@@ -48,7 +43,7 @@ final class NodeGateway: Sendable {
   var isConnected: Bool { state.withLock { $0.node != nil } }
 
   /// Tells the node, if it is connected.
-  func send(_ message: WorkerMessage) { state.withLock { $0.node }?.connection.send(message) }
+  func send(_ message: WorkerMessage) { state.withLock { $0.node }?.send(message) }
 
   /// Serves a socket for as long as the process runs.
   func serve(_ socket: SocketFile, with backend: some WorkerBackend) {
@@ -84,14 +79,13 @@ final class NodeGateway: Sendable {
   }
 
   private func serveNode(_ nodeIDs: [String], on connection: NodeConnection, with backend: some WorkerBackend) {
-    let node = ConnectedNode(connection: connection, process: connection.peerProcess)
     let isAdmitted = queue.sync {
-      do { try admit(node, nodeIDs: nodeIDs) } catch {
+      do { try admit(connection, nodeIDs: nodeIDs) } catch {
         connection.put(WorkerAnswer(error: "\(error)"))
         return false
       }
       connection.put(WorkerAnswer())
-      state.withLock { exchange(&$0.node, with: node) }?.connection.end()
+      state.withLock { exchange(&$0.node, with: connection) }?.end()
       backend.nodeConnected()
       return true
     }
@@ -110,19 +104,19 @@ final class NodeGateway: Sendable {
       }
     }
     connection.end()
-    state.withLock { if $0.node?.connection === connection { $0.node = nil } }
+    state.withLock { if $0.node === connection { $0.node = nil } }
   }
 
   /// Two nodes would sell the same GPUs. A node that is offline may have sold later hours, so the worker remembers the
   /// first node.
-  private func admit(_ node: ConnectedNode, nodeIDs: [String]) throws {
+  private func admit(_ node: NodeConnection, nodeIDs: [String]) throws {
     guard let id = nodeIDs.first else { throw StorageError("the node has not named itself") }
     let bound = try files.boundNode()
     if let bound, !nodeIDs.contains(bound) {
       throw StorageError(
         "this worker serves node \(bound.prefix(10)); if that node is retired, run sudo p2pnode worker --forget-node")
     }
-    if let current = state.withLock({ $0.node }), current.process != node.process {
+    if let current = state.withLock({ $0.node }), current.peerProcess != node.peerProcess {
       throw StorageError("another node is connected to this worker")
     }
     guard id != bound else { return }

@@ -3,7 +3,6 @@ import Foundation
 
 /// The worker's Unix socket.
 struct SocketFile {
-  let path: String
   let descriptor: Int32
 
   static let maximumPathBytes = MemoryLayout.size(ofValue: sockaddr_un().sun_path) - 1
@@ -13,7 +12,6 @@ struct SocketFile {
   /// - Parameter group: the group whose members may connect; nil for this process's user alone.
   init(path: String, group name: String?) throws {
     let group = try name.map(Self.group)
-    self.path = path
     if let other = try Self.connection(to: path) {
       close(other)
       throw StorageError("another worker is already listening at \(path)")
@@ -44,6 +42,16 @@ struct SocketFile {
     if try call(connect, socket, path) == 0 { return socket }
     close(socket)
     return nil
+  }
+
+  /// The process at the other end of a connection. The kernel says 0 for one in another PID namespace.
+  ///
+  /// - Returns: nil if the kernel cannot be asked; `errno` then says why.
+  static func peerProcess(of connection: Int32) -> pid_t? {
+    // Linux's `struct ucred`, which Swift's Glibc module does not export.
+    var peer = (process: pid_t(0), user: uid_t(0), group: gid_t(0))
+    var size = socklen_t(MemoryLayout.size(ofValue: peer))
+    return getsockopt(connection, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 ? peer.process : nil
   }
 
   private static func new() -> Int32 { socket(AF_UNIX, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0) }

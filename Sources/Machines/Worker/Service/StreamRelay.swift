@@ -10,11 +10,6 @@ enum StreamRelay {
     var waiting = 0..<0
     var isOver = false
 
-    init(from source: Int32, to target: Int32) {
-      self.source = source
-      self.target = target
-    }
-
     var wantsToRead: Bool { !isOver && waiting.isEmpty }
     var wantsToWrite: Bool { !waiting.isEmpty }
 
@@ -47,8 +42,8 @@ enum StreamRelay {
 
   /// Blocks the calling thread until the end.
   static func run(between first: Int32, and second: Int32) {
-    var there = Direction(from: first, to: second)
-    var back = Direction(from: second, to: first)
+    var there = Direction(source: first, target: second)
+    var back = Direction(source: second, target: first)
     while !(there.isOver && back.isOver) {
       var sockets = [
         wanted(first, reading: there.wantsToRead, writing: back.wantsToWrite),

@@ -37,7 +37,7 @@ public final class WorkerHost: Sendable {
   public init(_ settings: WorkerSettings, log: @escaping @Sendable (String) -> Void) throws {
     guard geteuid() == 0 else { throw StorageError("only root can run containers with GPUs; use sudo") }
     shared = try WorkerContext(settings, log: log)
-    firewalls = FirewallRefresher(shared)
+    firewalls = FirewallRefresher(shared: shared)
     gateway = NodeGateway(storage: settings.storage, log: log)
     state = Mutex(State(meters: try MeterFile(in: settings.storage, log: log)))
   }

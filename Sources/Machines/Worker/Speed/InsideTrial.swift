@@ -58,7 +58,7 @@ public struct InsideTrial {
     while let request = attempt.request {
       let start = ContinuousClock.now
       let reply = service.reply(to: request, withinSeconds: attempt.timeoutSeconds)
-      let elapsedMs = Self.milliseconds(since: start)
+      let elapsedMs = TimeSpan(.now - start)
       if case .prepare = request { result.record.append("preparing the speed test took \(elapsedMs) ms") }
       if case .answer(.failed(let reason)) = reply { result.record.append("the speed test has failed: \(reason)") }
       attempt.receive(reply, afterMs: elapsedMs, stalledMs: 0)
@@ -74,13 +74,9 @@ public struct InsideTrial {
 
   private mutating func step(_ name: String, _ arguments: [String]) throws -> [UInt8] {
     let start = ContinuousClock.now
-    defer { result.record.append("\(name) took \(Self.milliseconds(since: start)) ms") }
+    defer { result.record.append("\(name) took \(TimeSpan(.now - start)) ms") }
     return try Program.output(
       of: command[0], command.dropFirst() + arguments, within: Self.timeLimit / 2,
       maximumBytes: (gpuIDs.count + 1) * CapacityCheck.productBytes)
-  }
-
-  private static func milliseconds(since start: ContinuousClock.Instant) -> TimeSpan {
-    TimeSpan(.now - start)
   }
 }

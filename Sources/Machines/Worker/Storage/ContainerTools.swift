@@ -53,8 +53,7 @@ package final class ContainerTools: Sendable {
   /// programs are updated.
   func path() throws -> String {
     try collected.withLock { collected in
-      if let path = collected { return path }
-      let path = try collect()
+      let path = try collected ?? collect()
       collected = path
       return path
     }
@@ -154,10 +153,8 @@ package final class ContainerTools: Sendable {
     var files: [String: String] = [:]
     for line in output.split(separator: "\n") {
       // `libz.so.1 => /lib/libz.so.1 (0x…)`, and for the loader `/lib64/ld-linux-x86-64.so.2 (0x…)`.
-      guard let path = line.split(separator: " ").first(where: { $0.drop { $0 == "\t" }.hasPrefix("/") }) else {
-        continue
-      }
-      let file = String(path.drop { $0 == "\t" })
+      let words = line.split(separator: " ").map { String($0.drop { $0 == "\t" }) }
+      guard let file = words.first(where: { $0.hasPrefix("/") }) else { continue }
       let name = file.split(separator: "/").last.map(String.init) ?? file
       files[name.hasPrefix("ld-linux") || name.hasPrefix("ld64") ? "ld.so" : "lib/\(name)"] = file
     }

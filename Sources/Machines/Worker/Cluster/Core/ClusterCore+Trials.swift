@@ -23,7 +23,7 @@ extension ClusterCore {
   /// Answers a machine's check at once if that needs no pod, and otherwise lets it wait for its turn.
   mutating func check(_ name: MachineName, _ scope: CheckScope, now: Timestamp, into effects: inout [ClusterEffect]) {
     guard let member = members[name] else { return }
-    let hasFailed = member.facts?.prerequisites(settings).contains { $0.verdict == .failed } ?? false
+    let hasFailed = member.facts?.prerequisites(settings).firstFailure != nil
     if scope == .prerequisites || hasFailed {
       return tell(name, .checked(result(for: member, adding: [], gpus: nil)), now: now, into: &effects)
     }
@@ -59,7 +59,7 @@ extension ClusterCore {
   ) {
     trials.running.remove(name)
     guard let member = members[name] else { return }
-    let hasPassed = !findings.contains { $0.verdict == .failed }
+    let hasPassed = findings.firstFailure == nil
     if hasPassed { members[name]?.hasUserNamespaces = findings.contains(PodTrial.mapped) }
     let passed = member.facts.map { PassedTrial(timeMs: now, fingerprint: fingerprint(of: $0), findings: findings) }
     effects.append(.saveTrial(name, hasPassed && !findings.contains(.sparedGPUs) ? passed : nil))

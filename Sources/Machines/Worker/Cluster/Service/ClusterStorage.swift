@@ -22,22 +22,15 @@ struct ClusterStorage: Sendable {
 
   /// Whether it has the record of any lease.
   var hasLeases: Bool {
-    get throws {
-      for name in try machines where try !recordNames(of: name).isEmpty { return true }
-      return false
-    }
+    get throws { try machines.contains { try !recordNames(of: $0).isEmpty } }
   }
 
   /// A damaged file is set aside. The node then asks for its lease again, whose pod is adopted.
   func load(_ name: MachineName) throws -> KeptMachine {
-    var kept = KeptMachine()
-    for recordName in try recordNames(of: name) {
-      let record: StateFile<HeldLease> = file("leases/\(recordName)", of: name)
-      if let held = try record.load() { kept.leases.append(held) }
-    }
-    kept.meters = try meters(of: name).load() ?? LeaseMeters()
-    kept.trial = try trial(of: name).load()
-    return kept
+    let records: [StateFile<HeldLease>] = try recordNames(of: name).map { file("leases/\($0)", of: name) }
+    return try KeptMachine(
+      leases: records.compactMap { try $0.load() }, meters: meters(of: name).load() ?? LeaseMeters(),
+      trial: trial(of: name).load())
   }
 
   func save(_ held: HeldLease, on name: MachineName) throws {

@@ -114,18 +114,16 @@ extension ClusterWorker {
   }
 
   private func take(_ update: Reflector<PodObject>.Update) {
-    var changed: Set<MachineName> = []
     switch update {
     case .listed(let all):
-      changed = Set(state.withLock { exchange(&$0.watch.foreignPods, with: [:]).keys })
+      let former = Set(state.withLock { exchange(&$0.watch.foreignPods, with: [:]).keys })
       let names = Set(all.filter(isOwn).map(\.metadata.name))
       for name in launcher.pods.all.keys where !names.contains(name) { launcher.pods.set(name, to: nil) }
-      changed.formUnion(all.compactMap { note($0, isDeleted: false) })
-    case .changed(let pod): changed.formUnion([note(pod, isDeleted: false)].compactMap { $0 })
-    case .deleted(let pod): changed.formUnion([note(pod, isDeleted: true)].compactMap { $0 })
-    case .failed: return
+      for name in former.union(all.compactMap { note($0, isDeleted: false) }) { tellCore(about: name) }
+    case .changed(let pod): if let name = note(pod, isDeleted: false) { tellCore(about: name) }
+    case .deleted(let pod): if let name = note(pod, isDeleted: true) { tellCore(about: name) }
+    case .failed: break
     }
-    for name in changed { tellCore(about: name) }
   }
 
   /// A worker and a check next to it leave each other's pods alone.

@@ -113,12 +113,10 @@ public final class ClusterWorker: Sendable {
     let now = gateway.nowMs
     var effects: [ClusterEffect] = []
     state.withLock { state in
-      if state.earlyEvents == nil {
-        state.core.handle(event, now: now, into: &effects)
-      } else if case .command(.prepare) = event {
-        state.earlyEvents?.append(event)
-      } else if case .command(.stop) = event {
-        state.earlyEvents?.append(event)
+      guard state.earlyEvents != nil else { return state.core.handle(event, now: now, into: &effects) }
+      switch event {
+      case .command(.prepare), .command(.stop): state.earlyEvents?.append(event)
+      default: break
       }
     }
     carryOut(effects)
