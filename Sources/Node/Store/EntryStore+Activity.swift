@@ -1,4 +1,3 @@
-import Foundation
 import GRDB
 import Market
 import NodeCrypto
@@ -72,10 +71,9 @@ extension EntryStore {
   static func insert(_ activity: StoredActivity, into database: Database) throws {
     let terms = activity.terms
     let values: [(any DatabaseValueConvertible)?] = [
-      activity.uniqueName, activity.kind.rawValue, activity.time, activity.order.map { Data($0.bytes) },
-      activity.isNews, terms.map { $0.side == .bid }, terms?.gpuClass, terms?.gpus, terms?.price.micros,
-      terms?.hours.lowerBound, terms?.hours.upperBound, activity.trade.map { Data($0.bytes) },
-      activity.counterparty.map { Data($0.bytes) }, activity.amountMicros, activity.notice?.kind,
+      activity.uniqueName, activity.kind.rawValue, activity.time, activity.order, activity.isNews,
+      terms.map { $0.side == .bid }, terms?.gpuClass, terms?.gpus, terms?.price.micros, terms?.hours.lowerBound,
+      terms?.hours.upperBound, activity.trade, activity.counterparty, activity.amountMicros, activity.notice?.kind,
       activity.notice?.message,
     ]
     try database.run(
@@ -102,18 +100,18 @@ extension EntryStore {
       AND \(label == nil ? "?4 IS NULL AND ?5 IS NULL" : isLabelled)
       ORDER BY number \(number == nil ? "DESC" : "ASC") LIMIT ?3
       """
-    return try read(sql, [number ?? 0, order.map { Data($0.bytes) }, limit, label?.token, label?.tag], Self.activity)
+    return try read(sql, [number ?? 0, order, limit, label?.token, label?.tag], Self.activity)
       .sorted { $0.number < $1.number }
   }
 
   /// Tells this log's numbers from those that it had before a restore.
   public func activityLogID() throws(StoreError) -> String {
-    try read("SELECT id FROM activity_log", []) { try Self.value("id", of: $0) as String }.first ?? ""
+    try read("SELECT id FROM activity_log") { try Self.value("id", of: $0) as String }.first ?? ""
   }
 
   /// Gives the log a new id.
   public func renewActivityLogID() throws(StoreError) {
-    try using { pool in try pool.write { try $0.run("UPDATE activity_log SET id = lower(hex(randomblob(6)))", []) } }
+    try writing { try $0.run("UPDATE activity_log SET id = lower(hex(randomblob(6)))", []) }
   }
 
   /// The first news that have not been read. What happened before the log began is none.
@@ -128,28 +126,24 @@ extension EntryStore {
   /// Marks the news up to a number as read, but none that are still to come.
   public func markNewsRead(through number: Int64) throws(StoreError) {
     let sql = "UPDATE news_mark SET number = max(number, min(?, (SELECT ifnull(max(number), 0) FROM activity)))"
-    try using { pool in try pool.write { try $0.run(sql, [number]) } }
+    try writing { try $0.run(sql, [number]) }
   }
 
   private static func activity(_ row: Row) throws -> NumberedActivity? {
-    func time(_ column: String) throws -> Timestamp { Timestamp(milliseconds: try value(column, of: row)) }
-    func id<Tag>(_ column: String) -> Identifier<Tag>? {
-      Data.fromDatabaseValue(row[column]).flatMap { Identifier(bytes: $0) }
-    }
     guard let kind = StoredActivity.Kind(rawValue: try value("kind", of: row)) else { return nil }
-    var activity = StoredActivity(kind, at: try time("time"))
-    activity.order = id("order_id")
-    activity.trade = id("trade")
-    activity.counterparty = id("counterparty")
+    var activity = StoredActivity(kind, at: try value("time", of: row))
+    activity.order = OrderID.fromDatabaseValue(row["order_id"])
+    activity.trade = TradeID.fromDatabaseValue(row["trade"])
+    activity.counterparty = NodeID.fromDatabaseValue(row["counterparty"])
     activity.amountMicros = Int64.fromDatabaseValue(row["amount"])
     if kind == .notice {
       activity.notice = (try value("notice", of: row), try value("message", of: row))
     } else {
-      let start = try time("start")
+      let start: Timestamp = try value("start", of: row)
       activity.terms = StoredActivity.Terms(
         side: try value("is_bid", of: row) ? .bid : .offer, gpuClass: try value("class", of: row),
         gpus: try value("gpus", of: row), price: Price(micros: try value("price", of: row)),
-        hours: start..<max(start, try time("finish")))
+        hours: start..<max(start, try value("finish", of: row)))
     }
     return (try value("number", of: row), activity)
   }

@@ -48,18 +48,17 @@ extension EntryStore {
   // MARK: Writing
 
   static func archive(_ feed: StoredArchive, in database: Database) throws {
-    let author = Data(feed.author.bytes)
     let entries = try liveEntries(of: feed.author, from: feed.first, in: database)
     let packedEntries = pack(entries.map { $0.signature + $0.bytes })
     let packedBulletins = pack(feed.bulletins)
-    let proofBytes = try database.rows("SELECT total(length(bytes)) FROM fraud_entry WHERE author = ?", [author])
+    let proofBytes = try database.rows("SELECT total(length(bytes)) FROM fraud_entry WHERE author = ?", [feed.author])
     let size =
       packedEntries.count + packedBulletins.count + Int(proofBytes.first?[0] as Double? ?? 0)
       + rowOverheadBytes
     try database.run(
       "INSERT OR REPLACE INTO archive VALUES (?, ?, ?, ?, ?, ?, ?)",
       [
-        author, Int64(entries.first?.sequence ?? 1), Int64(feed.head), feed.worth, size, packedEntries,
+        feed.author, Int64(entries.first?.sequence ?? 1), Int64(feed.head), feed.worth, size, packedEntries,
         packedBulletins,
       ])
     try deleteLiveFeed(of: feed.author, in: database)
@@ -67,40 +66,37 @@ extension EntryStore {
 
   static func deleteLiveFeed(of author: NodeID, in database: Database) throws {
     for table in ["entry", "base", "new_key"] {
-      try database.run("DELETE FROM \(table) WHERE author = ?", [Data(author.bytes)])
+      try database.run("DELETE FROM \(table) WHERE author = ?", [author])
     }
   }
 
   static func noteNewKey(_ author: NodeID, since: Timestamp?, in database: Database) throws {
-    guard let since else { return try database.run("DELETE FROM new_key WHERE author = ?", [Data(author.bytes)]) }
-    try database.run("INSERT OR REPLACE INTO new_key VALUES (?, ?)", [Data(author.bytes), since])
+    guard let since else { return try database.run("DELETE FROM new_key WHERE author = ?", [author]) }
+    try database.run("INSERT OR REPLACE INTO new_key VALUES (?, ?)", [author, since])
   }
 
   private static func deleteArchived(_ author: NodeID, in database: Database) throws {
-    try database.run("DELETE FROM archive WHERE author = ?", [Data(author.bytes)])
+    try database.run("DELETE FROM archive WHERE author = ?", [author])
   }
 
   /// Reads a feed, after moving it back among the live ones if it is archived.
   ///
   /// - Parameter now: when its probation begins again, if its key is not established.
   public func load(_ author: NodeID, now: Timestamp) throws(StoreError) -> StoredFeed {
-    try using { pool in
-      try pool.write { database in
-        let key = Data(author.bytes)
-        var bulletins: [[UInt8]] = []
-        if let row = try database.rows("SELECT * FROM archive WHERE author = ?", [key]).first {
-          try Self.insert(Self.entries(inArchived: row), into: database)
-          bulletins = Self.unpack(try Self.value("bulletins", of: row))
-          let isEstablished = try Self.value("worth", of: row) == StoredArchive.establishedWorth
-          try Self.noteNewKey(author, since: isEstablished ? nil : now, in: database)
-          try Self.deleteArchived(author, in: database)
-        }
-        let base = try database.rows("SELECT sequence FROM base WHERE author = ?", [key]).first.map(Self.sequence)
-        return StoredFeed(
-          entries: try Self.liveEntries(of: author, from: base ?? 1, in: database),
-          proofs: try Self.proofs(where: "author = ?", [key], in: database), bulletins: bulletins,
-          isEstablished: try database.rows("SELECT 1 FROM new_key WHERE author = ?", [key]).isEmpty)
+    try writing { database in
+      var bulletins: [[UInt8]] = []
+      if let row = try database.rows("SELECT * FROM archive WHERE author = ?", [author]).first {
+        try Self.insert(Self.entries(inArchived: row), into: database)
+        bulletins = Self.unpack(try Self.value("bulletins", of: row))
+        let isEstablished = try Self.value("worth", of: row) == StoredArchive.establishedWorth
+        try Self.noteNewKey(author, since: isEstablished ? nil : now, in: database)
+        try Self.deleteArchived(author, in: database)
       }
+      let base = try database.rows("SELECT sequence FROM base WHERE author = ?", [author]).first.map(Self.sequence)
+      return StoredFeed(
+        entries: try Self.liveEntries(of: author, from: base ?? 1, in: database),
+        proofs: try Self.proofs(where: "author = ?", [author], in: database), bulletins: bulletins,
+        isEstablished: try database.rows("SELECT 1 FROM new_key WHERE author = ?", [author]).isEmpty)
     }
   }
 
@@ -109,22 +105,20 @@ extension EntryStore {
   ///
   /// - Returns: how many were deleted; fewer than `maximum` when the rest fits.
   public func trimArchive(to byteCount: Int, maximum: Int) throws(StoreError) -> Int {
-    try using { pool in
-      try pool.write { database in
-        let total = try database.rows("SELECT total(size) FROM archive WHERE worth < 3", [])
-        var excess = Int(total.first?[0] as Double? ?? 0) - byteCount
-        guard excess > 0 else { return 0 }
-        let candidates = try database.rows(
-          "SELECT author, size FROM archive WHERE worth < 3 ORDER BY worth, size DESC LIMIT ?", [maximum])
-        var count = 0
-        for row in candidates where excess > 0 {
-          try Self.deleteArchived(Self.author(of: row), in: database)
-          try Self.deleteProofs(against: Self.author(of: row), in: database)
-          excess -= try Self.value("size", of: row) as Int
-          count += 1
-        }
-        return count
+    try writing { database in
+      let total = try database.rows("SELECT total(size) FROM archive WHERE worth < 3", [])
+      var excess = Int(total.first?[0] as Double? ?? 0) - byteCount
+      guard excess > 0 else { return 0 }
+      let candidates = try database.rows(
+        "SELECT author, size FROM archive WHERE worth < 3 ORDER BY worth, size DESC LIMIT ?", [maximum])
+      var count = 0
+      for row in candidates where excess > 0 {
+        try Self.deleteArchived(Self.author(of: row), in: database)
+        try Self.deleteProofs(against: Self.author(of: row), in: database)
+        excess -= try Self.value("size", of: row) as Int
+        count += 1
       }
+      return count
     }
   }
 
@@ -132,43 +126,32 @@ extension EntryStore {
 
   /// Whether any feed is archived.
   public func hasArchive() throws(StoreError) -> Bool {
-    try using { pool in try pool.read { try !$0.rows("SELECT 1 FROM archive LIMIT 1", []).isEmpty } }
+    try reading { try !$0.rows("SELECT 1 FROM archive LIMIT 1", []).isEmpty }
   }
 
   /// Where the archived feeds of these authors end, and whether their keys are established. Others are left out.
   public func archivedHeads(of authors: [NodeID]) throws(StoreError) -> [NodeID: (head: UInt64, isEstablished: Bool)] {
-    try using { pool in
-      try pool.read { database in
-        var heads: [NodeID: (head: UInt64, isEstablished: Bool)] = [:]
-        for author in authors {
-          let sql = "SELECT head AS sequence, worth FROM archive WHERE author = ?"
-          guard let row = try database.rows(sql, [Data(author.bytes)]).first else { continue }
-          let worth: Int = try Self.value("worth", of: row)
-          heads[author] = (try Self.sequence(of: row), worth == StoredArchive.establishedWorth)
-        }
-        return heads
+    try reading { database in
+      var heads: [NodeID: (head: UInt64, isEstablished: Bool)] = [:]
+      for author in authors {
+        let sql = "SELECT head AS sequence, worth FROM archive WHERE author = ?"
+        guard let row = try database.rows(sql, [author]).first else { continue }
+        let worth: Int = try Self.value("worth", of: row)
+        heads[author] = (try Self.sequence(of: row), worth == StoredArchive.establishedWorth)
       }
+      return heads
     }
   }
 
   /// The first archived authors from `lowest` on, ascending.
   public func archivedAuthors(from lowest: NodeID, limit: Int) throws(StoreError) -> [NodeID] {
-    try using { pool in
-      try pool.read { database in
-        let sql = "SELECT author FROM archive WHERE author >= ? ORDER BY author LIMIT ?"
-        return try database.rows(sql, [Data(lowest.bytes), limit]).map(Self.author)
-      }
-    }
+    try read("SELECT author FROM archive WHERE author >= ? ORDER BY author LIMIT ?", [lowest, limit], Self.author)
   }
 
   /// The keys that are not established, in the order in which they arrived.
   public func newKeys() throws(StoreError) -> [(author: NodeID, since: Timestamp)] {
-    try using { pool in
-      try pool.read { database in
-        try database.rows("SELECT author, since FROM new_key ORDER BY rowid", []).map { row in
-          (try Self.author(of: row), Timestamp(milliseconds: try Self.value("since", of: row)))
-        }
-      }
+    try read("SELECT author, since FROM new_key ORDER BY rowid") { row in
+      (try Self.author(of: row), try Self.value("since", of: row))
     }
   }
 
@@ -176,7 +159,7 @@ extension EntryStore {
   {
     let sql =
       "SELECT author, sequence, bytes, signature FROM entry WHERE author = ? AND sequence >= ? ORDER BY sequence"
-    return try database.rows(sql, [Data(author.bytes), Int64(clamping: first)]).map(entry)
+    return try database.rows(sql, [author, Int64(clamping: first)]).map(entry)
   }
 
   private static func entries(inArchived row: Row) throws -> [StoredEntry] {

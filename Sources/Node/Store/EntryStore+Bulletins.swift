@@ -19,20 +19,15 @@ extension EntryStore {
   static func insert(_ bulletin: StoredBulletin, into database: Database) throws {
     let name = Int64(bitPattern: bulletin.name)
     guard let bytes = bulletin.bytes else {
-      return try database.cachedStatement(sql: "DELETE FROM bulletin WHERE name = ?").execute(arguments: [name])
+      return try database.run("DELETE FROM bulletin WHERE name = ?", [name])
     }
-    try database.cachedStatement(sql: "INSERT OR REPLACE INTO bulletin VALUES (?, ?)")
-      .execute(arguments: [name, Data(bytes)])
+    try database.run("INSERT OR REPLACE INTO bulletin VALUES (?, ?)", [name, Data(bytes)])
   }
 
   public func bulletins() throws(StoreError) -> [StoredBulletin] {
-    try using { pool in
-      try pool.read { database in
-        try Row.fetchAll(database, sql: "SELECT * FROM bulletin ORDER BY name").map { row in
-          try StoredBulletin(
-            name: UInt64(bitPattern: Self.value("name", of: row)), bytes: Array(Self.value("bytes", of: row) as Data))
-        }
-      }
+    try read("SELECT * FROM bulletin ORDER BY name") { row in
+      try StoredBulletin(
+        name: UInt64(bitPattern: Self.value("name", of: row)), bytes: Array(Self.value("bytes", of: row) as Data))
     }
   }
 }

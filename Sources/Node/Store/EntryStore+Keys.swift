@@ -32,7 +32,7 @@ extension EntryStore {
     try database.run("DELETE FROM order_key WHERE time < ?", [key.time - keyMilliseconds])
     try database.run(
       "INSERT OR IGNORE INTO order_key (key, request, order_id, time) VALUES (?, ?, ?, ?)",
-      [Data(key.key.bytes), Data(key.request.bytes), Data(key.order.bytes), key.time])
+      [key.key, key.request, key.order, key.time])
   }
 
   /// The order that was placed under a key; nil when there is none, or it was too long ago.
@@ -41,7 +41,7 @@ extension EntryStore {
       // Every bid waits for this, and a single statement needs no transaction around it.
       try pool.unsafeRead { database in
         let sql = "SELECT request, order_id, time FROM order_key WHERE key = ?"
-        guard let row = try database.rows(sql, [Data(key.bytes)]).first,
+        guard let row = try database.rows(sql, [key]).first,
           let request = Digest(bytes: try Self.value("request", of: row) as Data),
           let order = OrderID(bytes: try Self.value("order_id", of: row) as Data)
         else { return nil }

@@ -23,33 +23,29 @@ public struct OrderLabel: Hashable, Sendable {
 extension EntryStore {
   static func insert(_ label: OrderLabel, of order: OrderID, into database: Database) throws {
     try database.run(
-      "INSERT OR REPLACE INTO order_label VALUES (?, ?, ?, ?)",
-      [Data(order.bytes), label.token, label.tag, label.original.map { Data($0.bytes) }])
+      "INSERT OR REPLACE INTO order_label VALUES (?, ?, ?, ?)", [order, label.token, label.tag, label.original])
   }
 
   public func orderLabels() throws(StoreError) -> [(order: OrderID, label: OrderLabel)] {
-    try read("SELECT * FROM order_label", []) { row in
+    try read("SELECT * FROM order_label") { row in
       guard let order = OrderID(bytes: try Self.value("order_id", of: row) as Data) else { return nil }
-      let original = Data.fromDatabaseValue(row["original"]).flatMap { OrderID(bytes: $0) }
-      return (order, Self.label(in: row, original: original))
+      return (order, Self.label(in: row, original: OrderID.fromDatabaseValue(row["original"])))
     }
   }
 
   /// After how long a silence the orders with each label are cancelled.
   public func tagTimeouts() throws(StoreError) -> [(label: OrderLabel, milliseconds: TimeSpan)] {
-    try read("SELECT * FROM tag_timeout", []) { row in
+    try read("SELECT * FROM tag_timeout") { row in
       (Self.label(in: row, original: nil), TimeSpan(try Self.value("milliseconds", of: row) as Int64))
     }
   }
 
   /// Sets a label's time limit, or with nil removes it.
   public func setTimeout(of label: OrderLabel, to milliseconds: TimeSpan?) throws(StoreError) {
-    try using { pool in
-      try pool.write { database in
-        try database.run("DELETE FROM tag_timeout WHERE token IS ? AND tag IS ?", [label.token, label.tag])
-        guard let milliseconds else { return }
-        try database.run("INSERT INTO tag_timeout VALUES (?, ?, ?)", [label.token, label.tag, Int64(milliseconds)])
-      }
+    try writing { database in
+      try database.run("DELETE FROM tag_timeout WHERE token IS ? AND tag IS ?", [label.token, label.tag])
+      guard let milliseconds else { return }
+      try database.run("INSERT INTO tag_timeout VALUES (?, ?, ?)", [label.token, label.tag, Int64(milliseconds)])
     }
   }
 

@@ -25,17 +25,13 @@ extension EntryStore {
     let sql =
       bid.mayLieApart
       ? "INSERT OR IGNORE INTO apart_bid (order_id) VALUES (?)" : "DELETE FROM apart_bid WHERE order_id = ?"
-    try database.run(sql, [Data(bid.order.bytes)])
+    try database.run(sql, [bid.order])
   }
 
   /// The bids whose pieces may lie apart, ascending. The pieces of all others belong together.
   public func apartBids() throws(StoreError) -> [OrderID] {
-    try using { pool in
-      try pool.read { database in
-        try Row.fetchAll(database, sql: "SELECT order_id FROM apart_bid ORDER BY order_id").compactMap { row in
-          OrderID(bytes: try Self.value("order_id", of: row) as Data)
-        }
-      }
+    try read("SELECT order_id FROM apart_bid ORDER BY order_id") { row in
+      OrderID(bytes: try Self.value("order_id", of: row) as Data)
     }
   }
 }

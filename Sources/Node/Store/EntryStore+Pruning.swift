@@ -1,4 +1,3 @@
-import Foundation
 import GRDB
 import NodeCrypto
 
@@ -16,32 +15,26 @@ extension EntryStore {
   /// - Complexity: O(feeds looked at + entries deleted), each times log n.
   public func deletePruned(of authors: [NodeID]? = nil, maximum: Int) throws(StoreError) -> Int {
     let pruned = if let authors { authors } else { try bases().map(\.author) }
-    return try using { [node] pool in
-      try pool.write { database in
-        var count = 0
-        for author in pruned where author != node && count < maximum {
-          try database.run(
-            """
-            DELETE FROM entry WHERE author = ?1 AND sequence IN (
-              SELECT sequence FROM entry
-              WHERE author = ?1 AND sequence < (SELECT sequence FROM base WHERE author = ?1) LIMIT ?2)
-            """,
-            [Data(author.bytes), maximum - count])
-          count += database.changesCount
-        }
-        return count
+    return try writing { database in
+      var count = 0
+      for author in pruned where author != node && count < maximum {
+        try database.run(
+          """
+          DELETE FROM entry WHERE author = ?1 AND sequence IN (
+            SELECT sequence FROM entry
+            WHERE author = ?1 AND sequence < (SELECT sequence FROM base WHERE author = ?1) LIMIT ?2)
+          """,
+          [author, maximum - count])
+        count += database.changesCount
       }
+      return count
     }
   }
 
   /// The bases of all pruned feeds, ascending by author.
   public func bases() throws(StoreError) -> [StoredBase] {
-    try using { pool in
-      try pool.read { database in
-        try Row.fetchAll(database, sql: "SELECT author, sequence FROM base ORDER BY author").map { row in
-          StoredBase(author: try Self.author(of: row), first: try Self.sequence(of: row))
-        }
-      }
+    try read("SELECT author, sequence FROM base ORDER BY author") { row in
+      StoredBase(author: try Self.author(of: row), first: try Self.sequence(of: row))
     }
   }
 }

@@ -65,47 +65,35 @@ extension EntryStore {
 
   private static func insert(_ row: LedgerRow, into database: Database) throws {
     guard let bytes = row.bytes else {
-      try database.execute(sql: "DELETE FROM ledger WHERE kind = ? AND key = ?", arguments: [row.kind, Data(row.key)])
-      return
+      return try database.run("DELETE FROM ledger WHERE kind = ? AND key = ?", [row.kind, Data(row.key)])
     }
-    try database.cachedStatement(sql: "INSERT OR REPLACE INTO ledger VALUES (?, ?, ?)")
-      .execute(arguments: [row.kind, Data(row.key), Data(bytes)])
+    try database.run("INSERT OR REPLACE INTO ledger VALUES (?, ?, ?)", [row.kind, Data(row.key), Data(bytes)])
   }
 
   /// All rows of the ledger, by kind and key.
   public func ledgerRows() throws(StoreError) -> [LedgerRow] {
-    try using { pool in
-      try pool.read { database in
-        try Row.fetchAll(database, sql: "SELECT * FROM ledger ORDER BY kind, key").map { row in
-          try LedgerRow(
-            kind: Self.value("kind", of: row), key: Array(Self.value("key", of: row) as Data),
-            bytes: Array(Self.value("bytes", of: row) as Data))
-        }
-      }
+    try read("SELECT * FROM ledger ORDER BY kind, key") { row in
+      try LedgerRow(
+        kind: Self.value("kind", of: row), key: Array(Self.value("key", of: row) as Data),
+        bytes: Array(Self.value("bytes", of: row) as Data))
     }
   }
 
   /// The bytes of the ledger's rows of one kind, in the order of `keys`; nil for a row that does not exist.
   public func ledgerBytes(ofKind kind: Int, keys: [[UInt8]]) throws(StoreError) -> [[UInt8]?] {
-    try using { pool in
-      try pool.read { database in
-        let query = try database.cachedStatement(sql: "SELECT bytes FROM ledger WHERE kind = ? AND key = ?")
-        return try keys.map { try Data.fetchOne(query, arguments: [kind, Data($0)]).map(Array.init) }
-      }
+    try reading { database in
+      let query = try database.cachedStatement(sql: "SELECT bytes FROM ledger WHERE kind = ? AND key = ?")
+      return try keys.map { try Data.fetchOne(query, arguments: [kind, Data($0)]).map(Array.init) }
     }
   }
 
   /// All times of service, the oldest first.
   public func services() throws(StoreError) -> [GPUService] {
-    try using { pool in
-      try pool.read { database in
-        try Row.fetchAll(database, sql: "SELECT * FROM gpu_service ORDER BY since").map { row in
-          try GPUService(
-            gpu: Self.value("gpu", of: row), gpuClass: Self.value("class", of: row),
-            machine: Self.value("machine", of: row),
-            sinceMs: Self.value("since", of: row), untilMs: Self.value("until", of: row))
-        }
-      }
+    try read("SELECT * FROM gpu_service ORDER BY since") { row in
+      try GPUService(
+        gpu: Self.value("gpu", of: row), gpuClass: Self.value("class", of: row),
+        machine: Self.value("machine", of: row),
+        sinceMs: Self.value("since", of: row), untilMs: Self.value("until", of: row))
     }
   }
 }

@@ -21,17 +21,13 @@ extension EntryStore {
   ///
   /// - Parameter time: the present, in milliseconds since the Unix epoch.
   public func setRequest(_ stored: StoredRequest?, under key: Digest, time: Timestamp) throws(StoreError) {
-    try using { pool in
-      try pool.write { database in
-        try database.execute(
-          sql: "DELETE FROM request_key WHERE key = ? OR time < ?",
-          arguments: [Data(key.bytes), time - Self.keyMilliseconds])
-        guard let stored else { return }
-        let answer = stored.answer.map { Data($0) }
-        try database.execute(
-          sql: "INSERT INTO request_key VALUES (?, ?, ?, ?)",
-          arguments: [Data(key.bytes), Data(stored.request.bytes), answer, time])
-      }
+    try writing { database in
+      try database.execute(
+        sql: "DELETE FROM request_key WHERE key = ? OR time < ?", arguments: [key, time - Self.keyMilliseconds])
+      guard let stored else { return }
+      let answer = stored.answer.map { Data($0) }
+      try database.execute(
+        sql: "INSERT INTO request_key VALUES (?, ?, ?, ?)", arguments: [key, stored.request, answer, time])
     }
   }
 
@@ -40,7 +36,7 @@ extension EntryStore {
     try using { pool in
       try pool.unsafeRead { database in
         let sql = "SELECT request, answer FROM request_key WHERE key = ?"
-        guard let row = try database.rows(sql, [Data(key.bytes)]).first else { return nil }
+        guard let row = try database.rows(sql, [key]).first else { return nil }
         guard let request = Digest(bytes: try Self.value("request", of: row) as Data) else {
           throw DatabaseError(resultCode: .SQLITE_CORRUPT, message: "the hash of a request is damaged")
         }

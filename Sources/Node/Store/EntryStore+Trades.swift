@@ -30,29 +30,25 @@ extension EntryStore {
       WHERE excluded.expiry IS NULL AND (expiry IS NOT NULL OR excluded.is_recovered)
       """,
       [
-        Data(trade.id.bytes), trade.gpuClass, trade.time, Data(trade.provider.bytes),
-        Data(trade.buyer.bytes), trade.price.micros, trade.gpuSeconds, expiry, isRecovered, Data(bytes),
+        trade.id, trade.gpuClass, trade.time, trade.provider, trade.buyer, trade.price.micros, trade.gpuSeconds,
+        expiry, isRecovered, Data(bytes),
       ])
   }
 
   static func delete(_ trade: SettledTrade, from database: Database) throws {
     try database.run(
-      "DELETE FROM price WHERE class = ? AND time = ? AND trade = ?",
-      [trade.gpuClass, trade.time, trade.id.shortened])
-    try database.run("DELETE FROM receipt WHERE trade = ? AND NOT is_recovered", [Data(trade.id.bytes)])
+      "DELETE FROM price WHERE class = ? AND time = ? AND trade = ?", [trade.gpuClass, trade.time, trade.id.shortened])
+    try database.run("DELETE FROM receipt WHERE trade = ? AND NOT is_recovered", [trade.id])
   }
 
   /// Deletes receipts that have expired.
   ///
   /// - Returns: how many; fewer than `maximum` when there are no more.
   public func deleteExpiredReceipts(now: Timestamp, maximum: Int) throws(StoreError) -> Int {
-    try using { pool in
-      try pool.write { database in
-        try database.run(
-          "DELETE FROM receipt WHERE rowid IN (SELECT rowid FROM receipt WHERE expiry <= ? LIMIT ?)",
-          [now, maximum])
-        return database.changesCount
-      }
+    try writing { database in
+      try database.run(
+        "DELETE FROM receipt WHERE rowid IN (SELECT rowid FROM receipt WHERE expiry <= ? LIMIT ?)", [now, maximum])
+      return database.changesCount
     }
   }
 
@@ -93,28 +89,26 @@ extension EntryStore {
   {
     let select = "SELECT time, trade, bytes FROM receipt WHERE time >= ?1 AND (time > ?1 OR trade > ?2)"
     let order = "ORDER BY time, trade LIMIT ?3"
-    let position: StatementArguments = [time, Data(trade.bytes), limit]
+    let position: StatementArguments = [time, trade, limit]
     guard let party else { return try read("\(select) \(order)", position, Self.receipt) }
     let ofParty = "\(select) AND provider = ?4 UNION ALL \(select) AND buyer = ?4 \(order)"
-    return try read(ofParty, position + [Data(party.bytes)], Self.receipt)
+    return try read(ofParty, position + [party], Self.receipt)
   }
 
   /// The encoded receipts of a class from `start` on, by time.
   public func receipts(of gpuClass: String, since start: Timestamp) throws(StoreError) -> [(Timestamp, [UInt8])] {
     let sql = "SELECT time, bytes FROM receipt WHERE time >= ? AND class = ? ORDER BY time, trade"
-    return try read(sql, [start, gpuClass]) { row in
-      (Timestamp(milliseconds: try Self.value("time", of: row)), try Self.receipt(row))
-    }
+    return try read(sql, [start, gpuClass]) { try (Self.value("time", of: $0), Self.receipt($0)) }
   }
 
   /// The encoded receipts of a provider's sales, as far as they are kept.
   public func receipts(soldBy provider: NodeID) throws(StoreError) -> [[UInt8]] {
-    try read("SELECT bytes FROM receipt WHERE provider = ? ORDER BY time", [Data(provider.bytes)], Self.receipt)
+    try read("SELECT bytes FROM receipt WHERE provider = ? ORDER BY time", [provider], Self.receipt)
   }
 
   /// The encoded receipt of a trade; nil if it is not kept.
   public func receipt(of trade: TradeID) throws(StoreError) -> [UInt8]? {
-    try read("SELECT bytes FROM receipt WHERE trade = ?", [Data(trade.bytes)], Self.receipt).first
+    try read("SELECT bytes FROM receipt WHERE trade = ?", [trade], Self.receipt).first
   }
 
   /// The encoded receipts of own trades that no held entry states.
@@ -124,30 +118,15 @@ extension EntryStore {
 
   /// From when on prices are still to be fetched; nil when none are.
   public func pricesMissingSince() throws(StoreError) -> Timestamp? {
-    try read("SELECT since FROM missing_prices", []) { Timestamp(milliseconds: try Self.value("since", of: $0)) }.first
+    try read("SELECT since FROM missing_prices") { try Self.value("since", of: $0) as Timestamp }.first
   }
 
   /// The periods whose trades the node may have missed, ascending.
   public func unknownPeriods() throws(StoreError) -> [Range<Timestamp>] {
-    try read("SELECT since, until FROM unknown_period ORDER BY since", []) { row in
-      let since = Timestamp(milliseconds: try Self.value("since", of: row))
-      let until = Timestamp(milliseconds: try Self.value("until", of: row))
+    try read("SELECT since, until FROM unknown_period ORDER BY since") { row in
+      let since: Timestamp = try Self.value("since", of: row)
+      let until: Timestamp = try Self.value("until", of: row)
       return since < until ? since..<until : nil
-    }
-  }
-
-  func read<Value>(
-    _ sql: String, _ arguments: StatementArguments, _ convert: (Row) throws -> Value?
-  ) throws(StoreError) -> [Value] {
-    try using { pool in
-      try pool.read { database in
-        let rows = try Row.fetchCursor(database, sql: sql, arguments: arguments)
-        var values: [Value] = []
-        while let row = try rows.next() {
-          if let value = try convert(row) { values.append(value) }
-        }
-        return values
-      }
     }
   }
 
@@ -158,7 +137,7 @@ extension EntryStore {
       id: id, gpuClass: try value("class", of: row), provider: provider, buyer: buyer,
       price: Price(micros: try value("micros", of: row)),
       gpuTime: GPUTime(gpuSeconds: try value("gpu_seconds", of: row)),
-      time: Timestamp(milliseconds: try value("time", of: row)))
+      time: try value("time", of: row))
   }
 }
 

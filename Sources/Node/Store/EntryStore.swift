@@ -118,23 +118,19 @@ public final class EntryStore: Sendable {
   private func claim(
     network: NetworkID, node: NodeID, hasTakenOver: (StoredEntry) -> Bool
   ) throws(StoreError) {
-    let owner = try using { pool in
-      try pool.write { database -> (Data, Data)? in
-        try database.execute(
-          sql: "INSERT INTO owner (id, network, node) SELECT 1, ?, ? WHERE NOT EXISTS (SELECT * FROM owner)",
-          arguments: [Data(network.bytes), Data(node.bytes)])
-        return try Row.fetchOne(database, sql: "SELECT network, node FROM owner WHERE id = 1").map {
-          (try Self.value("network", of: $0), try Self.value("node", of: $0))
-        }
+    let owner = try writing { database -> (Data, Data)? in
+      try database.execute(
+        sql: "INSERT INTO owner (id, network, node) SELECT 1, ?, ? WHERE NOT EXISTS (SELECT * FROM owner)",
+        arguments: [network, node])
+      return try Row.fetchOne(database, sql: "SELECT network, node FROM owner WHERE id = 1").map {
+        (try Self.value("network", of: $0), try Self.value("node", of: $0))
       }
     }
     guard let owner, owner.0 == Data(network.bytes) else {
       throw .foreign(path: path, what: "network", found: Hex.encode(owner?.0 ?? Data()), expected: network.hex)
     }
     if let before = NodeID(bytes: owner.1), before != node, let last = try lastEntry(of: before), hasTakenOver(last) {
-      try using { pool in
-        try pool.write { try $0.execute(sql: "UPDATE owner SET node = ?", arguments: [Data(node.bytes)]) }
-      }
+      try writing { try $0.execute(sql: "UPDATE owner SET node = ?", arguments: [node]) }
       return
     }
     guard owner.1 == Data(node.bytes) else {
@@ -151,51 +147,43 @@ public final class EntryStore: Sendable {
     _ entries: [StoredEntry], proofs: [StoredProof] = [], bases: [StoredBase] = [], keys: [StoredKey] = [],
     pieces: [StoredPieces] = [], records: [StoredRecord] = [], history: [StoredHistory] = []
   ) throws(StoreError) {
-    try using { pool in
-      try pool.write { database in
-        try Self.insert(entries, into: database)
-        for proof in proofs { try Self.insert(proof, into: database) }
-        for key in keys { try Self.insert(key, into: database) }
-        for bid in pieces { try Self.note(bid, in: database) }
-        for record in records { try Self.insert(record, into: database) }
-        for base in bases {
-          try database.execute(
-            sql: """
-              INSERT INTO base (author, sequence) VALUES (?, ?)
-              ON CONFLICT (author) DO UPDATE SET sequence = MAX(sequence, excluded.sequence)
-              """,
-            arguments: [Data(base.author.bytes), Int64(base.first)])
-        }
-        for change in history { try Self.apply(change, to: database) }
+    try writing { database in
+      try Self.insert(entries, into: database)
+      for proof in proofs { try Self.insert(proof, into: database) }
+      for key in keys { try Self.insert(key, into: database) }
+      for bid in pieces { try Self.note(bid, in: database) }
+      for record in records { try Self.insert(record, into: database) }
+      for base in bases {
+        try database.execute(
+          sql: """
+            INSERT INTO base (author, sequence) VALUES (?, ?)
+            ON CONFLICT (author) DO UPDATE SET sequence = MAX(sequence, excluded.sequence)
+            """,
+          arguments: [base.author, Int64(base.first)])
       }
+      for change in history { try Self.apply(change, to: database) }
     }
   }
 
   /// Forgets the entries of a feed from `sequence` on: they are damaged, and the peers have them. If the feed's base is
   /// among them, it is forgotten, too.
   public func truncate(_ author: NodeID, from sequence: UInt64) throws(StoreError) {
-    try using { pool in
-      try pool.write { database in
-        try database.execute(
-          sql: "DELETE FROM entry WHERE author = ? AND sequence >= ?",
-          arguments: [Data(author.bytes), Int64(sequence)])
-        try database.execute(
-          sql: "DELETE FROM base WHERE author = ? AND sequence >= ?",
-          arguments: [Data(author.bytes), Int64(sequence)])
-      }
+    try writing { database in
+      try database.execute(
+        sql: "DELETE FROM entry WHERE author = ? AND sequence >= ?", arguments: [author, Int64(sequence)])
+      try database.execute(
+        sql: "DELETE FROM base WHERE author = ? AND sequence >= ?", arguments: [author, Int64(sequence)])
     }
   }
 
   /// Replaces the addresses to dial after a restart.
   public func replaceAddresses(_ addresses: [(address: String, node: NodeID)]) throws(StoreError) {
-    try using { pool in
-      try pool.write { database in
-        try database.execute(sql: "DELETE FROM address")
-        for (index, item) in addresses.enumerated() {
-          try database.execute(
-            sql: "INSERT OR REPLACE INTO address (address, node, place) VALUES (?, ?, ?)",
-            arguments: [item.address, Data(item.node.bytes), index])
-        }
+    try writing { database in
+      try database.execute(sql: "DELETE FROM address")
+      for (index, item) in addresses.enumerated() {
+        try database.execute(
+          sql: "INSERT OR REPLACE INTO address (address, node, place) VALUES (?, ?, ?)",
+          arguments: [item.address, item.node, index])
       }
     }
   }
@@ -209,32 +197,19 @@ public final class EntryStore: Sendable {
 
   /// The last entry of a feed; nil when none is held.
   public func lastEntry(of author: NodeID) throws(StoreError) -> StoredEntry? {
-    try using { pool in
-      try pool.read { database in
-        try Row.fetchOne(
-          database,
-          sql: "SELECT author, sequence, bytes, signature FROM entry WHERE author = ? ORDER BY sequence DESC LIMIT 1",
-          arguments: [Data(author.bytes)]
-        ).flatMap(Self.entry)
-      }
-    }
+    let sql = "SELECT author, sequence, bytes, signature FROM entry WHERE author = ? ORDER BY sequence DESC LIMIT 1"
+    return try read(sql, [author], Self.entry).first
   }
 
   /// The last entry of every feed.
   public func lastEntries() throws(StoreError) -> [StoredEntry] {
-    try using { pool in
-      try pool.read { database in
-        try Row.fetchAll(
-          database,
-          sql: """
-            SELECT author, sequence, bytes, signature FROM entry
-            JOIN (SELECT author AS feed, MAX(sequence) AS head FROM entry GROUP BY author)
-              ON author = feed AND sequence = head
-            ORDER BY author
-            """
-        ).compactMap(Self.entry)
-      }
-    }
+    let sql = """
+      SELECT author, sequence, bytes, signature FROM entry
+      JOIN (SELECT author AS feed, MAX(sequence) AS head FROM entry GROUP BY author)
+        ON author = feed AND sequence = head
+      ORDER BY author
+      """
+    return try read(sql, [], Self.entry)
   }
 
   /// The entries of a feed from one sequence through another, ascending, at most as many as make up `maximumBytes`
@@ -242,47 +217,41 @@ public final class EntryStore: Sendable {
   public func entries(
     of author: NodeID, from: UInt64, through: UInt64, maximumBytes: Int
   ) throws(StoreError) -> [StoredEntry] {
-    try using { pool in
-      try pool.read { database in
-        let rows = try Row.fetchCursor(
-          database,
-          sql: """
-            SELECT author, sequence, bytes, signature FROM entry
-            WHERE author = ? AND sequence BETWEEN ? AND ? ORDER BY sequence
-            """,
-          arguments: [Data(author.bytes), Int64(clamping: from), Int64(clamping: through)])
-        var out: [StoredEntry] = []
-        var size = 0
-        while size < maximumBytes, let row = try rows.next() {
-          let entry = try Self.entry(row)
-          out.append(entry)
-          size += entry.bytes.count + entry.signature.count
-        }
-        return out
+    try reading { database in
+      let rows = try Row.fetchCursor(
+        database,
+        sql: """
+          SELECT author, sequence, bytes, signature FROM entry
+          WHERE author = ? AND sequence BETWEEN ? AND ? ORDER BY sequence
+          """,
+        arguments: [author, Int64(clamping: from), Int64(clamping: through)])
+      var out: [StoredEntry] = []
+      var size = 0
+      while size < maximumBytes, let row = try rows.next() {
+        let entry = try Self.entry(row)
+        out.append(entry)
+        size += entry.bytes.count + entry.signature.count
       }
+      return out
     }
   }
 
   /// Calls `body` with every entry that is not before its feed's base, feed by feed, each feed in its order.
   public func forEachEntry(_ body: (StoredEntry) -> Void) throws(StoreError) {
-    try using { pool in
-      try pool.read { database in
-        let rows = try Row.fetchCursor(
-          database,
-          sql: """
-            SELECT entry.author, entry.sequence, bytes, signature FROM entry LEFT JOIN base USING (author)
-            WHERE base.sequence IS NULL OR entry.sequence >= base.sequence ORDER BY entry.author, entry.sequence
-            """)
-        while let row = try rows.next() { body(try Self.entry(row)) }
-      }
+    try reading { database in
+      let rows = try Row.fetchCursor(
+        database,
+        sql: """
+          SELECT entry.author, entry.sequence, bytes, signature FROM entry LEFT JOIN base USING (author)
+          WHERE base.sequence IS NULL OR entry.sequence >= base.sequence ORDER BY entry.author, entry.sequence
+          """)
+      while let row = try rows.next() { body(try Self.entry(row)) }
     }
   }
 
   /// The addresses kept by ``replaceAddresses(_:)``, in the order in which they were given.
   public func addresses() throws(StoreError) -> [String] {
-    try using { pool in
-      try pool.read { try String.fetchAll($0, sql: "SELECT address FROM address ORDER BY place, address") }
-    }
+    try reading { try String.fetchAll($0, sql: "SELECT address FROM address ORDER BY place, address") }
   }
 
   /// Waits for the reads and writes in progress, moves the write-ahead log into the database and closes it. Later calls
@@ -300,9 +269,7 @@ public final class EntryStore: Sendable {
   ///
   /// - Complexity: O(size of the file).
   public func checkFile() throws(StoreError) {
-    let found = try using { pool in
-      try pool.read { try String.fetchOne($0, sql: "PRAGMA integrity_check(1)") }
-    }
+    let found = try reading { try String.fetchOne($0, sql: "PRAGMA integrity_check(1)") }
     guard found == "ok" else { throw .corrupt(path: path, why: found ?? "it cannot be checked") }
   }
 
@@ -312,10 +279,7 @@ public final class EntryStore: Sendable {
       signature: Array(try value("signature", of: row) as Data))
   }
 
-  static func author(of row: Row) throws -> NodeID {
-    guard let author = NodeID(bytes: try value("author", of: row) as Data) else { throw badRow("author") }
-    return author
-  }
+  static func author(of row: Row) throws -> NodeID { try value("author", of: row) }
 
   static func sequence(of row: Row) throws -> UInt64 {
     guard let sequence = UInt64(exactly: try value("sequence", of: row) as Int64) else { throw badRow("sequence") }
@@ -330,6 +294,29 @@ public final class EntryStore: Sendable {
 
   private static func badRow(_ column: String) -> DatabaseError {
     DatabaseError(resultCode: .SQLITE_CORRUPT, message: "a row's \(column) is corrupted")
+  }
+
+  /// What `convert` makes of a query's rows. It returns nil for those to leave out.
+  func read<Value>(
+    _ sql: String, _ arguments: StatementArguments = [], _ convert: (Row) throws -> Value?
+  ) throws(StoreError) -> [Value] {
+    try reading { database in
+      let rows = try Row.fetchCursor(database, sql: sql, arguments: arguments)
+      var values: [Value] = []
+      while let row = try rows.next() {
+        if let value = try convert(row) { values.append(value) }
+      }
+      return values
+    }
+  }
+
+  func reading<Value>(_ body: (Database) throws -> Value) throws(StoreError) -> Value {
+    try using { try $0.read(body) }
+  }
+
+  /// Runs `body` in one synced transaction.
+  func writing<Value>(_ body: (Database) throws -> Value) throws(StoreError) -> Value {
+    try using { try $0.write(body) }
   }
 
   /// Reads or writes while the database is open. ``close()`` waits for it, since closing frees memory that a read still

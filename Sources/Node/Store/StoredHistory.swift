@@ -42,7 +42,7 @@ extension EntryStore {
     case .receipt(let trade, let bytes, let expiry, let isRecovered):
       try insertReceipt(bytes, of: trade, expiry: expiry, isRecovered: isRecovered, into: database)
     case .pinReceipt(let trade):
-      try database.run("UPDATE receipt SET expiry = NULL WHERE trade = ? AND expiry IS NOT NULL", [Data(trade.bytes)])
+      try database.run("UPDATE receipt SET expiry = NULL WHERE trade = ? AND expiry IS NOT NULL", [trade])
     case .dropTrade(let trade): try delete(trade, from: database)
     case .pricesMissing(let since?):
       try database.run("INSERT OR REPLACE INTO missing_prices VALUES (1, ?)", [since])
