@@ -48,6 +48,8 @@ package struct NodeHost {
     }
   }
 
+  private static let membersOfServer = 2000
+
   private let options: Options
   private let log: NodeLog
   private let instruments: NodeInstruments
@@ -85,7 +87,10 @@ package struct NodeHost {
     let identity = try IdentityFile.load(fromDirectory: directory.path, passphrase: passphrase)
     let memory = try MachineMemory(of: identity.nodeID)
     let origin = try StoreOrigin(of: store, node: identity.nodeID, in: directory, memory: memory)
+    let isServer = isServer(genesis: genesis, addresses: addresses)
+    let memberLimit = settings.members ?? (isServer ? Self.membersOfServer : settings.gossip.views.inboundLimit)
     var configuration = configuration(genesis: genesis, addresses: addresses, identity: identity, store: origin)
+    configuration.gossip.serve(members: memberLimit)
     configuration.hasCrashed = store.wasLeftOpen
     let runtime = await NodeRuntime(
       configuration: configuration, store: store, directory: directory, memory: memory, clock: log.clock,
@@ -98,7 +103,7 @@ package struct NodeHost {
     try await runtime.restore()
 
     var limits = settings.transport
-    let furtherMembers = memberLimit(genesis: genesis, addresses: addresses) - settings.gossip.views.inboundLimit
+    let furtherMembers = memberLimit - settings.gossip.views.inboundLimit
     limits.maximumConnections += furtherMembers
     limits.maximumConnectionsFromLoopback += furtherMembers
     let transport = Transport(
@@ -115,7 +120,7 @@ package struct NodeHost {
     let context = NodeContext(
       node: runtime, identity: identity, origin: origin, directory: directory, configuration: options.source,
       settings: settings, transport: transport, listening: listening, isBootstrap: isBootstrap,
-      isServer: isBootstrap || isServer(genesis: genesis, addresses: addresses) || directory.isMarkedAsServing,
+      isServer: isBootstrap || isServer || directory.isMarkedAsServing,
       events: EventHub(instruments: instruments))
     try prepareSocket(socketPath)
     // A killed node may have left its address and token, which are no longer valid.
@@ -210,7 +215,6 @@ package struct NodeHost {
       seed: Sodium.randomNumber(), keepsHistory: settings.keepsHistory,
       store: store)
     configuration.gossip = settings.gossip
-    configuration.gossip.serve(members: memberLimit(genesis: genesis, addresses: addresses))
     configuration.newKeyAllowanceBytes = settings.newKeyAllowanceBytes
     return configuration
   }
@@ -221,12 +225,6 @@ package struct NodeHost {
       || genesis.bootstrapAddresses.contains { address in
         address.scope != .loopback && (address.host == settings.advertise || LocalHost.addresses.contains(address.host))
       }
-  }
-
-  private func memberLimit(genesis: Genesis, addresses: MarketAddresses) -> Int {
-    let serverLimit = 2000
-    let usual = isServer(genesis: genesis, addresses: addresses) ? serverLimit : settings.gossip.views.inboundLimit
-    return settings.members ?? usual
   }
 
   /// Listens on the first of the addresses that is free.

@@ -19,9 +19,8 @@ struct ConfigurationFile: Sendable {
   /// The file's text; empty when it is missing.
   static func text(at path: String) throws(ConfigurationError) -> String {
     do throws(FileError) {
-      return PlainText.string(try WholeFile.read(path, limit: maximumBytes))
+      return try WholeFile.readIfPresent(path, limit: maximumBytes).map { PlainText.string($0) } ?? ""
     } catch {
-      if error == .unreadable(path: path, errno: ENOENT) { return "" }
       throw .unreadable(error.description)
     }
   }
@@ -68,28 +67,28 @@ struct ConfigurationFile: Sendable {
   ) throws(ConfigurationError) {
     for (key, value) in mapping {
       let line = key.mark?.line
+      let location = location(path, line)
       let name = (section + [key.string ?? ""]).joined(separator: ".")
       if let setting = known.first(where: { $0.name == name }) {
         guard value.mapping == nil else {
-          throw .shape(key: name, location: location(path, line), expected: "one value; allowed: \(setting.allowed)")
+          throw .shape(key: name, location: location, expected: "one value; allowed: \(setting.allowed)")
         }
         let isList = setting.kind == .list
         guard (value.sequence != nil) == isList else {
-          throw .shape(
-            key: name, location: location(path, line),
-            expected: "\(isList ? "a list" : "one value"); allowed: \(setting.allowed)")
+          let expected = "\(isList ? "a list" : "one value"); allowed: \(setting.allowed)"
+          throw .shape(key: name, location: location, expected: expected)
         }
         lines[name] = line
       } else if known.contains(where: { $0.name.hasPrefix(name + ".") }) {
         guard value.null == nil else { continue }
         guard let inner = value.mapping else {
-          throw .shape(key: name, location: location(path, line), expected: "a section of keys and values")
+          throw .shape(key: name, location: location, expected: "a section of keys and values")
         }
         try walk(inner, path: path, section: section + [key.string ?? ""], known: known, into: &lines)
       } else {
         let names = known.map(\.name)
         throw .unknownKey(
-          name, location: location(path, line), near: NearestWord.suggestions(for: name, among: names), known: names)
+          name, location: location, near: NearestWord.suggestions(for: name, among: names), known: names)
       }
     }
   }

@@ -109,12 +109,10 @@ extension ConfigurationLayers {
     _ key: ConfigurationKey, _ read: (String) -> Value?
   ) throws(ConfigurationError) -> [Value] {
     guard let entry = self[key] else { return [] }
-    var values: [Value] = []
-    for text in entry.texts {
+    return try entry.texts.map { text throws(ConfigurationError) in
       guard let value = read(text) else { throw refusal(of: entry, text, allowed: key.allowed) }
-      values.append(value)
+      return value
     }
-    return values
   }
 
   func isSet(_ key: ConfigurationKey) -> Bool { self[key]?.layer != nil }

@@ -48,8 +48,7 @@ final class LogOutput: Sendable {
         state.dropped = 0
       }
       state.bytes += Array(line.utf8) + [0x0A]
-      defer { state.isScheduled = true }
-      return (false, !state.isScheduled)
+      return (false, !exchange(&state.isScheduled, with: true))
     }
     if isDropped { droppedLines.increment() }
     if mustStart { queue.async { self.drain() } }
@@ -65,9 +64,8 @@ final class LogOutput: Sendable {
   private func drain() {
     while true {
       let bytes = state.withLock { state in
-        defer { state.bytes = [] }
         state.isScheduled = !state.bytes.isEmpty
-        return state.bytes
+        return exchange(&state.bytes, with: [])
       }
       guard !bytes.isEmpty else { return }
       // A failure means that the reader has gone, so there is nobody to report it to.

@@ -12,7 +12,7 @@ struct MachineFigures: Sendable {
   /// The sizes of the store and of its disk.
   var disk: DiskDocument {
     let store = DataDirectory(path: directory).storeFile
-    let bytes = [store, store + "-wal", store + "-shm"].reduce(Int64(0)) { $0 + Self.size($1) }
+    let bytes = [store, store + "-wal", store + "-shm"].reduce(Int64(0)) { $0 + (Stat(of: $1)?.size ?? 0) }
     var system = statvfs()
     let isKnown = statvfs(directory, &system) == 0
     return DiskDocument(
@@ -52,10 +52,6 @@ struct MachineFigures: Sendable {
     let booted = SystemClock.nanoseconds(of: CLOCK_REALTIME) - SystemClock.nanoseconds(of: CLOCK_BOOTTIME)
     return booted + sinceStart
   }()
-
-  private static func size(_ path: String) -> Int64 {
-    Stat(of: path)?.size ?? 0
-  }
 
   /// The words of a file in `/proc` after the last `mark`.
   private static func words(_ path: String, behind mark: Character? = nil) -> [Substring] {

@@ -90,8 +90,7 @@ private struct RestoreReader {
 
   /// Applies the last entry of a feed, which no other confirms, if its signature is valid.
   mutating func finishFeed(into core: inout NodeCore) {
-    guard let last = pending else { return }
-    pending = nil
+    guard let last = pending.take() else { return }
     let entry = last.entry
     if entry.hasValidSignature(network: network) {
       restore(last, into: &core)

@@ -65,22 +65,19 @@ final class FeedServer: Sendable {
   private func step(_ id: ConnectionID) {
     queue.async {
       guard var job = self.jobs.withLock({ $0[id]?.first }) else { return }
-      let isDone: Bool
-      switch self.send(&job, from: self.writer.store) {
-      case .full:
-        // `writable` is called when there is room again.
-        self.jobs.withLock { jobs in if jobs[id]?.isEmpty == false { jobs[id]?[0] = job } }
-        return
-      case .more: isDone = false
-      case .done: isDone = true
-      }
+      let progress = self.send(&job, from: self.writer.store)
       let hasMore = self.jobs.withLock { jobs -> Bool in
         guard jobs[id]?.isEmpty == false else { return false }
-        if isDone { jobs[id]?.removeFirst() } else { jobs[id]?[0] = job }
+        if progress == .done { jobs[id]?.removeFirst() } else { jobs[id]?[0] = job }
         return jobs[id]?.isEmpty == false
       }
       guard hasMore else { return }
-      if isDone { self.begin(id) } else { self.step(id) }
+      switch progress {
+      // `writable` is called when there is room again.
+      case .full: break
+      case .more: self.step(id)
+      case .done: self.begin(id)
+      }
     }
   }
 

@@ -13,9 +13,7 @@ enum KeyRotation {
   static func handover(in stored: StoredEntry, genesis: Genesis) -> Signed<Handover>? {
     guard let entry = try? SignedEntry(stored: stored, maximumBytes: genesis.limits.entryBytes),
       case .rotate(let signed)? = try? OperationCodec(genesis: genesis).operations(of: entry).first,
-      let key = try? VerifyingKey(entry.author),
-      key.isValid(entry.signature, over: entry.bytes, domain: .entry, network: genesis.networkID),
-      signed.isValid(network: genesis.networkID)
+      entry.hasValidSignature(network: genesis.networkID), signed.isValid(network: genesis.networkID)
     else { return nil }
     return signed
   }

@@ -213,8 +213,7 @@ final class StoreWriter: Sendable {
         instruments.storeFailures.increment()
         let isNew = state.withLock { state in
           state.isDue = true
-          defer { state.isFailing = true }
-          return !state.isFailing
+          return !exchange(&state.isFailing, with: true)
         }
         if isNew { report(.failed(error.description)) }
         queue.asyncAfter(deadline: .now() + Self.retry) { self.commitWaiting() }
@@ -232,8 +231,7 @@ final class StoreWriter: Sendable {
         state.byteCount -= next.entries.reduce(0) { $0 + $1.bytes.count }
         let hasDrained = state.isOverBound && state.byteCount <= Self.maximumBytes / 2
         if hasDrained { state.isOverBound = false }
-        defer { state.isFailing = false }
-        return (state.isFailing, hasDrained)
+        return (exchange(&state.isFailing, with: false), hasDrained)
       }
       if hasRecovered { report(.recovered) }
       if hasDrained { report(.drained) }

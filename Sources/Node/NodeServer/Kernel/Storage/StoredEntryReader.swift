@@ -119,14 +119,9 @@ struct StoredEntryReader {
   }
 
   private func read(_ stored: StoredEntry) -> ReadStoredEntry {
-    let content = Result { () throws(EntryFault) in
-      do throws(EntryError) {
-        let entry = try SignedEntry(stored: stored, maximumBytes: maximumBytes)
-        return ReadEntry(entry: entry, operations: try? codec.operations(of: entry))
-      } catch {
-        throw EntryFault(error.description)
-      }
-    }
+    let content = Result { () throws(EntryError) in try SignedEntry(stored: stored, maximumBytes: maximumBytes) }
+      .map { ReadEntry(entry: $0, operations: try? codec.operations(of: $0)) }
+      .mapError { EntryFault($0.description) }
     return ReadStoredEntry(author: stored.author, sequence: stored.sequence, content: content)
   }
 }

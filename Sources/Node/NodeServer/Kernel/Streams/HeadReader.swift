@@ -74,15 +74,11 @@ final class HeadReader<Head: Sendable>: ChannelDuplexHandler, RemovableChannelHa
   private func deliver(context: ChannelHandlerContext) {
     isLeaving = true
     if held.readableBytes > 0 {
-      let bytes = held
-      held = ByteBuffer()
+      let bytes = exchange(&held, with: ByteBuffer())
       context.fireChannelRead(wrapInboundOut(bytes))
       context.fireChannelReadComplete()
     }
-    if hasReceivedAll {
-      hasReceivedAll = false
-      context.fireUserInboundEventTriggered(ChannelEvent.inputClosed)
-    }
+    if exchange(&hasReceivedAll, with: false) { context.fireUserInboundEventTriggered(ChannelEvent.inputClosed) }
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {

@@ -21,10 +21,7 @@ final class KnownSignatures: Sendable {
   func insert(_ check: SignatureCheck) {
     let key = Self.key(check)
     state.withLock { state in
-      if state.young.count >= Self.half {
-        state.old = state.young
-        state.young = []
-      }
+      if state.young.count >= Self.half { state.old = exchange(&state.young, with: []) }
       state.young.insert(key)
     }
   }

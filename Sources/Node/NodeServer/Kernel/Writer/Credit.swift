@@ -7,24 +7,21 @@ final class Credit: Sendable {
   /// The connection over which the message came.
   let connection: Connection
   private let byteCount: Int
-  private let holders: Mutex<Int>
+  private let holders: Atomic<Int>
 
   /// The credit of a message that the writer takes in `pieces` pieces; each of them releases it once.
   init(connection: Connection, byteCount: Int, pieces: Int) {
     self.connection = connection
     self.byteCount = byteCount
-    holders = Mutex(pieces)
+    holders = Atomic(pieces)
   }
 
   /// Notes one more piece of work that the message has caused.
-  func hold() { holders.withLock { $0 += 1 } }
+  func hold() { holders.add(1, ordering: .sequentiallyConsistent) }
 
   /// Notes that one piece of work is done; the last one returns the credit to the connection.
   func release() {
-    let isLast = holders.withLock { holders in
-      holders -= 1
-      return holders == 0
-    }
+    let isLast = holders.subtract(1, ordering: .sequentiallyConsistent).newValue == 0
     if isLast { connection.consumed(byteCount) }
   }
 }

@@ -22,19 +22,6 @@ final class MachineMemory: Sendable {
     var path: String
 
     var text: String { "\(boot) \(file.inode) \(file.nanoseconds) \(sequence) \(path)\n" }
-
-    init(boot: String, file: FileBirth, sequence: UInt64, path: String) {
-      (self.boot, self.file, self.sequence, self.path) = (boot, file, sequence, path)
-    }
-
-    init?(text: String) {
-      let parts = text.prefix { $0 != "\n" }.split(separator: " ", maxSplits: 4)
-      guard parts.count == 5, let inode = UInt64(parts[1]), let made = Int64(parts[2]), let sequence = UInt64(parts[3])
-      else { return nil }
-      self.init(
-        boot: String(parts[0]), file: FileBirth(inode: inode, nanoseconds: made), sequence: sequence,
-        path: String(parts[4]))
-    }
   }
 
   /// Where the notes of this user's nodes are: in memory, whatever the name says.
@@ -108,12 +95,7 @@ final class MachineMemory: Sendable {
 
   /// Deletes the notes about stores that are gone.
   private static func sweep(except node: NodeID) {
-    guard let directory = opendir(folder) else { return }
-    defer { closedir(directory) }
-    while let entry = readdir(directory) {
-      let name = withUnsafePointer(to: &entry.pointee.d_name) {
-        $0.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
-      }
+    for name in (try? Folder.names(in: folder)) ?? [] {
       guard name.utf8.count == node.hex.utf8.count, name != node.hex else { continue }
       let other = open("\(folder)/\(name)", O_RDONLY | O_NOFOLLOW | O_CLOEXEC)
       guard other >= 0 else { continue }
@@ -123,5 +105,16 @@ final class MachineMemory: Sendable {
       }
       Glibc.close(other)
     }
+  }
+}
+
+extension MachineMemory.Note {
+  init?(text: String) {
+    let parts = text.prefix { $0 != "\n" }.split(separator: " ", maxSplits: 4)
+    guard parts.count == 5, let inode = UInt64(parts[1]), let made = Int64(parts[2]), let sequence = UInt64(parts[3])
+    else { return nil }
+    self.init(
+      boot: String(parts[0]), file: FileBirth(inode: inode, nanoseconds: made), sequence: sequence,
+      path: String(parts[4]))
   }
 }

@@ -10,9 +10,7 @@ extension NodeRuntime {
   ///
   /// - Parameter key: the key under which a client places an order; it is stored with the entry.
   nonisolated func submit(_ command: OrderCommand, under key: IdempotencyKey? = nil, label: OrderLabel? = nil) async
-    -> Result<
-      OrderID, CommandRefusal
-    >
+    -> Result<OrderID, CommandRefusal>
   {
     await timed(command.metricLabel) {
       await commands.answerToOrder(under: key, label: label) { post(.command($0, command)) }
@@ -47,12 +45,8 @@ extension NodeRuntime {
 extension NodeCore {
   /// The orders in the ladders of all classes.
   func restingOrders(expiringAfter time: Timestamp) -> [OrderID] {
-    var orders: [OrderID] = []
-    for gpuClass in genesis.gpuClassIndices {
-      for side in [Side.offer, .bid] {
-        orders += book.restingOrders(gpuClass: gpuClass, side: side, expiringAfter: time)
-      }
+    genesis.gpuClassIndices.flatMap { gpuClass in
+      [Side.offer, .bid].flatMap { book.restingOrders(gpuClass: gpuClass, side: $0, expiringAfter: time) }
     }
-    return orders
   }
 }

@@ -211,8 +211,7 @@ final class NodeRuntime {
   nonisolated func post(_ inputs: [Input]) {
     let mustSchedule = inbox.withLock { inbox in
       for input in inputs { inbox.add(input) }
-      defer { inbox.isScheduled = true }
-      return !inbox.isScheduled
+      return !exchange(&inbox.isScheduled, with: true)
     }
     if mustSchedule { WriterActor.post { self.drain() } }
   }
@@ -308,9 +307,7 @@ final class NodeRuntime {
 
   private func performEffects() {
     while !effects.isEmpty {
-      let batch = effects
-      effects = []
-      for effect in batch { perform(effect) }
+      for effect in exchange(&effects, with: []) { perform(effect) }
     }
     keepEntries()
   }
@@ -363,8 +360,8 @@ final class NodeRuntime {
         pool.trust(entry, operations: operations)
         settling.noteProposals(in: operations, board: core.board)
         announce(.wrote(entry, operations))
+        if core.state == .recovering { announce(.foundOwnEntry) }
       }
-      if entry.author == own, core.state == .recovering { announce(.foundOwnEntry) }
       toWrite.append(entry, isOwn: entry.author == own)
     case .commit: toWrite.isDue = true
     case .prune(let author, let first):

@@ -5,11 +5,15 @@ import Synchronization
 
 /// Commands that the core has not answered yet, and the tasks that wait for the answers.
 final class PendingCommands: Sendable {
+  private struct Order {
+    let continuation: CheckedContinuation<Result<OrderID, CommandRefusal>, Never>
+    let key: IdempotencyKey?
+    let label: OrderLabel?
+  }
+
   private struct State {
     var next: CommandID = 1
-    var orders: [CommandID: CheckedContinuation<Result<OrderID, CommandRefusal>, Never>] = [:]
-    var keys: [CommandID: IdempotencyKey] = [:]
-    var labels: [CommandID: OrderLabel] = [:]
+    var orders: [CommandID: Order] = [:]
     var rotations: [CommandID: CheckedContinuation<Result<UInt64, CommandRefusal>, Never>] = [:]
 
     mutating func newID() -> CommandID {
@@ -33,18 +37,16 @@ final class PendingCommands: Sendable {
       give(
         state.withLock { state in
           let id = state.newID()
-          state.orders[id] = continuation
-          state.keys[id] = key
-          state.labels[id] = label
+          state.orders[id] = Order(continuation: continuation, key: key, label: label)
           return id
         })
     }
   }
 
   /// The key under which a client places the order of a command.
-  func key(of id: CommandID) -> IdempotencyKey? { state.withLock { $0.keys[id] } }
+  func key(of id: CommandID) -> IdempotencyKey? { state.withLock { $0.orders[id]?.key } }
 
-  func label(of id: CommandID) -> OrderLabel? { state.withLock { $0.labels[id] } }
+  func label(of id: CommandID) -> OrderLabel? { state.withLock { $0.orders[id]?.label } }
 
   /// The same for a handover of the feed to a new key.
   func answerToRotation(_ give: (CommandID) -> Void) async -> Result<UInt64, CommandRefusal> {
@@ -60,12 +62,7 @@ final class PendingCommands: Sendable {
 
   /// Answers a command about an order. Without a waiting task nothing happens.
   func answer(_ id: CommandID, _ result: Result<OrderID, CommandRefusal>) {
-    let waiting = state.withLock { state in
-      state.keys[id] = nil
-      state.labels[id] = nil
-      return state.orders.removeValue(forKey: id)
-    }
-    waiting?.resume(returning: result)
+    state.withLock { $0.orders.removeValue(forKey: id) }?.continuation.resume(returning: result)
   }
 
   /// Answers a handover. Without a waiting task nothing happens.
