@@ -31,7 +31,7 @@ extension Job {
   var nextPardon: (index: Int, provider: NodeID, timeMs: Timestamp)? {
     guard machines.count(where: { $0.isPardoned }) < Self.mostPardons else { return nil }
     for (index, machine) in machines.enumerated() where !machine.isPardoned {
-      let slow = machine.members.flatMap(\.leases).first { $0.speed?.verdict == .missed }
+      let slow = machine.allLeases.first { $0.speed?.verdict == .missed }
       if let slow, let leftMs = machine.leftMs { return (index, slow.counterparty, leftMs + Self.slowPauseMs) }
     }
     return nil

@@ -4,7 +4,7 @@ import Purchasing
 
 /// What a job's machine costs. The amounts are the ledger's, so that jobs and accounts agree.
 extension Job.Machine {
-  private var allLeases: [LeaseDocument] { members.flatMap(\.leases) }
+  var allLeases: [LeaseDocument] { members.flatMap(\.leases) }
 
   /// What the job is charged for it. Jobs that have had the same lease one after the other split its bill.
   var costMicros: Int64 { (formerLeasesMicros ?? 0) + listedLeasesMicros }

@@ -97,7 +97,7 @@ extension Job {
     }
 
     /// Whether its provider has removed the files of an ended lease.
-    var areFilesGone: Bool { members.flatMap(\.leases).contains { $0.areFilesGone } }
+    var areFilesGone: Bool { allLeases.contains { $0.areFilesGone } }
 
     /// Whether the present attempt has been started.
     package var hasTask: Bool { hasStarted ?? hasRun }

@@ -96,7 +96,7 @@ extension Job {
       return member
     }
     machine.hasStatedDisk = true
-    let leases = machine.members.flatMap(\.leases)
+    let leases = machine.allLeases
     let paid = Dictionary(leases.map { ($0.id, kept.cost(of: [$0])) }, uniquingKeysWith: max)
     // Only a launch that is meant as another try may find what an earlier task has written.
     let isRetry = sweep == nil && predecessor == earlier.id

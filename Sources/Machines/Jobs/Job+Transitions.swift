@@ -102,7 +102,7 @@ extension Job {
   package mutating func updateBills(from leases: [LeaseDocument], wasTakenOver: Bool) {
     for (index, machine) in machines.enumerated() {
       let isShared = wasTakenOver && index == machines.count - 1
-      for held in machine.members.flatMap(\.leases) {
+      for held in machine.allLeases {
         guard let lease = leases.first(where: { $0.id == held.id }) else { continue }
         let isOwn = !isShared || held.endMs <= machine.leftMs ?? 0
         // Its part of a shared lease is fixed, unless the whole bill turns out to be lower.

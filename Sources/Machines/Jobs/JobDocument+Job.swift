@@ -23,7 +23,7 @@ extension JobDocument {
     }
     budgetMicros = job.budgetMicros
     providers = job.machines.compactMap(\.leases.first?.counterparty)
-    leases = job.machines.flatMap(\.members).flatMap(\.leases).map(\.id)
+    leases = job.machines.flatMap(\.allLeases).map(\.id)
     boughtUntilMs = job.machines.last.flatMap { $0.isReleased || $0.leases.isEmpty ? nil : $0.endMs }
   }
 }

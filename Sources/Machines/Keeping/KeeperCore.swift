@@ -20,8 +20,8 @@ package struct KeeperCore: RunnerCore {
   package static let tickMs: TimeSpan = 500
   private static let savePauseMs: TimeSpan = 300_000
   private static let retryPauseMs: TimeSpan = 10_000
-  /// How often that pause doubles while saves fail.
-  private static let mostDoublings: Int = 4
+  /// That pause doubles while saves fail.
+  private static let saveBackoff = Backoff(first: retryPauseMs, longest: retryPauseMs * 16)
   /// So often a save that the renter may be waiting for is tried before the pause grows.
   private static let promptLastSaves: Int = 30
   /// How often the node is asked while there is nothing to do.
@@ -270,8 +270,8 @@ package struct KeeperCore: RunnerCore {
   private mutating func backOff(savingMs: TimeSpan, now: ComputerTime) {
     let promptTries = status.state == .saving ? 1 : Self.promptLastSaves
     guard let failures = status.failures, failures >= promptTries else { return }
-    let doublings = min(failures - promptTries, Self.mostDoublings)
-    transferPause = Pause(from: now, for: max(Self.retryPauseMs * (1 << doublings), 4 * savingMs))
+    let pauseMs = Self.saveBackoff.pause(doubled: failures - promptTries)
+    transferPause = Pause(from: now, for: max(pauseMs, 4 * savingMs))
   }
 
   // MARK: The folder

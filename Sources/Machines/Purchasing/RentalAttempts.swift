@@ -21,9 +21,7 @@ package struct RentalAttempts: Sendable {
   /// - Returns: the range from which to draw a pause in milliseconds, so that the losers of a race do not all meet again
   ///   at the next machine.
   package mutating func noteFailure(_ outcome: PurchaseOutcome, at provider: NodeID, elapsedMs: TimeSpan)
-    -> ClosedRange<
-      TimeSpan
-    >
+    -> ClosedRange<TimeSpan>
   {
     if outcome.lostRace {
       lostRaces += 1

@@ -81,10 +81,10 @@ package struct SearchCore: Sendable {
     case .profilesFetched:
       return .readOffers(limitPerClass: offersPerClass, without: skipped)
     case .rollCalled:
-      let unusable = facts.unusableProviders.intersection(untried.compactMap(\.provider))
+      let unusable = facts.unusableProviders.intersection(untried.map(\.offer.owner))
       guard !unusable.isEmpty else { return quote(batchSize) }
       passedOver.formUnion(unusable)
-      untried.removeAll { unusable.contains($0.provider) }
+      untried.removeAll { unusable.contains($0.offer.owner) }
       return advance(facts)
     case .quoted(let candidates):
       quoted += candidates
@@ -141,7 +141,7 @@ package struct SearchCore: Sendable {
   private mutating func advance(_ facts: SearchFacts) -> Effect {
     if !untried.isEmpty, !isOver {
       let callCount = passedOver.count < PurchasePlans.finalists ? bounds.firstCallWidth : bounds.fullCallWidth
-      return .callRoll(untried.prefix(max(callCount, batchSize)).compactMap(\.provider), awaiting: batchSize)
+      return .callRoll(untried.prefix(max(callCount, batchSize)).map(\.offer.owner), awaiting: batchSize)
     }
     guard usablePlanCount == 0 else { return finish(facts) }
     if stage == .share {
@@ -180,8 +180,4 @@ package struct SearchCore: Sendable {
     }
     return .done(answer)
   }
-}
-
-extension Candidate {
-  fileprivate var provider: NodeID { offer.owner }
 }

@@ -107,7 +107,7 @@ package struct Fleet: Codable, Hashable, Sendable {
     let isAffordable = canAffordStep(of: target, in: situation)
     guard isAffordable, now >= nextLaunchMs, needsReplica(of: target, in: situation) else { return }
     var replica = Replica(job: newJob, version: target.number, now: now)
-    if lacksFirmReplica(of: target, in: situation) { replica.isFirm = true }
+    replica.isFirm = lacksFirmReplica(of: target, in: situation)
     replicas.append(replica)
   }
 
@@ -271,7 +271,7 @@ package struct Fleet: Codable, Hashable, Sendable {
 
     let current = dependable(in: situation).filter { replicas[$0].version == version }
     let bestFirst = current.filter { replicas[$0].phase == .ready } + current.filter { replicas[$0].phase != .ready }
-    let firm = bestFirst.filter { replicas[$0].isFirm == true }.prefix(firmCount(of: target))
+    let firm = bestFirst.filter { replicas[$0].isFirm }.prefix(firmCount(of: target))
     // A firm replica takes another's place only once it is ready.
     let placesLeft = wantedCount - firm.count { replicas[$0].phase == .ready }
     for index in bestFirst.filter({ !firm.contains($0) }).dropFirst(placesLeft) { retire(index, now: now) }

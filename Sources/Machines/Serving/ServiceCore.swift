@@ -110,7 +110,7 @@ package struct ServiceCore: RunnerCore {
     let damage = seen.service == nil ? ["Its service.json cannot be read, so it continues as it was."] : []
     guard let credit = funds?.funds.credit else { return failures + damage }
     let warnings = ServiceWarnings(
-      service, state.fleet, jobs: jobs, credit: credit, traffic: seen.traffic, in: situation)
+      service: service, fleet: state.fleet, jobs: jobs, credit: credit, traffic: seen.traffic, situation: situation)
     return failures + damage + warnings.all
   }
 

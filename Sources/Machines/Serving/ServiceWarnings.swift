@@ -4,24 +4,12 @@ import NodeAPI
 
 /// What a service's owner should act on. The sentences stay the same while their cause lasts, so each is logged once.
 struct ServiceWarnings {
-  private let service: Service
-  private let fleet: Fleet
-  private let jobs: [Job]
-  private let credit: CreditOutlook
-  private let traffic: Traffic
-  private let situation: Fleet.Situation
-
-  init(
-    _ service: Service, _ fleet: Fleet, jobs: [Job], credit: CreditOutlook, traffic: Traffic,
-    in situation: Fleet.Situation
-  ) {
-    self.service = service
-    self.fleet = fleet
-    self.jobs = jobs
-    self.credit = credit
-    self.traffic = traffic
-    self.situation = situation
-  }
+  let service: Service
+  let fleet: Fleet
+  let jobs: [Job]
+  let credit: CreditOutlook
+  let traffic: Traffic
+  let situation: Fleet.Situation
 
   var all: [String] {
     [outageWarning, consentWarning ?? shortageWarning, budgetWarning, rejectionWarning].compactMap { $0 }

@@ -31,10 +31,8 @@ extension TaskFile {
       throw refusal(node, "a download", allowed: "a section with url and to")
     }
     let link = try readLink(source)
-    let hash = try fields["sha256"].map { node in
-      try value(node, "sha256", allowed: "64 hexadecimal digits") { text in
-        text.wholeMatch(of: /[0-9a-fA-F]{64}/) == nil ? nil : text.lowercased()
-      }
+    let hash = try value(of: "sha256", in: fields, allowed: "64 hexadecimal digits") { text in
+      text.wholeMatch(of: /[0-9a-fA-F]{64}/) == nil ? nil : text.lowercased()
     }
     return try value(target, "to", allowed: FileDownload.allowedTargets + ", and a folder ends with /") {
       FileDownload(from: link, to: $0, sha256: hash)

@@ -80,11 +80,9 @@ extension TaskFile {
     let minimum = try fields["min_replicas"].map { $0.int == 0 ? 0 : try replicaCount($0, "min_replicas") } ?? 1
     let maximum = try fields["max_replicas"].map { try replicaCount($0, "max_replicas") } ?? max(1, minimum)
     policy.setCounts(minimum: minimum, maximum: maximum)
-    policy.targetRate = try fields["target_qps_per_replica"].map { node in
-      try value(node, "target_qps_per_replica", allowed: "a number") { Double($0) }
-    }
-    policy.firmCount = try fields[Self.firmCountField].map { node in
-      try value(node, Self.firmCountField, allowed: "a number of replicas") { UInt8($0).map(Int.init) }
+    policy.targetRate = try value(of: "target_qps_per_replica", in: fields, allowed: "a number") { Double($0) }
+    policy.firmCount = try value(of: Self.firmCountField, in: fields, allowed: "a number of replicas") {
+      UInt8($0).map(Int.init)
     }
     policy.upscaleDelayMs = try milliseconds("upscale_delay_seconds", in: fields) ?? policy.upscaleDelayMs
     policy.downscaleDelayMs = try milliseconds("downscale_delay_seconds", in: fields) ?? policy.downscaleDelayMs
@@ -99,10 +97,8 @@ extension TaskFile {
   }
 
   private func milliseconds(_ name: String, in fields: [String: Node]) throws -> TimeSpan? {
-    try fields[name].map { node in
-      try value(node, name, allowed: "1 to 86400") { text in
-        Double(text).flatMap { (1...86_400).contains($0) ? TimeSpan(Int64($0 * 1000)) : nil }
-      }
+    try value(of: name, in: fields, allowed: "1 to 86400") { text in
+      Double(text).flatMap { (1...86_400).contains($0) ? TimeSpan(Int64($0 * 1000)) : nil }
     }
   }
 

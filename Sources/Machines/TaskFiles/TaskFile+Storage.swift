@@ -31,10 +31,8 @@ extension TaskFile {
     guard node.mapping != nil else { return add(source: try text(node, name), at: target, isWritable: false) }
     let fields = try section(
       node, name, known: ["name", "source", "store", "mode", "config"], needless: ["persistent", "type"])
-    let mode = try fields["mode"].map { mode in
-      try value(mode, "mode", allowed: Self.modes.joined(separator: ", ")) { text in
-        Self.modes.first { $0 == text.uppercased() }
-      }
+    let mode = try value(of: "mode", in: fields, allowed: Self.modes.joined(separator: ", ")) { text in
+      Self.modes.first { $0 == text.uppercased() }
     }
     let isReadOnly = ["mount", "mount_cached"].contains { fields["config"]?[$0]?["read_only"]?.bool == true }
     let isWritable = mode != "COPY" && !isReadOnly

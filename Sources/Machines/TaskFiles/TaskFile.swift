@@ -204,6 +204,13 @@ package struct TaskFile {
     return value
   }
 
+  /// The same for a field of a section; nil if the section does not have it.
+  func value<Value>(of name: String, in fields: [String: Node], allowed: String, _ read: (String) -> Value?) throws
+    -> Value?
+  {
+    try fields[name].map { try value($0, name, allowed: allowed, read) }
+  }
+
   func refusal(_ node: Node, _ name: String, allowed: String) -> TaskFileError {
     TaskFileError(
       name + (node.mark.map { " in line \($0.line)" } ?? ""), is: node.scalar?.string ?? "a list or a section",

@@ -114,9 +114,7 @@ package struct Template {
     let fields = try file.section(node, "tool", known: ["title", "summary", "path", "token_variable", "folders"])
     title = try fields["title"].map { try file.text($0, "title") } ?? title
     summary = try fields["summary"].map { try file.text($0, "summary") }
-    path = try fields["path"].map { node in
-      try file.value(node, "path", allowed: "a path such as /lab") { LeaseTool.isPath($0) ? $0 : nil }
-    }
+    path = try file.value(of: "path", in: fields, allowed: "a path such as /lab") { LeaseTool.isPath($0) ? $0 : nil }
     tokenVariable = try fields["token_variable"].map { try file.text($0, "token_variable") }
     folders = try fields["folders"].map(file.list)?.map { node in
       try file.value(node, "folders", allowed: "folders below /workspace") { text in

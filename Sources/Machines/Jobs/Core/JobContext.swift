@@ -40,13 +40,17 @@ struct JobContext: Sendable {
     set { job.machines[job.machines.count - 1] = newValue }
   }
 
+  /// The leases that have its machines now, by rank.
+  var presentLeases: [LeaseDocument] { machine.members.compactMap { $0.lease(at: timeMs) } }
+  var places: TaskPlaces { TaskPlaces(attempt: job.attempt(on: machine)) }
+
   var mayBuy: Bool {
     !inbox.isStopRequested && inbox.damage == nil && !job.awaitsConsent && !job.state.isOver
   }
 
   /// The budget has to count what machines have been billed since the job released them.
   mutating func updateBillsOfReleasedMachines() throws {
-    let held = job.machines.filter(\.isReleased).flatMap(\.members).flatMap(\.leases)
+    let held = job.machines.filter(\.isReleased).flatMap(\.allLeases)
     let leases = try held.filter { !$0.isCostFinal }.compactMap { try calls.knownLease($0.id) }
     job.updateBills(from: leases, wasTakenOver: false)
   }

@@ -136,7 +136,7 @@ package struct JobCore: RunnerCore {
   private mutating func checkConsent() {
     guard let status = context.status, !context.job.state.isOver else { return }
     let isOutdated = status.restoredMs.map { $0 > context.inbox.consentMs } ?? false
-    guard isOutdated != (context.job.awaitsConsent) else { return }
+    guard isOutdated != context.job.awaitsConsent else { return }
     context.job.awaitsConsent = isOutdated
     context.tell(isOutdated ? context.job.consentNote : "resumed")
   }

@@ -92,25 +92,20 @@ struct MachineConclusion: Sendable {
     return FailureAdvice(image: machine.resources.image, lease: lease, isDiskFull: machine.isDiskFull)
   }
 
-  /// How the user can still get the outputs that the job could not fetch.
-  private struct Rescue {
-    let cause: String
-    let advice: String
-    /// The same advice for a reader at any later time.
-    let lastingAdvice: String
-  }
-
-  private func rescue(after failure: String, _ context: JobContext) throws -> Rescue {
+  /// Notes in the job how the user can still get the outputs that it could not fetch, for a reader at any later time.
+  ///
+  /// - Returns: the same advice for a reader now.
+  private func noteMissingOutputs(after failure: WorkFailure, _ context: inout JobContext) throws -> String {
     let held = context.machine.members.first?.lease(at: context.timeMs)
     let lease = try held.flatMap { try context.calls.knownLease($0.id) }
-    let folder = TaskPlaces(attempt: context.job.attempt(on: context.machine)).workdir
     let remainingMs = lease?.fetchEndMs.map { max(0, $0 - context.timeMs) }
     let deadline = remainingMs.map { "within \(DurationText.brief($0))" } ?? "within an hour"
-    let copy = "Copy them from \(folder) on \(context.hosts)"
+    let copy = "Copy them from \(context.places.workdir) on \(context.hosts)"
     let end = context.time(context.timeMs + (remainingMs ?? .hour))
     // When the path fails, rsync sees only a closed connection.
-    let cause = lease?.path?.reason ?? failure
-    return Rescue(cause: cause, advice: "\(copy) \(deadline).", lastingAdvice: "\(copy) before \(end).")
+    let cause = lease?.path?.reason ?? failure.description
+    context.job.missingOutputs = "\(cause). The job has ended and no longer tries. \(copy) before \(end)."
+    return "The latest outputs could not be downloaded: \(cause). \(copy) \(deadline)."
   }
 
   private func finish(_ what: String, _ state: Job.State, advice: String?, _ context: inout JobContext) throws {
@@ -118,9 +113,7 @@ struct MachineConclusion: Sendable {
     let hasResults = try context.calls.flag(.hasResults)
     var sentences = advice.map { [$0] } ?? []
     if let fetchFailure {
-      let rescue = try rescue(after: fetchFailure.description, context)
-      context.job.missingOutputs = "\(rescue.cause). The job has ended and no longer tries. \(rescue.lastingAdvice)"
-      sentences.append("The latest outputs could not be downloaded: \(rescue.cause). \(rescue.advice)")
+      sentences.append(try noteMissingOutputs(after: fetchFailure, &context))
       if task.buckets?.isEmpty == false { sentences.append("Files for buckets are kept in \(context.job.outbox).") }
     } else {
       if try !context.calls.succeeds(.emptyOutbox) { sentences.append("You can delete \(context.job.outbox).") }
@@ -143,7 +136,7 @@ struct MachineConclusion: Sendable {
   private func keepMachine(after state: Job.State, _ context: inout JobContext) throws {
     let job = context.job
     let members = context.machine.members
-    let leases = members.flatMap(\.leases).filter { context.timeMs < $0.endMs }
+    let leases = context.machine.allLeases.filter { context.timeMs < $0.endMs }
     let isAwaited = try context.calls.otherJobs().queue.awaitsMachine(of: job)
     guard leases.allSatisfy({ $0.ending == nil }),
       let untilMs = job.keepingEndMs(after: state, isAwaited: isAwaited, now: context.timeMs, slotMs: context.slotMs)

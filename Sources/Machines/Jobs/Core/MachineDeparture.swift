@@ -129,8 +129,7 @@ struct MachineDeparture: Sendable {
   }
 
   private mutating func endLeases(saying remark: String, _ context: inout JobContext) throws {
-    let leases = context.machine.members.compactMap { $0.lease(at: context.timeMs) }
-    for held in leases where try context.calls.succeeds(.end(lease: held.id)) {
+    for held in context.presentLeases where try context.calls.succeeds(.end(lease: held.id)) {
       context.log("ended lease \(IdentifierPrefix.short(held.id)), \(remark)")
     }
     hasStoppedPaying = true
@@ -144,14 +143,13 @@ struct MachineDeparture: Sendable {
 
   /// A relay that refuses transfers keeps a reserve for leases that have ended, and the task no longer needs these.
   private mutating func respondToPath(isRetrying: Bool, _ context: inout JobContext) throws {
-    let leases = context.machine.members.compactMap { $0.lease(at: context.timeMs) }
-    guard !hasExplainedPath, let first = leases.first, let path = try context.calls.knownLease(first.id)?.path,
-      let problem = path.problem
+    guard !hasExplainedPath, let first = context.presentLeases.first,
+      let path = try context.calls.knownLease(first.id)?.path, let problem = path.problem
     else { return }
     hasExplainedPath = true
     context.tell(problem)
     guard path.kind == .relayed, isRetrying else { return }
-    for held in leases where try context.calls.succeeds(.end(lease: held.id)) {
+    for held in context.presentLeases where try context.calls.succeeds(.end(lease: held.id)) {
       context.log("ended lease \(IdentifierPrefix.short(held.id)) to fetch the outputs from the relay's reserve")
     }
   }
@@ -162,7 +160,6 @@ struct MachineDeparture: Sendable {
     guard !context.machine.isDiskFull else { return "\(loss), because the disk is full." }
     guard let result = context.run(.preserveStrayFiles) else { return nil }
     if let failure = result.failure { return "\(loss), because they could not be set aside: \(failure)." }
-    let places = TaskPlaces(attempt: context.job.attempt(on: context.machine))
-    return "They are kept in \(places.strayFiles(ofJob: context.job.id))."
+    return "They are kept in \(context.places.strayFiles(ofJob: context.job.id))."
   }
 }

@@ -97,7 +97,7 @@ struct MachineUse: Sendable {
       return nil
     }
     // If the provider serves the container and only its shell fails, the task or its image has broken that.
-    let leases = machine.members.compactMap { $0.lease(at: context.timeMs) }
+    let leases = context.presentLeases
     let hasOwnContent = machine.hasTask || machine.resources.image != nil
     guard hasOwnContent, try leases.allSatisfy({ try context.calls.succeeds(.load(lease: $0.id)) }) else {
       return .left("it is not responding (\(trouble.reason))", .provider)
