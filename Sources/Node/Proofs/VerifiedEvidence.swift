@@ -174,7 +174,6 @@ package struct VerifiedEvidence {
 }
 
 extension EvidenceDocument {
-
   /// Checks all signatures, and that the summary follows from what is signed.
   func verify() throws -> EvidenceSummary {
     let verified = try VerifiedEvidence(self)
@@ -185,6 +184,12 @@ extension EvidenceDocument {
     else { throw EvidenceError("the issuer's signature on this file is not valid") }
     return computed
   }
+
+  /// The version that earlier releases gave such a file.
+  fileprivate var earlierVersion: EvidenceVersion {
+    if leases.contains(where: { $0.speed != nil }) { return .measured }
+    return leases.contains { $0.revenueMicros != nil } ? .extended : .first
+  }
 }
 
 extension Claim {
@@ -192,13 +197,5 @@ extension Claim {
   fileprivate func isOn(_ sale: Sale) -> Bool {
     guard let hours, hours.lease == sale.trade, hours.gpuClass == sale.terms.gpuClass else { return false }
     return provider == sale.terms.provider && grantor == sale.terms.buyer && sale.hours.contains(hours.timetable)
-  }
-}
-
-extension EvidenceDocument {
-  /// The version that earlier releases gave such a file.
-  fileprivate var earlierVersion: EvidenceVersion {
-    if leases.contains(where: { $0.speed != nil }) { return .measured }
-    return leases.contains { $0.revenueMicros != nil } ? .extended : .first
   }
 }

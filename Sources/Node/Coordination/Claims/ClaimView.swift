@@ -146,9 +146,8 @@ package struct ClaimView: Sendable {
         "The provider has credited you \(money(short.sum { $0 })) less than its own reports require.", at: 0)
     }
     guard !missing.isEmpty else { return warnings }
-    let named = missing.prefix(Self.namedSales).map { $0.short() }.joined(separator: ", ")
-    let others = missing.count > Self.namedSales ? " and \(missing.count - Self.namedSales) more" : ""
-    return ["The provider's public feed has sales that it has not reported to you: \(named)\(others)."] + warnings
+    let named = missing.map { $0.short() }.excerpt(upTo: Self.namedSales)
+    return ["The provider's public feed has sales that it has not reported to you: \(named)."] + warnings
   }
 }
 

@@ -13,12 +13,12 @@ extension AccountCore {
       buys: status.buys, leasesKept: journal.conduct.kept, leasesBroken: journal.conduct.broken,
       leasesAccused: journal.conduct.accused)
     document.bookedMicros = journal.bookedMicros
-    func stated(_ micros: Int64) -> Int64? { micros > 0 ? micros : nil }
-    document.openSalesMicros = stated(journal.booked.sold)
-    document.openPurchasesMicros = stated(journal.booked.bought)
-    document.toConfirmMicros = stated(journal.unconfirmedByHandMicros)
-    document.paidAheadMicros = stated(journal.paidAhead.ours)
-    document.receivedAheadMicros = stated(journal.paidAhead.theirs)
+    func positive(_ micros: Int64) -> Int64? { micros > 0 ? micros : nil }
+    document.openSalesMicros = positive(journal.booked.sold)
+    document.openPurchasesMicros = positive(journal.booked.bought)
+    document.toConfirmMicros = positive(journal.unconfirmedByHandMicros)
+    document.paidAheadMicros = positive(journal.paidAhead.ours)
+    document.receivedAheadMicros = positive(journal.paidAhead.theirs)
     document.fundsMicros = fundsMicros(at: node)
     if !journal.channels.channels.isEmpty {
       document.depositMicros = depositMicros(with: node) + coverMicros(of: node)
@@ -26,12 +26,10 @@ extension AccountCore {
     }
     if !journal.lightning.entries.isEmpty {
       document.lightningMicros = journal.lightning.receivedMicros + journal.lightning.paidMicros
-      let arriving = lightningStatus.arrivingMicros(from: node)
-      document.arrivingMicros = arriving > 0 ? arriving : nil
+      document.arrivingMicros = positive(lightningStatus.arrivingMicros(from: node))
     }
     document.sendingMicros = lightningStatus.paymentUnderWay(to: node)?.memo.micros
-    let returning = lightningStatus.returningMicros(from: node)
-    document.returningMicros = returning > 0 ? returning : nil
+    document.returningMicros = positive(lightningStatus.returningMicros(from: node))
     document.invoiceCount = journal.invoices.count
     document.doubt = doubt(about: node)?.text(about: node)
     guard let stated = conditions(of: node) else { return document.worded }
@@ -58,9 +56,8 @@ extension Doubt {
     case .notCompared:
       reason = "this node was restored and has not yet compared the account with \(node.short())"
     case .missingReadings(let trades):
-      let named = trades.prefix(3).map { $0.short() }.joined(separator: ", ")
-      let others = trades.count > 3 ? " and \(trades.count - 3) more" : ""
-      reason = "after the restore, \(node.short()) did not return all readings of lease \(named)\(others)"
+      let named = trades.map { $0.short() }.excerpt(upTo: 3)
+      reason = "after the restore, \(node.short()) did not return all readings of lease \(named)"
     }
     return "the balance may be incomplete: \(reason)"
   }

@@ -42,9 +42,9 @@ extension DocumentBuilder {
       document.attributes = attributes(offer.attributes)
       document.machine = machine(of: order.owner, gpuClass: offer.gpuClass, gpus: 1)
       document.terms = terms(of: order.owner)
-      document.providerName = profile(of: order.owner)?.name
+      document.providerName = name(of: order.owner)
       document.calendar = held?.calendar.map(runs)
-      document.gpusLeftThroughout = min(document.gpusLeft, Int64(held.map(leftThroughout) ?? 0))
+      document.gpusLeftThroughout = min(document.gpusLeft, Int64(held?.calendar.flatMap { freeGPUs($0).min() } ?? 0))
     case .bid(let bid):
       document.durationMs = bid.durationSlots * genesis.slotMilliseconds
       document.minimumGpus = Int64(bid.minimumGPUs)
@@ -79,14 +79,13 @@ extension DocumentBuilder {
   /// GPUs that can still be traded: the rest of a bid, or the most free GPUs in one future slot of an offer.
   private func left(_ state: OrderState) -> Int32 {
     guard let calendar = state.calendar else { return state.remainingGPUs }
-    let next = genesis.slot(startingFrom: now)
-    return calendar.runs.filter { $0.slots.end > next }.map(\.free).max() ?? 0
+    return freeGPUs(calendar).max() ?? 0
   }
 
-  /// The GPUs of an offer that are free in every slot from now on.
-  private func leftThroughout(_ state: OrderState) -> Int32 {
+  /// The free GPUs of an offer in each run of slots from now on.
+  private func freeGPUs(_ calendar: CapacityCalendar) -> [Int32] {
     let next = genesis.slot(startingFrom: now)
-    return state.calendar?.runs.filter { $0.slots.end > next }.map(\.free).min() ?? 0
+    return calendar.runs.filter { $0.slots.end > next }.map(\.free)
   }
 
   private func gpuSecondsLeft(_ state: OrderState) -> Int64 {

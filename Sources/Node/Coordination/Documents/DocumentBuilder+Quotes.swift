@@ -34,7 +34,14 @@ extension DocumentBuilder {
       options.takesChains && !options.isApart
       ? core.chainedQuote(bid, now: now) : ChainedQuote(core.quote(bid, isApart: options.isApart, now: now))
     let unheard = core.nodesToCall(before: quote.matches, of: .bid(bid), now: now)
-    return (self.quote(bid, quote, hasLimit: options.hasLimit), unheard)
+    let document = QuoteDocument(
+      gpuClasses: bid.gpuClasses.map { genesis.gpuClass(at: $0).id }, gpus: Int64(bid.gpus),
+      durationMs: bid.durationSlots * genesis.slotMilliseconds, startMs: start(of: bid.window.start),
+      endMs: start(of: bid.window.end), priceMicros: options.hasLimit ? bid.price.micros : nil,
+      minimumGpus: Int64(bid.minimumGPUs), requirements: requirements(bid.requirements), currency: genesis.currency,
+      cheapest: QuoteDocument.Plan(pieces: quote.cheapest.compactMap(piece)),
+      soonest: QuoteDocument.Plan(pieces: quote.soonest.compactMap(piece)))
+    return (document, unheard)
   }
 
   /// Each provider's soonest chain for a new machine, as if it were one offer at its highest price.
@@ -56,16 +63,6 @@ extension DocumentBuilder {
     return pieces.count == chain.parts.count ? QuoteDocument.Piece(joining: pieces) : nil
   }
 
-  private func quote(_ bid: Bid, _ quote: ChainedQuote, hasLimit: Bool) -> QuoteDocument {
-    QuoteDocument(
-      gpuClasses: bid.gpuClasses.map { genesis.gpuClass(at: $0).id }, gpus: Int64(bid.gpus),
-      durationMs: bid.durationSlots * genesis.slotMilliseconds, startMs: start(of: bid.window.start),
-      endMs: start(of: bid.window.end), priceMicros: hasLimit ? bid.price.micros : nil,
-      minimumGpus: Int64(bid.minimumGPUs), requirements: requirements(bid.requirements), currency: genesis.currency,
-      cheapest: QuoteDocument.Plan(pieces: quote.cheapest.compactMap(piece)),
-      soonest: QuoteDocument.Plan(pieces: quote.soonest.compactMap(piece)))
-  }
-
   private func piece(_ match: Match) -> QuoteDocument.Piece? {
     guard let provider = core.book.order(match.offer)?.owner,
       let total = genesis.total(match.price, gpus: match.gpus, slots: match.slots.count)
@@ -78,7 +75,7 @@ extension DocumentBuilder {
     piece.machine = machine(of: provider, gpuClass: match.gpuClass, gpus: match.gpus)?.worded
     if piece.machine?.speed != nil { piece.machine?.medianSpeed = medianSpeed(of: match.gpuClass) }
     piece.terms = terms(of: provider)?.worded(currency: genesis.currency)
-    piece.providerName = profile(of: provider)?.name
+    piece.providerName = name(of: provider)
     piece.providerFailure = recentFailure(of: provider)
     piece.interruptible = interruptible(match, of: provider)
     if piece.interruptible == nil {

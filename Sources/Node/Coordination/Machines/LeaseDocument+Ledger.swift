@@ -13,7 +13,7 @@ extension LeaseDocument {
     let terms = sale.terms
     let state = State(of: sale, in: ledger, now: now)
     self.init(
-      id: sale.trade, host: host, role: role, counterparty: (role == .provider ? terms.buyer : terms.provider),
+      id: sale.trade, host: host, role: role, counterparty: role == .provider ? terms.buyer : terms.provider,
       state: state, gpuClass: terms.gpuClass, gpus: Int64(terms.gpus), startMs: terms.start,
       endMs: terms.end, priceMicros: terms.price.micros, totalMicros: terms.total.micros,
       currency: terms.currency)
@@ -49,7 +49,7 @@ extension LeaseDocument {
     ending = Ending(lease)
     isLapsed = lease.record.hasLapsed
     filesLostMs = lease.filesLostAt
-    if lease.record.isInterrupted { interruptionMs = (lease.record.noticePeriod?.until ?? lease.endTime) }
+    if lease.record.isInterrupted { interruptionMs = lease.record.noticePeriod?.until ?? lease.endTime }
     earlyEnd = lease.earlyEnd.map(EarlyEndDocument.init)
     if filesLostMs != nil {
       earlyEnd = .used

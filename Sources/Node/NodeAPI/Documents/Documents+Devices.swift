@@ -12,10 +12,7 @@ public struct DevicesDocument: Codable, Hashable, Sendable {
   }
 
   /// The advice about the GPUs without a class, once for each kind of GPU.
-  public var advice: [String] {
-    var seen: Set<String> = []
-    return devices.compactMap(\.advice).filter { seen.insert($0).inserted }
-  }
+  public var advice: [String] { devices.compactMap(\.advice).distinct() }
 }
 
 /// One GPU, as its driver describes it; what the driver does not report is missing.

@@ -1,5 +1,3 @@
-import NodeCrypto
-
 /// How a buyer would get at a provider's machine, as far as its node knows before it buys.
 public enum DeliveryOutlook: String, Codable, Hashable, Sendable {
   /// The two nodes can connect, and the provider's worker gives a shell.
@@ -27,8 +25,7 @@ public enum DeliveryOutlook: String, Codable, Hashable, Sendable {
 extension [QuoteDocument.Piece] {
   /// A warning for each provider from which a buyer may get no shell, or only a relayed one.
   public var deliveryWarnings: [String] {
-    var seen: Set<NodeID> = []
-    return filter { seen.insert($0.provider).inserted }.flatMap { piece in
+    distinct(by: \.provider).flatMap { piece in
       let delivery = piece.delivery?.warning.map { "Provider \(IdentifierPrefix.short(piece.provider)) \($0)." }
       return [delivery, piece.path?.warning, piece.failureWarning].compactMap { $0 }
     }

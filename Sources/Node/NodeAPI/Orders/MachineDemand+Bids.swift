@@ -85,8 +85,7 @@ extension MachineDemand {
   private static func bestProviders(of listings: [OfferListing], for bid: Bid) -> [NodeID] {
     let byPrice = listings.sorted { $0.offer.price < $1.offer.price }
     let large = byPrice.filter { $0.offer.gpus >= bid.minimumGPUs }
-    var seen: Set<NodeID> = []
-    return (large + byPrice).map(\.provider).filter { seen.insert($0).inserted }
+    return (large + byPrice).map(\.provider).distinct()
   }
 
   private func refusal(of bid: Bid, among listings: [OfferListing]) -> OrderError {

@@ -35,17 +35,13 @@ extension OrderResolver {
     var new = old
     if let gpus = request.gpus { new.gpus = try count(gpus, "gpus") }
     if let price = request.priceMicros { new.price = Price(micros: price) }
-    let start = try request.startMs.map { value throws(OrderError) in try startSlot(value) } ?? old.window.start
+    let start = try request.startMs.map(startSlot) ?? old.window.start
     let end = try endSlot(from: start, lengthMs: request.durationMs, named: "duration", endMs: request.endMs)
     new.window = try window(start, end ?? old.window.end)
 
     let wasWhole = OrderBody.offer(old).isAllOrNone && request.minimumGpus == nil && request.minimumMs == nil
-    new.minimumGPUs =
-      try request.minimumGpus.map { value throws(OrderError) in try count(value, "minimum_gpus") }
-      ?? min(old.minimumGPUs, new.gpus)
-    new.minimumSlots =
-      try request.minimumMs.map { value throws(OrderError) in try slots(value, "minimum_ms") }
-      ?? min(old.minimumSlots, new.window.count)
+    new.minimumGPUs = try request.minimumGpus.map(minimumGPUs) ?? min(old.minimumGPUs, new.gpus)
+    new.minimumSlots = try request.minimumMs.map(minimumSlots) ?? min(old.minimumSlots, new.window.count)
     if request.allOrNone == true {
       guard request.minimumGpus == nil, request.minimumMs == nil else {
         throw .invalid("all_or_none cannot be combined with minimum_gpus or minimum_ms")
@@ -79,15 +75,14 @@ extension OrderResolver {
     if let gpus = request.gpus { new.gpus = try count(gpus, "gpus") }
     if let price = request.priceMicros { new.price = Price(micros: price) }
     if let duration = request.durationMs { new.durationSlots = try slots(duration, "duration") }
-    let start = try request.startMs.map { value throws(OrderError) in try startSlot(value) } ?? old.window.start
+    let start = try request.startMs.map(startSlot) ?? old.window.start
     let end = try endSlot(from: start, lengthMs: request.withinMs, named: "within", endMs: request.endMs)
     let wasExact = old.window.count == old.durationSlots
     new.window = try window(start, end ?? (wasExact ? start + new.durationSlots : old.window.end))
 
     if request.minimumGpus != nil || request.split != nil || request.allOrNone == true {
-      let stated = BidPieces(
-        minimum: request.minimumGpus, split: request.split, isWhole: request.allOrNone ?? old.isWhole)
-      (new.minimumGPUs, new.isWhole) = try pieces(stated, of: new.gpus)
+      (new.minimumGPUs, new.isWhole) = try pieces(
+        of: new.gpus, minimum: request.minimumGpus, split: request.split, isWhole: request.allOrNone ?? old.isWhole)
     } else {
       new.minimumGPUs = old.minimumGPUs == old.gpus ? new.gpus : min(old.minimumGPUs, new.gpus)
       new.isWhole = request.allOrNone != false && old.isWhole && new.minimumGPUs < new.gpus
@@ -123,16 +118,10 @@ extension OrderResolver {
       guard case .attribute(let attribute) = part else { return side == .bid }
       return side == .offer || attribute.definition.demanded != nil
     }
-    var out: [AmendRequest.Removable] = []
-    for name in names {
-      guard let part = allowed.first(where: { $0.name == name }) else {
-        let known = allowed.map(\.name)
-        let near = NearestWord.question(for: name, among: known).map { " (\($0))" } ?? ""
-        throw .field("remove", value: "\"\(name)\"\(near)", allowed: known.joined(separator: ", "))
-      }
-      out.append(part)
+    return try names.map { name throws(OrderError) in
+      if let part = allowed.first(where: { $0.name == name }) { return part }
+      throw unknown("remove", name, among: allowed.map(\.name))
     }
-    return out
   }
 
   private func conflict(_ part: AmendRequest.Removable) -> OrderError {

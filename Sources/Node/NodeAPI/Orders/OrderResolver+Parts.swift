@@ -3,6 +3,12 @@ import NodeCrypto
 
 /// The single parts of an order.
 extension OrderResolver {
+  /// The error for a field that has none of the known names.
+  func unknown(_ field: String, _ name: String, among known: [String]) -> OrderError {
+    let near = NearestWord.question(for: name, among: known).map { " (\($0))" } ?? ""
+    return .field(field, value: "\"\(name)\"\(near)", allowed: known.joined(separator: ", "))
+  }
+
   // MARK: Times
 
   /// A start that is left out means now. A start within a slot is moved to the next one.
@@ -38,6 +44,8 @@ extension OrderResolver {
     return (milliseconds + genesis.slotMilliseconds - 1) / genesis.slotMilliseconds
   }
 
+  func minimumSlots(_ milliseconds: TimeSpan) throws(OrderError) -> Int64 { try slots(milliseconds, "minimum_ms") }
+
   func time(_ time: Timestamp, _ name: String) throws(OrderError) -> Timestamp {
     guard (0...Timestamp.maximum).contains(time) else {
       throw .field(name, value: "\(time)", allowed: "0 to \(Timestamp.maximum)")
@@ -59,13 +67,11 @@ extension OrderResolver {
     return narrow
   }
 
+  func minimumGPUs(_ value: Int64) throws(OrderError) -> Int32 { try count(value, "minimum_gpus") }
+
   func gpuClass(_ id: String) throws(OrderError) -> GPUClassIndex {
-    guard let index = genesis.gpuClass(named: id) else {
-      let known = genesis.gpuClasses.map(\.id)
-      let near = NearestWord.question(for: id, among: known).map { " (\($0))" } ?? ""
-      throw .field("GPU class", value: "\"\(id)\"\(near)", allowed: known.joined(separator: ", "))
-    }
-    return index
+    if let index = genesis.gpuClass(named: id) { return index }
+    throw unknown("GPU class", id, among: genesis.gpuClasses.map(\.id))
   }
 
   /// The classes of a bid: those named, or all of the network.
@@ -77,9 +83,7 @@ extension OrderResolver {
       }
       return GPUClassList(genesis.gpuClassIndices)
     }
-    var classes: [GPUClassIndex] = []
-    for id in ids { classes.append(try gpuClass(id)) }
-    return GPUClassList(Set(classes).sorted())
+    return GPUClassList(Set(try ids.map(gpuClass)).sorted())
   }
 
   // MARK: The machine and its provider
@@ -113,9 +117,7 @@ extension OrderResolver {
     var out: AttributeSet = []
     for name in names {
       guard let attribute = Attribute.allCases.first(where: { $0.name == name }) else {
-        let known = Attribute.allCases.map(\.name)
-        let near = NearestWord.question(for: name, among: known).map { " (\($0))" } ?? ""
-        throw .field("probed", value: "\"\(name)\"\(near)", allowed: known.joined(separator: ", "))
+        throw unknown("probed", name, among: Attribute.allCases.map(\.name))
       }
       guard stated.contains(attribute) else {
         throw .invalid("probed lists \"\(name)\", but the offer does not set that attribute")
@@ -131,11 +133,7 @@ extension OrderResolver {
   ) throws(OrderError) -> Requirements {
     guard let document else { return requirements }
     var out = requirements.demands
-    if let regions = document.regions {
-      var named: Set<String> = []
-      for region in regions { named.insert(try Attribute.region.value(named: region)) }
-      out.regions = named.sorted()
-    }
+    if let regions = document.regions { out.regions = Set(try regions.map(Attribute.region.value(named:))).sorted() }
     if let interconnect = document.interconnect {
       out.interconnect = try Attribute.interconnect.value(named: interconnect)
     }
@@ -190,9 +188,7 @@ extension OrderResolver {
 
   /// The nodes named by ids or their first digits, ascending and without repetition.
   private func resolve(_ names: [String], _ field: String) throws(OrderError) -> [NodeID] {
-    var out: Set<NodeID> = []
-    for name in names { out.insert(try node(name, field)) }
-    return out.sorted()
+    Set(try names.map { name throws(OrderError) in try node(name, field) }).sorted()
   }
 
   private func node(_ name: String, _ field: String) throws(OrderError) -> NodeID {

@@ -65,8 +65,7 @@ public struct OrderResolver: Sendable {
     guard request.gpuClasses.count == 1 else {
       throw .invalid("an offer needs exactly one GPU class, but gpu_classes has \(request.gpuClasses.count)")
     }
-    let timeInForce = try timeInForce(request.timeInForce, expiryMs: request.expiryMs)
-    try checkPostOnly(request.postOnly, timeInForce)
+    let timeInForce = try timeInForce(of: request)
     let isWhole = try isWhole(request.allOrNone, timeInForce)
     let start = isWhole && request.startMs == nil ? firstSellableSlot : try startSlot(request.startMs)
     let end = try endSlot(from: start, lengthMs: request.durationMs, named: "duration", endMs: request.endMs)
@@ -76,8 +75,8 @@ public struct OrderResolver: Sendable {
     var offer = Offer(
       gpuClass: try gpuClass(request.gpuClasses[0]), gpus: gpus, window: window,
       price: Price(micros: request.priceMicros),
-      minimumGPUs: try request.minimumGpus.map { value throws(OrderError) in try count(value, "minimum_gpus") } ?? 1,
-      minimumSlots: try request.minimumMs.map { value throws(OrderError) in try slots(value, "minimum_ms") } ?? 1,
+      minimumGPUs: try request.minimumGpus.map(minimumGPUs) ?? 1,
+      minimumSlots: try request.minimumMs.map(minimumSlots) ?? 1,
       attributes: try attributes(request.attributes, onto: Attributes()),
       expiry: try expiry(request.expiryMs, latest: genesis.start(of: window.end)), timeInForce: timeInForce,
       isPostOnly: request.postOnly ?? false)
@@ -98,14 +97,12 @@ public struct OrderResolver: Sendable {
     guard request.attributes == nil, request.minimumMs == nil else {
       throw .invalid("attributes and minimum_ms can only be used in an offer")
     }
-    let timeInForce = try timeInForce(request.timeInForce, expiryMs: request.expiryMs)
-    try checkPostOnly(request.postOnly, timeInForce)
+    let timeInForce = try timeInForce(of: request)
     let (window, duration) = try hours(ofBid: request)
     let gpus = try count(request.gpus, "gpus")
     let isWhole = try isWhole(request.allOrNone, timeInForce)
     try checkApart(request.apart, isSplit: request.split == true)
-    let pieces = try pieces(
-      BidPieces(minimum: request.minimumGpus, split: request.split, isWhole: isWhole), of: gpus)
+    let pieces = try pieces(of: gpus, minimum: request.minimumGpus, split: request.split, isWhole: isWhole)
     return Bid(
       gpuClasses: try gpuClasses(request.gpuClasses), gpus: gpus, durationSlots: duration, window: window,
       price: Price(micros: request.priceMicros),
@@ -172,8 +169,9 @@ public struct OrderResolver: Sendable {
     }
   }
 
-  private func checkPostOnly(_ postOnly: Bool?, _ timeInForce: TimeInForce) throws(OrderError) {
-    guard postOnly == true, timeInForce.isImmediate else { return }
+  private func timeInForce(of request: OrderRequest) throws(OrderError) -> TimeInForce {
+    let timeInForce = try timeInForce(request.timeInForce, expiryMs: request.expiryMs)
+    guard request.postOnly == true, timeInForce.isImmediate else { return timeInForce }
     let name = timeInForce == .fillOrKill ? "fok" : "ioc"
     throw .invalid("post_only cannot be used with time_in_force \"\(name)\", which must trade immediately")
   }
@@ -200,21 +198,16 @@ public struct OrderResolver: Sendable {
     throw .invalid("apart can only be used with split")
   }
 
-  /// What a request states about the pieces in which a bid may be filled.
-  struct BidPieces {
-    var minimum: Int64?
-    var split: Bool?
-    var isWhole: Bool
-  }
-
   /// The fewest GPUs of a bid in one trade, and whether it is all-or-none over several offers. A bid that states
   /// nothing about pieces needs all GPUs from one offer.
-  func pieces(_ pieces: BidPieces, of gpus: Int32) throws(OrderError) -> (minimum: Int32, isWhole: Bool) {
-    let stated = try pieces.minimum.map { value throws(OrderError) in try count(value, "minimum_gpus") }
-    if pieces.split == false, let stated, stated != gpus {
+  func pieces(of gpus: Int32, minimum: Int64?, split: Bool?, isWhole: Bool) throws(OrderError)
+    -> (minimum: Int32, isWhole: Bool)
+  {
+    let stated = try minimum.map(minimumGPUs)
+    if split == false, let stated, stated != gpus {
       throw .invalid("minimum_gpus cannot be \(stated) when split is false, because the bid has only one piece")
     }
-    let minimum = stated ?? (pieces.split == true ? 1 : gpus)
-    return (minimum, pieces.isWhole && minimum < gpus)
+    let fewest = stated ?? (split == true ? 1 : gpus)
+    return (fewest, isWhole && fewest < gpus)
   }
 }

@@ -35,9 +35,8 @@ public struct InterruptibleDocument: Codable, Hashable, Sendable {
 
   private var history: String {
     guard let interruptions, let rentedMs else { return "How often this provider interrupts is not known." }
-    let count = interruptions == 1 ? "1 interruption" : "\(interruptions) interruptions"
     let hours = rentedMs < 3_600_000 ? "under 1h" : "\(rentedMs / 3_600_000)h"
-    return "It reports \(count) in \(hours) of such leases in the last week."
+    return "It reports \(counted(interruptions, "interruption")) in \(hours) of such leases in the last week."
   }
 }
 

@@ -176,6 +176,9 @@ public struct TimeText: Sendable {
     return "\(reading.year)-\(Self.padded(reading.month))-\(Self.padded(reading.day)) \(clock)"
   }
 
+  /// `Mon 14:00 to Tue 09:00`.
+  package func short(from start: Timestamp, to end: Timestamp) -> String { "\(short(start)) to \(short(end))" }
+
   /// `Tue 12 Jan 09:00`.
   package func dated(_ moment: Timestamp) -> String {
     "\(date(moment)) \(clock(calendar.reading(at: moment)))\(calendar.distinction(of: moment) ?? "")"
@@ -193,9 +196,12 @@ public struct TimeText: Sendable {
     return "\(Self.weekdays[reading.weekday - 1])\(reading.day)"
   }
 
+  /// Whether it falls on the reader's day.
+  package func isToday(_ moment: Timestamp) -> Bool { calendar.days(from: now, to: moment) == 0 }
+
   /// `09:00` today, and ``day(_:)`` on any other day.
   package func brief(_ moment: Timestamp) -> String {
-    calendar.days(from: now, to: moment) == 0 ? withoutSeconds.clock(calendar.reading(at: moment)) : day(moment)
+    isToday(moment) ? withoutSeconds.clock(calendar.reading(at: moment)) : day(moment)
   }
 
   /// The same moments, to the minute.

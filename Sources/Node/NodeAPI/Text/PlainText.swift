@@ -42,10 +42,7 @@ public struct PlainText: Sendable {
       waiting.removeFirst(mark?.bytes.count ?? 0)
       encoding = mark?.encoding ?? .utf8
     }
-    guard case .utf16(let isBigEndian)? = encoding else {
-      defer { waiting = [] }
-      return waiting
-    }
+    guard case .utf16(let isBigEndian)? = encoding else { return exchange(&waiting, with: []) }
     var units = stride(from: 0, to: waiting.count - 1, by: 2).map { index in
       UInt16(waiting[index + (isBigEndian ? 0 : 1)]) << 8 | UInt16(waiting[index + (isBigEndian ? 1 : 0)])
     }
@@ -66,9 +63,7 @@ extension PlainText {
   /// have no dashes of their own.
   public static func withHyphens(_ text: String) -> String {
     guard text.unicodeScalars.contains(where: dashes.contains) else { return text }
-    var out = String.UnicodeScalarView()
-    for scalar in text.unicodeScalars { out.append(dashes.contains(scalar) ? "-" : scalar) }
-    return String(out)
+    return String(String.UnicodeScalarView(text.unicodeScalars.map { dashes.contains($0) ? "-" : $0 }))
   }
 
   /// What tells the file in `bytes` from the same text in UTF-8 with plain line ends; nil when nothing does.

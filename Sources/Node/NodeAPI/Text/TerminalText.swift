@@ -6,9 +6,7 @@ public enum TerminalText {
   /// U+FFFD. Everything that a peer wrote passes here before it is printed.
   public static func clean(_ text: String) -> String {
     guard text.unicodeScalars.contains(where: \.isUnprintable) else { return text }
-    var out = String.UnicodeScalarView()
-    for scalar in text.unicodeScalars { out.append(scalar.isUnprintable ? "\u{FFFD}" : scalar) }
-    return String(out)
+    return String(String.UnicodeScalarView(text.unicodeScalars.map { $0.isUnprintable ? "\u{FFFD}" : $0 }))
   }
 
   /// `text` for one cell of a table, where it must not pass for the neighbouring columns. Beyond what ``clean(_:)`` does,
