@@ -3,7 +3,6 @@ import NodeAPI
 
 /// The delivery hours that a command shows.
 package struct DeliveryPeriod: Sendable {
-  static let dayMilliseconds: TimeSpan = 86_400_000
   static let help: String = """
     PERIOD is next week, this week, or a start such as tue or from 12 Jan, with or
     without for DURATION, until TIME or through DAY.
@@ -27,13 +26,13 @@ package struct DeliveryPeriod: Sendable {
   /// The value of `edges_ms` for rows that begin at round times; nil if there would be too many.
   ///
   /// - Parameter stepMs: the length of a row. Whole days follow the calendar, also where daylight saving time changes.
-  package func edges(every stepMs: TimeSpan = dayMilliseconds) -> String? {
+  package func edges(every stepMs: TimeSpan = .day) -> String? {
     let firstDay = calendar.day(of: range.lowerBound)
     let midnight = calendar.start(ofDay: firstDay)
-    let isInDays = stepMs.isMultiple(of: Self.dayMilliseconds)
+    let isInDays = stepMs.isMultiple(of: .day)
     let passed = isInDays ? 0 : (range.lowerBound - midnight) / stepMs
     let later = ((passed + 1)...).lazy.map { row in
-      isInDays ? calendar.start(ofDay: firstDay + row * (stepMs / Self.dayMilliseconds)) : midnight + row * stepMs
+      isInDays ? calendar.start(ofDay: firstDay + row * (stepMs / TimeSpan.day)) : midnight + row * stepMs
     }
     let inner = Array(later.prefix { $0 < range.upperBound }.prefix(CurveDocument.maximumRows))
     guard inner.count < CurveDocument.maximumRows else { return nil }
@@ -56,7 +55,7 @@ extension CommandParser {
     clauses = try completing(clauses, in: .offer, reader)
     let times = try times(clauses, reader)
     let start = times.startMs ?? now
-    let day = DeliveryPeriod.dayMilliseconds
+    let day = TimeSpan.day
     let lengthMs = min(clauses.durationMs ?? defaultDays * day, Timestamp.maximum - start)
     var period =
       if let endMs = times.endMs {

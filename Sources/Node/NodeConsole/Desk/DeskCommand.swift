@@ -170,21 +170,21 @@ extension CommandParser {
     var gpuClass: String?
     var stepMs: TimeSpan?
     var gpus: Int64?
+    let allowed = keywords + ["from", "for", "until", "through", "next week"]
     let period = try period(&reader, defaultDays: 14) { (reader) throws(CommandError) in
       if reader.accept("every") {
         stepMs = max(1000, try reader.duration())
       } else if keywords.contains("gpus"), reader.accept("gpus") {
         gpus = try reader.number("number of GPUs", in: 1...Int64(Int32.max))
       } else if gpuClass == nil {
-        gpuClass = try shownClass(&reader, orOneOf: keywords + ["from", "for", "until", "through", "next week"])
+        gpuClass = try shownClass(&reader, orOneOf: allowed)
       } else {
         let word = try reader.next("a word")
-        throw reader.failure(.unknownWord(word, allowed: keywords + ["from", "for", "until", "through", "next week"]))
+        throw reader.failure(.unknownWord(word, allowed: allowed))
       }
     }
-    let day = DeliveryPeriod.dayMilliseconds
-    let isShort = period.range.upperBound - period.range.lowerBound <= day
-    guard let edges = period.edges(every: stepMs ?? (isShort ? day / 24 : day)) else {
+    let isShort = period.range.upperBound - period.range.lowerBound <= .day
+    guard let edges = period.edges(every: stepMs ?? (isShort ? .hour : .day)) else {
       throw reader.failure(
         .invalid("that is more than \(CurveDocument.maximumRows) rows; make each longer with every SPAN"))
     }

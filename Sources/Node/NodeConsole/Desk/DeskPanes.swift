@@ -83,11 +83,7 @@ package struct DeskPanes {
     let classes = orderedClasses
     let starts = contents.curves.first?.rows.map(\.startMs) ?? contents.calendars.first?.rows.map(\.startMs) ?? []
     guard let first = classes.first else { return [StyledLine("No other node has an order yet.", .dim)] }
-    let days = starts.map { startMs in
-      let start = startMs
-      return text.time.calendar.day(of: start) == text.time.calendar.day(of: text.time.now)
-        ? "today" : text.time.day(start)
-    }
+    let days = starts.map { text.time.isToday($0) ? "today" : text.time.day($0) }
     let top = [row(first, .cyan, days, .dim), prices(of: first, label: " price", .dim)] + details(of: first)
     let full = classes.dropFirst().flatMap { [prices(of: $0, label: $0, .cyan)] + details(of: $0) }
     let others = top.count + full.count <= rows ? full : classes.dropFirst().map { prices(of: $0, label: $0, .cyan) }
@@ -102,9 +98,8 @@ package struct DeskPanes {
       + contents.orders.compactMap { order in
         order.gpuClasses.first(where: busiest.contains) ?? order.gpuClasses.first
       }
-    var seen: Set<String> = []
     let chosen = contents.gpuClass.map { [$0] } ?? []
-    return (chosen + busiest.filter(own.contains) + own + busiest).filter { seen.insert($0).inserted }
+    return (chosen + busiest.filter(own.contains) + own + busiest).distinct()
   }
 
   private func curve(of gpuClass: String) -> [CurveDocument.Row] {
@@ -170,9 +165,7 @@ package struct DeskPanes {
     return StyledLine(order.id.short(IdentifierPrefix.shortest), .cyan)
       + StyledLine(isBid ? " buy " : " sell ", text.side(order.side))
       + StyledLine(
-        terms(
-          order.gpusLeft, order.gpuClasses.first ?? "", order.priceMicros, order.startMs,
-          order.durationMs ?? order.endMs - order.startMs))
+        terms(order.gpusLeft, order.gpuClasses.first ?? "", order.priceMicros, order.startMs, order.lengthMs))
   }
 
   private func line(_ trade: TradeDocument) -> StyledLine {

@@ -20,8 +20,8 @@ extension DocumentText {
   private func curve(_ curve: CurveDocument, rowCount: Int, notes: [String]) -> String {
     let rows = curve.rows.prefix(rowCount)
     let hasLimits = rows.contains { $0.limitMicros != $0.priceMicros }
-    let whole = rows.filter(\.isCovered).compactMap(\.priceMicros).map(Self.average)
-    let lowest = Set(whole).count > 1 ? rows.filter(\.isCovered).compactMap(\.priceMicros).min().map(Self.average) : nil
+    let whole = rows.filter(\.isCovered).compactMap(\.priceMicros)
+    let lowest = Set(whole.map(Self.average)).count > 1 ? whole.min().map(Self.average) : nil
     var table = TextTable([
       "DELIVERY", .init("PRICE", .decimal), .init("LIMIT", .decimal), .init("FREE GPUS", .right),
       .init("BEST BID", .decimal),
@@ -34,7 +34,7 @@ extension DocumentText {
       table.append([
         .init(label(of: row.startMs, row.endMs)), .init(price ?? "-", isCheapest ? .green : .plain),
         .init(hasLimits ? row.limitMicros.map(Decimal.format) ?? "-" : ""), .init(row.freeText),
-        .init(row.bestBidMicros.map(Decimal.format) ?? "-"), .init(row.wantedGpus),
+        .price(row.bestBidMicros), .init(row.wantedGpus),
         isCheapest ? .init("cheapest", .green) : .init(row.isCovered ? "" : partly, .dim),
       ])
     }
@@ -76,8 +76,8 @@ extension DocumentText {
     ])
     for row in rows {
       let sales: [TextTable.Cell] = [
-        .init(row.soldGpus), .init(row.freeGpus), .init(row.askMicros.map(Decimal.format) ?? "-"),
-        .init(row.marketMicros.map(Decimal.format) ?? "-"), cell(row.bookedMicros),
+        .init(row.soldGpus), .init(row.freeGpus), .price(row.askMicros), .price(row.marketMicros),
+        cell(row.bookedMicros),
       ]
       table.append(
         [.init(label(of: row.startMs, row.endMs)), holds ? .init(row.heldGpus) : ""]
@@ -89,10 +89,8 @@ extension DocumentText {
   }
 
   /// A day's date, or else the start with its time.
-  private func label(of startMs: Timestamp, _ endMs: Timestamp) -> String {
-    let start = startMs
-    let end = endMs
-    let isDay = time.calendar.midnight(before: end) == end && endMs - startMs > DeliveryPeriod.dayMilliseconds / 2
+  private func label(of start: Timestamp, _ end: Timestamp) -> String {
+    let isDay = time.calendar.midnight(before: end) == end && end - start > TimeSpan.day / 2
     return isDay ? time.date(start) : time.withoutSeconds.dated(start)
   }
 

@@ -46,9 +46,8 @@ extension DocumentText {
   /// The line above an order that is being typed.
   package func preview(_ preview: PreviewDocument, of order: OrderRequest) -> String {
     let clock = time.withoutSeconds
-    let hours = [preview.startMs, preview.endMs].map { moment in
-      time.calendar.day(of: moment) == time.calendar.day(of: time.now) ? clock.brief(moment) : clock.dated(moment)
-    }.joined(separator: " to ")
+    let ends = [preview.startMs, preview.endMs].map { time.isToday($0) ? clock.brief($0) : clock.dated($0) }
+    let hours = ends.joined(separator: " to ")
     let length = DurationText.format(preview.durationMs)
     let when =
       preview.endMs - preview.startMs > preview.durationMs ? "\(length) within \(hours)" : "\(hours) (\(length))"
@@ -68,8 +67,7 @@ extension DocumentText {
     let start = ticket.plan.startMs ?? ticket.preview.startMs
     let end = ticket.plan.endMs ?? ticket.preview.endMs
     let length = DurationText.format(ticket.preview.durationMs)
-    let clock = time.withoutSeconds
-    let hours = "\(clock.dated(start)) to \(clock.dated(end)) \(time.calendar.zone(at: start))"
+    let hours = "\(period(start, end)) \(time.calendar.zone(at: start))"
     let heading =
       "\(order.side == .bid ? "Buy" : "Sell") \(order.gpus) x \(classes(order.gpuClasses)) for \(length), "
       + "\(end - start > ticket.preview.durationMs ? "within " : "")\(hours)"

@@ -99,7 +99,7 @@ public struct CommandParser: Sendable {
   ///
   /// - Parameter keywords: the query parameter that each one sets, and its value.
   func listQuery(_ reader: inout WordReader, keywords: KeyValuePairs<String, (name: String, value: String)>)
-    throws(CommandError) -> [String: String]
+    throws(CommandError) -> (scope: ListScope, filter: [String: String])
   {
     var query: [String: String] = [:]
     while let word = reader.upcoming {
@@ -117,7 +117,8 @@ public struct CommandParser: Sendable {
         throw reader.failure(.repeated(word))
       }
     }
-    return query
+    let scope: ListScope = query.removeValue(forKey: "scope") == "all" ? .all : .mine
+    return (scope, query)
   }
 
   /// Reads a class where `keywords` are allowed too, which the error for an unknown word names.

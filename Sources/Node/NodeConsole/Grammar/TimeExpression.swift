@@ -39,7 +39,6 @@ public enum TimeExpression: Hashable, Sendable {
   static let maximumWords: Int = 8
   /// For so long after a time of day, somebody who types it may well mean the one that has passed.
   private static let justPassedMilliseconds: TimeSpan = 3_600_000
-  private static let dayMilliseconds: TimeSpan = 86_400_000
 
   /// Reads `text`; nil when it has none of the forms.
   public init?(_ text: String) {
@@ -98,7 +97,7 @@ public enum TimeExpression: Hashable, Sendable {
       switch purpose {
       case .start: [now - justPassedMilliseconds, now]
       case .end(let start), .lastDay(let start): [start]
-      case .past: [now - dayMilliseconds]
+      case .past: [now - TimeSpan.day]
       }
     return Set(references.compactMap { calendar.next(secondOfDay: clock.secondOfDay, after: $0) }).sorted()
   }

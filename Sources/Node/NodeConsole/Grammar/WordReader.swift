@@ -80,7 +80,7 @@ package struct WordReader {
     if let count = word.wholeMatch(of: /([0-9]+)M/)?.1 {
       throw failure(.ambiguous(word, readings: ["minutes (\(count)m)", "months, which you give in days (30d)"]))
     }
-    guard let span = longest(ofWords: 8, Self.span) else {
+    guard let span = longest(ofWords: 8, { DurationText.parse($0.lowercased()) }) else {
       throw failure(.notAllowed(name: "duration", value: word, allowed: DurationText.allowed))
     }
     return span
@@ -90,7 +90,7 @@ package struct WordReader {
   mutating func time() throws(CommandError) -> TypedTime {
     let start = position
     let word = try next("a time such as " + TimeExpression.allowed)
-    guard let time = longest(ofWords: TimeExpression.maximumWords, { TimeExpression($0.joined(separator: " ")) }) else {
+    guard let time = longest(ofWords: TimeExpression.maximumWords, TimeExpression.init) else {
       throw failure(.notAllowed(name: "time", value: word, allowed: TimeExpression.allowed))
     }
     return TypedTime(expression: time, text: words[start..<position].joined(separator: " "), position: start)
@@ -135,18 +135,14 @@ package struct WordReader {
   }
 
   /// Reads on from the last word for as far as the words together have a meaning.
-  private mutating func longest<Value>(ofWords count: Int, _ meaning: (ArraySlice<String>) -> Value?) -> Value? {
+  private mutating func longest<Value>(ofWords count: Int, _ meaning: (String) -> Value?) -> Value? {
     let start = position - 1
     for end in (position...min(start + count, words.count)).reversed() {
-      guard let value = meaning(words[start..<end]) else { continue }
+      guard let value = meaning(words[start..<end].joined(separator: " ")) else { continue }
       position = end
       return value
     }
     return nil
-  }
-
-  private static func span(_ words: ArraySlice<String>) -> TimeSpan? {
-    DurationText.parse(words.joined(separator: " ").lowercased())
   }
 
   /// Reads words that are separated by commas, with or without blanks around them. `element` is called after each one

@@ -247,18 +247,16 @@ struct OrdersDeclaration: CommandDeclaration {
   let firstWords = ["all", "open", "closed", "offers", "bids"]
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    let filter = try parser.listQuery(
+    let (scope, filter) = try parser.listQuery(
       &reader,
       keywords: [
         "open": ("state", "open"), "closed": ("state", "closed"), "offers": ("side", "offer"), "bids": ("side", "bid"),
       ])
-    let scope: ListScope = filter["scope"] == "all" ? .all : .mine
-    let isFiltered = filter.keys.contains { $0 != "scope" }
     let topics: [EventTopic]? = scope == .mine ? [.orders, .trades] : nil
     var query: APIRequest.Query = filter.mapValues { $0 }
     query["scope"] = scope.rawValue
     let render = { @Sendable (text: DocumentText, orders: [OrderDocument]) in
-      orders.isEmpty && isFiltered ? "No order matches." : text.orders(orders, scope: scope)
+      orders.isEmpty && !filter.isEmpty ? "No order matches." : text.orders(orders, scope: scope)
     }
     let command = Command.call(API.orders, query: query, topics: topics, showsMarket: scope == .all, render: render)
     guard scope == .mine else { return command }
@@ -296,9 +294,8 @@ struct TradesDeclaration: CommandDeclaration {
   let firstWords = ["all", "bought", "sold", "settled", "last"]
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    var filter = try parser.listQuery(
+    let (scope, filter) = try parser.listQuery(
       &reader, keywords: ["bought": ("role", "buyer"), "sold": ("role", "provider"), "settled": ("state", "settled")])
-    let scope: ListScope = filter.removeValue(forKey: "scope") == "all" ? .all : .mine
     return .market(.trades(scope, filter: filter))
   }
 }
@@ -312,8 +309,7 @@ struct ReceiptsDeclaration: CommandDeclaration {
   let firstWords = ["all", "last"]
 
   func parse(_ reader: inout WordReader, with parser: CommandParser) throws(CommandError) -> Command {
-    var filter = try parser.listQuery(&reader, keywords: [:])
-    let scope: ListScope = filter.removeValue(forKey: "scope") == "all" ? .all : .mine
+    let (scope, filter) = try parser.listQuery(&reader, keywords: [:])
     return .market(.receipts(scope, filter: filter))
   }
 }

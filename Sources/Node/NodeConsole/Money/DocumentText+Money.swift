@@ -99,8 +99,7 @@ extension DocumentText {
 
   /// What a buyer should know of the providers in a quote.
   func providers(_ pieces: [QuoteDocument.Piece]) -> [String] {
-    var seen: Set<String> = []
-    return pieces.compactMap(\.account).filter { seen.insert($0.node).inserted }.flatMap { account in
+    pieces.compactMap(\.account).distinct(by: \.node).flatMap { account in
       let hasHistory =
         account.agreed.netMicros != 0 || account.leasesKept + account.leasesBroken + account.leasesAccused > 0
       return account.creditText + (hasHistory ? ["\(balance(account)) \(account.conductText)"] : [])

@@ -66,20 +66,17 @@ public struct AmendDraft: Hashable, Sendable {
       let allowed = OrderClause.allowed(in: .amend).filter { $0.isAmendable(on: side) }.map(\.word)
       throw failure(
         .misplaced(clause.word, in: "an amendment to \(order); allowed here: \(allowed.joined(separator: ", "))"),
-        at: clauses.positions[clause])
+        at: clause)
     }
     if side == .offer, clauses.regions.count > 1 {
-      throw failure(
-        .invalid("an offer can have only one region"),
-        at: clauses.positions[.attribute(.region)])
+      throw failure(.invalid("an offer can have only one region"), at: .attribute(.region))
     }
     for removal in Self.removable where clauses.removed.contains(removal.word) {
       // A bid can require a driver, but keeps only the providers that had it.
       let isDriverOfBid = side == .bid && removal.clause == .attribute(.driver)
       guard isDriverOfBid || !removal.clause.isAmendable(on: side) else { continue }
       throw failure(
-        .misplaced("without \(removal.word)", in: "an amendment to \(order), which has no such setting"),
-        at: clauses.positions[.without])
+        .misplaced("without \(removal.word)", in: "an amendment to \(order), which has no such setting"), at: .without)
     }
   }
 
@@ -88,11 +85,11 @@ public struct AmendDraft: Hashable, Sendable {
     for removal in Self.removable where clauses.removed.contains(removal.word) && clauses.has(removal.clause) {
       throw failure(
         .exclusive(removal.clause.word, "without \(removal.word)", because: "one removes what the other sets"),
-        at: clauses.positions[.without])
+        at: .without)
     }
   }
 
-  private func failure(_ reason: CommandError.Reason, at position: Int?) -> CommandError {
-    CommandError(reason: reason, words: words, position: position ?? 0)
+  private func failure(_ reason: CommandError.Reason, at clause: OrderClause) -> CommandError {
+    CommandError(reason: reason, words: words, position: clauses.positions[clause] ?? 0)
   }
 }

@@ -4,13 +4,9 @@ import NodeAPI
 extension CommandCompletion {
   /// The words that may follow `words`, which come after `offer`, `bid` or `quote`.
   func inOrder(_ form: OrderForm, _ words: [String]) -> [String] {
-    let classes = form == .offer ? gpuClasses : gpuClasses + [OrderRequest.anyClass]
     if form == .offer, words.first == HardwareOffer.word { return inHardwareOffer(words.dropFirst()) }
-    switch words.count {
-    case 0: return form == .offer ? [HardwareOffer.word] : []
-    case 1: return classes
-    default: break
-    }
+    if words.isEmpty { return form == .offer ? [HardwareOffer.word] : [] }
+    if words.count == 1 { return form == .offer ? gpuClasses : gpuClasses + [OrderRequest.anyClass] }
     guard let classesEnd = words.indices.dropFirst().first(where: { !words[$0].hasSuffix(",") }) else {
       return gpuClasses
     }

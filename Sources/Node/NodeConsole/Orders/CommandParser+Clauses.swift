@@ -74,7 +74,9 @@ extension CommandParser {
       clauses.interconnect = try named(try reader.next("a name such as nvlink"), .interconnect, reader)
     case .attribute(.driver): clauses.driver = try reader.next("a version such as 550.54")
     case .attribute(.number(let number)): clauses.numbers[number] = try value(of: number, &reader)
-    case .figure(let figure): clauses.machine = clauses.machine.combined(with: try demand(for: figure, &reader))
+    case .figure(let figure):
+      let demand = try reader.value(figure.word, allowed: figure.allowed) { MachineDemand(figure, atLeast: $0) }
+      clauses.machine = clauses.machine.combined(with: demand)
     case .providers: clauses.providers = try nodes(&reader)
     case .notProviders: clauses.excludedProviders = try nodes(&reader)
     case .trades: clauses.settledTrades = try reader.number("number of trades", in: 1...Int64(UInt32.max))
@@ -120,17 +122,10 @@ extension CommandParser {
     guard case .mebibytes = attribute.definition.unit else {
       return try reader.number(quantity, in: 1...Int64(UInt32.max))
     }
-    let word = try reader.next("an amount of memory such as 80g")
-    guard let mebibytes = MemoryText.parse(word), mebibytes <= Int64(UInt32.max) else {
-      throw reader.failure(.notAllowed(name: quantity, value: word, allowed: MemoryText.allowed))
+    return try reader.value(quantity, expecting: "an amount of memory such as 80g", allowed: MemoryText.allowed) {
+      guard let mebibytes = MemoryText.parse($0), mebibytes <= Int64(UInt32.max) else { return nil }
+      return mebibytes
     }
-    return mebibytes
-  }
-
-  private func demand(for figure: MachineDemand.Figure, _ reader: inout WordReader) throws(CommandError)
-    -> MachineDemand
-  {
-    try reader.value(figure.word, allowed: figure.allowed) { MachineDemand(figure, atLeast: $0) }
   }
 
   /// Reads node ids or their first digits.

@@ -6,7 +6,8 @@ extension CommandParser {
   /// option `--from-hardware` means the same.
   func offer(_ reader: inout WordReader) throws(CommandError) -> TradingCommand {
     guard reader.accept(HardwareOffer.word) || reader.accept("--\(HardwareOffer.word)") else {
-      return .place(try order(.offer, &reader))
+      let gpus = try gpus(&reader)
+      return .place(try order(.offer, gpus: gpus, gpuClasses: try gpuClasses(.offer, &reader), &reader))
     }
     var stated: Int64?
     if let word = reader.upcoming, word.first?.isNumber == true, !gpuClasses.contains(word) {
@@ -24,29 +25,21 @@ extension CommandParser {
   /// Reads a bid, or only its GPUs and classes.
   func bid(_ reader: inout WordReader) throws(CommandError) -> TradingCommand {
     let gpus = try gpus(&reader)
-    let classes = try gpuClasses(OrderForm(.bid), &reader)
+    let classes = try gpuClasses(.bid, &reader)
     guard !reader.isAtEnd else { return .proposeBid(gpus: gpus, gpuClasses: classes) }
     return .place(try order(.bid, gpus: gpus, gpuClasses: classes, &reader))
   }
 
-  /// Reads `GPUS CLASS[,CLASS] at PRICE` and the clauses after it.
-  func order(_ side: Side, _ reader: inout WordReader) throws(CommandError) -> OrderRequest {
-    let gpus = try gpus(&reader)
-    return try order(side, gpus: gpus, gpuClasses: try gpuClasses(OrderForm(side), &reader), &reader)
-  }
-
   /// Reads `at PRICE` and the other clauses, in any order.
   private func order(
-    _ side: Side, gpus: Int64, gpuClasses classes: [String], _ reader: inout WordReader
+    _ form: OrderForm, gpus: Int64, gpuClasses classes: [String], _ reader: inout WordReader
   ) throws(CommandError) -> OrderRequest {
     // What is no clause is most likely a price without its word.
     reader.separate(/@/)
     if reader.upcoming.flatMap(OrderClause.init) == nil, !reader.isAtPeriod { _ = try reader.expect("at") }
-    let clauses = try clauses(OrderForm(side), &reader)
-    guard clauses.priceMicros != nil else {
-      throw reader.failure(lacking: "\"at PRICE\"", in: OrderForm(side).command)
-    }
-    return try request(OrderForm(side), gpus: gpus, gpuClasses: classes, clauses, reader)
+    let clauses = try clauses(form, &reader)
+    guard clauses.priceMicros != nil else { throw reader.failure(lacking: "\"at PRICE\"", in: form.command) }
+    return try request(form, gpus: gpus, gpuClasses: classes, clauses, reader)
   }
 
   /// The order that the clauses describe.
@@ -54,7 +47,9 @@ extension CommandParser {
     _ form: OrderForm, gpus: Int64, gpuClasses classes: [String], _ clauses: OrderClauses, _ reader: WordReader
   ) throws(CommandError) -> OrderRequest {
     let times = try times(clauses, reader)
-    try checkLength(form, clauses, reader)
+    guard [.for, .until, .through].contains(where: clauses.has) else {
+      throw reader.failure(lacking: "\"for DURATION\" or \"until TIME\"", in: form.command)
+    }
 
     let side: Side = form == .offer ? .offer : .bid
     var request = OrderRequest(
@@ -125,8 +120,7 @@ extension CommandParser {
       return ids
     }
     guard !named.isEmpty else { throw reader.failure(.unknownClass(",", allowed: gpuClasses)) }
-    var seen: Set<String> = []
-    return named.joined().filter { seen.insert($0).inserted }
+    return named.joined().distinct()
   }
 
   /// Reads a price, and the currency that may follow it.
@@ -142,14 +136,6 @@ extension CommandParser {
   }
 
   // MARK: Times
-
-  /// Fails unless the line says how long the GPUs are for sale or wanted.
-  private func checkLength(
-    _ form: OrderForm, _ clauses: OrderClauses, _ reader: WordReader
-  ) throws(CommandError) {
-    guard ![.for, .until, .through].contains(where: clauses.has) else { return }
-    throw reader.failure(lacking: "\"for DURATION\" or \"until TIME\"", in: form.command)
-  }
 
   func times(_ clauses: OrderClauses, _ reader: WordReader) throws(CommandError) -> OrderTimes {
     var times = OrderTimes()

@@ -85,10 +85,7 @@ public struct HardwareOffer: Hashable, Sendable {
   }
 
   /// The value that all have in common; nil when one differs or has none.
-  private static func common(_ values: [String?]) -> String? {
-    let distinct = Set(values)
-    return distinct.count == 1 ? distinct.first ?? nil : nil
-  }
+  private static func common(_ values: [String?]) -> String? { Set(values).count == 1 ? values[0] : nil }
 }
 
 /// Why this machine's GPUs cannot be offered as the line asks.

@@ -116,10 +116,7 @@ enum OrderClause: Hashable {
     case .lease, .attribute(.number), .figure, .trades, .failures: ["at"]
     case .expires: ["in", "at"]
     case .without: AmendDraft.removable.map(\.word)
-    case .gpus, .class, .at, .for, .from, .until, .through, .within, .by, .split, .apart, .coLocated, .allOrNone,
-      .attribute,
-      .probed, .providers, .notProviders, .gtc, .ioc, .fok, .postOnly, .partialMarket, .interruptible:
-      []
+    default: []
     }
   }
 
@@ -147,31 +144,23 @@ enum OrderClause: Hashable {
 }
 
 extension OrderClause {
-  /// Two parts that cannot stand in one line.
-  struct Conflict {
-    let first: OrderClause
-    let second: OrderClause
-    let kind: Kind
-    /// The only form of line in which they cannot; nil for all.
-    var form: OrderForm?
-
-    enum Kind {
-      /// They say the same thing.
-      case both(String)
-      /// They contradict each other.
-      case exclusive(String)
-    }
+  /// Why two parts cannot stand in one line.
+  enum Conflict {
+    /// They say the same thing.
+    case both(String)
+    /// They contradict each other.
+    case exclusive(String)
   }
 
-  /// Every such pair.
-  static let conflicts: [Conflict] = {
-    let works = Conflict.Kind.both("how long the order stays open")
-    let ends = Conflict.Kind.both("when the window ends")
-    let takes = Conflict.Kind.exclusive("one must trade immediately, and the other must not")
-    let whole = Conflict.Kind.exclusive("an all-or-none order is filled by a single trade")
-    let pieces = Conflict.Kind.both("whether the bid can be split")
-    let providers = Conflict.Kind.both("which providers are acceptable")
-    let pairs: [(OrderClause, OrderClause, Conflict.Kind)] = [
+  /// Every such pair in a line of `form`.
+  static func conflicts(in form: OrderForm) -> [(OrderClause, OrderClause, Conflict)] {
+    let works = Conflict.both("how long the order stays open")
+    let ends = Conflict.both("when the window ends")
+    let takes = Conflict.exclusive("one must trade immediately, and the other must not")
+    let whole = Conflict.exclusive("an all-or-none order is filled by a single trade")
+    let pieces = Conflict.both("whether the bid can be split")
+    let providers = Conflict.both("which providers are acceptable")
+    let pairs: [(OrderClause, OrderClause, Conflict)] = [
       (.for, .until, ends), (.for, .through, ends), (.until, .through, ends), (.until, .within, ends),
       (.until, .by, ends), (.through, .within, ends), (.through, .by, ends), (.within, .by, ends), (.gtc, .ioc, works),
       (.gtc, .fok, works), (.ioc, .fok, works),
@@ -179,19 +168,14 @@ extension OrderClause {
       (.fok, .postOnly, takes), (.fok, .lease, whole), (.allOrNone, .lease, whole),
       (.coLocated, .split, pieces), (.coLocated, .pieces, pieces), (.providers, .notProviders, providers),
     ]
-    let all = pairs.map { Conflict(first: $0.0, second: $0.1, kind: $0.2) }
     // A bid may have all of it in pieces from several offers.
-    return all + [OrderClause.fok, .allOrNone].map { Conflict(first: $0, second: .pieces, kind: whole, form: .offer) }
-  }()
-}
+    return form == .offer ? pairs + [(.fok, .pieces, whole), (.allOrNone, .pieces, whole)] : pairs
+  }
 
-extension OrderClause {
   /// Whether the part cannot stand in a line with one of the parts that `words` begin.
   func conflicts(with words: some Collection<String>, in form: OrderForm) -> Bool {
-    Self.conflicts.contains { conflict in
-      guard conflict.form == nil || conflict.form == form else { return false }
-      return (conflict.first == self && words.contains(conflict.second.word))
-        || (conflict.second == self && words.contains(conflict.first.word))
+    Self.conflicts(in: form).contains { first, second, _ in
+      (first == self && words.contains(second.word)) || (second == self && words.contains(first.word))
     }
   }
 }
@@ -247,14 +231,12 @@ struct OrderClauses: Hashable, Sendable {
 
   /// The first two parts, and the later one's position, that cannot stand together; nil when all can.
   func conflict(in form: OrderForm) -> (reason: CommandError.Reason, position: Int)? {
-    for conflict in OrderClause.conflicts where conflict.form == nil || conflict.form == form {
-      guard let first = positions[conflict.first], let second = positions[conflict.second] else { continue }
-      let reason: CommandError.Reason =
-        switch conflict.kind {
-        case .both(let what): .conflict(conflict.first.word, conflict.second.word, both: what)
-        case .exclusive(let why): .exclusive(conflict.first.word, conflict.second.word, because: why)
-        }
-      return (reason, max(first, second))
+    for (first, second, conflict) in OrderClause.conflicts(in: form) {
+      guard let one = positions[first], let other = positions[second] else { continue }
+      switch conflict {
+      case .both(let what): return (.conflict(first.word, second.word, both: what), max(one, other))
+      case .exclusive(let why): return (.exclusive(first.word, second.word, because: why), max(one, other))
+      }
     }
     return nil
   }

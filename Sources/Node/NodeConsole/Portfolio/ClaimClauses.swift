@@ -31,7 +31,7 @@ struct ClaimClauses {
   mutating func nextKeyword(_ reader: inout WordReader) throws(CommandError) -> String? {
     guard let word = reader.upcoming else { return nil }
     if keywords.contains("gpus"), word.isDigits {
-      request.gpus = try reader.number("number of GPUs", in: 1...Int64(Int32.max))
+      try readHours("gpus", &reader)
       _ = try reader.expect("gpus", "gpu")
       guard seen.insert("gpus").inserted else { throw reader.failure(.repeated("gpus")) }
       return try nextKeyword(&reader)
@@ -84,7 +84,7 @@ struct ClaimClauses {
       guard milliseconds <= Timestamp.maximum - first else {
         throw reader.failure(.invalid("the time is too far in the future"))
       }
-      request.endMs = (first + milliseconds)
+      request.endMs = first + milliseconds
     case .months(let count): request.endMs = Self.adding(months: count, to: first)
     case nil: break
     }
@@ -93,12 +93,11 @@ struct ClaimClauses {
 
   /// The same day and time in UTC some months later, or the last day of a month that is too short for that.
   private static func adding(months: Int, to time: Timestamp) -> Timestamp {
-    let day: TimeSpan = 86_400_000
     let month = Month(of: time)
     let index = month.year * 12 + month.number - 1 + months
     guard let later = Month(year: index / 12, number: index % 12 + 1)?.times else { return .maximum }
     let offset = time - month.times.lowerBound
-    return min(later.lowerBound + offset, later.upperBound - day + offset % day)
+    return min(later.lowerBound + offset, later.upperBound - TimeSpan.day + offset % TimeSpan.day)
   }
 }
 

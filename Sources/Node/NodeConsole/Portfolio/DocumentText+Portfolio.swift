@@ -61,10 +61,15 @@ extension DocumentText {
       ])
     }
     let notes = claims.reversed().flatMap { claim in
-      let step = claim.needsAnswer ? nextStep(of: claim) : nil
-      return (claim.warnings + [step].compactMap { $0 }).map { style("\(Self.short(claim.id)): \($0)", .yellow) }
+      alerts(of: claim).map { style("\(Self.short(claim.id)): \($0)", .yellow) }
     }
     return ([render(table)] + notes).joined(separator: "\n")
+  }
+
+  /// A claim's warnings, and the next step if that is the owner's.
+  private func alerts(of claim: ClaimDocument) -> [String] {
+    guard claim.needsAnswer, let step = nextStep(of: claim) else { return claim.warnings }
+    return claim.warnings + [step]
   }
 
   /// What was agreed, in one line.
@@ -86,8 +91,7 @@ extension DocumentText {
 
   /// What is new of a claim, in one line.
   public func claimNotice(_ claim: ClaimDocument) -> String {
-    let step = claim.needsAnswer ? nextStep(of: claim) : nil
-    let sentences = [terms(of: claim) + "."] + claim.warnings + [step].compactMap { $0 }
+    let sentences = [terms(of: claim) + "."] + alerts(of: claim)
     return "\(heading(of: claim)): \(TerminalText.clean(sentences.joined(separator: " ")))"
   }
 
@@ -119,7 +123,7 @@ extension DocumentText {
 
   /// Some GPUs and their time, such as `2 GPUs, 14:00 to 18:00`.
   func block(_ block: GPUBlockDocument) -> String {
-    "\(counted(block.gpus, "GPU")), \(time.short(block.startMs)) to \(time.short(block.endMs))"
+    "\(counted(block.gpus, "GPU")), \(time.short(from: block.startMs, to: block.endMs))"
   }
 
   private func rows(of claim: ClaimDocument, hours: ClaimHoursDocument) -> [(String, String?)] {
@@ -164,7 +168,7 @@ extension DocumentText {
       ("provider", Self.short(claim.provider)), ("holder", Self.short(claim.beneficiary)),
       ("offered to", claim.transferee.map(Self.short)),
       ("share", "\(Decimal.percent(basisPoints: claim.basisPoints)) of what \(earnings)"),
-      ("period", "\(time.short(claim.startMs)) to \(time.short(claim.endMs))"),
+      ("period", time.short(from: claim.startMs, to: claim.endMs)),
       ("cap", claim.capMicros.map { "\(money($0)), of which \(money(claim.outstandingMicros ?? 0)) are left" }),
       ("price", claim.priceMicros > 0 ? money(claim.priceMicros) : nil),
       (
@@ -235,7 +239,7 @@ extension ClaimDocument {
   fileprivate var roleText: String {
     switch (role, kind) {
     case (.provider, _), (.grantor, .share): "provider"
-    case (.grantor, .resale), (_, .resale): "seller"
+    case (_, .resale): "seller"
     case (.grantor, .pledge): "borrower"
     case (_, .pledge): "lender"
     case (.beneficiary, .share): "holder"

@@ -25,10 +25,9 @@ extension DocumentText {
 
   func reachabilityLines(_ status: StatusDocument) -> [StatusLine] {
     guard let reachability = status.reachability else { return [] }
-    let mapping = reachability.portMapping.map { mapping -> StatusLine in
-      ("router", mapping.text, mapping.problem == nil ? .plain : .yellow)
-    }
-    return lines(of: reachability, relaying: status.relaying) + [mapping].compactMap { $0 }
+    let lines = lines(of: reachability, relaying: status.relaying)
+    guard let mapping = reachability.portMapping else { return lines }
+    return lines + [("router", mapping.text, mapping.problem == nil ? .plain : .yellow)]
   }
 
   private func lines(of reachability: ReachabilityDocument, relaying: RelayingDocument?) -> [StatusLine] {

@@ -90,8 +90,7 @@ extension DocumentText {
     for offer in run.offers {
       table.append([
         .init("\(offer.gpus) \(offer.gpuClass)" + (offer.interruptible ? ", interruptible" : "")),
-        .init(Decimal.format(micros: offer.priceMicros)),
-        .init(time.short(offer.startMs)), .init(time.short(offer.endMs)),
+        .price(offer.priceMicros), .init(time.short(offer.startMs)), .init(time.short(offer.endMs)),
       ])
     }
     let gap = run.unknownPeriods.map { " Your node may have missed trades \(list($0))." } ?? ""

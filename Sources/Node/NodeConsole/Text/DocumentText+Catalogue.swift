@@ -1,14 +1,13 @@
 import NodeAPI
 
 extension DocumentText {
-  private static func updateAdvice(unknownClasses count: Int) -> String {
-    let classes = count == 1 ? "1 GPU class" : "\(count) GPU classes"
-    return "There are orders for \(classes) that this version does not know. Update p2pnode to see them."
-  }
-
   /// What this version cannot use of the market, a sentence or two for each reason.
   func updateAdvice(for status: StatusDocument) -> [String] {
-    var advice = status.unknownClasses.map { [Self.updateAdvice(unknownClasses: $0)] } ?? []
+    var advice: [String] = []
+    if let count = status.unknownClasses {
+      let classes = count == 1 ? "1 GPU class" : "\(count) GPU classes"
+      advice.append("There are orders for \(classes) that this version does not know. Update p2pnode to see them.")
+    }
     if let unknown = status.unknownOrders {
       let orders = unknown.orders == 0 ? "the orders" : counted(unknown.orders, "order")
       advice.append(

@@ -48,6 +48,6 @@ extension DocumentText {
   }
 
   private func clockWarning(for status: StatusDocument) -> String? {
-    status.clockTrouble.map { style("Orders may be missing: \(TerminalText.clean($0))", .yellow) }
+    status.clockTrouble.map { style("Orders may be missing: \($0)", .yellow) }
   }
 }

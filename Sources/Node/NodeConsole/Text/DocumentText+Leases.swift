@@ -42,7 +42,7 @@ extension DocumentText {
       guard let names = sharers[note.text]?.map(\.rental) else { return nil }
       guard names.count > mostNames else { return "\(note.rental): \(note.text)" }
       sharers[note.text] = nil
-      return "\(names.prefix(mostNames).joined(separator: ", ")) and \(names.count - mostNames) more: \(note.text)"
+      return "\(names.excerpt(upTo: mostNames)): \(note.text)"
     }
   }
 
@@ -199,12 +199,11 @@ extension DocumentText {
     own.idleLimitMs = nil
     own.diskKey = nil
     own.tool = nil
-    let tool = ToolDocument(setup)
     let names = (own.environment ?? [:]).keys.sorted().joined(separator: ", ")
     let keys = setup.keys.map { $0.split(separator: " ").dropFirst(2).joined(separator: " ") }
     return [
       ("image", setup.image ?? "the provider's default"), ("command", summary(ofCommand: setup)),
-      ("ports", (tool?.ports ?? []).map(String.init).joined(separator: ", ")), ("env", names),
+      ("ports", (setup.tool?.ports ?? []).map(String.init).joined(separator: ", ")), ("env", names),
       (
         "keys",
         keys.isEmpty ? "none: nobody can log in" : keys.map { $0.isEmpty ? "unnamed" : $0 }.joined(separator: ", ")

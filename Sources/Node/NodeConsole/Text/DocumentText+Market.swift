@@ -2,21 +2,19 @@ import Market
 import NodeAPI
 
 extension DocumentText {
+  static let emptyBook = "The book is empty. Place the first order: offer 8 h100-sxm-80g at 2.10 for 12h"
   private static let crossedNote =
     "A bid at or above the best offer is waiting for other hours, GPUs or terms. To see which: why ORDER"
 
   /// The market at a glance: the classes that have orders.
-  public func summary(_ classes: [BookSummaryDocument]) -> String { summary(classes, isPartial: false) }
-
+  ///
   /// - Parameter isPartial: whether the node is catching up, so that it cannot tell which nodes are silent.
-  func summary(_ classes: [BookSummaryDocument], isPartial: Bool) -> String {
+  public func summary(_ classes: [BookSummaryDocument], isPartial: Bool = false) -> String {
     let stale = classes.map { ($0.staleOffers ?? 0) + ($0.staleBids ?? 0) }
     let busy = zip(classes, stale).filter {
       $0.offers > 0 || $0.bids > 0 || $0.bestInterruptibleMicros != nil || $1 > 0
     }.map(\.0)
-    guard !busy.isEmpty else {
-      return "The book is empty. Place the first order: offer 8 h100-sxm-80g at 2.10 for 12h"
-    }
+    guard !busy.isEmpty else { return Self.emptyBook }
     var table = TextTable([
       "CLASS", .init("OFFERS", .right), .init("GPUS", .right), .init("BEST OFFER", .decimal),
       .init("BEST BID", .decimal), .init("GPUS", .right), .init("BIDS", .right), .init("INTERRUPTIBLE", .decimal),
@@ -24,9 +22,8 @@ extension DocumentText {
     for line in busy {
       table.append([
         .init(line.gpuClass, .cyan), .init(line.offers), .init(line.gpusOffered),
-        .init(line.bestOfferMicros.map(Decimal.format) ?? "-", .red),
-        .init(line.bestBidMicros.map(Decimal.format) ?? "-", .green), .init(line.gpusWanted), .init(line.bids),
-        .init(line.bestInterruptibleMicros.map(Decimal.format) ?? "", .red),
+        .price(line.bestOfferMicros, .red), .price(line.bestBidMicros, .green), .init(line.gpusWanted),
+        .init(line.bids), .init(line.bestInterruptibleMicros.map(Decimal.format) ?? "", .red),
       ])
     }
     let count = stale.reduce(0, +)
@@ -56,41 +53,32 @@ extension DocumentText {
         "TO", "OWNER", "TRADES", "ORDER", "DETAILS",
       ], spare: ["TRADES", "GPUH LEFT", "TO", "FOR"])
     for order in book.offers.reversed() { table.append(rung(order)) }
-    table.appendRule(spread(book))
+    table.appendRule("-- \(spread(book)) --")
     for order in book.bids { table.append(rung(order)) }
-    let offers = book.offers.map {
-      OfferFacts(
-        provider: ownerName($0),
-        machine: $0.machine, terms: $0.terms)
-    }
+    let offers = book.offers.map { OfferFacts(provider: ownerName($0), machine: $0.machine, terms: $0.terms) }
     let facts = offers.isEmpty ? [] : [""] + offerFacts(offers, scope: "per GPU")
     return ([render(table)] + facts).joined(separator: "\n")
   }
 
   private func rung(_ order: OrderDocument) -> [TextTable.Cell] {
-    let duration = order.durationMs ?? order.endMs - order.startMs
     let accepted = classes(order.gpuClasses, separator: ", ")
     let others = order.gpuClasses.count > 1 ? (accepted == "any class" ? accepted : "any of \(accepted)") : ""
     let details = [others, details(order)].filter { !$0.isEmpty }.joined(separator: ", ")
     return [
       .init(order.side.rawValue, side(order.side)),
-      .init(Decimal.format(micros: order.priceMicros), order.stale ? .dim : order.own ? .bold : side(order.side)),
-      left(order), .init(gpuHours(order.gpuSecondsLeft)), .init(DurationText.format(duration)),
+      .price(order.priceMicros, order.stale ? .dim : order.own ? .bold : side(order.side)),
+      left(order), .init(gpuHours(order.gpuSecondsLeft)), .init(DurationText.format(order.lengthMs)),
       .init(time.short(order.startMs)), .init(time.short(order.endMs)), owner(order),
       record(order.ownerRecord), .init(Self.short(order.id), .cyan), .init(details),
     ]
   }
 
   private func spread(_ book: BookDocument) -> String {
-    let label: String
-    let best = [book.offers, book.bids].map { side in side.first { !$0.stale && !$0.isInterruptible }?.priceMicros }
-    switch (best[0], best[1]) {
-    case (let offer?, let bid?) where offer >= bid: label = "spread \(price(offer - bid))"
-    case (.some, .some): label = "prices overlap, but hours, GPUs or terms differ; see: why ORDER"
-    case (nil, _): label = lack(of: "offers", among: book.offers)
-    case (_, nil): label = lack(of: "bids", among: book.bids)
-    }
-    return "-- \(label) --"
+    func best(_ side: [OrderDocument]) -> Int64? { side.first { !$0.stale && !$0.isInterruptible }?.priceMicros }
+    guard let offer = best(book.offers) else { return lack(of: "offers", among: book.offers) }
+    guard let bid = best(book.bids) else { return lack(of: "bids", among: book.bids) }
+    guard offer >= bid else { return "prices overlap, but hours, GPUs or terms differ; see: why ORDER" }
+    return "spread \(price(offer - bid))"
   }
 
   /// Why one side of the book has no firm price.
@@ -123,10 +111,8 @@ extension DocumentText {
         .init(time.brief(trade.settledMs ?? trade.deadlineMs)),
         trade.lapsed ? .init("lapsed", .red) : .init(trade.state.rawValue, state(trade.state)),
         .init(Self.part(in: trade)), .init(trade.gpus), .init(trade.gpuClass),
-        .init(Decimal.format(micros: trade.priceMicros)),
-        cell(trade.totalMicros), .init(time.short(trade.startMs)),
-        .init(time.short(trade.endMs)),
-        .init(span(trade.startMs, trade.endMs)),
+        .price(trade.priceMicros), cell(trade.totalMicros), .init(time.short(trade.startMs)),
+        .init(time.short(trade.endMs)), .init(span(trade.startMs, trade.endMs)),
       ]
       table.append(cells + (parties + [trade.purchase?.short() ?? ""]).map { TextTable.Cell($0) })
     }
@@ -152,7 +138,7 @@ extension DocumentText {
     let order = isSale ? trade.offer : trade.bid
     let other = isSale ? node(trade.buyer, named: trade.buyerName) : node(trade.provider, named: trade.providerName)
     let what = "\(trade.gpus) x \(trade.gpuClass) at \(Decimal.format(micros: trade.priceMicros))"
-    let lease = "\(time.short(trade.startMs)) to \(time.short(trade.endMs))"
+    let lease = time.short(from: trade.startMs, to: trade.endMs)
     let sides =
       "\(isSale ? "to" : "from") \(other), order \(Self.short(order)), trade \(Self.short(trade.id))"
     return "\(style(Self.role(trade.role), isSale ? .red : .green)) "

@@ -19,7 +19,7 @@ extension DocumentText {
     ])
     for line in traded {
       table.append([
-        .init(line.gpuClass, .cyan), .init(line.valueMicros.map(Decimal.format) ?? "-", .bold),
+        .init(line.gpuClass, .cyan), .price(line.valueMicros, .bold),
         .init(gpuHours(line.gpuSeconds)), .init(line.receipts), .init(line.identities),
         .init(line.lastPriceMicros.map(Decimal.format) ?? ""),
       ])
@@ -47,9 +47,8 @@ extension DocumentText {
       let direction: TextStyle =
         candle.closeMicros > candle.openMicros ? .green : candle.closeMicros < candle.openMicros ? .red : .plain
       table.append([
-        .init(time.short(candle.startMs)), .init(Decimal.format(micros: candle.openMicros)),
-        .init(Decimal.format(micros: candle.highMicros)), .init(Decimal.format(micros: candle.lowMicros)),
-        .init(Decimal.format(micros: candle.closeMicros), direction), .init(gpuHours(candle.gpuSeconds)),
+        .init(time.short(candle.startMs)), .price(candle.openMicros), .price(candle.highMicros),
+        .price(candle.lowMicros), .price(candle.closeMicros, direction), .init(gpuHours(candle.gpuSeconds)),
         .init(candle.trades),
       ])
     }

@@ -83,7 +83,7 @@ extension DocumentText {
     let parts =
       [
         "sell \(order.gpus) x \(style(classes(order.gpuClasses), .bold)) at \(price(order.priceMicros))",
-        "\(window(order)) (\(length))",
+        "\(time.short(from: order.startMs, to: order.endMs)) (\(length))",
       ] + pieces(order) + attributeWords(order) + working(order)
     guard order.gpusTraded ?? 0 > 0 || order.calendar?.isEmpty == false else {
       let worth = total(order, milliseconds: order.endMs - order.startMs).map { "; worth \($0) if all is sold" }
@@ -95,12 +95,13 @@ extension DocumentText {
   }
 
   private func bid(_ order: OrderDocument) -> String {
-    let duration = order.durationMs ?? order.endMs - order.startMs
+    let duration = order.lengthMs
+    let window = time.short(from: order.startMs, to: order.endMs)
     let parts =
       [
         "buy \(order.gpus) x \(style(classes(order.gpuClasses), .bold)) for "
           + "\(DurationText.format(duration)) at \(price(order.priceMicros)) or less",
-        "\(duration == order.endMs - order.startMs ? "from" : "within") \(window(order))",
+        "\(duration == order.endMs - order.startMs ? "from" : "within") \(window)",
       ] + pieces(order) + (order.requirements.map(words) ?? []) + working(order)
     let most = total(order, milliseconds: duration).map { "; costs \($0) at most" } ?? ""
     return parts.joined(separator: ", ") + most
@@ -138,15 +139,9 @@ extension DocumentText {
     switch order.timeInForce {
     case "ioc": parts.append("whatever is not filled at once is cancelled")
     case "fok": parts.append("filled completely at once, or not at all")
-    default:
-      let until = time.short(order.expiryMs)
-      if order.state == .open { parts.append("open until \(until)") }
+    default: if order.state == .open { parts.append("open until \(time.short(order.expiryMs))") }
     }
     return parts
-  }
-
-  private func window(_ order: OrderDocument) -> String {
-    "\(time.short(order.startMs)) to \(time.short(order.endMs))"
   }
 
   private func total(_ order: OrderDocument, milliseconds: TimeSpan) -> String? {
@@ -234,9 +229,7 @@ extension DocumentText {
   /// The list that `orders` shows.
   public func orders(_ orders: [OrderDocument], scope: ListScope) -> String {
     guard !orders.isEmpty else {
-      return scope == .mine
-        ? "You have no orders. Place one: offer 8 h100-sxm-80g at 2.10 for 12h"
-        : "The book is empty. Place the first order: offer 8 h100-sxm-80g at 2.10 for 12h"
+      return scope == .mine ? "You have no orders. Place one: offer 8 h100-sxm-80g at 2.10 for 12h" : Self.emptyBook
     }
     var table = TextTable(
       [
@@ -250,10 +243,9 @@ extension DocumentText {
         .init(Self.short(order.id), .cyan), .init(order.side.rawValue, side(order.side)),
         order.gpusLapsed == order.gpus ? .init("lapsed", .red) : .init(order.state.rawValue, state(order.state)),
         .init(classes(order.gpuClasses, separator: ",", atMost: width == nil ? .max : 1)),
-        .init(order.gpus),
-        left(order), .init(gpuHours(order.gpuSecondsLeft)), .init(Decimal.format(micros: order.priceMicros)),
+        .init(order.gpus), left(order), .init(gpuHours(order.gpuSecondsLeft)), .price(order.priceMicros),
         .init(time.short(order.startMs)), .init(time.short(order.endMs)),
-        .init(DurationText.format(order.durationMs ?? order.endMs - order.startMs)),
+        .init(DurationText.format(order.lengthMs)),
         .init(time.short(order.expiryMs)), scope == .all ? owner(order) : "",
         scope == .all ? record(order.ownerRecord) : "", .init(order.token ?? ""), .init(details(order)),
       ])
@@ -358,4 +350,7 @@ extension DocumentText {
 
 extension OrderDocument {
   package var canTrade: Bool { [.open, .reserved, .suspended].contains(state) }
+
+  /// A bid's duration, or the length of an offer's window.
+  var lengthMs: TimeSpan { durationMs ?? endMs - startMs }
 }

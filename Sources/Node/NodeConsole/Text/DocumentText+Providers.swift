@@ -16,24 +16,25 @@ extension DocumentText {
   ///
   /// - Parameter scope: what the cores, the RAM and the disk come with, such as `per GPU`.
   func offerFacts(_ offers: [OfferFacts], scope: String) -> [String] {
-    let known = offers.compactMap { offer in offer.machine.map { MachineRow(name: offer.provider, machine: $0) } }
-    var lines = known.isEmpty ? [] : [machineTable(Self.distinct(known), heading: "PROVIDER", scope: scope)]
-    let unknown = Self.distinct(offers.filter { $0.machine == nil }.map(\.provider))
-    if !unknown.isEmpty {
-      lines.append(style("No machine details are published for: \(unknown.joined(separator: ", ")).", .dim))
+    func providers(where isNamed: (OfferFacts) -> Bool) -> String {
+      offers.filter(isNamed).map(\.provider).distinct().joined(separator: ", ")
     }
-    for stated in Self.distinct(offers.compactMap(\.terms)) {
-      let providers = Self.distinct(offers.filter { $0.terms == stated }.map(\.provider))
-      lines.append(
-        TerminalText.clean(
-          "Terms for new renters at \(providers.joined(separator: ", ")): \(stated.summary(currency: currency))."))
+    let rows = offers.compactMap { offer in offer.machine.map { MachineRow(name: offer.provider, machine: $0) } }
+    let known = rows.distinct()
+    var lines = known.isEmpty ? [] : [machineTable(known, heading: "PROVIDER", scope: scope)]
+    if offers.contains(where: { $0.machine == nil }) {
+      lines.append(style("No machine details are published for: \(providers { $0.machine == nil }).", .dim))
     }
-    for row in Self.distinct(known) where row.machine.speed != nil {
+    for stated in offers.compactMap(\.terms).distinct() {
+      let names = providers { $0.terms == stated }
+      lines.append(TerminalText.clean("Terms for new renters at \(names): \(stated.summary(currency: currency))."))
+    }
+    for row in known where row.machine.speed != nil {
       lines.append(TerminalText.clean("Speed per GPU at \(row.name): \(row.machine.speedText)."))
     }
-    for limits in Self.distinct(offers.compactMap { $0.machine?.limits?.summary }) {
-      let providers = Self.distinct(offers.filter { $0.machine?.limits?.summary == limits }.map(\.provider))
-      lines.append(TerminalText.clean("Limits at \(providers.joined(separator: ", ")): \(limits)."))
+    for limits in offers.compactMap(\.machine?.limits?.summary).distinct() {
+      let names = providers { $0.machine?.limits?.summary == limits }
+      lines.append(TerminalText.clean("Limits at \(names): \(limits)."))
     }
     return lines
   }
@@ -60,9 +61,7 @@ extension DocumentText {
     if let name = profile.name { table.append("name", name) }
     table.append("signed", time.short(signed))
     table.append("terms", profile.terms?.summary(currency: currency) ?? "not stated")
-    for limits in Self.distinct(profile.machines.compactMap { $0.machine.limits?.summary }) {
-      table.append("limits", limits)
-    }
+    for limits in profile.machines.compactMap(\.machine.limits?.summary).distinct() { table.append("limits", limits) }
     if let count = profile.interruptions { table.append("interruptions", "\(count) in the last week") }
     for address in profile.addresses { table.append("address", address) }
     for relay in profile.relays { table.append("relay", Self.short(relay)) }
@@ -128,10 +127,5 @@ extension DocumentText {
       if directions.allSatisfy({ $0 == nil }) { return nil }
       return directions.map { speed in speed.map { String($0) } ?? unknownMark }.joined(separator: "/")
     }
-  }
-
-  private static func distinct<Item: Hashable>(_ items: [Item]) -> [Item] {
-    var seen: Set<Item> = []
-    return items.filter { seen.insert($0).inserted }
   }
 }

@@ -6,8 +6,7 @@ extension DocumentText {
   public func quote(_ quote: QuoteDocument) -> String {
     let limit = quote.priceMicros.map { "at \(price($0)) or less" } ?? "at any price"
     let isExact = quote.durationMs == quote.endMs - quote.startMs
-    let hours = "\(time.short(quote.startMs)) to \(time.short(quote.endMs))"
-    let window = "\(isExact ? "from" : "within") \(hours)"
+    let window = "\(isExact ? "from" : "within") \(time.short(from: quote.startMs, to: quote.endMs))"
     let bid =
       [
         "\(quote.gpus) x \(style(classes(quote.gpuClasses), .bold)) for "
@@ -34,19 +33,20 @@ extension DocumentText {
     append(quote.cheapest, isOnePlan ? "cheapest and soonest" : "cheapest", to: &table)
     if !isOnePlan { append(quote.soonest, "soonest", to: &table) }
     lines.append(render(table))
-    let offers = (quote.cheapest.pieces + quote.soonest.pieces).map {
+    let allPieces = quote.cheapest.pieces + quote.soonest.pieces
+    let offers = allPieces.map {
       OfferFacts(
         provider: IdentifierPrefix.short($0.provider, named: $0.providerName), machine: $0.machine, terms: $0.terms)
     }
     lines += offerFacts(offers, scope: "per lease")
     lines.append(saving(quote, isOnePlan: isOnePlan))
-    lines += providers(quote.cheapest.pieces + quote.soonest.pieces)
+    lines += providers(allPieces)
     lines += quote.cheapest.pieces.flatMap { $0.interruptionNotes(currency: currency) }
     lines += quote.cheapest.pieces.compactMap { piece in
       piece.commitmentNote(currency: currency).map { "\(Self.short(piece.provider)): \($0)" }
     }
     lines += quote.cheapest.pieces.creditWarnings.map { style($0, .yellow) }
-    lines += (quote.cheapest.pieces + quote.soonest.pieces).deliveryWarnings.map { style($0, .yellow) }
+    lines += allPieces.deliveryWarnings.map { style($0, .yellow) }
     return lines.joined(separator: "\n")
   }
 
@@ -56,7 +56,7 @@ extension DocumentText {
       let label = index == 0 ? name : part.startMs > piece.startMs ? "  then" : ""
       table.append([
         .init(label, .bold), .init(piece.gpus), .init(piece.gpuClass),
-        .init(Decimal.format(micros: part.priceMicros)), cell(part.totalMicros),
+        .price(part.priceMicros), cell(part.totalMicros),
         .init(time.short(part.startMs)), .init(time.short(part.endMs)),
         .init(node(piece.provider, named: piece.providerName)), record(piece.providerRecord),
         .init(Self.short(part.offer), .cyan),
@@ -66,7 +66,7 @@ extension DocumentText {
 
   /// What a chain has, and from whom.
   public func chain(_ piece: QuoteDocument.Piece) -> String {
-    let hours = "\(time.short(piece.startMs)) to \(time.short(piece.endMs))"
+    let hours = time.short(from: piece.startMs, to: piece.endMs)
     return "\(Self.short(piece.provider)) has \(piece.gpus) x \(piece.gpuClass) from \(hours) for "
       + "\(cost(piece.totalMicros)). \(piece.chainNote(currency: currency) ?? "")"
   }
@@ -104,9 +104,8 @@ extension DocumentText {
     for hour in depth.hours {
       table.append([
         .init(time.short(hour.startMs)), .init(time.short(hour.endMs)),
-        .init(hour.gpusOffered), .init(hour.bestOfferMicros.map(Decimal.format) ?? "-", .red),
-        .init(hour.costMicros.map(Decimal.format) ?? "-"), .init(hour.gpusWanted),
-        .init(hour.bestBidMicros.map(Decimal.format) ?? "-", .green),
+        .init(hour.gpusOffered), .price(hour.bestOfferMicros, .red), .price(hour.costMicros), .init(hour.gpusWanted),
+        .price(hour.bestBidMicros, .green),
       ])
     }
     let note = "Offers and bids in \(currency) per GPU-hour. The cost is for the row's whole period."

@@ -21,8 +21,7 @@ extension DocumentText {
       let lease = document.decoded
       table.append([
         .init(short(lease.trade), .cyan), .init(lease.gpuClass), .init(lease.gpus),
-        .init(Decimal.format(micros: lease.priceMicros)), .init(Decimal.format(micros: lease.totalMicros)),
-        .init(lease.currency), .init(time.short(lease.startMs)),
+        .price(lease.priceMicros), .price(lease.totalMicros), .init(lease.currency), .init(time.short(lease.startMs)),
         .init(time.short(lease.endMs)), .init(short(lease.provider)), .init(short(lease.buyer)),
         .init(time.short(lease.confirmedMs ?? lease.acceptedMs)),
         .init(lease.purchase.map(short) ?? ""),
@@ -58,7 +57,7 @@ extension DocumentText {
       let why = TerminalText.clean(verdict.error ?? "")
       return "\(TextStyle.red.apply(to: "invalid", colours: colours))  \(file)receipt \(verdict.receipt): \(why)"
     }
-    let window = "\(time.short(lease.startMs)) to \(time.short(lease.endMs))"
+    let window = time.short(from: lease.startMs, to: lease.endMs)
     let total = "\(Decimal.format(micros: lease.totalMicros)) \(lease.currency)"
     let text =
       "trade \(short(lease.trade)): \(lease.gpus) x \(lease.gpuClass), \(window), \(total), "

@@ -48,6 +48,11 @@ public struct TextTable: Sendable {
     public init(stringLiteral text: String) { self.init(text) }
 
     public init(_ number: some BinaryInteger, _ style: TextStyle = .plain) { self.init(String(number), style) }
+
+    /// An exact amount, or a dash without one.
+    static func price(_ micros: Int64?, _ style: TextStyle = .plain) -> Cell {
+      Cell(micros.map(Decimal.format) ?? "-", style)
+    }
   }
 
   private enum Row {
@@ -93,14 +98,15 @@ public struct TextTable: Sendable {
     var shown = columns.indices.filter { shapes[$0].isUsed }
     var leftOut: [String] = []
     var below: Int?
+    var neededWidth: Int { shown.reduce(-Self.gap) { $0 + shapes[$1].width + Self.gap } }
     for title in [Self.details] + spare {
-      guard let width, shown.reduce(-Self.gap, { $0 + shapes[$1].width + Self.gap }) > width else { break }
+      guard let width, neededWidth > width else { break }
       guard let index = shown.first(where: { columns[$0].title == title }) else { continue }
       shown.removeAll { $0 == index }
       if title == Self.details { below = index } else { leftOut.append(title) }
     }
     // What is still too wide is text, which continues on the next line.
-    let excess = shown.reduce(-Self.gap, { $0 + shapes[$1].width + Self.gap }) - (width ?? .max / 2)
+    let excess = neededWidth - (width ?? .max / 2)
     for _ in 0..<max(0, excess) {
       let texts = shown.filter { index in
         // A word that does not fit the last column can move to the left on a line of its own.

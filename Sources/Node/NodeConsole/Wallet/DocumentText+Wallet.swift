@@ -6,7 +6,7 @@ extension DocumentText {
 
   /// What `wallet` shows.
   public func wallet(_ wallet: WalletDocument) -> String {
-    let problems = wallet.problems.map { style(TerminalText.clean($0), .yellow) }
+    let problems = wallet.problems.map { style($0, .yellow) }
     guard wallet.chain != nil || wallet.lightning != nil else {
       let advice = "No wallet is set up. To pay and be paid in USDC, add this to config.yaml:"
       let settings = ["  wallet:", "    chain: base", "    payout: ADDRESS  # providers only: where your earnings go"]
@@ -77,7 +77,7 @@ extension DocumentText {
     let amount = transaction.kind == .gasTransfer ? "" : " of \(money(transaction.amountMicros))"
     let kind = transaction.kind == .claim ? "collection" : transaction.kind.rawValue.replacing("_", with: " ")
     let state = style(transaction.state.rawValue, transaction.state == .confirmed ? .green : .yellow)
-    let reference = style(TerminalText.clean(transaction.link ?? transaction.hash), .dim)
+    let reference = style(transaction.link ?? transaction.hash, .dim)
     return "\(time.short(transaction.timeMs))  \(kind)\(amount)  \(state)\n  \(reference)"
   }
 }
