@@ -24,15 +24,10 @@ struct HelpSection {
       placed.insert(type.configuration.commandName)
     }
     return sections.map { section in
-      var subcommands: [any ParsableCommand.Type] = []
-      for entry in section.entries {
+      let subcommands = section.entries.flatMap { entry -> [any ParsableCommand.Type] in
         switch entry {
-        case .command(let type):
-          subcommands.append(type)
-        case .topic(let topic):
-          for command in topic.commands where !placed.contains(command.name) {
-            subcommands.append(command.subcommand)
-          }
+        case .command(let type): [type]
+        case .topic(let topic): topic.commands.filter { !placed.contains($0.name) }.map { $0.subcommand }
         }
       }
       return CommandGroup(name: section.title, subcommands: subcommands)

@@ -38,20 +38,15 @@ package struct JobFolder: Sendable {
 
   /// The jobs whose ids begin with `digits`. The digits are compared with the folders' names and never become part of
   /// a path.
-  package static func all(in directory: DataDirectory, beginningWith digits: String = "") throws(FileError)
-    -> [JobFolder]
-  {
-    try names(in: directory).filter { $0.text.hasPrefix(digits.lowercased()) }.map { JobFolder($0, in: directory) }
-      .filter(
-        \.exists)
-  }
-
-  /// Those of them that an API token has launched; all of them for nil.
-  package static func all(in directory: DataDirectory, beginningWith digits: String, of token: String?)
+  ///
+  /// - Parameter token: the API token that must have launched them; nil for all.
+  package static func all(in directory: DataDirectory, beginningWith digits: String = "", of token: String? = nil)
     throws(FileError) -> [JobFolder]
   {
+    let ids = try names(in: directory).filter { $0.text.hasPrefix(digits.lowercased()) }
+    let folders = ids.map { JobFolder($0, in: directory) }.filter(\.exists)
     // Whose job a damaged one is cannot be known.
-    try all(in: directory, beginningWith: digits).filter { token == nil || (try? $0.job())?.token == token }
+    return folders.filter { token == nil || (try? $0.job())?.token == token }
   }
 
   static func names(in directory: DataDirectory) throws(FileError) -> [JobID] {

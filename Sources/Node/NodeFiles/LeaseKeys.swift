@@ -71,10 +71,7 @@ package struct LeaseKeys: Sendable {
 
   /// The keys in a file, each once.
   private func keys(in path: String) throws(FileError) -> [SSHPublicKey] {
-    var known: Set<String> = []
-    return try text(of: path).split(whereSeparator: \.isNewline).compactMap { SSHPublicKey(String($0)) }.filter {
-      known.insert($0.key).inserted
-    }
+    try text(of: path).split(whereSeparator: \.isNewline).compactMap { SSHPublicKey(String($0)) }.uniqued(on: \.key)
   }
 
   private func text(of path: String) throws(FileError) -> String {

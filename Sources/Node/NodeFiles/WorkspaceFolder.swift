@@ -107,6 +107,9 @@ package struct WorkspaceFolder: Sendable {
     }
   }
 
+  /// The same; nil also if the workspace is stopped.
+  package func activeStatus() throws -> WorkspaceStatus? { try status().flatMap { $0.state == .stopped ? nil : $0 } }
+
   package func unfinishedStatus() throws -> WorkspaceStatus? { try status()?.unfinished(after: statusFile.load()) }
 
   package func attach(to lease: TradeID, boughtWith request: PurchaseRequest, isInUse: Bool = false) throws {
@@ -135,7 +138,7 @@ package struct WorkspaceFolder: Sendable {
 
   /// Starts the keeper, unless it runs or has nothing to do.
   package func resume() throws {
-    if let status = try status(), status.state != .stopped { try keeper.start() }
+    if try activeStatus() != nil { try keeper.start() }
   }
 
   /// Why it cannot be deleted; nil if it can.
@@ -237,7 +240,7 @@ package struct WorkspaceFolder: Sendable {
 
   /// Does nothing if the workspace is stopped.
   package func ask(to request: KeeperRequest) throws {
-    guard let status = try status(), status.state != .stopped else { return }
+    guard try activeStatus() != nil else { return }
     try WholeFile.replace(file(request.rawValue), with: "")
     try resume()
   }
@@ -293,9 +296,8 @@ package struct WorkspaceFolder: Sendable {
   package var trouble: String? {
     let known: WorkspaceStatus?
     do { known = try status() } catch { return "Workspace \(name) may not be saved: \(error)" }
-    let trouble = known?.trouble(now: .now)
     guard let known else { return nil }
-    guard let cause = statusFile.isOutdated ? Self.outdatedProblem : trouble else {
+    guard let cause = statusFile.isOutdated ? Self.outdatedProblem : known.trouble(now: .now) else {
       return known.state == .stopped ? remainderText(of: known).map { "Workspace \(name): \($0)" } : nil
     }
     guard known.mayHaveHadWork else { return "Workspace \(name) is not restored: \(cause)." }

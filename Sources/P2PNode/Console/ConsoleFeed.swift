@@ -111,10 +111,7 @@ final class ConsoleFeed: Sendable {
   /// Takes the notices that have not been shown yet.
   func takeNotices() -> [String] {
     pipe.clear()
-    return state.withLock { state in
-      defer { state.notices = [] }
-      return state.notices
-    }
+    return state.withLock { exchange(&$0.notices, with: []) }
   }
 
   /// Offers one of our orders for completion as long as it is open.

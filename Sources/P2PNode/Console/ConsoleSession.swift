@@ -92,14 +92,10 @@ struct ConsoleSession: Sendable {
     let words = (try? CommandParser.words(of: line)) ?? []
     let name = words.first?.lowercased() ?? ""
     do {
-      if let shell, shell.hasTerminal, line.hasPrefix("!") {
-        return try await shell.run(script: String(line.dropFirst()))
-      }
-      if let shell, shell.hasTerminal, let script = shell.script(forRedirected: line) {
-        return try await shell.run(script: script)
-      }
-      if let shell, shell.hasTerminal, words == ["clear"] {
-        return try await shell.run(script: #"printf '\033[H\033[2J'"#)
+      if let shell, shell.hasTerminal {
+        if line.hasPrefix("!") { return try await shell.run(script: String(line.dropFirst())) }
+        if let script = shell.script(forRedirected: line) { return try await shell.run(script: script) }
+        if words == ["clear"] { return try await shell.run(script: #"printf '\033[H\033[2J'"#) }
       }
       if let host, host.hasCommand(name) { return try await host.run(words) }
       if let shell, shell.hasCommand(name) { return try await shell.run([name] + words.dropFirst()) }

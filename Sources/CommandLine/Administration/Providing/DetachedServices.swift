@@ -20,14 +20,15 @@ struct DetachedServices: ProviderServices {
     let needsStart = try !isRunning || node.needsRestart(for: settings)
     let hasNewSettings = try node.check(settings)
     // Read first, so that a wrong passphrase leaves a running node alone.
-    let known = needsStart ? try passphrase.readVerified(opening: node.directory, as: node.owner) : nil
+    let secret = needsStart ? try passphrase.readVerified(opening: node.directory, as: node.owner) : nil
     try node.save(settings)
     if let worker { try await start(worker) }
-    guard needsStart || hasNewSettings else { return }
-    guard needsStart else { return try await node.reload() }
-    let secret = try known ?? passphrase.readVerified(opening: node.directory, as: node.owner)
-    try await node.process.stop()
-    try await node.process.startDetached(passphrase: secret)
+    if let secret {
+      try await node.process.stop()
+      try await node.process.startDetached(passphrase: secret)
+    } else if hasNewSettings {
+      try await node.reload()
+    }
   }
 
   func removeNode() async throws { try await node.process.stop() }

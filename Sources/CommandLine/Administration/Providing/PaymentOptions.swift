@@ -1,5 +1,6 @@
 import ArgumentParser
 import CommandSupport
+import NodeFiles
 
 /// The flags of `provide` that say how the owner is paid.
 struct PaymentOptions: ParsableArguments {
@@ -107,7 +108,6 @@ enum PaymentSetting {
 
   /// The names of the methods that the settings state.
   static func methods(in settings: ProviderNode.Settings) -> [String] {
-    var seen: Set<String> = []
-    return methods.filter { settings[$0.key] != nil && seen.insert($0.value).inserted }.map(\.value)
+    methods.filter { settings[$0.key] != nil }.map(\.value).uniqued()
   }
 }

@@ -47,9 +47,9 @@ package struct ExportCommand: AsyncParsableCommand {
 
   package func run() async throws {
     guard !(offline && tokens) else { throw ValidationError("--tokens needs a running node, so leave out --offline") }
-    let calendar = LocalCalendar()
     let now = SystemClock.now
-    let (first, end) = (try moment(from, "--from", now, calendar), try moment(to, "--to", now, calendar))
+    let first = try moment(from, "--from", now: now)
+    let end = try moment(to, "--to", now: now)
     if let first, let end, end <= first {
       throw ValidationError("--to (\(to ?? "")) must be later than --from (\(from ?? ""))")
     }
@@ -64,11 +64,9 @@ package struct ExportCommand: AsyncParsableCommand {
     try result.finish()
   }
 
-  private func moment(
-    _ text: String?, _ option: String, _ now: Timestamp, _ calendar: LocalCalendar
-  ) throws -> Timestamp? {
+  private func moment(_ text: String?, _ option: String, now: Timestamp) throws -> Timestamp? {
     guard let text else { return nil }
-    guard let moment = try? TimeExpression(text)?.resolve(as: .past, now: now, calendar: calendar) else {
+    guard let moment = try? TimeExpression(text)?.resolve(as: .past, now: now, calendar: LocalCalendar()) else {
       throw ValidationError("\(option) is \"\(text)\"; allowed: 2026-11-24, 2026-11-24T14:00Z, 14:00 or now")
     }
     return moment

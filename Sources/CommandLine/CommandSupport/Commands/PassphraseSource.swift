@@ -53,8 +53,8 @@ package enum PassphraseSource: Equatable, Sendable {
       return try Self.secret(&bytes, from: "the variable \(Self.variable)")
     case .prompt:
       var first = try PassphrasePrompt.read(isNew ? "Choose a passphrase for your node's key: " : "Passphrase: ")
-      guard isNew else { return try Self.secret(&first, from: "what was typed") }
       let passphrase = try Self.secret(&first, from: "what was typed")
+      guard isNew else { return passphrase }
       var second = try PassphrasePrompt.read("Repeat the passphrase: ")
       let again = try Self.secret(&second, from: "what was typed")
       guard passphrase.hasSameBytes(as: again) else { throw .notRepeated }

@@ -8,7 +8,8 @@ import NodeConsole
 extension CommandInterpreter {
   func perform(_ command: MarketCommand, _ text: DocumentText) async throws -> CommandResult {
     switch command {
-    case .summary: try await showMarket { try await summary(of: $0, text) }
+    case .summary:
+      try await showMarket { status in show(try await client.call(API.bookSummaries)) { text.summary($0, of: status) } }
     case .book(let id, let limit, let hours):
       try await showMarket { try await book(of: id, limit: limit, during: hours, status: $0, text) }
     case .trades(let scope, let filter):
@@ -47,10 +48,6 @@ extension CommandInterpreter {
     let result = try await CatchUpWait.retrying { try await read(status) }
     let present = try await client.call(API.status)
     return present.rest == status.rest ? result : try await read(present)
-  }
-
-  private func summary(of status: StatusDocument, _ text: DocumentText) async throws -> CommandResult {
-    show(try await client.call(API.bookSummaries)) { text.summary($0, of: status) }
   }
 
   private func book(

@@ -115,7 +115,7 @@ extension WorkerCommand {
         } else {
           try WorkerControl.clear(options.settings(socket: socket, storage: storage), log: Self.log)
         }
-      try say("Wiped \(count) \(count == 1 ? "lease" : "leases") in \(storage).")
+      try say("Wiped \(counted(count, "lease")) in \(storage).")
     }
   }
 

@@ -59,18 +59,9 @@ package struct WorkerCommand: AsyncParsableCommand {
       try WorkerHost(options.settings(socket: socket, storage: storage), log: Self.log).start()
     }
     try Terminal.put("ready: \(socket)", to: .output)
-    if stopWithStdin { return await Self.waitForEndOfInput() }
+    // The tasks of a cluster's worker need all threads of their pool.
+    if stopWithStdin { return try await onOwnThread { Self.readToEndOfInput() } }
     try await Task.sleep(for: .seconds(1_000_000_000))
-  }
-
-  /// Reads on a thread of its own, since the tasks of a cluster's worker need all threads of their pool.
-  private static func waitForEndOfInput() async {
-    await withCheckedContinuation { continuation in
-      Thread.detachNewThread {
-        readToEndOfInput()
-        continuation.resume()
-      }
-    }
   }
 
   private static func readToEndOfInput() {

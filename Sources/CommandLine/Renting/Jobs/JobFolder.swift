@@ -48,8 +48,6 @@ extension JobFolder {
     return secrets
   }
 
-  func save(_ job: Job) throws { try record.save(job) }
-
   func create(_ job: Job, secrets: Secrets, upload: Upload? = nil) throws {
     try Folder.create(file("private/sent"))
     do { try captureFiles(of: job.task, from: upload) } catch {
@@ -59,7 +57,7 @@ extension JobFolder {
     try job.createResultsFolder()
     try secretsFile.save(secrets)
     try WholeFile.replace(file("log"), with: "")
-    try save(job)
+    try record.save(job)
   }
 
   /// Tells the runner to stop the job, or to give back the machine of one that is over, and waits a while until it has.

@@ -7,10 +7,9 @@ import Workspaces
 /// A job's named storage, which is restored and saved like a workspace.
 extension JobShell {
   func restore(_ storage: Bucket) async throws {
-    let log = folder.file("progress")
-    defer { unlink(log) }
+    defer { unlink(progressFile) }
     do {
-      try await storage.mirror.restore(to: remote(of: storage), .exactly, log: log)
+      try await storage.mirror.restore(to: remote(of: storage), .exactly, log: progressFile)
     } catch TransferError.machineFull {
       throw CommandFailure.rentersFault("\(storage.url) does not fit on the machine's disk. Ask for more with --disk")
     } catch let error as TransferError {

@@ -104,7 +104,7 @@ extension LaunchPlan {
 
   private var fileRows: [Row] {
     let plan = document
-    let files = "\(plan.files) file\(plan.files == 1 ? "" : "s"), \(ByteText.format(plan.bytes))"
+    let files = "\(counted(plan.files, "file")), \(ByteText.format(plan.bytes))"
     let changes = plan.reusedJob == nil ? "" : "; only changes are copied"
     var rows: [Row] = [("sends", "\(files), which the provider can read\(changes)")]
     rows += job.task.mounts.map { ("from", $0.source) }

@@ -32,7 +32,7 @@ package struct OpenCommand: ReportingCommand, AccessDeclaring {
     let found = try await hosts.client.rental(named: lease).current
     guard statedPorts.isEmpty else {
       let tool = found.tool?.ports == statedPorts ? found.tool : nil
-      let watch = ToolWatch(found, hosts, follows: tool == nil ? .nothing : .laterStart)
+      let watch = ToolWatch(lease: found, hosts: hosts, subject: tool == nil ? .nothing : .laterStart)
       return try await User.rentersComputer.open(ToolTunnel(to: tool ?? ToolDocument(ports: statedPorts), watch))
     }
     guard

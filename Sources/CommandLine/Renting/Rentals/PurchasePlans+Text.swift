@@ -28,8 +28,7 @@ extension PurchasePlans {
     let machines = table.render(colours: Terminal.showsColours(.error), width: Terminal.width(of: .error))
     let passedOver = skipped.prefix(3).compactMap(\.obstacle).map { TerminalText.clean("Skipped: \($0)") }
     let unusable =
-      unusableProviders.map { ["Skipped as offline, unreachable or manual: \($0) provider\($0 == 1 ? "" : "s")."] }
-      ?? []
+      unusableProviders.map { ["Skipped as offline, unreachable or manual: \(counted($0, "provider"))."] } ?? []
     // The first plan's warnings follow the table anyway.
     let failed = plans.dropFirst().compactMap(\.quote.failureWarning)
     return ([machines] + passedOver + unusable + failed).joined(separator: "\n")

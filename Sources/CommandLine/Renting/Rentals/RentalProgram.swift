@@ -1,5 +1,6 @@
 import CommandSupport
 import NodeAPI
+import NodeFiles
 import TaskFiles
 import WorkerProtocol
 
@@ -70,13 +71,10 @@ struct RentalProgram {
 extension LeaseTool {
   /// The values of `--port`, each once.
   static func ports(typed words: [String]) throws -> [Int] {
-    var ports: [Int] = []
-    for word in words {
-      guard let port = UInt16(word).map(Int.init), port > 0 else {
-        throw CommandFailure("--port", is: word, allowed: "1 to 65535")
-      }
-      if !ports.contains(port) { ports.append(port) }
-    }
+    let ports = try words.map { word in
+      guard let port = UInt16(word), port > 0 else { throw CommandFailure("--port", is: word, allowed: "1 to 65535") }
+      return Int(port)
+    }.uniqued()
     guard ports.count <= maximumPorts else { throw CommandFailure("at most \(maximumPorts) ports can be forwarded") }
     return ports
   }

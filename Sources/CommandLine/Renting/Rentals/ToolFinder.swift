@@ -2,7 +2,6 @@ import CommandSupport
 import Foundation
 import NodeAPI
 import NodeClient
-import Programs
 import WorkerProtocol
 
 /// Finds the server that a lease runs, or that its image would run.
@@ -16,7 +15,7 @@ struct ToolFinder {
   ///   - isNew: whether the lease has had no other start command.
   /// - Returns: nil if no port is known.
   func tunnel(to lease: LeaseDocument, offersProgram: Bool, isNew: Bool) async throws -> ToolTunnel? {
-    let watch = ToolWatch(lease, hosts, follows: isNew ? .firstStart : .laterStart)
+    let watch = ToolWatch(lease: lease, hosts: hosts, subject: isNew ? .firstStart : .laterStart)
     if let tool = lease.tool { return ToolTunnel(to: tool, watch) }
     guard let setup = lease.setup, !setup.isForJob else { return nil }
     if setup.command == ImageProgram.startCommand {
@@ -35,7 +34,7 @@ struct ToolFinder {
       Terminal.write("The image exposes no port. To see its output: p2pnode lease \(lease.name) log", to: .error)
       return nil
     }
-    return ToolTunnel(to: tool, ToolWatch(started, hosts, follows: .laterStart))
+    return ToolTunnel(to: tool, ToolWatch(lease: started, hosts: hosts, subject: .laterStart))
   }
 
   /// - Returns: the lease with its new start command; nil if nothing was started.
@@ -66,8 +65,7 @@ struct ToolFinder {
     let ready = try await LeaseEntry.wait(for: lease.id, hosts.client, waitsForStart: true)
     let file = "\(StartCommand.folder)/\(ImageProgram.descriptionFile)"
     let script = #"[ ! -f \#(file) ] || { read -r line < \#(file); printf '\n%s' "$line"; }"#
-    let output = try await BackgroundProgram.run(
-      ["ssh"] + hosts.arguments + [ready.host, script], within: .seconds(60))
+    let output = try await hosts.output(of: [ready.host, script])
     return output.split(separator: UInt8(ascii: "\n")).last.flatMap { try? WorkerJSON.decode(from: $0) }
   }
 }

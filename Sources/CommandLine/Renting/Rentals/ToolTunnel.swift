@@ -49,7 +49,7 @@ struct ToolTunnel {
       let reporter = Task { [watch, name, tool] in try await watch.reportExits(of: name, on: tool.ports) }
       defer { reporter.cancel() }
       let words = ["-N", LastingConnection.requiringTunnels] + forwards.sshArguments
-      let status = try await LastingConnection(watch.hosts, words: words).run(to: watch.lease)
+      let status = try await LastingConnection(hosts: watch.hosts, words: words).run(to: watch.lease)
       if status != 0 { throw CommandFailure("the tunnel could not be opened") }
     }
   }

@@ -2,8 +2,6 @@ import CommandSupport
 import Foundation
 import NodeAPI
 import NodeClient
-import NodeConsole
-import Programs
 
 /// Follows a lease's start command until its server answers, and afterwards tells the renter when it exits.
 struct ToolWatch: Sendable {
@@ -25,13 +23,7 @@ struct ToolWatch: Sendable {
 
   let lease: LeaseDocument
   let hosts: SSHHosts
-  private let subject: Subject
-
-  init(_ lease: LeaseDocument, _ hosts: SSHHosts, follows subject: Subject) {
-    self.lease = lease
-    self.hosts = hosts
-    self.subject = subject
-  }
+  let subject: Subject
 
   /// Shows the log's last line meanwhile, which has the progress of downloads.
   ///
@@ -43,7 +35,7 @@ struct ToolWatch: Sendable {
     var endedSince: ContinuousClock.Instant?
     while true {
       let current = try await LeaseEntry.wait(for: lease.id, hosts.client, waitsForStart: true)
-      try await requireOpen(current)
+      guard !current.isOver else { throw CommandFailure(try await EndWarning.afterEnd(of: current, hosts.client)) }
       let answering = await answering(among: ports)
       if !answering.isEmpty { return answering }
       let log = try await log(of: current)
@@ -101,15 +93,8 @@ struct ToolWatch: Sendable {
   private func answering(among ports: [Int]) async -> [Int] {
     var found: [Int] = []
     for port in ports {
-      let probe = ["ssh"] + hosts.arguments + ["-W", "127.0.0.1:\(port)", lease.host]
-      if (try? await BackgroundProgram.run(probe, within: .seconds(60))) != nil { found.append(port) }
+      if (try? await hosts.output(of: ["-W", "127.0.0.1:\(port)", lease.host])) != nil { found.append(port) }
     }
     return found
-  }
-
-  private func requireOpen(_ current: LeaseDocument) async throws {
-    guard current.isOver else { return }
-    let words = DocumentText(network: try await hosts.client.call(API.network), now: SystemClock.now)
-    throw CommandFailure(EndWarning.afterEnd(of: try await hosts.client.rental(named: current.id), words))
   }
 }

@@ -104,11 +104,4 @@ package struct ConnectCommand: AsyncParsableCommand, AccessDeclaring {
       hasWaited = true
     }
   }
-
-  /// Streams block.
-  private func onOwnThread<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws -> Value {
-    try await withCheckedThrowingContinuation { continuation in
-      Thread.detachNewThread { continuation.resume(with: Result(catching: work)) }
-    }
-  }
 }

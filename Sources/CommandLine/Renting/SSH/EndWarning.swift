@@ -77,7 +77,9 @@ struct EndWarning {
   }
 
   /// Why a rental is over, and what is left of it.
-  static func afterEnd(of rental: RentalDocument, _ words: DocumentText) -> String {
+  static func afterEnd(of lease: LeaseDocument, _ client: NodeClient) async throws(NodeClientError) -> String {
+    let words = DocumentText(network: try await client.call(API.network), now: SystemClock.now)
+    let rental = try await client.rental(named: lease.id)
     let ended = "Lease \(rental.name) ended \(words.time.short(rental.endMs))."
     return ([ended] + rental.conditions.map(words.wordsWithAdvice)).joined(separator: " ")
   }

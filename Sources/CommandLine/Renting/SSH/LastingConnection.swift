@@ -4,9 +4,7 @@ import Foundation
 import Market
 import NodeAPI
 import NodeClient
-import NodeConsole
 import NodeCrypto
-import Programs
 
 /// Runs `ssh` again whenever its connection is lost, for as long as the lease lasts.
 struct LastingConnection {
@@ -16,18 +14,12 @@ struct LastingConnection {
   private static let lostStatus: Int32 = 255
   private static let backoff = Backoff(first: .second, longest: .second * 10)
 
-  private let hosts: SSHHosts
-  private let words: [String]
-  private let shell: LastingShell?
+  let hosts: SSHHosts
+  let words: [String]
+  /// An interactive shell that is kept up beside the tunnels.
+  var shell: LastingShell?
   /// Whether all that `ssh` can say once it is logged in is that it has lost the connection, which this explains better.
   private var holdsMessages: Bool { words.isEmpty || words.contains(Self.requiringTunnels) }
-
-  /// Keeps up tunnels, and an interactive shell if there is one.
-  init(_ hosts: SSHHosts, words: [String], shell: LastingShell? = nil) {
-    self.hosts = hosts
-    self.words = words
-    self.shell = shell
-  }
 
   /// Whether `ssh` with these words only forwards, and runs no command that must not be repeated.
   static func isRepeatable(_ words: [String]) -> Bool {
@@ -70,8 +62,7 @@ struct LastingConnection {
 
   /// Logs in without showing errors, which would otherwise fill the screen at each attempt.
   private func answers(_ lease: LeaseDocument) async -> Bool {
-    let probe = ["ssh"] + hosts.arguments + [lease.host, "true"]
-    return (try? await BackgroundProgram.run(probe, within: .seconds(60))) != nil
+    (try? await hosts.output(of: [lease.host, "true"])) != nil
   }
 
   /// - Returns: nil if the lease is over.
@@ -83,10 +74,7 @@ struct LastingConnection {
       do {
         let current = try await hosts.client.leaseWithMachine(of: lease.id)
         guard !current.isOver else {
-          let words = DocumentText(
-            network: try await hosts.client.call(API.network), now: SystemClock.now)
-          let rental = try await hosts.client.rental(named: current.id)
-          Terminal.write(EndWarning.afterEnd(of: rental, words), to: .error)
+          Terminal.write(try await EndWarning.afterEnd(of: current, hosts.client), to: .error)
           return nil
         }
         if let problem = current.path?.problem, exchange(&toldProblem, with: problem) != problem {

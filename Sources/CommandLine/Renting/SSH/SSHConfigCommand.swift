@@ -38,8 +38,7 @@ package struct SSHConfigCommand: ParsableCommand {
       if isPrinted { return try Terminal.put(hosts.text.dropLast().description, to: .output) }
       _ = try data.directory.genesis()
       let files = SSHUserFiles(home: UserHome.path)
-      var further: [SSHPublicKey] = []
-      for path in keys { further += try SSHUserFiles.keys(in: path) }
+      let further = try keys.flatMap(SSHUserFiles.keys(in:))
       let leaseKeys = LeaseKeys(data.directory)
       if let change = try leaseKeys.disableCopies(of: files.publicKeys) { Terminal.write(change, to: .error) }
       try leaseKeys.prepare(adding: further)

@@ -21,11 +21,8 @@ extension SSHHosts {
       let number = Program.become("ssh", arguments + [lease.host] + words)
       throw CommandFailure("ssh did not start: \(Errno(rawValue: number))")
     }
-    let connection =
-      onlyForwards
-      ? LastingConnection(self, words: words)
-      : LastingConnection(self, words: words, shell: LastingShell(greeting: try await greeting(for: lease, advice)))
-    let status = try await connection.run(to: lease)
+    let shell = onlyForwards ? nil : LastingShell(greeting: try await greeting(for: lease, advice))
+    let status = try await LastingConnection(hosts: self, words: words, shell: shell).run(to: lease)
     if !onlyForwards { await remindThatLeaseContinues(lease, advice: advice) }
     throw ExitCode(status)
   }
@@ -50,6 +47,11 @@ extension SSHHosts {
     return lines.compactMap { $0 }.joined(separator: "\n")
   }
 
+  /// Runs `ssh` away from the terminal, for at most a minute.
+  func output(of words: [String]) async throws -> [UInt8] {
+    try await BackgroundProgram.run(["ssh"] + arguments + words, within: .seconds(60))
+  }
+
   /// Runs `ssh` on this terminal. It ends with this process.
   ///
   /// - Returns: its exit status.
@@ -58,15 +60,13 @@ extension SSHHosts {
       throw CommandFailure("setpriv is not installed; it is in util-linux")
     }
     let command = ["--pdeathsig", "TERM", "ssh"] + arguments + [lease.host] + words
-    let result: Result<ProcessExit?, POSIXError> = await withCheckedContinuation { continuation in
-      // The signal is sent when the thread that started the child ends, so that thread also waits for it.
-      Thread.detachNewThread {
-        let child = Program.spawn(
-          setpriv, command, streams: [0, 1, 2], environment: ProcessInfo.processInfo.environment, inOwnGroup: false)
-        continuation.resume(returning: child.map(ProcessExit.reap))
-      }
+    // The signal is sent when the thread that started the child ends, so that thread also waits for it.
+    let exit = try await onOwnThread {
+      let child = Program.spawn(
+        setpriv, command, streams: [0, 1, 2], environment: ProcessInfo.processInfo.environment, inOwnGroup: false)
+      return ProcessExit.reap(try child.get())
     }
-    switch try result.get() {
+    switch exit {
     case .status(let status): return status
     case .signal(let signal): return 128 + signal
     case nil: return 1

@@ -30,12 +30,14 @@ package struct SSHUserFiles {
 
   /// The public keys in a file, a line each.
   static func keys(in path: String) throws(SSHSetupError) -> [SSHPublicKey] {
-    let bytes: [UInt8]
-    do { bytes = try WholeFile.read(path, limit: maximumBytes) } catch { throw .file(error.description) }
-    let lines = PlainText.string(bytes).split(whereSeparator: \.isNewline)
+    let lines = PlainText.string(try read(path)).split(whereSeparator: \.isNewline)
     let keys = lines.compactMap { SSHPublicKey(String($0)) }
     guard !keys.isEmpty else { throw .noKey(path) }
     return keys
+  }
+
+  private static func read(_ path: String) throws(SSHSetupError) -> [UInt8] {
+    do { return try WholeFile.read(path, limit: maximumBytes) } catch { throw .file(error.description) }
   }
 
   /// Writes the hosts to their file.
@@ -43,10 +45,8 @@ package struct SSHUserFiles {
     guard mkdir(directory, 0o700) == 0 || errno == EEXIST else {
       throw .file("cannot create \(directory): \(Errno(rawValue: errno))")
     }
-    if access(self.hosts, F_OK) == 0 {
-      let bytes: [UInt8]
-      do { bytes = try WholeFile.read(self.hosts, limit: Self.maximumBytes) } catch { throw .file(error.description) }
-      guard bytes.starts(with: SSHHosts.mark.utf8) else { throw .taken(self.hosts) }
+    if access(self.hosts, F_OK) == 0, try !Self.read(self.hosts).starts(with: SSHHosts.mark.utf8) {
+      throw .taken(self.hosts)
     }
     do { try WholeFile.replace(self.hosts, with: "\(SSHHosts.mark)\n\(hosts.text)") } catch { throw .file("\(error)") }
   }
@@ -64,7 +64,7 @@ package struct SSHUserFiles {
   }
 
   private var hostsWithoutForwardingOptions: String? {
-    guard let bytes = try? WholeFile.read(hosts, limit: Self.maximumBytes) else { return nil }
+    guard let bytes = try? Self.read(hosts) else { return nil }
     let text = String(decoding: bytes, as: UTF8.self)
     return text.hasPrefix(SSHHosts.mark) && !text.contains(SSHHosts.lines(SSHHosts.noForwarding)) ? text : nil
   }

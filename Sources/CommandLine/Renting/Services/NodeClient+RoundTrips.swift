@@ -2,20 +2,16 @@ import Market
 import NodeAPI
 import NodeClient
 import NodeCrypto
+import NodeFiles
 
 extension NodeClient {
   /// The round trips to some providers, in milliseconds. Those that do not answer are left out.
   func roundTrips(to providers: [NodeID]) async throws -> [NodeID: TimeSpan] {
-    var seen: Set<NodeID> = []
-    let targets = providers.filter { seen.insert($0).inserted }.prefix(PingRequest.maximumTargets)
+    let targets = providers.uniqued().prefix(PingRequest.maximumTargets)
     guard !targets.isEmpty else { return [:] }
     let pings = try await call(API.ping, body: PingRequest(targets: targets.map(\.hex)))
     return pings.reduce(into: [:]) { trips, ping in
       if let node = NodeID(hex: ping.target) { trips[node] = ping.roundTripMs }
     }
-  }
-
-  func roundTrips(toProvidersOf plans: [PurchasePlan]) async throws -> [NodeID: TimeSpan] {
-    try await roundTrips(to: plans.map(\.terms.provider))
   }
 }

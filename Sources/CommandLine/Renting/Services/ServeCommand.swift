@@ -1,6 +1,7 @@
 import ArgumentParser
 import CommandSupport
 import Foundation
+import NodeAPI
 import NodeFiles
 import Serving
 import TaskFiles
@@ -58,7 +59,7 @@ package struct ServeCommand: ReportingCommand {
       if isServed { break }
       try await Task.sleep(for: .milliseconds(500))
     }
-    try Terminal.put(folder.document().summary, to: .output)
+    try Terminal.put(ServiceDocument(folder).summary, to: .output)
   }
 
   /// Whether all replicas run a version, or as many as there are machines for.

@@ -85,7 +85,7 @@ struct ServeOptions: ParsableArguments {
       options.gpus = gpus ?? "1"
       options.env.append("\(LeaseTool.modelVariable)=\(model)")
     }
-    if server?.serverCommand == nil, server != nil {
+    if let server, server.serverCommand == nil {
       throw CommandFailure("that template starts no server. Add a task file, or: -- COMMAND")
     }
     var draft = try await TaskDraft(
@@ -109,8 +109,7 @@ struct ServeOptions: ParsableArguments {
       throw CommandFailure("vLLM's --port needs the same --port before --. For the service's own address, use --listen")
     }
     var server = try Template(ShippedTemplates.yaml(of: .vllm), classes: classes)
-    let words = [server.run, arguments]
-    server.run = words.compactMap(\.self).joined(separator: " ")
+    if let arguments { server.run += " " + arguments }
     return server
   }
 

@@ -82,14 +82,14 @@ package struct ServiceCommand: ReportingCommand, AccessDeclaring {
     case .budget:
       try await changeBudget(of: folder)
       // The service's warnings still refer to the former budget for a few seconds.
-      let status = try folder.document()
+      let status = try ServiceDocument(folder)
       return try show(status, asJSON: json, "The budget is now \(status.budgetText).")
     case .resume:
       try await resume(folder)
-      return try show(folder.document(), asJSON: json, "Service \(name) may buy machines within its budget.")
+      return try show(ServiceDocument(folder), asJSON: json, "Service \(name) may buy machines within its budget.")
     case .stop: try await stop(folder)
     }
-    let status = try folder.document()
+    let status = try ServiceDocument(folder)
     try show(status, asJSON: json, status.text)
   }
 
@@ -118,7 +118,7 @@ package struct ServiceCommand: ReportingCommand, AccessDeclaring {
     guard !folder.isDone else { return try folder.dismissFailure() }
     try folder.requestStop()
     let assurance = "service \(name) buys nothing more"
-    do { _ = try folder.document(countsSpending: false) } catch {
+    do { _ = try ServiceDocument(folder, countsSpending: false) } catch {
       throw CommandFailure("\(assurance), but \(error)")
     }
     try folder.resume()

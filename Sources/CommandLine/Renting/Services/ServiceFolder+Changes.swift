@@ -27,10 +27,7 @@ extension ServiceFolder {
     ((try? Folder.names(in: file("versions"))) ?? []).compactMap(Int.init).map(version)
   }
 
-  func log(_ line: String) throws {
-    let time = Date().formatted(.iso8601)
-    try FileHandle.append("\(time) \(TerminalText.clean(line))\n".utf8, toFile: file("log"))
-  }
+  func log(_ line: String) throws { try append([line], toLog: file("log")) }
 
   /// Adds to the log of requests, of which one full predecessor is kept.
   func logRequests(_ lines: [String]) throws {
@@ -38,12 +35,12 @@ extension ServiceFolder {
     let path = file("requests.log")
     if LocalFiles.status(path)?.bytes ?? 0 > Self.longestRequestLogBytes { rename(path, path + ".1") }
     if LocalFiles.status(path) == nil { try WholeFile.replace(path, with: "") }
-    let time = Date().formatted(.iso8601)
-    try FileHandle.append(lines.map { "\(time) \(TerminalText.clean($0))\n" }.joined().utf8, toFile: path)
+    try append(lines, toLog: path)
   }
 
-  func document(countsSpending: Bool = true) throws -> ServiceDocument {
-    try ServiceDocument(self, countsSpending: countsSpending)
+  private func append(_ lines: [String], toLog path: String) throws {
+    let time = Date().formatted(.iso8601)
+    try FileHandle.append(lines.map { "\(time) \(TerminalText.clean($0))\n" }.joined().utf8, toFile: path)
   }
 
   func requestStop() throws { try WholeFile.replace(file("stop"), with: "") }

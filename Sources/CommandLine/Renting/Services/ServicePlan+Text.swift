@@ -55,7 +55,7 @@ extension ServicePlan {
     }
     return rows + Set(speedRows).sorted() + limitRows + [
       "image    \(image ?? "the provider's default")",
-      "sends    \(draft.fileCount) file\(draft.fileCount == 1 ? "" : "s"), \(ByteText.format(draft.bytes))",
+      "sends    \(counted(draft.fileCount, "file")), \(ByteText.format(draft.bytes))",
     ]
   }
 
@@ -74,10 +74,7 @@ extension ServicePlan {
       warnings.append(
         "Too few providers have a free machine. The other replicas share a provider if they can, and otherwise wait.")
     }
-    var seen: Set<String> = []
-    return (warnings + draft.warnings + machines.map(\.plan).flatMap(paymentWarnings)).filter {
-      seen.insert($0).inserted
-    }
+    return (warnings + draft.warnings + machines.map(\.plan).flatMap(paymentWarnings)).uniqued()
   }
 
   private func lacksFirmFallback(_ plan: PurchasePlan) -> Bool {

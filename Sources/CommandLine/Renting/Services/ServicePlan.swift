@@ -151,10 +151,9 @@ struct ServicePlan {
       guard isUpdate else { throw CommandFailure("no suitable machine is free now") }
       waitsForMachine = true
     }
-    let roundTrips = try await client.roundTrips(toProvidersOf: found.plans)
-    var providers: Set<NodeID> = []
+    let roundTrips = try await client.roundTrips(to: found.plans.map(\.terms.provider))
     let ranked = version.role.ranking(found.plans, roundTrips: roundTrips, taken: [])
-    let best = ranked.filter { providers.insert($0.terms.provider).inserted }.prefix(version.scaling.minimum)
+    let best = ranked.uniqued(on: \.terms.provider).prefix(version.scaling.minimum)
     guard !best.isEmpty else {
       let nearest = roundTrips.values.min().map { "the nearest provider of such machines is \($0) ms away" }
       throw CommandFailure(nearest ?? "no provider of such machines answers a ping")

@@ -3,7 +3,6 @@ import CommandSupport
 import NodeAPI
 import NodeClient
 import NodeFiles
-import Programs
 import TaskFiles
 import WorkerProtocol
 
@@ -49,9 +48,8 @@ extension MembersComputer: RentersComputer {
     Terminal.write("Adding this computer's key to lease \(lease.name).", to: .error)
     setup.keys.append(key)
     _ = try await hosts.client.call(API.setUpLease, lease.id, body: setup)
-    let probe = ["ssh"] + hosts.arguments + [lease.host, "cat", Self.keysFile]
     for _ in 0..<Self.keyAttempts {
-      let keys = try? await BackgroundProgram.run(probe, within: .seconds(60))
+      let keys = try? await hosts.output(of: [lease.host, "cat", Self.keysFile])
       if String(decoding: keys ?? [], as: UTF8.self).contains(key) { return }
       try await Task.sleep(for: .milliseconds(500))
     }

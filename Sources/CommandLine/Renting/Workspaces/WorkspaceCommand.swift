@@ -199,7 +199,7 @@ package struct WorkspaceCommand: ReportingCommand, AccessDeclaring {
 
   /// Nil if the workspace is stopped.
   private func runningLease(of folder: WorkspaceFolder) async throws -> LeaseDocument? {
-    guard let status = try folder.status(), status.state != .stopped else { return nil }
+    guard let status = try folder.activeStatus() else { return nil }
     if Terminal.isInteractive { try await BackgroundNode(directory: data.directory).ensureRunning() }
     return try await data.client.leaseWithMachine(of: status.lease)
   }

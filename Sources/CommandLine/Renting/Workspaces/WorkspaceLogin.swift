@@ -20,7 +20,7 @@ struct WorkspaceLogin: Sendable {
   init?(to name: some CustomStringConvertible, in directory: DataDirectory) async throws {
     // The node reports a workspace whose files are damaged, and its owner may need a login to rescue the work.
     let active = try WorkspaceFolder.all(in: directory).compactMap { folder in
-      (try? folder.status()).flatMap { $0.state == .stopped ? nil : (folder: folder, status: $0) }
+      (try? folder.activeStatus()).map { (folder: folder, status: $0) }
     }
     guard !active.isEmpty else { return nil }
     let client = NodeClient(dataDirectory: directory.path)
