@@ -40,12 +40,7 @@ struct ActivityFeature: NodeFeature {
       let label = try OrderLabel.ofCaller(tag: request.query("tag"))
       let waitMs = try request.number("wait_ms", allowed: 0...Self.longestWaitMs) ?? 0
       let limit = try request.number("limit", allowed: 1...ActivityDocument.maximumLimit) ?? Self.defaultLimit
-      let order = try request.query("order").map { text in
-        guard let id = OrderID(hex: text) else {
-          throw Problem.badRequest("order is \"\(text.excerpt)\"; allowed: the id of an order, 64 hexadecimal digits")
-        }
-        return id
-      }
+      let order: OrderID? = try request.identifier("order", of: "an order")
       let deadline = ContinuousClock.now + .milliseconds(waitMs)
       while true {
         let seenCount = await recorder.rowCount

@@ -70,7 +70,7 @@ struct ClaimRoutes: Sendable {
   /// A lender or an investor. It may never have been seen, since it needs no feed.
   private func party(_ text: String) async throws -> NodeID {
     guard let other = NodeID(hex: text.lowercased()) else { return try await ledger.counterparty(text) }
-    return await node.read { core, _ in core.succession(from: other).last ?? other }
+    return await node.read { core, _ in core.currentKey(of: other) }
   }
 
   // MARK: Requests

@@ -4,8 +4,6 @@ import OrderBook
 
 /// The rows of a curve or a calendar. A client names their edges, because only it knows its time zone.
 struct DeliveryPeriods: Sendable {
-  private static let hourMilliseconds: TimeSpan = 3_600_000
-  private static let dayMilliseconds: TimeSpan = 24 * hourMilliseconds
   private static let defaultDays: Int64 = 14
   /// Bounds the work of a request that mixes very short and very long periods.
   private static let maximumPoints: Int64 = 10_000
@@ -17,7 +15,7 @@ struct DeliveryPeriods: Sendable {
   init(_ request: RouteRequest<some Any>, in genesis: Genesis, now: Timestamp) throws {
     let today = now.roundedDown(to: .day)
     let edges =
-      try request.query("edges_ms").map(Self.edges) ?? (0...Self.defaultDays).map { today + $0 * Self.dayMilliseconds }
+      try request.query("edges_ms").map(Self.edges) ?? (0...Self.defaultDays).map { today + $0 * TimeSpan.day }
     let periods = zip(edges, edges.dropFirst()).map { $0..<$1 }
     let first = genesis.slot(startingFrom: max(edges[0], now + genesis.limits.proposalMilliseconds))
     let start = genesis.start(of: first)
@@ -27,7 +25,7 @@ struct DeliveryPeriods: Sendable {
     // The first period often begins now, and not at a round time.
     let shortest = periods.dropFirst(periods.count > 1 ? 1 : 0).map { $0.upperBound - $0.lowerBound }.min() ?? 0
     let finest = (reach.upperBound - reach.lowerBound) / Self.maximumPoints
-    let step = max(finest, shortest < 2 * Self.hourMilliseconds ? shortest / 3 : Self.hourMilliseconds)
+    let step = max(finest, shortest < 2 * TimeSpan.hour ? shortest / 3 : TimeSpan.hour)
     grid = CurveGrid(
       from: first, until: genesis.slot(startingFrom: reach.upperBound),
       stepSlots: max(1, step / genesis.slotMilliseconds),

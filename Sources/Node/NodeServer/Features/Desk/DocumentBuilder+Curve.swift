@@ -6,11 +6,11 @@ import OrderBook
 
 /// Forward curves. The book is read hour by hour and then folded, so that a price for the night counts in its day.
 extension DocumentBuilder {
-  var classesWithOrders: [GPUClassIndex] {
-    genesis.gpuClassIndices.filter { gpuClass in
-      [Side.offer, .bid].contains {
-        !core.book.restingOrders(gpuClass: gpuClass, side: $0, expiringAfter: now, limit: 1).isEmpty
-      }
+  var classesWithOrders: [GPUClassIndex] { genesis.gpuClassIndices.filter(hasOrders) }
+
+  func hasOrders(in gpuClass: GPUClassIndex) -> Bool {
+    [Side.offer, .bid].contains {
+      !core.book.restingOrders(gpuClass: gpuClass, side: $0, expiringAfter: now, limit: 1).isEmpty
     }
   }
 

@@ -57,26 +57,21 @@ struct EvidenceFeature: NodeFeature {
   // MARK: Evidence
 
   private func evidence(_ request: RouteRequest<some Any>) async throws -> Response {
-    let name = request.query("format") ?? "json"
-    guard let format = EvidenceFormat(rawValue: name) else {
-      throw Problem.badRequest("format is \"\(name.excerpt)\"; allowed: json, html")
-    }
-    let times = 0...Int(Timestamp.maximum)
-    let start = try request.number("start_ms", allowed: times)
-    let end = try request.number("end_ms", allowed: times)
+    let isHTML = try request.word("format", among: ["json", "html"]) == "html"
+    let start = try request.time("start_ms")
+    let end = try request.time("end_ms")
     let subject: EvidenceWriter.Subject
     if let text = request.query("id")?.lowercased(), start == nil, end == nil {
       subject = try await self.subject(named: text)
     } else if request.query("id") == nil, let start, let end, start < end {
-      subject = .period(
-        Period(since: Timestamp(milliseconds: Int64(start)), until: Timestamp(milliseconds: Int64(end))))
+      subject = .period(Period(since: start, until: end))
     } else {
       throw Problem.badRequest("set either id, or start_ms and a later end_ms")
     }
     let evidence = try await EvidenceWriter(ledger: ledger).evidence(of: subject)
-    guard format == .html else { return try Response.json(evidence) }
+    guard isHTML else { return try Response.json(evidence) }
     let file = "evidence-\(evidence.subject.map(IdentifierPrefix.short) ?? "period").html"
-    return .download(try format.text(evidence), named: file, mediaType: "text/html")
+    return .download(try EvidenceFormat.html.text(evidence), named: file, mediaType: "text/html")
   }
 
   private func subject(named text: String) async throws -> EvidenceWriter.Subject {

@@ -24,7 +24,7 @@ final class BookingNotices: NoticeSource {
     for sale in sales where sale.terms.buyer == leases.own {
       let lease = leases.core.lease(sale.trade)
       let key = Notice.Key(kind: .purchase, subject: sale.trade.hex)
-      if board.isNews(key, at: sale.terms.deadline, now: now), isBookingOrLateFill(sale, in: ledger) {
+      if board.isNews(key, at: sale.terms.deadline, now: now), isBookingOrLateFill(sale) {
         findings.events.append((purchaseNotice(sale), sale.terms.deadline))
       }
       guard let lease, lease.record.hasLapsed || (lease.coverDeadline != nil && !lease.record.hasEnd) else { continue }
@@ -44,7 +44,7 @@ final class BookingNotices: NoticeSource {
   }
 
   /// A buyer who rents for now, or extends a rental, needs no notice of that.
-  private func isBookingOrLateFill(_ sale: Sale, in ledger: LedgerCore) -> Bool {
+  private func isBookingOrLateFill(_ sale: Sale) -> Bool {
     guard sale.terms.taker == leases.own else { return true }
     let isExtension = leases.core.lease(sale.trade)?.record.setup?.setup.continues != nil
     return !isExtension && sale.terms.start - sale.terms.deadline > leases.core.rules.immediateMilliseconds

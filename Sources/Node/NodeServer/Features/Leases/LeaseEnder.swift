@@ -30,8 +30,7 @@ final class LeaseEnder {
     let note = request.note.flatMap { $0.isEmpty ? nil : $0 } ?? earlier.first?.note ?? ""
     underWay.append((trade, note))
     Task { [leases] in
-      await carryOut(
-        trade, note: note, keepsExtensions: request.keepsExtensions, savesFirst: request.savesFirst)
+      await carryOut(trade, note: note, keepsExtensions: request.keepsExtensions, savesFirst: request.savesFirst)
       if let index = underWay.lastIndex(where: { $0.trade == trade }) { underWay.remove(at: index) }
       leases.ledger.changes.signal()
     }
@@ -45,7 +44,7 @@ final class LeaseEnder {
     let following = leases.ledger.core.sales(inRentalOf: sale).filter { $0.terms.start > sale.terms.start }
     for part in (keepsExtensions ? [] : following) + [sale] {
       // A later part may have been cancelled before.
-      try? leases.ledger.perform { _ in ([.cancel(part)], ()) }
+      try? leases.ledger.perform(.cancel(part))
     }
     await wait(for: sale.trade, atMost: Self.answerTimeout) { $0.isAgreed == true }
   }
@@ -105,7 +104,5 @@ final class LeaseEnder {
     }
   }
 
-  private func document(of trade: TradeID) -> LeaseDocument? {
-    leases.sales[trade].map { leases.document($0, now: leases.clock.now) }
-  }
+  private func document(of trade: TradeID) -> LeaseDocument? { try? leases.document(of: trade) }
 }

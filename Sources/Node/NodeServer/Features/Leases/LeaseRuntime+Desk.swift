@@ -22,6 +22,11 @@ extension LeaseRuntime: LeaseDesk {
     return ids.compactMap { sales[$0] }.map { document($0, now: now) }
   }
 
+  /// The lease with exactly this id, if this node rents it and the caller may see it.
+  func rentedLease(withID id: String) async -> LeaseDocument? {
+    await leases(matching: id).first { $0.id.hex == id && $0.role == .renter && tokens.isVisible($0) }
+  }
+
   func listedLeases(onlyLive: Bool) async -> [TradeID] {
     (onlyLive ? ledger.core.liveSales : sales.matching("")).inOrderOfStarts
   }
@@ -39,23 +44,20 @@ extension LeaseRuntime: LeaseDesk {
 
   func setUp(_ lease: TradeID, _ requested: LeaseSetupDocument) async throws(LeaseRefusal) -> LeaseDocument {
     var setup = requested
-    // The renter does not see the wait for a workspace, and losing it would restart the container.
-    let presentCommand = core.lease(lease)?.record.setup.flatMap { LeaseSetupDocument($0.setup).command }
-    if setup.command == presentCommand.map(RestoreMarker.ungated) { setup.command = presentCommand }
     let present = core.lease(lease)?.record.setup?.setup
+    let before = present.map { LeaseSetupDocument($0) }
+    // The renter does not see the wait for a workspace, and losing it would restart the container.
+    if let command = before?.command, setup.command == RestoreMarker.ungated(command) { setup.command = command }
     // A limit is lifted only on purpose. Without it, an idle machine would run to its end.
-    setup.idleLimitMs =
-      requested.statesIdleLimit ? requested.idleLimitMs : present.flatMap { LeaseSetupDocument($0).idleLimitMs }
-    let diskKey = present.flatMap { LeaseSetupDocument($0).diskKey }
+    setup.idleLimitMs = requested.statesIdleLimit ? requested.idleLimitMs : before?.idleLimitMs
+    let diskKey = before?.diskKey
     guard setup.diskKey == nil || setup.diskKey == diskKey else {
       throw .notNow("only your node can set \(KeptDisk.variable)")
     }
     if diskKey != nil { setup.diskKey = diskKey }
     // A tool that is known only by its command may be running without a token, and a new variable would restart it.
     if setup.environment?[LeaseTool.variable] != nil {
-      let presentToken = setup.tool?.tokenVariable.flatMap { name in
-        present.flatMap { LeaseSetupDocument($0).environment?[name] }
-      }
+      let presentToken = setup.tool?.tokenVariable.flatMap { before?.environment?[$0] }
       setup.addToolToken(presentToken ?? Self.randomToolToken())
     }
     try Self.checkSize(of: setup)
@@ -69,7 +71,7 @@ extension LeaseRuntime: LeaseDesk {
         "the provider of lease \(lease.short()) does not support networking between leases, so the setup cannot have "
           + "a group")
     }
-    return try change(lease, by: .renter) {
+    return try change(lease) {
       // Also for its extensions, or the container would go back to the old setup when they begin.
       for known in openLeases(from: lease) {
         handle(.setUp(Setup(known.sale.trade, setup, problem: known.record.setup?.setup.problem ?? "")))
@@ -79,7 +81,7 @@ extension LeaseRuntime: LeaseDesk {
   }
 
   func report(_ lease: TradeID, note: String) async throws(LeaseRefusal) -> LeaseDocument {
-    try change(lease, by: .renter) {
+    try change(lease) {
       let setup = core.lease(lease)?.record.setup.map { LeaseSetupDocument($0.setup) } ?? LeaseSetupDocument()
       handle(.setUp(Setup(lease, setup, problem: note)))
     }
@@ -98,8 +100,7 @@ extension LeaseRuntime: LeaseDesk {
   }
 
   func erase(_ lease: TradeID) async throws(LeaseRefusal) -> LeaseDocument {
-    guard let sale = sales[lease] else { throw .unknown(lease) }
-    guard sale.terms.buyer == own else { throw .rentersOnly(lease) }
+    let sale = try sale(of: lease, as: .renter)
     let known = try document(of: lease)
     guard known.isOver else { throw .notNow("lease \(known.name) is not over; end it first") }
     guard known.fetchEndMs != nil else { return known }
@@ -145,25 +146,27 @@ extension LeaseRuntime: LeaseDesk {
   }
 
   func log(of lease: TradeID, limit: Int) async throws(LeaseRefusal) -> [UInt8] {
-    guard let sale = sales[lease] else { throw .unknown(lease) }
-    guard sale.terms.buyer == own else { throw .rentersOnly(lease) }
+    _ = try sale(of: lease, as: .renter)
     return await logs.tail(of: lease, limit: limit)
   }
 
-  /// Changes a lease that is not over, and gives its new document.
-  private func change(
-    _ lease: TradeID, by party: Party, _ body: () -> Void
-  ) throws(LeaseRefusal) -> LeaseDocument {
-    guard try !openLease(lease, of: party).isRestored else {
+  /// Changes a rented lease that is not over, and gives its new document.
+  private func change(_ lease: TradeID, _ body: () -> Void) throws(LeaseRefusal) -> LeaseDocument {
+    guard try !openLease(lease, of: .renter).isRestored else {
       throw .notNow("your node was restored, and the provider of lease \(lease.short()) has not returned its setup yet")
     }
     body()
     return try document(of: lease)
   }
 
-  private func openLease(_ lease: TradeID, of party: Party?) throws(LeaseRefusal) -> LeaseView {
+  private func sale(of lease: TradeID, as party: Party? = nil) throws(LeaseRefusal) -> Sale {
     guard let sale = sales[lease] else { throw .unknown(lease) }
     if let party, sale.node(party) != own { throw .rentersOnly(lease) }
+    return sale
+  }
+
+  private func openLease(_ lease: TradeID, of party: Party?) throws(LeaseRefusal) -> LeaseView {
+    let sale = try sale(of: lease, as: party)
     guard clock.now < sale.terms.end else { throw .over(lease) }
     guard let known = core.lease(lease) else {
       let advice =
@@ -176,9 +179,8 @@ extension LeaseRuntime: LeaseDesk {
     return known
   }
 
-  private func document(of lease: TradeID) throws(LeaseRefusal) -> LeaseDocument {
-    guard let sale = sales[lease] else { throw .unknown(lease) }
-    return document(sale, now: clock.now)
+  func document(of lease: TradeID) throws(LeaseRefusal) -> LeaseDocument {
+    document(try sale(of: lease), now: clock.now)
   }
 
   // MARK: Documents

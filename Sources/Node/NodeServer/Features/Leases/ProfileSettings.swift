@@ -61,6 +61,6 @@ extension ProfileSettings: SettingsSection {
   static let keys = [nameKey, download, upload, classList, gpus, cores, memory, disk, driver, cuda]
 
   private static func number(_ name: String, upTo maximum: Int64, _ summary: String) -> ConfigurationKey {
-    ConfigurationKey.live("profile.\(name)", kind: .number(1...maximum), allowed: "1 to \(maximum)", summary)
+    .live("profile.\(name)", in: 1...maximum, summary)
   }
 }

@@ -143,12 +143,12 @@ extension AccountCore {
   private func rate(of method: PaymentMethod, _ request: PaymentRequest) throws -> Rate {
     let overridesRate = request.rateMicros != nil && request.rateMicros != method.rate?.micros
     if let stated = method.rate, !overridesRate { return stated }
-    guard request.rateMicros != nil else {
+    guard let micros = request.rateMicros else {
       throw Problem.badRequest(
         "the payee takes \(method.currency) but states no rate for it. Ask it to set one, or give the rate that you have "
           + "agreed on, as in: rate 1.08 from ECB")
     }
-    guard let rate = Rate(micros: request.rateMicros ?? 0, source: request.rateSource ?? "") else {
+    guard let rate = Rate(micros: micros, source: request.rateSource ?? "") else {
       throw Problem.badRequest(
         "a rate for \(method.currency) and its source are required. Give the value of 1 \(method.currency) in "
           + "\(currency) and a source of at most \(Rate.longestSource) bytes, as in: rate 1.08 from ECB")

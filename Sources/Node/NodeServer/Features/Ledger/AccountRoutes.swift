@@ -64,15 +64,9 @@ struct AccountRoutes: Sendable {
   }
 
   private func statement(_ request: RouteRequest<some Any>) async throws -> Response {
-    let text = try request.parameter("month")
-    guard let month = Month(text) else {
-      throw Problem.badRequest("month is \"\(text.excerpt)\"; allowed: \(Month.allowed)")
-    }
-    let name = request.query("format") ?? "json"
-    guard let format = StatementFormat(rawValue: name) else {
-      throw Problem.badRequest(
-        "format is \"\(name.excerpt)\"; allowed: \(StatementFormat.allCases.map(\.rawValue).joined(separator: ", "))")
-    }
+    let month = try Month(requested: request.parameter("month"))
+    let name = try request.word("format", among: StatementFormat.allCases.map(\.rawValue))
+    let format = name.flatMap(StatementFormat.init(rawValue:)) ?? .json
     let includesFees = try request.words("include", among: ["fees"]) != nil
     var other: NodeID?
     if let digits = request.query("node") { other = try await ledger.counterparty(digits) }
@@ -106,5 +100,14 @@ extension LedgerRuntime {
       return core.accounts.presentKey(of: core.accounts.ownKeys.contains(terms.buyer) ? terms.provider : terms.buyer)
     }
     return core.accounts.presentKey(of: try query.only(among: others, hint: "`accounts` lists them"))
+  }
+}
+
+extension Month {
+  init(requested text: String) throws {
+    guard let month = Month(text) else {
+      throw Problem.badRequest("month is \"\(text.excerpt)\"; allowed: \(Month.allowed)")
+    }
+    self = month
   }
 }

@@ -19,16 +19,14 @@ struct InvoiceRoutes: Sendable {
       return try request.page(of: documents, id: \.id)
     }
     routes.addResponse(API.salesInvoice) { request in
-      let format = try fileFormat(request)
+      let name = try request.word("format", among: ["json", "html", "xml"]) ?? "json"
       let filed = try await findInvoice(request)
-      guard let format else { return try Response.json(filed.document) }
+      guard let format = SalesInvoiceFormat(rawValue: name) else { return try Response.json(filed.document) }
       return file(of: filed.invoice, as: format)
     }
     routes.add(API.issueInvoices) { request in
       let wanted: InvoiceRequest = try await request.body()
-      guard let month = Month(wanted.month) else {
-        throw Problem.badRequest("month is \"\(wanted.month.excerpt)\"; allowed: \(Month.allowed)")
-      }
+      let month = try Month(requested: wanted.month)
       let other = try await ledger.counterparty(request.parameter("node"))
       return try await ledger.issue(.month(month, wanted.supplement ? .supplement : .once), to: other)
     }
@@ -39,15 +37,6 @@ struct InvoiceRoutes: Sendable {
       }
       return try await ledger.issue(.cancellation(of: filed.invoice), to: filed.node)
     }
-  }
-
-  /// The file format that a request asks for; nil for JSON.
-  private func fileFormat(_ request: RouteRequest<some Any>) throws -> SalesInvoiceFormat? {
-    guard let name = request.query("format"), name != "json" else { return nil }
-    guard let format = SalesInvoiceFormat(rawValue: name) else {
-      throw Problem.badRequest("format is \"\(name.excerpt)\"; allowed: json, html, xml")
-    }
-    return format
   }
 
   /// The invoice that a path names by its number, or by the first digits of its id.

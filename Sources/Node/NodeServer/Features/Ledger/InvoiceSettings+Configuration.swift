@@ -99,8 +99,7 @@ extension InvoiceSettings {
     static let taxExemption = ConfigurationKey.live(
       "invoice.tax_exemption", allowed: aLine, "The reason why you charge no VAT, if the rate is 0")
     static let dueDays = ConfigurationKey.live(
-      "invoice.due_days", kind: .number(0...365), standard: "14", allowed: "0 to 365",
-      "The number of days until an invoice is due")
+      "invoice.due_days", in: 0...365, standard: 14, "The number of days until an invoice is due")
     static let note = ConfigurationKey.live(
       "invoice.note", allowed: "one line of at most 500 bytes",
       "Text to print on every invoice, such as a company registration number")

@@ -9,11 +9,10 @@ import Settlement
 extension LedgerRuntime {
   func markingLapses(in trades: [TradeDocument]) -> [TradeDocument] {
     trades.map { trade in
-      guard trade.role != .observer,
-        hasLapsed(trade.id, between: trade.provider, and: trade.buyer)
-      else { return trade }
       var marked = trade
-      marked.lapsed = true
+      if trade.role != .observer, hasLapsed(trade.id, between: trade.provider, and: trade.buyer) {
+        marked.lapsed = true
+      }
       return marked
     }
   }

@@ -37,6 +37,8 @@ extension LedgerRuntime {
     }
   }
 
+  func perform(_ action: AccountAction) throws { try perform { _ in ([action], ()) } }
+
   /// Waits until what was signed counts.
   @discardableResult
   func whenStored<Value: Sendable>(_ what: String, _ find: @Sendable (AccountCore) -> Value?) async throws
@@ -61,7 +63,7 @@ extension LedgerRuntime {
   }
 
   func answer(_ payment: Payment, wasReceived: Bool) async throws -> AccountLineDocument {
-    try perform { _ in ([.answer(payment, wasReceived: wasReceived)], ()) }
+    try perform(.answer(payment, wasReceived: wasReceived))
     return try await line(of: payment, reaching: wasReceived ? .agreed : .declined)
   }
 
@@ -99,7 +101,7 @@ extension LedgerRuntime {
     let trade = try query.only(among: found.map(\.trade), hint: "`accounts NODE` lists them")
     let provider = found[0].terms.provider
     let paymentCount = core.accounts.journal(of: provider).payments.count
-    try perform { _ in ([.confirmDelivery(found[0])], ()) }
+    try perform(.confirmDelivery(found[0]))
     return try await whenStored("the confirmation") { accounts in
       let journal = accounts.journal(of: provider)
       guard let charge = journal.charges[trade],
@@ -111,23 +113,19 @@ extension LedgerRuntime {
 
   /// Takes an account that is in doubt as complete.
   func acceptBalance(with other: NodeID) async throws -> AccountHistoryDocument {
-    try perform { accounts in
-      guard accounts.doubt(about: other) != nil else {
-        throw Problem.notNow(
-          "Nothing to accept", "the balance with \(other.short()) is complete and does not need to be accepted")
-      }
-      return ([.acceptBalance(other)], ())
+    guard core.accounts.doubt(about: other) != nil else {
+      throw Problem.notNow(
+        "Nothing to accept", "the balance with \(other.short()) is complete and does not need to be accepted")
     }
+    try perform(.acceptBalance(other))
     return read { $0.history(of: other, now: clock.now) }
   }
 
   func releasePayouts(to other: NodeID) async throws -> AccountHistoryDocument {
-    try perform { accounts in
-      guard accounts.heldPayouts.contains(where: { $0.node == other }) else {
-        throw Problem.notNow("Nothing to release", "your wallet holds back no payout to \(other.short())")
-      }
-      return ([.releasePayouts(to: other)], ())
+    guard core.accounts.heldPayouts.contains(where: { $0.node == other }) else {
+      throw Problem.notNow("Nothing to release", "your wallet holds back no payout to \(other.short())")
     }
+    try perform(.releasePayouts(to: other))
     return read { $0.history(of: other, now: clock.now) }
   }
 

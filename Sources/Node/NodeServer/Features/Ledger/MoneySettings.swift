@@ -168,3 +168,11 @@ extension MoneySettings {
     return true
   }
 }
+
+extension ConfigurationKey {
+  /// A setting whose value is a whole number within a range.
+  static func live(_ name: String, in range: ClosedRange<Int64>, standard: Int64? = nil, _ summary: String) -> Self {
+    let allowed = "\(range.lowerBound) to \(range.upperBound)"
+    return live(name, kind: .number(range), standard: standard?.description, allowed: allowed, summary)
+  }
+}

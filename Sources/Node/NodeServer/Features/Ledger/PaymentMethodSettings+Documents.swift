@@ -45,7 +45,7 @@ extension PaymentMethodSettings {
   func checkRatesAreUsed(by methods: [PaymentMethod]) throws(ConfigurationError) {
     let used = methods.filter { $0.rate != nil }.map { Self.rateKey(of: $0.kind) }
     for key in [Self.bankRate, Self.bitcoinRate, Self.tokenRate, Self.transferRate] {
-      guard layers[key]?.layer != nil, !used.contains(key) else { continue }
+      guard layers.isSet(key), !used.contains(key) else { continue }
       throw layers.refusal(
         of: key, because: "only a method with an address and a currency other than \(currency) has a rate")
     }

@@ -119,8 +119,7 @@ struct PaymentMethodSettings {
     "The token's chain")
   static let symbol = ConfigurationKey.live(
     "pay.token.symbol", standard: "USDC", allowed: "at most 16 bytes", "The token's symbol")
-  static let decimals = ConfigurationKey.live(
-    "pay.token.decimals", kind: .number(6...18), standard: "6", allowed: "6 to 18", "The token's decimals")
+  static let decimals = ConfigurationKey.live("pay.token.decimals", in: 6...18, standard: 6, "The token's decimals")
   static let tokenRate = ConfigurationKey.live(
     "pay.token.rate", allowed: aRate, "The value of one token in the market's currency")
   static let iban = ConfigurationKey.live(

@@ -44,22 +44,10 @@ struct ServiceLog: Sendable {
 
   /// How many GPUs could be leased at each moment of a period.
   func timetable(in period: Period) -> Timetable {
-    var changes: [Timestamp: Int64] = [:]
-    for time in times {
-      let start = max(period.since, time.sinceMs)
-      let end = min(period.until, time.untilMs)
-      guard start < end else { continue }
-      changes[start, default: 0] += 1
-      changes[end, default: 0] -= 1
+    let blocks = times.map {
+      GPUBlock(gpus: 1, start: max(period.since, $0.sinceMs), end: min(period.until, $0.untilMs))
     }
-    let moments = changes.keys.sorted()
-    var timetable = Timetable()
-    var gpus: Int64 = 0
-    for (start, end) in zip(moments, moments.dropFirst()) {
-      gpus += changes[start] ?? 0
-      timetable.append(GPUBlock(gpus: gpus, start: start, end: end))
-    }
-    return timetable
+    return Timetable(summing: blocks.filter { $0.start < $0.end })
   }
 
   /// A row for each month, class and machine, and rows for each month's other sources. The latest month comes first.
@@ -102,16 +90,11 @@ struct ServiceLog: Sendable {
 
   private func rowKey(of entry: SalesEntry) -> EarningsRow.Key {
     switch entry.source {
-    case .lease(let charge):
-      return rowKey(of: charge)
-    case .unmeteredSale:
-      return .init(month: entry.month, source: .unmetered)
-    case .correction:
-      return .init(month: entry.month, source: .corrections)
-    case .withheldHours:
-      return .init(month: entry.month, source: .withheld)
-    case .resale:
-      return .init(month: entry.month, source: .resales)
+    case .lease(let charge): rowKey(of: charge)
+    case .unmeteredSale: .init(month: entry.month, source: .unmetered)
+    case .correction: .init(month: entry.month, source: .corrections)
+    case .withheldHours: .init(month: entry.month, source: .withheld)
+    case .resale: .init(month: entry.month, source: .resales)
     }
   }
 }

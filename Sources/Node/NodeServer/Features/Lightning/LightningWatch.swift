@@ -86,11 +86,7 @@ final class LightningWatch {
       return
     }
     // A connection may lack the permission for the balance.
-    if case .balance(let satoshis) = await client.ask(.balance) {
-      balanceSatoshis = satoshis
-    } else {
-      balanceSatoshis = nil
-    }
+    balanceSatoshis = if case .balance(let satoshis) = await client.ask(.balance) { satoshis } else { nil }
     abilities = described
     answeredAt = clock.now
     failure = nil

@@ -13,9 +13,8 @@ struct BookRoutes: Sendable {
 
   func addRoutes(to routes: inout Routes) {
     routes.addResponse(API.book) { request in
-      let times = 0...Int(Timestamp.maximum)
-      let start = Timestamp(milliseconds: Int64(try request.number("start_ms", allowed: times) ?? times.lowerBound))
-      let end = Timestamp(milliseconds: Int64(try request.number("end_ms", allowed: times) ?? times.upperBound))
+      let start = try request.time("start_ms") ?? .zero
+      let end = try request.time("end_ms") ?? .maximum
       let limit = try request.number("limit", allowed: 1...100_000) ?? Self.defaultBookLimit
       guard let name = request.query("gpu_class") else {
         return try await Response.json(node.document { $0.bookSummaries() })
@@ -49,5 +48,12 @@ struct BookRoutes: Sendable {
         seen.insert(id).inserted && core.book.order(id).map { isIncluded($0.body) } == true
       }
     }
+  }
+}
+
+extension RouteRequest {
+  /// A moment that the query gives in milliseconds.
+  func time(_ name: String, until latest: Timestamp = .maximum) throws -> Timestamp? {
+    try number(name, allowed: 0...Int(latest)).map { Timestamp(milliseconds: Int64($0)) }
   }
 }

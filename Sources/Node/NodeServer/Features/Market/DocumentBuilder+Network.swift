@@ -21,11 +21,7 @@ extension DocumentBuilder {
 
   /// How many GPU classes have open orders although this version does not know them; nil if there are none.
   func unknownClasses() -> Int? {
-    let count = genesis.unknownClassIndices.count { gpuClass in
-      [Side.offer, .bid].contains { side in
-        !core.book.restingOrders(gpuClass: gpuClass, side: side, expiringAfter: now, limit: 1).isEmpty
-      }
-    }
+    let count = genesis.unknownClassIndices.count(where: hasOrders)
     return count == 0 ? nil : count
   }
 

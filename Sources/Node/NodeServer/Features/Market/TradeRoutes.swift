@@ -77,10 +77,10 @@ private struct TradePage: Sendable {
     limit = try request.limit() ?? ListPage.defaultLimit
     before = try request.identifier("before", of: "a trade")
     order = try request.identifier("order", of: "an order")
-    let from = try request.number("from_ms", allowed: 0...Int.max).map(Int64.init)
-    let to = try request.number("to_ms", allowed: 0...Int.max).map(Int64.init)
-    let start = Timestamp(milliseconds: from ?? 0)
-    period = (from ?? to) == nil ? nil : start..<max(start, to.map(Timestamp.init(milliseconds:)) ?? .never)
+    let from = try request.time("from_ms", until: .never)
+    let to = try request.time("to_ms", until: .never)
+    let start = from ?? .zero
+    period = from == nil && to == nil ? nil : start..<max(start, to ?? .never)
   }
 
   /// The page's trades, in the order of their deadlines.

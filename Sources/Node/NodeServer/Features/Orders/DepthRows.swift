@@ -3,7 +3,6 @@ import Market
 /// The rows of a depth: clock hours, of which the first begins now. A short span has shorter rows if the network's
 /// slots are short enough, and a network with slots longer than an hour has one row for each slot.
 struct DepthRows: Sendable {
-  static let hourMilliseconds: TimeSpan = 3_600_000
   /// The span when the request does not state one.
   static let defaultHours = 24
   /// The fewest rows of a span, if the slots are short enough.

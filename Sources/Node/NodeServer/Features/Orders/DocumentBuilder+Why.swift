@@ -27,16 +27,6 @@ extension DocumentBuilder {
       },
       matching: explanation?.count(.matching) ?? 0, bestCounterPriceMicros: explanation?.bestCounterPrice?.micros,
       undecided: core.undecidedCount(of: id))
-    if state.owner == core.own { document.newcomer = newcomer() }
-    if state.owner == core.own, core.isPaused { document.paused = true }
-    if state.owner == core.own, document.matching == 0 {
-      document.matchingPriceMicros = core.matchingPrice(for: id, now: now)?.micros
-      if case .bid(var bid) = state.order.body, state.remainingGPUs > 0 {
-        bid.gpus = state.remainingGPUs
-        bid.minimumGPUs = min(bid.minimumGPUs, bid.gpus)
-        document.chain = core.chains(for: bid, by: .cheapest, now: now).first.flatMap(piece)
-      }
-    }
     if let open = core.openPurchase {
       if open.bid == id {
         document.purchase = PurchaseDocument(
@@ -45,10 +35,20 @@ extension DocumentBuilder {
         document.waitsForPurchase = true
       }
     }
-    if state.owner == core.own {
-      let owners = awaitedOwners(id, explanation)
-      document.waitsForOwners = owners.isEmpty ? nil : Array(owners.prefix(Self.maximumOwners))
+    guard state.owner == core.own else { return document }
+
+    document.newcomer = newcomer()
+    if core.isPaused { document.paused = true }
+    if document.matching == 0 {
+      document.matchingPriceMicros = core.matchingPrice(for: id, now: now)?.micros
+      if case .bid(var bid) = state.order.body, state.remainingGPUs > 0 {
+        bid.gpus = state.remainingGPUs
+        bid.minimumGPUs = min(bid.minimumGPUs, bid.gpus)
+        document.chain = core.chains(for: bid, by: .cheapest, now: now).first.flatMap(piece)
+      }
     }
+    let owners = awaitedOwners(id, explanation)
+    document.waitsForOwners = owners.isEmpty ? nil : Array(owners.prefix(Self.maximumOwners))
     return document
   }
 

@@ -24,7 +24,7 @@ struct OrderFeature: NodeFeature {
   static let pendingDeposit = "deposit"
 
   let leases: LeaseRuntime
-  let gate: CatchUpGate
+  private let gate: CatchUpGate
   private let node: NodeRuntime
   private let standing: StandingRuntime
   private let payments: AutomaticPayments
@@ -33,7 +33,7 @@ struct OrderFeature: NodeFeature {
   let spending: SpendingLimit
   let keyedOrders: KeyedOrders
   private let demands: DemandResolver
-  private let quotes: QuoteRoutes
+  let quotes: QuoteRoutes
 
   init(
     standing: StandingRuntime, payments: AutomaticPayments, tokens: TokenBook, tags: TagTimeouts,
@@ -231,8 +231,7 @@ struct OrderFeature: NodeFeature {
   /// The lease that a bid extends; nil for none.
   private func extendedLease(of request: OrderRequest) async throws -> TradeID? {
     guard let text = request.extends, text != OrderRequest.newMachine else { return nil }
-    let lease = await leases.leases(matching: text).first { $0.id.hex == text && tokens.isVisible($0) }
-    guard let lease, lease.role == .renter, request.side == .bid else {
+    guard let lease = await leases.rentedLease(withID: text), request.side == .bid else {
       throw Problem.badRequest(
         "extends is \"\(text.excerpt)\", but it must be the id of a lease that this node rents, and only a bid can "
           + "have it")

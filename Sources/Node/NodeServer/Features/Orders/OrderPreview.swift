@@ -18,9 +18,8 @@ struct OrderPreview: Sendable {
     let resolver = await demands.resolver(for: request.requirements)
     let body = try resolver.resolve(request)
     try OrderRules.check(body, placedAt: resolver.now, genesis: genesis)
-    let window = genesis.start(of: body.window.start)..<genesis.start(of: body.window.end)
     var document = PreviewDocument(
-      startMs: window.lowerBound, endMs: window.upperBound,
+      startMs: genesis.start(of: body.window.start), endMs: genesis.start(of: body.window.end),
       durationMs: body.slotCount * genesis.slotMilliseconds, totalMicros: body.totalMicros(in: genesis))
     document.needsTicket = document.totalMicros > confirmAboveMicros
     switch body {

@@ -91,7 +91,7 @@ struct QuoteRoutes: Sendable {
     let name = try request.requiredQuery("gpu_class")
     let genesis = node.genesis
     let horizon = Int(genesis.limits.horizonMilliseconds)
-    let hour = Int(DepthRows.hourMilliseconds)
+    let hour = Int(TimeSpan.hour)
     let hours = try request.number("hours", allowed: 1...max(1, horizon / hour))
     let span = try request.number("span_ms", allowed: 1...horizon)
     guard hours == nil || span == nil else {

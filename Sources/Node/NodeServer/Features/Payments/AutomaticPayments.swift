@@ -140,10 +140,7 @@ final class AutomaticPayments: NodeFeature {
   /// What the wallets would lock with each provider, or pay it in advance, for the pieces of a quote.
   func deposits(for pieces: [QuoteDocument.Piece]) async -> [NodeID: DepositDocument] {
     guard isOn else { return [:] }
-    var wanted: WantedTime = [:]
-    for piece in pieces {
-      wanted[piece.provider, default: []].append(UnbilledTime(piece))
-    }
+    let wanted: WantedTime = Dictionary(grouping: pieces, by: \.provider).mapValues { $0.map(UnbilledTime.init) }
     await node.waitForTerms(of: Array(wanted.keys))
     let found = await documents(for: wanted)
     let prepaid = Set(found.filter { $0.value.lightning != nil }.keys)

@@ -14,8 +14,7 @@ struct PurchaseFeature: NodeFeature {
 
   init(orders: OrderFeature, payments: AutomaticPayments) async throws {
     self.orders = orders
-    let quotes = QuoteRoutes(payments: payments, gate: orders.gate, paths: orders.leases.paths)
-    planner = PurchasePlanner(quotes: quotes, leases: orders.leases, spending: orders.spending)
+    planner = PurchasePlanner(quotes: orders.quotes, leases: orders.leases, spending: orders.spending)
     setups = try await PlannedSetups(leases: orders.leases)
     await DeliveryReporter(payments.ledger)
   }
@@ -62,7 +61,7 @@ struct PurchaseFeature: NodeFeature {
   /// The bid would be refused too, but perhaps only after hours of waiting for a machine.
   private func checkTokenCovers(_ budgetMicros: Int64?) async throws {
     guard let budgetMicros, let name = Caller.token,
-      let leftMicros = await leases.tokens.documents().first(where: { $0.name == name })?.leftMicros,
+      let leftMicros = try? await leases.tokens.document(of: name).leftMicros,
       leftMicros < budgetMicros
     else { return }
     let left = "\(Decimal.format(micros: leftMicros)) \(leases.node.genesis.currency)"
@@ -78,8 +77,7 @@ struct PurchaseFeature: NodeFeature {
     }
     guard let token = Caller.token else { return asked }
     guard asked.workspace == nil else { throw Problem.token(token, "cannot use a workspace") }
-    guard let machines = asked.machines,
-      let allowed = await leases.tokens.documents().first(where: { $0.name == token })?.gpuClasses
+    guard let machines = asked.machines, let allowed = try? await leases.tokens.document(of: token).gpuClasses
     else { return asked }
     guard machines.flatMap(\.gpuClasses).contains(where: allowed.contains) else {
       throw Problem.token(token, "cannot buy these GPUs; it is limited to \(allowed.joined(separator: ", "))")

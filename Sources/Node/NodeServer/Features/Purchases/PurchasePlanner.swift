@@ -220,8 +220,7 @@ struct PurchasePlanner: Sendable {
 
   private func extensionPlans(for request: PurchaseRequest) async throws -> PurchasePlans {
     let id = request.extends ?? ""
-    let found = await leases.leases(matching: id).first { $0.id.hex == id && leases.tokens.isVisible($0) }
-    guard let lease = found, lease.role == .renter else {
+    guard let lease = await leases.rentedLease(withID: id) else {
       throw Problem.badRequest("extends is \"\(id.excerpt)\"; allowed: the id of a lease that this node rents")
     }
     var answer = PurchasePlans()

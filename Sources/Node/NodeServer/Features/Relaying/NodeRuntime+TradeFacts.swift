@@ -22,7 +22,7 @@ extension NodeRuntime {
 }
 
 extension NodeCore {
-  fileprivate func currentKey(of first: NodeID) -> NodeID { succession(from: first).last ?? first }
+  func currentKey(of first: NodeID) -> NodeID { succession(from: first).last ?? first }
 
   fileprivate func listing(of acceptance: Acceptance, _ terms: Terms, now: Timestamp) -> TradeFacts.Listing {
     if let known = tradeTable[acceptance.trade] { return known.state == .settled ? .settled : .missing }

@@ -30,9 +30,7 @@ struct PingRoutes: Sendable {
     let found = await relays.node.read { core, _ in
       let nodes = (core.feeds.sorted.map(\.author) + core.peers.map(\.node) + [core.own]).filter(query.matches)
       let orders = core.restingOrders(expiringAfter: .zero).filter(query.matches).compactMap(core.book.order)
-      let providers = orders.compactMap { order -> NodeID? in
-        if case .offer = order.body { order.owner } else { nil }
-      }
+      let providers = orders.filter { $0.side == .offer }.map(\.owner)
       return Set(nodes + providers).sorted()
     }
     guard let first = found.first else { throw Problem.notFound("no known node or open offer starts with \(text)") }

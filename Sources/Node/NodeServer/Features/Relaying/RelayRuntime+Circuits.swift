@@ -103,7 +103,9 @@ extension RelayRuntime {
     var shortage: StreamError?
     for relay in relays {
       do {
-        return try await use(openCircuit(request, at: relay, on: eventLoop))
+        let leg = try await openLeg(to: relay, on: eventLoop)
+        try await leg.ask(.circuit(request))
+        return try await use(leg)
       } catch {
         post(.relayFailed(relay.node))
         reasons.append("relay \(relay.node.short()): \(error)")
@@ -113,14 +115,6 @@ extension RelayRuntime {
       }
     }
     throw shortage ?? .unreachable(reasons)
-  }
-
-  private func openCircuit(
-    _ request: CircuitRequest, at relay: NodeAddress, on eventLoop: (any EventLoop)?
-  ) async throws -> RelayLeg {
-    let leg = try await openLeg(to: relay, on: eventLoop)
-    try await leg.ask(.circuit(request))
-    return leg
   }
 
   /// Asks a relay what it would carry to a node.

@@ -16,7 +16,6 @@ struct DailyEarnings {
     let feeCount: Int
   }
 
-  private static let dayMilliseconds: TimeSpan = 86_400_000
   private static let dayCount: Int = 30
 
   private var inputs: Inputs?
@@ -33,7 +32,7 @@ struct DailyEarnings {
     inputs = present
     let income = Income(of: accounts)
     let starts = Array(sequence(first: midnight) { calendar.midnight(before: $0 - 1) }.prefix(Self.dayCount).reversed())
-    days = zip(starts, starts.dropFirst() + [midnight + Self.dayMilliseconds]).map { start, end in
+    days = zip(starts, starts.dropFirst() + [midnight + TimeSpan.day]).map { start, end in
       EarnedDayDocument(startMs: start, earnedMicros: income.netMicros(in: start..<end))
     }
     return days

@@ -77,7 +77,7 @@ extension StandingSettings {
     "power.surcharge", standard: "0", allowed: "0 to 1000, such as 0.15",
     "Fees and taxes per kWh, added to the day-ahead prices")
   private static let overhead = ConfigurationKey.live(
-    "power.overhead_watts", kind: .number(0...10_000), standard: "0", allowed: "0 to 10000",
+    "power.overhead_watts", in: 0...10_000, standard: 0,
     "The watts that the rest of the machine draws for each busy GPU")
   private static let shed = ConfigurationKey.live(
     "power.shed_file", standard: "shed", allowed: aPath, "A file that triggers a power event for as long as it exists")

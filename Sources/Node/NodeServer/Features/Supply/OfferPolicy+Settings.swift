@@ -59,21 +59,16 @@ extension ConfigurationKey {
 
   /// What an offer says of an attribute of which it states nothing itself.
   static func attribute(_ attribute: Attribute) -> ConfigurationKey {
-    let definition = attribute.definition
-    let name = "attributes.\(definition.field)"
+    let name = "attributes.\(attribute.definition.field)"
+    let summary = "\(attribute.definition.setting), for offers that do not set it"
     return switch attribute {
     case .region:
-      policy(
-        name, .attribute, allowed: "CONTINENT or CONTINENT-COUNTRY in capitals, such as EU or EU-FR",
-        "\(definition.setting), for offers that do not set it")
+      policy(name, .attribute, allowed: "CONTINENT or CONTINENT-COUNTRY in capitals, such as EU or EU-FR", summary)
     case .interconnect, .driver:
       policy(
         name, .attribute, allowed: "at most \(OrderRules.maximumTextBytes) lowercase letters, digits, dots and hyphens",
-        "\(definition.setting), for offers that do not set it")
-    case .number:
-      policy(
-        name, .number(1...Int64(UInt32.max)), allowed: "1 to \(UInt32.max)",
-        "\(definition.setting), for offers that do not set it")
+        summary)
+    case .number: policy(name, .number(1...Int64(UInt32.max)), allowed: "1 to \(UInt32.max)", summary)
     }
   }
 

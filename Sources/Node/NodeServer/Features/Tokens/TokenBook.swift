@@ -128,7 +128,7 @@ final class TokenBook: TokenAuthority {
     return known
   }
 
-  private func document(of name: String) async throws(Problem) -> TokenDocument {
+  func document(of name: String) async throws(Problem) -> TokenDocument {
     guard let known = await documents().first(where: { $0.name == name }) else {
       throw .notFound("there is no token \"\(name.excerpt)\"")
     }
@@ -218,12 +218,7 @@ final class TokenBook: TokenAuthority {
 extension TokenBook: NodeFeature {
   func addRoutes(to routes: inout Routes) {
     routes.add(API.tokens) { request in
-      let month = try request.query("month").map { text in
-        guard let month = Month(text) else {
-          throw Problem.badRequest("month is \"\(text.excerpt)\"; allowed: \(Month.allowed)")
-        }
-        return month
-      }
+      let month = try request.query("month").map(Month.init(requested:))
       return await self.documents(in: month).filter { Caller.token == nil || Caller.token == $0.name }
     }
     routes.add(API.tokenPurchases) { _ in await self.purchases() }

@@ -111,7 +111,7 @@ extension WalletSettings {
   private static let token = ConfigurationKey.live(
     "wallet.token", allowed: anAddress, "The token's contract address; by default, USDC")
   private static let confirmations = ConfigurationKey.live(
-    "wallet.confirmations", kind: .number(1...10_000), allowed: "1 to 10000",
+    "wallet.confirmations", in: 1...10_000,
     "The number of blocks after which a transaction is final; it replaces the default of wallet.confirm_after")
   private static let notice = ConfigurationKey.live(
     "wallet.notice", standard: "1d", allowed: "1d to 7d", "How much notice renters must give before they withdraw")
